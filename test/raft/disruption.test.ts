@@ -95,7 +95,7 @@ describe('PreVote', () => {
     expect([core.role, core.term]).toEqual(['follower', 1]);
   });
 
-  it('adopts the later term in a refusal, so that the next PreVote can succeed', () => {
+  it('adopts the later term in a refusal, so that the next PreVote can succeed (openraft #1796)', () => {
     const core = start({ term: 1 });
     ticks(core, 10);
     ask(core, vote('n2', 'n1', 7, true, false));
@@ -122,6 +122,23 @@ describe('PreVote', () => {
     network.tick(50);
     expect([leader.core.role, leader.core.term]).toEqual(['leader', term]);
     expect(network.node('n3').core.leader).toBe('n1');
+  });
+
+  it('keeps a restarted node that the leader cannot reach from raising its term (openraft #1770)', () => {
+    const network = new Network();
+    const leader = network.elect('n1');
+    const { term } = leader.core;
+    const restarted = network.node('n3');
+    restarted.crash();
+    network.put('n1', 'missed');
+    network.loses = ({ from, to }) => from === 'n1' && to === 'n3';
+    restarted.start();
+    network.tick(200);
+    expect([restarted.core.term, restarted.machine]).toEqual([term, []]);
+    network.loses = () => false;
+    network.tick(50);
+    expect([leader.core.role, leader.core.term]).toEqual(['leader', term]);
+    expect(restarted.machine).toEqual(['missed']);
   });
 
   it('lets a node that is already in a later term rejoin, by moving the cluster to a later term', () => {
@@ -155,7 +172,7 @@ describe('leader stickiness', () => {
     expect(only(ask(core, requestVote('n3', 5)), 'requestVoteResponse')[0]).toMatchObject({ granted: true });
   });
 
-  it('a vote request does not depose a leader, because removed nodes keep sending them', () => {
+  it('a vote request does not depose a leader, because removed nodes keep sending them (hashicorp/raft #524)', () => {
     const core = start();
     makeLeader(core);
     // Longer than a follower would ignore it, but not long enough for CheckQuorum.

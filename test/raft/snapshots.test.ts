@@ -260,7 +260,7 @@ describe('receiving a snapshot', () => {
     expect(answersTo(0, 'abc')).toMatchObject([{ receivedBytes: 3 }]);
   });
 
-  it('discards the whole log if it conflicts', () => {
+  it('discards the whole log if it conflicts (hashicorp/raft #704)', () => {
     core = start({ entries: logOf(1, 1, 1, 1, 1, 1, 1), term: 1 });
     answersTo(0, 'abc', true);
     core.snapshotInstalled(metadata);

@@ -146,7 +146,7 @@ describe('TimeoutNow', () => {
     expect([core.role, core.term]).toEqual(['follower', 2]);
   });
 
-  it('does not make a node campaign before it has applied a committed configuration', () => {
+  it('does not make a node campaign before it has applied a committed configuration (etcd #7280, #12133; raft-rs #221)', () => {
     const core = start();
     const change = {
       ...command(1, 1),

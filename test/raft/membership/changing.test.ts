@@ -129,7 +129,22 @@ describe('joint consensus', () => {
     expect(shape(core.committedConfiguration)).toBe('n1 n4 n5//');
   });
 
-  it('is left by the next leader if the one that entered it is lost', () => {
+  it('elects a new voter that has the longest log, although its promotion is not committed (etcd #12359)', () => {
+    const network = cluster(3, 1);
+    change(network, add('n4'));
+    network.loses = ({ to }) => to === 'n1' || to === 'n2';
+    network.node('n1').core.changeMembers({ ...promote('n4'), demote: ['n3'] });
+    network.settle();
+    network.loses = ({ to }) => to !== 'n4';
+    network.put('n1', 'b');
+    network.node('n1').crash();
+    network.heal();
+    expect(network.electAny().id).toBe('n4');
+    network.tick(4);
+    expect(shape(network.node('n4').core.committedConfiguration)).toBe('n1 n2 n4//n3');
+  });
+
+  it('is left by the next leader if the one that entered it is lost (etcd #12136)', () => {
     const network = cluster(3, 1);
     change(network, add('n4'));
     network.node('n1').core.changeMembers(promote('n4'));
