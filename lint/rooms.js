@@ -24,12 +24,10 @@ export const ROOMS = {
   // A node: the same replica in a process and in the simulator.
   wal: { rooms: 'bytes consensus', files: 'report/engines.ts', packages: 'node:*' },
   replica: { rooms: 'archive bytes consensus raft paxos report resp store trace wal' },
-  // Calls to etcd, as bytes.
-  grpc: {},
   // A node that keeps its data in an etcd cluster. Only the node process loads it, and only for this engine.
   etcd: {
-    rooms: 'archive bytes consensus grpc replica report resp store',
-    packages: 'node:*',
+    rooms: 'archive bytes consensus replica report resp store',
+    packages: 'node:* @grpc/grpc-js',
   },
   sim: {
     rooms: 'consensus raft paxos report resp store trace faults wal replica check',
@@ -63,7 +61,7 @@ export const ROOMS = {
   },
   // It puts load on servers, and knows only their addresses.
   bench: {
-    rooms: 'grpc resp',
+    rooms: 'resp',
     files: 'backend/local/processes/built-file.ts terminal/process/programs.ts terminal/user-error.ts',
     packages: 'node:* hdr-histogram-js',
   },

@@ -40,7 +40,7 @@ const openers = {
     RaftReplica.open({ ...raftSettings(configuration), isSoleSurvivor }, host),
   paxos: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) =>
     PaxosReplica.open({ ...paxosSettings(configuration), isSoleSurvivor }, host),
-  // No other engine needs these modules.
+  // Its client for gRPC is large, and no other engine needs it.
   etcd: async (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) => {
     const { EtcdReplica } = await import('../etcd/etcd-replica.js');
     const replica = new EtcdReplica(await etcdSettings(configuration), host);

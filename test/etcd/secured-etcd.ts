@@ -130,7 +130,7 @@ export class SecuredEtcd {
   }
 }
 
-const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1'];
+export const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1'];
 
 function openssl(...options: readonly string[]): void {
   execFileSync('openssl', options, { stdio: 'pipe' });

@@ -1,22 +1,20 @@
 /** Answers every gRPC call with success, as etcd does, without reading its message. */
 
-import { FrameScanner } from '../../grpc/frame-scanner.js';
+import { type Frame, FrameScanner } from '../protocols/etcd/frame-scanner.js';
 import {
   encodeFrame,
   encodeSettings,
   encodeWindowUpdate,
   FLAG,
   FRAME,
-  type Frame,
   PAYLOAD_BYTES_MAX,
   PREFACE,
   SETTING,
   WINDOW_BYTES_INITIAL,
   WINDOW_BYTES_MAX,
   writeFrameHeader,
-} from '../../grpc/frames.js';
-import { encodeHeaderBlock } from '../../grpc/header-block.js';
-import { withPrefix } from '../../grpc/message-prefix.js';
+} from '../protocols/etcd/frames.js';
+import { encodeHeaderBlock } from '../protocols/etcd/header-block.js';
 import { encodeMessage } from '../protocols/etcd/messages.js';
 import { benchValue, KEY_BYTES } from '../protocols/request-template.js';
 import type { Answerer, Write } from './answerer.js';
@@ -24,18 +22,16 @@ import type { Answerer, Write } from './answerer.js';
 /** The header of an answer of etcd: cluster, member, revision and term. */
 const RESPONSE_HEADER = 'h'.repeat(30);
 /** A message of a Range call has a key and a few bytes around it; one of a Put call is longer. */
-const RANGE_BYTES = withPrefix(encodeMessage([[1, 'k'.repeat(KEY_BYTES)]])).length;
+const RANGE_BYTES = encodeMessage([[1, 'k'.repeat(KEY_BYTES)]]).length;
 const WINDOW_STEP_BYTES = 2 ** 30;
 
 export function etcdAnswerer(valueBytes: number, write: Write): Answerer {
-  const putAnswer = new Answer(withPrefix(encodeMessage([[1, RESPONSE_HEADER]])));
+  const putAnswer = new Answer(encodeMessage([[1, RESPONSE_HEADER]]));
   const getAnswer = new Answer(
-    withPrefix(
-      encodeMessage([
-        [1, RESPONSE_HEADER],
-        [2, benchValue(valueBytes)],
-      ]),
-    ),
+    encodeMessage([
+      [1, RESPONSE_HEADER],
+      [2, benchValue(valueBytes)],
+    ]),
   );
   let answers: Buffer[] = [encodeSettings([[SETTING.initialWindowSize, WINDOW_BYTES_MAX]])];
   answers.push(encodeWindowUpdate(0, WINDOW_BYTES_MAX - WINDOW_BYTES_INITIAL));
@@ -56,7 +52,8 @@ export function etcdAnswerer(valueBytes: number, write: Write): Answerer {
   return (chunk) => {
     const skipped = Math.min(prefaceBytes, chunk.length);
     prefaceBytes -= skipped;
-    scanner.push(chunk.subarray(skipped));
+    const rest = chunk.subarray(skipped);
+    scanner.push(rest, rest.length);
     if (answers.length > 0) write(Buffer.concat(answers));
     answers = [];
   };

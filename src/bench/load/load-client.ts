@@ -61,10 +61,7 @@ export class LoadClient {
     const events: ConversationEvents = {
       write: (bytes) => void socket.write(bytes),
       ready: () => this.ready(),
-      // Once a connection is broken, its calls are counted as lost.
-      answered: (position, error) => {
-        if (this.socket === socket) this.answered(position, error);
-      },
+      answered: (position, error) => this.answered(position, error),
       broken,
     };
     this.timer = setTimeout(() => broken('no answer'), READY_MS_MAX);

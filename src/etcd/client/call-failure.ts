@@ -2,9 +2,16 @@
  * What an error of etcd means: whether anything was done, and what to answer. The texts are those of etcd, because its codes do
  * not distinguish the cases.
  */
-import type { CallError } from '../../grpc/grpc-session.js';
 import type { ErrorText } from '../../resp/error-code.js';
 import { ErrorReply } from '../../resp/reply.js';
+
+export interface CallError {
+  /** A status code of gRPC. */
+  readonly status: number;
+  readonly text: string;
+  /** Whether the member has certainly not seen the call. */
+  readonly isUnsent: boolean;
+}
 
 /** Nothing was done. Another member, or the same one a little later, may carry the call out. */
 interface NotDone {

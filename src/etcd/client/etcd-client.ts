@@ -2,11 +2,10 @@
  * Calls etcd at the preferred member, or at another one while that does not answer. It never repeats a call: only the
  * caller knows whether that is harmless.
  */
-import type { CallError } from '../../grpc/grpc-session.js';
 import type { Host } from '../../replica/host.js';
 import { METHODS, type Method } from '../protocol/messages.js';
 import type { EtcdAccess } from '../settings.js';
-import { type CallFailure, failureOf } from './call-failure.js';
+import { type CallError, type CallFailure, failureOf } from './call-failure.js';
 import { MemberConnection } from './member-connection.js';
 
 /** After a failure, other members are preferred for this long. */

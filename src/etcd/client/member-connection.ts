@@ -1,20 +1,20 @@
 /** A connection to one member of etcd. It is kept up in the background. */
-import { connect as connectPlainly, isIP, type Socket } from 'node:net';
-import { connect as connectSecurely } from 'node:tls';
-import { type CallError, GrpcSession } from '../../grpc/grpc-session.js';
-import { callHeaders } from '../../grpc/header-block.js';
+import { type Channel, connectivityState, Metadata, type StatusObject, status } from '@grpc/grpc-js';
 import type { Method } from '../protocol/messages.js';
 import type { Certificates } from '../settings.js';
+import type { CallError } from './call-failure.js';
+import { openChannel, RECONNECT_MS_MIN } from './open-channel.js';
 
-const RECONNECT_MS_MIN = 50;
-const RECONNECT_MS_MAX = 1000;
+/** The library itself would wait forever for a handshake. */
+const CONNECT_MS_MAX = 20_000;
 /** A member that says nothing for so long gets a new connection. */
 const SILENCE_MS_MAX = 5000;
-/** More than there are methods with a valid token. */
-const HEADERS_MAX = 50;
-const UNREACHABLE: CallError = { status: 14, text: 'there is no connection', isUnsent: true };
-const UNREADABLE: CallError = { status: 13, text: 'the answer cannot be read', isUnsent: false };
-const OVERDUE = { status: 4, text: 'there was no answer in time' };
+/** Serves as a ping: it needs neither a leader nor a user, and an error is an answer, too. */
+const HEALTH_CHECK = '/grpc.health.v1.Health/Check';
+/** How the library reports a call that the member has certainly not seen. */
+const UNSENT = /^(No connection established|Stream refused by server)/;
+const UNREACHABLE: CallError = { status: status.UNAVAILABLE, text: 'there is no connection', isUnsent: true };
+const UNREADABLE: CallError = { status: status.INTERNAL, text: 'the answer cannot be read', isUnsent: false };
 
 export interface CallOptions {
   readonly timeoutMs: number;
@@ -24,165 +24,128 @@ export interface CallOptions {
 }
 
 export class MemberConnection {
-  private readonly url: URL;
-  private readonly headers = new Map<string, Buffer>();
-  private socket: Socket | null = null;
-  /** Also those that the member wants to close, until their last call is answered. */
-  private readonly sockets = new Set<Socket>();
-  /** Null until the member accepts calls, and from when it accepts no more. */
-  private session: GrpcSession | null = null;
-  /** Runs until a new connection accepts calls, and while a member that seems to be silent does not answer a ping. */
-  private silence: NodeJS.Timeout | null = null;
-  private reconnecting: NodeJS.Timeout | null = null;
-  private reconnectMs = RECONNECT_MS_MIN;
-  /** How often something has arrived. */
-  private arrivals = 0;
+  private channel: Channel;
+  /** Those in progress. Closing a channel does not end them. */
+  private readonly calls = new Set<ReturnType<Channel['createCall']>>();
+  /** How many calls have ended before their deadline. */
+  private answers = 0;
+  /** While a member that seems to be silent has not answered a ping. */
+  private isSuspected = false;
   private isClosed = false;
 
   constructor(
     readonly endpoint: string,
     private readonly certificates: Certificates,
   ) {
-    this.url = new URL(endpoint);
+    this.channel = openChannel(endpoint, certificates);
+    this.keepConnected(this.channel);
   }
 
-  /** Whether a call would be sent at once. If not, this starts to connect. */
+  /** Whether a call would be sent at once, to a member that answers. */
   get isReady(): boolean {
-    if (this.socket === null && this.reconnecting === null) this.connect();
-    return this.session !== null && this.silence === null;
+    return !this.isSuspected && this.isConnected;
   }
 
   /** One of the functions is called later. */
   call<Request, Answer>(
     { answer, path, request }: Method<Request, Answer>,
     sent: Request,
-    { needsLeader, timeoutMs, token }: CallOptions,
+    options: CallOptions,
     done: (answer: Answer) => void,
     failed: (error: CallError) => void,
   ): void {
-    const { arrivals, session } = this;
-    if (session === null) {
+    if (!this.isConnected) {
       setImmediate(failed, UNREACHABLE);
       return;
     }
-    const timer = setTimeout(() => {
-      const isUnsent = !session.cancel(stream);
-      if (arrivals === this.arrivals && session === this.session) this.suspect(session);
-      failed({ ...OVERDUE, isUnsent });
-    }, timeoutMs);
-    const stream = session.call(
-      this.headersOf(path, needsLeader, token),
-      request.encode(sent),
-      (message) => {
-        clearTimeout(timer);
-        const decoded = decodedBy(answer, message);
-        if (decoded === null) failed(UNREADABLE);
-        else done(decoded);
-      },
-      (error) => {
-        clearTimeout(timer);
-        failed(error);
-      },
-    );
-    session.flush();
+    const { answers } = this;
+    this.send(path, request.encode(sent), options, (result, message) => {
+      if (result.code !== status.DEADLINE_EXCEEDED) this.answers += 1;
+      else if (answers === this.answers) this.suspect();
+      if (result.code !== status.OK) {
+        failed(errorOf(result));
+        return;
+      }
+      const decoded = message && decodedBy(answer, message);
+      if (decoded === null) failed(UNREADABLE);
+      else done(decoded);
+    });
   }
 
   close(): void {
     this.isClosed = true;
-    if (this.reconnecting !== null) clearTimeout(this.reconnecting);
-    for (const socket of this.sockets) socket.destroy();
+    for (const call of this.calls) call.cancelWithStatus(status.CANCELLED, 'the connection was lost');
+    this.channel.close();
   }
 
-  private connect(): void {
-    if (this.isClosed) return;
-    const socket = this.openSocket();
-    const session = new GrpcSession({
-      write: (bytes) => void socket.write(bytes),
-      ready: () => {
-        this.session = session;
-        this.arrived();
-        this.reconnectMs = RECONNECT_MS_MIN;
+  private get isConnected(): boolean {
+    return this.channel.getConnectivityState(false) === connectivityState.READY;
+  }
+
+  /** Uses the channel directly, because the library's `Client` adds a stack trace and a chain of interceptors to each call. */
+  private send(
+    path: string,
+    request: Buffer,
+    { needsLeader, timeoutMs, token }: CallOptions,
+    ended: (result: StatusObject, message: Buffer | null) => void,
+  ): void {
+    const metadata = new Metadata();
+    if (needsLeader) metadata.set('hasleader', 'true');
+    if (token) metadata.set('token', token);
+    const call = this.channel.createCall(path, Date.now() + timeoutMs, null, null, null);
+    this.calls.add(call);
+    let message: Buffer | null = null;
+    call.start(metadata, {
+      onReceiveMetadata: () => undefined,
+      onReceiveMessage: (received: Buffer) => {
+        message = received;
+        call.startRead();
       },
-      leaving: () => this.lost(socket),
-      finished: () => socket.destroy(),
+      onReceiveStatus: (result) => {
+        this.calls.delete(call);
+        ended(result, message);
+      },
     });
-    this.socket = socket;
-    this.sockets.add(socket);
-    this.awaitArrival(socket);
-    socket.on('data', (bytes) => {
-      if (session === this.session) this.arrived();
-      session.receive(bytes);
-    });
-    socket.on('error', () => socket.destroy());
-    socket.on('close', () => {
-      this.sockets.delete(socket);
-      this.lost(socket);
-      session.end();
-    });
-    session.open();
+    call.startRead();
+    call.sendMessageWithContext({}, request);
+    call.halfClose();
   }
 
-  private openSocket(): Socket {
-    const { hostname, port, protocol } = this.url;
-    const host = hostname.replace(/^\[|\]$/g, '');
-    const isSecure = protocol === 'https:';
-    const address = { host, port: Number(port || (isSecure ? 443 : 80)), noDelay: true };
-    if (!isSecure) return connectPlainly(address);
-    const socket = connectSecurely({
-      ...address,
-      ...this.certificates,
-      ALPNProtocols: ['h2'],
-      // A proxy may serve several names. An address is not a valid name.
-      servername: isIP(host) === 0 ? host : '',
+  /** Left alone, a channel would connect only when a call needs it. */
+  private keepConnected(channel: Channel): void {
+    if (this.isClosed || channel !== this.channel) return;
+    const state = channel.getConnectivityState(true);
+    const deadline =
+      state === connectivityState.READY ? Number.POSITIVE_INFINITY : Date.now() + CONNECT_MS_MAX;
+    channel.watchConnectivityState(state, deadline, (overdue) => {
+      if (overdue) this.replaceChannel();
+      else setTimeout(() => this.keepConnected(channel), RECONNECT_MS_MIN).unref();
     });
-    // Node.js ignores the option of this name for secure connections.
-    return socket.once('connect', () => socket.setNoDelay(true));
-  }
-
-  /** Calls in progress may still be answered. */
-  private lost(socket: Socket): void {
-    if (socket !== this.socket) return;
-    this.socket = null;
-    this.session = null;
-    this.arrived();
-    if (this.isClosed) return;
-    this.reconnecting = setTimeout(() => {
-      this.reconnecting = null;
-      this.connect();
-    }, this.reconnectMs);
-    this.reconnectMs = Math.min(RECONNECT_MS_MAX, 2 * this.reconnectMs);
   }
 
   /** Nothing has arrived since a call was sent that is overdue now. */
-  private suspect(session: GrpcSession): void {
-    if (this.silence !== null || this.socket === null) return;
-    this.awaitArrival(this.socket);
-    session.ping();
+  private suspect(): void {
+    if (!this.isReady) return;
+    this.isSuspected = true;
+    const options = { timeoutMs: SILENCE_MS_MAX, token: null, needsLeader: false };
+    this.send(HEALTH_CHECK, Buffer.alloc(0), options, ({ code }) => {
+      this.isSuspected = false;
+      if (code === status.DEADLINE_EXCEEDED) this.replaceChannel();
+    });
   }
 
-  private awaitArrival(socket: Socket): void {
-    this.silence = setTimeout(() => socket.destroy(), SILENCE_MS_MAX);
+  /** Calls in progress may still be answered. */
+  private replaceChannel(): void {
+    if (this.isClosed) return;
+    this.channel.close();
+    this.channel = openChannel(this.endpoint, this.certificates);
+    this.keepConnected(this.channel);
   }
+}
 
-  private arrived(): void {
-    this.arrivals += 1;
-    if (this.silence === null) return;
-    clearTimeout(this.silence);
-    this.silence = null;
-  }
-
-  private headersOf(path: string, needsLeader: boolean, token: string | null): Buffer {
-    const key = `${path} ${needsLeader} ${token}`;
-    const known = this.headers.get(key);
-    if (known !== undefined) return known;
-    const more: [string, string][] = [];
-    if (needsLeader) more.push(['hasleader', 'true']);
-    if (token) more.push(['token', token]);
-    const made = callHeaders(path, this.url, more);
-    if (this.headers.size === HEADERS_MAX) this.headers.clear();
-    this.headers.set(key, made);
-    return made;
-  }
+function errorOf({ code, details }: StatusObject): CallError {
+  const text = code === status.DEADLINE_EXCEEDED ? 'there was no answer in time' : details;
+  return { status: code, text, isUnsent: code === status.UNAVAILABLE && UNSENT.test(details) };
 }
 
 /** Null if it is not a message of this type. */

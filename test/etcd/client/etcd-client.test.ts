@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { CallFailure } from '../../../src/etcd/client/call-failure.js';
 import { EtcdClient } from '../../../src/etcd/client/etcd-client.js';
 import { METHODS } from '../../../src/etcd/protocol/messages.js';
-import { type ReceivedCall, respond, startServer } from '../../grpc/grpc-server.js';
+import { type ReceivedCall, respond, startServer } from './grpc-server.js';
 
 const EMPTY = Buffer.alloc(0);
 const TOKEN = 'first';

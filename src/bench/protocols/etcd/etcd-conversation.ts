@@ -1,58 +1,109 @@
-/** Calls Put and Range of etcd over gRPC. */
-import { GrpcSession } from '../../../grpc/grpc-session.js';
-import { callHeaders } from '../../../grpc/header-block.js';
+/**
+ * Calls Put and Range of etcd over gRPC, with just enough HTTP/2. The client of Node.js would need more
+ * processor time for a call than the server does.
+ */
 import type { Batch } from '../batch.js';
 import type { Conversation, ConversationEvents, ConversationOptions } from '../conversation.js';
-import { benchValue, RequestTemplate } from '../request-template.js';
-import { encodePut, encodeRange } from './messages.js';
+import { type Frame, FrameScanner } from './frame-scanner.js';
+import {
+  encodeFrame,
+  encodeSettings,
+  encodeWindowUpdate,
+  FLAG,
+  FRAME,
+  PREFACE,
+  SETTING,
+  settingIn,
+  WINDOW_BYTES_INITIAL,
+  WINDOW_BYTES_MAX,
+} from './frames.js';
+import { statusIn } from './header-block.js';
+import { RequestSender } from './request-sender.js';
 
-/** etcd does not look at it. */
-const SERVER = { protocol: 'http:', host: 'localhost' };
-const PUT_HEADERS = callHeaders('/etcdserverpb.KV/Put', SERVER);
-const RANGE_HEADERS = callHeaders('/etcdserverpb.KV/Range', SERVER);
+/** No table for headers, so that each block can be read by itself, and no limit for answers. */
+const SETTINGS = encodeSettings([
+  [SETTING.headerTableSize, 0],
+  [SETTING.initialWindowSize, WINDOW_BYTES_MAX],
+]);
+const NOTHING: Buffer = Buffer.alloc(0);
+const ACKNOWLEDGEMENT = encodeFrame(FRAME.settings, FLAG.acknowledgement, 0, NOTHING);
+/** The window of the connection is opened again after this many bytes. */
+const WINDOW_STEP_BYTES = 2 ** 30;
+const GRPC_OK = '0';
+const NO_ERROR = 0;
 
 export class EtcdConversation implements Conversation {
-  private readonly session: GrpcSession;
-  private readonly put: RequestTemplate;
-  private readonly get = new RequestTemplate(encodeRange);
+  private readonly sender: RequestSender;
+  private readonly scanner = new FrameScanner((frame) => this.received(frame));
+  /** The last headers of a call that succeeded. They are the same for every such call. */
+  private success = NOTHING;
+  private isReady = false;
+  private receivedBytes = 0;
 
   constructor(
-    { valueBytes }: ConversationOptions,
+    { pipeline, valueBytes }: ConversationOptions,
     private readonly events: ConversationEvents,
   ) {
-    const value = benchValue(valueBytes);
-    this.put = new RequestTemplate((key) => encodePut(key, value));
-    this.session = new GrpcSession({
-      write: (bytes) => events.write(bytes),
-      ready: () => events.ready(),
-      leaving: () => events.broken('the server closed the connection'),
-      finished: () => undefined,
-    });
+    this.sender = new RequestSender(pipeline, valueBytes, (bytes) => events.write(bytes));
   }
 
   open(): void {
-    this.session.open();
+    const window = encodeWindowUpdate(0, WINDOW_BYTES_MAX - WINDOW_BYTES_INITIAL);
+    this.events.write(Buffer.concat([PREFACE, SETTINGS, window]));
   }
 
   send(batch: Batch): void {
-    for (let position = 0; position < batch.count; position += 1) this.call(batch, position);
-    this.session.flush();
+    this.sender.send(batch);
   }
 
   receive(bytes: Buffer, length: number): void {
-    // The session keeps parts of answers, and the next read overwrites `bytes`.
-    this.session.receive(Buffer.from(bytes.subarray(0, length)));
+    this.scanner.push(bytes, length);
   }
 
-  private call({ isPut, keys }: Batch, position: number): void {
-    const isPutCall = isPut[position] === 1;
-    const template = isPutCall ? this.put : this.get;
-    template.setKey(keys[position] ?? 0);
-    this.session.call(
-      isPutCall ? PUT_HEADERS : RANGE_HEADERS,
-      template.bytes,
-      () => this.events.answered(position, null),
-      ({ status }) => this.events.answered(position, `gRPC status ${status}`),
-    );
+  private received(frame: Frame): void {
+    const { flags, length, payload, start, stream, type } = frame;
+    if (type === FRAME.data) this.count(length);
+    else if (type === FRAME.headers) {
+      if ((flags & FLAG.endStream) !== 0) this.answered(stream, this.errorIn(frame));
+    } else if (type === FRAME.windowUpdate) this.sender.grow(stream, payload.readUInt32BE(start));
+    else if (type === FRAME.resetStream) {
+      // Without an error, the answer has already arrived, and the server only wants no more of the message.
+      if (payload.readUInt32BE(start) !== NO_ERROR) this.answered(stream, 'stream reset');
+    } else if (type === FRAME.goAway) this.events.broken('the server closed the connection');
+    else if ((flags & FLAG.acknowledgement) !== 0) return;
+    else if (type === FRAME.ping) {
+      const pong = encodeFrame(FRAME.ping, FLAG.acknowledgement, 0, payload.subarray(start, start + length));
+      this.events.write(pong);
+    } else if (type === FRAME.settings) this.configure(frame);
+  }
+
+  private configure({ length, payload, start }: Frame): void {
+    const window = settingIn(payload, start, length, SETTING.initialWindowSize);
+    this.events.write(ACKNOWLEDGEMENT);
+    if (window !== null) this.sender.setStreamWindow(window);
+    if (this.isReady) return;
+    this.isReady = true;
+    this.events.ready();
+  }
+
+  private answered(stream: number, error: string | null): void {
+    this.events.answered(this.sender.positionOf(stream), error);
+  }
+
+  private errorIn({ length, payload, start }: Frame): string | null {
+    const end = start + length;
+    if (payload.compare(this.success, 0, this.success.length, start, end) === 0) return null;
+    const block = payload.subarray(start, end);
+    const status = statusIn(block);
+    if (status !== GRPC_OK) return `gRPC status ${status ?? 'missing'}`;
+    this.success = Buffer.from(block);
+    return null;
+  }
+
+  private count(bytes: number): void {
+    this.receivedBytes += bytes;
+    if (this.receivedBytes < WINDOW_STEP_BYTES) return;
+    this.events.write(encodeWindowUpdate(0, this.receivedBytes));
+    this.receivedBytes = 0;
   }
 }

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { etcdAnswerer } from '../../../../src/bench/answering/etcd-answerer.js';
 import { generateLoad } from '../../../../src/bench/load/load-generator.js';
 import type { LoadResult, LoadTask } from '../../../../src/bench/load/load-task.js';
-import { encodeFrame, encodeSettings, FRAME } from '../../../../src/grpc/frames.js';
+import { encodeFrame, encodeSettings, FRAME } from '../../../../src/bench/protocols/etcd/frames.js';
 
 interface ReceivedCall {
   readonly path: string;

@@ -1,16 +1,5 @@
 /** Frames of HTTP/2 (RFC 9113, section 4), as far as gRPC calls need them. */
 
-/** A frame; its fields are valid only during the call that passes it on. */
-export interface Frame {
-  readonly type: number;
-  readonly flags: number;
-  readonly stream: number;
-  readonly length: number;
-  /** Holds the payload from `start` on. */
-  readonly payload: Buffer;
-  readonly start: number;
-}
-
 export const FRAME = {
   data: 0,
   headers: 1,
@@ -19,17 +8,15 @@ export const FRAME = {
   ping: 6,
   goAway: 7,
   windowUpdate: 8,
-  continuation: 9,
 } as const;
 
-export const FLAG = { acknowledgement: 1, endStream: 1, endHeaders: 4, padded: 8, priority: 32 } as const;
+export const FLAG = { acknowledgement: 1, endStream: 1, endHeaders: 4 } as const;
 
-export const SETTING = { headerTableSize: 1, concurrentStreamsMax: 3, initialWindowSize: 4 } as const;
+export const SETTING = { headerTableSize: 1, initialWindowSize: 4 } as const;
 const SETTING_BYTES = 6;
-const PRIORITY_BYTES = 5;
 
 export const FRAME_HEADER_BYTES = 9;
-/** What every receiver accepts in one frame, and the most that one may send without permission for more. */
+/** What every receiver accepts in one frame. */
 export const PAYLOAD_BYTES_MAX = 16_384;
 export const WINDOW_BYTES_INITIAL = 65_535;
 export const WINDOW_BYTES_MAX = 2 ** 31 - 1;
@@ -55,15 +42,6 @@ export function encodeFrame(type: number, flags: number, stream: number, payload
   const bytes = Buffer.alloc(FRAME_HEADER_BYTES + payload.length);
   bytes.set(payload, writeFrameHeader(bytes, 0, payload.length, type, flags, stream));
   return bytes;
-}
-
-/** The payload of a DATA or HEADERS frame, without the padding and the priority that a server may add (section 6.1). */
-export function contentOf({ flags, length, payload, start, type }: Frame): Buffer {
-  const isPadded = (flags & FLAG.padded) !== 0;
-  const hasPriority = type === FRAME.headers && (flags & FLAG.priority) !== 0;
-  const paddingBytes = isPadded ? (payload[start] ?? 0) : 0;
-  const skippedBytes = (isPadded ? 1 : 0) + (hasPriority ? PRIORITY_BYTES : 0);
-  return payload.subarray(start + skippedBytes, start + length - paddingBytes);
 }
 
 export function encodeSettings(settings: readonly (readonly [name: number, value: number])[]): Buffer {

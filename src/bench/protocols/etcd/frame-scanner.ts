@@ -1,5 +1,16 @@
 /** Cuts a stream of bytes into HTTP/2 frames. Creates nothing for a frame that arrives in one piece. */
-import { FRAME_HEADER_BYTES, type Frame, PAYLOAD_BYTES_MAX } from './frames.js';
+import { FRAME, FRAME_HEADER_BYTES } from './frames.js';
+
+/** A frame; its fields are valid only during the call that passes it on. */
+export interface Frame {
+  readonly type: number;
+  readonly flags: number;
+  readonly stream: number;
+  readonly length: number;
+  /** Holds the payload from `start` on. DATA frames come without their payload. */
+  readonly payload: Buffer;
+  readonly start: number;
+}
 
 const NOTHING: Buffer = Buffer.alloc(0);
 const STREAM_MASK = 0x7fff_ffff;
@@ -20,9 +31,7 @@ export class FrameScanner implements Frame {
 
   constructor(private readonly received: (frame: Frame) => void) {}
 
-  /** Returns false if the bytes are not HTTP/2. There must be no further call then. */
-  push(bytes: Buffer): boolean {
-    const { length } = bytes;
+  push(bytes: Buffer, length: number): void {
     let at = 0;
     while (at < length) {
       if (this.headerBytes < FRAME_HEADER_BYTES) {
@@ -31,16 +40,13 @@ export class FrameScanner implements Frame {
         at += 1;
         if (this.headerBytes < FRAME_HEADER_BYTES) continue;
         this.readHeader();
-        // The text of another protocol looks like a frame of several megabytes.
-        if (this.length > PAYLOAD_BYTES_MAX) return false;
       }
       const end = Math.min(length, at + this.rest);
       this.rest -= end - at;
-      this.keep(bytes, at, end);
+      if (this.type !== FRAME.data) this.keep(bytes, at, end);
       at = end;
       if (this.rest === 0) this.pass();
     }
-    return true;
   }
 
   private readHeader(): void {
