@@ -1,17 +1,19 @@
 /** Gateways keep their promises while members of etcd, and gateways themselves, are killed and paused. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { checkHistory } from '../../src/check/check-history.js';
-import { Load } from '../process/load.js';
+import { afterEach, beforeEach, describe, it } from 'vitest';
+import { HistoryClients } from '../process/history-clients.js';
+import { Load, type ObservedCluster } from '../process/load.js';
 import { Generator } from '../raft/generator.js';
 import { EtcdCluster, hasEtcd } from './etcd-cluster.js';
-import { HistoryClients } from './history-clients.js';
 import { connectTo, portsFor, ready } from './ready-gateways.js';
 
 const ROUNDS = Number(process.env.KILL_ROUNDS ?? 30);
 /** How many acknowledged operations each half of a round waits for. */
 const PROGRESS = 20;
 const ROUNDS_MS_MAX = 1_200_000;
-const CHECK_MS_MAX = 120_000;
+
+function gatewaysOf({ nodes }: EtcdCluster): ObservedCluster {
+  return { members: nodes.map(({ id, port }) => ({ id, host: '127.0.0.1', clientPort: port, peerPort: 0 })) };
+}
 
 describe.skipIf(!hasEtcd)('gateways under faults (needs etcd)', () => {
   let cluster: EtcdCluster;
@@ -32,13 +34,7 @@ describe.skipIf(!hasEtcd)('gateways under faults (needs etcd)', () => {
   it(
     `${ROUNDS} rounds of killing random members lose no acknowledged write`,
     async () => {
-      const members = cluster.nodes.map(({ id, port }) => ({
-        id,
-        host: '127.0.0.1',
-        clientPort: port,
-        peerPort: 0,
-      }));
-      const load = new Load({ members });
+      const load = new Load(gatewaysOf(cluster));
       for (let round = 0; round < ROUNDS; round += 1) {
         const { gateway, member } = generator.pick(cluster.nodes);
         const victims = generator.chance(0.3) ? [member, gateway] : [member];
@@ -61,30 +57,19 @@ describe.skipIf(!hasEtcd)('gateways under faults (needs etcd)', () => {
   it(
     'the history of clients of different gateways is linearizable while members are killed and paused',
     async () => {
-      const clients = new HistoryClients(cluster.nodes, seed);
-      const progress = async (): Promise<void> => {
-        const goal = clients.completed + 3 * PROGRESS;
-        await expect.poll(() => clients.completed, { interval: 20, timeout: 60_000 }).toBeGreaterThan(goal);
-      };
+      const clients = new HistoryClients(gatewaysOf(cluster), 'etcd', seed);
       for (let round = 0; round < ROUNDS; round += 1) {
         const { gateway, member } = generator.pick(cluster.nodes);
         const victim = generator.chance(0.2) ? gateway : member;
         const isPaused = generator.chance(0.5);
         if (isPaused) victim.pause();
         else await victim.kill();
-        await progress();
+        await clients.progress(3 * PROGRESS);
         if (isPaused) victim.resume();
         else victim.start();
-        await progress();
+        await clients.progress(3 * PROGRESS);
       }
-      const operations = await clients.stop();
-      const startedMs = performance.now();
-      const result = checkHistory(operations, {
-        timeMs: CHECK_MS_MAX,
-        elapsedMs: () => performance.now() - startedMs,
-      });
-      console.log(`${operations.length} operations, ${result.tally.unknownOutcomes} of unknown outcome`);
-      expect(result).toMatchObject({ verdict: 'Ok' });
+      await clients.verify();
     },
     ROUNDS_MS_MAX,
   );

@@ -19,7 +19,7 @@ const SHARED_COUNTER = 'counter:shared';
 const KEYS_PER_READ = 500;
 
 /** Its members may change at any time. */
-interface ObservedCluster {
+export interface ObservedCluster {
   readonly members: readonly MemberAddress[];
 }
 

@@ -4,6 +4,7 @@ import { relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { Generator } from '../raft/generator.js';
 import { Cluster } from './cluster.js';
+import { HistoryClients } from './history-clients.js';
 import { Load } from './load.js';
 
 const PROGRESS = 20;
@@ -26,7 +27,7 @@ async function changeAndKill(
 }
 
 test(
-  'a cluster grows from 3 to 7 nodes and shrinks to 3, and loses no acknowledged write',
+  'a cluster grows from 3 to 7 nodes and shrinks to 3, loses no acknowledged write and stays linearizable',
   async () => {
     const seed = Number(process.env.MEMBER_SEED ?? Date.now() % 1_000_000);
     const file = relative(process.cwd(), expect.getState().testPath ?? '');
@@ -34,6 +35,7 @@ test(
     const generator = new Generator(seed);
     const cluster = await Cluster.up({ nodes: 3 });
     const load = new Load(cluster);
+    const clients = new HistoryClients(cluster, 'raft', seed);
     await load.progress(PROGRESS);
     for (const count of ['2', '2']) {
       const victim = generator.chance(0.5) ? (await cluster.leader()).id : generator.pick(cluster.ids);
@@ -47,7 +49,9 @@ test(
       await changeAndKill(cluster, load, victim, 'remove', leaving.join(','));
     }
     expect(cluster.ids).toHaveLength(3);
+    await clients.progress(PROGRESS);
     await load.stop();
+    await clients.verify();
     await cluster.converged();
     for (const id of cluster.ids) await load.verify(await cluster.connect(id));
   },

@@ -1,58 +1,76 @@
-/** Clients of different gateways that use the same few keys, and the history of what they sent and got back. */
+/** Clients of different nodes that use the same few keys, and the history of what they sent and got back. */
+
+import { expect, onTestFinished } from 'vitest';
 import { ClientError } from '../../src/backend/client-error.js';
+import { checkHistory } from '../../src/check/check-history.js';
 import type { HistoryCommand, Operation } from '../../src/check/history.js';
+import { connectToNode } from '../../src/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/client/node-connection.js';
-import { ENGINES } from '../../src/report/engines.js';
+import { ENGINES, type EngineName } from '../../src/report/engines.js';
 import { ErrorReply, type Reply } from '../../src/resp/reply.js';
 import { Random } from '../../src/sim/random.js';
 import { type DrawnCommand, KeyGroup } from '../../src/torture/load/key-group.js';
-import type { EtcdNode } from './etcd-cluster.js';
-import { connectTo } from './ready-gateways.js';
+import type { ObservedCluster } from './load.js';
 
 const GROUPS = 3;
 const CLIENTS_PER_GROUP = 3;
 const KEYS = 3;
-/** Longer than a gateway needs to report that an outcome is unknown. */
+/** Longer than a node needs to report that an outcome is unknown. */
 const ANSWER_MS_MAX = 8000;
+const CHECK_MS_MAX = 120_000;
 const CONNECTION_PAUSE_MS = 20;
 /** These answer the command itself. All other errors promise that nothing was done, but for the unknown outcome. */
 const ANSWERS: ReadonlySet<string | null> = new Set(['ERR', null]);
 
 export class HistoryClients {
-  readonly operations: Operation[] = [];
+  private readonly operations: Operation[] = [];
   private readonly runs: readonly Promise<void>[];
   private isStopping = false;
 
   constructor(
-    private readonly nodes: readonly EtcdNode[],
+    private readonly cluster: ObservedCluster,
+    engine: EngineName,
     seed: number,
   ) {
     this.runs = Array.from({ length: GROUPS }, (_, place) => {
       const random = new Random(seed, `group ${place}`);
-      const group = new KeyGroup({ prefix: `g${place}`, keys: KEYS, traits: ENGINES.etcd, random });
+      const group = new KeyGroup({ prefix: `g${place}`, keys: KEYS, traits: ENGINES[engine], random });
       return Array.from({ length: CLIENTS_PER_GROUP }, (__, number) =>
         this.run(`c${place}.${number}`, number, group),
       );
     }).flat();
+    onTestFinished(() => this.stop());
   }
 
-  /** How many operations are known to have taken effect. */
-  get completed(): number {
+  /** Waits until `more` additional operations have taken effect. */
+  async progress(more: number): Promise<void> {
+    const goal = this.completed + more;
+    await expect.poll(() => this.completed, { timeout: 60_000 }).toBeGreaterThan(goal);
+  }
+
+  /** Stops the clients, and expects their history to be linearizable. */
+  async verify(): Promise<void> {
+    await this.stop();
+    const startedMs = performance.now();
+    const elapsedMs = (): number => performance.now() - startedMs;
+    const result = checkHistory(this.operations, { timeMs: CHECK_MS_MAX, elapsedMs });
+    console.log(`${this.operations.length} operations, ${result.tally.unknownOutcomes} of unknown outcome`);
+    expect(result).toMatchObject({ verdict: 'Ok' });
+  }
+
+  private get completed(): number {
     return this.operations.filter(({ completed }) => completed !== null).length;
   }
 
-  async stop(): Promise<readonly Operation[]> {
+  private async stop(): Promise<void> {
     this.isStopping = true;
     await Promise.all(this.runs);
-    return this.operations;
   }
 
   private async run(client: string, start: number, group: KeyGroup): Promise<void> {
     let connection: NodeConnection | null = null;
     for (let next = start; !this.isStopping; ) {
-      const node = this.nodes[next % this.nodes.length];
-      if (node === undefined) throw new Error('there are no gateways');
-      connection ??= await connectTo(node).catch(() => null);
+      connection ??= await this.connect(next).catch(() => null);
       const isUsable: boolean = connection !== null && (await this.perform(client, connection, group));
       if (isUsable) continue;
       connection?.close();
@@ -63,7 +81,12 @@ export class HistoryClients {
     connection?.close();
   }
 
-  /** Returns whether the client stays with its gateway. */
+  private async connect(next: number): Promise<NodeConnection> {
+    const { members } = this.cluster;
+    return await connectToNode(members[next % members.length]!, { password: null, timeoutMs: ANSWER_MS_MAX });
+  }
+
+  /** Returns whether the client stays with its node. */
   private async perform(client: string, connection: NodeConnection, group: KeyGroup): Promise<boolean> {
     const drawn = group.next(false);
     const { command } = drawn;
