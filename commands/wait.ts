@@ -12,7 +12,7 @@ export default class Wait extends BaseCommand {
   static override summary = 'Wait until a cluster reaches a given state.';
   static override description = `leader: a majority confirms the leader.
 healthy: every node answers, can serve requests, and agrees on the leader.
-converged: healthy, and every node has applied the same log to the same state.
+converged: healthy, and every node has applied the same log to the same state. Writes must have stopped.
 commit>=N: log index N is committed.
 
 A Paxos cluster supports only healthy: every node answers and is connected to every other.

@@ -157,6 +157,16 @@ test('a time-out says why a node does not answer, and what to do', async () => {
   });
 });
 
+test('a time-out of "converged" says that writes have to stop', async () => {
+  const world = new World();
+  onTestFinished(() => world.remove());
+  const { record } = await world.up({ nodes: 1 });
+  const converged = { ...requirementOf(parseCondition('converged'), 'raft'), missing: () => 'n1 is behind' };
+  await expect(waitFor(world.home, record, converged, 500)).rejects.toMatchObject({
+    hint: expect.stringContaining('If clients are still writing, wait for "healthy" instead.'),
+  });
+});
+
 test('a node that is down cannot lead, and the error says how to start it', async () => {
   const world = new World();
   onTestFinished(() => world.remove());

@@ -32,6 +32,8 @@ export interface Requirement {
   readonly sameData?: true;
   /** What a round has to confirm once nothing is missing, since the reports may already be out of date. */
   readonly round?: RoundScope;
+  /** What to do after a time-out, if no node has a problem. */
+  readonly hint?: string;
   /** Null if it holds, else what is missing. */
   readonly missing: (nodes: readonly ObservedNode[], status: ClusterStatus) => string | null;
 }
@@ -58,7 +60,13 @@ function sharedLogRequirement(condition: Condition): Requirement {
     case 'healthy':
       return { name, round: 'every node', missing: missingHealth };
     case 'converged':
-      return { name, sameData: true, round: 'every node', missing: missingConvergence };
+      return {
+        name,
+        sameData: true,
+        round: 'every node',
+        missing: missingConvergence,
+        hint: 'Nodes converge only after the last write. If clients are still writing, wait for "healthy" instead.',
+      };
   }
 }
 
@@ -92,11 +100,16 @@ export async function waitFor(
       throw new UserError(
         'TIMEOUT',
         `Timed out after ${durationText(timeoutMs)} waiting for "${requirement.name}": ${reasons.join('; ')}.`,
-        diagnosis?.hint ?? `See: conclave status${clusterOption(record.name)}`,
+        diagnosis?.hint ?? generalHint(record, requirement),
       );
     }
     await sleep(POLL_MS, undefined, { signal });
   }
+}
+
+function generalHint({ name }: ClusterRecord, { hint }: Requirement): string {
+  const status = `See: conclave status${clusterOption(name)}`;
+  return hint === undefined ? status : `${hint} ${status}`;
 }
 
 /** Gives the nodes until the deadline: a digest of gigabytes takes many seconds. */
