@@ -5,45 +5,44 @@
 import { BenchmarkCluster, timed } from './harness.js';
 import { ServiceGap } from './load/service-gap.js';
 
-async function report(gap: ServiceGap, what: string, work: () => Promise<unknown>): Promise<void> {
-  gap.take();
-  const tookMs = await timed(work);
-  console.log(`${what}: ${Math.round(tookMs)} ms, longest gap ${Math.round(gap.take())} ms`);
-}
+const VICTIMS = ['no node', 'a follower', 'the leader'] as const;
+type Victim = (typeof VICTIMS)[number];
 
-async function kill(cluster: BenchmarkCluster, which: 'leader' | 'follower'): Promise<string> {
+/** Adds or removes two nodes. The step to 3 nodes removes the leader. */
+async function resize(
+  cluster: BenchmarkCluster,
+  gap: ServiceGap,
+  size: number,
+  victim: Victim,
+): Promise<void> {
+  const { members } = cluster;
   const leader = await cluster.leader();
-  const follower = cluster.members.find(({ id }) => id !== leader.id);
-  const victim = which === 'leader' || follower === undefined ? leader : await cluster.status(follower);
-  process.kill(victim.pid, 'SIGKILL');
-  return victim.id;
+  const followers = members.filter(({ id }) => id !== leader.id);
+  const killed = { 'no node': null, 'a follower': await cluster.status(followers[0]!), 'the leader': leader }[
+    victim
+  ];
+  const leaving = (size === 3 ? [...followers, leader] : followers).slice(-2).map(({ id }) => id);
+  const words = size > members.length ? ['add', '2'] : ['remove', leaving.join(',')];
+  gap.take();
+  const change = timed(() => cluster.conclave('node', ...words, '--timeout', '60s'));
+  if (killed !== null) process.kill(killed.pid, 'SIGKILL');
+  const tookMs = Math.round(await change);
+  console.log(
+    `  from ${members.length} to ${size} nodes: ${tookMs} ms, longest gap ${Math.round(gap.take())} ms`,
+  );
+  await cluster.conclave('node', 'start', 'all');
+  await cluster.conclave('wait', '--for', 'healthy');
 }
 
-await BenchmarkCluster.run(async (cluster) => {
-  await cluster.conclave('up', '--nodes', '3');
-  const gap = new ServiceGap(cluster);
-  await report(gap, 'from 3 to 5 nodes', () => cluster.conclave('node', 'add', '2'));
-  await report(gap, 'from 5 to 7 nodes', () => cluster.conclave('node', 'add', '2'));
-  await report(gap, 'from 7 to 5 nodes', () => cluster.conclave('node', 'remove', 'n6,n7'));
-  await report(gap, 'from 5 to 3 nodes, one of them the leader', async () => {
-    const { id } = await cluster.leader();
-    const other = cluster.members.find((member) => member.id !== id)?.id;
-    await cluster.conclave('node', 'remove', `${id},${other}`);
-  });
-  for (const victim of ['follower', 'leader'] as const) {
-    for (const words of [
-      ['add', '2'],
-      ['remove', 'minority'],
-    ]) {
-      let killed = '';
-      await report(gap, `node ${words.join(' ')}, ${victim} killed meanwhile`, async () => {
-        const change = cluster.conclave('node', ...words, '--timeout', '60s');
-        killed = await kill(cluster, victim);
-        await change;
-      });
-      if (cluster.members.some(({ id }) => id === killed)) await cluster.conclave('node', 'start', killed);
-      await cluster.conclave('wait', '--for', 'converged');
+for (const victim of VICTIMS) {
+  console.log(`${victim} is killed in each step`);
+  await BenchmarkCluster.run(async (cluster) => {
+    await cluster.conclave('up', '--nodes', '3');
+    const gap = new ServiceGap(cluster);
+    try {
+      for (const size of [5, 7, 5, 3]) await resize(cluster, gap, size, victim);
+    } finally {
+      await gap.stop();
     }
-  }
-  await gap.stop();
-});
+  });
+}
