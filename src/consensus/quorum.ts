@@ -15,8 +15,20 @@ export function majorityOf(voterCount: number): number {
  */
 export function majorityValue(voters: readonly NodeId[], reachedBy: (voter: NodeId) => number): number {
   if (voters.length === 0) return Number.POSITIVE_INFINITY;
-  const values = voters.map(reachedBy).sort((left, right) => right - left);
-  return values[majorityOf(voters.length) - 1] ?? Number.NEGATIVE_INFINITY;
+  const values = voters.map(reachedBy);
+  const majority = majorityOf(voters.length);
+  // For so few voters, counting is faster than sorting.
+  let largest = Number.NEGATIVE_INFINITY;
+  for (const value of values) {
+    if (value > largest && countAtLeast(values, value) >= majority) largest = value;
+  }
+  return largest;
+}
+
+function countAtLeast(values: readonly number[], least: number): number {
+  let count = 0;
+  for (const value of values) if (value >= least) count += 1;
+  return count;
 }
 
 /** The largest value that a quorum has reached: in a joint configuration, a majority of both sets. */

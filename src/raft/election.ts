@@ -58,7 +58,9 @@ export function handleRequestVote(state: RaftState, message: RequestVote): void 
   const term = state.currentTerm;
   state.events.push({ type: 'voteAnswered', term, candidate: from, preVote, granted, reason });
   const response: RequestVoteResponse = {
-    ...state.addressed(from),
+    groupId: state.options.groupId,
+    from: state.id,
+    to: from,
     term: granted ? message.term : term,
     type: 'requestVoteResponse',
     preVote,
@@ -154,7 +156,9 @@ function isUpToDate(state: RaftState, message: RequestVote): boolean {
 
 function askForVote(state: RaftState, voter: NodeId, preVote: boolean, leadershipTransfer: boolean): void {
   const request: RequestVote = {
-    ...state.addressed(voter),
+    groupId: state.options.groupId,
+    from: state.id,
+    to: voter,
     term: state.currentTerm + (preVote ? 1 : 0),
     type: 'requestVote',
     preVote,
@@ -170,7 +174,9 @@ function askForVote(state: RaftState, voter: NodeId, preVote: boolean, leadershi
 function voteForItself(state: RaftState, preVote: boolean): void {
   const term = state.currentTerm + (preVote ? 1 : 0);
   const vote: RequestVoteResponse = {
-    ...state.addressed(state.id),
+    groupId: state.options.groupId,
+    from: state.id,
+    to: state.id,
     term,
     type: 'requestVoteResponse',
     preVote,

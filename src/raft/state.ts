@@ -150,7 +150,7 @@ export class RaftState {
     return this.log.termAt(this.commitIndex) === this.currentTerm;
   }
 
-  /** The fields that every message carries. */
+  /** The fields that every message carries. Do not spread them into frequent messages: V8 makes such objects slow. */
   addressed(to: NodeId): { groupId: number; from: NodeId; to: NodeId; term: Term } {
     return { groupId: this.options.groupId, from: this.id, to, term: this.currentTerm };
   }

@@ -51,7 +51,7 @@ export interface NetworkObserver {
 export class Network {
   private readonly faults = new Set<LinkFault>();
   /** The links under the current faults, by sender and receiver. */
-  private readonly links = new Map<string, FaultyLink>();
+  private readonly links = new Map<NodeId, Map<NodeId, FaultyLink>>();
   private readonly clogged: Transmission[] = [];
   private count = 0;
 
@@ -97,13 +97,13 @@ export class Network {
   }
 
   private link(from: NodeId, to: NodeId): FaultyLink {
-    const name = `${from}>${to}`;
-    const known = this.links.get(name);
+    const outgoing = this.links.get(from) ?? new Map<NodeId, FaultyLink>();
+    const known = outgoing.get(to);
     if (known !== undefined) return known;
     const { latency, random } = this;
     const rules = [...this.faults].flatMap((fault) => (fault.concerns(from, to) ? (fault.rules ?? []) : []));
     const link = new FaultyLink(rules, random.next, () => random.between(latency.minMs, latency.maxMs));
-    this.links.set(name, link);
+    this.links.set(from, outgoing.set(to, link));
     return link;
   }
 

@@ -185,7 +185,7 @@ class Simulation {
   }
 
   private send(from: NodeId, to: NodeId, message: ReplicaMessage): boolean {
-    if (this.byId.get(to)?.replica === undefined || this.byId.get(to)?.replica === null) return false;
+    if ((this.byId.get(to)?.replica ?? null) === null) return false;
     this.network.send(from, to, message);
     return true;
   }

@@ -107,8 +107,12 @@ function answer(
 ): void {
   const type = 'installSnapshotResponse';
   const recovering = recoveringIncarnation(state);
+  const { groupId, from, term } = state.addressed(to);
   state.sendWhenDurable({
-    ...state.addressed(to),
+    groupId,
+    from,
+    to,
+    term,
     type,
     snapshotIndex,
     receivedBytes,

@@ -61,5 +61,6 @@ function sendChunk(
   const { data, done, totalBytes } = chunk;
   sending.waitedTicks = 0;
   sending.totalBytes = totalBytes;
-  state.send({ ...state.addressed(progress.id), type: 'installSnapshot', metadata, offset, data, done });
+  const { groupId, from, to, term } = state.addressed(progress.id);
+  state.send({ groupId, from, to, term, type: 'installSnapshot', metadata, offset, data, done });
 }

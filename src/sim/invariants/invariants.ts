@@ -38,12 +38,15 @@ export class InvariantWatch {
   private readonly committed = new Map<LogIndex, Committed>();
   private readonly configurations: LoggedConfigurations;
   private readonly watches: readonly Watch[];
+  /** The few that look at every message. */
+  private readonly messageWatches: readonly Watch[];
 
   /** `founders`: the voters at the start. */
   constructor(founders: readonly NodeId[]) {
     this.configurations = new LoggedConfigurations(newConfiguration(founders));
     const { committed, configurations } = this;
     this.watches = invariants.map((invariant) => invariant.watch({ configurations, committed }));
+    this.messageWatches = this.watches.filter((watch) => watch.sent !== undefined);
   }
 
   /** The number of committed entries. */
@@ -62,7 +65,7 @@ export class InvariantWatch {
 
   /** Throws `ViolationError`. */
   sent(message: RaftMessage, core: RaftCore): void {
-    for (const watch of this.watches) watch.sent?.(message, core);
+    for (const watch of this.messageWatches) watch.sent?.(message, core);
   }
 
   damaged(node: NodeId): void {

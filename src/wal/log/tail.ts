@@ -131,15 +131,13 @@ function laterBatch({ header, bytes, end }: NewestSegment): number | null {
   return null;
 }
 
-/** The position after the last nonzero byte. */
+const ZEROS = Buffer.alloc(2 ** 16);
+
+/** The position after the last nonzero byte. Skips zeros in blocks, each size half of the one before. */
 function usedBytes(bytes: Buffer): number {
-  const zeros = Buffer.alloc(65_536);
   let end = bytes.length;
-  while (end > 0) {
-    const start = Math.max(end - zeros.length, 0);
-    if (bytes.compare(zeros, 0, end - start, start, end) !== 0) break;
-    end = start;
+  for (let length = ZEROS.length; length >= 1; length /= 2) {
+    while (end >= length && bytes.compare(ZEROS, 0, length, end - length, end) === 0) end -= length;
   }
-  while (end > 0 && bytes[end - 1] === 0) end -= 1;
   return end;
 }
