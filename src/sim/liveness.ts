@@ -2,7 +2,7 @@
  * Checks liveness once all faults are over and every node runs: a write must succeed within a bound, and all
  * state machines must become equal.
  */
-import { isQuorum } from '../consensus/quorum.js';
+import { isQuorum, isVoter } from '../consensus/quorum.js';
 import type { NodeId } from '../consensus/types.js';
 import { ErrorReply } from '../resp/reply.js';
 import type { Clients } from './clients.js';
@@ -58,7 +58,8 @@ export class Liveness {
       if (this.over) return;
       // A disk operation that was in progress when the last fault ended may still fail and end its node.
       for (const node of this.nodes) node.start();
-      acceptHarmlessLosses(this.engine.membersAmong(this.nodes));
+      const members = new Set([...this.engine.membersAmong(this.nodes), ...votersOfNewestLog(this.nodes)]);
+      acceptHarmlessLosses([...members]);
       if (this.written && this.clients.isIdle && this.hasRecovered()) this.over = true;
       else if (this.queue.nowMs < this.deadlineMs) this.lookAgain();
       else this.tooLate();
@@ -89,6 +90,14 @@ export class Liveness {
     this.over = true;
     this.violated(error);
   }
+}
+
+/** After all nodes have restarted, none knows which changes of the members are committed until there is a leader. */
+function votersOfNewestLog(nodes: readonly SimulatedNode[]): readonly SimulatedNode[] {
+  const [newest] = nodes
+    .flatMap(({ raft }) => raft?.core ?? [])
+    .sort((one, other) => other.lastLogTerm - one.lastLogTerm || other.lastLogIndex - one.lastLogIndex);
+  return newest === undefined ? [] : nodes.filter(({ id }) => isVoter(newest.configuration, id));
 }
 
 /**

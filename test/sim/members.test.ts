@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { OK } from '../../src/resp/reply.js';
 import { drawPlan } from '../../src/sim/draw-plan.js';
+import { faultKinds } from '../../src/sim/faults/fault-kinds.js';
 import { leavingOf } from '../../src/sim/faults/members.js';
 import type { Plan } from '../../src/sim/plan.js';
 import { simulate } from '../../src/sim/simulation.js';
@@ -68,6 +69,14 @@ it('under Paxos, members join and are removed, and keep their vote instead of be
   );
   expect(new Set(amounts.flat())).toEqual(new Set(['kept', 'removed', 'removed and stopped']));
 });
+
+it.each([9, 397, 888, 1091])(
+  'after a power loss of all nodes, the operator confirms the torn logs of members that joined later (seed %i)',
+  async (seed) => {
+    const { violation } = await simulate(drawPlan(seed, { faults: [...faultKinds.keys()] }));
+    expect(violation).toBeNull();
+  },
+);
 
 it('plans add, remove and demote members, and never bring back a removed one', () => {
   const plans = Array.from({ length: 200 }, (_, seed) => drawPlan(seed, { faults: ['members'] }));
