@@ -12,6 +12,7 @@ import {
   METHODS,
   OPERATIONS_MAX,
   type OperationAnswer,
+  type RangeAnswer,
   type TransactionAnswer,
 } from '../protocol/messages.js';
 
@@ -22,6 +23,8 @@ const ATTEMPT_MS_MAX = 1000;
 const RETRY_MS = 20;
 /** Further requests wait, and share the next call. */
 const CALLS_MAX = 8;
+
+type ReadAnswer = Pick<TransactionAnswer, 'answers' | 'header'>;
 
 interface ReadRequest {
   readonly names: readonly string[];
@@ -109,7 +112,7 @@ export class KeyReader {
     names: readonly string[],
     revision: number,
     requests: readonly ReadRequest[],
-    done: (answer: TransactionAnswer) => void,
+    done: (answer: ReadAnswer) => void,
   ): void {
     const { mayBeStale, timeoutMs } = this.options;
     this.calls += 1;
@@ -117,20 +120,23 @@ export class KeyReader {
       this.calls -= 1;
       this.options.wake();
     };
+    const answered = (answer: ReadAnswer): void => {
+      end();
+      done(answer);
+    };
+    const failed = (failure: CallFailure): void => {
+      end();
+      this.failed(requests, failure);
+    };
+    const options = { timeoutMs: Math.min(timeoutMs, ATTEMPT_MS_MAX), mayBeStale };
     const success = names.map((key) => ({ range: { key, revision, serializable: mayBeStale } }));
-    this.client.call(
-      METHODS.transaction,
-      { success },
-      { timeoutMs: Math.min(timeoutMs, ATTEMPT_MS_MAX), mayBeStale },
-      (answer) => {
-        end();
-        done(answer);
-      },
-      (failure) => {
-        end();
-        this.failed(requests, failure);
-      },
-    );
+    const [only, another] = success;
+    if (only !== undefined && another === undefined) {
+      // For a single key, a transaction only costs time.
+      const found = (range: RangeAnswer): void =>
+        answered({ header: range.header, answers: [{ range, transaction: null }] });
+      this.client.call(METHODS.range, only.range, options, found, failed);
+    } else this.client.call(METHODS.transaction, { success }, options, answered, failed);
   }
 
   /** Reading again is harmless, at another member if this one does not answer. */
