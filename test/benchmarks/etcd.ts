@@ -11,7 +11,7 @@ import { connectToNode } from '../../src/client/connect-to-node.js';
 import { nodeReport } from '../../src/client/node-report.js';
 import type { EtcdReport } from '../../src/report/etcd-report.js';
 import { EtcdCluster, type EtcdNode } from '../etcd/etcd-cluster.js';
-import { requireProgram } from './harness.js';
+import { median, requireProgram } from './harness.js';
 
 const ROUNDS = 3;
 const START_MS_MAX = 30_000;
@@ -110,8 +110,4 @@ function systemAt(name: string, protocol: 'redis' | 'etcd', port: number): Syste
     target: async () => ({ protocol, servers, isSpread: false, password: null }),
     usage: async () => ({ nodes: [], replication: null }),
   };
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((one, other) => one - other)[Math.floor(values.length / 2)] ?? 0;
 }

@@ -6,6 +6,7 @@ import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import type { ClusterRecord } from '../../src/backend/local/registry/cluster-record.js';
 import { Home } from '../../src/backend/local/registry/home.js';
 import { connectToNode } from '../../src/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/client/node-connection.js';
@@ -51,10 +52,8 @@ export class BenchmarkCluster {
     return program(process.execPath, [RUN, ...args], { ...process.env, CONCLAVE_HOME: this.home.folder });
   }
 
-  get members(): readonly MemberAddress[] {
-    const record: { members: readonly MemberAddress[] } = JSON.parse(
-      readFileSync(this.home.recordFile(CLUSTER), 'utf8'),
-    );
+  get members(): ClusterRecord['members'] {
+    const record: ClusterRecord = JSON.parse(readFileSync(this.home.recordFile(CLUSTER), 'utf8'));
     return record.members;
   }
 
