@@ -4,7 +4,6 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { newConfiguration } from '../consensus/configuration.js';
 import type { Configuration } from '../consensus/types.js';
-import { useFastBinding } from '../etcd/client/fast-binding.js';
 import type { Host } from '../replica/host.js';
 import type { NodeReplica } from '../replica/node-replica.js';
 import { PaxosReplica } from '../replica/paxos/paxos-replica.js';
@@ -45,7 +44,6 @@ const openers = {
   // Its client for gRPC is large, and no other engine needs it.
   etcd: async (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) => {
     const { EtcdReplica } = await import('../etcd/etcd-replica.js');
-    useFastBinding();
     const replica = new EtcdReplica(await etcdSettings(configuration), host);
     // etcd was started to continue alone (see `force-new-cluster`). Once it answers, it has saved that.
     if (isSoleSurvivor) await replica.untilEtcdAnswers();
