@@ -77,7 +77,7 @@ function forbidden(path, targets, packages) {
   const name = roomOf(path);
   const room = ROOMS[name];
   if (room === undefined) return [`${path}: the room ${name} is not in lint/rooms.js`];
-  const rooms = [name, ...words(room.rooms)];
+  const rooms = [name, 'versions', ...words(room.rooms)];
   const files = words(room.files).map((file) => `src/${file}`);
   return [
     ...targets.filter((target) => !rooms.includes(roomOf(target)) && !files.includes(target)),

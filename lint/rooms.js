@@ -4,6 +4,9 @@
  * chance but what they are handed, so that the node, the simulator and a replay run the same code.
  */
 export const ROOMS = {
+  // The versions of all formats. Every room may import it.
+  versions: {},
+
   // The protocols, and what they share. They never know each other.
   bytes: {},
   consensus: {},

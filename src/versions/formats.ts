@@ -1,0 +1,32 @@
+/**
+ * The version of everything that conclave stores or sends to its peers. Each version listed here is the one that is written;
+ * every earlier one is still read. Raise it if the previous release would misread the new data, and keep data of the old
+ * version in `test/compatibility`. An optional field that the previous release can safely ignore needs no new version.
+ */
+
+interface Format {
+  readonly version: number;
+  /** The name in messages and in docs/UPGRADING.md. */
+  readonly title: string;
+  /** The error code for data of a newer version. */
+  readonly code: string;
+}
+
+export const FORMATS = {
+  log: { version: 1, title: 'log segment', code: 'DATA_TOO_NEW' },
+  durableMark: { version: 2, title: 'durable mark', code: 'DATA_TOO_NEW' },
+  snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW' },
+  store: { version: 1, title: 'Raft store', code: 'DATA_TOO_NEW' },
+  registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW' },
+  cluster: { version: 1, title: 'cluster record', code: 'HOME_TOO_NEW' },
+  node: { version: 1, title: 'node configuration', code: 'HOME_TOO_NEW' },
+  fault: { version: 1, title: 'fault', code: 'HOME_TOO_NEW' },
+  settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
+  backup: { version: 1, title: 'backup', code: 'BACKUP_TOO_NEW' },
+  ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
+  plan: { version: 1, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
+  run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
+  peerProtocol: { version: 2, title: 'peer protocol', code: 'PEER_TOO_NEW' },
+} as const satisfies Record<string, Format>;
+
+export type FormatName = keyof typeof FORMATS;
