@@ -9,8 +9,6 @@ import { join, parse } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { licensesOf } from './licenses.js';
-import { bundleOclif } from './oclif-library.js';
-import { pluginCommands } from './plugins.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const commands = readdirSync(join(root, 'commands'), { recursive: true })
@@ -23,7 +21,6 @@ const INPUT = {
   platform: 'node',
   // Only developers need these: Ink loads the first if DEV is set, oclif the second for plugins in TypeScript.
   external: ['./devtools.js', 'typescript'],
-  resolve: { alias: { 'node:process': join(root, 'bin', 'process.cjs') } },
   // The development build of React runs extra checks and keeps every measurement in memory.
   transform: { define: { 'process.env.NODE_ENV': '"production"' } },
   checks: { eval: false },
@@ -76,7 +73,6 @@ const cli = {
   'bench-worker': 'src/bench/load/worker.ts',
   'bench-answering-server': 'src/bench/answering/server.ts',
   ...Object.fromEntries(commands.map((name) => [`commands/${name}`, `commands/${name}.ts`])),
-  ...Object.fromEntries([...pluginCommands.values()].map(({ bundle, source }) => [bundle, source])),
 };
 /** One file for all that many commands share, since opening a file takes longer than parsing a few unused functions. */
 const FEWER_FILES = { codeSplitting: { groups: [{ name: 'common', minShareCount: 12 }] } };
@@ -90,15 +86,13 @@ const pageStyle = {
   },
 };
 
-const oclif = await bundleOclif(root, INPUT, SMALLER);
 const libraries = [
   { index: 'src/library/index.ts' },
   { raft: 'src/raft/index.ts' },
   { ring: 'src/ring/index.ts' },
 ];
 const modules = [
-  ...oclif.modules,
-  ...(await bundle('cli', [cli], { ...SMALLER, ...FEWER_FILES }, [oclif.plugin])),
+  ...(await bundle('cli', [cli], { ...SMALLER, ...FEWER_FILES })),
   ...(await bundle('node', [{ main: 'src/node/main.ts' }], SMALLER)),
   ...(await bundle('library', libraries, { codeSplitting: false })),
 ];

@@ -1,6 +1,12 @@
 #!/usr/bin/env node
-import { execute } from '../dist/cli/execute.js';
+import module from 'node:module';
+import { requireNode, TO_RUN } from './node-version.js';
 import { leaveDeletedFolder } from './working-directory.js';
 
+requireNode(process, TO_RUN);
 leaveDeletedFolder(process);
+// Node.js has it since 22.8.
+module.enableCompileCache?.();
+// Imported late, because an old Node.js cannot load it.
+const { execute } = await import('../dist/cli/execute.js');
 await execute({ dir: import.meta.url });

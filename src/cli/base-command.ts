@@ -51,9 +51,16 @@ export abstract class BaseCommand extends Command {
   protected context: CommandContext = processContext;
 
   /** Runs the command in another context than its own process. Returns what `--json` would print. */
-  runWithin(context: CommandContext): Promise<unknown> {
+  async runWithin(context: CommandContext): Promise<unknown> {
     this.context = context;
-    return this._run();
+    try {
+      await this.init();
+      const result = await this.run();
+      if (result && this.jsonEnabled()) this.logJson(result);
+      return result;
+    } catch (error) {
+      return await this.catch(error as Error);
+    }
   }
 
   protected get clusters(): Clusters {

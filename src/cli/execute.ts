@@ -1,15 +1,18 @@
 /** Runs the command line; called by bin/run.js. */
+import { fileURLToPath } from 'node:url';
 import { execute as executeCommand } from '@oclif/core/execute';
+import { settings } from '@oclif/core/settings';
 import { guardStandardStreams, isReported, writeLastWords } from '../terminal/process/standard-streams.js';
 import { describeError, formatReport } from './error-report.js';
-import { rootPlugin } from './root-plugin.js';
 
 /** `dir`: the URL of bin/run.js. */
 export async function execute(options: { readonly dir: string }): Promise<void> {
   guardStandardStreams();
   process.on('uncaughtException', endByBug);
-  const plugin = rootPlugin(new URL('..', options.dir));
-  await executeCommand({ loadOptions: { root: plugin.root, plugins: new Map([[plugin.name, plugin]]) } });
+  // The commands are built already, whatever NODE_ENV says.
+  settings.enableAutoTranspile = false;
+  const root = fileURLToPath(new URL('..', options.dir));
+  await executeCommand({ loadOptions: { root, devPlugins: false, userPlugins: false } });
 }
 
 /** Reports uncaught errors like all others. */

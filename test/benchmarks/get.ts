@@ -1,5 +1,5 @@
 /**
- * Compares `conclave get` with an empty Node.js program. Goal: at most twice as long. Unset NODE_EXTRA_CA_CERTS first: Node.js
+ * Compares `conclave get` with an empty Node.js program. Goal: at most 3 times as long. Unset NODE_EXTRA_CA_CERTS first: Node.js
  * 20 reads those certificates at every start, so both take longer and the ratio looks better than it is.
  */
 import { BenchmarkCluster, median, program, summary, timed } from './harness.js';

@@ -4,7 +4,6 @@ import { join, parse } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from '@oclif/core/command';
 import { Config } from '@oclif/core/config';
-import type ConfigList from '../../commands/config/list.js';
 import packageJson from '../../package.json' with { type: 'json' };
 import type { Clusters } from '../../src/backend/clusters.js';
 import { LocalClusters } from '../../src/backend/local/local-clusters.js';
@@ -101,17 +100,13 @@ async function loadCommand(file: string): Promise<Command.Loadable> {
   const { dir, name } = parse(file);
   command.id = [...dir.split('/').filter((topic) => topic !== ''), name].join(':');
   const flags = named({ ...BaseCommand.baseFlags, ...command.flags });
-  // Otherwise, oclif prints a warning for each command that fails before it parses its flags.
-  class Parsed extends (command as unknown as typeof ConfigList) {
-    override parsed = true;
-  }
   const { description, examples, id, summary } = command;
   const args = named(command.args);
   const { needsProcess } = command as unknown as typeof BaseCommand;
   return {
     ...{ args, description, examples, id, summary, flags, needsProcess },
     ...{ pluginName: packageJson.name, aliases: [], hiddenAliases: [], hidden: false },
-    load: async () => Parsed,
+    load: async () => command,
   } as unknown as Command.Loadable;
 }
 

@@ -46,7 +46,9 @@ test('it reports what the cluster did, and deletes its keys', async () => {
 test('Ctrl-C ends everything that it started', async () => {
   const folder = temporaryFolder();
   const args = ['bench', '--time', '10m', '--against', 'redis,etcd'];
-  const { child, outcome } = conclave.start(args, { env: { TMPDIR: folder } });
+  const { child, outcome } = conclave.start(args, {
+    env: { TMPDIR: folder, NODE_DISABLE_COMPILE_CACHE: '1' },
+  });
   const scan = (): Promise<string> => conclave.output('scan', 'bench:0', '--limit', '1');
   await expect.poll(scan, { timeout: 60_000 }).not.toBe('');
   child.kill('SIGINT');

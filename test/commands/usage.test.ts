@@ -16,7 +16,6 @@ beforeAll(() => {
 afterAll(() => conclave.remove());
 
 interface ManifestCommand {
-  readonly pluginName: string;
   readonly examples: readonly string[];
   readonly flags: Readonly<Record<string, unknown>>;
   readonly args: Readonly<Record<string, unknown>>;
@@ -26,10 +25,7 @@ const manifest: { readonly commands: Readonly<Record<string, ManifestCommand>> }
   readFileSync(new URL('../../oclif.manifest.json', import.meta.url), 'utf8'),
 );
 
-/** Without those of oclif's plugins. */
-const ownCommands = Object.entries(manifest.commands).filter(
-  ([, command]) => command.pluginName === 'conclave',
-);
+const ownCommands = Object.entries(manifest.commands);
 
 test('every command has a summary, a description and examples, and describes its flags', () => {
   expect(ownCommands).not.toHaveLength(0);

@@ -76,11 +76,6 @@ test('every file that runs is packed, and every package that it imports is a dep
   expect(commands.length).toBeGreaterThan(20);
 });
 
-test('oclif is packed, without the code that was compiled for this machine', () => {
-  const files = [...packed].filter((file) => file.startsWith('dist/cli/oclif-'));
-  expect(files).toEqual([expect.stringMatching(/\.cjs$/)]);
-});
-
 test('types, licences, styles and the manifest of the commands are packed', () => {
   const types = (libraries as { types: string }[]).map((entry) => posix.normalize(entry.types));
   const others = [

@@ -71,13 +71,13 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** The nodes inherit the environment of the command that starts them, which here is this process. */
 async function startCounted(): Promise<Cluster> {
-  const before = process.env.NODE_OPTIONS ?? '';
+  const before = process.env.CONCLAVE_NODE_OPTIONS ?? '';
   process.env.ALLOCATIONS_FOLDER = folder;
-  process.env.NODE_OPTIONS = `${before} --import=${PRELOAD}`;
+  process.env.CONCLAVE_NODE_OPTIONS = `${before} --import=${PRELOAD}`;
   try {
     return await Cluster.up({ nodes: 3 });
   } finally {
-    process.env.NODE_OPTIONS = before;
+    process.env.CONCLAVE_NODE_OPTIONS = before;
     delete process.env.ALLOCATIONS_FOLDER;
   }
 }

@@ -6,6 +6,7 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { builtFile } from '../processes/built-file.js';
+import { ownEnvironment } from '../processes/own-environment.js';
 import { identityOf, type ProcessIdentity } from '../processes/process-identity.js';
 import type { Home } from '../registry/home.js';
 
@@ -27,6 +28,7 @@ export class OwnerWatch {
       stdio: ['pipe', 'ignore', 'ignore'],
       // Not the user's working directory, which must stay removable.
       cwd: '/',
+      env: ownEnvironment(),
     });
     this.shell.unref();
     for (const part of [this.shell, this.shell.stdin]) part.on('error', () => undefined);
@@ -40,6 +42,8 @@ export class OwnerWatch {
 
   /** Call it once the cluster is removed. */
   end(): void {
+    // A thread that ended before the shell would leave it behind as a zombie.
+    this.shell.ref();
     this.shell.stdin.end('removed\n');
   }
 }

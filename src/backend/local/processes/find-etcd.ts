@@ -10,6 +10,6 @@ export function findEtcd(given: string | undefined, environment: NodeJS.ProcessE
   throw new UserError(
     'ETCD_NOT_FOUND',
     program === null ? 'etcd is not installed.' : `${program} is not a program that you may run.`,
-    'Install it (Debian and Ubuntu: apt install etcd-server; macOS: brew install etcd), or give its path with --etcd-binary.',
+    'Install it (Debian and Ubuntu: apt install etcd-server; macOS: brew install etcd), or add its folder to PATH. "conclave up" also takes its path, as --etcd-binary.',
   );
 }

@@ -8,6 +8,7 @@ import type { Home } from '../registry/home.js';
 import { builtFile } from './built-file.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 import { writeNodeConfiguration, writeNodeProcess } from './node-files.js';
+import { ownEnvironment } from './own-environment.js';
 import { identityOf, type ProcessIdentity } from './process-identity.js';
 
 /**
@@ -88,6 +89,7 @@ function launchNode(context: ClusterContext, record: ClusterRecord, id: string):
         // Not the user's working directory, which must stay removable.
         cwd: dirname(logFile),
         env: {
+          ...ownEnvironment(),
           GLIBC_TUNABLES: process.env.GLIBC_TUNABLES ?? ALLOCATOR_SETTINGS,
           // Only gateways to etcd elsewhere use TLS. Reading certificates takes longer than all else at the start of a node.
           ...(record.attached === undefined ? { NODE_EXTRA_CA_CERTS: undefined } : {}),

@@ -31,7 +31,8 @@ export class NodeEndedError extends UserError {
   /** The same error for after the rollback, which deletes the log. */
   afterRollback(): NodeEndedError {
     if (this.code === 'DISK_FULL') return this;
-    const hint = 'Everything was removed again. To keep the log, use --no-rollback.';
+    const hint =
+      'Everything was removed again. To keep the log, start a cluster with: conclave up --no-rollback';
     return new NodeEndedError(this.node, this.fatalCode, this.code, this.message, hint);
   }
 }
