@@ -125,6 +125,7 @@ export type FindingKind =
   | 'failed node'
   | 'former member'
   | 'stray node'
+  | 'unfinished operation'
   | 'full disk'
   | 'nearly full disk'
   | 'read-only disk'

@@ -1,7 +1,9 @@
 /** The status of a cluster, as `status --json` prints it. Always live; nothing is cached. */
+
 import type { EngineName } from '../report/engines.js';
 import type { PaxosFigures } from '../report/paxos-report.js';
 import type { RaftReport } from '../report/raft-report.js';
+import type { UnfinishedOperation } from './operation.js';
 
 /** `stopped`: stopped on purpose, or never started. `crashed`: it should be running but is not. */
 export type NodeProcessState = 'running' | 'paused' | 'stopped' | 'crashed';
@@ -75,6 +77,8 @@ export interface ClusterStatus {
   readonly electionTimeoutMs: number;
   /** Present if clients need a password. */
   readonly password?: true;
+  /** Present while operations of several steps have begun and not ended. */
+  readonly unfinished?: readonly UnfinishedOperation[];
   readonly nodes: readonly NodeStatus[];
 }
 

@@ -1,4 +1,5 @@
 /** The output of `status`. */
+import { describeUnfinished } from '../../backend/operation.js';
 import type { ClusterStatus, NodeProcessState, NodeStatus, PartialMembership } from '../../backend/status.js';
 import type { EngineName } from '../../report/engines.js';
 import { roundsPerOperation } from '../../report/paxos-report.js';
@@ -82,6 +83,10 @@ export function formatStatus(status: ClusterStatus, paint: Paint): string {
     status.nodes.map((node) => formatNode(node, columns, paint)),
   );
   const notes = status.nodes.flatMap((node) => notesOn(node, status.electionTimeoutMs));
+  for (const operation of status.unfinished ?? []) {
+    const advice = operation.pid === null ? ` To finish it: ${operation.command}` : '';
+    notes.push(describeUnfinished(status.cluster, operation) + advice);
+  }
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
   return `${formatHeadline(status, paint)}\n\n${table}${paragraph}`;

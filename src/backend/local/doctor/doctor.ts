@@ -1,4 +1,5 @@
 /** Finds what crashes and other programs leave behind, and repairs what can be repaired safely. */
+
 import { explainReadError } from '../../../terminal/user-error.js';
 import type { Finding } from '../../clusters.js';
 import type { Home } from '../registry/home.js';
@@ -10,6 +11,7 @@ import { findFullDisks } from './find-full-disks.js';
 import { findTakenPorts } from './find-ports.js';
 import { findForeignPids, findLostProcesses, findOrphans } from './find-processes.js';
 import { findTroubledNodes } from './find-troubled-nodes.js';
+import { findUnfinished } from './find-unfinished.js';
 import { type Examination, type Problem, problemOfError } from './findings.js';
 
 type Search = (home: Home, examination: Examination) => readonly Problem[] | Promise<readonly Problem[]>;
@@ -28,6 +30,7 @@ const SEARCHES: readonly Search[] = [
   findUnfinishedRebuilds,
   findTakenPorts,
   findTroubledNodes,
+  findUnfinished,
 ];
 
 /** Empty if everything is fine. With `fix`, repairs what it can and marks those findings as fixed. */

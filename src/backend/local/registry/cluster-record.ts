@@ -2,6 +2,7 @@
  * The file that describes a cluster: its members, their addresses and their timing. It is read as plain JSON,
  * since every command pays for that; `registry.ts` writes it.
  */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import type { MemberAddress as Address, EtcdAccess } from '../../../node/configuration.js';
 import { type EngineName, isEngineName } from '../../../report/engines.js';
@@ -9,6 +10,8 @@ import { closest } from '../../../terminal/input/did-you-mean.js';
 import { explainReadError, systemErrorCode, UserError } from '../../../terminal/user-error.js';
 import type { UnfinishedMove } from '../../backend.js';
 import { checkClusterName, clusterOption } from '../../clusters.js';
+import type { Operation } from '../../operation.js';
+import type { ProcessIdentity } from '../processes/process-identity.js';
 import { HOME_FORMAT, type Home } from './home.js';
 import type { NodePorts } from './ports.js';
 import { isThere, listFolder } from './presence.js';
@@ -25,6 +28,9 @@ interface AttachedEtcd {
   /** The gateway also serves applications, so it does not stop when no one is connected. */
   readonly isGatewayKept: boolean;
 }
+
+/** `worker`: the process of an operation that does not hold the operation lock all the time. */
+export type SavedOperation = Operation & { readonly worker?: ProcessIdentity };
 
 export interface ClusterRecord {
   readonly version: typeof HOME_FORMAT;
@@ -60,6 +66,8 @@ export interface ClusterRecord {
   readonly isBeingRecovered?: true;
   /** Left out if no keys were copied into this cluster, or if all were. */
   readonly unfinishedMove?: UnfinishedMove;
+  /** Operations that have begun and not ended, oldest first. */
+  readonly operations?: readonly SavedOperation[];
   /** How often each node was started. A node that was started has data that it must not lose. */
   readonly runs?: Readonly<Record<string, number>>;
   readonly createdMs: number;

@@ -1,4 +1,5 @@
 /** The current status of a cluster. Always queried live; nothing is cached. */
+
 import type { ReportDetail } from '../../../client/node-report.js';
 import { describeNodeFault } from '../../../faults/node-fault.js';
 import type { EngineName } from '../../../report/engines.js';
@@ -15,6 +16,7 @@ import { type ProcessIdentity, stateOf } from '../processes/process-identity.js'
 import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { unfinishedOf } from '../registry/operations.js';
 import { queryNode } from './node-probe.js';
 
 /** One node with its full report. */
@@ -108,7 +110,12 @@ export async function clusterStatus(
   record: ClusterRecord,
   deadlineMs: number,
 ): Promise<ClusterStatus> {
-  return summarize(record, await observeNodes(home, record, deadlineMs));
+  return withUnfinished(home, record, summarize(record, await observeNodes(home, record, deadlineMs)));
+}
+
+export function withUnfinished(home: Home, record: ClusterRecord, status: ClusterStatus): ClusterStatus {
+  const unfinished = unfinishedOf(home, record);
+  return unfinished.length === 0 ? status : { ...status, unfinished };
 }
 
 /** Checks only the process; does not use the network. */

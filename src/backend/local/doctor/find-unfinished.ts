@@ -1,0 +1,22 @@
+/** Finds operations of several steps that were interrupted or have failed. */
+import { describeUnfinished } from '../../operation.js';
+import type { Home } from '../registry/home.js';
+import { unfinishedOf } from '../registry/operations.js';
+import { type Problem, readableRecords } from './findings.js';
+
+export function findUnfinished(home: Home): readonly Problem[] {
+  return readableRecords(home).flatMap((record) =>
+    unfinishedOf(home, record)
+      .filter(({ pid }) => pid === null)
+      .map((operation) => ({
+        finding: {
+          kind: 'unfinished operation',
+          cluster: record.name,
+          message: describeUnfinished(record.name, operation),
+          remedy: null,
+          command: operation.command,
+        },
+        repair: null,
+      })),
+  );
+}

@@ -1,0 +1,78 @@
+/**
+ * Operations of several steps. Each is saved with its cluster before the first step and removed after the last, so whoever comes
+ * next knows about one that was interrupted, and the same command finishes it.
+ */
+import type { BinaryString } from '../resp/reply.js';
+
+interface Intent {
+  /** The command line that finishes it. */
+  readonly command: string;
+}
+
+interface Restore extends Intent {
+  readonly kind: 'restore';
+  /** Identifies the backup, whatever its file is called. */
+  readonly backup: string;
+}
+
+/** Saved with the target. */
+interface Move extends Intent {
+  readonly kind: 'move';
+  /** The `clusterId` of the source. */
+  readonly from: string;
+  readonly prefix: BinaryString;
+}
+
+interface Recovery extends Intent {
+  readonly kind: 'recover';
+  /** The nodes that were given up, and those of them that still have their data. */
+  readonly others: readonly string[];
+  readonly intact: readonly string[];
+  /** The data folder belongs to the new cluster, so its node only has to start. */
+  readonly isPrepared: boolean;
+}
+
+interface Upgrade extends Intent {
+  readonly kind: 'upgrade';
+}
+
+export interface MemberChange extends Intent {
+  readonly kind: 'node add' | 'node replace' | 'node remove' | 'node promote' | 'node demote';
+  /** New nodes. They may not be members yet, so no client is sent to them. */
+  readonly joining: readonly string[];
+  /** The members that it replaces, removes, promotes or demotes. */
+  readonly nodes: readonly string[];
+  /** The words that chose `nodes`. `leader` means another node by the time the command runs again. */
+  readonly selector?: string;
+  /** The new nodes get no vote. */
+  readonly asLearners?: boolean;
+}
+
+export type Operation = Restore | Move | Recovery | Upgrade | MemberChange;
+
+/** As `status --json` prints it. */
+export interface UnfinishedOperation extends Intent {
+  readonly kind: Operation['kind'];
+  /** The process that is working on it; null if it was interrupted or has failed. */
+  readonly pid: number | null;
+}
+
+export function operationOf<Kind extends Operation['kind']>(
+  { operations = [] }: { readonly operations?: readonly Operation[] },
+  kind: Kind,
+): (Operation & { readonly kind: Kind }) | undefined {
+  return operations.find((one): one is Operation & { readonly kind: Kind } => one.kind === kind);
+}
+
+/** Whether one continues or supersedes the other. Different operations may be unfinished at the same time. */
+export function isSameOperation(one: Operation, other: Operation): boolean {
+  if (one.kind === 'move' && other.kind === 'move') return one.prefix === other.prefix;
+  return 'joining' in one ? one.command === other.command : one.kind === other.kind;
+}
+
+/** One sentence. */
+export function describeUnfinished(cluster: string, { kind, pid }: UnfinishedOperation): string {
+  const state = pid === null ? 'did not finish' : `is in progress (process ${pid})`;
+  const effect = kind === 'restore' || kind === 'move' ? ', so keys may be missing' : '';
+  return `"${kind}" ${state} in "${cluster}"${effect}.`;
+}
