@@ -1,5 +1,7 @@
 /** Why a node could not start or keep running, worded for the person who has to repair it. */
+
 import { WrongEngineError } from '../replica/data-folder.js';
+import { UnknownEntryError } from '../versions/unknown-entry.js';
 import {
   DamagedLogError,
   DamagedSnapshotError,
@@ -12,6 +14,7 @@ import {
 export type FatalCode =
   | 'PORT_TAKEN'
   | 'DAMAGED_LOG'
+  | 'DATA_TOO_NEW'
   | 'FOLDER_LOCKED'
   | 'LOST_WRITES'
   | 'WRONG_ENGINE'
@@ -40,6 +43,7 @@ export function asFatal(error: unknown): FatalError {
   if (error instanceof FolderLockedError) return new FatalError('FOLDER_LOCKED', error.message);
   if (error instanceof LostWritesError) return new FatalError('LOST_WRITES', error.message);
   if (error instanceof WrongEngineError) return new FatalError('WRONG_ENGINE', error.message);
+  if (error instanceof UnknownEntryError) return new FatalError('DATA_TOO_NEW', error.message);
   if (error instanceof DiskFailureError) return new FatalError('DISK_FAILURE', error.message);
   if (error instanceof DamagedLogError || error instanceof DamagedSnapshotError) {
     return new FatalError('DAMAGED_LOG', error.message);

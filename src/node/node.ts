@@ -1,4 +1,5 @@
 /** One node of a cluster: starts and stops its replica, its peer connections and its client port. */
+
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -32,13 +33,19 @@ import { MessageFeed } from './message-feed.js';
 import type { NodeLog } from './node-log.js';
 import { openReplica } from './open-replica.js';
 import { packageVersion } from './package-version.js';
+import { ClusterVersion } from './peers/cluster-version.js';
+import { OWN_OFFER } from './peers/offer.js';
 import { PeerTransport } from './peers/peer-transport.js';
 import { DEFAULT_TRANSPORT_LIMITS } from './peers/transport-options.js';
 
 const RUN_ID_BYTES = 20;
 
 /** After these, other nodes may be members, or this one may not be a member any more. */
-const MEMBER_EVENTS: ReadonlySet<string> = new Set(['configurationChanged', 'configurationCommitted']);
+const MEMBER_EVENTS: ReadonlySet<string> = new Set([
+  'configurationChanged',
+  'configurationCommitted',
+  'recoveryEnded',
+]);
 
 const REMOVED = 'removed from the cluster';
 const IDLE_CHECK_MS = 1000;
@@ -56,6 +63,7 @@ export class ClusterNode {
   private readonly self: MemberAddress;
   private readonly startedMs = performance.now();
   private readonly transport: PeerTransport;
+  private readonly clusterVersion: ClusterVersion;
   private readonly faults: NodeFaults;
   private readonly clientFaults = new ClientFaults();
   private readonly clock = new ClockFaults();
@@ -89,6 +97,7 @@ export class ClusterNode {
     this.steps = new StepFeed(configuration.nodeId, machineMs);
     this.messages = new MessageFeed(configuration.nodeId, Date.now);
     logEvents(this.events, log);
+    this.clusterVersion = new ClusterVersion(configuration.dataFolder, log);
     this.transport = this.createTransport();
     this.faults = new NodeFaults({
       node: configuration.nodeId,
@@ -115,6 +124,7 @@ export class ClusterNode {
     this.updateFaults();
     await mkdir(configuration.dataFolder, { recursive: true });
     this.lock = await lockFolder(configuration.dataFolder);
+    this.clusterVersion.load();
     this.etcd = await this.startEtcd();
     const replica = await openReplica(configuration, this.host());
     const clients = this.createClients(replica);
@@ -161,6 +171,7 @@ export class ClusterNode {
       log,
       nowMs: clock.nowMs,
       wallMs: clock.wallMs,
+      clusterVersion: () => this.clusterVersion.inForce,
       random: Math.random,
       randomBytes,
       defer: setImmediate,
@@ -203,6 +214,8 @@ export class ClusterNode {
       secret: configuration.clusterSecret,
       messageDelayMs: configuration.messageDelayMs,
       log,
+      offer: OWN_OFFER,
+      clusterVersion: this.clusterVersion,
       limits: DEFAULT_TRANSPORT_LIMITS,
       handlers: {
         frame: (from, message) => this.receive(from, message),
@@ -262,8 +275,8 @@ export class ClusterNode {
 
   private connectMembers(): void {
     if (this.parts === null || !this.hasPeers) return;
-    const { configuration, formerMembers } = this.parts.replica;
-    this.transport.setMembers(configuration.addresses, formerMembers);
+    const { configuration, engine, formerMembers } = this.parts.replica;
+    this.transport.setMembers(configuration.addresses, formerMembers, engine.status().recovering !== null);
     if (formerMembers.includes(this.self.id)) this.leaveCluster();
   }
 
@@ -300,6 +313,7 @@ export class ClusterNode {
         runId: randomBytes(RUN_ID_BYTES).toString('hex'),
         startedMs,
         version: packageVersion(),
+        clusterVersion: () => (this.hasPeers ? this.clusterVersion.inForce : OWN_OFFER.clusterVersion),
         address: self,
         members: () => replica.configuration.addresses,
         peers: () => reachedMembers(replica.engine) ?? transport.peers,

@@ -22,6 +22,11 @@ export interface Host {
   nowMs(): number;
   /** Milliseconds since the epoch; may jump. */
   wallMs(): number;
+  /**
+   * A kind of entry, register state or message may be created only once this has reached the version that introduced it. It
+   * never falls. Nodes learn of it at different moments, so it must not affect how an entry is applied.
+   */
+  clusterVersion(): number;
   /** Uniform in [0, 1). */
   random(): number;
   randomBytes(count: number): Uint8Array;

@@ -37,7 +37,7 @@ export const PAXOS_FIELDS = {
    * Why its acceptor may have forgotten promises, and does not count until it has recovered; null if it is
    * whole.
    */
-  recovering: textOrNull,
+  recovering: orElse(textOrNull, null),
   /** The highest ballot counter that the node has used or seen. */
   ballotCounter: inInfo(number),
   /** How often collections of tombstones have made its proposer forget what it knew. */

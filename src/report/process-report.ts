@@ -34,6 +34,9 @@ export const PROCESS_FIELDS = {
   members: optionalList(mapOf(MEMBER_FIELDS)),
   /** Injected faults. A node that is `isolated` loses every message to and from its peers. */
   faults: listOf(text),
+  conclaveVersion: orElse(text, '0.1.0'),
+  /** Which kinds of entry the cluster may use. It rises once all members support the next one. */
+  clusterVersion: orElse(number, 1),
 };
 
 export type ProcessReport = Described<typeof PROCESS_FIELDS>;

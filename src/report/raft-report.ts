@@ -13,6 +13,7 @@ import {
   oneOf,
   optionalList,
   optionalText,
+  orElse,
   text,
   textOrNull,
 } from './fields.js';
@@ -63,7 +64,7 @@ export const RAFT_FIELDS = {
    * Why this node may have lost acknowledged entries, and has no vote until it has recovered; null if it is
    * whole.
    */
-  recovering: textOrNull,
+  recovering: orElse(textOrNull, null),
   uncommittedBytes: inInfo(number),
   /** The first entry that the log in memory holds; if the log is empty, the next one. */
   firstLogIndex: number,

@@ -2,12 +2,14 @@
  * A simulated node: the replica of a real node, running on virtual time, a simulated network and a simulated
  * disk. It can be killed, paused and slowed down, and can lose power.
  */
+
 import type { Configuration, NodeId } from '../consensus/types.js';
 import type { Host } from '../replica/host.js';
 import { RaftReplica } from '../replica/raft/raft-replica.js';
 import type { ReplicaMessage } from '../replica/replica-message.js';
 import { StepFeed } from '../replica/step-feed.js';
 import type { ReplicaEvent } from '../trace/events.js';
+import { FORMATS } from '../versions/formats.js';
 import { DiskFailureError, LostWritesError } from '../wal/errors.js';
 import type { FileSystem } from '../wal/files/file-system.js';
 import { encodeLoss, LOSS_FILE, type Loss } from '../wal/loss.js';
@@ -293,6 +295,7 @@ export class SimulatedNode {
       log: LOG,
       nowMs: clock.nowMs,
       wallMs: clock.wallMs,
+      clusterVersion: () => FORMATS.clusterVersion.version,
       random: ports.random.next,
       randomBytes: (count) => Uint8Array.from({ length: count }, () => ports.random.integer(0, 255)),
       defer: (action) => this.planIn(incarnation, TURN_MS, action),

@@ -5,9 +5,10 @@
  *
  * Versions are deliberately left out, because there is no WATCH without transactions.
  */
-import { MalformedBytesError } from '../bytes/payload-reader.js';
+
 import type { BinaryString, Reply } from '../resp/reply.js';
 import { upperCase } from '../resp/upper-case.js';
+import { UnknownEntryError } from '../versions/unknown-entry.js';
 import type { SingleCommand } from './command.js';
 import { checkArity, unknownCommand } from './commands/arity.js';
 import { commandTable } from './commands/command-table.js';
@@ -143,7 +144,8 @@ function expires(state: BinaryString): boolean {
 function decodeState(state: BinaryString): SingleRecord {
   const head = state.charCodeAt(0);
   const encoding = (head & ENCODING_MASK) as Encoding;
-  if (!(head <= EXPIRES_FLAG + 2) || encoding > 2) throw new MalformedBytesError('invalid state of a key', 0);
+  if (!(head <= EXPIRES_FLAG + 2) || encoding > 2)
+    throw new UnknownEntryError(`unknown kind of value ${head}`);
   return new SingleRecord(contentOf(state), encoding, expires(state) ? expiryOf(state) : null);
 }
 

@@ -6,11 +6,13 @@
  *
  * Deliberately left out: data types other than strings, eviction, blocking commands and access control.
  */
+
 import { invariant } from '../consensus/invariant.js';
 import type { LogIndex } from '../consensus/types.js';
 import { REPLY_BYTES_MAX } from '../resp/limits.js';
 import { type BinaryString, type ErrorReply, NULL_ARRAY, OK, type Reply } from '../resp/reply.js';
 import { replyBytesMax } from '../resp/reply-size.js';
+import { UnknownEntryError } from '../versions/unknown-entry.js';
 import { openCommand, type StoredCommand, type StoredTransaction } from './codec/command-codec.js';
 import { digestOf } from './codec/digest.js';
 import { FrozenKeys } from './codec/frozen-keys.js';
@@ -19,7 +21,7 @@ import { type PlainSet, plainSetIn } from './codec/plain-set.js';
 import type { RestoredMachine } from './codec/snapshot-loader.js';
 import { serialise } from './codec/snapshot-writer.js';
 import type { ReadCommand, SingleCommand } from './command.js';
-import { checkArity, unknownCommand } from './commands/arity.js';
+import { checkArity } from './commands/arity.js';
 import { commandTable } from './commands/command-table.js';
 import { Execution, SeededRandom } from './commands/execution.js';
 import { internalReads } from './commands/internal-reads.js';
@@ -61,7 +63,7 @@ export class Store {
   }
 
   /**
-   * Applies the entry at `index`, which must follow `lastApplied`, and returns its reply. Throws
+   * Applies the entry at `index`, which must follow `lastApplied`, and returns its reply. Throws `UnknownEntryError`, or
    * `MalformedBytesError` if `payload` is not a command, which means that the log is damaged. The payload may be
    * only a part of its buffer, from `start` to `end`, because a view for each entry is not free.
    */
@@ -192,7 +194,11 @@ export class Store {
   private refusalOf(command: SingleCommand): ErrorReply | null {
     const name = command.arguments[0] ?? '';
     const known = commandTable.get(name);
-    if (known === undefined && !internalReads.has(name)) return unknownCommand(command.arguments);
+    if (known === undefined && !internalReads.has(name)) {
+      throw new UnknownEntryError(
+        `unknown command ${JSON.stringify(name)} at index ${this.appliedIndex + 1}`,
+      );
+    }
     const refusal = known === undefined ? null : checkArity(known.specification, command.arguments);
     if (refusal !== null) return refusal;
     if (command.database >= DATABASE_COUNT) return DATABASE_OUT_OF_RANGE;

@@ -26,7 +26,9 @@ export const FORMATS = {
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
   plan: { version: 1, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
-  peerProtocol: { version: 2, title: 'peer protocol', code: 'PEER_TOO_NEW' },
+  // Raise it for every new kind of entry or register state: see `node/peers/cluster-version.ts`.
+  clusterVersion: { version: 2, title: 'cluster version', code: 'DATA_TOO_NEW' },
+  peerProtocol: { version: 3, title: 'peer protocol', code: 'PEER_TOO_NEW' },
 } as const satisfies Record<string, Format>;
 
 export type FormatName = keyof typeof FORMATS;

@@ -61,6 +61,8 @@ it('parses every field with its type', async () => {
     uptimeMs: 90_210,
     rssBytes: 61_000_000,
     longestPauseMs: 320,
+    conclaveVersion: '0.1.0',
+    clusterVersion: 1,
     host: '127.0.0.1',
     port: 7402,
     peerPort: 7502,
@@ -106,7 +108,7 @@ it.each([null, ''])('reads %j as no node', (none) => {
   });
 });
 
-const OPTIONAL = ['digest', 'members', 'longestpausems'];
+const OPTIONAL = ['digest', 'members', 'longestpausems', 'recovering'];
 const REQUIRED = raftStatus()
   .entries.map(([name]) => String(name))
   .filter((name) => !OPTIONAL.includes(name));

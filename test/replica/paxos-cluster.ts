@@ -1,4 +1,5 @@
 /** Paxos replicas in one process, with real disks; messages arrive in the next turn of the event loop. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import type { PaxosReplicaSettings } from '../../src/replica/paxos/paxos-setting
 import { StepFeed } from '../../src/replica/step-feed.js';
 import type { Reply } from '../../src/resp/reply.js';
 import type { ReplicaEvent } from '../../src/trace/events.js';
+import { FORMATS } from '../../src/versions/formats.js';
 import { nodeFileSystem } from '../../src/wal/files/node-file-system.js';
 
 export const TUNING: PaxosReplicaSettings['paxos'] = {
@@ -87,6 +89,7 @@ export class PaxosCluster {
       log: { info: () => {}, warn: () => {}, error: () => {} },
       nowMs: () => performance.now(),
       wallMs: () => Date.now() + this.wallAheadMs,
+      clusterVersion: () => FORMATS.clusterVersion.version,
       random: () => Math.random(),
       randomBytes: (count) => crypto.getRandomValues(new Uint8Array(count)),
       defer: (action) => {

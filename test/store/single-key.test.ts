@@ -94,7 +94,7 @@ describe('the state of a key', () => {
 
   it('is rejected if it is invalid', () => {
     expect(() => new SingleKeyMachine().run('\x0f', single('GET', 'k'), NOW)).toThrow(
-      'invalid state of a key',
+      'unknown kind of value',
     );
   });
 });

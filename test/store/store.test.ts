@@ -1,4 +1,5 @@
 /** The machine as a whole: log positions, digest, hash slots, and conclave's extensions to Redis. */
+
 import { expect, it } from 'vitest';
 import { InvariantError } from '../../src/consensus/invariant.js';
 import { COMMAND_NAMES, describedCommand } from '../../src/resp/catalog/catalog.js';
@@ -7,7 +8,9 @@ import { check, commandTable } from '../../src/store/commands/command-table.js';
 import { internalReads } from '../../src/store/commands/internal-reads.js';
 import { COUNT_KEYS_IN_SLOT_READ } from '../../src/store/commands/long-handlers.js';
 import { keySlot } from '../../src/store/keyspace/key-slot.js';
+import { finish } from '../../src/store/long-task.js';
 import { Store } from '../../src/store/store.js';
+import { UnknownEntryError } from '../../src/versions/unknown-entry.js';
 import { digestOf, Machine, plain, START_MS } from './machine.js';
 
 it('applies each entry once and in order', () => {
@@ -27,15 +30,29 @@ it('refuses to run a write as a read', () => {
 it('answers an invalid entry with an error, like every replica', () => {
   const store = new Store();
   const entries = [
-    [['NO SUCH'], 0, "ERR unknown command 'NO SUCH', with args beginning with: "],
     [['GET'], 0, "ERR wrong number of arguments for 'get' command"],
     [['GET', 'a'], 16, 'ERR DB index is out of range'],
-    [[], 0, "ERR unknown command '', with args beginning with: "],
   ] as const;
   for (const [at, [request, database, expected]] of entries.entries()) {
     const payload = encodeCommand({ kind: 'single', database, arguments: request }, START_MS);
     expect(plain(store.apply(at + 1, payload))).toBe(expected);
   }
+});
+
+const UNKNOWN = { kind: 'single', database: 0, arguments: ['FUTURE', 'a'] } as const;
+
+it.each([
+  ['command', encodeCommand(UNKNOWN, START_MS)],
+  [
+    'command in a transaction',
+    encodeCommand({ kind: 'transaction', watched: [], commands: [UNKNOWN] }, START_MS),
+  ],
+  ['kind of entry', encodeCommand({ kind: 'clock' }, START_MS).fill(200, 8)],
+])('does not move past an unknown %s', (_name, payload) => {
+  const store = new Store();
+  expect(() => store.apply(1, payload)).toThrow(UnknownEntryError);
+  expect(() => finish(store.applyLong(1, payload))).toThrow(UnknownEntryError);
+  expect(store.lastApplied).toBe(0);
 });
 
 it('runs exactly the commands described as those of the machine', () => {

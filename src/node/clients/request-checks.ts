@@ -5,6 +5,18 @@ import { type BinaryString, ErrorReply } from '../../resp/reply.js';
 
 export const NO_AUTHENTICATION = new ErrorReply('NOAUTH Authentication required.');
 
+/** Null, or the error if some member might not understand the command. */
+export function checkVersion(
+  { description, name }: CommandSpecification,
+  inForce: number,
+): ErrorReply | null {
+  const { clusterVersion = 1 } = description;
+  if (clusterVersion <= inForce) return null;
+  return new ErrorReply(
+    `NOTSUPPORTED ${name} needs cluster version ${clusterVersion}, but this cluster has ${inForce}; nothing was done. Start all its nodes, then run: conclave upgrade`,
+  );
+}
+
 /** Null, or the error if a key is too long. */
 export function checkSizes(
   specification: CommandSpecification,

@@ -11,7 +11,7 @@ import { isAboutDatabases } from '../../store/fetched-keys.js';
 import type { NodeCommand } from './node-command.js';
 import { nodeCommands } from './node-commands.js';
 import { answered, type Request } from './request.js';
-import { checkSizes, NO_AUTHENTICATION } from './request-checks.js';
+import { checkSizes, checkVersion, NO_AUTHENTICATION } from './request-checks.js';
 import type { Client } from './server-context.js';
 import { Transaction } from './transaction.js';
 import { CONTROL_COMMANDS, transactionCommands } from './transaction-commands.js';
@@ -113,7 +113,7 @@ export class RequestInterpreter {
     if (!authenticated && command?.beforeAuthentication !== true) return NO_AUTHENTICATION;
     if (!ENGINES[server.engine.kind].hasTransactions && isAboutTransactions(name))
       return noTransactions(name);
-    return checkSizes(specification, raw);
+    return checkVersion(specification, server.information.clusterVersion()) ?? checkSizes(specification, raw);
   }
 
   private nodeRequest(command: NodeCommand, commandArguments: readonly BinaryString[]): Request {

@@ -28,6 +28,8 @@ export interface NodeInformation {
   readonly startedMs: number;
   /** Version of conclave. */
   readonly version: string;
+  /** See `Host.clusterVersion`. */
+  clusterVersion(): number;
   /** Where this node listens. */
   readonly address: MemberAddress;
   /** According to the configuration in force, including this node. */

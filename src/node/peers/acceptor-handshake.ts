@@ -1,7 +1,7 @@
 /** The handshake on the node that accepted the connection. No peer is trusted until its proof is verified. */
+
 import type { MemberAddress, NodeId } from '../../consensus/types.js';
 import {
-  freshNonce,
   HandshakeError,
   handshakeMessage,
   proof,
@@ -12,6 +12,7 @@ import {
   WELCOME,
 } from './handshake.js';
 import { decodeHello, type Hello } from './hello.js';
+import { agreeOn, NO_OFFER, nonceWith, type Offer, refusalOf } from './offer.js';
 import type { TransportOptions } from './transport-options.js';
 
 const SHOWN_CHARACTERS_MAX = 40;
@@ -29,12 +30,14 @@ interface Claim {
 }
 
 export class AcceptorHandshake {
+  /** What both sides support; valid once the peer is proven. */
+  agreed: Offer = NO_OFFER;
   private received: Buffer = Buffer.alloc(0);
   private claim: Claim | null = null;
 
   /** `admit` throws HandshakeError if this node refuses a peer that has proved its identity. */
   constructor(
-    private readonly options: Pick<TransportOptions, 'self' | 'clusterId' | 'secret'>,
+    private readonly options: TransportOptions,
     private readonly admit: (peer: NodeId) => void,
   ) {}
 
@@ -52,7 +55,8 @@ export class AcceptorHandshake {
   private challenge(message: Buffer): AcceptorStep {
     const hello = decodeHello(message);
     this.checkNames(hello);
-    const transcript = { hello: message, acceptorNonce: freshNonce() };
+    this.agreed = agreeOn(this.options.offer, hello.nonce);
+    const transcript = { hello: message, acceptorNonce: nonceWith(this.options.offer) };
     this.claim = { peer: hello.from, transcript };
     const answer = proof(this.options.secret, 'acceptor', transcript);
     return { reply: handshakeMessage(transcript.acceptorNonce, answer), proven: null };
@@ -76,6 +80,8 @@ export class AcceptorHandshake {
       throw new HandshakeError('has the wrong cluster secret', REFUSALS.wrongSecret);
     }
     this.admit(peer.id);
+    const refusal = refusalOf(this.agreed, this.options.clusterVersion.inForce);
+    if (refusal !== null) throw refusal;
     return { reply: handshakeMessage(Uint8Array.of(WELCOME)), proven: peer };
   }
 }

@@ -1,4 +1,5 @@
 /** The handshake on the node that dialled: it sends the first message and receives the last. */
+
 import {
   decodeChallenge,
   decodeVerdict,
@@ -10,17 +11,21 @@ import {
   takeHandshakeMessage,
 } from './handshake.js';
 import { encodeHello, type Hello } from './hello.js';
+import { agreeOn, NO_OFFER, nonceWith, type Offer } from './offer.js';
 
 export class DialerHandshake {
+  /** What both sides support; valid once the peer is proven. */
+  agreed: Offer = NO_OFFER;
   private readonly hello: Buffer;
   private received: Buffer = Buffer.alloc(0);
   private answered = false;
 
   constructor(
     private readonly secret: string,
-    hello: Hello,
+    private readonly offer: Offer,
+    hello: Omit<Hello, 'nonce'>,
   ) {
-    this.hello = encodeHello(hello);
+    this.hello = encodeHello({ ...hello, nonce: nonceWith(offer) });
   }
 
   /** The first message to send. */
@@ -50,6 +55,7 @@ export class DialerHandshake {
     if (!sameProof(proof(this.secret, 'acceptor', transcript), challenge.proof)) {
       throw new HandshakeError('has the wrong cluster secret', REFUSALS.wrongSecret);
     }
+    this.agreed = agreeOn(this.offer, challenge.nonce);
     return proof(this.secret, 'dialer', transcript);
   }
 }

@@ -2,11 +2,13 @@
  * Frames between nodes as bytes: four bytes of length, one byte for the kind of frame, then its content.
  * Decoding is strict: bytes that are not exactly one frame are an error.
  */
+
 import { OutputBuffer, UNCOPIED_BYTES_MIN } from '../../bytes/output-buffer.js';
 import { MalformedBytesError, PayloadReader } from '../../bytes/payload-reader.js';
 import type { NodeId } from '../../consensus/types.js';
 import type { ForwardReply, ProgressAnswer, ReplicaMessage } from '../../replica/replica-message.js';
 import { DamagedRecordError } from '../../wal/errors.js';
+import type { Announcement } from './cluster-version.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 import { decodeMessage, encodeMessage, readInteger } from './message-codec.js';
 import { decodePaxosMessage, encodePaxosMessage } from './paxos-message-codec.js';
@@ -21,6 +23,8 @@ const PAXOS = 4;
 const SURVEY = 5;
 const PROGRESS_QUESTION = 6;
 const PROGRESS_ANSWER = 7;
+const ANNOUNCEMENT = 8;
+const ANNOUNCEMENT_BYTES = 3;
 
 const NOT_LEADER = 0;
 const ANSWERED = 1;
@@ -40,6 +44,20 @@ export function encodedFrame(frame: ReplicaMessage): Buffer {
   const output = new OutputBuffer();
   encodeFrame(output, frame);
   return Buffer.concat(output.take());
+}
+
+/** A frame for the transport of the peer, which its replica never sees. */
+export function encodeAnnouncement({ inForce, ready }: Announcement): Buffer {
+  const output = new OutputBuffer();
+  output.writeUint32(ANNOUNCEMENT_BYTES);
+  for (const byte of [ANNOUNCEMENT, ready, inForce]) output.writeByte(byte);
+  return Buffer.concat(output.take());
+}
+
+/** Null for any other frame. `bytes` excludes the length prefix. */
+export function decodeAnnouncement(bytes: Buffer): Announcement | null {
+  if (bytes.length !== ANNOUNCEMENT_BYTES || bytes[0] !== ANNOUNCEMENT) return null;
+  return { ready: bytes.readUInt8(1), inForce: bytes.readUInt8(2) };
 }
 
 function writeContent(output: OutputBuffer, frame: ReplicaMessage): void {

@@ -11,8 +11,8 @@
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
-/** Increase it with every change of the handshake or of the frames that older nodes would misunderstand. */
-export const PROTOCOL_VERSION = 2;
+/** Every connection starts with this version of the protocol. Later ones are negotiated: see `offer.ts`. */
+export const HANDSHAKE_VERSION = 2;
 export const NONCE_BYTES = 32;
 const HANDSHAKE_BYTES_MAX = 1024;
 const LENGTH_BYTES = 2;
@@ -54,7 +54,7 @@ export const REFUSALS = {
 export type RefusalCode = (typeof REFUSALS)[keyof typeof REFUSALS];
 
 const REFUSAL_SENTENCES: Readonly<Record<RefusalCode, string>> = {
-  [REFUSALS.wrongVersion]: 'it does not support this protocol version',
+  [REFUSALS.wrongVersion]: 'it runs an incompatible version of conclave; run conclave upgrade',
   [REFUSALS.wrongCluster]: 'it belongs to another cluster',
   [REFUSALS.wrongNode]: 'it is not the node that was dialled',
   [REFUSALS.sameNode]: 'it has the same name as this node',
@@ -98,7 +98,7 @@ export function takeHandshakeMessage(bytes: Buffer): { message: Buffer; rest: Bu
 /** HMAC-SHA256 under the cluster's secret (hexadecimal) over everything sent so far. */
 export function proof(secret: string, side: Side, { hello, acceptorNonce }: Transcript): Buffer {
   const mac = createHmac('sha256', Buffer.from(secret, 'hex'));
-  for (const piece of [`conclave ${side} ${PROTOCOL_VERSION}`, hello, acceptorNonce]) mac.update(piece);
+  for (const piece of [`conclave ${side} ${HANDSHAKE_VERSION}`, hello, acceptorNonce]) mac.update(piece);
   return mac.digest();
 }
 

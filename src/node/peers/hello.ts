@@ -2,9 +2,8 @@
  * The first message between two nodes: which node dials which, and where the dialer itself can be dialled. With that
  * address, a node can answer one that it has never heard of.
  */
-import { randomBytes } from 'node:crypto';
 import type { MemberAddress, NodeId } from '../../consensus/types.js';
-import { HandshakeError, NONCE_BYTES, PROTOCOL_VERSION, REFUSALS } from './handshake.js';
+import { HANDSHAKE_VERSION, HandshakeError, NONCE_BYTES, REFUSALS } from './handshake.js';
 import { decodeNames, encodeName } from './names.js';
 
 const MAGIC = Buffer.from('conclave-peer', 'latin1');
@@ -16,15 +15,16 @@ export interface Hello {
   readonly clusterId: string;
   readonly from: MemberAddress;
   readonly to: NodeId;
+  /** Fresh for each connection. */
+  readonly nonce: Buffer;
 }
 
-/** Adds a fresh nonce, so each call returns other bytes. */
-export function encodeHello({ clusterId, from, to }: Hello): Buffer {
+export function encodeHello({ clusterId, from, nonce, to }: Hello): Buffer {
   const ports = Buffer.alloc(NAMES_AT - PORTS_AT);
   ports.writeUInt16BE(from.clientPort, 0);
   ports.writeUInt16BE(from.peerPort, 2);
   const names = [clusterId, to, from.id, from.host].map(encodeName);
-  return Buffer.concat([MAGIC, Uint8Array.of(PROTOCOL_VERSION), randomBytes(NONCE_BYTES), ports, ...names]);
+  return Buffer.concat([MAGIC, Uint8Array.of(HANDSHAKE_VERSION), nonce, ports, ...names]);
 }
 
 /** Throws HandshakeError. */
@@ -32,8 +32,8 @@ export function decodeHello(message: Buffer): Hello {
   const malformed = new HandshakeError('sent a malformed handshake');
   const version = message[MAGIC.length];
   if (!message.subarray(0, MAGIC.length).equals(MAGIC) || version === undefined) throw malformed;
-  if (version !== PROTOCOL_VERSION) {
-    const reason = `uses version ${version} of the peer protocol, but this node uses version ${PROTOCOL_VERSION}`;
+  if (version !== HANDSHAKE_VERSION) {
+    const reason = `uses version ${version} of the peer protocol, but this node uses version ${HANDSHAKE_VERSION} to connect; run conclave upgrade`;
     throw new HandshakeError(reason, REFUSALS.wrongVersion);
   }
   if (message.length < NAMES_AT) throw malformed;
@@ -42,5 +42,10 @@ export function decodeHello(message: Buffer): Hello {
   const peerPort = message.readUInt16BE(PORTS_AT + 2);
   if (clusterId === undefined || to === undefined || id === undefined || host === undefined) throw malformed;
   if (others.length > 0 || clientPort === 0 || peerPort === 0) throw malformed;
-  return { clusterId, to, from: { id, host, clientPort, peerPort } };
+  return {
+    clusterId,
+    to,
+    from: { id, host, clientPort, peerPort },
+    nonce: message.subarray(NONCE_AT, PORTS_AT),
+  };
 }

@@ -1,13 +1,16 @@
 /** A connection accepted on the peer port. It is untrusted until it has proved which peer it is. */
+
 import type { Socket } from 'node:net';
 import type { MemberAddress, NodeId } from '../../consensus/types.js';
 import type { ReplicaMessage } from '../../replica/replica-message.js';
 import { AcceptorHandshake } from './acceptor-handshake.js';
+import type { Announcement } from './cluster-version.js';
 import type { ConnectionProblem } from './connection-log.js';
-import { decodeFrame, FRAME_LENGTH_BYTES } from './frame-codec.js';
+import { decodeAnnouncement, decodeFrame, FRAME_LENGTH_BYTES } from './frame-codec.js';
 import { FrameReader } from './frame-reader.js';
 import { HandshakeError, handshakeMessage } from './handshake.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
+import type { Offer } from './offer.js';
 import type { PeerTraffic } from './peer-traffic.js';
 import type { TransportOptions } from './transport-options.js';
 
@@ -16,6 +19,8 @@ export interface IncomingHandlers {
   admit(peer: NodeId): void;
   /** The connection belongs to `peer`, which listens at this address. */
   proven(peer: MemberAddress): void;
+  /** The peer has announced its cluster version. */
+  announced(): void;
   /** `bytes` is its size on the wire. */
   frame(from: NodeId, frame: ReplicaMessage, bytes: number): void;
   /** Part of a frame has arrived, and the rest is still on its way. */
@@ -26,6 +31,8 @@ export interface IncomingHandlers {
 }
 
 export class IncomingPeer {
+  /** The cluster version that the peer is ready for. */
+  ready = 1;
   private readonly handshake: AcceptorHandshake;
   private readonly frames: FrameReader;
   private readonly deadline: NodeJS.Timeout;
@@ -60,6 +67,10 @@ export class IncomingPeer {
   /** The peer and where it listens, once it is proven. */
   get peer(): MemberAddress | null {
     return this.provenPeer;
+  }
+
+  get agreed(): Offer {
+    return this.handshake.agreed;
   }
 
   /** Closes at once. */
@@ -109,12 +120,26 @@ export class IncomingPeer {
     while (!this.ended) {
       const frame = this.nextFrame(peer);
       if (frame === null) break;
+      if ('inForce' in frame) {
+        this.adopt(frame);
+        continue;
+      }
       this.traffic.messagesReceived += 1;
       this.handlers.frame(peer, frame, this.frameBytes);
     }
     if (!this.frames.isHalfway || this.ended) return;
     this.handlers.partialFrame(peer);
     this.awaitRestOfFrame();
+  }
+
+  private adopt({ inForce, ready }: Announcement): void {
+    const { clusterVersion } = this.options;
+    // Like the handshake, it does not count as traffic.
+    this.traffic.bytesReceived -= this.frameBytes;
+    this.ready = ready;
+    if (inForce <= this.agreed.clusterVersion) clusterVersion.raise(inForce);
+    if (clusterVersion.inForce >= inForce) this.handlers.announced();
+    else this.refuse('version', `uses cluster version ${inForce}, which this node could not adopt`);
   }
 
   /** The idle timeout of the socket does not work here: once it has fired, it is not restarted. */
@@ -129,12 +154,12 @@ export class IncomingPeer {
     }, this.options.limits.halfFrameMs);
   }
 
-  private nextFrame(peer: NodeId): ReplicaMessage | null {
+  private nextFrame(peer: NodeId): ReplicaMessage | Announcement | null {
     try {
       const bytes = this.frames.next();
       if (bytes === null) return null;
       this.frameBytes = FRAME_LENGTH_BYTES + bytes.length;
-      return decodeFrame(bytes, peer, this.options.self.id);
+      return decodeAnnouncement(bytes) ?? decodeFrame(bytes, peer, this.options.self.id);
     } catch (error) {
       if (!(error instanceof MalformedFrameError)) throw error;
       this.refuse('frame', error.message);

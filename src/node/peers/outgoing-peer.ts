@@ -1,11 +1,14 @@
 /** The connection on which this node sends to one peer: dialled, proven, and dialled again when lost. */
+
 import { createConnection, type Socket } from 'node:net';
 import type { ReplicaMessage } from '../../replica/replica-message.js';
 import type { MemberAddress } from '../configuration.js';
+import { ANNOUNCING_PROTOCOL, type Announcement } from './cluster-version.js';
 import type { ConnectionLog } from './connection-log.js';
 import { DialerHandshake } from './dialer-handshake.js';
-import type { encodeFrame } from './frame-codec.js';
+import { encodeAnnouncement, type encodeFrame } from './frame-codec.js';
 import { HandshakeError } from './handshake.js';
+import { NO_OFFER, type Offer, refusalOf } from './offer.js';
 import type { PartialFrame } from './partial-frame.js';
 import type { PeerTraffic } from './peer-traffic.js';
 import { SendQueue } from './send-queue.js';
@@ -21,6 +24,7 @@ export class OutgoingPeer {
   private partial: PartialFrame | null = null;
   /** When the connection was proven, in monotonic milliseconds; null until then. */
   private provenAtMs: number | null = null;
+  private agreed: Offer = NO_OFFER;
   private closed = false;
   private retryTimer: NodeJS.Timeout | null = null;
   private failures = 0;
@@ -32,6 +36,7 @@ export class OutgoingPeer {
     private readonly options: TransportOptions,
     private readonly traffic: PeerTraffic,
     private readonly log: ConnectionLog,
+    private announcement: Announcement,
   ) {
     this.queue = new SendQueue(options.limits);
   }
@@ -51,8 +56,8 @@ export class OutgoingPeer {
     if (this.closed || this.socket !== null) return;
     if (this.retryTimer !== null) clearTimeout(this.retryTimer);
     this.retryTimer = null;
-    const { self, clusterId, secret, limits } = this.options;
-    const handshake = new DialerHandshake(secret, { clusterId, from: self, to: this.peer.id });
+    const { self, clusterId, secret, limits, offer } = this.options;
+    const handshake = new DialerHandshake(secret, offer, { clusterId, from: self, to: this.peer.id });
     const socket = createConnection({ host: this.peer.host, port: this.peer.peerPort, noDelay: true });
     this.socket = socket;
     const deadline = setTimeout(
@@ -103,6 +108,20 @@ export class OutgoingPeer {
     this.traffic.messagesSent += 1;
   }
 
+  /** Sends it now, and first on every later connection. No injected fault or full queue may drop it. */
+  announce(announcement: Announcement): void {
+    this.announcement = announcement;
+    const { agreed, socket } = this;
+    if (this.provenAtMs === null || socket === null || this.closed) return;
+    const refusal = refusalOf(agreed, announcement.inForce);
+    if (refusal !== null) this.giveUp(socket, refusal.reason);
+    else if (agreed.protocol >= ANNOUNCING_PROTOCOL) {
+      if (this.partial !== null) this.sendPart(this.partial, 1);
+      this.flush();
+      socket.write(encodeAnnouncement(announcement));
+    }
+  }
+
   flush(): void {
     if (this.provenAtMs === null || this.socket === null) return;
     const bytes = this.queue.flush(this.socket);
@@ -142,6 +161,9 @@ export class OutgoingPeer {
         socket.write(step);
         return false;
       }
+      this.agreed = handshake.agreed;
+      const refusal = refusalOf(this.agreed, this.announcement.inForce);
+      if (refusal !== null) throw refusal;
     } catch (error) {
       if (!(error instanceof HandshakeError)) throw error;
       this.giveUp(socket, error.reason);
@@ -155,6 +177,7 @@ export class OutgoingPeer {
     if (this.closed) return;
     this.provenAtMs = performance.now();
     this.loggedReason = '';
+    this.announce(this.announcement);
     this.options.handlers.peerUp(this.peer.id);
   }
 

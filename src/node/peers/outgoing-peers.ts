@@ -1,5 +1,7 @@
 /** The connections on which this node sends, one to each peer. */
+
 import type { MemberAddress, NodeId } from '../../consensus/types.js';
+import type { Announcement } from './cluster-version.js';
 import type { ConnectionLog } from './connection-log.js';
 import { OutgoingPeer } from './outgoing-peer.js';
 import type { PeerTraffic } from './peer-traffic.js';
@@ -10,6 +12,7 @@ export class OutgoingPeers {
   /** Connections that are no longer needed, until the last frames are written. */
   private readonly leaving = new Set<Promise<void>>();
   private isDialling = false;
+  private announcement: Announcement = { ready: 1, inForce: 1 };
 
   constructor(
     private readonly options: TransportOptions,
@@ -33,7 +36,7 @@ export class OutgoingPeers {
     }
     for (const [id, address] of addresses) {
       if (this.peers.has(id)) continue;
-      const peer = new OutgoingPeer(address, this.options, this.traffic, this.log);
+      const peer = new OutgoingPeer(address, this.options, this.traffic, this.log, this.announcement);
       this.peers.set(id, peer);
       if (this.isDialling) peer.dial();
     }
@@ -43,6 +46,14 @@ export class OutgoingPeers {
   startDialling(): void {
     this.isDialling = true;
     for (const peer of this.peers.values()) peer.dial();
+  }
+
+  /** Does nothing if it is the same as the last one. */
+  announce(announcement: Announcement): void {
+    const { inForce, ready } = this.announcement;
+    if (announcement.inForce === inForce && announcement.ready === ready) return;
+    this.announcement = announcement;
+    for (const peer of this.peers.values()) peer.announce(announcement);
   }
 
   flush(): void {

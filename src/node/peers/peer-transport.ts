@@ -8,6 +8,7 @@
  * as it knows. While members change, a node that was away may have a leader that it has never heard of, and has to
  * answer it. So this node connects to a guest for as long as the guest is connected.
  */
+
 import { createServer, type Server, type Socket } from 'node:net';
 import type { MemberAddress, NodeId } from '../../consensus/types.js';
 import type { CarriedMessage } from '../../faults/faulty-link.js';
@@ -21,6 +22,7 @@ import { encodedFrame } from './frame-codec.js';
 import { HandshakeError, REFUSALS } from './handshake.js';
 import { type IncomingHandlers, IncomingPeer } from './incoming-peer.js';
 import { NAME_BYTES_MAX } from './names.js';
+import { refusalOf } from './offer.js';
 import { OutgoingPeers } from './outgoing-peers.js';
 import { PartialFrame } from './partial-frame.js';
 import { newTraffic } from './peer-traffic.js';
@@ -48,6 +50,7 @@ export class PeerTransport {
   private readonly unproven = new Set<IncomingPeer>();
   private readonly log: ConnectionLog;
   private readonly late: LateMessages;
+  private isRecovering = false;
   private closed = false;
   private opening: Promise<void> | null = null;
 
@@ -65,9 +68,15 @@ export class PeerTransport {
 
   /**
    * Sets the members of the cluster, which may or may not include this node, and the names of all former members. A
-   * former member is refused, and learns why. Throws FatalError if a name is too long to be sent.
+   * former member is refused, and learns why. A node that is recovering may know too few members to raise the cluster
+   * version. Throws FatalError if a name is too long to be sent.
    */
-  setMembers(members: readonly MemberAddress[], formerMembers: readonly NodeId[]): void {
+  setMembers(
+    members: readonly MemberAddress[],
+    formerMembers: readonly NodeId[],
+    isRecovering = false,
+  ): void {
+    this.isRecovering = isRecovering;
     const others = members.filter(({ id }) => id !== this.options.self.id);
     for (const member of others) checkName(member.id);
     this.members = new Map(others.map((member) => [member.id, member]));
@@ -157,6 +166,21 @@ export class PeerTransport {
     const addresses = new Map(this.members);
     for (const { peer } of this.incoming.values()) if (peer !== null) addresses.set(peer.id, peer);
     this.outgoing.connectTo(addresses);
+    this.agreeOnVersion();
+  }
+
+  /** The steps of `cluster-version.ts`. Guests count, because they may be members by now. */
+  private agreeOnVersion(): void {
+    const { clusterVersion, offer } = this.options;
+    const peers = this.outgoing.ids.map((id) => this.incoming.get(id));
+    const ready = Math.min(offer.clusterVersion, ...peers.map((peer) => peer?.agreed.clusterVersion ?? 1));
+    if (!this.isRecovering) clusterVersion.raise(Math.min(ready, ...peers.map((peer) => peer?.ready ?? 1)));
+    const { inForce } = clusterVersion;
+    for (const connection of this.incoming.values()) {
+      const refusal = refusalOf(connection.agreed, inForce);
+      if (refusal !== null) connection.refuse('version', refusal.reason);
+    }
+    this.outgoing.announce({ ready, inForce });
   }
 
   private open(): Promise<void> {
@@ -179,6 +203,7 @@ export class PeerTransport {
     const handlers: IncomingHandlers = {
       admit: (peer) => this.admit(peer),
       proven: (peer) => this.proven(peer, connection),
+      announced: () => this.agreeOnVersion(),
       frame: (from, frame, bytes) => this.receive(from, frame, bytes),
       partialFrame: (from) => this.receivePart(from),
       refused: (problem) => this.log.refused(problem),

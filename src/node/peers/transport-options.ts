@@ -1,8 +1,11 @@
 /** The settings and handlers of the transport between nodes. */
+
 import type { NodeId } from '../../consensus/types.js';
 import type { ReplicaMessage } from '../../replica/replica-message.js';
 import type { MemberAddress } from '../configuration.js';
 import type { NodeLog } from '../node-log.js';
+import type { ClusterVersion } from './cluster-version.js';
+import type { Offer } from './offer.js';
 
 export interface TransportOptions {
   readonly self: MemberAddress;
@@ -11,6 +14,8 @@ export interface TransportOptions {
   readonly secret: string;
   /** How long each message takes on purpose, so that people can follow it; 0: as fast as it goes. */
   readonly messageDelayMs: number;
+  readonly offer: Offer;
+  readonly clusterVersion: Pick<ClusterVersion, 'inForce' | 'raise'>;
   readonly log: Pick<NodeLog, 'warn'>;
   readonly handlers: TransportHandlers;
   readonly limits: TransportLimits;

@@ -35,6 +35,8 @@ interface DescribedCommand {
   readonly categories?: readonly string[];
   /** The version of Redis that introduced the command, or the version of conclave for its own commands. */
   readonly since: string;
+  /** The cluster version that introduced the command, if later than 1. Reads need it too, as they may enter the log. */
+  readonly clusterVersion?: number;
   readonly summary: string;
 }
 

@@ -3,8 +3,10 @@
  * one byte for the kind, then the body. Lengths and counts are base-128 varints, low part first. The leader
  * writes the time last, in place, so a forwarded command does not have to be encoded again.
  */
+
 import { PayloadReader } from '../../bytes/payload-reader.js';
 import { PayloadWriter } from '../../bytes/payload-writer.js';
+import { UnknownEntryError } from '../../versions/unknown-entry.js';
 import type { SingleCommand, TransactionCommand, WatchedKey, WriteCommand } from '../command.js';
 import { nameAt } from './command-names.js';
 
@@ -93,7 +95,7 @@ function readCommand(reader: PayloadReader): StoredCommand {
   if (kind === KIND_SINGLE) return readSingle(reader);
   if (kind === KIND_TRANSACTION) return readTransaction(reader);
   if (kind === KIND_CLOCK) return { kind: 'clock' };
-  return reader.fail(`unknown kind of command ${kind}`);
+  throw new UnknownEntryError(`unknown kind of command ${kind}`);
 }
 
 function bodyBytesMax(command: WriteCommand): number {

@@ -1,4 +1,5 @@
 /** A client server on a free port with a local engine, and raw sockets to connect to it. */
+
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import pino from 'pino';
@@ -26,6 +27,7 @@ import {
   VerbatimReply,
 } from '../../../src/resp/reply.js';
 import { ReplyDecoder } from '../../../src/resp/reply-decoder.js';
+import { FORMATS } from '../../../src/versions/formats.js';
 import { freePort } from '../../backend/local/free-ports.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { LocalEngine } from './local-engine.js';
@@ -45,6 +47,7 @@ const LIMITS: NodeLimits = {
 export interface HostOptions {
   /** n1 by default. */
   readonly id?: string;
+  readonly clusterVersion?: () => number;
   readonly limits?: Partial<NodeLimits>;
   readonly password?: string;
   readonly engine?: LocalEngine;
@@ -139,6 +142,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
       traffic: { messagesSent: 3, messagesReceived: 2, bytesSent: 30, bytesReceived: 20, writes: 4 },
       disk: { syncs: 7 },
       clockAheadMs: () => 0,
+      clusterVersion: options.clusterVersion ?? (() => FORMATS.clusterVersion.version),
       longestPauseMs: () => 120,
       ...options.information,
     },

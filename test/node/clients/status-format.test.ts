@@ -99,6 +99,8 @@ function clientOf(status: RaftStatus | PaxosStatus): Client {
     address: member,
     members: () => [member],
     peers: () => [{ id: 'n2', connected: true }],
+    version: '0.2.0',
+    clusterVersion: () => 2,
     longestPauseMs: () => 320,
   };
   const server = { engine, configuration, information, faults: { names: ['isolated'] } };
@@ -153,6 +155,8 @@ const PROCESS_FIELDS = [
     ],
   ],
   ['faults', ['isolated']],
+  ['conclaveversion', '0.2.0'],
+  ['clusterversion', 2],
 ];
 
 const RAFT_FIELDS = [

@@ -205,6 +205,7 @@ describe('a first message that is damaged', () => {
   it('is read correctly if it is intact', () => {
     expect(decodeHello(hello)).toEqual({
       clusterId: 'cluster-a',
+      nonce: expect.any(Buffer),
       to: 'n1',
       from: { id: 'n2', host: 'localhost', clientPort: 7402, peerPort: 7502 },
     });

@@ -1,4 +1,5 @@
 /** Real transports on loopback, and raw connections that tests drive byte by byte. */
+
 import { createConnection, createServer, type Server, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
 import type { NodeId } from '../../../src/consensus/types.js';
@@ -11,8 +12,13 @@ import {
   takeHandshakeMessage,
 } from '../../../src/node/peers/handshake.js';
 import { encodeHello } from '../../../src/node/peers/hello.js';
+import { type Offer, OWN_OFFER } from '../../../src/node/peers/offer.js';
 import { PeerTransport } from '../../../src/node/peers/peer-transport.js';
-import { DEFAULT_TRANSPORT_LIMITS, type TransportLimits } from '../../../src/node/peers/transport-options.js';
+import {
+  DEFAULT_TRANSPORT_LIMITS,
+  type TransportLimits,
+  type TransportOptions,
+} from '../../../src/node/peers/transport-options.js';
 import type { ReplicaMessage } from '../../../src/replica/replica-message.js';
 import { freePort } from '../../backend/local/free-ports.js';
 
@@ -42,6 +48,8 @@ export interface TestTransport {
 
 export interface TestTransportOptions {
   readonly clusterId?: string;
+  readonly offer?: Offer;
+  readonly clusterVersion?: TransportOptions['clusterVersion'];
   readonly secret?: string;
   readonly messageDelayMs?: number;
   readonly limits?: Partial<TransportLimits>;
@@ -68,6 +76,9 @@ export function transportOf(
     clusterId: options.clusterId ?? CLUSTER_ID,
     secret: options.secret ?? SECRET,
     messageDelayMs: options.messageDelayMs ?? 0,
+    offer: options.offer ?? OWN_OFFER,
+    // Raw connections make no offer, so they are only welcome at the first version.
+    clusterVersion: options.clusterVersion ?? { inForce: 1, raise: () => undefined },
     log: { warn: note },
     handlers: {
       frame: options.frame ?? ((from, frame) => frames.push({ from, frame })),
@@ -146,7 +157,7 @@ export async function connectTo(target: MemberAddress): Promise<RawConnection> {
 export function helloOf(from: NodeId | MemberAddress, to: NodeId): Buffer {
   const nowhere = { host: '127.0.0.1', clientPort: 1, peerPort: 1 };
   const address = typeof from === 'string' ? { id: from, ...nowhere } : from;
-  return encodeHello({ clusterId: CLUSTER_ID, from: address, to });
+  return encodeHello({ clusterId: CLUSTER_ID, from: address, to, nonce: freshNonce() });
 }
 
 export interface ProvenConnection extends RawConnection {

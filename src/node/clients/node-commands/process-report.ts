@@ -20,5 +20,7 @@ export function processReport({ server }: Client): ProcessReport {
       .members()
       .map(({ id, host, clientPort, peerPort }) => ({ id, host, port: clientPort, peerPort })),
     faults: faults.names,
+    conclaveVersion: information.version,
+    clusterVersion: information.clusterVersion(),
   };
 }

@@ -1,0 +1,66 @@
+/**
+ * The cluster version decides which kinds of entry may be proposed. It is agreed between connections, not in a log, so it works
+ * alike under Raft and Paxos. It never falls.
+ *
+ * 1. A node is _ready_ for a version if all its peers are connected and support it. It announces that.
+ * 2. It puts the version _in force_ once all its peers are ready, so a node with an outdated list of members cannot decide alone.
+ * 3. It saves the version, disconnects peers that do not support it, and announces it ahead of any further frame.
+ * 4. A node that receives this announcement does step 3 before it reads the next frame.
+ *
+ * So every node that has a new kind of entry has the version on disk, and never passes the entry to an older node.
+ */
+import { closeSync, fsyncSync, openSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { refuseNewer } from '../../versions/newer-format.js';
+import type { NodeLog } from '../node-log.js';
+
+/** An empty file in the data folder. With the version in its name, it cannot be half written. */
+const FILE_PREFIX = 'cluster-version-';
+
+export interface Announcement {
+  readonly ready: number;
+  readonly inForce: number;
+}
+
+/** The first version of the peer protocol with announcements. */
+export const ANNOUNCING_PROTOCOL = 3;
+
+/** The version in force on this node. */
+export class ClusterVersion {
+  inForce = 1;
+
+  constructor(
+    private readonly dataFolder: string,
+    private readonly log: Pick<NodeLog, 'warn'>,
+  ) {}
+
+  /** Throws NewerFormatError if the cluster has moved past this version of conclave. */
+  load(): void {
+    for (const name of readdirSync(this.dataFolder)) {
+      const version = name.startsWith(FILE_PREFIX) ? Number(name.slice(FILE_PREFIX.length)) : 0;
+      if (version > this.inForce) this.inForce = version;
+    }
+    refuseNewer('clusterVersion', this.dataFolder, this.inForce);
+  }
+
+  /** Blocks until the version is durable, once for each upgrade. Has no effect if the disk fails or is full. */
+  raise(version: number): void {
+    if (version <= this.inForce) return;
+    try {
+      sync(join(this.dataFolder, `${FILE_PREFIX}${version}`), 'w');
+      sync(this.dataFolder, 'r');
+      this.inForce = version;
+    } catch (error) {
+      this.log.warn({ reason: String(error) }, `could not save cluster version ${version}`);
+    }
+  }
+}
+
+function sync(path: string, flags: string): void {
+  const descriptor = openSync(path, flags, 0o600);
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}
