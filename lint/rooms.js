@@ -42,12 +42,12 @@ export const ROOMS = {
   },
 
   // Clusters, from outside. A node is spawned and never imported: only the shape of its configuration file is known.
-  terminal: { rooms: 'resp', files: 'check/history.ts', packages: 'node:*' },
+  terminal: { rooms: 'resp', files: 'check/history.ts', packages: 'node:* valibot' },
   // What the tools need of a cluster, and the ways to have it: today processes of this machine.
   backend: {
     rooms: 'faults report resp trace',
     files:
-      'consensus/events.ts terminal/input/did-you-mean.ts terminal/input/duration.ts terminal/input/wrong-value.ts terminal/user-error.ts',
+      'consensus/events.ts terminal/input/did-you-mean.ts terminal/input/duration.ts terminal/input/list.ts terminal/input/numbers.ts terminal/input/wrong-value.ts terminal/user-error.ts',
   },
   client: { rooms: 'backend report resp trace', files: 'consensus/events.ts', packages: 'node:*' },
   'backend/local': {

@@ -1,5 +1,6 @@
 /** `conclave ring lookup`. */
 import { string } from '@oclif/core/args';
+import { boolean } from '@oclif/core/flags';
 import { wholeFlag } from '../../src/cli/flags/value-flags.js';
 import { formatPlaced, place, placedToJson } from '../../src/cli/ring/lookup-text.js';
 import { RingCommand, ringFlags } from '../../src/cli/ring/ring-command.js';
@@ -32,6 +33,10 @@ With -, reads keys from standard input, one per line, and prints one line for ea
 
   static override flags = {
     ...ringFlags,
+    raw: boolean({
+      description:
+        'With -, hash the exact bytes of each line, including spaces, a carriage return and empty lines.',
+    }),
     replicas: wholeFlag(1)({
       char: 'r',
       default: 3,
@@ -58,6 +63,8 @@ With -, reads keys from standard input, one per line, and prints one line for ea
     requireStandardInput(this.context);
     const { lookupStandardInput } = await import('../../src/cli/ring/lookup-standard-input.js');
     const format = this.jsonEnabled() ? 'ndjson' : 'tsv';
-    await this.follow((signal) => lookupStandardInput(ring, flags.replicas, format, signal));
+    await this.follow((signal) =>
+      lookupStandardInput(ring, flags, format, (text) => this.context.writeMessage(text), signal),
+    );
   }
 }

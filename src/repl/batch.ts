@@ -1,11 +1,6 @@
-/**
- * Runs lines from `-e`, a file or a pipe, without prompt or colour. By default it stops at the first error.
- */
-import { createReadStream } from 'node:fs';
-import { readFailure } from '../terminal/input/read-failure.js';
-import { standardInput } from '../terminal/input/standard-input.js';
+import { REQUEST_BYTES_MAX } from '../resp/limits.js';
+import { inputChunks, inputName, type LineSource, lineText, splitLines } from '../terminal/input/lines.js';
 import { interruptionOf } from '../terminal/process/interruption.js';
-import { scriptLines, withoutMark } from './script-lines.js';
 import type { Sink } from './session/run.js';
 import type { ReplSession } from './session/session.js';
 
@@ -52,21 +47,23 @@ export async function* batchLines(
   file: string | null,
 ): AsyncGenerator<BatchLine> {
   for (const text of executed) {
-    for (const line of withoutMark(text).split(/\r?\n/)) yield { text: line, place: null };
+    for (const line of text.split(/\r\n?|\n/)) yield { text: line, place: null };
   }
   if (file === null) return;
-  const name = file === '-' ? 'standard input' : file;
+  const source: LineSource = {
+    name: inputName(file),
+    lineBytesMax: REQUEST_BYTES_MAX,
+    code: 'NOT_TEXT',
+    tooLongCode: 'LINE_TOO_LONG',
+    item: 'command',
+    bytesHint: 'Write bytes that are not text as escapes, such as "\\xff".',
+  };
   let count = 0;
-  try {
-    for await (const text of scriptLines(openFile(file), name)) {
+  for await (const { lines } of splitLines(inputChunks(file), source)) {
+    for (const line of lines) {
       count += 1;
-      yield { text, place: `line ${count} of ${name}` };
+      if (line !== '')
+        yield { text: lineText(line, count, source), place: `line ${count} of ${source.name}` };
     }
-  } catch (error) {
-    throw readFailure(error, file, 'NO_SUCH_FILE', 'Give the name of a file, or - for standard input.');
   }
-}
-
-function openFile(file: string): AsyncIterable<Buffer> {
-  return file === '-' ? standardInput() : createReadStream(file);
 }

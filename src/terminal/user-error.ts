@@ -14,9 +14,18 @@ export class UserError extends Error {
     readonly hint: string | null = null,
     readonly kind: ErrorKind = 'refused',
   ) {
-    super(message);
+    super(withinLength(message));
     this.name = 'UserError';
   }
+}
+
+const MESSAGE_LENGTH_MAX = 8000;
+const KEPT_LENGTH = 500;
+
+/** A message may repeat what the user gave, which can be megabytes. */
+function withinLength(message: string): string {
+  if (message.length <= MESSAGE_LENGTH_MAX) return message;
+  return `${message.slice(0, KEPT_LENGTH)}…${message.slice(-KEPT_LENGTH)}`;
 }
 
 /** For an invalid argument. */

@@ -29,7 +29,7 @@ interface KnownCommand {
 const commands = (await configInProcess()).commands as unknown as readonly KnownCommand[];
 
 const NO_NUMBERS = ['', ' ', 'many', 'NaN', '-1', '1e999', `1${'0'.repeat(400)}`, '0x'];
-const NO_TIMES = ['', ' ', 'soon', '10parsecs', '5sx', '-5s', 'NaN', '99999999d', '1s2s', '10 s'];
+const NO_TIMES = ['', ' ', 'soon', '10parsecs', '5sx', '-5s', 'NaN', '99999999d', '1s2s', '1m30'];
 
 /** Invalid values, by the placeholder that help shows. */
 const BAD_VALUES: Readonly<Record<string, readonly string[]>> = {

@@ -1,7 +1,7 @@
 /** Lookups of many keys: there is one line for each key, however the input is split into chunks. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LineFormatter, lookupLines } from '../../src/cli/ring/lookup-stream.js';
+import { keysOf, LineFormatter, lookupLines } from '../../src/cli/ring/lookup-stream.js';
 import { formatPlaced, place, placedToJson } from '../../src/cli/ring/lookup-text.js';
 import { changeBetween, formatChange } from '../../src/cli/ring/ring-change.js';
 import { formatRing, showRing } from '../../src/cli/ring/show-text.js';
@@ -23,7 +23,12 @@ async function linesFor(
 ): Promise<string> {
   const written: Buffer[] = [];
   const write = (chunk: Buffer): Promise<void> => Promise.resolve(void written.push(chunk));
-  await lookupLines(chunksOf(input, size), write, new LineFormatter(RING, 2, format), signal);
+  await lookupLines(
+    keysOf(chunksOf(input, size), true, expect.fail),
+    write,
+    new LineFormatter(RING, 2, format),
+    signal,
+  );
   return Buffer.concat(written).toString('utf8');
 }
 
@@ -67,7 +72,7 @@ test('an endless line is rejected before it fills the memory', async () => {
     for (;;) yield Buffer.alloc(2 ** 20, 'x');
   }
   const reading = lookupLines(
-    endless(),
+    keysOf(endless(), false, expect.fail),
     () => Promise.resolve(),
     new LineFormatter(RING, 1, 'tsv'),
     new AbortController().signal,
@@ -99,7 +104,12 @@ test('reads no more than it can write, and stops when the reader closes the pipe
     expect(read).toBe(readAtWrite.at(-1));
     if (written === 5) controller.abort();
   };
-  await lookupLines(input(), write, new LineFormatter(RING, 1, 'tsv'), controller.signal);
+  await lookupLines(
+    keysOf(input(), false, expect.fail),
+    write,
+    new LineFormatter(RING, 1, 'tsv'),
+    controller.signal,
+  );
   expect(written).toBe(5);
 });
 

@@ -3,9 +3,10 @@ import { type CheckProgress, checkInSlices } from '../../check/check-history.js'
 import { HistoryError } from '../../check/history.js';
 import { HistoryParser } from '../../check/parse-history.js';
 import type { CheckResult } from '../../check/verdict.js';
+import { REQUEST_BYTES_MAX } from '../../resp/limits.js';
+import { inputChunks, inputName, type LineSource, lineText, splitLines } from '../../terminal/input/lines.js';
 import { runInTurns } from '../../terminal/process/in-turns.js';
 import { usageError } from '../../terminal/user-error.js';
-import { readLines } from './lines.js';
 
 export interface HistoryFile {
   /** `-` means standard input. */
@@ -55,8 +56,15 @@ async function readHistory(
   elapsedMs: () => number,
   showProgress: (text: string) => void,
 ): Promise<'whole' | 'memory' | 'time'> {
-  for await (const { lines, isWhole } of readLines(path)) {
-    for (const line of lines) parser.read(line, isWhole);
+  const source: LineSource = {
+    name: inputName(path),
+    lineBytesMax: REQUEST_BYTES_MAX,
+    code: 'NOT_A_HISTORY',
+    item: 'event',
+    bytesHint: 'Write bytes that are not text as {"base64":"…"}.',
+  };
+  for await (const { lines, isWhole } of splitLines(inputChunks(path), source)) {
+    for (const line of lines) parser.read(lineText(line, parser.lineCount + 1, source), isWhole);
     if (parser.memoryBytes > memoryBytesMax) return 'memory';
     if (elapsedMs() > timeMs) return 'time';
     showProgress(`Read ${parser.lineCount.toLocaleString('en')} lines`);

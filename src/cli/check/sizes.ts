@@ -1,9 +1,8 @@
 /** Parses memory sizes. */
 import { getHeapStatistics } from 'node:v8';
+import { parseSize } from '../../terminal/input/numbers.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
 import { usageError } from '../../terminal/user-error.js';
-
-const UNIT_BYTES: Readonly<Record<string, number>> = { mb: 2 ** 20, gb: 2 ** 30 };
 
 /** The rest of the heap is left to the other parts of the process. */
 const HEAP_SHARE_MAX = 0.8;
@@ -13,9 +12,9 @@ const HEAP_SHARE_MAX = 0.8;
  * the memory of this process.
  */
 export function parseMemory(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)(mb|gb)$/i.exec(text.trim());
-  const bytes = match === null ? 0 : Number(match[1]) * (UNIT_BYTES[match[2]?.toLowerCase() ?? ''] ?? 0);
-  if (bytes < 1) {
+  const bytes = parseSize(text);
+  // A plain number is more likely meant as megabytes than as bytes.
+  if (bytes < 1 || !/[kmgt]/i.test(text)) {
     throw usageError('BAD_SIZE', `${quoted(text)} is not a memory size.`, 'Examples: 512mb, 2gb.');
   }
   if (bytes <= memoryBytesMax()) return bytes;

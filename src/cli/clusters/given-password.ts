@@ -1,14 +1,19 @@
 /** Reads the password for `--password-file`. */
 import { statSync } from 'node:fs';
-import { parsePassword, readPasswordFile } from '../../terminal/input/password-file.js';
-import { readStandardInput } from '../../terminal/input/standard-input.js';
+import { parsePassword } from '../../terminal/input/password-file.js';
+import { readInput } from '../../terminal/input/standard-input.js';
 import type { CommandContext } from '../command-context.js';
 
 /** `-` is standard input. Throws a usage error if it contains no password. */
 export async function readGivenPassword(file: string, context: CommandContext): Promise<string> {
-  if (file !== '-') return readPasswordFile(file);
-  const bytes = Buffer.from(await readStandardInput(context), 'latin1');
-  return parsePassword(bytes, 'Standard input');
+  const source = file === '-' ? 'Standard input' : file;
+  const password = parsePassword(await readInput(file, context, 'BAD_PASSWORD_FILE'), source);
+  if (password !== password.trim()) {
+    context.writeMessage(
+      `Warning: ${source} has space around the password. Clients must send that space too.\n`,
+    );
+  }
+  return password;
 }
 
 const ACCESS_OF_OTHERS = 0o077;

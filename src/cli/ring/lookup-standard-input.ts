@@ -3,13 +3,14 @@ import { once } from 'node:events';
 import type { Ring } from '../../ring/index.js';
 import { standardInput } from '../../terminal/input/standard-input.js';
 import { writeOutput } from '../../terminal/process/standard-streams.js';
-import { type LineFormat, LineFormatter, lookupLines } from './lookup-stream.js';
+import { keysOf, type LineFormat, LineFormatter, lookupLines } from './lookup-stream.js';
 
 /** Returns at the end of the input, or when `signal` is aborted. */
 export async function lookupStandardInput(
   ring: Ring,
-  replicas: number,
+  { replicas, raw }: { readonly replicas: number; readonly raw: boolean },
   format: LineFormat,
+  warn: (text: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const write = async (chunk: Buffer): Promise<void> => {
@@ -20,7 +21,12 @@ export async function lookupStandardInput(
   };
   signal.addEventListener('abort', () => process.stdin.destroy(), { once: true });
   try {
-    await lookupLines(standardInput(), write, new LineFormatter(ring, replicas, format), signal);
+    await lookupLines(
+      keysOf(standardInput(), raw, warn),
+      write,
+      new LineFormatter(ring, replicas, format),
+      signal,
+    );
   } catch (error) {
     // Destroying the input on abort makes it fail, which is expected.
     if (!signal.aborted) throw error;

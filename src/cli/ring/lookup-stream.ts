@@ -1,12 +1,9 @@
-/**
- * Looks up one key per line and writes one line for each, in constant memory. A key is the bytes of its line; an empty
- * line is the empty key.
- */
+/** Looks up one key per line and writes one line for each, in constant memory. */
 import type { BinaryString } from '../../resp/reply.js';
 import type { Ring } from '../../ring/index.js';
-import { toBytes, toJsonField } from '../../terminal/text/binary-text.js';
+import { splitLines } from '../../terminal/input/lines.js';
+import { toBinary, toBytes, toJsonField, toText } from '../../terminal/text/binary-text.js';
 import { formatJson, toPrintable, toPrintableText } from '../../terminal/text/printable.js';
-import { usageError } from '../../terminal/user-error.js';
 
 /** Resolves when the output can take more. */
 export type WriteChunk = (chunk: Buffer) => Promise<void>;
@@ -19,15 +16,15 @@ const CACHED_MAX = 2 ** 16;
 
 export type LineFormat = 'tsv' | 'ndjson';
 
-/** Reads until the end of `input` or until `signal` is aborted. Throws a usage error for a key over 16 MiB. */
+/** Reads until the end of `input` or until `signal` is aborted. */
 export async function lookupLines(
-  input: AsyncIterable<Buffer>,
+  input: AsyncIterable<readonly BinaryString[]>,
   write: WriteChunk,
   formatter: LineFormatter,
   signal: AbortSignal,
 ): Promise<void> {
   let pending = '';
-  for await (const key of keysOf(input)) {
+  for await (const key of input) {
     if (signal.aborted) return;
     for (const each of key) {
       pending += formatter.line(each);
@@ -40,34 +37,37 @@ export async function lookupLines(
   if (pending !== '') await write(Buffer.from(pending, 'latin1'));
 }
 
-/** Yields the lines of each chunk. */
-async function* keysOf(input: AsyncIterable<Buffer>): AsyncGenerator<readonly BinaryString[]> {
-  // Kept in pieces, because a line can span many chunks.
-  let begun: BinaryString[] = [];
-  let begunBytes = 0;
-  for await (const chunk of input) {
-    const lines = chunk.toString('latin1').split('\n');
-    const rest = lines.pop() ?? '';
-    const [first, ...others] = lines;
-    begunBytes += first === undefined ? rest.length : first.length;
-    if (begunBytes > KEY_BYTES_MAX) throw keyTooLong();
-    if (first === undefined) {
-      begun.push(rest);
-      continue;
-    }
-    yield [begun.join('') + first, ...others];
-    begun = [rest];
-    begunBytes = rest.length;
-  }
-  if (begunBytes > 0) yield [begun.join('')];
-}
-
-function keyTooLong(): Error {
-  return usageError(
-    'KEY_TOO_LONG',
-    `A key on standard input is longer than ${KEY_BYTES_MAX} bytes.`,
-    'Put one key on each line.',
-  );
+/**
+ * Yields the keys of each chunk. `isRaw`: a key is the exact bytes before each LF; otherwise blank lines and surrounding
+ * space are dropped. Throws usage errors.
+ */
+export async function* keysOf(
+  input: AsyncIterable<Buffer>,
+  isRaw: boolean,
+  warn: (text: string) => void,
+): AsyncGenerator<readonly BinaryString[]> {
+  let hasWarned = false;
+  const trim = (line: BinaryString): BinaryString => {
+    if (PLAIN.test(line)) return line.trim();
+    const text = toText(line);
+    if (text !== null) return toBinary(text.trim());
+    if (!hasWarned)
+      warn(
+        'Warning: a key is not UTF-8, so its bytes are hashed as they are. Save the keys as UTF-8, or pass --raw.\n',
+      );
+    hasWarned = true;
+    return line;
+  };
+  const source = {
+    name: 'standard input',
+    lineBytesMax: KEY_BYTES_MAX,
+    code: 'NOT_TEXT',
+    tooLongCode: 'KEY_TOO_LONG',
+    item: 'key',
+    isRaw,
+  };
+  for await (const { lines } of splitLines(input, source))
+    yield isRaw ? lines : lines.map(trim).filter(Boolean);
 }
 
 /** Formats lines as binary strings: one character per byte of UTF-8. */
@@ -86,10 +86,10 @@ export class LineFormatter {
     const isPlain = PLAIN.test(key);
     const hash = this.ring.hashOf(isPlain ? key : toBytes(key));
     const ending = this.ending(hash);
-    if (this.format === 'tsv') return `${isPlain ? key : toUtf8(toPrintable(key))}\t${hash}${ending}`;
+    if (this.format === 'tsv') return `${isPlain ? key : toBinary(toPrintable(key))}\t${hash}${ending}`;
     const field = isPlain
       ? `{"key":${JSON.stringify(key)}`
-      : toUtf8(formatJson(toJsonField('key', key)).slice(0, -1));
+      : toBinary(formatJson(toJsonField('key', key)).slice(0, -1));
     return `${field},"hash":${hash}${ending}`;
   }
 
@@ -97,7 +97,7 @@ export class LineFormatter {
     const position = this.ring.table.positionOf(hash);
     const known = this.endings.get(position);
     if (known !== undefined) return known;
-    const ending = toUtf8(this.describe(hash, position));
+    const ending = toBinary(this.describe(hash, position));
     if (this.endings.size < CACHED_MAX) this.endings.set(position, ending);
     return ending;
   }
@@ -117,7 +117,3 @@ export class LineFormatter {
 
 /** Printable ASCII that `toPrintable` does not change. */
 const PLAIN = /^[ !#-~][ -~]*$/;
-
-function toUtf8(text: string): BinaryString {
-  return Buffer.from(text, 'utf8').toString('latin1');
-}

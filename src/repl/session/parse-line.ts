@@ -15,7 +15,7 @@ const REPETITIONS_MAX = 1_000_000;
 /** Throws a usage error for unbalanced quotes and for an invalid repeat count. */
 export function parseLine(line: string): ParsedLine {
   if (line.trimStart().startsWith('#')) return { repetitions: 1, words: [] };
-  const words = splitArguments(toBinary(line));
+  const words = splitArguments(toBinary(line.trimStart()));
   if (words === null) {
     throw usageError(
       'UNBALANCED_QUOTES',

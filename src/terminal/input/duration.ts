@@ -1,18 +1,57 @@
 /** Parses and formats durations and whole numbers. */
 import { usageError } from '../user-error.js';
+import { wholeOf } from './numbers.js';
 import { quoted } from './wrong-value.js';
 
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const DAY_MS = 86_400_000;
+
+/** From the longest to the shortest, which is their order in a duration. */
+const UNITS: readonly (readonly [names: string, ms: number])[] = [
+  ['d|days?', DAY_MS],
+  ['h|hrs?|hours?', 3_600_000],
+  ['m|mins?|minutes?', 60_000],
+  ['s|secs?|seconds?', 1000],
+  ['ms|msecs?|milliseconds?', 1],
+];
+const AMOUNT = String.raw`(\d{1,30}(?:\.\d{1,30})?|\.\d{1,30})`;
+const BARE = new RegExp(`^${AMOUNT}$`);
+const DURATION = new RegExp(
+  `^${UNITS.map(([names]) => `(?:${AMOUNT}\\s?(?:${names})\\s?)?`).join('')}$`,
+  'i',
+);
 
 /** Ten years: more than anyone needs, and still an exact number. */
-const DURATION_MS_MAX = 3650 * 86_400_000;
+const DURATION_MS_MAX = 3650 * DAY_MS;
 
-/** Parses `500ms`, `10s`, `1.5m`, `1h` or `2d` to milliseconds. A number without a unit means seconds. */
+/** A timer of Node.js fires at once if it is set to 2^31 ms or more. */
+export const WAIT_MS_MAX = 24 * DAY_MS;
+
+/** Milliseconds, from `0`, `500ms`, `1.5M`, `1m30s` or `2 days`; NaN for other text. `bareMs`: the unit of a plain number. */
+export function durationOf(text: string, bareMs = 1000): number {
+  const trimmed = text.trim();
+  if (BARE.test(trimmed)) return Number(trimmed) * bareMs;
+  const amounts = trimmed === '' ? null : DURATION.exec(trimmed);
+  if (amounts === null) return Number.NaN;
+  const ms = UNITS.reduce((sum, [, unitMs], at) => sum + Number(amounts[at + 1] ?? 0) * unitMs, 0);
+  // In floating point, 1.001 s are not quite 1001 ms.
+  return Number(ms.toPrecision(15));
+}
+
+/** Like `durationOf`, but throws a usage error unless it is at least a millisecond. A plain number means seconds. */
 export function parseDuration(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)?$/.exec(text.trim());
-  const ms = match === null ? 0 : Math.round(Number(match[1]) * (UNIT_MS[match[2] ?? 's'] ?? 0));
-  if (ms >= 1 && ms <= DURATION_MS_MAX) return ms;
-  throw usageError('BAD_DURATION', `${quoted(text)} is not a duration.`, 'Examples: 500ms, 10s, 2m, 1h.');
+  return parseUpTo(text, DURATION_MS_MAX);
+}
+
+/** Like `parseDuration`, for a time that a timer has to wait. */
+export function parseWait(text: string): number {
+  return parseUpTo(text, WAIT_MS_MAX);
+}
+
+function parseUpTo(text: string, msMax: number): number {
+  const ms = Math.round(durationOf(text));
+  if (ms >= 1 && ms <= msMax) return ms;
+  const problem = ms > msMax ? `longer than the maximum of ${msMax / DAY_MS} days` : 'not a duration';
+  throw usageError('BAD_DURATION', `${quoted(text)} is ${problem}.`, 'Examples: 500ms, 10s, 2m, 1h.');
 }
 
 /** In seconds if that needs no fraction, else in milliseconds. */
@@ -36,9 +75,14 @@ export function formatUptime(ms: number): string {
   return hours < 24 ? `${hours}h${two(minutes % 60)}m` : `${Math.floor(hours / 24)}d${two(hours % 24)}h`;
 }
 
-/** Parses a whole number within bounds. Throws a usage error for anything else. */
-export function parseWhole(text: string, least: number, most: number): number {
-  const value = /^-?\d+$/.test(text) ? Number(text) : Number.NaN;
-  if (value >= least && value <= most) return value;
+/** Parses a whole number within bounds; `read` may accept units. Throws a usage error for anything else. */
+export function parseWhole(
+  text: string,
+  least: number,
+  most: number,
+  read: (text: string) => number = wholeOf,
+): number {
+  const value = read(text);
+  if (Number.isInteger(value) && value >= least && value <= most) return value;
   throw usageError('BAD_NUMBER', `${quoted(text)} is not a whole number from ${least} to ${most}.`);
 }

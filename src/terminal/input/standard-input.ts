@@ -3,7 +3,7 @@ import { fstatSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { VALUE_BYTES_MAX } from '../../resp/limits.js';
 import type { BinaryString } from '../../resp/reply.js';
 import { UserError, usageError } from '../user-error.js';
-import { readFailure } from './read-failure.js';
+import { fileTooLong, readFailure, readNamedFile } from './read-failure.js';
 
 /** The context of a command. `ownsTerminal` is false if the REPL reads standard input. */
 interface Reader {
@@ -18,16 +18,25 @@ const READ_AND_WRITE = 0o2;
  * One character per byte. Throws a usage error if the REPL reads standard input, and `VALUE_TOO_LONG` as soon
  * as the input exceeds the size of a value.
  */
-export async function readStandardInput(reader: Reader): Promise<BinaryString> {
+export async function readStandardInput(
+  reader: Reader,
+  tooLong: () => Error = valueTooLong,
+): Promise<BinaryString> {
   requireStandardInput(reader);
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of standardInput()) {
     chunks.push(chunk);
     bytes += chunk.length;
-    if (bytes > VALUE_BYTES_MAX) throw valueTooLong();
+    if (bytes > VALUE_BYTES_MAX) throw tooLong();
   }
   return Buffer.concat(chunks).toString('latin1');
+}
+
+/** All bytes of a file, or of standard input for `-`. Throws a usage error with `code`. */
+export async function readInput(path: string, reader: Reader, code: string): Promise<Buffer> {
+  if (path !== '-') return readNamedFile(path, code);
+  return Buffer.from(await readStandardInput(reader, () => fileTooLong('Standard input', code)), 'latin1');
 }
 
 /** Yields the input in chunks. Throws a usage error if it cannot be read; Node would treat it as empty. */

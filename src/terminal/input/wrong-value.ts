@@ -21,7 +21,11 @@ export function withSource(source: string, error: unknown): unknown {
 
 /** The text in quotes, shortened if it is long. */
 export function quoted(text: string): string {
-  return text.length <= SHOWN_CHARACTERS_MAX ? `"${text}"` : `"${text.slice(0, SHOWN_CHARACTERS_MAX)}…"`;
+  return `"${shortened(text)}"`;
+}
+
+export function shortened(text: string): string {
+  return text.length <= SHOWN_CHARACTERS_MAX ? text : `${text.slice(0, SHOWN_CHARACTERS_MAX)}…`;
 }
 
 /** The sentence as it continues after a colon. */

@@ -1,4 +1,5 @@
 /** Converts between text and the binary strings of the store, which have one character per byte. */
+import { isUtf8 } from 'node:buffer';
 import type { BinaryString } from '../../resp/reply.js';
 
 /** The UTF-8 bytes of an argument. */
@@ -12,11 +13,9 @@ export function toBytes(value: BinaryString): Buffer {
 
 /** Null if the bytes are not UTF-8. */
 export function toText(value: BinaryString): string | null {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(toBytes(value));
-  } catch {
-    return null;
-  }
+  if (!/[\x80-\uffff]/.test(value)) return value;
+  const bytes = toBytes(value);
+  return isUtf8(bytes) ? bytes.toString() : null;
 }
 
 /** `{name: text}`, or `{nameBase64: …}` for bytes that are not UTF-8. */
