@@ -8,6 +8,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSyn
 import { join, parse } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
+import { LIBRARIES } from './libraries.js';
 import { licensesOf } from './licenses.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -41,20 +42,22 @@ const SMALLER = {
  * Bundles entry points into a folder in dist, and returns the source files that it contains. Each of `inputs` is bundled on its
  * own; the entry points within one share files.
  */
-async function bundle(folder, inputs, format = {}, plugins = []) {
+async function bundle(folder, inputs, formats, plugins = []) {
   const output = join(root, 'dist', folder);
   const [draft, old] = [`${output}.new-${process.pid}`, `${output}.old-${process.pid}`];
   const modules = [];
   for (const input of inputs) {
     const made = await rolldown({ ...INPUT, input, plugins });
-    const written = await made.write({
-      dir: draft,
-      format: 'esm',
-      chunkFileNames: 'chunks/[name]-[hash].js',
-      ...format,
-    });
+    for (const format of [formats].flat()) {
+      const written = await made.write({
+        dir: draft,
+        format: 'esm',
+        chunkFileNames: 'chunks/[name]-[hash].js',
+        ...format,
+      });
+      modules.push(...written.output.flatMap((chunk) => Object.entries(chunk.modules ?? {})));
+    }
     await made.close();
-    modules.push(...written.output.flatMap((chunk) => Object.entries(chunk.modules ?? {})));
   }
   // Replaced as a whole, so that a command running at the same time finds either all old files or all new
   // ones.
@@ -69,6 +72,7 @@ const cli = {
   help: 'src/cli/help.ts',
   'command-not-found': 'src/cli/command-not-found.ts',
   'remove-ephemeral': 'src/backend/local/ephemeral/remove-ephemeral.ts',
+  'library-worker': 'src/library/worker.ts',
   'simulation-worker': 'src/sim/campaigns/worker.ts',
   'bench-worker': 'src/bench/load/worker.ts',
   'bench-answering-server': 'src/bench/answering/server.ts',
@@ -86,15 +90,12 @@ const pageStyle = {
   },
 };
 
-const libraries = [
-  { index: 'src/library/index.ts' },
-  { raft: 'src/raft/index.ts' },
-  { ring: 'src/ring/index.ts' },
-];
+const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: source }));
+const BOTH_FORMATS = [{ format: 'esm' }, { format: 'cjs', entryFileNames: '[name].cjs', strict: true }];
 const modules = [
   ...(await bundle('cli', [cli], { ...SMALLER, ...FEWER_FILES })),
   ...(await bundle('node', [{ main: 'src/node/main.ts' }], SMALLER)),
-  ...(await bundle('library', libraries, { codeSplitting: false })),
+  ...(await bundle('library', libraries, BOTH_FORMATS)),
 ];
 await bundle('timeline', [{ page: 'src/torture/timeline/page/main.ts' }], { format: 'iife' }, [pageStyle]);
 writeFileSync(join(root, 'dist', 'LICENSES.txt'), licensesOf(modules));

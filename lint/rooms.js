@@ -80,7 +80,8 @@ export const ROOMS = {
   // What programs import: clusters for their tests.
   library: {
     rooms: 'backend report resp terminal',
-    files: 'backend/local/ephemeral-cluster.ts backend/local/registry/temporary-home.ts',
+    files:
+      'backend/local/ephemeral-cluster.ts backend/local/registry/temporary-home.ts backend/local/processes/built-file.ts backend/local/processes/own-environment.ts',
     packages: 'node:*',
   },
   cli: {

@@ -1,6 +1,5 @@
 /** What `conclave` offers to programs: clusters for their tests. */
 export { UserError } from '../terminal/user-error.js';
-export { startCluster } from './start-cluster.js';
 export type {
   ClusterOptions,
   PutOptions,
@@ -10,3 +9,4 @@ export type {
   TestNode,
   WaitCondition,
 } from './test-cluster.js';
+export { startCluster } from './threaded-cluster.js';

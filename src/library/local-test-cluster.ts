@@ -12,6 +12,7 @@ import { replyToJson } from '../terminal/text/reply-text.js';
 import { UserError, usageError } from '../terminal/user-error.js';
 import { userErrorOf } from './errors.js';
 import type { PutOptions, Reply, Selector, TestCluster, TestNode, WaitCondition } from './test-cluster.js';
+import { STOPPED } from './thread-messages.js';
 
 export class LocalTestCluster implements TestCluster {
   private keys: Promise<Keys> | null = null;
@@ -153,8 +154,7 @@ export class LocalTestCluster implements TestCluster {
   }
 
   private async run<T>(work: () => Promise<T>): Promise<T> {
-    if (this.stopped !== null)
-      throw new UserError('CLUSTER_STOPPED', 'This cluster was stopped.', 'Start another one.');
+    if (this.stopped !== null) throw new UserError(STOPPED.code, STOPPED.message, STOPPED.hint);
     try {
       return await work();
     } catch (error) {

@@ -11,12 +11,8 @@ import type { ClusterOptions, TestCluster } from './test-cluster.js';
 
 const TIMEOUT_MS = 10_000;
 
-/**
- * Starts a cluster with ports, a name and a folder of its own, so that any number can run at a time, in any number of processes.
- * Resolves once it accepts writes. Stop it with `stop()`, or declare it with `await using`. Its nodes end at the latest with this
- * process, even if that is killed.
- */
-export function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
+/** Does the work of `startCluster`, in the thread that calls it. */
+export function startLocalCluster(options: ClusterOptions = {}): Promise<TestCluster> {
   const { engine = 'raft', nodes = 3, timeoutMs = TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
     checkOptions(nodes, engine);

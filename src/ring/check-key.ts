@@ -5,6 +5,8 @@ import { RingError } from './ring-error.js';
 /** Throws `BAD_KEY` unless the key is a string or bytes. */
 export function checkKey(key: Key): Key {
   if (typeof key === 'string' || key instanceof Uint8Array) return key;
+  // In the sandbox of a test runner, bytes may come from another realm.
+  if (Object.prototype.toString.call(key) === '[object Uint8Array]') return key;
   throw new RingError('BAD_KEY', `Expected a key that is a string or a Uint8Array; got ${describe(key)}.`);
 }
 

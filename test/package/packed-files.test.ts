@@ -56,15 +56,20 @@ function importsOf(file: string): string[] {
 }
 
 const commands = Object.values(manifest.commands).map(({ relativePath }) => relativePath.join('/'));
-const libraries = Object.values(exports).flatMap((entry) => (typeof entry === 'string' ? [] : [entry]));
+const targetsOf = (entry: object | string): string[] =>
+  typeof entry === 'string' ? [posix.normalize(entry)] : Object.values(entry).flatMap(targetsOf);
 const entries = [
   ...Object.values<string>(bin),
   ...Object.values<string>(oclif.hooks),
   oclif.helpClass,
-  ...(libraries as { default: string }[]).map((entry) => entry.default),
-  ...['remove-ephemeral', 'simulation-worker', 'bench-worker', 'bench-answering-server'].map(
-    (name) => `dist/cli/${name}.js`,
-  ),
+  ...targetsOf(exports).filter((file) => file.endsWith('js')),
+  ...[
+    'remove-ephemeral',
+    'library-worker',
+    'simulation-worker',
+    'bench-worker',
+    'bench-answering-server',
+  ].map((name) => `dist/cli/${name}.js`),
   ...['dist/node/main.js', 'dist/timeline/page.js'],
   ...commands,
 ].map((file) => posix.normalize(file));
@@ -77,7 +82,7 @@ test('every file that runs is packed, and every package that it imports is a dep
 });
 
 test('types, licences, styles and the manifest of the commands are packed', () => {
-  const types = (libraries as { types: string }[]).map((entry) => posix.normalize(entry.types));
+  const types = targetsOf(exports);
   const others = [
     'README.md',
     'LICENSE',
