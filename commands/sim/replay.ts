@@ -82,10 +82,12 @@ Exits with code 1 if the run violates an invariant.`;
       openReplay({ ...view, isPlayedAtOnce, signal }),
     );
     const outcome = await view.source.outcome;
-    if (outcome !== null)
+    if (outcome !== null) {
       this.print(
         `${view.source.title}\n${formatOutcome(outcome, view.source.membership.engine, this.paint)}`,
       );
+      this.context.writeMessage(view.describeDifference(outcome.violation));
+    }
     if (endedBy !== null) this.context.setExitCode(128 + constants.signals[endedBy]);
     else if (outcome !== null && outcome.violation !== null) this.context.setExitCode(EXIT_REFUSED);
   }

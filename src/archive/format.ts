@@ -20,11 +20,12 @@
  * records of keys. The beginning of the file is the same in every version, so that an older conclave can say why it
  * does not read a newer file.
  */
+import { FORMATS } from '../versions/formats.js';
 
 /** CRC-32 of some bytes. Passed in, because this room uses no Node.js module. */
 export type Checksum = (bytes: Uint8Array) => number;
 
-export const FORMAT_VERSION = 1;
+export const FORMAT_VERSION = FORMATS.backup.version;
 export const BEGINNING_BYTES = 16;
 export const PART_HEADER_BYTES = 17;
 const MAGIC = 'CONCBKUP';

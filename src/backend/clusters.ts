@@ -109,6 +109,7 @@ export type FindingKind =
   | 'foreign pid'
   | 'taken port'
   | 'damaged file'
+  | 'newer data'
   | 'leftover data'
   | 'crashed node'
   | 'paused node'

@@ -4,6 +4,7 @@ import { type NodeFailure, NodesFailedError } from '../backend/control.js';
 import { isAbort } from '../terminal/process/interruption.js';
 import { visible } from '../terminal/text/printable.js';
 import { sentence, UserError } from '../terminal/user-error.js';
+import { NewerFormatError } from '../versions/newer-format.js';
 
 export const EXIT_REFUSED = 1;
 export const EXIT_USAGE = 2;
@@ -33,6 +34,8 @@ export function describeError(error: unknown): ErrorReport {
     const failed = error instanceof NodesFailedError ? error.failed : undefined;
     return { code: error.code, message: error.message, hint: error.hint, exitCode, failed };
   }
+  if (error instanceof NewerFormatError)
+    return describeError(new UserError(error.code, error.message, error.hint));
   if (error instanceof ClientError) return describeError(explainClientError(error));
   if (error instanceof InterruptedError || isAbort(error)) {
     const message = error instanceof InterruptedError ? error.message : 'Interrupted.';

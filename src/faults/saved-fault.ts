@@ -3,6 +3,9 @@
  * a node that is down as well, and can be added and removed by several programs at once. The node reads the files when it
  * starts, and at a signal (see `FAULTS_FOLDER` in `node/configuration.ts`).
  */
+
+import { FORMATS } from '../versions/formats.js';
+import { refuseNewer, versionOfJson } from '../versions/newer-format.js';
 import type { NodeFault } from './node-fault.js';
 
 export interface SavedFault {
@@ -38,16 +41,20 @@ export function faultIdOf(fileName: string): string | null {
 }
 
 export function encodeFault(fault: SavedFault): string {
-  return `${JSON.stringify(fault)}\n`;
+  return `${JSON.stringify({ version: FORMATS.fault.version, ...fault })}\n`;
 }
 
-/** Null if the text is not a whole fault. Only conclave writes these files, so their details are not checked. */
-export function decodeFault(text: string): SavedFault | null {
+/**
+ * Null if the text is not a whole fault. Only conclave writes these files, so their details are not checked. Throws
+ * NewerFormatError.
+ */
+export function decodeFault(text: string, file: string): SavedFault | null {
   try {
-    const parsed = JSON.parse(text) as Partial<SavedFault> | null;
-    const isWhole = typeof parsed?.id === 'string' && Array.isArray(parsed.parts);
-    return isWhole ? (parsed as SavedFault) : null;
-  } catch {
-    return null;
+    const { version, ...fault } = Object(JSON.parse(text));
+    refuseNewer('fault', file, versionOfJson({ version }));
+    return typeof fault.id === 'string' && Array.isArray(fault.parts) ? fault : null;
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
   }
 }

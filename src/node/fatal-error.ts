@@ -1,6 +1,7 @@
 /** Why a node could not start or keep running, worded for the person who has to repair it. */
 
 import { WrongEngineError } from '../replica/data-folder.js';
+import { NewerFormatError } from '../versions/newer-format.js';
 import { UnknownEntryError } from '../versions/unknown-entry.js';
 import {
   DamagedLogError,
@@ -48,6 +49,8 @@ export function asFatal(error: unknown): FatalError {
   if (error instanceof DamagedLogError || error instanceof DamagedSnapshotError) {
     return new FatalError('DAMAGED_LOG', error.message);
   }
+  if (error instanceof NewerFormatError)
+    return new FatalError('DATA_TOO_NEW', `${error.message} ${error.hint}`);
   if (isFileError(error)) return new FatalError('DISK_FAILURE', error.message);
   const message = error instanceof Error ? error.message : String(error);
   return new FatalError('INTERNAL_ERROR', `The node stopped because of a bug: ${message}`, error);

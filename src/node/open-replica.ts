@@ -11,6 +11,7 @@ import type { PaxosReplicaSettings } from '../replica/paxos/paxos-settings.js';
 import { RaftReplica } from '../replica/raft/raft-replica.js';
 import type { RaftReplicaSettings } from '../replica/raft/raft-settings.js';
 import { nodeFileSystem } from '../wal/files/node-file-system.js';
+import { refuseNewerData } from '../wal/newer-data.js';
 import { type NodeConfiguration, SURVIVOR_FILE } from './configuration.js';
 import { etcdSettings } from './etcd-settings.js';
 
@@ -26,6 +27,7 @@ const MEBIBYTE = 1024 * KIBIBYTE;
 /** Throws the errors of the `wal` room, and `WrongEngineError`. */
 export async function openReplica(configuration: NodeConfiguration, host: Host): Promise<NodeReplica> {
   const { dataFolder, engine } = configuration;
+  refuseNewerData(dataFolder);
   const note = join(dataFolder, SURVIVOR_FILE);
   const isSoleSurvivor = existsSync(note);
   const replica = await openers[engine](configuration, isSoleSurvivor, host);

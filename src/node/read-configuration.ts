@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { ENGINES, isEngineName } from '../report/engines.js';
+import { FORMATS } from '../versions/formats.js';
 import type { EtcdAccess, MemberAddress, NodeConfiguration, NodeLimits } from './configuration.js';
 import { FatalError } from './fatal-error.js';
 import { isLoopback } from './loopback.js';
@@ -18,8 +19,10 @@ export function readConfiguration(file: string): NodeConfiguration {
     new FatalError('BAD_CONFIGURATION', `Cannot use the node configuration ${file}: ${problem}.`);
   const fields = new FieldReader(parseFile(file, refuse), '', refuse);
   const version = fields.number('version', 1);
-  if (version !== 1) {
-    throw refuse(`it has format ${version}, but this version of conclave only supports format 1`);
+  if (version !== FORMATS.node.version) {
+    throw refuse(
+      `it has format ${version}, but this version of conclave only supports format ${FORMATS.node.version}`,
+    );
   }
   const configuration = readFields(fields);
   const names = configuration.members.map((member) => member.id);
@@ -57,7 +60,7 @@ function readFields(fields: FieldReader): NodeConfiguration {
   const secret = fields.text('clusterSecret');
   if (!/^[0-9a-f]{64}$/.test(secret)) throw fields.refuse('"clusterSecret" must be 64 hexadecimal digits');
   return {
-    version: 1,
+    version: FORMATS.node.version,
     clusterName: fields.text('clusterName'),
     clusterId: fields.text('clusterId'),
     clusterSecret: secret,

@@ -10,14 +10,16 @@ interface Format {
   readonly title: string;
   /** The error code for data of a newer version. */
   readonly code: string;
+  /** The first bytes of a binary format. Its version follows as one digit. */
+  readonly magic?: string;
 }
 
 export const FORMATS = {
-  log: { version: 1, title: 'log segment', code: 'DATA_TOO_NEW' },
-  durableMark: { version: 2, title: 'durable mark', code: 'DATA_TOO_NEW' },
-  snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW' },
-  store: { version: 1, title: 'Raft store', code: 'DATA_TOO_NEW' },
-  registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW' },
+  log: { version: 1, title: 'log segment', code: 'DATA_TOO_NEW', magic: 'CONCLOG' },
+  durableMark: { version: 2, title: 'durable mark', code: 'DATA_TOO_NEW', magic: 'DRB' },
+  snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW', magic: 'CONCSNP' },
+  store: { version: 1, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
+  registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
   cluster: { version: 1, title: 'cluster record', code: 'HOME_TOO_NEW' },
   node: { version: 1, title: 'node configuration', code: 'HOME_TOO_NEW' },
   fault: { version: 1, title: 'fault', code: 'HOME_TOO_NEW' },
@@ -32,3 +34,9 @@ export const FORMATS = {
 } as const satisfies Record<string, Format>;
 
 export type FormatName = keyof typeof FORMATS;
+export type BinaryFormat = 'log' | 'durableMark' | 'snapshot' | 'store' | 'registers';
+
+/** The magic with the current version. */
+export function magicOf(format: BinaryFormat): string {
+  return `${FORMATS[format].magic}${FORMATS[format].version}`;
+}

@@ -5,11 +5,12 @@ export class NewerFormatError extends Error {
   readonly code: string;
   readonly hint: string = 'Upgrade conclave to use it. It was left unchanged.';
 
-  constructor(format: FormatName, file: string, found: number) {
+  /** `found`: the version of the data, or what in it is unknown. */
+  constructor(format: FormatName, file: string, found: number | string) {
     const { code, title, version } = FORMATS[format];
-    super(
-      `${file} was written by a newer version of conclave (${title} format ${found}; this version reads up to ${version}).`,
-    );
+    const detail =
+      typeof found === 'string' ? found : `${title} format ${found}; this version reads up to ${version}`;
+    super(`${file} was written by a newer version of conclave (${detail}).`);
     this.name = 'NewerFormatError';
     this.code = code;
   }

@@ -7,7 +7,7 @@ import { attempt } from './files/disk-attempt.js';
 import type { FileSystem, ReadOnlyFileSystem } from './files/file-system.js';
 import type { LogPosition } from './log/log-checks.js';
 
-/** Created next to the log folder once the log has its first segment. */
+/** Created next to the log folder once the log has a segment with a durable mark of version 2. */
 export const BEGUN_FILE = 'log-begun';
 
 export async function logHasExisted(fileSystem: ReadOnlyFileSystem, dataFolder: string): Promise<boolean> {

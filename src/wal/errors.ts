@@ -49,6 +49,8 @@ export class DamagedRecordError extends Error {
   constructor(
     readonly offset: number,
     readonly reason: string,
+    /** Its checksum is right, but only a newer version knows its kind. */
+    readonly isNewer = false,
   ) {
     super(`The record at offset ${offset} is damaged: ${reason}`);
     this.name = 'DamagedRecordError';

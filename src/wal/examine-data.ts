@@ -5,7 +5,7 @@
  */
 import { dirname, join } from 'node:path';
 import { GROUP_ID } from '../consensus/types.js';
-import { checkLogIsNew } from './begun.js';
+import { checkLogIsNew, logHasExisted } from './begun.js';
 import { DamagedLogError, DamagedSnapshotError, DiskFailureError } from './errors.js';
 import { attempt } from './files/disk-attempt.js';
 import type { ReadOnlyFileSystem } from './files/file-system.js';
@@ -17,6 +17,7 @@ import type { LogPosition } from './log/log-checks.js';
 import { connectToSnapshot, recoverSegments } from './log/recovery.js';
 import { judgeTail } from './log/tail.js';
 import { greaterLoss, type Loss, readLoss } from './loss.js';
+import { refuseNewerData } from './newer-data.js';
 import { peekSnapshot } from './snapshots/open-snapshot.js';
 import { verifySnapshotContent } from './snapshots/snapshot-format.js';
 
@@ -25,13 +26,14 @@ export type DataFault = DamagedLogError | DamagedSnapshotError | DiskFailureErro
 
 /**
  * Null if the data is sound. Also null if a process uses the folder or changed it during the check, since the
- * result would be meaningless. `onRead` receives the number of bytes of each read.
+ * result would be meaningless. `onRead` receives the number of bytes of each read. Throws NewerFormatError.
  */
 export async function examineData(
   dataFolder: string,
   onRead: (bytes: number) => void = () => {},
 ): Promise<DataFault | null> {
   if (await isLocked(dataFolder)) return null;
+  refuseNewerData(dataFolder);
   const before = await dataFolderStamp(dataFolder);
   const fault = await findFault(dataFolder, onRead);
   if (fault === null || (await isLocked(dataFolder))) return null;
@@ -78,7 +80,8 @@ async function examineLog(
   const entries = new EntryTerms();
   const recovered = await recoverSegments({ fileSystem, folder, names, groupId: GROUP_ID, entries, onRead });
   if (recovered === null) await checkLogIsNew(fileSystem, folder, snapshot);
-  const verdict = recovered === null ? null : judgeTail(recovered.newest, await fileSystem.bootId());
+  const isBegun = await logHasExisted(fileSystem, dirname(folder));
+  const verdict = recovered === null ? null : judgeTail(recovered.newest, await fileSystem.bootId(), isBegun);
   if (recovered !== null) connectToSnapshot(recovered, snapshot);
   return greaterLoss(await readLoss(fileSystem, dirname(folder)), verdict?.loss ?? null);
 }

@@ -1,5 +1,6 @@
 /** Reads a ring from a file, written by `ring show --json` or by hand. */
 import { Ring } from '../../ring/index.js';
+import { checkFormat } from '../../terminal/input/file-format.js';
 import { readUserFile } from '../../terminal/input/user-file.js';
 import { usageError } from '../../terminal/user-error.js';
 import { withRingErrors } from './ring-errors.js';
@@ -7,6 +8,7 @@ import { withRingErrors } from './ring-errors.js';
 /** Options that the file omits are taken from `like`. Throws a `UserError`. */
 export function readRing(file: string, like: Ring): Ring {
   const parsed = parse(file, readUserFile(file, 'FILE_NOT_READABLE'));
+  checkFormat('ring', file, parsed, 'usage');
   const isObject = typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed);
   // Each hash has its own default number of virtual nodes.
   const { hash, virtualNodes } = like;

@@ -1,17 +1,22 @@
 /** Plan files: `sim shrink --output` writes them and `sim replay --plan` reads them. */
 import type { Plan } from '../../sim/plan.js';
+import { checkFormat } from '../../terminal/input/file-format.js';
 import { readUserFile, writeUserFile } from '../../terminal/input/user-file.js';
 import { type UserError, usageError } from '../../terminal/user-error.js';
+import { FORMATS } from '../../versions/formats.js';
 import { findBug } from './find-bug.js';
+import { convertFirstReleasePlan } from './first-release-plan.js';
 import { isPlan } from './is-plan.js';
 
-const VERSION = 1;
+const VERSION = FORMATS.plan.version;
 
 export interface PlanInFile {
   readonly plan: Plan;
   readonly bug: string | null;
   /** The invariant that the plan violates. */
   readonly invariant: string;
+  /** It was written by a release whose nodes took other steps. */
+  readonly isConverted?: true;
 }
 
 export function writePlanFile(file: string, content: PlanInFile): void {
@@ -23,13 +28,17 @@ export function writePlanFile(file: string, content: PlanInFile): void {
 export function readPlanFile(file: string): PlanInFile {
   const text = readUserFile(file, 'FILE_FAILED');
   const content = parseFile(file, text);
-  const { version, plan, bug, invariant } = content;
-  if (typeof version === 'number' && version > VERSION) {
-    throw usageError('PLAN_TOO_NEW', `${file} was written by a newer version of conclave.`);
-  }
+  checkFormat('plan', file, content, 'usage');
+  const converted = convertFirstReleasePlan(content);
+  const { version, plan, bug, invariant } = converted ?? content;
   const isWhole = version === VERSION && typeof invariant === 'string' && isPlan(plan);
   if (!isWhole || (bug !== null && typeof bug !== 'string')) throw malformed(file);
-  return { plan, bug: bug === null ? null : findBug(bug).name, invariant };
+  return {
+    plan,
+    bug: bug === null ? null : findBug(bug).name,
+    invariant,
+    ...(converted === null ? {} : { isConverted: true }),
+  };
 }
 
 function parseFile(file: string, text: string): Record<string, unknown> {

@@ -1,14 +1,13 @@
 /** Runs `conclave sim replay`, as a transcript or for the dashboard. */
 
 import type { TranscriptOptions } from '../../sim/campaigns/worker-protocol.js';
-import type { Plan } from '../../sim/plan.js';
 import type { Violation } from '../../sim/violation.js';
 import { hasUnicode } from '../../terminal/text/glyphs.js';
 import type { Paint } from '../../terminal/text/paint.js';
-import { formatJson } from '../../terminal/text/printable.js';
+import { formatJson, visible } from '../../terminal/text/printable.js';
 import { UserError, usageError } from '../../terminal/user-error.js';
 import type { CommandContext } from '../command-context.js';
-import { readPlanFile } from './plan-file.js';
+import { type PlanInFile, readPlanFile } from './plan-file.js';
 import { type PlanFlags, parsePlanFlags, planOf } from './plan-flags.js';
 import { replay } from './replay.js';
 import { formatOutcome, formatPlan, outcomeToJson } from './replay-text.js';
@@ -35,14 +34,22 @@ export interface ReplayView {
   readonly fromMs: number;
   readonly toMs: number;
   readonly speed: number;
+  /** A line on how the run differs from the one in its plan file; empty if it does not. */
+  readonly describeDifference: (violation: Violation | null) => string;
 }
 
 /** The same run, for a dashboard. Throws usage errors. */
 export function watchReplay(seed: number | undefined, flags: ReplayFlags): ReplayView {
-  const { plan, bug } = selectedPlan(seed, flags);
+  const { plan, bug, ...saved } = selectedPlan(seed, flags);
   const { fromMs, toMs } = parseWindow(flags);
   const speed = flags.speed ?? SPEED_USUAL;
-  return { source: new WatchedRun(plan, bug), fromMs: atMidnight(fromMs), toMs: atMidnight(toMs), speed };
+  return {
+    source: new WatchedRun(plan, bug),
+    fromMs: atMidnight(fromMs),
+    toMs: atMidnight(toMs),
+    speed,
+    describeDifference: (violation) => describeDifference(saved, violation),
+  };
 }
 
 /** Returns the violation, or null. Throws usage errors. */
@@ -53,7 +60,7 @@ export async function runReplay(
   context: CommandContext,
 ): Promise<Violation | null> {
   const { paint } = context;
-  const { plan, bug } = selectedPlan(seed, flags);
+  const { plan, bug, ...saved } = selectedPlan(seed, flags);
   const speed = flags.follow ? (flags.speed ?? SPEED_USUAL) : null;
   const manner = mannerOf(flags, isJson, paint);
   if (!isJson) context.write(formatPlan(plan, bug, paint));
@@ -63,10 +70,29 @@ export async function runReplay(
   context.write(
     isJson ? `${formatJson(outcomeToJson(outcome))}\n` : formatOutcome(outcome, plan.engine, paint),
   );
+  const difference = describeDifference(saved, outcome.violation);
+  if (difference !== '') context.writeMessage(difference);
   return outcome.violation;
 }
 
-function selectedPlan(seed: number | undefined, flags: ReplayFlags): { plan: Plan; bug: string | null } {
+/** A plan fixes the faults. What the nodes do about them depends on the version of conclave. */
+function describeDifference(
+  { invariant, isConverted }: Partial<PlanInFile>,
+  violation: Violation | null,
+): string {
+  if (invariant !== undefined && invariant !== violation?.invariant) {
+    const found = violation === null ? 'no invariant' : `"${violation.invariant}"`;
+    return `This run differs from the saved one: it violates ${found}, not "${visible(invariant)}". The plan was edited, or saved by another version of conclave. To find the violation again, run conclave sim.\n`;
+  }
+  return isConverted
+    ? 'An earlier version of conclave saved this plan. The faults and the violated invariant are the same, but the steps may differ.\n'
+    : '';
+}
+
+function selectedPlan(
+  seed: number | undefined,
+  flags: ReplayFlags,
+): Partial<PlanInFile> & Pick<PlanInFile, 'plan' | 'bug'> {
   if (flags.plan !== undefined && seed === undefined) return readPlanFile(flags.plan);
   if (seed === undefined || flags.plan !== undefined) {
     throw usageError(

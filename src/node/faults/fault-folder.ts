@@ -41,10 +41,11 @@ export class FaultFolder {
   }
 
   private readFault(id: string, nowMs: number): SavedFault | null {
-    const text = unlessAbsent(() => readFileSync(join(this.folder, faultFileName(id)), 'utf8'));
+    const file = join(this.folder, faultFileName(id));
+    const text = unlessAbsent(() => readFileSync(file, 'utf8'));
     // A tool has just removed it.
     if (text === null) return null;
-    const fault = decodeFault(text);
+    const fault = decodeFault(text, file);
     if (fault !== null && (fault.untilMs === null || fault.untilMs > nowMs)) return fault;
     this.remove(id);
     return null;

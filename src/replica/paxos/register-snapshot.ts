@@ -8,10 +8,11 @@ import { MEMBERS_KEY } from '../../paxos/membership/membership.js';
 import type { DurableState, PaxosRecord } from '../../paxos/records.js';
 import type { Register } from '../../paxos/register.js';
 import type { RecordVisitor } from '../../store/keyspace/frozen-table.js';
+import { magicOf } from '../../versions/formats.js';
 import { encodeRecords, readRecord } from './register-codec.js';
 import { type FrozenRegisters, type RegisterTable, registerOf } from './register-table.js';
 
-const MAGIC = Uint8Array.from('CONCPAX1', (character) => character.charCodeAt(0));
+const MAGIC = Uint8Array.from(magicOf('registers'), (character) => character.charCodeAt(0));
 /** The memory of the registers in a group; also the size of a slice. */
 const SLICE_BYTES = 64 * 1024;
 

@@ -3,6 +3,7 @@ import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { HistoryError } from '../../check/history.js';
 import { objectOf, readCommand, readResponse, readTime } from '../../check/read-json.js';
+import { checkFormat } from '../../terminal/input/file-format.js';
 import { readFailure } from '../../terminal/input/read-failure.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
 import { systemErrorCode, type UserError, usageError } from '../../terminal/user-error.js';
@@ -18,6 +19,7 @@ const OBSERVED: readonly Finding['type'][] = ['replicas differ', 'no recovery', 
 /** Throws a usage error if `path` is not the folder of a run. */
 export async function readRun(path: string): Promise<RecordedRun> {
   const result = await readResult(path);
+  checkFormat('run', join(path, RESULT_FILE), result, 'usage');
   const { engine, incomplete, nodes, seed, startedAt } = result;
   const [history, faults, events] = await Promise.all([
     readHistory(join(path, HISTORY_FILE)),

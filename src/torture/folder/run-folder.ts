@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import type { NodeLogLine } from '../../backend/watch.js';
 import { makeFolder } from '../../terminal/make-folder.js';
 import { explainFileError, systemErrorCode, UserError } from '../../terminal/user-error.js';
+import { FORMATS } from '../../versions/formats.js';
 import type { Finding, RecordedRun, TortureRun } from '../run.js';
 
 export const RESULT_FILE = 'result.json';
@@ -66,7 +67,10 @@ export class RunFolder {
   }
 
   async writeResult(result: SavedResult): Promise<void> {
-    await this.write(RESULT_FILE, `${JSON.stringify(result, null, 2)}\n`);
+    await this.write(
+      RESULT_FILE,
+      `${JSON.stringify({ version: FORMATS.run.version, ...result }, null, 2)}\n`,
+    );
   }
 
   /** Replaces the file as a whole. */

@@ -31,6 +31,9 @@ export const SALT_BYTES = 8;
 export const BATCH_MAGIC_OFFSET = 4;
 export const BATCH_MAGIC = Buffer.from('BTCH', 'latin1');
 
+/** Why an intact batch cannot be decoded. */
+export const UNKNOWN_KIND = 'it has an unknown kind of entry';
+
 const HAS_HARD_STATE = 1;
 const HAS_VOTE = 2;
 const IS_RESET = 4;
@@ -145,7 +148,7 @@ function decodeEntries(bytes: Buffer, start: number, groupId: GroupId): LogEntry
       offset = decoded.end;
     }
   } catch (error) {
-    if (error instanceof DamagedRecordError) return error.message;
+    if (error instanceof DamagedRecordError) return error.isNewer ? UNKNOWN_KIND : error.message;
     throw error;
   }
   return entries.length === count ? entries : `the batch holds ${entries.length} entries instead of ${count}`;

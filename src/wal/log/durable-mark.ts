@@ -20,6 +20,7 @@
  * | 62     | 2     | the first two bytes of the magic again          |
  */
 import { crc32 } from 'node:zlib';
+import { magicOf } from '../../versions/formats.js';
 import { SALT_BYTES } from './batch.js';
 import { SEGMENT_HEADER_BYTES } from './segment-header.js';
 
@@ -27,10 +28,10 @@ import { SEGMENT_HEADER_BYTES } from './segment-header.js';
 export const DURABLE_MARK_POSITION = SEGMENT_HEADER_BYTES;
 export const BATCHES_START = 2 * SEGMENT_HEADER_BYTES;
 
-const MARK_BYTES = 64;
+export const MARK_BYTES = 64;
 const BOOT_ID_POSITION = 26;
 const END_POSITION = 62;
-const MAGIC = Buffer.from('DRB2', 'latin1');
+const MAGIC = Buffer.from(magicOf('durableMark'), 'latin1');
 const END = MAGIC.subarray(0, MARK_BYTES - END_POSITION);
 
 export interface DurableMark {
@@ -79,6 +80,19 @@ export function readDurableMark(segment: Buffer, salt: Buffer): DurableMark | nu
     continued: bytes.readUInt8(24) === 1,
     bootId: bootBytes === 0 ? null : bytes.toString('utf8', BOOT_ID_POSITION, BOOT_ID_POSITION + bootBytes),
   };
+}
+
+/**
+ * A mark of version 1: CRC-32 of the rest (4), `DRBL`, salt (8), end (4), continued (1). It was written only while the log was
+ * idle, so it may be outdated or missing. Null if there is none.
+ */
+export function readFirstMark(segment: Buffer, salt: Buffer): DurableMark | null {
+  const bytes = segment.subarray(DURABLE_MARK_POSITION, DURABLE_MARK_POSITION + 21);
+  if (bytes.toString('latin1', 4, 8) !== 'DRBL' || !salt.equals(bytes.subarray(8, 8 + SALT_BYTES)))
+    return null;
+  if (crc32(bytes.subarray(4)) !== bytes.readUInt32LE(0)) return null;
+  const end = bytes.readUInt32LE(16);
+  return { start: end, end, continued: bytes.readUInt8(20) === 1, bootId: null };
 }
 
 /**

@@ -122,7 +122,8 @@ async function resumeLog(
 ): Promise<OpenedLog> {
   const { image, newest } = recovered;
   const { fileSystem, folder, bootId } = segmentsOptions;
-  const verdict = judgeTail(newest, bootId);
+  const isBegun = await logHasExisted(fileSystem, dirname(folder));
+  const verdict = judgeTail(newest, bootId, isBegun);
   const resetTo = connectToSnapshot(recovered, options.snapshot);
   const first = (options.snapshot ?? EMPTY_LOG).index + 1;
   if (resetTo === null) kept.dropFirst(Math.min(first - image.firstIndex, kept.length));
@@ -134,8 +135,8 @@ async function resumeLog(
   if (tornTail.bytes > 0) {
     options.log?.('warn', 'cut off an incomplete write at the end of the log', { ...tornTail });
   }
-  // The node may have crashed after creating the first segment but before this.
-  if (!(await logHasExisted(fileSystem, dirname(folder)))) await recordLogExists(fileSystem, dirname(folder));
+  // The log was just migrated, or the node crashed right after creating its first segment.
+  if (!isBegun) await recordLogExists(fileSystem, dirname(folder));
   return {
     segments,
     state: { hardState: image.hardState, end: image.end, batchSequence: image.batchSequence },

@@ -110,7 +110,7 @@ export function decodeEntry(bytes: Uint8Array, offset: number, isVerified = fals
 
 function entryKind(value: number, offset: number): EntryKind {
   const kind = KINDS[value];
-  if (kind === undefined) throw new DamagedRecordError(offset, `its kind ${value} is unknown`);
+  if (kind === undefined) throw new DamagedRecordError(offset, `its kind ${value} is unknown`, true);
   return kind;
 }
 

@@ -4,10 +4,11 @@
  */
 import { join } from 'node:path';
 import type { GroupId } from '../../consensus/types.js';
+import { NewerFormatError } from '../../versions/newer-format.js';
 import { DamagedLogError } from '../errors.js';
 import { attempt } from '../files/disk-attempt.js';
 import type { ReadOnlyFileSystem } from '../files/file-system.js';
-import { type BatchPlace, decodeBatch } from './batch.js';
+import { type BatchPlace, decodeBatch, UNKNOWN_KIND } from './batch.js';
 import { BATCHES_START } from './durable-mark.js';
 import type { KeptEntries } from './kept-entries.js';
 import { EMPTY_LOG, type LogPosition } from './log-checks.js';
@@ -36,7 +37,7 @@ export interface SegmentsToRead {
   readonly onRead?: (bytes: number) => void;
 }
 
-/** Null if there is no segment yet. Throws DamagedLogError or DiskFailureError. */
+/** Null if there is no segment yet. Throws DamagedLogError, NewerFormatError or DiskFailureError. */
 export async function recoverSegments({
   fileSystem,
   folder,
@@ -131,6 +132,7 @@ function replaySegment(
     const place: BatchPlace = { groupId: header.groupId, salt: header.salt, position: end };
     const decoded = decodeBatch(bytes, place, isNewest);
     if ('damage' in decoded) {
+      if (decoded.damage === UNKNOWN_KIND) throw new NewerFormatError('log', path, UNKNOWN_KIND);
       return { path, header, bytes, lastBatchStart, end, stopReason: decoded.damage };
     }
     const violation = image.apply(decoded.batch);

@@ -19,6 +19,7 @@
 import { crc32 } from 'node:zlib';
 import { readInteger, writeInteger } from '../../bytes/integers.js';
 import type { GroupId, HardState } from '../../consensus/types.js';
+import { magicOf } from '../../versions/formats.js';
 import { SALT_BYTES } from './batch.js';
 import type { LogPosition } from './log-checks.js';
 
@@ -28,7 +29,7 @@ export const SEGMENT_SUFFIX = '.wal';
 /** Suffix of unfinished segments and snapshots; those left by a crash are removed. */
 export const TEMPORARY_SUFFIX = '.tmp';
 
-const MAGIC = Buffer.from('CONCLOG1', 'latin1');
+const MAGIC = Buffer.from(magicOf('log'), 'latin1');
 
 export interface SegmentHeader {
   readonly groupId: GroupId;

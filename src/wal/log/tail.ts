@@ -7,6 +7,9 @@
  * the node knows that it lost data. After a power loss the mark may be outdated: a torn write and a damaged
  * record look alike, and the node must assume the worst. If the mark itself is damaged, as in a wiped
  * segment, nothing shows how many batches followed.
+ *
+ * Marks of version 1 were optional. Such a log is judged as its release did: an incomplete batch beyond the mark was never
+ * acknowledged. `repairTail` then migrates it with a single write of the new mark.
  */
 import { DamagedLogError } from '../errors.js';
 import { attemptCallback } from '../files/disk-attempt.js';
@@ -19,6 +22,7 @@ import {
   type DurableMarkEncoder,
   isTornMark,
   readDurableMark,
+  readFirstMark,
 } from './durable-mark.js';
 import type { SegmentHeader } from './segment-header.js';
 
@@ -44,11 +48,14 @@ export interface TailVerdict {
 }
 
 /**
- * `bootId` is the current one. Throws DamagedLogError if losing only the last batch cannot explain the data.
+ * `bootId` is the current one. `mustHaveMark`: the log has had a mark of version 2 (see `begun.ts`).
+ * Throws DamagedLogError if losing only the last batch cannot explain the data.
  */
-export function judgeTail(segment: NewestSegment, bootId: string | null): TailVerdict {
+export function judgeTail(segment: NewestSegment, bootId: string | null, mustHaveMark: boolean): TailVerdict {
   const { path, bytes, end } = segment;
-  const mark = readDurableMark(bytes, segment.header.salt);
+  const current = readDurableMark(bytes, segment.header.salt);
+  const mark = current ?? readFirstMark(bytes, segment.header.salt);
+  const isVersionOne = current === null && (mark !== null || !mustHaveMark);
   if (mark !== null && mark.end > end && mark.start !== end) {
     const reason = `${segment.stopReason}, but everything before offset ${mark.end} was fsynced`;
     throw new DamagedLogError(path, end, reason);
@@ -67,7 +74,7 @@ export function judgeTail(segment: NewestSegment, bootId: string | null): TailVe
   }
   const tornBytes = Math.max(usedBytes(bytes) - end, 0);
   const durable = mark !== null && mark.end >= end;
-  return { durable, tornBytes, loss: lossAtEnd(segment, mark, tornBytes, bootId) };
+  return { durable, tornBytes, loss: isVersionOne ? null : lossAtEnd(segment, mark, tornBytes, bootId) };
 }
 
 function lossAtEnd(

@@ -9,15 +9,16 @@ import { crc32 } from 'node:zlib';
 import { readInteger, writeInteger } from '../../bytes/integers.js';
 import { decodeConfiguration, encodeConfiguration } from '../../consensus/configuration.js';
 import type { LogIndex, SnapshotMetadata, Term } from '../../consensus/types.js';
+import { magicOf } from '../../versions/formats.js';
 import { DamagedSnapshotError } from '../errors.js';
 import type { DiskFile } from '../files/file-system.js';
 
-const MAGIC = Buffer.from('CONCSNP1', 'latin1');
+const MAGIC = Buffer.from(magicOf('snapshot'), 'latin1');
 const TRAILER_MAGIC = Buffer.from('CEND', 'latin1');
 const FIXED_BYTES = 32;
 export const TRAILER_BYTES = 20;
 /** A configuration lists only a few nodes, so a longer header means damage. */
-const HEADER_BYTES_MAX = 1_048_576;
+export const HEADER_BYTES_MAX = 1_048_576;
 const READ_BYTES = 1_048_576;
 
 /** Layout of a snapshot file whose header and trailer are valid. */

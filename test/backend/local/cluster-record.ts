@@ -1,14 +1,14 @@
 /** The record of a cluster, as test data. */
 import type { NodeAddress } from '../../../src/backend/backend.js';
 import type { ClusterRecord } from '../../../src/backend/local/registry/cluster-record.js';
-import { HOME_FORMAT } from '../../../src/backend/local/registry/home.js';
+import { FORMATS } from '../../../src/versions/formats.js';
 
 export function clusterRecord(
   members: readonly NodeAddress[],
   changes: Partial<ClusterRecord> = {},
 ): ClusterRecord {
   return {
-    version: HOME_FORMAT,
+    version: FORMATS.cluster.version,
     name: 'default',
     clusterId: 'c0ffee',
     clusterSecret: '',
@@ -16,6 +16,7 @@ export function clusterRecord(
     members: members.map((member) => ({ ...member, peerPort: member.clientPort + 100 })),
     heartbeatMs: 50,
     electionTimeoutMs: 300,
+    messageDelayMs: 0,
     ephemeral: false,
     portsFixed: false,
     formed: true,

@@ -5,6 +5,7 @@ import { quorumRead } from '../../../client/quorum-read.js';
 import type { EtcdAccess } from '../../../node/configuration.js';
 import { makeFolder } from '../../../terminal/make-folder.js';
 import { UserError } from '../../../terminal/user-error.js';
+import { FORMATS } from '../../../versions/formats.js';
 import {
   type AttachRequest,
   type AttachResult,
@@ -24,7 +25,7 @@ import {
   removalCommand,
   requireClusterRecord,
 } from '../registry/cluster-record.js';
-import { HOME_FORMAT, type Home } from '../registry/home.js';
+import type { Home } from '../registry/home.js';
 import { portsOfOthers } from '../registry/new-cluster.js';
 import { chooseFreePorts, LOOPBACK } from '../registry/ports.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
@@ -206,7 +207,7 @@ async function recordOf(home: Home, request: AttachRequest): Promise<ClusterReco
   });
   const { electionTimeoutMs, heartbeatMs } = chooseTiming('normal');
   return {
-    version: HOME_FORMAT,
+    version: FORMATS.cluster.version,
     name,
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),

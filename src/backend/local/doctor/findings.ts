@@ -1,5 +1,6 @@
 /** The findings of `doctor` and their repairs. */
 import { READ_HINT, UserError } from '../../../terminal/user-error.js';
+import { NewerFormatError } from '../../../versions/newer-format.js';
 import type { Finding, FindingKind } from '../../clusters.js';
 import { withOperationLock } from '../processes/operation-lock.js';
 import { type ClusterRecord, listClusterNames, readClusterRecord } from '../registry/cluster-record.js';
@@ -26,15 +27,17 @@ export interface Examination {
 const KINDS_BY_CODE: Readonly<Record<string, FindingKind>> = {
   HOME_NOT_READABLE: 'no permission',
   HOME_NOT_WRITABLE: 'no permission',
+  HOME_TOO_NEW: 'newer data',
+  DATA_TOO_NEW: 'newer data',
   DISK_READ_ONLY: 'read-only disk',
 };
 
 /**
  * Whatever keeps `doctor` from checking is a finding too, so that it is not mistaken for health. Rethrows
- * anything but a `UserError`.
+ * bugs.
  */
 export function problemOfError(error: unknown, cluster: string | null): Problem {
-  if (!(error instanceof UserError)) throw error;
+  if (!(error instanceof UserError || error instanceof NewerFormatError)) throw error;
   const kind = KINDS_BY_CODE[error.code] ?? 'damaged file';
   const hint = error.code === 'HOME_NOT_READABLE' ? READ_HINT : error.hint;
   const message = hint === null ? error.message : `${error.message} ${hint}`;

@@ -13,6 +13,7 @@ import { clusterOption, type FindingKind } from '../../clusters.js';
 import { nodeDataFolder } from '../processes/node-files.js';
 import { type ClusterRecord, isMajority, votingMembersOf } from '../registry/cluster-record.js';
 import { checkDataFolders } from '../registry/data-folders.js';
+import { isFalseLoss } from '../registry/first-release.js';
 import type { Home } from '../registry/home.js';
 import { lastFatalLine } from '../state/can-start.js';
 import { LOST_DATA_CODES } from '../state/intact-data.js';
@@ -73,7 +74,8 @@ async function faultOfData(node: DownNode): Promise<NodeFault | null> {
     read += bytes;
     onProgress(`checking the data of ${id} of "${record.name}": ${Math.floor(read / MEBIBYTE)} MiB`);
   });
-  return fault === null ? null : describeFault(node, fault);
+  if (fault === null || ('of' in fault && isFalseLoss(home, record, id, fault.reason))) return null;
+  return describeFault(node, fault);
 }
 
 function describeFault(node: DownNode, fault: DataFault): NodeFault {

@@ -9,6 +9,7 @@ import {
   faultIdOf,
   type SavedFault,
 } from '../../../faults/saved-fault.js';
+import { withFormatErrors } from '../../../terminal/input/file-format.js';
 import { makeFolder } from '../../../terminal/make-folder.js';
 import { explainReadError, withFileErrors } from '../../../terminal/user-error.js';
 import type { Home } from '../registry/home.js';
@@ -46,7 +47,7 @@ export function removeFault(home: Home, cluster: string, node: string, id: strin
 /** Null if the node has just removed it. */
 function readFault(file: string): SavedFault | null {
   try {
-    return decodeFault(readFileSync(file, 'utf8'));
+    return withFormatErrors(() => decodeFault(readFileSync(file, 'utf8'), file));
   } catch (error) {
     if (isAbsence(error)) return null;
     throw explainReadError(error, file);

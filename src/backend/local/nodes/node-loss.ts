@@ -9,6 +9,7 @@ import { clusterOption } from '../../clusters.js';
 import { nodeDataFolder } from '../processes/node-files.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { refuseNewerNode } from '../registry/newer-node.js';
 import { isAbsence } from '../registry/presence.js';
 
 /** Null if it lost nothing. Throws `HOME_NOT_READABLE`, or `DAMAGED_FILE` if the note cannot be parsed. */
@@ -31,6 +32,7 @@ export function readNodeLoss(home: Home, record: ClusterRecord, id: string): Los
  * Throws if it lost its whole disk, since then it must not count.
  */
 export async function acceptNodeLoss(home: Home, record: ClusterRecord, id: string): Promise<void> {
+  refuseNewerNode(home, record, id);
   const loss = readNodeLoss(home, record, id);
   if (loss === null) return;
   if (loss.of === 'disk') {

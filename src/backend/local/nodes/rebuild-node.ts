@@ -26,6 +26,7 @@ import {
 } from '../registry/cluster-record.js';
 import { adoptDataFolder } from '../registry/data-folders.js';
 import type { Home } from '../registry/home.js';
+import { refuseNewerNode } from '../registry/newer-node.js';
 import { remove } from '../registry/remove.js';
 import { lossHint } from '../state/intact-data.js';
 import { findLeader, hasQuorum, ledReportOf, type ObservedNode, observeNodes } from '../state/status.js';
@@ -83,6 +84,7 @@ export async function checkRebuild(home: Home, cluster: string, id: string): Pro
   const record = requireClusterRecord(home, cluster);
   const members = record.members.map((member) => member.id);
   checkRequest(record, members, id);
+  refuseNewerNode(home, record, id);
   const processes = await processesBeforeStart(home, record, [id]);
   const isRunning = (processes.get(id) ?? []).length > 0;
   const isBeingRebuilt =

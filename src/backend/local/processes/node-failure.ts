@@ -42,10 +42,10 @@ export function nodesFailedError(
   const [first, ...others] = described;
   if (first === undefined) throw new Error('no node failed');
   if (others.length === 0) return new NodesFailedError(first.code, first.message, first.hint, described);
-  const isQuorum = isMajority(record, able);
+  const general = isMajority(record, able) ? 'NODES_DID_NOT_START' : 'NO_QUORUM';
   const reasons = described.map(({ id, message }) => `\n${id}: ${message}`).join('');
   return new NodesFailedError(
-    isQuorum ? 'NODES_DID_NOT_START' : 'NO_QUORUM',
+    described.every(({ code }) => code.endsWith('_TOO_NEW')) ? first.code : general,
     `${countAble(record, able)}.${reasons}`,
     (described.find(({ code }) => LOST_DATA_CODES.has(code)) ?? first).hint,
     described,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { ETCD_FILE, type NodeConfiguration } from '../../../node/configuration.js';
 import { makeFolder } from '../../../terminal/make-folder.js';
 import { explainReadError, withFileErrors } from '../../../terminal/user-error.js';
+import { FORMATS } from '../../../versions/formats.js';
 import { type ClusterRecord, foundersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { nodeLimits } from '../registry/node-limits.js';
@@ -23,7 +24,7 @@ export function nodeDataFolder(home: Home, record: ClusterRecord, node: string):
 /** Writes `node.json`, readable by its owner only, since it holds the cluster's secret and password. */
 export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: string): void {
   const configuration: NodeConfiguration = {
-    version: 1,
+    version: FORMATS.node.version,
     clusterName: record.name,
     clusterId: record.clusterId,
     clusterSecret: record.clusterSecret,

@@ -7,12 +7,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import type { MemberAddress as Address, EtcdAccess } from '../../../node/configuration.js';
 import { type EngineName, isEngineName } from '../../../report/engines.js';
 import { closest } from '../../../terminal/input/did-you-mean.js';
+import { checkFormat } from '../../../terminal/input/file-format.js';
 import { explainReadError, systemErrorCode, UserError } from '../../../terminal/user-error.js';
+import { FORMATS } from '../../../versions/formats.js';
 import type { UnfinishedMove } from '../../backend.js';
 import { checkClusterName, clusterOption } from '../../clusters.js';
 import type { Operation } from '../../operation.js';
 import type { ProcessIdentity } from '../processes/process-identity.js';
-import { HOME_FORMAT, type Home } from './home.js';
+import type { Home } from './home.js';
 import type { NodePorts } from './ports.js';
 import { isThere, listFolder } from './presence.js';
 
@@ -33,7 +35,7 @@ interface AttachedEtcd {
 export type SavedOperation = Operation & { readonly worker?: ProcessIdentity };
 
 export interface ClusterRecord {
-  readonly version: typeof HOME_FORMAT;
+  readonly version: typeof FORMATS.cluster.version;
   readonly name: string;
   readonly clusterId: string;
   /** 64 hexadecimal digits. Only the owner may read the file. */
@@ -128,7 +130,7 @@ export function readClusterRecord(home: Home, name: string): ClusterRecord | nul
       RESTORE,
     );
   }
-  checkFormat(file, parsed);
+  checkFormat('cluster', file, parsed);
   if (isRecord(parsed) && parsed.name === name) return parsed;
   throw new UserError(
     'DAMAGED_REGISTRY',
@@ -189,17 +191,6 @@ export function readJsonFile(file: string): unknown {
   }
 }
 
-/** Throws if a newer version of conclave wrote the file. */
-export function checkFormat(file: string, parsed: unknown): void {
-  const version = isObject(parsed) ? parsed.version : undefined;
-  if (typeof version !== 'number' || version <= HOME_FORMAT) return;
-  throw new UserError(
-    'HOME_TOO_NEW',
-    `${file} was written by a newer version of conclave (format ${version}; this version reads up to ${HOME_FORMAT}).`,
-    'Upgrade conclave, or set CONCLAVE_HOME to another folder.',
-  );
-}
-
 export function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
@@ -216,7 +207,7 @@ function readText(file: string): string | null {
 
 /** Whether all required fields exist and have the right type. */
 export function isRecord(value: unknown): value is ClusterRecord {
-  if (!isObject(value) || value.version !== HOME_FORMAT) return false;
+  if (!isObject(value) || value.version !== FORMATS.cluster.version) return false;
   if (!isEngineName(value.engine)) return false;
   const texts = [value.name, value.clusterId, value.clusterSecret];
   const numbers = [value.heartbeatMs, value.electionTimeoutMs, value.createdMs];

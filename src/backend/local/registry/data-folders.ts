@@ -17,7 +17,9 @@ import { damageRemedy, repairOf } from '../../../wal/damage-remedy.js';
 import { clusterOption } from '../../clusters.js';
 import { nodeDataFolder } from '../processes/node-files.js';
 import { type ClusterRecord, votingMembersOf } from './cluster-record.js';
+import { forgetFalseLoss, hasFirstReleaseLog, hasUncountedRuns } from './first-release.js';
 import type { Home } from './home.js';
+import { refuseNewerNode } from './newer-node.js';
 import { isAbsence, isThere } from './presence.js';
 
 /** In the data folder and in the log folder. */
@@ -33,16 +35,18 @@ function mustKeepData({ attached, ephemeral }: ClusterRecord): boolean {
 
 /**
  * Throws `DATA_LOST` if one of `ids` has run before and its data is missing or older than its last run.
- * Ephemeral clusters are not checked, since their data does not have to survive.
+ * Ephemeral clusters are not checked, since their data does not have to survive. Also throws like `refuseNewerNode`.
  */
 export function checkDataFolders(home: Home, record: ClusterRecord, ids: readonly string[]): void {
+  for (const id of ids) refuseNewerNode(home, record, id);
   if (!mustKeepData(record)) return;
   for (const id of ids) {
     const known = record.runs?.[id];
-    if (known === undefined) continue;
+    if (known === undefined && !hasUncountedRuns(record, id)) continue;
     const folder = nodeDataFolder(home, record, id);
     const found = readOwner(folder, record, id);
-    if (typeof found === 'string' || found < known) throw dataLost(folder, record, id, found);
+    if (typeof found === 'string' || found < (known ?? 0)) throw dataLost(folder, record, id, found);
+    if (known === undefined) continue;
     const logFound = readOwner(logFolderOf(folder), record, id);
     if (typeof logFound === 'number' && logFound >= known) continue;
     // The node itself reports a lost log, as long as its note that there was one still exists.
@@ -56,8 +60,9 @@ export function checkDataFolders(home: Home, record: ClusterRecord, ids: readonl
  * Throws like `checkDataFolders`.
  */
 export function claimDataFolders(home: Home, record: ClusterRecord, ids: readonly string[]): ClusterRecord {
-  if (!mustKeepData(record)) return record;
   checkDataFolders(home, record, ids);
+  for (const id of ids) forgetFalseLoss(home, record, id);
+  if (!mustKeepData(record)) return record;
   const runs = new Map(
     ids.map((id) => [id, nextRun(readOwner(nodeDataFolder(home, record, id), record, id))]),
   );
@@ -77,7 +82,7 @@ export function runsOnDisk(home: Home, record: ClusterRecord): Readonly<Record<s
     const owner = readOwner(nodeDataFolder(home, record, id), record, id);
     return [id, typeof owner === 'number' ? owner : 1] as const;
   });
-  return Object.fromEntries(runs);
+  return Object.fromEntries(runs.filter(([, run]) => run > 0));
 }
 
 /** Marks a new folder as that of the last run, for a node whose data is known to be lost. */
@@ -123,14 +128,17 @@ function logFolderOf(dataFolder: string): string {
   return join(dataFolder, 'log');
 }
 
+/** The first release wrote the file only under Paxos, and without a run. Its data counts as that of run 0. */
 function readOwner(folder: string, record: ClusterRecord, id: string): Owner {
   const file = join(folder, OWNER_FILE);
+  const uncounted = (): Owner => (hasFirstReleaseLog(folder) ? 0 : 'missing');
   try {
-    const match = /^(\S+) (\S+) (\d+)\n$/.exec(readFileSync(file, 'utf8'));
+    const match = /^(\S+) (\S+)(?: (\d+))?\n$/.exec(readFileSync(file, 'utf8'));
     if (match === null) return 'damaged';
-    return match[1] === record.clusterId && match[2] === id ? Number(match[3]) : 'another';
+    if (match[1] !== record.clusterId || match[2] !== id) return 'another';
+    return match[3] === undefined ? uncounted() : Number(match[3]);
   } catch (error) {
-    if (isAbsence(error)) return 'missing';
+    if (isAbsence(error)) return uncounted();
     throw explainReadError(error, file);
   }
 }

@@ -5,9 +5,6 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { FAULTS_FOLDER, PROCESS_FILE } from '../../../node/configuration.js';
 import { UserError } from '../../../terminal/user-error.js';
 
-/** The format of the files in the home folder. A file with a higher number was written by a newer version. */
-export const HOME_FORMAT = 1;
-
 /** Only computes paths, all absolute; reads and creates nothing. */
 export class Home {
   constructor(readonly folder: string) {}

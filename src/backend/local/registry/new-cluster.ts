@@ -1,10 +1,11 @@
 /** Plans a new cluster: its ID, its secret and its ports. */
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { EngineName } from '../../../report/engines.js';
+import { FORMATS } from '../../../versions/formats.js';
 import type { Timing } from '../election-timing.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import { type ClusterRecord, listClusterNames, readClusterRecord } from './cluster-record.js';
-import { HOME_FORMAT, type Home } from './home.js';
+import type { Home } from './home.js';
 import { chooseFreePorts, LOOPBACK, portsOf, requirePorts } from './ports.js';
 
 export interface ClusterPlan extends Timing {
@@ -31,7 +32,7 @@ export async function planCluster(home: Home, plan: ClusterPlan): Promise<Cluste
       ? await chooseFreePorts(plan.nodes, plan.firstPort ?? findBasePort(home, process.env), reserved, needs)
       : await requirePorts(plan.nodes, plan.basePort, reserved, needs);
   return {
-    version: HOME_FORMAT,
+    version: FORMATS.cluster.version,
     name: plan.name,
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),

@@ -3,10 +3,12 @@
  */
 import { lstatSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { checkFormat } from '../../../terminal/input/file-format.js';
 import { UserError } from '../../../terminal/user-error.js';
+import { FORMATS } from '../../../versions/formats.js';
 import { type ClusterRecord, isObject, isRecord, readJsonFile } from './cluster-record.js';
 import { runsOnDisk } from './data-folders.js';
-import { HOME_FORMAT, type Home } from './home.js';
+import type { Home } from './home.js';
 import { isThere, listFolder } from './presence.js';
 
 /** Null if no node has a valid configuration. Writes nothing. */
@@ -25,6 +27,7 @@ export function recordFromNodes(home: Home, name: string): ClusterRecord | null 
 
 function parseConfiguration(home: Home, name: string, file: string): ClusterRecord | null {
   const configuration = readIfSound(file);
+  checkFormat('node', file, configuration);
   if (
     !isObject(configuration) ||
     configuration.clusterName !== name ||
@@ -35,7 +38,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     configuration;
   const { etcd, etcdProgram, founders, idleMsMax, messageDelayMs } = configuration;
   const record = {
-    version: HOME_FORMAT,
+    version: FORMATS.cluster.version,
     name,
     clusterId,
     clusterSecret,

@@ -2,9 +2,10 @@
 
 import { makeFolder } from '../../../terminal/make-folder.js';
 import { withFileErrors } from '../../../terminal/user-error.js';
+import { FORMATS } from '../../../versions/formats.js';
 import type { SettingValue } from '../../settings.js';
 import { withBriefLock } from '../processes/operation-lock.js';
-import { HOME_FORMAT, type Home } from '../registry/home.js';
+import type { Home } from '../registry/home.js';
 import { remove } from '../registry/remove.js';
 import { loadConf } from './load-conf.js';
 import { checkSettingName, parseSetting, readStored } from './settings.js';
@@ -43,7 +44,7 @@ async function change(home: Home, next: (settings: Settings) => Settings): Promi
     withFileErrors(home.folder, () => {
       makeFolder(home.folder);
       const file = new Conf({ cwd: home.folder, configName: 'settings', configFileMode: 0o600 });
-      file.store = { version: HOME_FORMAT, ...settings };
+      file.store = { version: FORMATS.settings.version, ...settings };
     });
   };
   withBriefLock(home, LOCK_NAME, 'config', save);

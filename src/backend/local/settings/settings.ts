@@ -4,12 +4,13 @@ import { resolve } from 'node:path';
 import { CONSISTENCIES, ENGINE_NAMES } from '../../../report/engines.js';
 import { parseChoice, suggest } from '../../../terminal/input/did-you-mean.js';
 import { parseDuration, parseWhole } from '../../../terminal/input/duration.js';
+import { checkFormat } from '../../../terminal/input/file-format.js';
 import { readFrom } from '../../../terminal/input/wrong-value.js';
 import { alternatives } from '../../../terminal/text/count.js';
 import { usageError } from '../../../terminal/user-error.js';
 import { checkClusterName, NODES_MAX } from '../../clusters.js';
 import { SETTING_NAMES, type SettingName, type SettingValues, TEMPOS } from '../../settings.js';
-import { checkFormat, isObject, readJsonFile } from '../registry/cluster-record.js';
+import { isObject, readJsonFile } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 
 interface SettingDefinition<Value> {
@@ -108,7 +109,7 @@ export function readSettings(home: Home): Partial<SettingValues> {
 export function readStored(home: Home): Readonly<Partial<Record<SettingName, unknown>>> {
   const parsed = readJsonFile(home.settingsFile);
   if (parsed === null) return {};
-  checkFormat(home.settingsFile, parsed);
+  checkFormat('settings', home.settingsFile, parsed);
   const fields = isObject(parsed) ? parsed : {};
   const known = SETTING_NAMES.filter((name) => fields[name] !== undefined);
   return Object.fromEntries(known.map((name) => [name, fields[name]]));

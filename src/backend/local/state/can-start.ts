@@ -4,6 +4,7 @@ import type { LogLine } from '../../watch.js';
 import { LogFileReader } from '../logs/node-log.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { checkDataFolders } from '../registry/data-folders.js';
+import { isFalseLoss } from '../registry/first-release.js';
 import type { Home } from '../registry/home.js';
 
 const LOG_BYTES_MAX = 64 * 1024;
@@ -24,6 +25,7 @@ export function canStart(home: Home, record: ClusterRecord, id: string): boolean
 export function lastFatalLine(home: Home, record: ClusterRecord, id: string): LogLine | null {
   const reader = new LogFileReader(home.nodeLogFile(record.name, id), null, LOG_BYTES_MAX);
   const last = [...reader.next(), ...reader.rest()].at(-1);
+  if (last?.level !== 'fatal' || isFalseLoss(home, record, id, last.message)) return null;
   // A taken port may be free again, and is checked separately.
-  return last?.level === 'fatal' && last.fields.code !== 'PORT_TAKEN' ? last : null;
+  return last.fields.code === 'PORT_TAKEN' ? null : last;
 }
