@@ -1,8 +1,10 @@
 /** Splits a line typed by a person into arguments, as Redis does for inline commands and redis-cli for its prompt. */
 import type { BinaryString } from './reply.js';
 
-/** What ends an argument outside quotes; vertical tab and form feed do not, as in Redis. */
-const ENDS_ARGUMENT = new Set([' ', '\n', '\r', '\t']);
+/** What ends plain text outside quotes; vertical tab and form feed do not, as in Redis. */
+const ENDS_PLAIN = /[ \n\r\t"']/g;
+const ENDS_DOUBLE_QUOTED = /["\\]/g;
+const ENDS_SINGLE_QUOTED = /(?<!\\)'/g;
 /** What is skipped between arguments. */
 const BLANK = new Set([' ', '\n', '\r', '\t', '\v', '\f']);
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
@@ -16,14 +18,18 @@ interface Piece {
 
 /**
  * The arguments of `line`; null if a quote is not closed, or is closed in the middle of a word. Within "…",
- * the escapes are \n \r \t \b \a \xHH, and \ before any other character; within '…', only \'.
+ * the escapes are \n \r \t \b \a \xHH, and \ before any other character; within '…', only \'. `endsAt` can end
+ * the line early: it gets the position of each argument and those before it.
  */
-export function splitArguments(line: string): BinaryString[] | null {
+export function splitArguments(
+  line: string,
+  endsAt?: (at: number, before: readonly BinaryString[]) => boolean,
+): BinaryString[] | null {
   const found: BinaryString[] = [];
   let at = 0;
   for (;;) {
     while (at < line.length && BLANK.has(line.charAt(at))) at += 1;
-    if (at >= line.length) return found;
+    if (at >= line.length || endsAt?.(at, found) === true) return found;
     const argument = readArgument(line, at);
     if (argument === null) return null;
     found.push(argument.text);
@@ -31,39 +37,33 @@ export function splitArguments(line: string): BinaryString[] | null {
   }
 }
 
+/** The position of the next character that matches, or the end of the line. */
+function find(pattern: RegExp, line: string, start: number): number {
+  pattern.lastIndex = start;
+  return pattern.test(line) ? pattern.lastIndex - 1 : line.length;
+}
+
 function readArgument(line: string, start: number): Piece | null {
-  let text = '';
-  let at = start;
-  while (at < line.length && !ENDS_ARGUMENT.has(line.charAt(at))) {
-    const character = line.charAt(at);
-    if (character === '"' || character === "'") {
-      const quoted = character === '"' ? readDoubleQuoted(line, at + 1) : readSingleQuoted(line, at + 1);
-      // A closing quote must end the argument: "a"b is an error, not ab.
-      if (quoted === null || (quoted.end < line.length && !BLANK.has(line.charAt(quoted.end)))) return null;
-      return { text: text + quoted.text, end: quoted.end };
-    }
-    text += character;
-    at += 1;
-  }
-  return { text, end: at };
+  const at = find(ENDS_PLAIN, line, start);
+  const text = line.slice(start, at);
+  if (line[at] !== '"' && line[at] !== "'") return { text, end: at };
+  const quoted = line[at] === '"' ? readDoubleQuoted(line, at + 1) : readSingleQuoted(line, at + 1);
+  // A closing quote must end the argument: "a"b is an error, not ab.
+  if (quoted === null || (quoted.end < line.length && !BLANK.has(line.charAt(quoted.end)))) return null;
+  return { text: text + quoted.text, end: quoted.end };
 }
 
 function readDoubleQuoted(line: string, start: number): Piece | null {
-  let text = '';
-  let at = start;
-  while (at < line.length) {
-    const character = line.charAt(at);
-    if (character === '"') return { text, end: at + 1 };
-    if (character === '\\' && at + 1 < line.length) {
-      const piece = readEscape(line, at + 1);
-      text += piece.text;
-      at = piece.end;
-    } else {
-      text += character;
-      at += 1;
-    }
+  const parts: string[] = [];
+  for (let from = start; ; ) {
+    const at = find(ENDS_DOUBLE_QUOTED, line, from);
+    if (at > from) parts.push(line.slice(from, at));
+    if (line[at] === '"') return { text: parts.join(''), end: at + 1 };
+    if (at + 1 >= line.length) return null;
+    const piece = readEscape(line, at + 1);
+    parts.push(piece.text);
+    from = piece.end;
   }
-  return null;
 }
 
 /** `at` is the position after the backslash, within the line. */
@@ -77,14 +77,6 @@ function readEscape(line: string, at: number): Piece {
 }
 
 function readSingleQuoted(line: string, start: number): Piece | null {
-  let text = '';
-  let at = start;
-  while (at < line.length) {
-    const character = line.charAt(at);
-    if (character === "'") return { text, end: at + 1 };
-    if (character === '\\' && line.charAt(at + 1) === "'") at += 1;
-    text += line.charAt(at);
-    at += 1;
-  }
-  return null;
+  const at = find(ENDS_SINGLE_QUOTED, line, start);
+  return at === line.length ? null : { text: line.slice(start, at).replaceAll("\\'", "'"), end: at + 1 };
 }

@@ -23,7 +23,7 @@ export function typedVerb(entry: CommandEntry, words: readonly string[]): TypedV
       openFlag = null;
       continue;
     }
-    if (flagsEnded || !word.startsWith('-') || word === '-') argumentCount += 1;
+    if (flagsEnded || !/^-\D/.test(word)) argumentCount += 1;
     else if (word === '--') flagsEnded = true;
     else {
       const flag = flagOf(entry, word);

@@ -3,6 +3,7 @@ import { unknownCommand } from '../../cli/command-not-found.js';
 import type { CommandEntry } from '../../cli/command-table.js';
 import { redisSyntax } from '../../resp/catalog/catalog.js';
 import type { BinaryString } from '../../resp/reply.js';
+import { quoted } from '../../terminal/input/wrong-value.js';
 import { toText } from '../../terminal/text/binary-text.js';
 import { usageError } from '../../terminal/user-error.js';
 import type { Verbs } from './verbs.js';
@@ -15,6 +16,7 @@ export type Request =
   | { readonly kind: 'verb'; readonly entry: CommandEntry; readonly argv: readonly string[] }
   | { readonly kind: 'redis'; readonly words: readonly BinaryString[] };
 
+const NAME_LENGTH_MAX = 100;
 const LEAVING = ['exit', 'quit'];
 const HELP_FLAGS = ['--help', '-h'];
 
@@ -25,6 +27,13 @@ const HELP_FLAGS = ['--help', '-h'];
 export function interpret(words: readonly BinaryString[], verbs: Verbs, inTransaction: boolean): Request {
   const [first = '', ...rest] = words.map((word) => toText(word) ?? '');
   if (words.length === 0) return { kind: 'nothing' };
+  if (first.length > NAME_LENGTH_MAX) {
+    throw usageError(
+      'UNKNOWN_COMMAND',
+      `There is no command ${quoted(first)}.`,
+      'List all commands with: help',
+    );
+  }
   if (first.startsWith('.')) return { kind: 'setting', name: first.slice(1), values: rest };
   if (LEAVING.includes(first.toLowerCase()) && rest.length === 0) return { kind: 'leave' };
   if (first === 'help' || first === '?') return { kind: 'help', about: rest };

@@ -52,7 +52,7 @@ export class LineRunner {
     const run = this.begin(sink ?? capture, signal ?? new AbortController().signal);
     let leaves = false;
     try {
-      const { repetitions, words } = parseLine(line);
+      const { repetitions, words } = parseLine(line, this.verbs);
       const request = interpret(words, this.verbs, this.redis.inTransaction);
       leaves = request.kind === 'leave';
       for (let left = repetitions; left > 0 && run.exitCode === 0 && !run.signal.aborted; left -= 1) {

@@ -1,8 +1,12 @@
 /** Splits a line into a repeat count and words. */
+
+import { REQUEST_ARGUMENTS_MAX } from '../../resp/limits.js';
 import type { BinaryString } from '../../resp/reply.js';
 import { splitArguments } from '../../resp/split-arguments.js';
 import { toBinary } from '../../terminal/text/binary-text.js';
 import { usageError } from '../../terminal/user-error.js';
+import { isComplete } from './is-complete.js';
+import type { Verbs } from './verbs.js';
 
 export interface ParsedLine {
   readonly repetitions: number;
@@ -11,11 +15,13 @@ export interface ParsedLine {
 }
 
 const REPETITIONS_MAX = 1_000_000;
+/** Each lone `#` that turns out to be a value costs a look at all words before it. */
+const VALUE_MARKS_MAX = 100;
 
-/** Throws a usage error for unbalanced quotes and for an invalid repeat count. */
-export function parseLine(line: string): ParsedLine {
+/** Throws a usage error for unbalanced quotes, too many words and an invalid repeat count. */
+export function parseLine(line: string, verbs: Verbs): ParsedLine {
   if (line.trimStart().startsWith('#')) return { repetitions: 1, words: [] };
-  const words = splitArguments(toBinary(line.trimStart()));
+  const words = wordsBeforeComment(toBinary(line.trimStart()), verbs);
   if (words === null) {
     throw usageError(
       'UNBALANCED_QUOTES',
@@ -35,6 +41,30 @@ export function parseLine(line: string): ParsedLine {
   }
   if (repetitions >= 1 && repetitions <= REPETITIONS_MAX) return { repetitions, words: withoutProgram(rest) };
   throw usageError('BAD_NUMBER', `A command can be repeated 1 to ${REPETITIONS_MAX} times, not ${first}.`);
+}
+
+/** A lone unquoted `#` after a complete command and before more text starts a comment. */
+function wordsBeforeComment(line: BinaryString, verbs: Verbs): readonly BinaryString[] | null {
+  let marks = 0;
+  return splitArguments(line, (at, before) => {
+    if (before.length > REQUEST_ARGUMENTS_MAX) {
+      throw usageError(
+        'LINE_TOO_LONG',
+        `The line has more than ${REQUEST_ARGUMENTS_MAX} words.`,
+        'Split it up.',
+      );
+    }
+    if (line[at] !== '#' || !/^#(?:[ \t]|\xc2\xa0)\s*\S/.test(line.slice(at))) return false;
+    marks += 1;
+    if (marks > VALUE_MARKS_MAX) {
+      throw usageError(
+        'LINE_TOO_LONG',
+        `The line has more than ${VALUE_MARKS_MAX} values that are a lone #.`,
+        'Quote them: "#"',
+      );
+    }
+    return isComplete(withoutProgram(/^\d+$/.test(before[0] ?? '') ? before.slice(1) : before), verbs);
+  });
 }
 
 /** Removes the program name from a line that was copied from a shell. */

@@ -3,7 +3,7 @@ import { checkClusterName } from '../../backend/clusters.js';
 import type { CommandEntry } from '../../cli/command-table.js';
 import { CONSISTENCIES, type Consistency } from '../../report/engines.js';
 import { closest, parseChoice } from '../../terminal/input/did-you-mean.js';
-import { formatDuration, parseDuration } from '../../terminal/input/duration.js';
+import { formatDuration, parseDuration, WAIT_MS_MAX } from '../../terminal/input/duration.js';
 import { usageError } from '../../terminal/user-error.js';
 import { typedVerb } from '../prompt/typed-verb.js';
 
@@ -63,7 +63,7 @@ export const DEFINITIONS: Readonly<Record<string, Definition>> = {
     choices: [],
     show: (values) => (values.timeout === null ? 'as configured' : formatDuration(values.timeout)),
     set: (values, text) => {
-      values.timeout = parseDuration(text);
+      values.timeout = Math.min(parseDuration(text), WAIT_MS_MAX);
     },
   },
   mode: oneOf('mode', MODES, 'the output format; raw: Redis values without quotes and types'),

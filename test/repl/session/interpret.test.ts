@@ -4,7 +4,7 @@ import { parseLine } from '../../../src/repl/session/parse-line.js';
 import { verbs } from '../table.js';
 
 const read = (line: string, inTransaction = false): unknown => {
-  const request = interpret(parseLine(line).words, verbs, inTransaction);
+  const request = interpret(parseLine(line, verbs).words, verbs, inTransaction);
   if (request.kind === 'verb') return [request.entry.name, ...request.argv];
   return request.kind === 'redis' ? { redis: request.words } : request;
 };
@@ -22,7 +22,7 @@ describe('a line is split into words', () => {
     ['put a "#b"', 1, ['put', 'a', '#b']],
     ['SET ä "\\xff"', 1, ['SET', 'Ã¤', 'ÿ']],
   ])('%s', (line, repetitions, words) => {
-    expect(parseLine(line)).toEqual({ repetitions, words });
+    expect(parseLine(line, verbs)).toEqual({ repetitions, words });
   });
 
   test.each([
@@ -32,7 +32,7 @@ describe('a line is split into words', () => {
     ['0 get a', 'BAD_NUMBER'],
     ['99999999 get a', 'BAD_NUMBER'],
   ])('%s is a usage error', (line, code) => {
-    expect(() => parseLine(line)).toThrow(expect.objectContaining({ code, kind: 'usage' }));
+    expect(() => parseLine(line, verbs)).toThrow(expect.objectContaining({ code, kind: 'usage' }));
   });
 });
 
