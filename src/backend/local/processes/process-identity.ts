@@ -8,7 +8,7 @@ import { systemErrorCode, UserError } from '../../../terminal/user-error.js';
 
 export interface ProcessIdentity {
   readonly pid: number;
-  /** Opaque: ticks since boot on Linux, the `lstart` of `ps` elsewhere. */
+  /** Opaque: ticks since boot on Linux, the `lstart` of `ps` in UTC elsewhere. */
   readonly startTime: string;
   /** Different after each boot, so that ticks of two boots are never compared. */
   readonly bootId: string;
@@ -27,6 +27,10 @@ interface Observation {
 /** One of the process flags of Linux (`PF_EXITING` in `sched.h`). */
 const EXITING_FLAG = 0x4;
 
+const UTC = ' UTC';
+const ZONE_STEP_MS = 15 * 60_000;
+const ZONE_OFFSET_MS_MAX = 14 * 3_600_000;
+
 /** Null if the process does not exist, or if this user may not see it. */
 export function identityOf(pid: number): ProcessIdentity | null {
   const observed = observe(pid);
@@ -43,7 +47,7 @@ export function stateOf(identity: ProcessIdentity): ProcessState {
   if (identity.bootId !== bootId()) return 'ended';
   const observed = observe(identity.pid);
   if (observed === 'hidden') return 'running';
-  return observed?.startTime === identity.startTime ? observed.state : 'ended';
+  return observed !== null && isSameStart(observed.startTime, identity.startTime) ? observed.state : 'ended';
 }
 
 /** Whether the process is exiting: it still exists, but only until its files and sockets are closed. */
@@ -83,7 +87,15 @@ export function notPermitted(subject: string): UserError {
 }
 
 export function sameProcess(one: ProcessIdentity, other: ProcessIdentity): boolean {
-  return one.pid === other.pid && one.startTime === other.startTime && one.bootId === other.bootId;
+  return one.pid === other.pid && isSameStart(one.startTime, other.startTime) && one.bootId === other.bootId;
+}
+
+/** Version 0.1 saved the time of `ps` in a zone that it did not name, so any offset of a zone matches. */
+function isSameStart(one: string, other: string): boolean {
+  if (one.endsWith(UTC) === other.endsWith(UTC)) return one === other;
+  const msOf = (time: string): number => Date.parse(time.replace(UTC, '') + UTC);
+  const offsetMs = Math.abs(msOf(one) - msOf(other));
+  return offsetMs <= ZONE_OFFSET_MS_MAX && offsetMs % ZONE_STEP_MS === 0;
 }
 
 /** Checks a value that was read from a file. */
@@ -143,7 +155,7 @@ function observeByPs(pid: number): Observation | null {
   try {
     const text = execFileSync('ps', ['-o', 'state=,lstart=', '-p', String(pid)], {
       encoding: 'utf8',
-      env: { ...process.env, LC_ALL: 'C' },
+      env: { ...process.env, LC_ALL: 'C', TZ: 'UTC0' },
       stdio: ['ignore', 'pipe', 'ignore'],
     }).trim();
     const space = text.search(/\s/);
@@ -153,7 +165,7 @@ function observeByPs(pid: number): Observation | null {
     return {
       state: stateOfLetter(letters.slice(0, 1)),
       isEnding: letters.includes('E', 1),
-      startTime: text.slice(space).trim(),
+      startTime: text.slice(space).trim() + UTC,
     };
   } catch {
     return null;

@@ -53,7 +53,7 @@ function commandLinesByProc(): CommandLine[] {
 }
 
 function commandLinesByPs(): CommandLine[] {
-  const text = execFileSync('ps', ['-axww', '-o', 'pid=,command='], { encoding: 'utf8' });
+  const text = execFileSync('ps', ['-axww', '-o', 'pid=,command='], { encoding: 'utf8', maxBuffer: 2 ** 28 });
   return text.split('\n').flatMap((row) => {
     const match = /^\s*(\d+)\s+(.*)$/.exec(row);
     return match === null ? [] : [{ pid: Number(match[1]), line: match[2] ?? '' }];
