@@ -6,7 +6,7 @@ import { checkHistoryFile } from '../src/cli/check/history-file.js';
 import { parseMemory, usualMemory } from '../src/cli/check/sizes.js';
 import { checkToJson, exitCodeOf } from '../src/cli/check/verdict-json.js';
 import { formatCheck } from '../src/cli/check/verdict-text.js';
-import { durationFlag, reading } from '../src/cli/flags/value-flags.js';
+import { longDurationFlag, reading } from '../src/cli/flags/value-flags.js';
 import { requireStandardInput } from '../src/terminal/input/standard-input.js';
 
 export default class Check extends BaseCommand {
@@ -30,7 +30,7 @@ Exits with code 0 if there is such an order (Ok), with 1 if there is not (Illega
   };
 
   static override flags = {
-    'time-limit': durationFlag({
+    'time-limit': longDurationFlag({
       default: 60_000,
       defaultHelp: async () => '1m',
       description: 'Give up with the verdict Unknown after this time, such as 10s, 5m or 1h.',

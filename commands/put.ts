@@ -2,7 +2,7 @@
 import { string } from '@oclif/core/args';
 import { boolean, string as stringFlag } from '@oclif/core/flags';
 import { withKeys } from '../src/cli/cluster-access.js';
-import { durationFlag } from '../src/cli/flags/value-flags.js';
+import { longDurationFlag } from '../src/cli/flags/value-flags.js';
 import { atFlag, KeyCommand } from '../src/cli/keys/key-flags.js';
 import { putKey } from '../src/cli/keys/key-operations.js';
 import { readStandardInput } from '../src/terminal/input/standard-input.js';
@@ -32,7 +32,7 @@ If the command fails with UNKNOWN_OUTCOME, the value may or may not be written. 
 
   static override flags = {
     ...atFlag,
-    ttl: durationFlag({
+    ttl: longDurationFlag({
       description: 'Delete the key after this time, such as 500ms, 10s or 2m.',
       helpValue: 'TIME',
     }),

@@ -4,6 +4,7 @@ import type { Backend } from '../src/backend/backend.js';
 import type { StartCluster } from '../src/backend/clusters.js';
 import { environmentOf } from '../src/backend/environment.js';
 import { beginFault } from '../src/backend/faults/begin-fault.js';
+import { faultWordsOf } from '../src/backend/faults/fault-words.js';
 import { readFault } from '../src/backend/faults/plan-fault.js';
 import { BaseCommand } from '../src/cli/base-command.js';
 import { nodesFlag } from '../src/cli/clusters/creation-flags.js';
@@ -14,7 +15,7 @@ import { ProgramError, runProgram } from '../src/cli/run/run-program.js';
 /** Checked before the cluster starts, as far as possible without one. */
 const faultFlag = custom<readonly string[]>({
   parse: reading((text) => {
-    const words = text.trim().split(/\s+/);
+    const words = faultWordsOf(text);
     readFault(words);
     return words;
   }),

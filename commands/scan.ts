@@ -28,7 +28,11 @@ export default class Scan extends KeyCommand {
   static override flags = {
     ...atFlag,
     ...consistencyFlag,
-    limit: wholeFlag(1)({ default: 1000, description: 'Maximum number of keys.', helpValue: 'COUNT' }),
+    limit: wholeFlag(1)({
+      default: 1000,
+      description: 'Maximum number of keys; if there are more, the selection is arbitrary.',
+      helpValue: 'COUNT',
+    }),
     values: boolean({ description: 'Include the values.' }),
   };
 
@@ -41,7 +45,9 @@ export default class Scan extends KeyCommand {
     });
     for (const item of found) this.print(`${formatLine(item)}\n`);
     if (found.length === flags.limit)
-      this.remark(`Showing the first ${flags.limit} keys; raise --limit to see more.\n`);
+      this.remark(
+        `Stopped at --limit ${flags.limit}. If there are more keys, these are an arbitrary selection; raise --limit to see all.\n`,
+      );
     return { items: found.map((item) => toJson(item, flags.values)) };
   }
 }

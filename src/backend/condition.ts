@@ -1,5 +1,5 @@
 /** The conditions that `conclave wait` accepts. */
-import { suggest } from '../terminal/input/did-you-mean.js';
+import { findChoice, suggest } from '../terminal/input/did-you-mean.js';
 import { parseWhole } from '../terminal/input/duration.js';
 import { quoted } from '../terminal/input/wrong-value.js';
 import { usageError } from '../terminal/user-error.js';
@@ -20,12 +20,12 @@ const PLAIN = ['leader', 'healthy', 'converged'] as const;
 
 /** Throws a usage error for anything else. */
 export function parseCondition(text: string): Condition {
-  const commit = /^commit>=(\d+)$/.exec(text.replaceAll(' ', ''));
+  const commit = /^commit>=(\d+)$/i.exec(text.replaceAll(' ', ''));
   if (commit !== null) {
     return { type: 'commit', text, index: parseWhole(commit[1] ?? '', 0, Number.MAX_SAFE_INTEGER) };
   }
-  const type = PLAIN.find((one) => one === text);
-  if (type !== undefined) return { type, text };
+  const type = findChoice(text, PLAIN);
+  if (type !== undefined) return { type, text: type };
   throw usageError(
     'BAD_CONDITION',
     `${quoted(text)} is not a condition to wait for.`,

@@ -1,14 +1,15 @@
 /** The base of all commands: global flags, access to clusters, and error reports. */
 import { Command } from '@oclif/core/command';
 import { boolean, custom } from '@oclif/core/flags';
+import type { Input, ParserOutput } from '@oclif/core/interfaces';
 import type { Backend } from '../backend/backend.js';
 import { type Clusters, checkClusterName } from '../backend/clusters.js';
-import { parseDuration } from '../terminal/input/duration.js';
+import { parseDuration, WAIT_MS_MAX } from '../terminal/input/duration.js';
 import { Progress } from '../terminal/process/progress.js';
 import type { Paint } from '../terminal/text/paint.js';
 import { type CommandContext, processContext } from './command-context.js';
 import type { UsageScene } from './flags/usage-errors.js';
-import { durationFlag, reading } from './flags/value-flags.js';
+import { longDurationFlag, reading, withLenientOptions } from './flags/value-flags.js';
 
 /** Values of the global flags; undefined if neither the command line nor the environment sets them. */
 export interface GlobalFlags {
@@ -16,6 +17,8 @@ export interface GlobalFlags {
   /** In milliseconds. */
   readonly timeout?: number | undefined;
 }
+
+type Parsed = Record<string, unknown>;
 
 export const clusterFlag = custom<string>({
   parse: reading((text) => {
@@ -39,7 +42,7 @@ export abstract class BaseCommand extends Command {
       helpGroup: 'GLOBAL',
       helpValue: 'NAME',
     }),
-    timeout: durationFlag({
+    timeout: longDurationFlag({
       env: 'CONCLAVE_TIMEOUT',
       description: 'How long to wait for the cluster, such as 500ms or 2m (default: 10s).',
       helpGroup: 'GLOBAL',
@@ -81,8 +84,9 @@ export abstract class BaseCommand extends Command {
     return this.clusters.open(this.clusterName(flags));
   }
 
+  /** A timeout of months means no limit, so it becomes the longest that a timer can wait. */
   protected timeoutMs(flags: GlobalFlags): number {
-    return flags.timeout ?? parseDuration(this.clusters.settings.value('timeout'));
+    return Math.min(flags.timeout ?? parseDuration(this.clusters.settings.value('timeout')), WAIT_MS_MAX);
   }
 
   /** Prints text for people; prints nothing with `--json`. */
@@ -120,6 +124,17 @@ export abstract class BaseCommand extends Command {
       const { checkSwitches } = await import('./flags/usage-errors.js');
       checkSwitches(this.scene(), this.switches());
     }
+  }
+
+  protected override parse<F extends Parsed, B extends Parsed, A extends Parsed>(
+    command: Input<F, B, A>,
+    argv?: string[],
+  ): Promise<ParserOutput<F, B, A>> {
+    if (command.flags === undefined) return super.parse(command, argv);
+    // A copy lacks the static fields that the command inherits.
+    const { baseFlags, enableJsonFlag } = command;
+    const lenient = { ...command, baseFlags, enableJsonFlag, flags: withLenientOptions(command.flags) };
+    return super.parse(lenient as Input<F, B, A>, argv);
   }
 
   override logJson(json: unknown): void {

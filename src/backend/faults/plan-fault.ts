@@ -94,7 +94,7 @@ function sortWords(kind: FaultKind, words: readonly string[]): FaultWords {
 /** Takes the value of an option from `rest` if it is not in the same word, and checks it. */
 function optionValue(kind: FaultKind, name: string, attached: string | null, rest: string[]): string {
   const known = optionsOf(kind);
-  const option = known[name];
+  const option = Object.hasOwn(known, name) ? known[name] : undefined;
   if (option === undefined) {
     const names = Object.keys(known).map((each) => `--${each}`);
     throw usageError('UNKNOWN_OPTION', `${kind.name} has no option --${name}.`, suggest(`--${name}`, names));

@@ -19,6 +19,7 @@ import type {
 import type { FaultControl } from '../faults/fault-control.js';
 import type { KeysOptions } from '../keys.js';
 import type { ClusterStatus, Leadership } from '../status.js';
+import { normalSelector } from './nodes/selectors.js';
 import type { ClusterContext } from './processes/launch.js';
 import { requireClusterRecord } from './registry/cluster-record.js';
 import type { Home } from './registry/home.js';
@@ -44,7 +45,7 @@ export class LocalControl implements Control {
 
   async act(action: NodeAction, selector: string, patience: Patience): Promise<readonly NodeActionResult[]> {
     const [{ actOnNodes }, context] = await Promise.all([import('./nodes/node-actions.js'), this.context()]);
-    return actOnNodes(context, this.backend.name, action, selector, patience);
+    return actOnNodes(context, this.backend.name, action, this.normal(selector), patience);
   }
 
   async add(
@@ -114,7 +115,7 @@ export class LocalControl implements Control {
     const { randomSuccessor, requireAbleToLead } = await import('./state/best-successor.js');
     const record = requireClusterRecord(home, backend.name);
     const target =
-      selector === 'random'
+      this.normal(selector) === 'random'
         ? await randomSuccessor(home, record)
         : await resolveOne(backend, selector, timeoutMs);
     await requireAbleToLead(home, record, target);
@@ -143,9 +144,10 @@ export class LocalControl implements Control {
     return rebuildNode(context, this.backend.name, node, { ...patience, onProgress });
   }
 
-  async losses(names: string): Promise<readonly NodeLoss[]> {
+  async losses(selector: string): Promise<readonly NodeLoss[]> {
     const { readNodeLoss } = await import('./nodes/node-loss.js');
     const record = requireClusterRecord(this.home, this.backend.name);
+    const names = this.normal(selector);
     const named = names.split(',');
     return record.members.flatMap(({ id }) => {
       const loss = names === 'all' || named.includes(id) ? readNodeLoss(this.home, record, id) : null;
@@ -180,6 +182,13 @@ export class LocalControl implements Control {
   }
 
   /** Throws the node's error reply, or the reason why it cannot be reached. */
+  private normal(selector: string): string {
+    return normalSelector(
+      selector,
+      this.backend.nodes.map(({ id }) => id),
+    );
+  }
+
   private async send(options: KeysOptions, command: readonly string[], signal?: AbortSignal): Promise<void> {
     const keys = await this.backend.keys(options);
     const startedMs = performance.now();

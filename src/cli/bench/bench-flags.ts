@@ -5,6 +5,8 @@ import { RIVAL_NAMES, type RivalName } from '../../bench/rivals/rivals.js';
 import type { Workload } from '../../bench/workload.js';
 import { parseChoice } from '../../terminal/input/did-you-mean.js';
 import { parseDuration } from '../../terminal/input/duration.js';
+import { splitList } from '../../terminal/input/list.js';
+import { sizeOf } from '../../terminal/input/numbers.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
 import { usageError } from '../../terminal/user-error.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
@@ -64,7 +66,8 @@ export const benchFlags = {
   'value-size': wholeFlag(
     1,
     VALUE_BYTES_MAX,
-  )({ default: 256, description: 'Size of each value in bytes.', helpValue: 'BYTES' }),
+    sizeOf,
+  )({ default: 256, description: 'Size of each value, such as 256 or 4kb.', helpValue: 'BYTES' }),
   keys: wholeFlag(
     1,
     KEYS_MAX,
@@ -139,12 +142,12 @@ function parseTime(text: string): number {
 
 /** Returns the share of puts. */
 function parseMix(text: string): number {
-  const [, puts, gets] = /^(\d{1,9}):(\d{1,9})$/.exec(text) ?? [];
+  const [, puts, gets] = /^(\d{1,9}) ?: ?(\d{1,9})$/.exec(text.trim()) ?? [];
   const total = Number(puts) + Number(gets);
   if (total > 0) return Number(puts) / total;
   throw usageError('BAD_MIX', `${quoted(text)} is not a ratio of puts to gets.`, 'Example: --mix 80:20');
 }
 
 function parseRivals(text: string): readonly RivalName[] {
-  return [...new Set(text.split(',').map((name) => parseChoice(name, RIVAL_NAMES)))];
+  return [...new Set(splitList(text).map((name) => parseChoice(name, RIVAL_NAMES)))];
 }

@@ -1,6 +1,7 @@
 /** What `conclave attach` reads and prints. */
 import { resolve } from 'node:path';
 import { type AttachRequest, type AttachResult, clusterOption } from '../../backend/clusters.js';
+import { splitList } from '../../terminal/input/list.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
 import type { Paint } from '../../terminal/text/paint.js';
 import { usageError } from '../../terminal/user-error.js';
@@ -21,7 +22,7 @@ interface AttachFlags {
 
 /** Splits and checks the URLs. Throws a usage error. */
 export function parseEndpoints(text: string): readonly string[] {
-  const endpoints = text.split(',').map((part) => part.trim().replace(/\/$/, ''));
+  const endpoints = splitList(text).map((part) => part.replace(/\/$/, ''));
   const wrong = endpoints.find(
     (endpoint) => !/^https?:\/\/[^/@]+$/.test(endpoint) || !URL.canParse(endpoint),
   );

@@ -5,13 +5,14 @@ import { NODES_MAX, PORT_MAX, PORT_MIN, TIMING_MS_MAX } from '../../backend/clus
 import { isAddressList } from '../../backend/environment.js';
 import { TEMPOS, type Tempo } from '../../backend/settings.js';
 import type { EngineName } from '../../report/engines.js';
-import { parseWhole } from '../../terminal/input/duration.js';
+import { durationOf, parseWhole } from '../../terminal/input/duration.js';
 import type { CommandContext } from '../command-context.js';
 import { flagSource } from '../flags/flag-source.js';
 import { fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 import { engineFlag } from './engine-flag.js';
 import { readGivenPassword } from './given-password.js';
 
+const millisecondsOf = (text: string): number => durationOf(text, 1);
 const readNodes = reading((text) => parseWhole(text, 1, NODES_MAX));
 
 export const nodesFlag = custom<number | undefined>({
@@ -44,10 +45,12 @@ export const creationFlags = {
   heartbeat: wholeFlag(
     1,
     TIMING_MS_MAX,
-  )({ description: 'Heartbeat interval in milliseconds.', helpValue: 'MS' }),
+    millisecondsOf,
+  )({ description: 'Heartbeat interval in milliseconds, or with a unit.', helpValue: 'MS' }),
   'election-timeout': wholeFlag(
     2,
     TIMING_MS_MAX,
+    millisecondsOf,
   )({
     description: 'Minimum election timeout in milliseconds; each timeout is random, up to twice this.',
     helpValue: 'MS',

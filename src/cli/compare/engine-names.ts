@@ -1,12 +1,13 @@
 /** Parses the engines named on the command line. */
 import { ENGINE_NAMES, type EngineName, OWN_ENGINE_NAMES } from '../../report/engines.js';
 import { closest } from '../../terminal/input/did-you-mean.js';
+import { splitList } from '../../terminal/input/list.js';
 import { alternatives } from '../../terminal/text/count.js';
 import { usageError } from '../../terminal/user-error.js';
 
 /** Returns those that need no other program if none is named. Throws a usage error. */
 export function parseEngines(names: readonly string[]): readonly EngineName[] {
-  const engines = names.map(parseEngine);
+  const engines = names.flatMap(splitList).map(parseEngine);
   const twice = engines.find((engine, at) => engines.indexOf(engine) !== at);
   if (twice !== undefined) {
     throw usageError(

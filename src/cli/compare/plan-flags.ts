@@ -2,6 +2,7 @@
 import { custom, option } from '@oclif/core/flags';
 import { NODES_MAX } from '../../backend/clusters.js';
 import { parseDuration } from '../../terminal/input/duration.js';
+import { wholeOf } from '../../terminal/input/numbers.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
 import { usageError } from '../../terminal/user-error.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
@@ -57,10 +58,7 @@ export const compareFlags = {
     description: 'How long to measure each engine, 1s to 10m, not counting startup and warm-up.',
     helpValue: 'TIME',
   }),
-  reads: wholeFlag(
-    0,
-    100,
-  )({
+  reads: wholeFlag(0, 100, (text) => wholeOf(text.trim().replace(/%$/, '')))({
     default: 0,
     description: 'Percentage of commands that are reads.',
     helpValue: 'PERCENT',

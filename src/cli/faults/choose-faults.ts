@@ -1,6 +1,8 @@
 /** Chooses the faults to heal: by their ids, or by nodes. */
 import type { ClusterFault, HealChoice } from '../../backend/faults/fault-control.js';
 import { isFaultId } from '../../report/node-names.js';
+import { findChoice } from '../../terminal/input/did-you-mean.js';
+import { splitList } from '../../terminal/input/list.js';
 import { usageError } from '../../terminal/user-error.js';
 
 /** `text`: ids or a selector of nodes; null: all faults. Throws if one of the ids does not exist. */
@@ -11,7 +13,7 @@ export async function chooseFaults(
 ): Promise<HealChoice> {
   if (text === null) return { ids: null, nodes: null };
   const known = faults.map(({ id }) => id);
-  const words = text.split(',');
+  const words = splitList(text).map((word) => findChoice(word, known) ?? word);
   const unknown = words.find((word) => !known.includes(word));
   if (unknown === undefined) return { ids: words, nodes: null };
   if (!isFaultId(unknown)) return { ids: null, nodes: await resolve(text) };

@@ -1,6 +1,5 @@
 /** Rewords the errors of oclif's parser: which flag or argument is wrong, and what would be right. */
-import { parseChoice, suggest } from '../../terminal/input/did-you-mean.js';
-import { readFrom } from '../../terminal/input/wrong-value.js';
+import { suggest } from '../../terminal/input/did-you-mean.js';
 import { UserError, usageError } from '../../terminal/user-error.js';
 import { flagSource } from './flag-source.js';
 
@@ -8,7 +7,6 @@ interface KnownFlag {
   readonly description?: string | undefined;
   readonly char?: string | undefined;
   readonly env?: string | undefined;
-  readonly options?: readonly string[] | undefined;
 }
 
 /** The command line, and what the command accepts. */
@@ -23,7 +21,6 @@ type Improve = (error: Error, scene: UsageScene) => Error | null;
 
 const IMPROVEMENTS: readonly Improve[] = [
   wrongValue,
-  wrongChoice,
   missingValue,
   missingFlag,
   missingArguments,
@@ -60,20 +57,6 @@ function wrongValue(error: Error): Error | null {
   if (!(error instanceof UserError)) return null;
   const message = /^Parsing --\S+ \n\t(.*)\nSee more help with --help$/s.exec(error.message)?.[1];
   return message === undefined ? null : new UserError(error.code, message, error.hint, error.kind);
-}
-
-function wrongChoice({ message }: Error, { argv, flags }: UsageScene): Error | null {
-  const name = /^Expected --([^\s=]+)=/.exec(message)?.[1] ?? '';
-  const flag = flags[name];
-  if (flag?.options === undefined) return null;
-  const ending = ` to be one of: ${flag.options.join(', ')}`;
-  const typed = message.slice(`Expected --${name}=`.length, message.lastIndexOf(ending));
-  try {
-    readFrom(flagSource({ ...flag, name }, argv), typed, (text) => parseChoice(text, flag.options ?? []));
-    return null;
-  } catch (error) {
-    return error instanceof UserError ? usageError('USAGE', error.message, error.hint) : null;
-  }
 }
 
 function missingValue({ message }: Error, { argv, flags }: UsageScene): Error | null {

@@ -2,7 +2,9 @@
 import { string as textArgument } from '@oclif/core/args';
 import type { Command } from '@oclif/core/command';
 import { custom } from '@oclif/core/flags';
-import { parseDuration, parseWhole } from '../../terminal/input/duration.js';
+import type { FlagInput } from '@oclif/core/interfaces';
+import { parseChoice } from '../../terminal/input/did-you-mean.js';
+import { parseDuration, parseWait, parseWhole } from '../../terminal/input/duration.js';
 import { quoted, withSource } from '../../terminal/input/wrong-value.js';
 import { usageError } from '../../terminal/user-error.js';
 import { flagSource, type SourceFlag } from './flag-source.js';
@@ -21,8 +23,21 @@ export function reading<Value>(read: Read<Value>) {
   };
 }
 
-/** In milliseconds. */
-export const durationFlag = custom<number>({ parse: reading(parseDuration) });
+/** In milliseconds, and short enough for a timer. */
+export const durationFlag = custom<number>({ parse: reading(parseWait) });
+
+/** In milliseconds, up to years. */
+export const longDurationFlag = custom<number>({ parse: reading(parseDuration) });
+
+/** The same flags, but those with a list of options accept them in any case, which oclif's own check does not. */
+export function withLenientOptions<Flags extends FlagInput>(flags: Flags): Flags {
+  const entries = Object.entries(flags).map(([name, flag]) => {
+    if (flag.type !== 'option' || flag.options === undefined) return [name, flag];
+    const { options, ...rest } = flag;
+    return [name, { ...rest, parse: reading((text) => parseChoice(text, options, 'USAGE')) }];
+  });
+  return Object.fromEntries(entries);
+}
 
 /** Everything after `--`. */
 export const commandArgument = textArgument({
@@ -44,13 +59,13 @@ export const fileFlag = custom<string>({
 export function nodeFlag(hint: string) {
   return custom<string>({
     parse: reading((text) => {
-      if (/^[\w-]+$/.test(text)) return text;
+      if (/^[\w-]+$/.test(text.trim())) return text.trim();
       throw usageError('UNKNOWN_NODE', `${quoted(text)} is not a node name.`, hint);
     }),
   });
 }
 
-/** A whole number within bounds. */
-export function wholeFlag(least: number, most = Number.MAX_SAFE_INTEGER) {
-  return custom<number>({ parse: reading((text) => parseWhole(text, least, most)) });
+/** A whole number within bounds. `read`: for a number that may have a unit. */
+export function wholeFlag(least: number, most = Number.MAX_SAFE_INTEGER, read?: (text: string) => number) {
+  return custom<number>({ parse: reading((text) => parseWhole(text, least, most, read)) });
 }

@@ -26,7 +26,7 @@ export async function getKey(keys: Keys, key: BinaryString): Promise<BinaryStrin
 
 /** Parses a signed 64-bit integer, as INCRBY accepts it. Throws a usage error. */
 export function parseIncrement(text: string): string {
-  const number = /^[+-]?\d{1,19}$/.test(text) ? BigInt(text) : null;
+  const number = /^[+-]?\d{1,19}$/.test(text.trim()) ? BigInt(text) : null;
   if (number !== null && BigInt.asIntN(64, number) === number) return String(number);
   throw usageError('BAD_NUMBER', `${quoted(text)} is not a 64-bit integer.`);
 }

@@ -1,4 +1,6 @@
 /** Parses lists of nodes on the command line. */
+
+import { splitList } from '../../terminal/input/list.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
 import { usageError } from '../../terminal/user-error.js';
 
@@ -12,7 +14,16 @@ const HINT = 'Write nodes like a,b,c:2. The number after a colon is a weight.';
 
 /** Parses `a,b,c:2` or `a,b,c=2`. The ring checks the names and weights. Throws a usage error. */
 export function parseNodes(text: string): readonly NamedNode[] {
-  return text.split(',').map(parseNode);
+  const items = splitList(text);
+  const joined = items.find(
+    (item) => (items.length === 1 ? /;|[^\s:]\s+[^\s:]/ : /\t/).test(item) && item.split('=', 3).length !== 2,
+  );
+  if (joined === undefined) return items.map(parseNode);
+  throw usageError(
+    'AMBIGUOUS_NODE',
+    `${quoted(joined)} could be one node or several.`,
+    `${HINT} If it is one name, add a weight: NAME=1`,
+  );
 }
 
 function parseNode(text: string): NamedNode {
@@ -57,8 +68,7 @@ function ambiguous(text: string, name: string, number: string): Error {
 
 /** Parses `a,b`. Throws a usage error. */
 export function parseNames(text: string): readonly string[] {
-  return text.split(',').map((part) => {
-    const name = part.trim();
+  return splitList(text).map((name) => {
     if (name === '')
       throw usageError('BAD_NODES', `${quoted(text)} is not a node name.`, 'Write nodes like a,b.');
     return name;

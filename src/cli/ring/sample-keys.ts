@@ -1,4 +1,6 @@
 /** Generates the same keys for every measurement, in batches to save memory. */
+
+import { numberOf, wholeOf } from '../../terminal/input/numbers.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
 import { usageError } from '../../terminal/user-error.js';
 
@@ -15,7 +17,7 @@ export function* keyBatches(count: number): Generator<readonly string[], void, u
 
 /** Parses `1000000` or `1e6`. Throws a usage error. */
 export function parseKeyCount(text: string): number {
-  const count = /^\d/.test(text) ? Number(text) : Number.NaN;
+  const count = /e/i.test(text) ? numberOf(text) : wholeOf(text);
   if (Number.isInteger(count) && count >= 1 && count <= KEYS_MAX) return count;
   throw usageError(
     'BAD_KEY_COUNT',

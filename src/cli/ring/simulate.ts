@@ -1,5 +1,6 @@
 /** Places keys one by one, with and without bounded loads, and counts the keys of each node. */
 import { BoundedLoads, type Ring } from '../../ring/index.js';
+import { fractionOf } from '../../terminal/input/numbers.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
 import type { Paint } from '../../terminal/text/paint.js';
 import { formatTable } from '../../terminal/text/table.js';
@@ -29,8 +30,8 @@ export interface Simulation {
 
 /** How far a node may exceed its fair share, such as `0.25`. Throws a usage error. */
 export function parseExcess(text: string): number {
-  const excess = text.trim() === '' ? Number.NaN : Number(text);
-  if (Number.isFinite(excess) && excess > 0) return excess;
+  const excess = fractionOf(text);
+  if (excess > 0) return excess;
   throw usageError(
     'BAD_EXCESS',
     `${quoted(text)} is not a positive number.`,

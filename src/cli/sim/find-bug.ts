@@ -7,7 +7,7 @@ import { usageError } from '../../terminal/user-error.js';
 
 /** Throws a usage error that suggests the closest name. */
 export function findBug(name: string): PlantedBug {
-  const bug = plantedBugs.get(name);
+  const bug = plantedBugs.get(name.trim().toLowerCase());
   if (bug !== undefined) return bug;
   const meant = closest(name, [...plantedBugs.keys()]);
   const hint = meant === null ? '' : `Did you mean ${meant}? `;

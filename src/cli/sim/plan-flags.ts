@@ -10,10 +10,11 @@ import { faultKinds } from '../../sim/faults/fault-kinds.js';
 import { DEFAULT_DURATION_MS, type Plan, type PlanChoices } from '../../sim/plan.js';
 import { suggest } from '../../terminal/input/did-you-mean.js';
 import { formatDuration, parseWhole } from '../../terminal/input/duration.js';
+import { splitList } from '../../terminal/input/list.js';
 import { quoted, readFrom } from '../../terminal/input/wrong-value.js';
 import { alternatives } from '../../terminal/text/count.js';
 import { usageError } from '../../terminal/user-error.js';
-import { durationFlag, reading, wholeFlag } from '../flags/value-flags.js';
+import { longDurationFlag, reading, wholeFlag } from '../flags/value-flags.js';
 import { findBug } from './find-bug.js';
 
 const NODES_MAX = 9;
@@ -25,7 +26,7 @@ export const planFlags = {
     description: `Consensus engine: ${alternatives(OWN_ENGINE_NAMES)}. Default: raft, or the engine of the planted bug.`,
     helpValue: 'ENGINE',
   })(),
-  time: durationFlag({
+  time: longDurationFlag({
     description: `Virtual length of a run, such as 30s or 10m. Default: ${DEFAULT_DURATION_MS / 1000}s.`,
     helpValue: 'TIME',
   }),
@@ -124,9 +125,9 @@ export function flagWords({ choices, bug }: PlanRequest): string {
 
 /** Returns the kinds in a fixed order, so the order in which they are typed does not matter. */
 function parseFaults(text: string): readonly string[] {
-  if (text === NO_FAULTS) return [];
+  if (text.trim().toLowerCase() === NO_FAULTS) return [];
   const known = [...faultKinds.keys()];
-  const names = new Set(text.split(',').map((name) => name.trim()));
+  const names = new Set(splitList(text.toLowerCase()));
   for (const name of names) {
     if (faultKinds.has(name)) continue;
     throw usageError('UNKNOWN_FAULT', `Unknown fault ${quoted(name)}.`, suggest(name, [...known, NO_FAULTS]));

@@ -1,6 +1,7 @@
 /** The flags of `conclave sim replay` that select the part of a run to show, and its speed. */
 import { custom } from '@oclif/core/flags';
-import { parseDuration } from '../../terminal/input/duration.js';
+import { durationOf, parseDuration } from '../../terminal/input/duration.js';
+import { fractionOf } from '../../terminal/input/numbers.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
 import { usageError } from '../../terminal/user-error.js';
 import { reading } from '../flags/value-flags.js';
@@ -12,11 +13,11 @@ export const speedFlag = custom<number>({ parse: reading(parseSpeed) });
 
 /** Time since the start of the run, in milliseconds; may be 0. */
 function parseMoment(text: string): number {
-  return /^0+(?:\.0+)?(?:ms|s|m|h|d)?$/.test(text.trim()) ? 0 : parseDuration(text);
+  return durationOf(text) === 0 ? 0 : parseDuration(text);
 }
 
 function parseSpeed(text: string): number {
-  const speed = /^\d+(?:\.\d+)?$/.test(text) ? Number(text) : Number.NaN;
+  const speed = fractionOf(text.replace(/x$/i, ''));
   if (speed > 0 && speed <= SPEED_MAX) return speed;
   throw usageError(
     'BAD_NUMBER',

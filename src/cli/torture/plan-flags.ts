@@ -136,5 +136,5 @@ export function planOf(flags: TortureFlags, schedule: string | null): TorturePla
 }
 
 function parseFaults(text: string): readonly string[] {
-  return text === NO_FAULTS ? [] : parseDrawnKinds(text);
+  return text.trim().toLowerCase() === NO_FAULTS ? [] : parseDrawnKinds(text);
 }

@@ -6,7 +6,7 @@ import { type FaultPlan, isSameFault } from '../../backend/faults/fault-control.
 import type { FaultScene } from '../../backend/faults/fault-kind.js';
 import { FAULT_KINDS, planFault } from '../../backend/faults/plan-fault.js';
 import { suggest } from '../../terminal/input/did-you-mean.js';
-import { parseDuration } from '../../terminal/input/duration.js';
+import { parseWait } from '../../terminal/input/duration.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
 import { usageError } from '../../terminal/user-error.js';
 
@@ -113,6 +113,6 @@ function durationOf(name: NodeAction, words: readonly string[]): number | null {
       'To undo it later: --for 5s',
     );
   }
-  if (NODE_ACTIONS[name] !== null) return parseDuration(text);
+  if (NODE_ACTIONS[name] !== null) return parseWait(text);
   throw usageError('UNEXPECTED_ARGUMENT', `${name} has no duration.`, 'Leave out --for.');
 }

@@ -2,6 +2,7 @@
 import { ENGINES, type EngineName } from '../../report/engines.js';
 import { Random } from '../../sim/random.js';
 import { suggest } from '../../terminal/input/did-you-mean.js';
+import { splitList } from '../../terminal/input/list.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
 import { usageError } from '../../terminal/user-error.js';
 import { formatSeconds, type ScheduledStep } from './schedule.js';
@@ -55,8 +56,8 @@ const ALL_KINDS = 'all';
 
 /** Parses `kill,partition` or `all`. Throws a usage error. The order in which the kinds are typed does not matter. */
 export function parseDrawnKinds(text: string): readonly string[] {
-  if (text === ALL_KINDS) return DRAWN_KINDS;
-  const names = text.split(',');
+  if (text.trim().toLowerCase() === ALL_KINDS) return DRAWN_KINDS;
+  const names = splitList(text.toLowerCase());
   const unknown = names.find((name) => !DRAWN_KINDS.includes(name));
   if (unknown === undefined) return DRAWN_KINDS.filter((kind) => names.includes(kind));
   const known = [...DRAWN_KINDS, ALL_KINDS];

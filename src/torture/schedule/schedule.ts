@@ -7,11 +7,14 @@
  */
 import type { Backend } from '../../backend/backend.js';
 import type { FaultScene } from '../../backend/faults/fault-kind.js';
+import { faultWordsOf } from '../../backend/faults/fault-words.js';
 import { isSelectorWord, needsLeader } from '../../report/node-names.js';
-import { parseDuration } from '../../terminal/input/duration.js';
+import { durationOf, parseWait } from '../../terminal/input/duration.js';
 import { withSource } from '../../terminal/input/wrong-value.js';
 import { usageError } from '../../terminal/user-error.js';
 import { planAction } from './action.js';
+
+const LINES_MAX = 200_000;
 
 export interface ScheduledStep {
   /** Since the start of the schedule. */
@@ -24,13 +27,18 @@ export interface ScheduledStep {
 export async function parseSchedule(text: string, backend: Backend): Promise<readonly ScheduledStep[]> {
   const scene = sceneOfNames(backend);
   const steps: ScheduledStep[] = [];
-  for (const [place, line] of text.split('\n').entries()) {
-    const [time, ...words] = line.replace(/#.*/, '').split(/\s+/).filter(Boolean);
-    if (time === undefined) continue;
+  const lines = text.split('\n', LINES_MAX + 1);
+  if (lines.length > LINES_MAX)
+    throw usageError('SCHEDULE_TOO_LONG', `The schedule has more than ${LINES_MAX} lines.`, 'Split it up.');
+  for (const [place, line] of lines.entries()) {
     try {
+      const [time, ...words] = faultWordsOf(line.replace(/#.*/s, ''));
+      if (time === undefined) continue;
       if (words.length === 0)
         throw usageError('NO_FAULT', 'The fault is missing.', 'For example: 5s kill leader');
-      await planAction(words, scene);
+      const action = await planAction(words, scene);
+      // A timer ends the fault of a step.
+      if (action.type === 'fault' && action.plan.forMs !== null) parseWait(formatSeconds(action.plan.forMs));
       steps.push({ atMs: parseTime(time), words });
     } catch (error) {
       throw withSource(`Line ${place + 1}`, error);
@@ -56,10 +64,11 @@ function sceneOfNames(backend: Backend): FaultScene {
     isSelectorWord(selector) && (backend.traits.hasLeader || !needsLeader(selector));
   return {
     members: backend.nodes.map(({ id }) => id),
-    resolve: async (selector) => (isFound(selector) ? [`(${selector})`] : backend.resolve([selector], 0)),
+    resolve: async (selector) =>
+      isFound(selector.toLowerCase()) ? [`(${selector.toLowerCase()})`] : backend.resolve([selector], 0),
   };
 }
 
 function parseTime(text: string): number {
-  return /^0(ms|s|m)?$/.test(text) ? 0 : parseDuration(text);
+  return durationOf(text) === 0 ? 0 : parseWait(text);
 }

@@ -1,7 +1,9 @@
 /** Faults of the messages on some or all links. Only the sender applies them, so none applies twice. */
 import type { LinkRule } from '../../../faults/link-rule.js';
 import { ALL_PEERS } from '../../../faults/node-fault.js';
-import { parseDuration } from '../../../terminal/input/duration.js';
+import { durationOf, parseDuration } from '../../../terminal/input/duration.js';
+import { splitList } from '../../../terminal/input/list.js';
+import { fractionOf, sizeOf } from '../../../terminal/input/numbers.js';
 import { quoted } from '../../../terminal/input/wrong-value.js';
 import { usageError } from '../../../terminal/user-error.js';
 import type { FaultArgument, FaultKind, FaultOption, FaultScene, FaultWords } from '../fault-kind.js';
@@ -121,20 +123,20 @@ function probabilityIn({ options }: FaultWords): number {
 }
 
 function parseProbability(text: string): number {
-  const probability = /^(\d+(\.\d*)?|\.\d+)$/.test(text) ? Number(text) : Number.NaN;
-  if (probability <= 1) return probability;
-  throw usageError('BAD_PROBABILITY', `${quoted(text)} is not a number from 0 to 1.`);
+  const probability = fractionOf(text);
+  if (probability >= 0 && probability <= 1) return probability;
+  throw usageError('BAD_PROBABILITY', `${quoted(text)} is not a number from 0 to 1.`, 'Examples: 0.1, 10%.');
 }
 
 /** Checks only the syntax; the cluster checks whether the nodes exist. */
 function checkNodes(text: string): void {
-  if (/^[\w-]+(,[\w-]+)*$/.test(text)) return;
+  if (splitList(text).every((name) => /^[\w-]+$/.test(name))) return;
   throw usageError('UNKNOWN_NODE', `${quoted(text)} does not name nodes.`, 'Examples: n1,n3, leader.');
 }
 
 /** In milliseconds. Unlike other durations, a delay may be 0. */
 export function parseDelay(text: string): number {
-  const delayMs = /^0(ms|s)?$/.test(text) ? 0 : parseDuration(text);
+  const delayMs = durationOf(text) === 0 ? 0 : parseDuration(text);
   if (delayMs <= DELAY_MS_MAX) return delayMs;
   throw usageError(
     'DELAY_TOO_LONG',
@@ -145,12 +147,10 @@ export function parseDelay(text: string): number {
   );
 }
 
-const UNIT_BYTES: Readonly<Record<string, number>> = { B: 1, KB: 1000, MB: 1_000_000, GB: 1_000_000_000 };
-
-/** Parses `1MB/s` to bytes per second. */
+/** Parses `1MB/s` or `8 Mbit/s` to bytes per second. */
 function parseSpeed(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)([KMG]?B)(?:\/s)?$/i.exec(text.trim());
-  const speed = Math.round(Number(match?.[1] ?? 0) * (UNIT_BYTES[match?.[2]?.toUpperCase() ?? ''] ?? 0));
-  if (speed >= 1) return speed;
+  const size = text.trim().replace(/bps$/, 'bit').replace(/\/s$/i, '');
+  const speed = Math.round(sizeOf(size.replace(/bit$/i, 'b'), 1000) / (/bit$/i.test(size) ? 8 : 1));
+  if (speed >= 1 && /b/i.test(size)) return speed;
   throw usageError('BAD_SPEED', `${quoted(text)} is not a speed.`, 'Examples: 1MB/s, 200KB/s.');
 }

@@ -4,6 +4,7 @@ import { RATE_MAX, RATE_MIN } from '../../../faults/clock-rule.js';
 import type { NodeFault } from '../../../faults/node-fault.js';
 import { parseChoice } from '../../../terminal/input/did-you-mean.js';
 import { parseDuration } from '../../../terminal/input/duration.js';
+import { numberOf } from '../../../terminal/input/numbers.js';
 import { quoted } from '../../../terminal/input/wrong-value.js';
 import { usageError } from '../../../terminal/user-error.js';
 import type { FaultArgument, FaultKind, FaultScene, FaultWords } from '../fault-kind.js';
@@ -131,7 +132,7 @@ async function at(
 }
 
 function parseRate(text: string): number {
-  const rate = /^\d+(\.\d+)?$/.test(text) ? Number(text) : Number.NaN;
+  const rate = numberOf(text);
   if (rate >= RATE_MIN && rate <= RATE_MAX) return rate;
   throw usageError(
     'BAD_RATE',
@@ -142,7 +143,7 @@ function parseRate(text: string): number {
 
 /** In milliseconds, negative for a clock that is behind. */
 function parseShift(text: string): number {
-  const isBehind = text.startsWith('-');
-  const byMs = parseDuration(text.replace(/^[+-]/, ''));
+  const isBehind = text.trim().startsWith('-');
+  const byMs = parseDuration(text.trim().replace(/^[+-]/, ''));
   return isBehind ? -byMs : byMs;
 }

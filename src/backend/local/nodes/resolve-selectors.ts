@@ -10,7 +10,7 @@ import { type ClusterRecord, settledMembersOf, votingMembersOf } from '../regist
 import type { Home } from '../registry/home.js';
 import { findLeader, nodeProcessStateNow, observeNodes } from '../state/status.js';
 import { noLeaderError } from '../state/trouble.js';
-import { checkSelector, resolveSelector, type SelectorScene } from './selectors.js';
+import { checkSelector, normalSelector, resolveSelector, type SelectorScene } from './selectors.js';
 
 const ANSWER_MS_MAX = 1000;
 
@@ -21,10 +21,11 @@ const ANSWER_MS_MAX = 1000;
 export async function resolveSelectors(
   home: Home,
   record: ClusterRecord,
-  selectors: readonly string[],
+  typed: readonly string[],
   timeoutMs: number,
 ): Promise<readonly string[]> {
   const members = record.members.map((member) => member.id);
+  const selectors = typed.map((selector) => normalSelector(selector, members));
   const settled = settledMembersOf(record).map(({ id }) => id);
   for (const selector of selectors) checkSelector(selector, members);
   const leader = selectors.some(needsLeader) ? await queryLeader(home, record, timeoutMs) : null;
@@ -67,6 +68,8 @@ export function resolveAmong(status: ClusterStatus, selectors: readonly string[]
   const voters = status.nodes.filter(({ role }) => role !== 'learner').map(({ id }) => id);
   const { cluster, engine, leader } = status;
   const scene = { cluster, members, voters, eligible: members, leader, engine, random: Math.random };
-  const chosen = new Set(selectors.flatMap((selector) => resolveSelector(selector, scene)));
+  const chosen = new Set(
+    selectors.flatMap((selector) => resolveSelector(normalSelector(selector, members), scene)),
+  );
   return members.filter((member) => chosen.has(member));
 }

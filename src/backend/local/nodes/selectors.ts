@@ -6,7 +6,8 @@ import {
   SELECTOR_WORDS,
   type SelectorWord,
 } from '../../../report/node-names.js';
-import { closest } from '../../../terminal/input/did-you-mean.js';
+import { closest, findChoice } from '../../../terminal/input/did-you-mean.js';
+import { splitList } from '../../../terminal/input/list.js';
 import { UserError, usageError } from '../../../terminal/user-error.js';
 import { clusterOption } from '../../clusters.js';
 
@@ -32,6 +33,14 @@ export function leaderlessError(
 ): UserError {
   const message = 'A Paxos cluster has no leader and no followers: all nodes are equal.';
   return usageError('NO_LEADER', message, hint);
+}
+
+/** The form that the other functions expect: `N1, n2` becomes `n1,n2`, and `Leader` becomes `leader`. */
+export function normalSelector(typed: string, members: readonly string[]): string {
+  const known = [...members, ...SELECTOR_WORDS];
+  return splitList(typed)
+    .map((name) => findChoice(name, known) ?? name)
+    .join();
 }
 
 /** Checks names without querying the cluster, so that typos are reported at once. */
