@@ -51,3 +51,8 @@ export function describeRule(rule: LinkRule): string {
 function percent(probability: number): string {
   return `${Number((100 * probability).toPrecision(6))} %`;
 }
+
+/** Whether the rule makes messages arrive later. */
+export function isSlowing({ type }: LinkRule): boolean {
+  return type === 'delay' || type === 'reorder' || type === 'throttle';
+}

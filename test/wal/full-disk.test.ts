@@ -2,7 +2,7 @@
  * If the disk has no room for another segment, no data is lost, the log keeps running, and new space is
  * detected.
  */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { EntryKind, LogEntry } from '../../src/consensus/types.js';
 import type { WriteAheadLog } from '../../src/wal/log/write-ahead-log.js';
 import { openOn } from './log-model.js';
@@ -133,5 +133,18 @@ test('any other failure of the spare segment stops the log', async () => {
   for (let index = 1; index <= 6; index += 1)
     wal.append({ sequence: index, hardState: null, entries: [entry(index)] }, () => {});
   await expect.poll(() => failures).toEqual([expect.stringContaining('EIO')]);
+  await wal.close();
+});
+
+test('a check finds new room without waiting for the next retry', async () => {
+  const { disk, wal } = await openFull();
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  for (const freeBytes of [0, 2 * SEGMENT_BYTES]) {
+    disk.freeBytesLeft = freeBytes;
+    wal.checkDisk();
+    while (wal.isShortOfRoom !== (freeBytes === 0)) await new Promise((resolve) => setImmediate(resolve));
+  }
+  expect(vi.getTimerCount(), 'the retry is still pending').toBe(1);
   await wal.close();
 });

@@ -20,7 +20,7 @@ export class ClientFaults {
   /** Replies are never lost. Their number and size are limited like those of other unread replies. */
   private readonly late = new LateMessages(Number.POSITIVE_INFINITY, () => {});
 
-  /** Replaces all faults. Delayed replies are still sent at their time. */
+  /** Replaces all faults. If the delay becomes shorter, delayed replies are sent at once. */
   set(faults: readonly ClientFault[]): void {
     this.faults = faults;
     this.delayMs = 0;
@@ -29,6 +29,7 @@ export class ClientFaults {
       if (rule.type === 'delay') this.delayMs += rule.delayMs;
       if (rule.type === 'half-open') this.halfOpenSinceMs = Math.max(this.halfOpenSinceMs, sinceMs);
     }
+    this.late.deliverHealed();
     this.changed();
   }
 
@@ -62,8 +63,9 @@ export class ClientFaults {
 
   /** Calls `send` when a reply that is ready now may leave. */
   delay(send: () => void): void {
-    if (this.delayMs === 0) send();
-    else this.late.add(performance.now() + this.delayMs, 0, send);
+    const { delayMs } = this;
+    if (delayMs === 0) send();
+    else this.late.add(performance.now() + delayMs, 0, send, () => this.delayMs < delayMs);
   }
 
   private has(type: ClientRule['type']): boolean {

@@ -5,9 +5,11 @@ import { DriftingClock } from '../../faults/drifting-clock.js';
 export class ClockFaults {
   private readonly clock = new DriftingClock(() => performance.now());
   private shiftMs = 0;
+  /** What drifts that are over have gained. Only the monotonic clock keeps it. */
+  private correctedMs = 0;
   private readonly repeated = new Set<RepeatedAction>();
 
-  /** Replaces all faults. The time that was gained or lost by a wrong speed stays, as on a real clock. */
+  /** Replaces all faults. Without any, the wall clock is that of the machine again. */
   set(rules: readonly ClockRule[]): void {
     let rate = 1;
     this.shiftMs = 0;
@@ -17,6 +19,7 @@ export class ClockFaults {
     }
     if (rate === this.clock.rate) return;
     this.clock.setRate(rate);
+    if (rate === 1) this.correctedMs = this.clock.gainedMs();
     for (const action of this.repeated) action.restart();
   }
 
@@ -27,7 +30,7 @@ export class ClockFaults {
   readonly wallMs = (): number => Date.now() + Math.round(this.aheadMs());
 
   /** How far the wall clock is ahead of that of the machine; negative if it is behind. */
-  readonly aheadMs = (): number => this.shiftMs + this.clock.gainedMs();
+  readonly aheadMs = (): number => this.shiftMs + this.clock.gainedMs() - this.correctedMs;
 
   /** Runs `action` once. The returned function cancels it. The timer does not keep the process running. */
   after(delayMs: number, action: () => void): () => void {

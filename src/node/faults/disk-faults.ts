@@ -7,12 +7,16 @@ export class DiskFaults {
   private delayMs = 0;
   private isFull = false;
   private isFailing = false;
+  /** Each completes an operation that a slow disk is delaying. */
+  private readonly delayed = new Set<() => void>();
 
-  /** Replaces all faults. Operations that have begun are not affected. */
+  /** Replaces all faults. If the disk becomes faster, the operations that it was delaying complete. */
   set(rules: readonly DiskRule[]): void {
+    const beforeMs = this.delayMs;
     this.delayMs = rules.reduce((total, rule) => total + (rule.type === 'slow' ? rule.delayMs : 0), 0);
     this.isFull = rules.some(({ type }) => type === 'full');
     this.isFailing = rules.some(({ type }) => type === 'failing');
+    if (this.delayMs < beforeMs) for (const complete of this.delayed) setImmediate(complete);
   }
 
   /** Throws the error that an operation gets. `needsSpace`: it writes where nothing was written before. */
@@ -23,16 +27,23 @@ export class DiskFaults {
 
   /** Calls `done` when a write takes effect on a slow disk. */
   late(done: Done): Done {
-    const { delayMs } = this;
-    return delayMs === 0 ? done : (error) => void setTimeout(done, delayMs, error);
+    return this.delayMs === 0 ? done : (error) => this.delay(() => done(error));
+  }
+
+  private delay(action: () => void): void {
+    const complete = (): void => {
+      clearTimeout(timer);
+      if (this.delayed.delete(complete)) action();
+    };
+    const timer = setTimeout(complete, this.delayMs);
+    this.delayed.add(complete);
   }
 
   /** Carries out a sync, which takes longer on a slow disk. */
   async sync(action: () => Promise<void>): Promise<void> {
     this.check();
-    const { delayMs } = this;
     await action();
-    if (delayMs > 0) await new Promise((resolve) => setTimeout(resolve, delayMs));
+    if (this.delayMs > 0) await new Promise<void>((resolve) => this.delay(resolve));
   }
 
   /** The same disk with these faults. */

@@ -6,6 +6,8 @@ interface LateMessage {
   readonly atMs: number;
   readonly bytes: number;
   readonly deliver: () => void;
+  /** Whether a fault that delays it has ended. */
+  readonly isHealed: () => boolean;
 }
 
 /** The approximate memory of a message besides its content. */
@@ -13,7 +15,7 @@ const OVERHEAD_BYTES = 256;
 
 export class LateMessages {
   /** Sorted by time; messages with the same time keep their order of arrival. */
-  private readonly waiting: LateMessage[] = [];
+  private waiting: LateMessage[] = [];
   private waitingBytes = 0;
   private timer: NodeJS.Timeout | null = null;
   private isClosed = false;
@@ -25,15 +27,24 @@ export class LateMessages {
   ) {}
 
   /** `atMs` is a time of `performance.now()`. Returns false if the message is lost. */
-  add(atMs: number, contentBytes: number, deliver: () => void): boolean {
+  add(atMs: number, contentBytes: number, deliver: () => void, isHealed = (): boolean => false): boolean {
     const bytes = contentBytes + OVERHEAD_BYTES;
     const isFull = this.waitingBytes > 0 && this.waitingBytes + bytes > this.bytesMax;
     if (isFull || this.isClosed) return false;
     this.waitingBytes += bytes;
     const place = this.placeOf(atMs);
-    this.waiting.splice(place, 0, { atMs, bytes, deliver });
+    this.waiting.splice(place, 0, { atMs, bytes, deliver, isHealed });
     if (place === 0) this.awaitNext();
     return true;
+  }
+
+  /** Delivers the messages whose fault has ended, before newer ones can overtake them. */
+  deliverHealed(): void {
+    if (this.waiting.length === 0) return;
+    this.waiting = this.waiting
+      .map((message) => (message.isHealed() ? { ...message, atMs: 0 } : message))
+      .sort((one, other) => one.atMs - other.atMs);
+    this.deliverDue();
   }
 
   /** Drops all waiting messages. */

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../consensus/types.js';
 import { FaultyLink, type LinkCondition } from '../../faults/faulty-link.js';
-import type { LinkRule } from '../../faults/link-rule.js';
+import { isSlowing, type LinkRule } from '../../faults/link-rule.js';
 import { concerns, type LinkFault } from '../../faults/node-fault.js';
 
 /** What this node sends to a peer (`out`), or receives from it (`in`). */
@@ -22,14 +22,15 @@ export class LinkFaults {
     in: new Map<NodeId, FaultyLink | null>(),
   };
 
-  /** `travelMs`: the delay of every message to a peer, faults apart. */
-  constructor(private readonly travelMs = 0) {
+  /** `travelMs`: the delay of every message to a peer, faults apart. `changed` is called after `set`. */
+  constructor(
+    private readonly travelMs = 0,
+    private readonly changed = (): void => {},
+  ) {
     this.isActive = travelMs > 0;
   }
 
-  /**
-   * Replaces all faults. Delayed messages still arrive, each at its time. A link whose rules stay the same keeps its queue.
-   */
+  /** Replaces all faults. A link whose rules stay the same keeps its queue. */
   set(faults: readonly LinkFault[]): void {
     this.faults = faults;
     this.isActive = this.travelMs > 0 || faults.length > 0;
@@ -39,6 +40,15 @@ export class LinkFaults {
         if (!isDeepStrictEqual(link?.rules ?? [], this.rulesOf(direction, peer))) links.delete(peer);
       }
     }
+    this.changed();
+  }
+
+  /** Whether a rule that delayed messages on the `earlier` state of a link has ended. */
+  isHealed(direction: LinkDirection, peer: NodeId, earlier: FaultyLink): boolean {
+    const rules = this.on(direction, peer)?.rules ?? [];
+    return earlier.rules.some(
+      (rule) => isSlowing(rule) && !rules.some((each) => isDeepStrictEqual(each, rule)),
+    );
   }
 
   /** The link with its faults; null if it has none. */

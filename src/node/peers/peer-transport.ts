@@ -56,7 +56,7 @@ export class PeerTransport {
 
   /** Has no peers until `setMembers`. Throws FatalError if a name is too long to be sent. */
   constructor(private readonly options: TransportOptions) {
-    this.faults = new LinkFaults(options.messageDelayMs);
+    this.faults = new LinkFaults(options.messageDelayMs, () => this.late.deliverHealed());
     this.log = new ConnectionLog(options.log);
     this.outgoing = new OutgoingPeers(options, this.traffic, this.log);
     this.late = new LateMessages(options.limits.queueBytesMax, () => this.flush());
@@ -240,6 +240,7 @@ export class PeerTransport {
   ): void {
     const nowMs = performance.now();
     const link = this.faults.on(direction, peer);
+    const isHealed = (): boolean => link !== null && this.faults.isHealed(direction, peer, link);
     for (const arrivalMs of link?.arrivalsOf(message, nowMs) ?? [nowMs]) {
       const delivery = newDelivery();
       // A cut also drops messages that are on their way.
@@ -247,17 +248,18 @@ export class PeerTransport {
         if (this.faults.on(direction, peer)?.isCut !== true) delivery(share);
       };
       if (arrivalMs === nowMs) deliver(1);
-      else if (this.late.add(arrivalMs, message.bytes, () => deliver(1))) {
-        this.deliverParts(arrivalMs - (link?.busyMs(message.bytes) ?? 0), arrivalMs, deliver);
+      else if (this.late.add(arrivalMs, message.bytes, () => deliver(1), isHealed)) {
+        this.deliverParts(arrivalMs - (link?.busyMs(message.bytes) ?? 0), arrivalMs, deliver, isHealed);
       }
     }
   }
 
   /** While a throttled link carries a long message, the receiver sees that it is arriving. */
-  private deliverParts(beginMs: number, endMs: number, deliver: Delivery): void {
+  private deliverParts(beginMs: number, endMs: number, deliver: Delivery, isHealed: () => boolean): void {
     const deliverNext = (atMs: number): void => {
       if (atMs >= endMs) return;
       this.late.add(atMs, 0, () => {
+        if (isHealed()) return;
         deliver((atMs - beginMs) / (endMs - beginMs));
         deliverNext(atMs + PART_MS);
       });

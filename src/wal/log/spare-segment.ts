@@ -54,7 +54,7 @@ export class SpareSegment {
 
   /** Measures the room now. Otherwise, a full or failing disk is only noticed when a new file is due. */
   check(): void {
-    if (this.cancelRetry === null && !this.isClosed) this.measure().catch(this.options.onFailure);
+    if (!this.isClosed) this.measure().catch(this.options.onFailure);
   }
 
   /**

@@ -136,3 +136,15 @@ it('half-open connections run requests but get no replies; new ones are served',
   heal(host);
   expect(await open.next(1)).toEqual([1]);
 });
+
+it('healing a delay sends the replies that it held back', async () => {
+  const host = await startHost();
+  const client = await host.connect();
+  host.engine.answers = 'at once';
+  begin(host, { type: 'delay', delayMs: 3_600_000 });
+  client.send('SET k 1');
+  await until(() => host.engine.asked.length === 1);
+  heal(host);
+  client.send('GET k');
+  expect(await client.next(2)).toEqual(['OK', '1']);
+});

@@ -25,7 +25,7 @@ it('a shift moves the wall clock until it ends, and nothing else', () => {
   expect(clock.wallMs()).toBe(Date.now());
 });
 
-it('a drift changes the speed of both clocks, without a jump when it begins or ends', () => {
+it('a drift changes the speed of both clocks, and its end sets the wall clock right', () => {
   const clock = new ClockFaults();
   const [startMs, startWallMs] = [clock.nowMs(), clock.wallMs()];
   const passed = (): readonly number[] => [clock.nowMs() - startMs, clock.wallMs() - startWallMs];
@@ -35,9 +35,9 @@ it('a drift changes the speed of both clocks, without a jump when it begins or e
   vi.advanceTimersByTime(1000);
   expect(passed()).toEqual([2500, 2500]);
   clock.set([]);
-  expect(passed()).toEqual([2500, 2500]);
+  expect(passed()).toEqual([2500, 2000]);
   vi.advanceTimersByTime(1000);
-  expect(passed()).toEqual([3500, 3500]);
+  expect(passed()).toEqual([3500, 3000]);
 });
 
 it('a drift changes the speed of timers, also of those that repeat already', () => {

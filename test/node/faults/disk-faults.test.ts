@@ -106,3 +106,15 @@ it('a slow disk delays each write and each sync, but no read', async () => {
   }
   expect(await file.read(Buffer.alloc(10), 0)).toBe(10);
 });
+
+it('healing a slow disk completes the writes and syncs that it was delaying', async () => {
+  const { faults, file } = await openFile();
+  faults.set([{ type: 'slow', delayMs: 3_600_000 }]);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const delayed = [outcome((done) => file.writeDurably(PAGE, 0, done)), file.sync()];
+  while (vi.getTimerCount() < 2) await new Promise((resolve) => setImmediate(resolve));
+  faults.set([]);
+  expect(await Promise.all(delayed)).toEqual([null, undefined]);
+  expect(vi.getTimerCount()).toBe(0);
+});

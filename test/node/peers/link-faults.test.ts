@@ -215,3 +215,26 @@ it('completes a message that a throttled link was carrying before it sends the n
   a.transport.flush();
   await until('the last message', () => b.frames.length === 3);
 });
+
+const SLOWING: readonly LinkRule[] = [
+  { type: 'delay', delayMs: 3_600_000, jitterMs: 0 },
+  { type: 'reorder', withinMs: 3_600_000 },
+  { type: 'throttle', bytesPerSecond: 1 },
+];
+
+it.each(SLOWING)('healing a $type delivers the messages it held back, and no others', async (rule) => {
+  const [a, b] = await pair();
+  const lasting = linkFault('in', 'n2', { type: 'delay', delayMs: 3_600_000, jitterMs: 0 });
+  a.transport.faults.set([linkFault('out', 'n2', rule), lasting]);
+  a.transport.send('n2', forward(1));
+  b.transport.send('n1', forward(3));
+  b.transport.flush();
+  await until('the bytes to be received', () => a.transport.traffic.messagesReceived === 1);
+  a.transport.faults.set([lasting]);
+  a.transport.send('n2', forward(2));
+  a.transport.flush();
+  await until('the newer message', () => requestsOf(b).includes(2));
+  expect([requestsOf(b), requestsOf(a)]).toEqual([[1, 2], []]);
+  a.transport.faults.set([]);
+  expect(requestsOf(a)).toEqual([3]);
+});
