@@ -7,6 +7,8 @@ const KEPT_EVENTS_MAX = 2000;
 export type EventListener = (event: ClusterEvent) => void;
 
 export class EventFeed {
+  /** The newest leader that this node has known; it may have lost it since. */
+  lastLeader: NodeId | null = null;
   private readonly story: ClusterEvent[] = [];
   /** Kept separately, since they would soon crowd out all other events. */
   private readonly samples: ClusterEvent[] = [];
@@ -19,6 +21,7 @@ export class EventFeed {
   ) {}
 
   record(event: ReplicaEvent): void {
+    if (event.type === 'leaderChanged') this.lastLeader = event.leader ?? this.lastLeader;
     this.sequence += 1;
     const placed: ClusterEvent = {
       ...event,

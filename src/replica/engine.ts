@@ -86,6 +86,8 @@ export interface RaftNodeEngine extends ReplicatedMachine, OrderedReads {
 /** A count that grows as followers catch up; no more requests are sent for it after it is ended. */
 export interface ReplicaCount {
   now(): number;
+  /** False while `now` is only what a majority implies, because the leader has not answered. */
+  isFromLeader(): boolean;
   end(): void;
 }
 

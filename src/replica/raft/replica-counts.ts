@@ -1,7 +1,7 @@
 /**
  * Counts the followers that have the writes, for WAIT. Only the leader knows each follower's progress. Other
- * nodes ask the leader at most once per tick, and only while a client waits. A lost request or answer is
- * replaced by the next one.
+ * nodes ask the leader when a client starts to wait, unless a request is open, and then once per tick. A lost
+ * request or answer is replaced by the next one.
  */
 import type { LogIndex, NodeId, Term } from '../../consensus/types.js';
 import type { RaftCore } from '../../raft/core.js';
@@ -50,6 +50,7 @@ export class ReplicaCounts {
         if (progress !== null) take(followed, progress);
         return followed.reached;
       },
+      isFromLeader: () => followed.index !== null,
       end: () => this.followed.delete(followed),
     };
   }
@@ -67,6 +68,7 @@ export class ReplicaCounts {
   /** The answer of the leader of `term`. */
   answered(term: Term, question: number, progress: FollowersProgress): void {
     if (term !== this.core.term) return;
+    if (question === this.lastQuestion) this.hasAskedInTick = false;
     for (const followed of this.followed) if (question >= followed.firstQuestion) take(followed, progress);
   }
 

@@ -24,6 +24,32 @@ it('lists this node as the master while no leader is known', async () => {
   expect(await client.call('CLUSTER INFO')).toMatch(/^cluster_state:fail\r\n.*cluster_slots_ok:0\r\n/s);
 });
 
+it.each([
+  ['is isolated', 'n3', ['n2', 'n3'], [], 3],
+  ['is cut off from the leader alone', 'n3', ['n3'], [], 3],
+  ['receives nothing on open connections', 'n3', [], [], 3],
+  ['was the leader and is isolated', 'n1', ['n2', 'n3'], [], 2],
+  ['never knew a leader and is isolated', null, ['n2', 'n3'], [], 2],
+  ['can replace a leader that crashed', 'n3', [], ['n3'], 1],
+])(
+  'a node that %s names a master that can serve',
+  async (_, leader, cut: string[], down: string[], master) => {
+    const peers = () =>
+      ['n2', 'n3'].map((id) => {
+        const link = cut.includes(id) ? ('cut' as const) : ('ok' as const);
+        return { id, connected: link === 'ok' && !down.includes(id), sending: link, receiving: link };
+      });
+    const host = await startHost({ information: { peers } });
+    host.events.record({ type: 'leaderChanged', term: 3, leader });
+    host.events.record({ type: 'leaderChanged', term: 3, leader: null });
+    host.engine.statusChanges = { role: 'candidate', leader: null };
+    const [[, , first]] = (await (await host.connect()).call('CLUSTER SLOTS')) as [
+      [number, number, unknown[]],
+    ];
+    expect(first[1]).toBe(memberOf(master, host.port).clientPort);
+  },
+);
+
 it('lists nodes in the format of Redis', async () => {
   const host = await startHost();
   const lines = String(await (await host.connect()).call('CLUSTER NODES'))

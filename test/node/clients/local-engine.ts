@@ -32,6 +32,8 @@ export class LocalEngine implements RaftNodeEngine {
   orderedTerm: number | null = null;
   /** How many replicas hold every write. */
   replicas = 0;
+  /** What the leader answers when it is asked for that number; null if it does not. */
+  replicasAtLeader: number | null = null;
   countsBegun = 0;
   /** Counts that were started and not ended. */
   openCounts = 0;
@@ -151,7 +153,8 @@ export class LocalEngine implements RaftNodeEngine {
       this.countsBegun += 1;
       this.openCounts += 1;
       return {
-        now: () => this.replicas,
+        now: () => this.replicasAtLeader ?? this.replicas,
+        isFromLeader: () => this.replicasAtLeader !== null,
         end: () => {
           this.openCounts -= 1;
         },

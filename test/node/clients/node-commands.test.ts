@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../eventually.js';
 import { startHost, until } from './harness.js';
 
@@ -366,7 +366,25 @@ describe('READONLY', () => {
   });
 });
 
+it('TIME and INFO follow a step of the wall clock', async () => {
+  const one = await client();
+  const now = vi.spyOn(Date, 'now').mockReturnValue(4_000_000_000_000);
+  const [time, info] = await one.ask('TIME', 'INFO server').finally(() => now.mockRestore());
+  expect(time).toEqual(['4000000000', '0']);
+  expect(info).toContain('server_time_usec:4000000000000000');
+});
+
 describe('WAIT', () => {
+  it('on a follower gives the count of the leader, or its own if the leader is silent', async () => {
+    const host = await startHost();
+    const one = await host.connect();
+    host.engine.statusChanges = { role: 'follower', leader: 'n2' };
+    host.engine.replicas = 1;
+    expect(await one.call('WAIT 0 0')).toBe(1);
+    host.engine.replicasAtLeader = 2;
+    expect(await one.ask('WAIT 0 0', 'WAIT 1 0')).toEqual([2, 2]);
+  });
+
   it('counts followers that have all earlier writes, up to its timeout', async () => {
     const host = await startHost();
     const one = await host.connect();

@@ -1,11 +1,10 @@
 /**
  * CLUSTER SLOTS | SHARDS | NODES | INFO | MYID | KEYSLOT | COUNTKEYSINSLOT, for clients that look for the
- * leader. All slots belong to one group: its leader is the master, the other nodes are replicas. Without a
- * leader, every node serves every slot, and the node that is asked reports itself as the master.
+ * leader. All slots belong to one group: its leader is the master, the other nodes are replicas.
  */
 import { createHash } from 'node:crypto';
-import { majorityOf } from '../../../consensus/quorum.js';
-import type { MemberAddress } from '../../../consensus/types.js';
+import { isQuorum, isVoter, majorityOf } from '../../../consensus/quorum.js';
+import type { MemberAddress, NodeId } from '../../../consensus/types.js';
 import type { Answer } from '../../../replica/engine.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../resp/reply.js';
 import { upperCase } from '../../../resp/upper-case.js';
@@ -48,11 +47,31 @@ function nodeHash(client: Client, id: string): string {
   return createHash('sha256').update(`${clusterId}\0${id}`).digest('hex').slice(0, ID_DIGITS);
 }
 
-/** The leader first. If none is known, this node, since any node accepts any command. */
+/**
+ * Any node that reaches a majority serves every command, so it can stand in for a leader. A node that is cut off must not
+ * attract clients: it names the last leader that it knew, or else a node on the other side.
+ */
+function masterOf({ server }: Client): NodeId {
+  const { configuration, engine, events, information } = server;
+  const { leader } = engine.status();
+  if (leader !== null) return leader;
+  const self = configuration.nodeId;
+  const peers = information.peers().filter(({ id }) => isVoter(engine.configuration, id));
+  const cut = peers.filter(({ receiving, sending }) => sending === 'cut' || receiving === 'cut');
+  const linked = peers.filter((peer) => peer.connected && !cut.includes(peer));
+  const last = peers.find(({ id }) => id === events.lastLeader);
+  const hasMajority = isQuorum(
+    engine.configuration,
+    (id) => id === self || linked.some((peer) => peer.id === id),
+  );
+  if (!hasMajority) return (cut.find((peer) => peer === last) ?? cut[0] ?? last)?.id ?? self;
+  // If the process of the last leader has ended, an election is under way.
+  return last !== undefined && (last.connected || cut.includes(last)) ? last.id : self;
+}
+
 function masterFirst(client: Client): readonly MemberAddress[] {
-  const { configuration, engine, information } = client.server;
-  const master = engine.status().leader ?? configuration.nodeId;
-  const members = information.members();
+  const master = masterOf(client);
+  const members = client.server.information.members();
   return [
     ...members.filter((member) => member.id === master),
     ...members.filter((member) => member.id !== master),

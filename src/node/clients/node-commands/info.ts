@@ -13,6 +13,7 @@ import type { NodeBehaviour } from '../node-command.js';
 import type { Client } from '../server-context.js';
 import { REDIS_VERSION } from './hello.js';
 import { keyspaceFields } from './info-keyspace.js';
+import { wallMicroseconds } from './time.js';
 
 const KIBIBYTE = 1024;
 const EVERYTHING = new Set(['all', 'default', 'everything']);
@@ -94,7 +95,6 @@ function renderFields(title: string, fields: readonly Field[]): string {
 function serverFields({ server }: Client): readonly Field[] {
   const { information } = server;
   const uptimeSeconds = Math.floor((performance.now() - information.startedMs) / 1000);
-  const wallMs = performance.timeOrigin + performance.now() + information.clockAheadMs();
   return [
     ['redis_version', REDIS_VERSION],
     ['redis_mode', 'cluster'],
@@ -105,7 +105,7 @@ function serverFields({ server }: Client): readonly Field[] {
     ['run_id', information.runId],
     ['process_supervised', 'no'],
     ['tcp_port', information.address.clientPort],
-    ['server_time_usec', Math.floor(wallMs * 1000)],
+    ['server_time_usec', wallMicroseconds(information)],
     ['uptime_in_seconds', uptimeSeconds],
     ['uptime_in_days', Math.floor(uptimeSeconds / 86_400)],
     ['config_file', ''],

@@ -43,7 +43,9 @@ function answerByRaft(
   answer: Answer,
 ): void {
   const known = engine.replicaCounts.known();
-  if (client.isExecuting || known >= wanted) answer(known);
+  const { id, leader } = engine.status();
+  const canAsk = leader !== null && leader !== id;
+  if (client.isExecuting || (known >= wanted && !canAsk)) answer(known);
   // With a timeout of 0, it waits until the client disconnects.
   else poll(client, engine, wanted, timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs, answer);
 }
@@ -57,6 +59,8 @@ function poll(
 ): void {
   const replicas = engine.replicaCounts.follow();
   const deadlineMs = performance.now() + timeoutMs;
+  // A lost leader must not block a client that already has enough replicas.
+  const askedUntilMs = performance.now() + client.server.configuration.electionTimeoutMs;
   let timer: NodeJS.Timeout | null = null;
   const end = (reason: 'TIMEOUT' | 'ERROR'): void => {
     if (timer !== null) clearTimeout(timer);
@@ -65,8 +69,10 @@ function poll(
     answer(reason === 'ERROR' ? UNBLOCKED : replicas.now());
   };
   const look = (): void => {
-    if (performance.now() >= deadlineMs || replicas.now() >= wanted) end('TIMEOUT');
-    else timer = setTimeout(look, POLL_MS);
+    const nowMs = performance.now();
+    const isAsking = !replicas.isFromLeader() && nowMs < askedUntilMs;
+    if (nowMs >= deadlineMs || (replicas.now() >= wanted && !isAsking)) end('TIMEOUT');
+    else timer = setTimeout(look, isAsking ? 1 : POLL_MS);
   };
   client.blocked = end;
   look();
