@@ -30,6 +30,8 @@ const INPUT = {
 
 /** Halves the download. Lines and function names stay, so stack traces can be read. */
 const SMALLER = {
+  // V8 parses ASCII faster.
+  charset: 'ascii',
   comments: { jsdoc: false },
   minify: {
     mangle: { keepNames: true },
@@ -78,8 +80,17 @@ const cli = {
   'bench-answering-server': 'src/bench/answering/server.ts',
   ...Object.fromEntries(commands.map((name) => [`commands/${name}`, `commands/${name}.ts`])),
 };
-/** One file for all that many commands share, since opening a file takes longer than parsing a few unused functions. */
-const FEWER_FILES = { codeSplitting: { groups: [{ name: 'common', minShareCount: 12 }] } };
+/** One file for what `get` imports, like most commands, since opening many files takes longer than parsing them. */
+const FEWER_FILES = {
+  codeSplitting: {
+    groups: [
+      {
+        name: 'common',
+        test: /\/(base-command|error-report|cluster-keys|cluster-access|key-flags|key-operations)\.ts$/,
+      },
+    ],
+  },
+};
 
 /** The style of the page that shows a torture run, next to its script. */
 const pageStyle = {

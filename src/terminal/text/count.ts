@@ -9,11 +9,10 @@ export function formatNumber(number: number): string {
   return number.toLocaleString('en');
 }
 
-const ALTERNATIVES = new Intl.ListFormat('en-GB', { type: 'disjunction' });
-
 /** Such as `raft, paxos or etcd`. */
 export function alternatives(words: readonly string[]): string {
-  return ALTERNATIVES.format(words);
+  // Intl.ListFormat would load its tables at the start of every command.
+  return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} or ${words.at(-1)}`;
 }
 
 /** As in `61 MB`, rounded up: a small file is not empty. */
