@@ -52,7 +52,7 @@ export const ROOMS = {
   client: { rooms: 'backend report resp trace', files: 'consensus/events.ts', packages: 'node:*' },
   'backend/local': {
     rooms: 'backend client faults report resp terminal trace wal',
-    files: 'node/configuration.ts',
+    files: 'node/configuration.ts node/package-version.ts',
     packages: 'node:* execa conf',
   },
 

@@ -126,6 +126,7 @@ export type FindingKind =
   | 'failed node'
   | 'former member'
   | 'stray node'
+  | 'other version'
   | 'unfinished operation'
   | 'full disk'
   | 'nearly full disk'

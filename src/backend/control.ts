@@ -1,7 +1,9 @@
 /** What can be done to nodes that conclave started. */
+
 import { UserError } from '../terminal/user-error.js';
 import type { FaultControl } from './faults/fault-control.js';
 import type { ClusterStatus, Leadership } from './status.js';
+import type { OnUpgradeStep, UpgradeResult } from './upgrade.js';
 
 export type NodeAction = 'start' | 'stop' | 'restart' | 'kill' | 'pause' | 'resume';
 
@@ -158,6 +160,8 @@ export interface Control {
   losses(names: string): Promise<readonly NodeLoss[]>;
   /** Lets the node count toward majorities again from its next start, without the writes it may have lost. */
   acceptLoss(node: string): Promise<void>;
+  /** Restarts the nodes that run an earlier version of conclave. `timeoutMs` applies to each step. */
+  upgrade(patience: Patience, onStep: OnUpgradeStep): Promise<UpgradeResult>;
   /** Stops every node. Keeps the data unless `wipe` is true or the cluster is ephemeral. */
   takeDown(wipe: boolean, patience: Patience): Promise<DownResult>;
 }

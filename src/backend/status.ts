@@ -4,6 +4,7 @@ import type { EngineName } from '../report/engines.js';
 import type { PaxosFigures } from '../report/paxos-report.js';
 import type { RaftReport } from '../report/raft-report.js';
 import type { UnfinishedOperation } from './operation.js';
+import type { OtherVersion } from './upgrade.js';
 
 /** `stopped`: stopped on purpose, or never started. `crashed`: it should be running but is not. */
 export type NodeProcessState = 'running' | 'paused' | 'stopped' | 'crashed';
@@ -50,6 +51,8 @@ export interface NodeStatus extends Reported {
     readonly alarms: readonly string[];
   };
   readonly faults: readonly string[];
+  /** Present if the node answers and conclave started it. The cluster version rises once all members support the next one. */
+  readonly versions?: { readonly conclave: string; readonly cluster: number };
   /** Present if the node answers but needs a different password than the one on record. */
   readonly wantsPassword?: true;
   /**
@@ -79,6 +82,8 @@ export interface ClusterStatus {
   readonly password?: true;
   /** Present while operations of several steps have begun and not ended. */
   readonly unfinished?: readonly UnfinishedOperation[];
+  /** Present if nodes run another version of conclave than the installed one. */
+  readonly otherVersions?: readonly OtherVersion[];
   readonly nodes: readonly NodeStatus[];
 }
 

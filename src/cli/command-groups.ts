@@ -10,7 +10,7 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
   { title: 'Start here', names: ['demo', 'up', 'repl'] },
   {
     title: 'Cluster',
-    names: ['status', 'wait', 'ls', 'env', 'doctor', 'recover', 'down', 'attach', 'detach'],
+    names: ['status', 'wait', 'ls', 'env', 'doctor', 'recover', 'upgrade', 'down', 'attach', 'detach'],
   },
   {
     title: 'Data',

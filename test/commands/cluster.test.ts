@@ -79,7 +79,7 @@ test('the JSON of status has the documented fields', async () => {
       'lastLogIndex',
       'lag',
     ],
-    ...['pid', 'host', 'port', 'peerPort', 'uptimeMs', 'rssBytes', 'longestPauseMs', 'faults'],
+    ...['pid', 'host', 'port', 'peerPort', 'uptimeMs', 'rssBytes', 'longestPauseMs', 'faults', 'versions'],
   ]);
   expect(status).toMatchObject({ cluster: 'default', engine: 'raft', quorum: true });
   expect(status.nodes.map((node) => node.pid).sort()).toEqual(conclave.pids().sort());

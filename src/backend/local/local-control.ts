@@ -1,4 +1,5 @@
 /** Controls the nodes of a cluster on this machine. */
+
 import { UserError } from '../../terminal/user-error.js';
 import { type Backend, resolveOne } from '../backend.js';
 import { resizeCommands } from '../clusters.js';
@@ -19,6 +20,7 @@ import type {
 import type { FaultControl } from '../faults/fault-control.js';
 import type { KeysOptions } from '../keys.js';
 import type { ClusterStatus, Leadership } from '../status.js';
+import type { OnUpgradeStep, UpgradeResult } from '../upgrade.js';
 import { normalSelector } from './nodes/selectors.js';
 import type { ClusterContext } from './processes/launch.js';
 import { requireClusterRecord } from './registry/cluster-record.js';
@@ -158,6 +160,11 @@ export class LocalControl implements Control {
   async acceptLoss(node: string): Promise<void> {
     const { acceptNodeLoss } = await import('./nodes/node-loss.js');
     await acceptNodeLoss(this.home, requireClusterRecord(this.home, this.backend.name), node);
+  }
+
+  async upgrade(patience: Patience, onStep: OnUpgradeStep): Promise<UpgradeResult> {
+    const { upgradeCluster } = await import('./upgrade.js');
+    return upgradeCluster(this.home, this.backend.name, patience, onStep);
   }
 
   async takeDown(wipe: boolean, patience: Patience): Promise<DownResult> {

@@ -1,6 +1,8 @@
 /** The output of `status`. */
+
 import { describeUnfinished } from '../../backend/operation.js';
 import type { ClusterStatus, NodeProcessState, NodeStatus, PartialMembership } from '../../backend/status.js';
+import { describeOtherVersion } from '../../backend/upgrade.js';
 import type { EngineName } from '../../report/engines.js';
 import { roundsPerOperation } from '../../report/paxos-report.js';
 import { isLongPause } from '../../report/process-report.js';
@@ -86,6 +88,10 @@ export function formatStatus(status: ClusterStatus, paint: Paint): string {
   for (const operation of status.unfinished ?? []) {
     const advice = operation.pid === null ? ` To finish it: ${operation.command}` : '';
     notes.push(describeUnfinished(status.cluster, operation) + advice);
+  }
+  for (const other of status.otherVersions ?? []) {
+    const advice = other.command === null ? '' : ` Run: ${other.command}`;
+    notes.push(`${describeOtherVersion(status.cluster, other)}${advice}`);
   }
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;

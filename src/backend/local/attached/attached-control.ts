@@ -29,6 +29,10 @@ export function attachedControl(home: Home, backend: Backend): Control {
     losses: async () => [],
     acceptLoss: refuse,
     takeDown: refuse,
+    async upgrade(patience, onStep) {
+      const { upgradeCluster } = await import('../upgrade.js');
+      return upgradeCluster(home, backend.name, patience, onStep);
+    },
     async transfer(selector, patience) {
       return transferTo(await resolveOne(backend, selector, patience.timeoutMs), patience);
     },

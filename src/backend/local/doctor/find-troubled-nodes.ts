@@ -1,13 +1,16 @@
 /** Finds nodes that should take part in their cluster but do not, and clusters that have lost quorum. */
+
 import { isLongPause } from '../../../report/process-report.js';
 import { durationText } from '../../../terminal/input/duration.js';
 import { clusterOption } from '../../clusters.js';
+import { describeOtherVersion } from '../../upgrade.js';
 import { ensureGateway } from '../attached/gateway.js';
 import { readLock } from '../processes/operation-lock.js';
 import { identityOf } from '../processes/process-identity.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { membersAmong, type ObservedNode, observeNodes, settledAmong } from '../state/status.js';
+import { otherVersionsOf } from '../state/other-versions.js';
+import { membersAmong, type ObservedNode, observeNodes, reportsOf, settledAmong } from '../state/status.js';
 import {
   canServe,
   describeTroubles,
@@ -45,6 +48,14 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
         ...nodes.flatMap((node) => describePause(record, node)),
         ...nodes.flatMap((node) => describeAlarms(record, node)),
         ...describeStrays(home, record, nodes, earlier),
+        ...otherVersionsOf(record, reportsOf(nodes)).map((other) =>
+          problem(
+            record,
+            'other version',
+            describeOtherVersion(record.name, other),
+            other.command ?? undefined,
+          ),
+        ),
         ...describeQuorum(record, nodes, earlier),
       ];
     }),

@@ -2,9 +2,11 @@
  * Starts and restarts nodes. If some cannot start, the others do, and the result says why each of them
  * failed.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../terminal/user-error.js';
 import type { NodeActionResult } from '../../control.js';
+import { firstReleaseNodes, requireCompatiblePeers } from '../processes/first-release.js';
 import { isFull } from '../processes/node-exit.js';
 import {
   describeFailures,
@@ -42,6 +44,10 @@ export async function restart(
   requirePermission(processes, ids);
   const failed = ids.flatMap((id) => [...lostData(scene, id), ...lacksRoom(scene, id)].slice(0, 1));
   const sound = ids.filter((id) => !failed.some((one) => one.id === id));
+  // It would keep running, and the others could not connect to it.
+  const stuck = failed.find(({ id }) => firstReleaseNodes(context.home, record).includes(id));
+  if (stuck !== undefined) throw stuck.error;
+  requireCompatiblePeers(context.home, record, sound);
   await stopNodes(context.home, record.name, sound, stopGraceMs(record));
   const left = new Map([...processes].filter(([id]) => !sound.includes(id)));
   return startAll({ ...scene, processes: left }, ids, failed, 'restarted');

@@ -1,8 +1,10 @@
 /** Starts nodes independently of each other: one that cannot start does not keep the others down. */
+
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { claimDataFolders } from '../registry/data-folders.js';
 import { completeRecovery } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
+import { requireCompatiblePeers } from './first-release.js';
 import { type ClusterContext, type LaunchedNode, launchNodes } from './launch.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 
@@ -20,6 +22,7 @@ export function startEachNode(
   ids: readonly string[],
 ): StartedNodes {
   const { home } = context;
+  requireCompatiblePeers(home, planned, ids);
   const failed: FailedNode[] = [];
   let record = completeRecovery(home, planned);
   for (const id of ids) {

@@ -18,6 +18,7 @@ import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js
 import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { queryNode } from './node-probe.js';
+import { otherVersionsOf } from './other-versions.js';
 
 /** One node with its full report. */
 export interface ObservedNode {
@@ -206,6 +207,7 @@ export function membersAmong(nodes: readonly ObservedNode[]): readonly string[] 
 export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[]): ClusterStatus {
   const commitIndex = highest(ledReports(nodes).map((one) => one.commitIndex));
   const described = nodes.map((node) => describeNode(record.engine, node, commitIndex));
+  const otherVersions = otherVersionsOf(record, reportsOf(nodes));
   const figures = described.flatMap(({ paxos }) => paxos ?? []);
   return {
     cluster: record.name,
@@ -217,6 +219,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     quorum: hasQuorum(nodes, nodes),
     electionTimeoutMs: record.electionTimeoutMs,
     ...(record.password === undefined ? {} : { password: true as const }),
+    ...(otherVersions.length === 0 ? {} : { otherVersions }),
     nodes: described,
   };
 }
@@ -282,6 +285,9 @@ function describeNode(
     rssBytes: ofProcess?.rssBytes ?? null,
     longestPauseMs: ofProcess?.longestPauseMs ?? null,
     faults: report?.faults ?? savedFaults ?? [],
+    ...(ofProcess && {
+      versions: { conclave: ofProcess.conclaveVersion, cluster: ofProcess.clusterVersion },
+    }),
     ...(wantsPassword ? { wantsPassword } : {}),
     ...(report?.recovering ? { recovering: report.recovering } : {}),
     ...(membership === undefined ? {} : { membership }),

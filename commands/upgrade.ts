@@ -1,0 +1,33 @@
+/** `conclave upgrade`. */
+import { controlOf } from '../src/backend/backend.js';
+import type { UpgradeResult } from '../src/backend/upgrade.js';
+import { BaseCommand } from '../src/cli/base-command.js';
+
+export default class Upgrade extends BaseCommand {
+  static override summary = 'Move a running cluster to the installed version.';
+  static override description =
+    `Starts the nodes that are down, then restarts the outdated ones one at a time, the leader last. Before each, it waits up to --timeout for a healthy cluster. With three or more voters, the cluster keeps serving, unless its nodes are too old to connect to new ones. For an attached cluster, only the gateway restarts.
+
+Safe to interrupt: run it again to finish. An upgraded cluster cannot go back to an earlier version.`;
+  static override examples = [
+    '<%= config.bin %> upgrade',
+    '<%= config.bin %> upgrade -c staging --timeout 2m',
+  ];
+
+  async run(): Promise<UpgradeResult> {
+    const { flags } = await this.parse(Upgrade);
+    const control = controlOf(this.backend(flags));
+    const timeoutMs = this.timeoutMs(flags);
+    const result = await this.context.interruptible((signal) =>
+      control.upgrade({ timeoutMs, signal }, (step) => this.print(`${step}\n`)),
+    );
+    this.print(`Cluster "${result.cluster}" ${OUTCOMES[result.outcome]} conclave ${result.version}.\n`);
+    return result;
+  }
+}
+
+const OUTCOMES: Readonly<Record<UpgradeResult['outcome'], string>> = {
+  upgraded: 'now runs',
+  'up to date': 'already runs',
+  'not running': 'has no running process. Its next start will use',
+};
