@@ -21,6 +21,12 @@ export type Answer = (reply: Reply) => void;
 /** Gets a fingerprint of the machine, and the status at that moment. */
 export type DigestAnswer = (digest: string, status: RaftStatus) => void;
 
+/** The memory that the keys and values of a node take, and how much they may. */
+export interface DataMemory {
+  readonly dataBytes: number;
+  readonly dataBytesMax: number;
+}
+
 /** What every engine does for clients: it provides one replicated machine. */
 interface ReplicatedMachine {
   /**
@@ -29,6 +35,8 @@ interface ReplicatedMachine {
    */
   write(command: WriteCommand, answer: Answer): void;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
+  /** Left out by an engine without data of its own. */
+  readonly memory?: DataMemory;
   /** The members in force. */
   readonly configuration: Configuration;
   /**

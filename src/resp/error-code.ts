@@ -16,6 +16,8 @@ export type ErrorCode =
   | 'NOTSUPPORTED'
   /** The disk is full. */
   | 'MISCONF'
+  /** The data has reached its limit on memory. */
+  | 'OOM'
   /** The client has not sent a password yet, or sent the wrong one. */
   | 'NOAUTH'
   /** The user with which the node calls etcd may not do this. */

@@ -11,6 +11,11 @@ export class NodeClock extends DriftingClock {
   /** Milliseconds since the epoch. */
   readonly wallMs = (): number => Math.floor(EPOCH_MS + this.jumpedMs + this.nowMs());
 
+  /** Sets the wall clock right, whatever it has gained by jumps and drifts. */
+  correct(): void {
+    this.jumpedMs = -this.gainedMs();
+  }
+
   /** Moves the wall clock forward, or back if negative. Does not affect the monotonic clock. */
   jump(byMs: number): void {
     this.jumpedMs += byMs;

@@ -15,6 +15,9 @@ import type { Sabotage } from './engines/open-replica.js';
 import { paxosEngine } from './engines/paxos.js';
 import { raftEngine } from './engines/raft.js';
 import { EventQueue } from './event-queue.js';
+import { clockDrift } from './faults/clock-drift.js';
+import { clockJump } from './faults/clock-jump.js';
+import { TimeCheck } from './invariants/time-is-right.js';
 import { Liveness } from './liveness.js';
 import { Nemesis } from './nemesis.js';
 import { Network, type SimulatedLink } from './network.js';
@@ -96,6 +99,7 @@ class Simulation {
     const liveness = this.calmDown();
     await this.runUntil(() => liveness.isOver);
     const verdict = this.violation === null ? this.checkHistory() : null;
+    await this.checkTime();
     const { plan, violation, steps } = this;
     return {
       plan,
@@ -238,6 +242,19 @@ class Simulation {
     return new Liveness(nodes, queue, clients, engine, engine.recoveryMs(plan), (error) =>
       this.violated(error),
     );
+  }
+
+  private async checkTime(): Promise<void> {
+    const { clients, clientObserver, engine, nodes, plan } = this;
+    const hadWrongClocks = plan.faults.some(
+      ({ name }) => name === clockJump.name || name === clockDrift.name,
+    );
+    if (this.violation !== null || !hadWrongClocks) return;
+    const check = new TimeCheck(nodes, engine.membersAmong(nodes), clients, clientObserver, (error) =>
+      this.violated(error),
+    );
+    const deadlineMs = this.nowMs + engine.recoveryMs(plan);
+    await this.runUntil(() => check.isOver || this.nowMs > deadlineMs);
   }
 
   private checkHistory(): CheckResult['verdict'] {

@@ -1,8 +1,8 @@
 /**
  * The replicated key-value machine: its contents and replies are a function of the log. It uses no clock and
  * no randomness of its own. The leader adds the time to each entry, and the machine's clock is the latest of
- * these times. Keys that are due by that clock are removed before an entry is applied, so they expire at the
- * same log position on every replica.
+ * these times, unless an entry sets it back. Keys that are due by that clock are removed before an entry is
+ * applied, so they expire at the same log position on every replica.
  *
  * Deliberately left out: data types other than strings, eviction, blocking commands and access control.
  */
@@ -13,14 +13,20 @@ import { REPLY_BYTES_MAX } from '../resp/limits.js';
 import { type BinaryString, type ErrorReply, NULL_ARRAY, OK, type Reply } from '../resp/reply.js';
 import { replyBytesMax } from '../resp/reply-size.js';
 import { UnknownEntryError } from '../versions/unknown-entry.js';
-import { openCommand, type StoredCommand, type StoredTransaction } from './codec/command-codec.js';
+import {
+  commandTime,
+  openCommand,
+  type StoredCommand,
+  type StoredTransaction,
+  setsClock,
+} from './codec/command-codec.js';
 import { digestOf } from './codec/digest.js';
 import { FrozenKeys } from './codec/frozen-keys.js';
 import { freeze } from './codec/frozen-machine.js';
 import { type PlainSet, plainSetIn } from './codec/plain-set.js';
 import type { RestoredMachine } from './codec/snapshot-loader.js';
 import { serialise } from './codec/snapshot-writer.js';
-import type { ReadCommand, SingleCommand } from './command.js';
+import type { ReadCommand, SingleCommand, WatchedKey } from './command.js';
 import { checkArity } from './commands/arity.js';
 import { commandTable } from './commands/command-table.js';
 import { Execution, SeededRandom } from './commands/execution.js';
@@ -52,7 +58,7 @@ export class Store {
     return this.appliedIndex;
   }
 
-  /** The machine's clock: the latest time of all applied entries, in milliseconds since the epoch. */
+  /** The machine's clock, in milliseconds since the epoch. */
   get timeMs(): number {
     return this.clockMs;
   }
@@ -62,12 +68,26 @@ export class Store {
     return this.keyspace.nextExpiryMs;
   }
 
+  /** The memory that all keys and values take. */
+  get dataBytes(): number {
+    return this.keyspace.databases.reduce((bytes, { keys }) => bytes + keys.dataBytes, 0);
+  }
+
+  /** The same watch, with the current version if only other keys have changed that: see `Database`. */
+  renew(watched: WatchedKey): WatchedKey {
+    return {
+      ...watched,
+      version: this.keyspace.database(watched.database).renew(watched.key, watched.version),
+    };
+  }
+
   /**
    * Applies the entry at `index`, which must follow `lastApplied`, and returns its reply. Throws `UnknownEntryError`, or
    * `MalformedBytesError` if `payload` is not a command, which means that the log is damaged. The payload may be
    * only a part of its buffer, from `start` to `end`, because a view for each entry is not free.
    */
   apply(index: LogIndex, payload: Uint8Array, start = 0, end = payload.length): Reply {
+    if (setsClock(payload, start)) return finish(this.applyLong(index, payload.subarray(start, end)));
     const set = plainSetIn(payload, start, end);
     const reply =
       set === null ? this.run(this.begin(index, payload.subarray(start, end))) : this.applySet(set, index);
@@ -80,6 +100,7 @@ export class Store {
    * neither read nor freeze it.
    */
   *applyLong(index: LogIndex, payload: Uint8Array): LongTask<Reply> {
+    if (setsClock(payload, 0)) yield* this.setClockBack(-commandTime(payload));
     const reply = yield* this.runLong(this.begin(index, payload));
     this.advance(index);
     return reply;
@@ -155,6 +176,14 @@ export class Store {
   private passTime(timeMs: number, expiredMax: number): void {
     if (timeMs > this.clockMs) this.clockMs = Math.floor(timeMs);
     if (this.keyspace.nextExpiryMs <= this.clockMs) this.keyspace.expire(this.clockMs, expiredMax);
+  }
+
+  /** Keys that have expired but still take memory are removed first, or they would exist again. */
+  private *setClockBack(timeMs: number): LongTask<void> {
+    if (timeMs >= this.clockMs) return;
+    while (this.keyspace.expire(this.clockMs, EXPIRED_BY_CLOCK_ENTRY_MAX) === EXPIRED_BY_CLOCK_ENTRY_MAX)
+      yield;
+    this.clockMs = Math.floor(timeMs);
   }
 
   private prepareRead({ database }: ReadCommand, nowMs: number): void {

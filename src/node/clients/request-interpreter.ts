@@ -30,6 +30,11 @@ function noTransactions(name: string): ErrorReply {
   );
 }
 
+function discarded(refusal: ErrorReply): ErrorReply {
+  const reason = isError(refusal, 'ERR') ? refusal.detail : refusal.message;
+  return new ErrorReply(`EXECABORT Transaction discarded because of: ${reason}`);
+}
+
 export class RequestInterpreter {
   private transaction: Transaction | null = null;
   private watched: WatchedKey[] = [];
@@ -92,8 +97,7 @@ export class RequestInterpreter {
   private refuse(name: string, refusal: ErrorReply): ErrorReply {
     if (name === 'EXEC' && ENGINES[this.client.server.engine.kind].hasTransactions) {
       this.discardTransaction();
-      const reason = isError(refusal, 'ERR') ? refusal.detail : refusal.message;
-      return new ErrorReply(`EXECABORT Transaction discarded because of: ${reason}`);
+      return discarded(refusal);
     }
     if (this.transaction !== null) this.transaction.isAborted = true;
     return refusal;
@@ -180,7 +184,7 @@ export class RequestInterpreter {
         else {
           client.server.engine.write(command, (reply) => {
             if (Array.isArray(reply)) transaction.merge(client, reply, answer);
-            else answer(reply);
+            else answer(reply instanceof ErrorReply && reply.code === 'OOM' ? discarded(reply) : reply);
           });
         }
       },

@@ -1,6 +1,7 @@
 /**
  * Finds expired keys that no client reads. Each key is expired by the node that wrote it last, and is ignored by
- * the others, even if that node is down. The first voter expires the keys of former members.
+ * the others, even if that node is down. The first voter expires the keys of former members. A node that has
+ * left expired keys out of an answer expires them all, so that they do not return if its clock is set back.
  */
 import type { NodeId } from '../../consensus/types.js';
 import type { PaxosParts } from './paxos-parts.js';
@@ -13,6 +14,7 @@ const DELETED_AT_ONCE_MAX = 256;
 
 export class ExpirySweep {
   private readonly deleting = new Set<string>();
+  private takesAll = false;
 
   constructor(
     private readonly registers: RegisterTable,
@@ -30,12 +32,20 @@ export class ExpirySweep {
       this.deleting.add(register);
       due.push(register);
     }
+    if (this.deleting.size === 0) this.takesAll = false;
     return due;
+  }
+
+  /** Includes the keys of other nodes, until none is due. */
+  takeAll(): void {
+    this.takesAll = true;
   }
 
   private readonly isOwn = (proposer: NodeId): boolean => {
     const { configuration, id, members } = this.core;
-    return proposer === id || (configuration.voters[0] === id && !members.includes(proposer));
+    return (
+      this.takesAll || proposer === id || (configuration.voters[0] === id && !members.includes(proposer))
+    );
   };
 
   ended(register: string): void {

@@ -1,6 +1,6 @@
 /**
  * Replicates each key separately by Paxos. There is no leader: any node accepts any command and completes it.
- * A command changes the register of its key, at the time at which this node received it.
+ * A command changes the register of its key, at the time on this node's wall clock.
  *
  * Multi-key commands and transactions are deliberately not supported, because registers are independent.
  */
@@ -13,14 +13,29 @@ import type { PaxosStatus } from '../../report/paxos-report.js';
 import type { SnapshotReport } from '../../report/snapshot-report.js';
 import type { ErrorReply, Reply } from '../../resp/reply.js';
 import type { ReadCommand, SingleCommand, WriteCommand } from '../../store/command.js';
+import { KEYSPACE_READ } from '../../store/commands/internal-reads.js';
 import { DATABASE_OUT_OF_RANGE } from '../../store/errors.js';
+import { mayGrow } from '../../store/growth.js';
 import { DATABASE_COUNT } from '../../store/keyspace/keyspace.js';
-import { expiryOf, isWithoutKeys, SingleKeyMachine, singleKeyOf } from '../../store/single-key.js';
+import {
+  expiryOf,
+  isWithoutKeys,
+  SingleKeyMachine,
+  type SingleKeyResult,
+  singleKeyOf,
+} from '../../store/single-key.js';
 import type { WriteAheadLog } from '../../wal/log/write-ahead-log.js';
-import type { Answer, InspectedAcceptor, PaxosNodeEngine } from '../engine.js';
-import { diskIsFull, notSupported, refusalOf, replyToChange, stopping, unknownOf } from '../error-replies.js';
+import type { Answer, DataMemory, InspectedAcceptor, PaxosNodeEngine } from '../engine.js';
+import {
+  diskIsFull,
+  notSupported,
+  OUT_OF_MEMORY,
+  refusalOf,
+  replyToChange,
+  stopping,
+  unknownOf,
+} from '../error-replies.js';
 import type { KeyCopy } from '../key-copy.js';
-import type { LeaderClock } from '../leader-clock.js';
 import { RequestGathering } from '../request-gathering.js';
 import { ExpirySweep } from './expiry-sweep.js';
 import { KeySurvey } from './key-survey.js';
@@ -32,7 +47,8 @@ import { registerOf } from './register-table.js';
 
 /** What the engine needs in addition to the shared parts. */
 export interface PaxosEngineParts extends PaxosParts {
-  readonly clock: LeaderClock;
+  /** Infinity if the data may take any amount of memory. */
+  readonly dataBytesMax: number;
   readonly surveys: RegisterSurveys;
   readonly log: Pick<RegisterLog, 'lastIndex' | 'requestSnapshot'>;
   /** While the disk is short of room, new writes are rejected; accepted ones still fit. */
@@ -73,6 +89,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   write(command: WriteCommand, answer: Answer): void {
     if (this.isStopping) answer(stopping());
     else if (this.parts.wal.isShortOfRoom) answer(diskIsFull(this.core.id));
+    else if (this.lacksMemoryFor(command)) answer(OUT_OF_MEMORY);
     else if (command.kind === 'single') this.request(command, answer);
     else answer(notSupported('MULTI'));
   }
@@ -81,8 +98,11 @@ export class PaxosEngine implements PaxosNodeEngine {
    * A stale read is answered by this node alone, if it has lost nothing and knows that its value is chosen.
    */
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
-    if (KeySurvey.answers(command.arguments[0] ?? '')) this.parts.surveys.read(command, consistency, answer);
-    else if (consistency === 'linearizable' || !this.answerStale(command, answer))
+    const [name = ''] = command.arguments;
+    if (KeySurvey.answers(name)) {
+      if (name !== KEYSPACE_READ) this.sweep.takeAll();
+      this.parts.surveys.read(command, consistency, answer);
+    } else if (consistency === 'linearizable' || !this.answerStale(command, answer))
       this.request(command, answer);
   }
 
@@ -125,6 +145,10 @@ export class PaxosEngine implements PaxosNodeEngine {
     };
   }
 
+  get memory(): DataMemory {
+    return { dataBytes: this.parts.registers.dataBytes, dataBytesMax: this.parts.dataBytesMax };
+  }
+
   get configuration(): Configuration {
     return this.parts.core.configuration;
   }
@@ -162,8 +186,8 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   tick(): void {
     this.parts.surveys.tick();
-    const nowMs = this.parts.clock.nowMs();
-    if (!this.isStopping) for (const register of this.sweep.due(nowMs)) this.expire(register, nowMs);
+    const nowMs = this.parts.host.wallMs();
+    if (!this.isStopping) for (const register of this.sweep.due(nowMs)) this.expire(register);
   }
 
   /** Accepts no new work; requests in progress are still answered. */
@@ -182,7 +206,6 @@ export class PaxosEngine implements PaxosNodeEngine {
     else if (key === null) answer(notSupported(command.arguments[0] ?? ''));
     else if (command.database >= DATABASE_COUNT) answer(DATABASE_OUT_OF_RANGE);
     else {
-      const nowMs = this.parts.clock.nowMs();
       this.requests += 1;
       this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isGathered: true });
       const register = registerOf(command.database, key);
@@ -190,10 +213,20 @@ export class PaxosEngine implements PaxosNodeEngine {
       steps.requestStarted(steps.origin, register, this.requests);
       const request = this.requests;
       this.gathering.add(() => {
-        this.core.request(request, register, (state) => this.machine.run(state, command, nowMs));
+        this.core.request(request, register, (state) => this.change(state, command));
       });
       this.parts.turns.wake();
     }
+  }
+
+  /** Memory and time are those of this moment: both may have changed while the request waited. */
+  private change(state: string | null, command: SingleCommand): SingleKeyResult {
+    if (this.lacksMemoryFor(command)) return { state, reply: OUT_OF_MEMORY };
+    return this.machine.run(state, command, this.parts.host.wallMs());
+  }
+
+  private lacksMemoryFor(command: WriteCommand): boolean {
+    return this.parts.registers.dataBytes > this.parts.dataBytesMax && mayGrow(command);
   }
 
   private answerStale(command: ReadCommand, answer: Answer): boolean {
@@ -203,7 +236,9 @@ export class PaxosEngine implements PaxosNodeEngine {
     const register = this.core.register(registerOf(command.database, key));
     if (register !== null && !register.isChosen) return false;
     const state = register?.accepted?.value.state ?? null;
-    answer(this.machine.run(state, command, this.parts.clock.nowMs()).reply);
+    const result = this.change(state, command);
+    if (result.state !== state) this.sweep.takeAll();
+    answer(result.reply);
     return true;
   }
 
@@ -211,12 +246,12 @@ export class PaxosEngine implements PaxosNodeEngine {
    * Deletes an expired key by a regular change, so later reads do not find it, even on nodes with slower
    * clocks.
    */
-  private expire(register: string, nowMs: number): void {
+  private expire(register: string): void {
     this.requests += 1;
     const answer = (): void => this.sweep.ended(register);
     this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isGathered: false });
     this.core.request(this.requests, register, (state) => ({
-      state: state !== null && expiryOf(state) <= nowMs ? null : state,
+      state: state !== null && expiryOf(state) <= this.parts.host.wallMs() ? null : state,
       reply: null,
     }));
     this.parts.turns.wake();

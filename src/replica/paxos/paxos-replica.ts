@@ -8,7 +8,6 @@ import type { PaxosOptions } from '../../paxos/options.js';
 import type { DurableState } from '../../paxos/records.js';
 import type { Reply } from '../../resp/reply.js';
 import type { Host } from '../host.js';
-import { LeaderClock } from '../leader-clock.js';
 import { type NodeReplica, waitUntil } from '../node-replica.js';
 import type { ReplicaMessage } from '../replica-message.js';
 import { Turns } from '../turns.js';
@@ -51,13 +50,13 @@ export class PaxosReplica implements NodeReplica {
       host,
       turns: new Turns(host),
     };
-    const clock = new LeaderClock(host);
+    const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
     const recovery = this.core.isRecovering ? new RegisterRecovery(parts, dataFolder) : null;
     this.surveys = new RegisterSurveys(parts, recovery, requestTimeoutMs);
     this.log = new RegisterLog(recovered, host, snapshotLogBytes);
     const { log, surveys } = this;
     const { lossReason, wal } = recovered;
-    this.engine = new PaxosEngine({ ...parts, clock, surveys, log, wal, lossReason });
+    this.engine = new PaxosEngine({ ...parts, dataBytesMax, surveys, log, wal, lossReason });
     this.driver = new PaxosDriver(parts, log, this.engine, tickMs);
   }
 

@@ -49,6 +49,13 @@ export class RegisterTable implements Registers {
     return this.databases.reduce((size, { table }) => size + table.size, 0);
   }
 
+  /** The memory that all registers take, tombstones included. */
+  get dataBytes(): number {
+    let bytes = 0;
+    for (const database of this.byNumber) bytes += database?.table.dataBytes ?? 0;
+    return bytes;
+  }
+
   get preparedCount(): number {
     return this.prepared;
   }

@@ -26,8 +26,9 @@ import { VERSION_READ } from '../../store/commands/internal-reads.js';
 import { isLongRead } from '../../store/commands/long-handlers.js';
 import type { LongTask } from '../../store/long-task.js';
 import type { Store } from '../../store/store.js';
-import type { Answer, DigestAnswer, RaftNodeEngine } from '../engine.js';
+import type { Answer, DataMemory, DigestAnswer, RaftNodeEngine } from '../engine.js';
 import type { KeyCopy } from '../key-copy.js';
+import { ClockEntries } from './clock-entries.js';
 import { LinearizableReads } from './linearizable-reads.js';
 import { machineCopy } from './machine-copy.js';
 import { MemberChanges, notLeader } from './member-changes.js';
@@ -70,8 +71,7 @@ export class RaftEngine implements RaftNodeEngine {
   private transfer: PendingTransfer | null = null;
   private readonly awaitingDigest: DigestAnswer[] = [];
   private readonly memberChanges: MemberChanges;
-  /** Index and time of the newest clock entry proposed here. */
-  private clockEntry = { index: 0, timeMs: 0 };
+  private readonly clockEntries: ClockEntries;
 
   constructor(
     private readonly parts: RaftParts,
@@ -81,6 +81,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.core = core;
     this.store = store;
     this.machine = new SharedMachine(store, host);
+    this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
     this.writes = new WriteRouting(parts, this.pending, settings.requestMs);
     this.replicaCounts = new ReplicaCounts(core, host, turns);
@@ -93,7 +94,7 @@ export class RaftEngine implements RaftNodeEngine {
           core.requestRead(context);
           turns.wake();
         },
-        expireDueKeys: () => this.expireDueKeys(),
+        expireDueKeys: () => this.clockEntries.proposeDue(),
         appliedIndex: () => store.lastApplied,
         answer: (command, answer) => this.answerNow(command, answer),
       },
@@ -103,7 +104,11 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   write(command: WriteCommand, answer: Answer): void {
-    this.writes.write(encodeCommand(command, 0), answer);
+    const canRenew = command.kind === 'transaction' && this.machine.isWhole;
+    const renewed = canRenew
+      ? { ...command, watched: command.watched.map((key) => this.store.renew(key)) }
+      : command;
+    this.writes.write(encodeCommand(renewed, 0), answer);
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
@@ -121,6 +126,10 @@ export class RaftEngine implements RaftNodeEngine {
 
   readInOrder(command: ReadCommand, answer: Answer): void {
     this.writes.readInOrder(encodeCommand(command, 0), answer);
+  }
+
+  get memory(): DataMemory {
+    return { dataBytes: this.store.dataBytes, dataBytesMax: this.parts.dataBytesMax };
   }
 
   get configuration(): Configuration {
@@ -261,8 +270,9 @@ export class RaftEngine implements RaftNodeEngine {
   /** The machine has applied entries up to `index`, which reads may be waiting for. */
   applied(index: LogIndex): void {
     this.reads.applied(index);
+    this.writes.applied();
     // Each entry removes only some of the keys that are due.
-    if (this.store.nextExpiryMs <= this.store.timeMs) this.expireDueKeys();
+    if (this.store.nextExpiryMs <= this.store.timeMs) this.clockEntries.proposeDue();
   }
 
   /** A snapshot replaced the machine. */
@@ -285,7 +295,6 @@ export class RaftEngine implements RaftNodeEngine {
 
   /** Handles core events that decide the outcome of requests. */
   observe(event: RaftEvent): void {
-    if (event.type === 'roleChanged' && event.to === 'leader') this.parts.clock.startAfter(this.store.timeMs);
     if (event.type === 'leaderChanged') this.writes.retryWaiting();
     if (event.type === 'configurationChanged') this.memberChanges.trace(event);
     if (event.type === 'transferEnded') this.transferEnded(event.target, event.succeeded);
@@ -297,30 +306,13 @@ export class RaftEngine implements RaftNodeEngine {
     this.reads.tick();
     this.replicaCounts.tick();
     this.memberChanges.tick();
-    if (this.core.role === 'leader') this.expireDueKeys();
+    this.clockEntries.proposeDue();
   }
 
   private termBegan(index: LogIndex, term: Term): void {
     this.pending.termBegan(index, term);
     this.memberChanges.termBegan(term);
     this.writes.termBegan(term);
-  }
-
-  /**
-   * Reads must depend on the log alone, so a key expires by a log entry of its own. Otherwise it could
-   * reappear under a later leader with a slower clock.
-   */
-  private expireDueKeys(): LogIndex {
-    if (this.core.role !== 'leader') return 0;
-    const timeMs = this.parts.clock.nowMs();
-    if (this.store.nextExpiryMs > timeMs) return 0;
-    const covered = this.clockEntry.index > this.store.lastApplied;
-    if (covered && this.store.nextExpiryMs <= this.clockEntry.timeMs) return this.clockEntry.index;
-    const proposed = this.core.propose(EntryKind.Command, encodeCommand({ kind: 'clock' }, timeMs));
-    if (!('index' in proposed)) return 0;
-    this.clockEntry = { index: proposed.index, timeMs };
-    this.parts.turns.wake();
-    return proposed.index;
   }
 
   private answerNow(command: ReadCommand, answer: Answer): void {

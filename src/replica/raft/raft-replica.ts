@@ -11,11 +11,11 @@ import type { RaftOptions, RecoveredState } from '../../raft/options.js';
 import { LostWritesError } from '../../wal/errors.js';
 import { forgetLoss, type Loss } from '../../wal/loss.js';
 import type { Host } from '../host.js';
-import { LeaderClock } from '../leader-clock.js';
 import { type NodeReplica, waitUntil } from '../node-replica.js';
 import type { ReplicaMessage } from '../replica-message.js';
 import { Turns } from '../turns.js';
 import { handOverLeadership } from './hand-over.js';
+import { LogClock } from './log-clock.js';
 import { RaftDriver } from './raft-driver.js';
 import { RaftEngine } from './raft-engine.js';
 import type { RaftReplicaSettings } from './raft-settings.js';
@@ -47,9 +47,10 @@ export class RaftReplica implements NodeReplica {
     this.turns = new Turns(host);
     const { core, turns } = this;
     const electionTimeoutMs = settings.raft.electionTimeoutTicksMin * settings.tickMs;
-    const clock = new LeaderClock(host);
+    const clock = new LogClock(host, store);
+    const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
     this.engine = new RaftEngine(
-      { core, store, wal, clock, host, turns },
+      { core, store, wal, clock, dataBytesMax, host, turns },
       {
         tickMs: settings.tickMs,
         heartbeatMs: settings.raft.heartbeatTicks * settings.tickMs,

@@ -33,6 +33,8 @@ export interface RaftReplicaSettings {
   readonly requestTimeoutMs: number;
   /** Take a snapshot after this many bytes of log since the last one. */
   readonly snapshotLogBytes: number;
+  /** While the data takes more memory than this, writes that add to it are rejected. Default: no limit. */
+  readonly dataBytesMax?: number;
   /** Size of each log file; defaults to that of the `wal` room. */
   readonly segmentBytes?: number;
 }

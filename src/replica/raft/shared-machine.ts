@@ -4,12 +4,13 @@
  */
 import type { LogEntry } from '../../consensus/types.js';
 import type { Reply } from '../../resp/reply.js';
+import { setsClock } from '../../store/codec/command-codec.js';
 import type { LongTask } from '../../store/long-task.js';
 import type { Store } from '../../store/store.js';
 import type { Host } from '../host.js';
 import { LongTasks } from '../long-tasks.js';
 
-/** Smaller entries never take long. */
+/** Smaller entries never take long, unless they set the clock back. */
 const LONG_ENTRY_BYTES_MIN = 16 * 1024;
 
 export class SharedMachine {
@@ -32,7 +33,9 @@ export class SharedMachine {
   /** Applies an entry and returns its reply; undefined if it must be called again to continue. */
   apply(entry: LogEntry): Reply | undefined {
     const { bytes, dataBytes, end, index } = entry;
-    if (dataBytes < LONG_ENTRY_BYTES_MIN) return this.store.apply(index, bytes, end - dataBytes, end);
+    const start = end - dataBytes;
+    if (dataBytes < LONG_ENTRY_BYTES_MIN && !setsClock(bytes, start))
+      return this.store.apply(index, bytes, start, end);
     this.unfinished ??= this.store.applyLong(index, entry.data);
     const step = this.unfinished.next();
     if (step.done !== true) return undefined;

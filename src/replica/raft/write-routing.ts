@@ -14,12 +14,14 @@ import {
   diskIsFull,
   leaderChanged,
   leaderLost,
+  OUT_OF_MEMORY,
   stopping,
   tooManyWaiting,
 } from '../error-replies.js';
 import type { ForwardOutcome } from '../replica-message.js';
 import { CommittedWrites } from './committed-writes.js';
 import { ForwardedWrites } from './forwarded-writes.js';
+import { MemoryGate } from './memory-gate.js';
 import type { PendingWrites } from './pending-writes.js';
 import type { RaftParts } from './raft-parts.js';
 import { type RoutedWrite, WaitingWrites } from './waiting-writes.js';
@@ -30,22 +32,26 @@ export class WriteRouting {
   private readonly forwarded: ForwardedWrites;
   private readonly waiting: WaitingWrites;
   private readonly gathering: WriteGathering;
+  private readonly memory: MemoryGate;
+  /** Writes that wait at the memory gate, and those behind them. */
+  private held: readonly RoutedWrite[] = [];
   private arrivals = 0;
   /** A tick has passed since the last turn. */
   private hasTicked = false;
   private stopped = false;
 
   constructor(
-    private readonly parts: Omit<RaftParts, 'store'>,
+    private readonly parts: RaftParts,
     /** Takes over the proposed writes. */
     private readonly pending: PendingWrites,
-    requestTimeoutMs: number,
+    private readonly requestTimeoutMs: number,
   ) {
     const { core, host, turns } = parts;
     this.core = core;
     this.forwarded = new ForwardedWrites(requestTimeoutMs, host);
     this.waiting = new WaitingWrites(requestTimeoutMs);
     this.gathering = new WriteGathering(host, turns.wake);
+    this.memory = new MemoryGate(parts);
   }
 
   /** Routes a write from a client of this node. */
@@ -107,6 +113,11 @@ export class WriteRouting {
     this.hasTicked = false;
   }
 
+  /** Entries were applied, so more is known about the size of the data. */
+  applied(): void {
+    if (this.held.length > 0) this.parts.turns.wake();
+  }
+
   /** Called when a new leader may be known. */
   retryWaiting(): void {
     if (this.waiting.isEmpty || this.isInDoubt) return;
@@ -152,7 +163,8 @@ export class WriteRouting {
     this.propose(this.gathering.takeAll());
     this.parts.turns.wake();
     this.stopped = true;
-    for (const write of this.waiting.takeAll()) write.answer(stopping());
+    for (const write of [...this.held, ...this.waiting.takeAll()]) write.answer(stopping());
+    this.held = [];
   }
 
   private arrive(payload: Uint8Array, answer: Answer): RoutedWrite {
@@ -182,7 +194,7 @@ export class WriteRouting {
   private send(write: RoutedWrite): void {
     const isLeader = this.core.role === 'leader';
     // Writes that this node collected while it was leader arrived earlier.
-    if (!isLeader && this.gathering.size > 0) this.propose(this.gathering.takeAll());
+    if (!isLeader) this.propose(this.gathering.takeAll());
     if (isLeader && !this.mustWait) this.gather(write);
     else this.forward(write);
   }
@@ -192,20 +204,37 @@ export class WriteRouting {
     this.parts.turns.wake();
   }
 
-  private propose(writes: readonly RoutedWrite[]): void {
+  private propose(due: readonly RoutedWrite[]): void {
+    const { core, held, memory } = this;
+    const writes = held.length === 0 ? due : held.concat(due);
     if (writes.length === 0) return;
-    const timeMs = this.parts.clock.nowMs();
+    this.held = [];
+    const timeMs = this.parts.clock.stamp(core.term);
+    memory.measure();
+    let count = 0;
     for (const write of writes) {
-      if (this.proposeHere(write, timeMs)) continue;
-      if (write.refuse === null) this.forward(write);
-      else write.refuse();
+      if (!this.pass(write, timeMs)) break;
+      count += 1;
     }
-    this.gathering.proposed(this.core.lastLogIndex, writes.length);
+    if (count < writes.length) this.held = writes.slice(count);
+    if (count > 0) this.gathering.proposed(core.lastLogIndex, count);
+  }
+
+  /** Proposes, rejects or redirects a write. Returns false if it has to wait at the memory gate. */
+  private pass(write: RoutedWrite, timeMs: number): boolean {
+    const decision = this.mayPropose(write) ? this.memory.decide(write.payload) : 'redirect';
+    if (decision === 'admit' && this.proposeHere(write, timeMs)) return true;
+    if (decision === 'wait') {
+      if (this.parts.host.nowMs() - write.startedMs < this.requestTimeoutMs) return false;
+      write.answer(tooManyWaiting());
+    } else if (decision === 'reject') write.answer(OUT_OF_MEMORY);
+    else if (write.refuse === null) this.forward(write);
+    else write.refuse();
+    return true;
   }
 
   /** Returns false if this node cannot accept the write now; nothing was done. */
   private proposeHere(write: RoutedWrite, timeMs: number): boolean {
-    if (!this.mayPropose(write)) return false;
     if (this.parts.wal.isShortOfRoom) {
       write.answer(diskIsFull(this.core.id));
       return true;
@@ -213,6 +242,8 @@ export class WriteRouting {
     setCommandTime(write.payload, timeMs);
     const proposed = this.core.propose(EntryKind.Command, write.payload);
     if ('index' in proposed) {
+      this.parts.clock.appended(timeMs, proposed.term);
+      this.memory.appended(write.payload, proposed.index);
       this.pending.add(proposed.index, proposed.term, write.startedMs, write.answer);
       this.parts.host.steps.proposed(write.origin, proposed);
       return true;

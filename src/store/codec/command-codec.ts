@@ -2,6 +2,8 @@
  * The encoding of commands in the log: 8 bytes of time (milliseconds since the epoch, float64, big-endian),
  * one byte for the kind, then the body. Lengths and counts are base-128 varints, low part first. The leader
  * writes the time last, in place, so a forwarded command does not have to be encoded again.
+ *
+ * From cluster version 2, a time may be negated: it then sets the machine's clock even if that is later.
  */
 
 import { PayloadReader } from '../../bytes/payload-reader.js';
@@ -11,6 +13,8 @@ import type { SingleCommand, TransactionCommand, WatchedKey, WriteCommand } from
 import { nameAt } from './command-names.js';
 
 const TIME_BYTES = 8;
+/** The sign of a time, and the mark of a count that has more bytes. */
+const HIGH_BIT = 0x80;
 /** Stored on disk and sent to peers: never renumber. */
 const KIND_SINGLE = 0;
 const KIND_TRANSACTION = 1;
@@ -41,6 +45,18 @@ export function encodeCommand(command: WriteCommand, timeMs: number): Uint8Array
 export function setCommandTime(payload: Uint8Array, timeMs: number): void {
   scratch[0] = timeMs;
   for (let at = 0; at < TIME_BYTES; at += 1) payload[at] = scratchBytes[TIME_BYTES - 1 - at] ?? 0;
+}
+
+/** Whether the time of the command that starts at `start` is negated. */
+export function setsClock(bytes: Uint8Array, start: number): boolean {
+  return (bytes[start] ?? 0) >= HIGH_BIT;
+}
+
+/** The name of an encoded single command with a few arguments, without decoding it; else null. */
+export function commandName(payload: Uint8Array): string | null {
+  const countAt = TIME_BYTES + 2;
+  if (payload[TIME_BYTES] !== KIND_SINGLE || (payload[countAt] ?? 0) >= HIGH_BIT) return null;
+  return nameAt(payload, countAt + 2, countAt + 2 + (payload[countAt + 1] ?? 0));
 }
 
 /** The time of the command that starts at `start`, in milliseconds since the epoch. */
@@ -87,7 +103,7 @@ export function openCommand(payload: Uint8Array): { command: StoredCommand; time
   const timeMs = reader.readFloat64();
   const command = readCommand(reader);
   if (command.kind !== 'transaction') reader.expectEnd();
-  return { command, timeMs };
+  return { command, timeMs: Math.abs(timeMs) };
 }
 
 function readCommand(reader: PayloadReader): StoredCommand {

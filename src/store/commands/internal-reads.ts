@@ -24,7 +24,7 @@ const keyspaceFigures: Handler = ({ database, keyspace, nowMs }) => {
   ];
 };
 
-const version: Handler = (execution, [, key = '']) => execution.database.versionAt(key, execution.nowMs);
+const version: Handler = (execution, [, key = '']) => execution.database.watch(key, execution.nowMs);
 
 export const readRecord: Handler = (execution, [, key = '']) => {
   const found = execution.find(key);

@@ -3,8 +3,9 @@
  *
  * WATCH must detect that a key was created and deleted again, so missing keys need a version too. One number
  * per deleted key would use more and more memory. Instead, keys share 4096 numbers, chosen by hash, each the
- * latest deletion of any of its keys. Keys that share a number may abort a transaction unnecessarily, about
- * once in 4096 deletions, but a change is never missed.
+ * latest deletion of any of its keys. So a change is never missed. To keep the deletion of another key from
+ * aborting a transaction, the client's node notes which watched keys are still missing, and renews their versions
+ * at EXEC. These notes are not replicated, and do not affect how an entry is applied.
  *
  * A key of version v that expires leaves v + 1/2, not the index at which it was removed. So a key that had
  * already expired when it was watched has the same version before and after its removal. Redis does not abort
@@ -20,6 +21,8 @@ import { StoredRecord } from './stored-record.js';
 export const DELETION_VERSION_COUNT = 4096;
 const EXPIRED = 0.5;
 const MARKED_ONE_BY_ONE_MAX = 16 * DELETION_VERSION_COUNT;
+/** A watch whose note was dropped is not renewed. */
+const NOTES_MAX = 65_536;
 const NO_DELETIONS = new Float64Array(0);
 
 export class Database {
@@ -28,6 +31,8 @@ export class Database {
   deletionVersions: Float64Array = NO_DELETIONS;
   /** The latest SWAPDB of this database; the version of every key is at least this. */
   swappedAtVersion = 0;
+  /** By the hash of a missing key: its version when it was first watched. A deletion removes the note. */
+  private readonly missingSince = new Map<number, number>();
 
   /** The record of a key that exists at `nowMs`, or null. */
   recordAt(key: BinaryString, nowMs: number): KeyRecord | null {
@@ -49,6 +54,23 @@ export class Database {
       : version;
   }
 
+  /** Like `versionAt`, and prepares `renew`. */
+  watch(key: BinaryString, nowMs: number): number {
+    const version = this.versionAt(key, nowMs);
+    const bytes = KeyBytes.of(key);
+    if (this.keys.find(bytes) !== NO_RECORD || this.missingSince.has(bytes.hash)) return version;
+    if (this.missingSince.size === NOTES_MAX) this.missingSince.clear();
+    this.missingSince.set(bytes.hash, version);
+    return version;
+  }
+
+  /** The current version of a key that has been missing ever since it had `version`; else `version`. */
+  renew(key: BinaryString, version: number): number {
+    const bytes = KeyBytes.of(key);
+    const since = this.missingSince.get(bytes.hash) ?? Number.POSITIVE_INFINITY;
+    return since <= version && this.keys.find(bytes) === NO_RECORD ? this.versionAt(key, 0) : version;
+  }
+
   /** Deletes a record, so that its key gets the version `version`. */
   remove(address: Address, version: number): void {
     this.markDeleted(this.keys.memory.hash(address), version);
@@ -66,11 +88,14 @@ export class Database {
    * the same one.
    */
   markAllDeleted(table: KeyTable, version: number): void {
-    if (table.size >= MARKED_ONE_BY_ONE_MAX) this.makeDeletionVersions().fill(version);
-    else for (const address of table.inOrder(0)) this.markDeleted(table.memory.hash(address), version);
+    if (table.size >= MARKED_ONE_BY_ONE_MAX) {
+      this.makeDeletionVersions().fill(version);
+      this.missingSince.clear();
+    } else for (const address of table.inOrder(0)) this.markDeleted(table.memory.hash(address), version);
   }
 
   private markDeleted(hash: number, version: number): void {
+    this.missingSince.delete(hash);
     const versions = this.makeDeletionVersions();
     const at = hash % DELETION_VERSION_COUNT;
     versions[at] = Math.max(version, versions[at] ?? 0);

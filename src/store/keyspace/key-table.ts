@@ -16,6 +16,8 @@ import { type Address, NO_RECORD } from './slabs.js';
  * other records there move. That is enough to keep up, since at most four fifths of the slab are in use.
  */
 const EMPTIED_PER_RELEASED_UNIT = 8;
+/** About what a key takes in the index and in the heap. */
+const INDEXED_BYTES = 16;
 
 /** What is stored for a key. */
 export interface NewRecord {
@@ -36,6 +38,11 @@ export class KeyTable {
 
   get size(): number {
     return this.index.size;
+  }
+
+  /** The memory that the keys take, without space that is waiting to be used again. */
+  get dataBytes(): number {
+    return this.memory.liveBytes + this.size * INDEXED_BYTES;
   }
 
   /** The record of a key, or `NO_RECORD`. */

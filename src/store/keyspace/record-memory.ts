@@ -50,6 +50,12 @@ export class RecordMemory extends Slabs {
   private readonly freeLongNumbers: number[] = [];
   /** Increases whenever a record may have changed or moved. */
   changes = 0;
+  private longBytes = 0;
+
+  /** The memory of all records that are not released. */
+  get liveBytes(): number {
+    return this.live * UNIT_BYTES + this.longBytes;
+  }
 
   /** Adds a record. The caller must write its key and value at once. */
   add(shape: RecordShape): Address {
@@ -111,6 +117,7 @@ export class RecordMemory extends Slabs {
     this.changes += 1;
     if (this.hasLongValue(address)) {
       const number = this.longNumber(address);
+      this.longBytes -= this.valueLength(address);
       this.longValues[number] = EMPTY;
       this.freeLongNumbers.push(number);
     }
@@ -257,6 +264,7 @@ export class RecordMemory extends Slabs {
   private keepLongValue(address: Address, value: Buffer): void {
     const number = this.freeLongNumbers.pop() ?? this.longValues.length;
     this.longValues[number] = value;
+    this.longBytes += value.length;
     this.bytes(address).writeUInt32LE(number, this.keyStart(address) + this.keyLength(address));
   }
 

@@ -54,7 +54,7 @@ export class Slabs {
   private emptied: Slab | null = null;
   private emptiedUnits = 0;
   private used = 0;
-  private live = 0;
+  protected live = 0;
 
   /** The memory of all slabs, in bytes. */
   get capacityBytes(): number {

@@ -3,7 +3,7 @@ import { encodeConfiguration } from '../../../src/consensus/configuration.js';
 import { EntryKind, LogEntry, type SnapshotMetadata } from '../../../src/consensus/types.js';
 import { RaftCore } from '../../../src/raft/core.js';
 import type { KeyCopy } from '../../../src/replica/key-copy.js';
-import { LeaderClock } from '../../../src/replica/leader-clock.js';
+import { LogClock } from '../../../src/replica/raft/log-clock.js';
 import { RaftEngine } from '../../../src/replica/raft/raft-engine.js';
 import type {
   FollowersProgress,
@@ -90,7 +90,8 @@ class Rig {
         core: this.core,
         store: this.store,
         wal: this.disk,
-        clock: new LeaderClock(host),
+        clock: new LogClock({ ...host, clusterVersion: () => 2 }, this.store),
+        dataBytesMax: Number.POSITIVE_INFINITY,
         host,
         turns: { wake: () => undefined, send: (to, message) => this.send(to, message) },
       },
