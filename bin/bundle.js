@@ -75,6 +75,7 @@ const cli = {
   'command-not-found': 'src/cli/command-not-found.ts',
   'remove-ephemeral': 'src/backend/local/ephemeral/remove-ephemeral.ts',
   'library-worker': 'src/library/worker.ts',
+  'program-thread': 'src/cli/run/program-thread.ts',
   'simulation-worker': 'src/sim/campaigns/worker.ts',
   'bench-worker': 'src/bench/load/worker.ts',
   'bench-answering-server': 'src/bench/answering/server.ts',
@@ -105,7 +106,11 @@ const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: s
 const BOTH_FORMATS = [{ format: 'esm' }, { format: 'cjs', entryFileNames: '[name].cjs', strict: true }];
 const modules = [
   ...(await bundle('cli', [cli], { ...SMALLER, ...FEWER_FILES })),
-  ...(await bundle('node', [{ main: 'src/node/main.ts' }], SMALLER)),
+  ...(await bundle(
+    'node',
+    [{ main: 'src/node/main.ts' }, { 'endpoint-main': 'src/endpoint/main.ts' }],
+    SMALLER,
+  )),
   ...(await bundle('library', libraries, BOTH_FORMATS)),
 ];
 await bundle('timeline', [{ page: 'src/torture/timeline/page/main.ts' }], { format: 'iife' }, [pageStyle]);

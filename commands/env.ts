@@ -7,7 +7,7 @@ import { exportText, idleWarning, SHELLS } from '../src/cli/env/shell-text.js';
 export default class Env extends BaseCommand {
   static override summary = 'Print environment variables with the addresses of a cluster.';
   static override description =
-    'Prints commands for your shell that set the variables of "conclave run": REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD for Redis clients, CONCLAVE_NODES with the addresses of all nodes, and CONCLAVE_CLUSTER and CONCLAVE_HOME for later conclave commands.';
+    'Prints commands for your shell that set the variables of "conclave run": REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD for Redis clients (the endpoint if the cluster has one, else its first node), CONCLAVE_NODES with the addresses of all nodes, and CONCLAVE_CLUSTER and CONCLAVE_HOME for later conclave commands.';
   static override examples = [
     'eval "$(<%= config.bin %> env)"',
     '<%= config.bin %> env --shell fish | source',

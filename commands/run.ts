@@ -1,16 +1,17 @@
 /** `conclave run`. */
-import { custom } from '@oclif/core/flags';
-import type { Backend } from '../src/backend/backend.js';
-import type { StartCluster } from '../src/backend/clusters.js';
-import { environmentOf } from '../src/backend/environment.js';
-import { beginFault } from '../src/backend/faults/begin-fault.js';
+
+import { boolean, custom } from '@oclif/core/flags';
 import { faultWordsOf } from '../src/backend/faults/fault-words.js';
 import { readFault } from '../src/backend/faults/plan-fault.js';
 import { BaseCommand } from '../src/cli/base-command.js';
 import { nodesFlag } from '../src/cli/clusters/creation-flags.js';
 import { engineFlag } from '../src/cli/clusters/engine-flag.js';
 import { commandArgument, reading } from '../src/cli/flags/value-flags.js';
-import { ProgramError, runProgram } from '../src/cli/run/run-program.js';
+import { chaosFlags, schedulesOf } from '../src/cli/run/chaos-flags.js';
+import { inheritedDescriptors } from '../src/cli/run/proc-files.js';
+import { ChaosRuns } from '../src/cli/run/run-chaos.js';
+import { checkCommand, ProgramError } from '../src/cli/run/run-program.js';
+import { runTrial, type TrialSetup } from '../src/cli/run/trial.js';
 
 /** Checked before the cluster starts, as far as possible without one. */
 const faultFlag = custom<readonly string[]>({
@@ -26,14 +27,18 @@ export default class Run extends BaseCommand {
   static override description =
     `Starts a temporary cluster, runs everything after "--", and deletes the cluster when the command ends, or if conclave itself is killed.
 
-The command finds the cluster in its environment: REDIS_URL, or REDIS_HOST, REDIS_PORT and REDIS_PASSWORD, have the first node, and CONCLAVE_NODES lists all of them as HOST:PORT,HOST:PORT. Every conclave command that it runs works on this cluster.
+The command finds the cluster in its environment: REDIS_URL, or REDIS_HOST, REDIS_PORT and REDIS_PASSWORD, have the endpoint or else the first node, and CONCLAVE_NODES lists all of them as HOST:PORT,HOST:PORT. Every conclave command that it runs works on this cluster.
+
+With --chaos or --schedule, faults strike while the command runs. If it fails, conclave prints the faults and the command that repeats them, and keeps the schedule and the logs of the nodes.
 
 Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --json, only errors of conclave are JSON.`;
   static override examples = [
-    '<%= config.bin %> run -- npm test',
+    '<%= config.bin %> run --endpoint -- npm test',
+    '<%= config.bin %> run --chaos --runs 20 --shrink -- npm test',
+    '<%= config.bin %> run --schedule outage.txt -- npm test',
     '<%= config.bin %> run --nodes 5 --engine paxos -- pytest',
     '<%= config.bin %> run --fault "delay 10ms" --fault "drop --probability 0.01" -- go test ./...',
-    "<%= config.bin %> run -- sh -c 'conclave node kill leader && redis-cli -u $REDIS_URL set a 1'",
+    "<%= config.bin %> run --endpoint -- sh -c 'conclave node kill leader && redis-cli -u $REDIS_URL set a 1'",
   ];
 
   static override needsProcess = true;
@@ -45,34 +50,38 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     engine: engineFlag(
       'Consensus engine: raft has a leader and one log; paxos decides each key separately; etcd runs an etcd cluster behind the nodes.',
     ),
+    endpoint: boolean({
+      allowNo: true,
+      description:
+        'Give the command one address that survives the loss of a node (default: only with --chaos or --schedule).',
+    }),
     fault: faultFlag({
       multiple: true,
       multipleNonGreedy: true,
       description: 'Fault that is in force from the start, as typed after "conclave fault". Can be repeated.',
       helpValue: 'FAULT',
     }),
+    ...chaosFlags,
   };
 
   async run(): Promise<void> {
     const { args, flags } = await this.parse(Run);
-    const { clusters } = this;
-    const { settings } = clusters;
-    const request = {
-      nodes: flags.nodes ?? settings.value('nodes'),
-      engine: flags.engine ?? settings.value('engine'),
-      tempo: 'normal',
-      wait: true,
-    } as const;
-    const prepare = async (start: StartCluster, signal: AbortSignal): Promise<Backend> => {
-      const backend = await start(request, signal);
-      for (const words of flags.fault ?? []) await beginFault(backend, words, this.timeoutMs(flags));
-      return backend;
+    const { context } = this;
+    const { settings } = this.clusters;
+    const { engine = settings.value('engine'), nodes = settings.value('nodes') } = flags;
+    checkCommand(args.command);
+    const stdio = inheritedDescriptors();
+    const schedules = await schedulesOf(flags, engine, context);
+    const setup: TrialSetup = {
+      context,
+      command: args.command,
+      stdio,
+      cluster: { nodes, engine, endpoint: flags.endpoint ?? schedules !== null, tempo: 'normal', wait: true },
+      faults: flags.fault ?? [],
+      timeoutMs: this.timeoutMs(flags),
     };
-    const exitCode = await clusters.withEphemeral('run', async (start) => {
-      const backend = await this.context.interruptible((signal) => prepare(start, signal));
-      return runProgram(args.command, { ...process.env, ...environmentOf(backend, clusters.files.folder) });
-    });
-    this.context.setExitCode(exitCode);
+    if (schedules === null) context.setExitCode((await runTrial(setup)).exitCode);
+    else context.setExitCode(await new ChaosRuns(setup, flags).run(schedules));
   }
 
   override async catch(error: Error): Promise<void> {

@@ -19,6 +19,7 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
 
   static override examples = [
     '<%= config.bin %> up',
+    '<%= config.bin %> up --endpoint',
     '<%= config.bin %> up --nodes 5 --cluster big',
     '<%= config.bin %> up --engine paxos --cluster leaderless',
     '<%= config.bin %> up --engine etcd --cluster store',

@@ -55,6 +55,12 @@ export const ROOMS = {
     files: 'node/configuration.ts node/package-version.ts',
     packages: 'node:* execa conf',
   },
+  // One address for a cluster: a process that sees the nodes as any client does.
+  endpoint: {
+    rooms: 'backend backend/local client resp',
+    files: 'terminal/user-error.ts',
+    packages: 'node:*',
+  },
 
   // What people see.
   'sim/campaigns': {
@@ -87,7 +93,7 @@ export const ROOMS = {
   cli: {
     rooms: 'archive backend bench check report resp ring sim sim/campaigns terminal torture trace',
     // It makes the one object through which all tools reach their clusters.
-    files: 'backend/local/local-clusters.ts',
+    files: 'backend/local/local-clusters.ts backend/local/processes/built-file.ts',
     packages: 'node:* @oclif/core',
   },
   // It runs every command, by the frame that all share; it does not use their text.

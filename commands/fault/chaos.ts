@@ -1,17 +1,13 @@
 /** `conclave fault chaos`. */
-import { randomInt } from 'node:crypto';
-import { boolean, custom } from '@oclif/core/flags';
+import { boolean } from '@oclif/core/flags';
 import { BaseCommand } from '../../src/cli/base-command.js';
+import { drawSeed, kindsFlag, seedFlag } from '../../src/cli/faults/draw-flags.js';
 import { runScheduleFor } from '../../src/cli/faults/run-schedule-command.js';
-import { durationFlag, reading } from '../../src/cli/flags/value-flags.js';
-import { parseSeed } from '../../src/cli/sim/plan-flags.js';
+import { durationFlag } from '../../src/cli/flags/value-flags.js';
 import { formatDuration } from '../../src/terminal/input/duration.js';
 import { usageError } from '../../src/terminal/user-error.js';
-import { DRAWN_KINDS, drawSchedule, parseDrawnKinds } from '../../src/torture/schedule/draw-schedule.js';
+import { DRAWN_KINDS, drawSchedule } from '../../src/torture/schedule/draw-schedule.js';
 import { formatSchedule } from '../../src/torture/schedule/schedule.js';
-
-/** Short enough to type. */
-const DRAWN_SEEDS_END = 1_000_000;
 
 export default class FaultChaos extends BaseCommand {
   static override summary = 'Inject random faults for some time.';
@@ -24,10 +20,7 @@ export default class FaultChaos extends BaseCommand {
   ];
 
   static override flags = {
-    seed: custom<number>({ parse: reading(parseSeed) })({
-      description: 'Seed of the schedule. Default: a random one, which is printed.',
-      helpValue: 'SEED',
-    }),
+    seed: seedFlag,
     time: durationFlag({
       default: 60_000,
       defaultHelp: async () => '1m',
@@ -40,24 +33,19 @@ export default class FaultChaos extends BaseCommand {
       description: 'Average time from one fault to the next.',
       helpValue: 'TIME',
     }),
-    kinds: custom<readonly string[]>({ parse: reading(parseDrawnKinds) })({
-      default: async () => DRAWN_KINDS,
-      defaultHelp: async () => 'all',
-      description: `Kinds of faults, separated by commas: ${DRAWN_KINDS.join(', ')}.`,
-      helpValue: 'KINDS',
-    }),
+    kinds: kindsFlag,
     plan: boolean({ description: 'Print the schedule instead of running it.' }),
   };
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(FaultChaos);
     const backend = this.backend(flags);
-    const seed = flags.seed ?? randomInt(DRAWN_SEEDS_END);
+    const { kinds = DRAWN_KINDS, seed = drawSeed() } = flags;
     const steps = drawSchedule({
       seed,
       durationMs: flags.time,
       intervalMs: flags.interval,
-      kinds: flags.kinds,
+      kinds,
       nodes: backend.nodes.map(({ id }) => id),
       engine: backend.engine,
     });
@@ -70,7 +58,7 @@ export default class FaultChaos extends BaseCommand {
     }
     const again = [
       `conclave fault chaos --seed ${seed} --time ${formatDuration(flags.time)}`,
-      `--interval ${formatDuration(flags.interval)} --kinds ${flags.kinds.join(',')}`,
+      `--interval ${formatDuration(flags.interval)} --kinds ${kinds.join(',')}`,
     ].join(' ');
     if (flags.plan) {
       this.print(`# ${again}\n${formatSchedule(steps)}`);

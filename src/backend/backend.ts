@@ -32,6 +32,8 @@ export interface Backend {
   readonly patienceMs: number;
   /** The members at this moment, without nodes that are being added. */
   readonly nodes: readonly NodeAddress[];
+  /** One port for the whole cluster, on the host of its nodes; null if it has no endpoint. */
+  readonly endpointPort: number | null;
   /** Distinguishes two clusters of the same name. */
   readonly clusterId: string;
   /** Never changes. Another one than that of a `Backend` opened earlier: its connections have to be opened again. */

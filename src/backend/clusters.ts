@@ -35,6 +35,8 @@ export interface UpRequest {
   readonly nodes?: number | undefined;
   readonly engine?: EngineName | undefined;
   readonly ephemeral?: boolean | undefined;
+  /** Adds or removes the endpoint; undefined: no change. */
+  readonly endpoint?: boolean | undefined;
   readonly basePort?: number | undefined;
   readonly heartbeatMs?: number | undefined;
   readonly electionTimeoutMs?: number | undefined;
@@ -124,6 +126,7 @@ export type FindingKind =
   | 'foreign owner'
   | 'lost data'
   | 'failed node'
+  | 'failed endpoint'
   | 'former member'
   | 'stray node'
   | 'other version'
@@ -147,6 +150,7 @@ export interface Finding {
 }
 
 export interface EphemeralRequest {
+  readonly endpoint?: boolean | undefined;
   readonly engine: EngineName;
   readonly nodes: number;
   readonly tempo: Tempo;

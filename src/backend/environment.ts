@@ -8,7 +8,7 @@ export function environmentOf(backend: Backend, home: string): Readonly<Record<s
   return {
     REDIS_URL: urlOf(backend),
     REDIS_HOST: first?.host ?? '',
-    REDIS_PORT: String(first?.clientPort ?? ''),
+    REDIS_PORT: String(backend.endpointPort ?? first?.clientPort ?? ''),
     REDIS_PASSWORD: decodeURIComponent(password),
     CONCLAVE_NODES: backend.nodes.map(({ clientPort, host }) => `${host}:${clientPort}`).join(),
     CONCLAVE_CLUSTER: backend.name,
@@ -23,10 +23,11 @@ export function isAddressList(text: string): boolean {
   return /:\d+(,|$)/.test(text);
 }
 
-/** The first node, as Redis clients expect it. Every node accepts every command. */
-export function urlOf({ nodes: [first], password }: Backend): string {
-  const access = password === null ? '' : `:${percentEncoded(password)}@`;
-  return `redis://${access}${first?.host}:${first?.clientPort}`;
+/** The endpoint or else the first node, as Redis clients expect it. Every node accepts every command. */
+export function urlOf({ endpointPort, nodes: [first], password }: Backend): string {
+  // Without the user, redis-cli sends an empty name, which is rejected.
+  const access = password === null ? '' : `default:${percentEncoded(password)}@`;
+  return `redis://${access}${first?.host}:${endpointPort ?? first?.clientPort}`;
 }
 
 /** `bytes` has one character per byte. */

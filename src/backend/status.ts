@@ -64,6 +64,9 @@ export interface NodeStatus extends Reported {
   readonly membership?: PartialMembership;
 }
 
+/** The process that passes connections to a node that can serve. */
+export type EndpointStatus = Pick<NodeStatus, 'host' | 'port' | 'process' | 'pid'>;
+
 export interface ClusterStatus {
   readonly cluster: string;
   readonly engine: EngineName;
@@ -80,6 +83,8 @@ export interface ClusterStatus {
   readonly electionTimeoutMs: number;
   /** Present if clients need a password. */
   readonly password?: true;
+  /** Present if the cluster has an endpoint. */
+  readonly endpoint?: EndpointStatus;
   /** Present while operations of several steps have begun and not ended. */
   readonly unfinished?: readonly UnfinishedOperation[];
   /** Present if nodes run another version of conclave than the installed one. */

@@ -13,12 +13,12 @@ const TIMEOUT_MS = 10_000;
 
 /** Does the work of `startCluster`, in the thread that calls it. */
 export function startLocalCluster(options: ClusterOptions = {}): Promise<TestCluster> {
-  const { engine = 'raft', nodes = 3, timeoutMs = TIMEOUT_MS } = options;
+  const { endpoint, engine = 'raft', nodes = 3, timeoutMs = TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
     checkOptions(nodes, engine);
     const home = temporaryHome();
     const removed = withEphemeralCluster(home, 'default', async (start) => {
-      const request = { engine, nodes, tempo: 'normal', wait: true } as const;
+      const request = { endpoint, engine, nodes, tempo: 'normal', wait: true } as const;
       const backend = await start(request, new AbortController().signal);
       await new Promise<void>((end) => {
         const stop = (): Promise<void> => {

@@ -3,6 +3,8 @@
 import type { EngineName } from '../report/engines.js';
 
 export interface ClusterOptions {
+  /** Adds one address that survives the loss of any node; `url` and `environment` then name it. Default: false. */
+  readonly endpoint?: boolean;
   /** 1 to 9; 3 by default. */
   readonly nodes?: number | undefined;
   /** `raft` (the default) has a leader; `paxos` decides each key separately. */
@@ -49,7 +51,7 @@ export type Reply = string | number | boolean | null | readonly Reply[] | { read
  */
 export interface TestCluster {
   readonly nodes: readonly TestNode[];
-  /** Of the first node, for any Redis client. Every node accepts every command. */
+  /** Of the endpoint or else the first node, for any Redis client. Every node accepts every command. */
   readonly url: string;
   /** `REDIS_URL` and more, for programs that the test starts: the variables of `conclave run`. */
   readonly environment: Readonly<Record<string, string>>;

@@ -5,8 +5,10 @@
  * Does not change the number of nodes or the targets of faults: nodes draw their behaviour by name, so
  * another set of nodes would be a different run.
  */
+
 import type { PlannedFault } from './faults/planned-fault.js';
 import type { Plan } from './plan.js';
+import { reduceList } from './reduce-list.js';
 import type { Violation } from './violation.js';
 
 /** Runs a plan. Returns null if nothing is violated. */
@@ -51,7 +53,7 @@ class Shrinker {
     do {
       before = this.plan;
       await this.endEarlier();
-      await this.removeFaults();
+      await reduceList(this.plan.faults, (faults) => this.accept({ ...this.plan, faults }));
       await this.shortenFaults();
       await this.removeSessions();
     } while (this.plan !== before && !this.isExhausted);
@@ -85,29 +87,6 @@ class Shrinker {
     while (await this.accept(endingAt(this.plan, Math.ceil(this.plan.durationMs / 2)))) {
       if (this.plan.durationMs <= FAULT_MS_MIN) break;
     }
-  }
-
-  /** Removes half of the faults at a time, then quarters, and so on down to single ones. */
-  private async removeFaults(): Promise<void> {
-    if (this.plan.faults.length === 0 || (await this.accept({ ...this.plan, faults: [] }))) return;
-    let size = Math.ceil(this.plan.faults.length / 2);
-    while (size >= 1) {
-      const isSmaller = await this.removePieces(size);
-      if (size === 1 && !isSmaller) return;
-      if (!isSmaller) size = Math.floor(size / 2);
-    }
-  }
-
-  /** Returns true if at least one group of `size` faults was not needed. */
-  private async removePieces(size: number): Promise<boolean> {
-    let isSmaller = false;
-    let from = 0;
-    while (from < this.plan.faults.length) {
-      const faults = this.plan.faults.filter((_, place) => place < from || place >= from + size);
-      if (await this.accept({ ...this.plan, faults })) isSmaller = true;
-      else from += size;
-    }
-    return isSmaller;
   }
 
   private async shortenFaults(): Promise<void> {

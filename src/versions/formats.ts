@@ -22,6 +22,7 @@ export const FORMATS = {
   registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
   cluster: { version: 1, title: 'cluster record', code: 'HOME_TOO_NEW' },
   node: { version: 1, title: 'node configuration', code: 'HOME_TOO_NEW' },
+  endpoint: { version: 1, title: 'endpoint', code: 'HOME_TOO_NEW' },
   fault: { version: 1, title: 'fault', code: 'HOME_TOO_NEW' },
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
   backup: { version: 1, title: 'backup', code: 'BACKUP_TOO_NEW' },

@@ -1,6 +1,8 @@
 /** Takes a cluster down: stops all its processes, in whatever state they are. */
+
 import { UserError } from '../../terminal/user-error.js';
 import type { DownResult } from '../control.js';
+import { ENDPOINT } from './endpoint/endpoint-file.js';
 import { type LockWait, withOperationLock } from './processes/operation-lock.js';
 import { findNodeProcesses } from './processes/process-table.js';
 import { stopGraceMs, stopNodes } from './processes/stop-nodes.js';
@@ -40,7 +42,11 @@ export function takeDown(
   return withOperationLock(home, name, 'down', { ...wait, isOptional: true }, async () => {
     const record = requireClusterRecord(home, name);
     const strays = findNodeProcesses(home).filter((found) => found.cluster === name);
-    const ids = new Set([...record.members.map((member) => member.id), ...strays.map((found) => found.node)]);
+    const ids = new Set([
+      ENDPOINT,
+      ...record.members.map((member) => member.id),
+      ...strays.map((found) => found.node),
+    ]);
     const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record));
     const wiped = wipe || record.ephemeral;
     if (wiped) {
@@ -49,7 +55,7 @@ export function takeDown(
     }
     return {
       cluster: name,
-      nodes: [...outcomes].map(([id, outcome]) => ({ id, outcome })),
+      nodes: [...outcomes].filter(([id]) => id !== ENDPOINT).map(([id, outcome]) => ({ id, outcome })),
       wiped,
     };
   });

@@ -50,11 +50,11 @@ async function start(
   home: Home,
   name: string,
   firstPort: number,
-  { engine, nodes, tempo, wait }: EphemeralRequest,
+  { endpoint, engine, nodes, tempo, wait }: EphemeralRequest,
   signal: AbortSignal,
 ): Promise<Backend> {
   const defaults = { nodes, engine, tempo, firstPort };
-  const request = { name, nodes, engine, ephemeral: true, defaults, wait, rollback: true };
+  const request = { name, nodes, engine, endpoint, ephemeral: true, defaults, wait, rollback: true };
   const options = { timeoutMs: START_MS_MAX, isPatient: true, signal };
   const { record } = await bringUp({ home, entryFile: nodeEntryFile() }, request, options);
   return new LocalBackend(home, record);

@@ -2,6 +2,7 @@
  * A cluster whose nodes are processes on this machine. Modules that only some commands need are loaded on
  * demand, since every command pays for the imports of this file.
  */
+
 import { ENGINES, type EngineName, type EngineTraits } from '../../report/engines.js';
 import type { Backend, NodeAddress, UnfinishedMove } from '../backend.js';
 import { ClientError, withClusterOption } from '../client-error.js';
@@ -11,6 +12,7 @@ import type { Control, Patience } from '../control.js';
 import type { Keys, KeysOptions } from '../keys.js';
 import type { ClusterStatus } from '../status.js';
 import type { Watch } from '../watch.js';
+import { readEndpointPort } from './endpoint/endpoint-file.js';
 import { LocalControl } from './local-control.js';
 import {
   type ClusterRecord,
@@ -47,6 +49,10 @@ export class LocalBackend implements Backend {
     return settledMembersOf(this.record);
   }
 
+  get endpointPort(): number | null {
+    return readEndpointPort(this.home, this.name);
+  }
+
   get clusterId(): string {
     return this.record.clusterId;
   }
@@ -64,7 +70,9 @@ export class LocalBackend implements Backend {
    */
   async describe(timeoutMs: number): Promise<ClusterStatus> {
     const { clusterStatus } = await import('./state/status.js');
-    return clusterStatus(this.home, readClusterRecord(this.home, this.name) ?? this.record, timeoutMs);
+    const { withEndpoint } = await import('./endpoint/endpoint-status.js');
+    const record = readClusterRecord(this.home, this.name) ?? this.record;
+    return withEndpoint(this.home, await clusterStatus(this.home, record, timeoutMs));
   }
 
   async waitFor(condition: Condition, { timeoutMs, signal }: Patience): Promise<ClusterStatus> {

@@ -1,4 +1,5 @@
 /** Brings a cluster up: creates it, or starts the nodes that are down. Rolls back on failure. */
+
 import { ENGINES } from '../../report/engines.js';
 import { readPasswordFile } from '../../terminal/input/password-file.js';
 import { UserError } from '../../terminal/user-error.js';
@@ -8,6 +9,8 @@ import { NodesFailedError } from '../control.js';
 import type { ClusterStatus } from '../status.js';
 import { notStartedHere } from './attached/attached-control.js';
 import { chooseTiming } from './election-timing.js';
+import { arrangeEndpoint } from './endpoint/endpoint-process.js';
+import { withEndpoint } from './endpoint/endpoint-status.js';
 import { findEtcd } from './processes/find-etcd.js';
 import type { ClusterContext } from './processes/launch.js';
 import { NodeEndedError } from './processes/node-exit.js';
@@ -62,8 +65,18 @@ export function bringUp(
     if (existing === null) return createCluster(context, request, options);
     if (existing.attached !== undefined) throw notStartedHere(existing.name);
     if (request.isNew === true) throw clusterExists(request.name, removalCommand(existing));
-    return restartCluster(context, existing, request, options);
+    return completeStart(home, await restartCluster(context, existing, request, options), request);
   });
+}
+
+/** The endpoint comes last, since the nodes of a new cluster may still move to other ports. */
+async function completeStart(
+  home: Home,
+  started: StartedCluster,
+  request: UpRequest,
+): Promise<StartedCluster> {
+  await arrangeEndpoint(home, started.record, request.endpoint);
+  return { ...started, status: withEndpoint(home, started.status) };
 }
 
 async function createCluster(
@@ -93,7 +106,7 @@ async function createCluster(
   const allIds = record.members.map((member) => member.id);
   try {
     const ready = await startNodes(context, record, allIds, request.wait, options, throwFirst);
-    return { outcome: 'created', ...ready };
+    return await completeStart(context.home, { outcome: 'created', ...ready }, request);
   } catch (error) {
     if (!request.rollback) throw error;
     await stopNodes(context.home, record.name, allIds, ROLLBACK_GRACE_MS);

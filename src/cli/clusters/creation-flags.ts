@@ -31,6 +31,11 @@ export const creationFlags = {
   engine: engineFlag(
     'Consensus engine of a new cluster: raft has a leader and one log; paxos decides each key separately; etcd runs an etcd cluster behind the nodes.',
   ),
+  endpoint: boolean({
+    allowNo: true,
+    description:
+      'Add one port for the whole cluster, which passes each connection to a node that can serve. It stays until --no-endpoint.',
+  }),
   ephemeral: boolean({
     description: 'Delete the cluster and its data at "conclave down"; both survive a reboot.',
   }),
@@ -76,6 +81,7 @@ interface CreationFlags {
   readonly nodes?: number | undefined;
   readonly engine?: EngineName | undefined;
   readonly ephemeral: boolean;
+  readonly endpoint?: boolean | undefined;
   readonly 'base-port'?: number | undefined;
   readonly heartbeat?: number | undefined;
   readonly 'election-timeout'?: number | undefined;
@@ -96,6 +102,7 @@ export async function creationRequest(
     nodes: given.nodes,
     engine: given.engine,
     ephemeral: flags.ephemeral,
+    endpoint: flags.endpoint,
     basePort: flags['base-port'],
     heartbeatMs: flags.heartbeat,
     electionTimeoutMs: flags['election-timeout'],

@@ -95,7 +95,13 @@ export function formatStatus(status: ClusterStatus, paint: Paint): string {
   }
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
-  return `${formatHeadline(status, paint)}\n\n${table}${paragraph}`;
+  return `${formatHeadline(status, paint)}\n${formatEndpoint(status, paint)}\n${table}${paragraph}`;
+}
+
+function formatEndpoint({ endpoint }: ClusterStatus, paint: Paint): string {
+  if (endpoint === undefined) return '';
+  const { host, pid, port, process } = endpoint;
+  return `endpoint ${host}:${port}   ${paint(PROCESS_COLOURS[process], process)}${pid === null ? '' : `   pid ${pid}`}\n`;
 }
 
 function notesOn({ faults, id, longestPauseMs }: NodeStatus, electionTimeoutMs: number): readonly string[] {

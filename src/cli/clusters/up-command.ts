@@ -50,7 +50,7 @@ export function formatUpResult({ outcome, started, ephemeral, status }: UpResult
   const option = clusterOption(cluster);
   const nodes = settledNodesOf(status);
   // Without --wait, no node may answer yet.
-  const { port } = nodes.find((node) => node.reachable) ?? nodes[0] ?? {};
+  const { port } = status.endpoint ?? nodes.find((node) => node.reachable) ?? nodes[0] ?? {};
   const hints = [
     `conclave put greeting hello${option}`,
     `conclave node kill ${hasLeader ? 'leader' : 'random'}${option}`,

@@ -1,7 +1,7 @@
 /** Runs a schedule of faults for `fault schedule` and `fault chaos`, and prints what happens when. */
 import type { Backend } from '../../backend/backend.js';
 import type { FaultPeriod } from '../../torture/run.js';
-import { runSchedule } from '../../torture/schedule/run-schedule.js';
+import { runSchedule, type ScheduleRun } from '../../torture/schedule/run-schedule.js';
 import type { ScheduledStep } from '../../torture/schedule/schedule.js';
 import type { CommandContext } from '../command-context.js';
 import { faultAt, formatPeriodEnd, formatStep } from './fault-text.js';
@@ -19,25 +19,33 @@ export async function runScheduleFor(
   print: (text: string) => void,
 ): Promise<ScheduleOutcome> {
   if (steps.length === 0) print('There are no faults in this schedule.\n');
-  const startedMs = performance.now();
   const faults: FaultPeriod[] = [];
   const skipped: { readonly text: string; readonly message: string }[] = [];
-  const printNow = (text: string): void => print(formatStep(performance.now() - startedMs, text));
-  await context.interruptible((signal) =>
-    runSchedule({
-      backend,
-      steps,
-      signal,
-      began: (text, nodes) => printNow(faultAt(text, nodes)),
-      ended: (period) => {
-        faults.push(period);
-        print(formatPeriodEnd(period));
-      },
-      skipped: (text, { message }) => {
-        skipped.push({ text, message });
-        printNow(`${text}: not possible. ${message}`);
-      },
-    }),
-  );
+  const notes: Partial<ScheduleRun> = {
+    ended: (period) => faults.push(period),
+    skipped: (text, { message }) => skipped.push({ text, message }),
+  };
+  await context.interruptible((signal) => narrateSchedule({ ...notes, backend, steps, signal }, print));
   return { faults, skipped };
+}
+
+/** Like `runSchedule`, with a line for all that happens. */
+export function narrateSchedule(
+  run: Omit<ScheduleRun, 'began'>,
+  print: (line: string) => void,
+): Promise<void> {
+  const startedMs = performance.now();
+  const printNow = (text: string): void => print(formatStep(performance.now() - startedMs, text));
+  return runSchedule({
+    ...run,
+    began: (text, nodes) => printNow(faultAt(text, nodes)),
+    ended: (period) => {
+      run.ended?.(period);
+      print(formatPeriodEnd(period));
+    },
+    skipped: (text, error) => {
+      run.skipped?.(text, error);
+      printNow(`${text}: not possible. ${error.message}`);
+    },
+  });
 }

@@ -98,6 +98,11 @@ export async function beginAction(
   return { nodes: action.nodes, forMs: action.forMs, end };
 }
 
+/** Whether a step only ends faults. */
+export function isRepair([name]: readonly string[]): boolean {
+  return name === HEAL || Object.values(NODE_ACTIONS).some((reversal) => reversal === name);
+}
+
 function isNodeAction(name: string): name is NodeAction {
   return Object.hasOwn(NODE_ACTIONS, name);
 }

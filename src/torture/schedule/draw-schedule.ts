@@ -52,6 +52,11 @@ const KINDS: Readonly<Record<string, (draw: Draw) => readonly string[]>> = {
 /** The kinds of faults that can be drawn, including `kill` and `pause`. */
 export const DRAWN_KINDS: readonly string[] = Object.keys(KINDS);
 
+/** The links, disks and clocks of another system cannot be disturbed. */
+export function kindsFor(engine: EngineName): readonly string[] {
+  return ENGINES[engine].hasOwnData ? DRAWN_KINDS : ['kill', 'pause', 'client'];
+}
+
 const ALL_KINDS = 'all';
 
 /** Parses `kill,partition` or `all`. Throws a usage error. The order in which the kinds are typed does not matter. */

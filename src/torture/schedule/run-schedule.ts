@@ -14,6 +14,8 @@ export interface ScheduleRun {
   readonly steps: readonly ScheduledStep[];
   /** Aborting it ends all faults that have begun. */
   readonly signal: AbortSignal;
+  /** Aborting ends no faults, because the cluster is about to be deleted. */
+  readonly leavesFaults?: boolean;
   /** Called when a step has taken effect, with the nodes that it struck. */
   readonly began?: (text: string, nodes: readonly string[]) => void;
   /**
@@ -50,7 +52,7 @@ export async function runSchedule(run: ScheduleRun): Promise<void> {
     signal.throwIfAborted();
   } catch (error) {
     await Promise.allSettled(ongoing);
-    await Promise.allSettled(unlimited.map(({ end }) => end()));
+    if (!run.leavesFaults) await Promise.allSettled(unlimited.map(({ end }) => end()));
     throw error;
   }
 }
@@ -75,7 +77,7 @@ async function begin(
 
 /** Ends the fault once its time is over, or at once if the schedule is aborted. */
 async function endInTime(
-  { ended, signal, skipped }: ScheduleRun,
+  { ended, leavesFaults, signal, skipped }: ScheduleRun,
   { words }: ScheduledStep,
   { end, forMs, nodes }: BegunAction,
   startedMs: number,
@@ -83,6 +85,7 @@ async function endInTime(
   const text = textOf(words);
   const fromMs = performance.now() - startedMs;
   await sleep(forMs ?? 0, undefined, { signal }).catch(() => undefined);
+  if (signal.aborted && leavesFaults) return;
   try {
     await end();
   } catch (error) {

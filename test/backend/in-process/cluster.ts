@@ -36,6 +36,7 @@ export class ClusterInProcess implements Backend {
   readonly password = null;
   readonly removalCommand = 'conclave down --wipe';
   readonly stopsWhenIdle = false;
+  readonly endpointPort = null;
   term = 1;
   /** A new node never has all the data. */
   isCatchingUp = false;

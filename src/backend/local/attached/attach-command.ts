@@ -1,4 +1,5 @@
 /** The command that attaches a cluster again, with another user or password. */
+import { shellWord } from '../../../terminal/text/shell-word.js';
 import { clusterOption } from '../../clusters.js';
 import { PREFIX } from '../processes/etcd-settings.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
@@ -23,8 +24,4 @@ export function attachCommand({ attached, name }: ClusterRecord): string | null 
   ]
     .join(' ')
     .concat(clusterOption(name));
-}
-
-function shellWord(text: string): string {
-  return /^[\w./:,@%+=-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

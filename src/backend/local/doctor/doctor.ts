@@ -4,6 +4,7 @@ import { explainReadError } from '../../../terminal/user-error.js';
 import type { Finding } from '../../clusters.js';
 import type { Home } from '../registry/home.js';
 import { findClosedFolder } from './find-closed-folder.js';
+import { findFailedEndpoints } from './find-endpoints.js';
 import { findFailedNodes } from './find-failed-nodes.js';
 import { findDamage, findLeftovers, findStaleLocks, findUnfinishedRebuilds } from './find-files.js';
 import { findForeignOwners } from './find-foreign-owners.js';
@@ -30,6 +31,7 @@ const SEARCHES: readonly Search[] = [
   findUnfinishedRebuilds,
   findTakenPorts,
   findTroubledNodes,
+  findFailedEndpoints,
   findUnfinished,
 ];
 

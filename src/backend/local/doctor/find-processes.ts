@@ -1,4 +1,5 @@
 /** Finds node processes that should not run, and recorded pids that now belong to other programs. */
+import { ENDPOINT } from '../endpoint/endpoint-file.js';
 import { forgetNodeProcess, readNodeProcess, writeNodeProcess } from '../processes/node-files.js';
 import { identityOf, sameProcess, stateOf } from '../processes/process-identity.js';
 import { findNodeProcesses } from '../processes/process-table.js';
@@ -18,7 +19,7 @@ export function findOrphans(home: Home): readonly Problem[] {
     if (record === undefined && listClusterNames(home).includes(cluster)) return [];
     const onFile = readNodeProcess(home, cluster, node);
     const runsAlready = onFile !== null && stateOf(onFile) !== 'ended' && !sameProcess(onFile, identity);
-    const known = record?.members.some((member) => member.id === node) === true;
+    const known = record !== undefined && (node === ENDPOINT || record.members.some(({ id }) => id === node));
     if (known && !runsAlready) return [];
     const why = known ? 'although that node is already running' : 'which is not registered';
     return [

@@ -113,7 +113,7 @@ function launchNode(context: ClusterContext, record: ClusterRecord, id: string):
  * Records the process of a node. On a full disk the node runs without a record, and is found in the process
  * table.
  */
-function recordProcess(home: Home, cluster: string, id: string, identity: ProcessIdentity): void {
+export function recordProcess(home: Home, cluster: string, id: string, identity: ProcessIdentity): void {
   try {
     writeNodeProcess(home, cluster, id, identity);
   } catch (error) {

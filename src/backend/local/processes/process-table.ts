@@ -1,7 +1,9 @@
 /** Finds node processes by their command line. Unlike files, the process table is always right. */
+
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
+import { ENDPOINT, ENDPOINT_FILE } from '../endpoint/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { identityOf, type ProcessIdentity } from './process-identity.js';
 
@@ -11,7 +13,7 @@ export interface NodeProcess {
   readonly node: string;
 }
 
-/** Every process that was started as a node of a cluster in this home folder. */
+/** Every process that was started as a node of a cluster in this home folder, or as its `ENDPOINT`. */
 export function findNodeProcesses(home: Home): readonly NodeProcess[] {
   const commandLines = process.platform === 'linux' ? commandLinesByProc() : commandLinesByPs();
   const found: NodeProcess[] = [];
@@ -30,7 +32,8 @@ function parsePlace(home: Home, line: string): { cluster: string; node: string }
   if (start < 0 || !line.slice(0, start).includes('main.js')) return null;
   const rest = line.slice(start + prefix.length).replace(/[\0\s]+$/, '');
   const [cluster, node, file, ...more] = rest.split(sep);
-  if (cluster === undefined || node === undefined || file !== 'node.json' || more.length > 0) return null;
+  const expected = node === ENDPOINT ? ENDPOINT_FILE : 'node.json';
+  if (cluster === undefined || node === undefined || file !== expected || more.length > 0) return null;
   return { cluster, node };
 }
 

@@ -1,8 +1,10 @@
 /** Plans a new cluster: its ID, its secret and its ports. */
+
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { EngineName } from '../../../report/engines.js';
 import { FORMATS } from '../../../versions/formats.js';
 import type { Timing } from '../election-timing.js';
+import { knownEndpointPort } from '../endpoint/endpoint-file.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import { type ClusterRecord, listClusterNames, readClusterRecord } from './cluster-record.js';
 import type { Home } from './home.js';
@@ -66,9 +68,9 @@ export async function moveToFreePorts(
   };
 }
 
-/** Clusters keep their ports, so those of stopped clusters are not free either. */
+/** Clusters keep their ports, so those of stopped clusters are not free either. Nor is that of any endpoint. */
 export function portsOfOthers(home: Home, name: string): Set<number> {
-  const ports = new Set<number>();
+  const ports = new Set(listClusterNames(home).flatMap((one) => knownEndpointPort(home, one) ?? []));
   for (const other of listClusterNames(home).filter((one) => one !== name)) {
     for (const port of membersOf(home, other).flatMap(portsOf)) ports.add(port);
   }

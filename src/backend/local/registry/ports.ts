@@ -100,7 +100,8 @@ function portTakenError(port: number, reason: string): UserError {
   );
 }
 
-async function nextFreePorts(first: number, count: number, taken: Set<number>): Promise<number[]> {
+/** Adds them to `taken`. */
+export async function nextFreePorts(first: number, count: number, taken: Set<number>): Promise<number[]> {
   const found: number[] = [];
   for (let port = first; found.length < count; port += 1) {
     if (port > PORT_MAX) throw new UserError('NO_FREE_PORT', `No free port at or above ${first}.`);

@@ -1,0 +1,55 @@
+/**
+ * Passes the bytes of a client to one node and back. It never parses or keeps them, and a connection never moves to another
+ * node, so no command can be repeated. The node checks the password.
+ */
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import type { Route, Router } from './router.js';
+
+const NO_NODE = '-CLUSTERDOWN No node of the cluster accepts connections. See: conclave status\r\n';
+
+/** Shared by all connections: allocating a buffer for each read costs more than copying a short reply. */
+const replies = Buffer.allocUnsafe(256 * 1024);
+
+/** `client` must allow half-open connections: it may end its requests and still wait for the replies. */
+export async function relay(client: Socket, router: Router): Promise<void> {
+  // The socket closes after an error, and that is handled.
+  client.on('error', () => undefined);
+  const refused = new Set<Route>();
+  for (;;) {
+    const route = await router.choose(refused);
+    if (client.destroyed) return;
+    if (route === null) return void client.resume().end(NO_NODE, () => client.destroy());
+    if (await join(client, route)) return;
+    refused.add(route);
+  }
+}
+
+/** False if the node did not accept the connection; then it has received nothing. */
+async function join(client: Socket, { check: { address }, clients }: Route): Promise<boolean> {
+  const node = connect({
+    host: address.host,
+    port: address.clientPort,
+    noDelay: true,
+    // Returning false pauses the node until the client has caught up.
+    onread: { buffer: replies, callback: (bytes) => client.write(Buffer.from(replies.subarray(0, bytes))) },
+  });
+  const leave = (): void => {
+    clients.delete(client);
+    node.destroy();
+  };
+  clients.add(client);
+  client.once('close', leave);
+  node.on('error', () => undefined);
+  try {
+    await once(node, 'connect');
+  } catch {
+    client.off('close', leave);
+    leave();
+    return false;
+  }
+  client.on('drain', () => node.resume());
+  node.on('close', () => client.destroySoon());
+  client.pipe(node);
+  return true;
+}

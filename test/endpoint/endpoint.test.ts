@@ -1,0 +1,26 @@
+/** The endpoint passes bytes unchanged, and survives the loss of a node. */
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { expect, test } from 'vitest';
+import { EndpointCluster } from './endpoint-cluster.js';
+
+test('a command to a node that hangs is not repeated, and the next connection gets another node', async () => {
+  const cluster = new EndpointCluster();
+  await cluster.up('--endpoint');
+  const { node, redis } = await cluster.connect();
+  expect(await redis.incr('count')).toBe(1);
+  await cluster.output('node', 'pause', node);
+  await expect(redis.incr('count')).rejects.toThrow('Connection is closed');
+  expect(await (await cluster.connect()).redis.get('count')).toBe('1');
+  expect(await cluster.output('down')).toContain('3 nodes stopped');
+  expect(cluster.pids()).toEqual([]);
+});
+
+test('a client that has ended its requests still gets all replies, however long', async () => {
+  const cluster = new EndpointCluster();
+  const { host, port } = await cluster.up('--endpoint', '--nodes', '1');
+  const value = Array.from({ length: 150_000 }, (_, number) => number).join();
+  await (await cluster.connect()).redis.set('long', value);
+  const replies = await text(connect(port, host).end('GET long\r\n'.repeat(20)));
+  expect(replies === `$${value.length}\r\n${value}\r\n`.repeat(20)).toBe(true);
+});
