@@ -58,6 +58,12 @@ export class HistoryClients {
     expect(result).toMatchObject({ verdict: 'Ok' });
   }
 
+  /** The longest time in which no operation took effect. */
+  get longestGapMs(): number {
+    const times = this.operations.flatMap(({ completed }) => completed ?? []);
+    return times.reduce((longest, time, at) => Math.max(longest, time - (times[at - 1] ?? time)), 0);
+  }
+
   private get completed(): number {
     return this.operations.filter(({ completed }) => completed !== null).length;
   }

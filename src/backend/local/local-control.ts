@@ -39,7 +39,10 @@ export class LocalControl implements Control {
       return new LocalFaults(home, requireClusterRecord(home, backend.name));
     };
     this.faults = {
-      begin: async (plan) => (await faults()).begin(plan),
+      begin: async (plan) => {
+        await this.refuseFirstRelease();
+        return (await faults()).begin(plan);
+      },
       list: async () => (await faults()).list(),
       heal: async (choice) => (await faults()).heal(choice),
     };
@@ -56,6 +59,7 @@ export class LocalControl implements Control {
     onProgress: OnCatchingUp,
   ): Promise<readonly NodeActionResult[]> {
     this.requireOwnMembers();
+    await this.refuseFirstRelease();
     const { addNodes } = await import('./members/add-nodes.js');
     return addNodes(await this.context(), this.backend.name, request, { ...patience, onProgress });
   }
@@ -67,6 +71,7 @@ export class LocalControl implements Control {
     onProgress: OnCatchingUp,
   ): Promise<readonly NodeActionResult[]> {
     this.requireOwnMembers();
+    await this.refuseFirstRelease();
     const { changeNodes } = await import('./members/change-nodes.js');
     const options = { ...patience, onProgress };
     return changeNodes(await this.context(), this.backend.name, action, selector, options);
@@ -79,6 +84,7 @@ export class LocalControl implements Control {
     onProgress: OnCatchingUp,
   ): Promise<readonly NodeActionResult[]> {
     this.requireOwnMembers();
+    await this.refuseFirstRelease();
     const { replaceNode } = await import('./members/replace-node.js');
     return replaceNode(await this.context(), this.backend.name, node, name, { ...patience, onProgress });
   }
@@ -133,6 +139,7 @@ export class LocalControl implements Control {
   }
 
   async checkRebuild(node: string): Promise<void> {
+    await this.refuseFirstRelease();
     const { checkRebuild } = await import('./nodes/rebuild-node.js');
     await checkRebuild(this.home, this.backend.name, node);
   }
@@ -181,6 +188,11 @@ export class LocalControl implements Control {
       `The nodes of "${name}" cannot change, because its data is in ${engine}. Nothing was done.`,
       `To change its size, copy the data to another cluster: ${resizeCommands(this.backend)}`,
     );
+  }
+
+  private async refuseFirstRelease(): Promise<void> {
+    const { refuseFirstRelease } = await import('./processes/first-release.js');
+    refuseFirstRelease(this.home, requireClusterRecord(this.home, this.backend.name));
   }
 
   private async context(): Promise<ClusterContext> {

@@ -2,10 +2,13 @@
  * Restarts the nodes of a running cluster with the installed version. Only the intent is saved: what is left to do follows from
  * the versions that the nodes report.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { packageVersion } from '../../node/package-version.js';
+import { ENGINES } from '../../report/engines.js';
 import { UserError } from '../../terminal/user-error.js';
 import { FORMATS } from '../../versions/formats.js';
+import { clusterOption } from '../clusters.js';
 import { NodesFailedError, type Patience } from '../control.js';
 import type { Operation } from '../operation.js';
 import {
@@ -38,7 +41,8 @@ const ANSWER_MS_MAX = 1000;
 const SERVING_VOTERS_MIN = 3;
 
 interface UpgradePlan {
-  readonly down: readonly string[];
+  /** Nodes that are down, or shut out because the cluster version is too new for them. They go first. */
+  readonly absent: readonly string[];
   readonly outdated: readonly string[];
   /** Old and new nodes cannot connect, so they restart together. */
   readonly isAtOnce: boolean;
@@ -82,7 +86,7 @@ class Upgrade {
       return { ...result, outcome: nodes.some(isAlive) ? 'up to date' : 'not running' };
     }
     // An upgrade that cannot begin leaves nothing unfinished.
-    if (!plan.isAtOnce && plan.down.length === 0) await this.awaitHealth();
+    if (!plan.isAtOnce && plan.absent.length === 0) await this.awaitHealth();
     const operation: Operation = { kind: 'upgrade', command: upgradeCommand(record) };
     saveOperation(home, record, operation);
     if (result.downtime !== null) this.onStep(`Clients are not served for a moment: ${result.downtime}.`);
@@ -111,11 +115,11 @@ class Upgrade {
     }
   }
 
-  private async restartAll({ down, isAtOnce, outdated }: UpgradePlan): Promise<void> {
-    if (isAtOnce) await this.restart([...outdated, ...down], 'Stopping and starting all nodes');
+  private async restartAll({ absent, isAtOnce, outdated }: UpgradePlan): Promise<void> {
+    if (isAtOnce) await this.restart([...outdated, ...absent], 'Stopping and starting all nodes');
     // The majority needs them while another node restarts.
-    else if (down.length > 0) await this.restart(down, `Starting ${down.join(', ')}`);
-    const left = new Set(isAtOnce ? [] : outdated);
+    else if (absent.length > 0) await this.restart(absent, `Starting ${absent.join(', ')}`);
+    const left = new Set(isAtOnce ? [] : outdated.filter((id) => !absent.includes(id)));
     for (;;) {
       const leader = await this.awaitHealth();
       const next = [...left].find((id) => id !== leader || left.size === 1);
@@ -147,7 +151,8 @@ class Upgrade {
   private async awaitHealth(): Promise<string | null> {
     const { home, patience, record } = this;
     if (record.attached !== undefined) return null;
-    const healthy = requirementOf({ type: 'healthy', text: 'healthy' }, record.engine);
+    const hint = `An upgrade needs every node. Faults end with: conclave fault heal${clusterOption(record.name)}.`;
+    const healthy = { ...requirementOf({ type: 'healthy', text: 'healthy' }, record.engine), hint };
     // Slow clusters need time for an election.
     const timeoutMs = patience.timeoutMs + 4 * record.electionTimeoutMs;
     return (await waitFor(home, record, healthy, timeoutMs, patience.signal)).leader;
@@ -189,9 +194,15 @@ function planUpgrade(home: Home, record: ClusterRecord, nodes: readonly Observed
     (id) => members?.includes(id) !== false && !alive.some(({ member }) => member.id === id),
   );
   if (firstReleaseNodes(home, record).length > 0) {
-    return { down, outdated: alive.map(({ member }) => member.id), isAtOnce: true };
+    return { absent: down, outdated: alive.map(({ member }) => member.id), isAtOnce: true };
   }
-  return { down, outdated: others.flatMap((other) => other.nodes), isAtOnce: false };
+  const outdated = others.flatMap((other) => other.nodes);
+  const reports = ENGINES[record.engine].hasOwnData ? reportsOf(nodes) : [];
+  const inForce = Math.max(...reports.map(({ clusterVersion }) => clusterVersion));
+  const shutOut = reports.flatMap(({ clusterVersion, id }) =>
+    clusterVersion < inForce && outdated.includes(id) ? id : [],
+  );
+  return { absent: [...down, ...shutOut], outdated, isAtOnce: false };
 }
 
 function downtimeOf(record: ClusterRecord, { isAtOnce, outdated }: UpgradePlan): string | null {

@@ -17,9 +17,25 @@ export function firstReleaseNodes(home: Home, { members, name }: ClusterRecord):
 export function requireCompatiblePeers(home: Home, record: ClusterRecord, starting: readonly string[]): void {
   const old = firstReleaseNodes(home, record).filter((id) => !starting.includes(id));
   if (old.length === 0 || starting.length === 0) return;
-  throw new UserError(
-    'UPGRADE_NEEDED',
+  throw upgradeNeeded(
+    record,
     `With this version of conclave, ${starting.join(', ')} could not connect to the older one on ${old.join(', ')}. No node was stopped or started.`,
+  );
+}
+
+/** Throws `UPGRADE_NEEDED` for what the first release cannot do: faults, rebuilds and changes of the members. */
+export function refuseFirstRelease(home: Home, record: ClusterRecord): void {
+  if (firstReleaseNodes(home, record).length === 0) return;
+  throw upgradeNeeded(
+    record,
+    `The nodes of "${record.name}" run a version of conclave that is too old for this. Nothing was done.`,
+  );
+}
+
+function upgradeNeeded(record: ClusterRecord, message: string): UserError {
+  return new UserError(
+    'UPGRADE_NEEDED',
+    message,
     `Restart all nodes together, with their data: ${upgradeCommand(record)}`,
   );
 }

@@ -1,0 +1,44 @@
+/** This version beside a newer one. */
+import { expect, it, onTestFinished } from 'vitest';
+import { type ClusterRecord, requireClusterRecord } from '../../src/backend/local/registry/cluster-record.js';
+import { otherVersionsOf } from '../../src/backend/local/state/other-versions.js';
+import type { ClusterStatus } from '../../src/backend/status.js';
+import type { NodeReport } from '../../src/report/node-report.js';
+import { encodeCommand } from '../../src/store/codec/command-codec.js';
+import { Conclave } from '../commands/conclave.js';
+import { members, start, until } from '../node/peers/harness.js';
+
+it('a node stops at a committed entry that it cannot apply, and no one calls its data damaged', async () => {
+  const conclave = new Conclave();
+  onTestFinished(() => conclave.remove());
+  const { term }: ClusterStatus = await conclave.json('up', '--nodes', '1');
+  const record = requireClusterRecord(conclave.home, 'default');
+  const all = [...record.members, ...(await members('newer'))];
+  const { transport } = await start('newer', all, {
+    clusterId: record.clusterId,
+    secret: record.clusterSecret,
+  });
+  const payload = encodeCommand({ kind: 'single', database: 0, arguments: ['FUTURE'] }, 0);
+  await until('a link', () =>
+    transport.send('n1', { type: 'forward', requestId: 1, term: term ?? 0, payload }),
+  );
+  transport.flush();
+  await expect.poll(() => conclave.pids()).toEqual([]);
+  const { stdout } = await conclave.run(['doctor']);
+  expect(stdout).toContain('unknown command "FUTURE"');
+  expect(stdout).not.toMatch(/damaged|wipe|rebuild|recover/);
+  const { code, hint } = await conclave.failure('up');
+  expect(code).toBe('DATA_TOO_NEW');
+  expect(hint).not.toMatch(/wipe|rebuild|recover/);
+});
+
+it('offers an upgrade only for nodes of an earlier version', () => {
+  const reports = [
+    { id: 'n1', conclaveVersion: '0.1.0' },
+    { id: 'n2', conclaveVersion: '0.100.0' },
+  ] as NodeReport[];
+  expect(otherVersionsOf({ name: 'default' } as ClusterRecord, reports)).toMatchObject([
+    { nodes: ['n1'], command: 'conclave upgrade' },
+    { nodes: ['n2'], command: null },
+  ]);
+});

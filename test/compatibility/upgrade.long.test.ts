@@ -1,0 +1,151 @@
+/** Upgrades running nodes of earlier releases, which are built from the Git history. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { execaNode } from 'execa';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { requireClusterRecord } from '../../src/backend/local/registry/cluster-record.js';
+import type { ClusterStatus } from '../../src/backend/status.js';
+import type { UpgradeResult } from '../../src/backend/upgrade.js';
+import { packageVersion } from '../../src/node/package-version.js';
+import { ENGINE_NAMES, OWN_ENGINE_NAMES } from '../../src/report/engines.js';
+import { FORMATS } from '../../src/versions/formats.js';
+import { Conclave } from '../commands/conclave.js';
+import { hasEtcd } from '../etcd/etcd-cluster.js';
+import { HistoryClients } from '../process/history-clients.js';
+import { buildRelease } from './build-release.js';
+
+const FIRST = '2cb29b9';
+const SECOND = '7a08f8db';
+const SEED = 1;
+const GAP_MS_MAX = 1000;
+const hasHistory = spawnSync('git', ['cat-file', '-e', FIRST]).status === 0;
+
+interface OldCluster {
+  readonly conclave: Conclave;
+  /** Runs a command of the old release. */
+  readonly old: (...args: string[]) => Promise<unknown>;
+}
+
+async function oldCluster(commit: string, ...flags: string[]): Promise<OldCluster> {
+  const program = join(await buildRelease(commit), 'bin', 'run.js');
+  const conclave = new Conclave();
+  onTestFinished(() => conclave.remove());
+  const options = { nodeOptions: [], env: { CONCLAVE_HOME: conclave.home.folder } };
+  const old: OldCluster['old'] = (...args) => execaNode(program, args, options);
+  await old('up', '--timeout', '60s', ...flags);
+  await conclave.output('put', 'kept', 'value');
+  return { conclave, old };
+}
+
+async function expectAdvice(conclave: Conclave): Promise<void> {
+  expect(await conclave.json('status')).toMatchObject({
+    quorum: true,
+    otherVersions: [{ nodes: ['n1', 'n2', 'n3'] }],
+  });
+  for (const command of ['status', 'doctor']) {
+    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.1\.0.*Run: conclave upgrade/);
+  }
+}
+
+async function expectUpgraded(conclave: Conclave): Promise<void> {
+  const { nodes }: ClusterStatus = await conclave.json('status');
+  for (const { versions } of nodes) {
+    expect(versions).toEqual({ conclave: packageVersion(), cluster: FORMATS.clusterVersion.version });
+  }
+  expect(await conclave.output('get', 'kept')).toBe('value');
+  expect(await conclave.json('doctor')).toMatchObject({ healthy: true });
+  expect(await conclave.json('upgrade')).toMatchObject({ outcome: 'up to date', nodes: [] });
+}
+
+/** Sends the signal as soon as the command has stopped a node. */
+async function interruptUpgrade(conclave: Conclave, signal: NodeJS.Signals): Promise<void> {
+  const before = conclave.pids();
+  const { child, outcome } = conclave.start(['upgrade']);
+  await expect.poll(() => conclave.pids(), { interval: 5 }).not.toEqual(expect.arrayContaining(before));
+  child.kill(signal);
+  await outcome;
+  expect(await conclave.json('status')).toMatchObject({ unfinished: [{ command: 'conclave upgrade' }] });
+}
+
+describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', () => {
+  it.for(ENGINE_NAMES)(`from ${SECOND} keeps serving under %s (seed ${SEED})`, async (engine, { skip }) => {
+    skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
+    const { conclave } = await oldCluster(SECOND, '--engine', engine);
+    await expectAdvice(conclave);
+    const clients = new HistoryClients(requireClusterRecord(conclave.home, 'default'), engine, SEED);
+    await clients.progress(200);
+    const { code, stdout } = await conclave.start(['upgrade']).outcome;
+    expect(code).toBe(0);
+    expect(stdout).toMatch(engine === 'paxos' ? /n3 \(3 of 3\)/ : /the leader n\d \(3 of 3\)/);
+    await clients.progress(200);
+    await clients.verify();
+    console.log(`longest gap: ${Math.round(clients.longestGapMs)} ms`);
+    expect(clients.longestGapMs).toBeLessThan(GAP_MS_MAX);
+    await expectUpgraded(conclave);
+  });
+
+  it.each(OWN_ENGINE_NAMES)(`from ${FIRST} restarts all nodes together under %s`, async (engine) => {
+    const { conclave } = await oldCluster(FIRST, '--engine', engine);
+    await expectAdvice(conclave);
+    await conclave.output('node', 'kill', 'n3');
+    const pids = conclave.pids();
+    for (const command of [
+      'node restart n1',
+      'node start n3',
+      'up',
+      'node add',
+      'node rebuild n3 --yes',
+      'fault isolate n1',
+    ]) {
+      expect(await conclave.failure(...command.split(' ')), command).toMatchObject({
+        code: 'UPGRADE_NEEDED',
+      });
+    }
+    expect(conclave.pids()).toEqual(pids);
+    expect(await conclave.output('upgrade')).toContain('the cluster stops and starts');
+    await expectUpgraded(conclave);
+  });
+
+  it.each([
+    [FIRST, ['SIGKILL']],
+    [SECOND, ['SIGKILL', 'SIGINT', 'SIGKILL']],
+  ] as const)('from %s finishes after an interruption of each restart', async (commit, signals) => {
+    const { conclave } = await oldCluster(commit);
+    for (const signal of signals) await interruptUpgrade(conclave, signal);
+    await conclave.output('upgrade');
+    await expectUpgraded(conclave);
+  });
+
+  it('stops no node of an unhealthy cluster, and shuts out a node that goes back', async () => {
+    const { conclave, old } = await oldCluster(SECOND);
+    const pids = conclave.pids();
+    await conclave.output('node', 'pause', 'n2');
+    expect((await conclave.failure('upgrade')).hint).toContain('conclave node resume n2');
+    await conclave.output('node', 'resume', 'n2');
+    await conclave.output('fault', 'isolate', 'n2');
+    expect((await conclave.failure('upgrade', '--timeout', '1s')).hint).toContain('conclave fault heal');
+    expect(conclave.pids()).toEqual(pids);
+    await conclave.output('fault', 'heal');
+    await conclave.output('upgrade');
+    await old('node', 'restart', 'n2');
+    await expect.poll(() => conclave.output('logs', 'n1')).toContain('supports only cluster version 1');
+    await conclave.output('upgrade');
+    await expectUpgraded(conclave);
+  });
+
+  it.skipIf(!hasEtcd)('restarts only the gateway of an attached cluster (needs etcd)', async () => {
+    const { conclave, old } = await oldCluster(SECOND, '--engine', 'etcd', '--nodes', '1');
+    const [member] = requireClusterRecord(conclave.home, 'default').members;
+    await old('attach', '-c', 'far', '--etcd', `http://127.0.0.1:${member?.etcdPort}`);
+    await conclave.output('put', 'a', '1', '-c', 'far');
+    expect(await conclave.output('status', '-c', 'far')).toMatch(
+      /gateway of "far" runs .* conclave upgrade .*far/,
+    );
+    const { nodes }: UpgradeResult = await conclave.json('upgrade', '-c', 'far');
+    expect(nodes).toMatchObject([{ id: 'gateway', outcome: 'upgraded' }]);
+    expect(await conclave.output('get', 'a', '-c', 'far')).toBe('1');
+    expect(await conclave.json('status', '-c', 'far')).not.toHaveProperty('otherVersions');
+    expect(await conclave.output('upgrade')).toContain('fewer than 3 voters');
+    await expectUpgraded(conclave);
+  });
+});
