@@ -19,7 +19,7 @@ export const ROOMS = {
   // The file of a backup, which no engine shapes.
   archive: { rooms: 'bytes resp' },
   store: { rooms: 'archive bytes consensus resp' },
-  check: { rooms: 'resp store' },
+  check: { rooms: 'resp store', packages: 'valibot' },
   trace: { rooms: 'consensus' },
   report: { rooms: 'consensus faults resp' },
   faults: {},
@@ -53,7 +53,7 @@ export const ROOMS = {
   'backend/local': {
     rooms: 'backend client faults report resp terminal trace wal',
     files: 'node/configuration.ts node/package-version.ts',
-    packages: 'node:* execa conf',
+    packages: 'node:* execa conf valibot',
   },
   // One address for a cluster: a process that sees the nodes as any client does.
   endpoint: {
@@ -79,7 +79,7 @@ export const ROOMS = {
     rooms: 'backend check report resp terminal trace',
     // Its clients send the operations that find bugs in the simulator.
     files: 'sim/random.ts sim/workload.ts backend/local/processes/built-file.ts',
-    packages: 'node:*',
+    packages: 'node:* valibot',
   },
   // The script of a page in a browser. It knows only the data that the page contains.
   'torture/timeline/page': { files: 'torture/timeline/picture.ts torture/timeline/time-text.ts' },
@@ -94,7 +94,7 @@ export const ROOMS = {
     rooms: 'archive backend bench check report resp ring sim sim/campaigns terminal torture trace',
     // It makes the one object through which all tools reach their clusters.
     files: 'backend/local/local-clusters.ts backend/local/processes/built-file.ts',
-    packages: 'node:* @oclif/core',
+    packages: 'node:* @oclif/core valibot',
   },
   // It runs every command, by the frame that all share; it does not use their text.
   repl: {

@@ -35,6 +35,8 @@ export class HistoryError extends Error {
     message: string,
     /** What to do next, as a full sentence. */
     readonly hint: string,
+    /** The content of the line, if it is JSON. */
+    readonly event?: unknown,
   ) {
     super(message);
   }

@@ -1,10 +1,11 @@
 /**
  * Parses a history from NDJSON, with one event per line. The format is described in docs/HISTORIES.md. The
- * caller provides the lines.
+ * caller provides the lines, and limits their length and nesting.
  */
 import type { Reply } from '../resp/reply.js';
 import { checkResponse } from './compiled-operation.js';
 import { type HistoryCommand, HistoryError, type Operation } from './history.js';
+import { type ExactTimes, HistoryClock } from './history-clock.js';
 import { findModel } from './model/find-model.js';
 import { objectOf, readCommand, readName, readResponse, readTime, shown } from './read-json.js';
 
@@ -31,6 +32,7 @@ interface Recorded {
   endLine: number;
 }
 
+export const EVENT_FIELDS = ['type', 'id', 'client', 'time', 'command', 'commands', 'response'];
 const TYPES = '"invoke", "ok", "fail" and "unknown" (or "info")';
 
 /** An upper estimate of the memory for an operation, here and in the check, in addition to its line. */
@@ -41,12 +43,16 @@ export class HistoryParser {
   private readonly byId = new Map<string, Recorded>();
   private readonly openByClient = new Map<string, Recorded>();
   private lines = 0;
-  private time = Number.NEGATIVE_INFINITY;
+  private readonly clock = new HistoryClock();
   private bytes = 0;
 
   /** The number of lines read so far. */
   get lineCount(): number {
     return this.lines;
+  }
+
+  get exactTimes(): ExactTimes {
+    return this.clock.exactTimes;
   }
 
   /** An estimate of the memory that the history needs until it is checked. */
@@ -60,12 +66,15 @@ export class HistoryParser {
    */
   read(line: string, isWhole = true): void {
     this.lines += 1;
-    if (line.trim() === '') return;
+    const text = line.trim();
+    if (text === '') return;
+    let event: unknown;
     try {
-      this.readEvent(parseJson(line, isWhole));
+      event = parseJson(text, isWhole);
+      this.readEvent(event, text);
     } catch (error) {
       if (!(error instanceof HistoryError)) throw error;
-      throw new HistoryError(`Line ${this.lines}: ${error.message}`, error.hint);
+      throw new HistoryError(`Line ${this.lines}: ${error.message}`, error.hint, event);
     }
     this.bytes += CHARACTER_BYTES * line.length;
   }
@@ -84,7 +93,7 @@ export class HistoryParser {
     return { operations, failed: recorded.length - operations.length, unanswered };
   }
 
-  private readEvent(value: unknown): void {
+  private readEvent(value: unknown, line: string): void {
     const event = objectOf(value);
     if (event === null) {
       throw new HistoryError(
@@ -97,7 +106,7 @@ export class HistoryParser {
       throw new HistoryError(`Invalid "type": ${shown(type)}.`, `Event types: ${TYPES}.`);
     }
     const id = readName(event, 'id');
-    const time = this.advance(readTime(event));
+    const time = this.clock.advance(readTime(event), line);
     if (type === 'invoke') {
       this.invoke(id, readName(event, 'client'), readCommand(event), time);
       return;
@@ -117,17 +126,6 @@ export class HistoryParser {
     checkResponse(operation.response);
     operation.outcome = 'ok';
     operation.completed = time;
-  }
-
-  private advance(time: number): number {
-    if (time < this.time) {
-      throw new HistoryError(
-        `Time goes backwards, from ${this.time} to ${time}.`,
-        'Take all times from one monotonic clock, and sort the lines by time.',
-      );
-    }
-    this.time = time;
-    return time;
   }
 
   private invoke(id: string, client: string, command: HistoryCommand, time: number): void {

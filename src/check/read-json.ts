@@ -1,4 +1,5 @@
 /** Parses the values of a recorded history: words, commands, responses and times. */
+import * as v from 'valibot';
 import { type BinaryString, ErrorReply, type Reply } from '../resp/reply.js';
 import { type CommandWords, type HistoryCommand, HistoryError } from './history.js';
 
@@ -7,8 +8,51 @@ type JsonObject = Readonly<Record<string, unknown>>;
 const WORD_HINT = 'Write text as JSON strings, and bytes that are not valid UTF-8 as {"base64":"…"}.';
 const RESPONSE_HINT =
   'Write a string, an integer, null, an array of these, {"error":"…"}, {"integer":"…"} or {"base64":"…"}.';
-const INTEGER_PATTERN = /^-?\d{1,19}$/;
-const BASE64_PATTERN = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
+
+/** Half a surrogate pair has no UTF-8 form, so different values would become equal. */
+const TEXT = v.pipe(
+  v.string(),
+  v.check((text) => !/\p{Surrogate}/u.test(text)),
+  v.transform(binary),
+);
+const INTEGER = v.pipe(v.number(), v.safeInteger());
+const DIGITS = v.pipe(INTEGER, v.transform(String));
+const NAME = v.union([DIGITS, v.string()]);
+const TIME = v.pipe(v.number(), v.finite());
+const LIST = v.array(v.unknown());
+const WORDS = v.pipe(LIST, v.nonEmpty());
+const WORD = v.union([TEXT, DIGITS]);
+/** The pattern of `v.base64` overflows the stack on values of megabytes. */
+const BASE64 = v.pipe(
+  v.string(),
+  v.check((text) => text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text)),
+  v.transform((text) => Buffer.from(text, 'base64').toString('latin1')),
+);
+const RESPONSE = v.nullable(
+  v.union([
+    TEXT,
+    v.pipe(
+      v.object({ error: TEXT }),
+      v.transform(({ error }) => new ErrorReply(error, 'received')),
+    ),
+    v.pipe(
+      v.object({ integer: v.pipe(v.string(), v.regex(/^-?\d{1,19}$/)) }),
+      v.transform(({ integer }) => BigInt(integer)),
+    ),
+  ]),
+);
+
+/** Throws a `HistoryError` that calls the value `what`. */
+function read<Output>(
+  schema: v.GenericSchema<unknown, Output>,
+  value: unknown,
+  what: string,
+  hint: string,
+): Output {
+  const result = v.safeParse(schema, value);
+  if (result.success) return result.output;
+  throw new HistoryError(`Invalid ${what}: ${shown(value)}.`, hint);
+}
 
 /** Null if `value` is not an object. */
 export function objectOf(value: unknown): JsonObject | null {
@@ -18,21 +62,11 @@ export function objectOf(value: unknown): JsonObject | null {
 
 /** Reads a string or an integer. 1 and "1" are the same name. */
 export function readName(event: JsonObject, field: 'id' | 'client'): string {
-  const value = event[field];
-  if (typeof value === 'string') return value;
-  if (typeof value === 'number' && Number.isSafeInteger(value)) return String(value);
-  throw new HistoryError(
-    `Invalid "${field}": ${shown(value)}.`,
-    `Write the ${field === 'id' ? 'id of the operation' : 'name of the client'} as a string or an integer.`,
-  );
+  return read(NAME, event[field], `"${field}"`, 'Write it as a string, or as an integer below 2^53.');
 }
 
 export function readTime({ time }: JsonObject): number {
-  if (typeof time === 'number' && Number.isFinite(time)) return time;
-  throw new HistoryError(
-    `Invalid "time": ${shown(time)}.`,
-    'Set "time" to a number, and use the same clock for all events.',
-  );
+  return read(TIME, time, '"time"', 'Set "time" to a number, and use the same clock for all events.');
 }
 
 /** Reads `"command"` or `"commands"`. Command names are converted to upper case. */
@@ -46,45 +80,22 @@ export function readCommand({ command, commands }: JsonObject): HistoryCommand {
     );
   }
   if (command !== undefined) return { kind: 'single', words: readWords(command) };
-  if (!Array.isArray(commands)) {
-    throw new HistoryError(
-      `Invalid "commands": ${shown(commands)}.`,
-      'Write an array of commands, each an array of words.',
-    );
-  }
-  return { kind: 'transaction', commands: commands.map(readWords) };
+  const list = read(LIST, commands, '"commands"', 'Write an array of commands, each an array of words.');
+  return { kind: 'transaction', commands: list.map(readWords) };
 }
 
 function readWords(value: unknown): CommandWords {
-  if (!Array.isArray(value) || value.length === 0) {
-    throw new HistoryError(
-      `Invalid command: ${shown(value)}.`,
-      'Write an array of words that starts with the command name.',
-    );
-  }
-  const [name = '', ...rest] = value.map(readWord);
+  const words = read(WORDS, value, 'command', 'Write an array of words that starts with the command name.');
+  const [name = '', ...rest] = words.map(
+    (word) => readBase64(word) ?? read(WORD, word, 'word in a command', WORD_HINT),
+  );
   return [name.toUpperCase(), ...rest];
 }
 
-function readWord(value: unknown): BinaryString {
-  if (typeof value === 'string') return binary(value);
-  if (typeof value === 'number' && Number.isSafeInteger(value)) return String(value);
-  const bytes = readBase64(value);
-  if (bytes !== null) return bytes;
-  throw new HistoryError(`Invalid word in a command: ${shown(value)}.`, WORD_HINT);
-}
-
 export function readResponse(value: unknown): Reply {
-  if (value === null) return null;
-  if (typeof value === 'string') return binary(value);
   if (Array.isArray(value)) return value.map(readResponse);
   if (typeof value === 'number') return readInteger(value);
-  const bytes = readBase64(value);
-  if (bytes !== null) return bytes;
-  const { error, integer } = objectOf(value) ?? {};
-  if (typeof error === 'string') return new ErrorReply(binary(error), 'received');
-  if (typeof integer === 'string' && INTEGER_PATTERN.test(integer)) return BigInt(integer);
-  throw new HistoryError(`Invalid response: ${shown(value)}.`, RESPONSE_HINT);
+  return readBase64(value) ?? read(RESPONSE, value, 'response', RESPONSE_HINT);
 }
 
 function readInteger(value: number): number {
@@ -99,12 +110,7 @@ function readInteger(value: number): number {
 function readBase64(value: unknown): BinaryString | null {
   const text = objectOf(value)?.base64;
   if (text === undefined) return null;
-  if (typeof text === 'string' && BASE64_PATTERN.test(text))
-    return Buffer.from(text, 'base64').toString('latin1');
-  throw new HistoryError(
-    `Invalid "base64": ${shown(text)}.`,
-    'Write complete groups of four characters, padded with =.',
-  );
+  return read(BASE64, text, '"base64"', 'Write complete groups of four characters, padded with =.');
 }
 
 /** Returns one character per byte of the UTF-8 encoding. */
@@ -117,6 +123,9 @@ const SHOWN_LENGTH_MAX = 60;
 /** Formats an invalid value for an error message. */
 export function shown(value: unknown): string {
   if (value === undefined) return 'missing';
-  const text = JSON.stringify(value);
+  const text =
+    typeof value === 'number'
+      ? String(value)
+      : JSON.stringify(typeof value === 'string' ? value.slice(0, SHOWN_LENGTH_MAX) : value);
   return text.length > SHOWN_LENGTH_MAX ? `${text.slice(0, SHOWN_LENGTH_MAX)}…` : text;
 }

@@ -1,9 +1,12 @@
 /** Reads a history and checks it in slices, so the event loop can handle signals and show progress. */
 import { type CheckProgress, checkInSlices } from '../../check/check-history.js';
 import { HistoryError } from '../../check/history.js';
-import { HistoryParser } from '../../check/parse-history.js';
+import type { ExactTimes } from '../../check/history-clock.js';
+import { EVENT_FIELDS, HistoryParser } from '../../check/parse-history.js';
 import type { CheckResult } from '../../check/verdict.js';
 import { REQUEST_BYTES_MAX } from '../../resp/limits.js';
+import { misspeltField } from '../../terminal/input/did-you-mean.js';
+import { exceededJsonLimit } from '../../terminal/input/json-limits.js';
 import { inputChunks, inputName, type LineSource, lineText, splitLines } from '../../terminal/input/lines.js';
 import { runInTurns } from '../../terminal/process/in-turns.js';
 import { usageError } from '../../terminal/user-error.js';
@@ -18,6 +21,7 @@ export interface HistoryFile {
 /** The result of checking a file. */
 export interface FileReport {
   readonly result: CheckResult;
+  readonly exactTimes?: ExactTimes;
   readonly failed: number;
   readonly unanswered: number;
   readonly timeMs: number;
@@ -42,7 +46,13 @@ export async function checkHistoryFile(
     const left = memoryBytesMax - parser.memoryBytes;
     const check = checkInSlices(history.operations, { timeMs, memoryBytesMax: left, elapsedMs });
     const result = await runInTurns(check, (progress) => showProgress(describeProgress(progress)));
-    return { result, failed: history.failed, unanswered: history.unanswered, timeMs: elapsedMs() };
+    return {
+      result,
+      exactTimes: parser.exactTimes,
+      failed: history.failed,
+      unanswered: history.unanswered,
+      timeMs: elapsedMs(),
+    };
   } catch (error) {
     if (error instanceof HistoryError) throw usageError('BAD_HISTORY', error.message, error.hint);
     throw error;
@@ -64,12 +74,26 @@ async function readHistory(
     bytesHint: 'Write bytes that are not text as {"base64":"…"}.',
   };
   for await (const { lines, isWhole } of splitLines(inputChunks(path), source)) {
-    for (const line of lines) parser.read(lineText(line, parser.lineCount + 1, source), isWhole);
+    for (const line of lines) readEvent(parser, lineText(line, parser.lineCount + 1, source), isWhole);
     if (parser.memoryBytes > memoryBytesMax) return 'memory';
     if (elapsedMs() > timeMs) return 'time';
     showProgress(`Read ${parser.lineCount.toLocaleString('en')} lines`);
   }
   return 'whole';
+}
+
+function readEvent(parser: HistoryParser, line: string, isWhole: boolean): void {
+  const limit = exceededJsonLimit(line);
+  if (limit !== null)
+    throw new HistoryError(`Line ${parser.lineCount + 1} ${limit}.`, 'Write one event per line.');
+  try {
+    parser.read(line, isWhole);
+  } catch (error) {
+    // Unknown fields are legal, but every known one is required, so a misspelt one always ends up here.
+    if (!(error instanceof HistoryError)) throw error;
+    const misspelt = misspeltField(error.event, EVENT_FIELDS);
+    throw misspelt === null ? error : new HistoryError(error.message, `${misspelt}. ${error.hint}`);
+  }
 }
 
 /** The history was not read to its end, so nothing was checked. */

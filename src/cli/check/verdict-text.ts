@@ -1,5 +1,6 @@
 /** The result of checking a history, as text. */
 import type { Operation } from '../../check/history.js';
+import type { ExactTimes } from '../../check/history-clock.js';
 import type { ExceededBound, Violation } from '../../check/verdict.js';
 import { formatCount, formatNumber } from '../../terminal/text/count.js';
 import { clipped, formatCommand, formatKeys, formatResponse } from '../../terminal/text/operation-text.js';
@@ -30,7 +31,7 @@ export function formatCheck(report: FileReport, paint: Paint): string {
       keyGroups === 0 ? '' : ` ${keyGroupsChecked} of ${keyGroups} key groups are linearizable.`;
     return `${paint('yellow', 'Unknown')}: ${ADVICE[result.exceeded]}${checked}\n${formatTally(report)}`;
   }
-  return `${paint('red', 'Illegal')}: the history is not linearizable.\n${formatTally(report)}\n${formatViolation(result.violation)}`;
+  return `${paint('red', 'Illegal')}: the history is not linearizable.\n${formatTally(report)}\n${formatViolation(result.violation, report.exactTimes)}`;
 }
 
 function formatTally({ result, failed, unanswered, timeMs }: FileReport): string {
@@ -47,19 +48,22 @@ function formatTally({ result, failed, unanswered, timeMs }: FileReport): string
   return `${parts.join(', ')}\n`;
 }
 
-function formatViolation({ keys, prefix, prefixEnd, isShortest, placed, unplaced }: Violation): string {
+function formatViolation(
+  { keys, prefix, prefixEnd, isShortest, placed, unplaced }: Violation,
+  exact: ExactTimes = new Map(),
+): string {
   const shortest = isShortest
     ? 'The shortest illegal prefix'
     : 'An illegal prefix (there may be a shorter one)';
   const rows = unplaced.map(({ operation, expected }) => [
-    ...operationCells(operation),
+    ...operationCells(operation, exact),
     `expected ${clipped(formatReply(expected))}`,
   ]);
   return [
-    `${shortest} ends at time ${prefixEnd}. Its ${formatCount(prefix.length, 'operation')} on ${formatKeys(keys)}${tailNote(prefix)}:\n`,
-    formatOperations(prefix),
+    `${shortest} ends at time ${exact.get(prefixEnd) ?? prefixEnd}. Its ${formatCount(prefix.length, 'operation')} on ${formatKeys(keys)}${tailNote(prefix)}:\n`,
+    formatOperations(prefix, exact),
     `\nAn order that explains ${placed.length} of them${tailNote(placed)}:\n`,
-    formatOperations(placed),
+    formatOperations(placed, exact),
     `\nOperations that do not fit into this order:\n`,
     indent(
       formatTable(
@@ -83,17 +87,22 @@ const OPERATION_COLUMNS = [
   { title: 'RESPONSE' },
 ] as const;
 
-function formatOperations(operations: readonly Operation[]): string {
+function formatOperations(operations: readonly Operation[], exact: ExactTimes): string {
   if (operations.length === 0) return '  (none)\n';
-  return indent(formatTable(OPERATION_COLUMNS, operations.slice(-OPERATIONS_SHOWN_MAX).map(operationCells)));
+  return indent(
+    formatTable(
+      OPERATION_COLUMNS,
+      operations.slice(-OPERATIONS_SHOWN_MAX).map((one) => operationCells(one, exact)),
+    ),
+  );
 }
 
-function operationCells(operation: Operation): string[] {
+function operationCells(operation: Operation, exact: ExactTimes): string[] {
   const { client, command, invoked, completed } = operation;
   return [
     clipped(toPrintableText(client)),
-    String(invoked),
-    completed === null ? '-' : String(completed),
+    String(exact.get(invoked) ?? invoked),
+    completed === null ? '-' : String(exact.get(completed) ?? completed),
     formatCommand(command),
     formatResponse(operation),
   ];
