@@ -22,6 +22,7 @@ export function parseRing(value: unknown): RingDescription {
   if (!isObject(value) || !Array.isArray(value.nodes)) {
     throw malformed('expected an object with an array "nodes"');
   }
+  checkSpelling(value, 'hash', 'virtualNodes');
   const { hash, virtualNodes } = value;
   if (hash !== undefined && !isHashName(hash)) throw malformed(`unknown hash ${JSON.stringify(hash)}`);
   if (virtualNodes !== undefined && typeof virtualNodes !== 'number') {
@@ -39,9 +40,18 @@ function parseNode(value: unknown): NodeInput {
   if (!isObject(value) || typeof value.name !== 'string') {
     throw malformed('a node must be a name, or an object with "name" and "weight"');
   }
+  checkSpelling(value, 'weight');
   const { name, weight } = value;
   if (weight === undefined || typeof weight === 'number') return { name, weight };
   throw malformed(`the weight of node "${name}" must be a number`);
+}
+
+/** Otherwise `Weight` or `virtual_nodes` would silently give the default. */
+function checkSpelling(value: object, ...optional: readonly string[]): void {
+  for (const field of Object.keys(value)) {
+    const meant = optional.find((name) => name.toLowerCase() === field.toLowerCase().replace(/[-_ ]/, ''));
+    if (meant !== undefined && !(meant in value)) throw malformed(`write "${meant}" instead of "${field}"`);
+  }
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

@@ -1,29 +1,31 @@
 /** Reads a ring from a file, written by `ring show --json` or by hand. */
-import { Ring } from '../../ring/index.js';
+import * as v from 'valibot';
+import { HASH_NAMES, Ring } from '../../ring/index.js';
 import { checkFormat } from '../../terminal/input/file-format.js';
+import { parseJson } from '../../terminal/input/json-file.js';
+import { checkShape, fields } from '../../terminal/input/schema.js';
 import { readUserFile } from '../../terminal/input/user-file.js';
-import { usageError } from '../../terminal/user-error.js';
 import { withRingErrors } from './ring-errors.js';
+
+/** The ring checks the values. */
+const NODE = fields({ name: v.string(), weight: v.optional(v.number()) });
+const RING = fields({
+  hash: v.optional(v.pipe(v.string(), v.trim(), v.toLowerCase(), v.picklist(HASH_NAMES))),
+  virtualNodes: v.optional(v.number()),
+  nodes: v.array(v.lazy((node) => (typeof node === 'string' ? v.string() : NODE))),
+});
 
 /** Options that the file omits are taken from `like`. Throws a `UserError`. */
 export function readRing(file: string, like: Ring): Ring {
-  const parsed = parse(file, readUserFile(file, 'FILE_NOT_READABLE'));
+  const source = {
+    name: file,
+    code: 'MALFORMED_RING',
+    hint: 'Create a valid file with: conclave ring show --json > FILE',
+  };
+  const parsed = parseJson(readUserFile(file, 'FILE_NOT_READABLE'), source);
   checkFormat('ring', file, parsed, 'usage');
-  const isObject = typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed);
+  const { nodes, ...options } = checkShape(RING, parsed, source);
   // Each hash has its own default number of virtual nodes.
-  const { hash, virtualNodes } = like;
-  const defaults = isObject && 'hash' in parsed ? {} : { hash, virtualNodes };
-  return withRingErrors(() => Ring.fromJSON(isObject ? { ...defaults, ...parsed } : parsed));
-}
-
-function parse(file: string, text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw usageError(
-      'MALFORMED_RING',
-      `${file} is not JSON.`,
-      'Create a valid file with: conclave ring show --json > FILE',
-    );
-  }
+  const defaults = 'hash' in options ? {} : { hash: like.hash, virtualNodes: like.virtualNodes };
+  return withRingErrors(() => Ring.of(nodes, { ...defaults, ...options }));
 }

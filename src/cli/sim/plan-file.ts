@@ -1,14 +1,22 @@
 /** Plan files: `sim shrink --output` writes them and `sim replay --plan` reads them. */
+import * as v from 'valibot';
 import type { Plan } from '../../sim/plan.js';
 import { checkFormat } from '../../terminal/input/file-format.js';
+import { parseJson } from '../../terminal/input/json-file.js';
+import { checkShape, fields } from '../../terminal/input/schema.js';
 import { readUserFile, writeUserFile } from '../../terminal/input/user-file.js';
-import { type UserError, usageError } from '../../terminal/user-error.js';
 import { FORMATS } from '../../versions/formats.js';
 import { findBug } from './find-bug.js';
 import { convertFirstReleasePlan } from './first-release-plan.js';
-import { isPlan } from './is-plan.js';
+import { planSchema } from './plan-schema.js';
 
 const VERSION = FORMATS.plan.version;
+const FILE = fields({
+  version: v.literal(VERSION),
+  plan: planSchema,
+  bug: v.nullable(v.string()),
+  invariant: v.string(),
+});
 
 export interface PlanInFile {
   readonly plan: Plan;
@@ -26,35 +34,19 @@ export function writePlanFile(file: string, content: PlanInFile): void {
 
 /** Throws a usage error if the file is not a plan, or was written by a newer version. */
 export function readPlanFile(file: string): PlanInFile {
-  const text = readUserFile(file, 'FILE_FAILED');
-  const content = parseFile(file, text);
+  const source = {
+    name: file,
+    code: 'MALFORMED_PLAN',
+    hint: 'Create a simulation plan with: conclave sim shrink SEED --output FILE',
+  };
+  const content = parseJson(readUserFile(file, 'FILE_FAILED'), source);
   checkFormat('plan', file, content, 'usage');
   const converted = convertFirstReleasePlan(content);
-  const { version, plan, bug, invariant } = converted ?? content;
-  const isWhole = version === VERSION && typeof invariant === 'string' && isPlan(plan);
-  if (!isWhole || (bug !== null && typeof bug !== 'string')) throw malformed(file);
+  const { plan, bug, invariant } = checkShape(FILE, converted ?? content, source);
   return {
     plan,
     bug: bug === null ? null : findBug(bug).name,
     invariant,
     ...(converted === null ? {} : { isConverted: true }),
   };
-}
-
-function parseFile(file: string, text: string): Record<string, unknown> {
-  try {
-    const content: unknown = JSON.parse(text);
-    if (typeof content === 'object' && content !== null) return { ...content };
-  } catch {
-    // Reported below, like any other invalid content.
-  }
-  throw malformed(file);
-}
-
-function malformed(file: string): UserError {
-  return usageError(
-    'MALFORMED_PLAN',
-    `${file} is not a simulation plan.`,
-    'Create one with: conclave sim shrink SEED --output FILE',
-  );
 }

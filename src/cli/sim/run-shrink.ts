@@ -10,6 +10,7 @@ import { checkWritable } from '../../terminal/input/user-file.js';
 import { isAbort } from '../../terminal/process/interruption.js';
 import type { Progress } from '../../terminal/process/progress.js';
 import type { Paint } from '../../terminal/text/paint.js';
+import { shellWord } from '../../terminal/text/shell-word.js';
 import { UserError } from '../../terminal/user-error.js';
 import type { CommandContext } from '../command-context.js';
 import { InterruptedError } from '../error-report.js';
@@ -94,7 +95,7 @@ export function formatShrunk(
   const next =
     output === null
       ? `Save it: ${paint('cyan', `conclave sim shrink ${seed}${flagWords(request.plan)} --output plan.json`)}`
-      : `Replay it: ${paint('cyan', `conclave sim replay --plan ${output}`)}`;
+      : `Replay it: ${paint('cyan', `conclave sim replay --plan ${shellWord(output)}`)}`;
   const lines = [
     paint('red', `Violated: ${violation.invariant}`),
     `  ${violation.message}`,

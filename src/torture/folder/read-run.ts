@@ -1,30 +1,59 @@
 /** Reads the folder of a run, also of one that was killed before its end. */
-import { open, readFile } from 'node:fs/promises';
+
+import { createReadStream, existsSync } from 'node:fs';
 import { join } from 'node:path';
+import * as v from 'valibot';
 import { HistoryError } from '../../check/history.js';
 import { objectOf, readCommand, readResponse, readTime } from '../../check/read-json.js';
+import { ENGINE_NAMES } from '../../report/engines.js';
+import { REQUEST_BYTES_MAX } from '../../resp/limits.js';
 import { checkFormat } from '../../terminal/input/file-format.js';
+import { type JsonSource, parseJson } from '../../terminal/input/json-file.js';
+import { splitLines } from '../../terminal/input/lines.js';
 import { readFailure } from '../../terminal/input/read-failure.js';
+import { checkShape, fields } from '../../terminal/input/schema.js';
+import { readUserFile } from '../../terminal/input/user-file.js';
 import { quoted } from '../../terminal/input/wrong-value.js';
-import { systemErrorCode, type UserError, usageError } from '../../terminal/user-error.js';
+import { toText } from '../../terminal/text/binary-text.js';
+import { type UserError, usageError } from '../../terminal/user-error.js';
 import type { ClusterEvent } from '../../trace/events.js';
 import type { OpenOperation } from '../load/operation-log.js';
-import type { FaultPeriod, Finding, Outcome, RecordedRun, RunOperation } from '../run.js';
+import type { Finding, Outcome, RecordedRun, RunOperation } from '../run.js';
 import { TYPES } from './history-lines.js';
-import { EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, RESULT_FILE, type SavedResult } from './run-folder.js';
+import { EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, RESULT_FILE } from './run-folder.js';
 
 /** These findings cannot be derived from the other files. */
-const OBSERVED: readonly Finding['type'][] = ['replicas differ', 'no recovery', 'node lost'];
+const OBSERVED: readonly string[] = ['replicas differ', 'no recovery', 'node lost'];
+
+const RUN_AGAIN = 'Run the torture again.';
+
+const period = { fromMs: v.number(), untilMs: v.number() };
+const RESULT = fields({
+  engine: v.picklist(ENGINE_NAMES),
+  nodes: v.array(v.string()),
+  seed: v.number(),
+  startedAt: v.number(),
+  incomplete: v.nullable(v.string()),
+  healedMs: v.nullable(v.number()),
+  endedMs: v.nullable(v.number()),
+  leaders: v.array(v.object({ leader: v.string(), term: v.number(), ...period })),
+  findings: v.array(v.looseObject({ type: v.string() })),
+});
+const FAULT = fields({ text: v.string(), nodes: v.array(v.string()), ...period });
+/** Only what all types of event have is checked. */
+const EVENT = v.pipe(
+  v.looseObject({ type: v.string(), time: v.number(), node: v.string() }),
+  v.transform((event) => event as ClusterEvent),
+);
 
 /** Throws a usage error if `path` is not the folder of a run. */
 export async function readRun(path: string): Promise<RecordedRun> {
-  const result = await readResult(path);
-  checkFormat('run', join(path, RESULT_FILE), result, 'usage');
+  const result = readResult(path);
   const { engine, incomplete, nodes, seed, startedAt } = result;
   const [history, faults, events] = await Promise.all([
     readHistory(join(path, HISTORY_FILE)),
-    listOf<FaultPeriod>(valuesIn(join(path, FAULTS_FILE))),
-    listOf<ClusterEvent>(valuesIn(join(path, EVENTS_FILE))),
+    listOf(FAULT, join(path, FAULTS_FILE)),
+    listOf(EVENT, join(path, EVENTS_FILE)),
   ]);
   const endedMs = result.endedMs ?? history.endedMs;
   return {
@@ -38,13 +67,13 @@ export async function readRun(path: string): Promise<RecordedRun> {
   };
 }
 
-async function readResult(path: string): Promise<SavedResult> {
-  try {
-    return JSON.parse(await readFile(join(path, RESULT_FILE), 'utf8'));
-  } catch (error) {
-    if (systemErrorCode(error) === null && !(error instanceof SyntaxError)) throw error;
-    throw notARun(path);
-  }
+function readResult(path: string): v.InferOutput<typeof RESULT> {
+  const file = join(path, RESULT_FILE);
+  if (!existsSync(file)) throw notARun(path);
+  const source = { name: file, code: 'NOT_A_RUN', hint: RUN_AGAIN };
+  const parsed = parseJson(readUserFile(file, source.code), source);
+  checkFormat('run', file, parsed, 'usage');
+  return checkShape(RESULT, parsed, source);
 }
 
 export function notARun(path: string): UserError {
@@ -83,13 +112,11 @@ async function readHistory(file: string): Promise<History> {
     open.delete(id);
     operations.push({ ...operation, endedMs, outcome, response: readResponse(event.response) });
   };
-  let lines = 0;
-  for await (const value of valuesIn(file)) {
-    lines += 1;
+  for await (const { value, line } of valuesIn(file)) {
     try {
       readEvent(value);
     } catch (error) {
-      throw error instanceof HistoryError ? damaged(file, lines) : error;
+      throw error instanceof HistoryError ? damaged(file, line) : error;
     }
   }
   const unanswered = [...open.values()].map(
@@ -99,40 +126,51 @@ async function readHistory(file: string): Promise<History> {
 }
 
 /** The lines of a file. A killed program may have left only a part of the last one, which is ignored. */
-async function* valuesIn(file: string): AsyncIterable<unknown> {
-  let lines = 0;
-  let isDamaged = false;
-  for await (const line of linesOf(file)) {
-    if (isDamaged) throw damaged(file, lines);
-    lines += 1;
-    const value = parsed(line);
-    if (value === undefined) isDamaged = true;
-    else yield value;
+async function* valuesIn(file: string): AsyncIterable<{ readonly value: unknown; readonly line: number }> {
+  const source = {
+    name: file,
+    lineBytesMax: REQUEST_BYTES_MAX,
+    code: 'DAMAGED_RUN',
+    item: 'event',
+    hint: RUN_AGAIN,
+  };
+  let line = 0;
+  let damage: Error | null = null;
+  try {
+    for await (const { lines } of splitLines(createReadStream(file), source)) {
+      for (const bytes of lines) {
+        line += 1;
+        if (bytes.trim() === '') continue;
+        if (damage !== null) throw damage;
+        const value = parsed(bytes, source);
+        if (value === undefined) damage = damaged(file, line);
+        else yield { value, line };
+      }
+    }
+  } catch (error) {
+    throw readFailure(error, file, source.code, RUN_AGAIN);
   }
 }
 
-function parsed(line: string): unknown {
+function parsed(bytes: string, source: JsonSource): unknown {
   try {
-    return JSON.parse(line);
+    return parseJson(toText(bytes) ?? '', source);
   } catch {
     return undefined;
   }
 }
 
-/** The values must have been written as `Value`. */
-async function listOf<Value>(values: AsyncIterable<unknown>): Promise<readonly Value[]> {
+async function listOf<Value>(
+  schema: v.GenericSchema<unknown, Value>,
+  file: string,
+): Promise<readonly Value[]> {
   const list: Value[] = [];
-  for await (const value of values) list.push(value as Value);
-  return list;
-}
-
-async function* linesOf(file: string): AsyncIterable<string> {
-  try {
-    const handle = await open(file);
-    yield* handle.readLines();
-  } catch (error) {
-    throw readFailure(error, file, 'DAMAGED_RUN', 'Run the torture again.');
+  for await (const { value, line } of valuesIn(file)) {
+    list.push(
+      checkShape(schema, value, { name: `Line ${line} of ${file}`, code: 'DAMAGED_RUN', hint: RUN_AGAIN }),
+    );
   }
+  return list;
 }
 
 function damaged(file: string, line: number): Error {

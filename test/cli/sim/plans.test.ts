@@ -1,11 +1,12 @@
 /** Selecting a plan by flags, seeds and files. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Parser } from '@oclif/core';
+import * as v from 'valibot';
 import { afterAll, describe, expect, it } from 'vitest';
 import { listBugs } from '../../../src/cli/sim/bugs-text.js';
-import { isPlan } from '../../../src/cli/sim/is-plan.js';
 import { readPlanFile, writePlanFile } from '../../../src/cli/sim/plan-file.js';
 import {
   flagWords,
@@ -15,6 +16,7 @@ import {
   planFlags,
   planOf,
 } from '../../../src/cli/sim/plan-flags.js';
+import { planSchema } from '../../../src/cli/sim/plan-schema.js';
 import { chooseSeeds, seedFlags } from '../../../src/cli/sim/seeds.js';
 import { drawPlan } from '../../../src/sim/draw-plan.js';
 import { checkWritable } from '../../../src/terminal/input/user-file.js';
@@ -84,7 +86,7 @@ describe('the flags of a plan', () => {
     [['--bug', 'votes-not-persisted'], 'UNKNOWN_BUG', /vote-not-persisted\? .*conclave sim bugs/],
     [['--bug', 'qqqqq'], 'UNKNOWN_BUG', /^List them: conclave sim bugs$/],
     [['--jobs', '0'], 'BAD_NUMBER', /^$/],
-    [['--runs', '1e3'], 'BAD_NUMBER', /^$/],
+    [['--runs', '1.000'], 'BAD_NUMBER', /^$/],
     [['--seed', '-1'], 'BAD_NUMBER', /^$/],
   ])('%j are rejected', async (argv, code, hint) => {
     const error = await thrownBy(async () => parsePlanFlags(await typed(argv)));
@@ -116,7 +118,7 @@ describe('seeds', () => {
     }
   });
 
-  it.each(['-1', '1.5', 'abc', '', '9007199254740992', '1e3'])('%j is not a seed', async (text) => {
+  it.each(['-1', '1.5', 'abc', '', '9007199254740992', '1.000'])('%j is not a seed', async (text) => {
     expect(await thrownBy(() => parseSeed(text))).toMatchObject({ code: 'BAD_NUMBER', kind: 'usage' });
   });
 
@@ -140,7 +142,8 @@ describe('a plan file', () => {
     }
     for (let seed = 0; seed < 100; seed += 1) {
       for (const engine of ['raft', 'paxos'] as const) {
-        expect(isPlan(drawPlan(seed, { engine })), `seed ${seed}`).toBe(true);
+        const plan = drawPlan(seed, { engine });
+        expect(v.parse(planSchema, plan), `seed ${seed}`).toEqual(plan);
       }
     }
   });
