@@ -189,7 +189,8 @@ test('a damaged settings file is reported and can be reset', async () => {
   expect(await conclave.failure('up')).toMatchObject({ exit: 1, code: 'DAMAGED_FILE' });
   expect((await conclave.run(['doctor'])).code).toBe(1);
   await conclave.output('doctor', '--fix');
-  expect(existsSync(conclave.home.settingsFile)).toBe(false);
+  expect(await conclave.output('config', 'get', 'nodes')).toBe('3\n');
+  expect(existsSync(`${conclave.home.settingsFile}.damaged-1`)).toBe(true);
 });
 
 /** Root can write anywhere, so the test runs as another user. */

@@ -12,7 +12,7 @@ import { isThere, listFolder } from '../registry/presence.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
 import { recordFromNodes } from '../registry/restore-record.js';
 import { readSettings } from '../settings/settings.js';
-import { resetAllSettings } from '../settings/settings-file.js';
+import { repairSettings, settingsAside } from '../settings/settings-file.js';
 import { type Problem, problemOfError, readableRecords, underLock } from './findings.js';
 
 export function findStaleLocks(home: Home): readonly Problem[] {
@@ -38,8 +38,8 @@ export function findDamage(home: Home): readonly Problem[] {
     null,
     () => readSettings(home),
     () => ({
-      remedy: 'reset all settings to their defaults',
-      repair: async () => resetAllSettings(home),
+      remedy: `keep the valid settings, and save the original as ${settingsAside(home)}`,
+      repair: () => repairSettings(home),
     }),
   );
   const clusters = listClusterNames(home).map((cluster) =>

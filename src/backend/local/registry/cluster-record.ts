@@ -3,11 +3,14 @@
  * since every command pays for that; `registry.ts` writes it.
  */
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import type { MemberAddress as Address, EtcdAccess } from '../../../node/configuration.js';
 import { type EngineName, isEngineName } from '../../../report/engines.js';
 import { closest } from '../../../terminal/input/did-you-mean.js';
 import { checkFormat } from '../../../terminal/input/file-format.js';
+import { parseJson } from '../../../terminal/input/json-file.js';
+import { readBounded } from '../../../terminal/input/read-failure.js';
+import { decodeText } from '../../../terminal/input/text-encoding.js';
 import { explainReadError, systemErrorCode, UserError } from '../../../terminal/user-error.js';
 import { FORMATS } from '../../../versions/formats.js';
 import type { UnfinishedMove } from '../../backend.js';
@@ -182,27 +185,18 @@ export function listClusterNames(home: Home): readonly string[] {
 
 /** Null if the file does not exist. Throws a `UserError` if it is not JSON. */
 export function readJsonFile(file: string): unknown {
-  const text = readText(file);
-  if (text === null) return null;
+  const source = { name: file, code: 'DAMAGED_FILE', hint: RESTORE };
   try {
-    return JSON.parse(text);
-  } catch {
-    throw new UserError('DAMAGED_FILE', `${file} is damaged: it is not JSON.`, RESTORE);
+    return parseJson(decodeText(readBounded(file, source.code), file), source);
+  } catch (error) {
+    if (systemErrorCode(error) === 'ENOENT') return null;
+    if (!(error instanceof UserError)) throw explainReadError(error, file);
+    throw new UserError(source.code, `${file} is damaged: ${error.message.replace(file, 'it')}`, RESTORE);
   }
 }
 
 export function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function readText(file: string): string | null {
-  try {
-    // Unlike Node's own decoding, this drops a byte-order mark that an editor may have added.
-    return new TextDecoder().decode(readFileSync(file));
-  } catch (error) {
-    if (systemErrorCode(error) === 'ENOENT') return null;
-    throw explainReadError(error, file);
-  }
 }
 
 /** Whether all required fields exist and have the right type. */

@@ -2,16 +2,21 @@
 
 import { resolve } from 'node:path';
 import { CONSISTENCIES, ENGINE_NAMES } from '../../../report/engines.js';
-import { parseChoice, suggest } from '../../../terminal/input/did-you-mean.js';
+import { findChoice, meantField, parseChoice, suggest } from '../../../terminal/input/did-you-mean.js';
 import { parseDuration, parseWhole } from '../../../terminal/input/duration.js';
 import { checkFormat } from '../../../terminal/input/file-format.js';
 import { readFrom } from '../../../terminal/input/wrong-value.js';
 import { alternatives } from '../../../terminal/text/count.js';
-import { usageError } from '../../../terminal/user-error.js';
+import { UserError, usageError } from '../../../terminal/user-error.js';
 import { checkClusterName, NODES_MAX } from '../../clusters.js';
 import { SETTING_NAMES, type SettingName, type SettingValues, TEMPOS } from '../../settings.js';
 import { isObject, readJsonFile } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+
+export type StoredSettings = Readonly<Record<string, unknown>>;
+
+const FIELDS_MAX = 1000;
+const REPAIR = 'Correct it, or run: conclave doctor --fix';
 
 interface SettingDefinition<Value> {
   readonly description: string;
@@ -27,8 +32,8 @@ export const SETTINGS: { readonly [Name in SettingName]: SettingDefinition<Setti
     description: 'the cluster that commands use',
     builtIn: 'default',
     parse: (text) => {
-      checkClusterName(text);
-      return text;
+      checkClusterName(text.trim());
+      return text.trim();
     },
   },
   timeout: {
@@ -95,29 +100,61 @@ function settingSource(name: SettingName): string {
 export function readSettings(home: Home): Partial<SettingValues> {
   const stored = readStored(home);
   return Object.fromEntries(
-    SETTING_NAMES.flatMap((name) => {
-      const value = stored[name];
-      return value === undefined ? [] : [[name, parseSetting(name, String(value))]];
+    Object.entries(stored).flatMap(([field, value]) => {
+      const name = settingMeant(field, stored);
+      if (name === undefined) return [];
+      if (name === field) return [[name, parseStored(name, value)]];
+      const message = `${home.settingsFile}: "${field}" looks like a misspelling of "${name}".`;
+      throw usageError('UNKNOWN_SETTING', message, REPAIR);
     }),
   );
 }
 
-/**
- * The stored values without validation, so that an invalid one can be replaced. Throws like `readSettings`
- * for a bad file.
- */
-export function readStored(home: Home): Readonly<Partial<Record<SettingName, unknown>>> {
-  const parsed = readJsonFile(home.settingsFile);
-  if (parsed === null) return {};
+/** The valid values among `stored`, with misspelt names corrected. */
+export function validSettings(stored: StoredSettings): StoredSettings {
+  return Object.fromEntries(
+    Object.entries(stored).flatMap(([field, value]) => {
+      const name = settingMeant(field, stored);
+      return name !== undefined && isValid(name, value) ? [[name, parseStored(name, value)]] : [];
+    }),
+  );
+}
+
+/** A similar name counts only with a value that fits, so a field such as "notes" is ignored. */
+function settingMeant(field: string, stored: StoredSettings): SettingName | undefined {
+  const meant = meantField(field, stored, SETTING_NAMES);
+  return SETTING_NAMES.find((name) => name === field || (name === meant && isValid(name, stored[field])));
+}
+
+function parseStored(name: SettingName, value: unknown): SettingValues[SettingName] {
+  if (typeof value !== 'object') return parseSetting(name, String(value));
+  throw usageError('BAD_SETTING', `${settingSource(name)}: expected text or a number.`, REPAIR);
+}
+
+function isValid(name: SettingName, value: unknown): boolean {
+  try {
+    parseStored(name, value);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** The fields without validation, so that an invalid one can be replaced. Throws like `readSettings` for a bad file. */
+export function readStored(home: Home): StoredSettings {
+  const parsed = readJsonFile(home.settingsFile) ?? {};
   checkFormat('settings', home.settingsFile, parsed);
-  const fields = isObject(parsed) ? parsed : {};
-  const known = SETTING_NAMES.filter((name) => fields[name] !== undefined);
-  return Object.fromEntries(known.map((name) => [name, fields[name]]));
+  if (isObject(parsed) && Object.keys(parsed).length <= FIELDS_MAX) return parsed;
+  throw new UserError(
+    'DAMAGED_FILE',
+    `${home.settingsFile} is damaged: it is not an object with settings.`,
+    REPAIR,
+  );
 }
 
 /** Throws for an unknown setting, and lists the known ones. */
 export function checkSettingName(name: string): SettingName {
-  const known = SETTING_NAMES.find((setting) => setting === name);
+  const known = findChoice(name, SETTING_NAMES);
   if (known !== undefined) return known;
   throw usageError('UNKNOWN_SETTING', `There is no setting "${name}".`, suggest(name, SETTING_NAMES));
 }
