@@ -3,7 +3,10 @@ import { COMMAND_GROUPS, EXAMPLES } from '../../src/cli/command-groups.js';
 import { formatRootHelp } from '../../src/cli/root-help.js';
 import { configInProcess } from './commands-in-process.js';
 
-const { commands, topics } = await configInProcess();
+const config = await configInProcess();
+// The visible command of this topic belongs to a plugin, which is not loaded here.
+const commands = config.commands.filter(({ id }) => !id.startsWith('autocomplete'));
+const topics = config.topics.filter(({ name }) => name !== 'autocomplete');
 const ids = commands.map(({ id }) => id);
 const listed = [
   ...commands.map(({ id, summary = '' }) => ({ id, summary })),

@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import { parsePassword } from '../../terminal/input/password-file.js';
 import { readInput } from '../../terminal/input/standard-input.js';
+import { shellWord } from '../../terminal/text/shell-word.js';
 import type { CommandContext } from '../command-context.js';
 
 /** `-` is standard input. Throws a usage error if it contains no password. */
@@ -23,5 +24,5 @@ export function warnOfReaders(file: string | undefined): string {
   if (file === undefined || file === '-') return '';
   const mode = statSync(file, { throwIfNoEntry: false })?.mode ?? 0;
   if ((mode & ACCESS_OF_OTHERS) === 0) return '';
-  return `Warning: other users can read the password in ${file}. Run: chmod 600 ${file}\n`;
+  return `Warning: other users can read the password in ${file}. Run: chmod 600 ${shellWord(file)}\n`;
 }

@@ -19,6 +19,10 @@ export function exportText(variables: Readonly<Record<string, string>>, shell: S
 const EXPORTS: Readonly<Record<Shell, (name: string, value: string) => string>> = {
   sh: (name, value) => `export ${name}='${value.replaceAll("'", "'\\''")}'`,
   fish: (name, value) => `set -gx ${name} '${value.replaceAll(/[\\']/g, '\\$&')}'`,
-  // PowerShell takes typographic quotes for straight ones.
-  powershell: (name, value) => `$env:${name} = '${value.replaceAll(/['\u2018-\u201B]/g, '$&$&')}'`,
+  powershell: (name, value) => `$env:${name} = ${powerShellWord(value)}`,
 };
+
+/** PowerShell takes typographic quotes for straight ones. */
+export function powerShellWord(text: string): string {
+  return `'${text.replaceAll(/['\u2018-\u201B]/g, '$&$&')}'`;
+}

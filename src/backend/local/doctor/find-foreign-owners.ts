@@ -4,6 +4,7 @@
  */
 import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
+import { shellWord } from '../../../terminal/text/shell-word.js';
 import { clusterOption } from '../../clusters.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { listClusterNames } from '../registry/cluster-record.js';
@@ -56,7 +57,7 @@ function describe(
     cluster,
     message: `"${cluster}" has processes or files that do not belong to the owner of ${home.folder}: ${things.join(', ')}.`,
     remedy: null,
-    command: `${stop}sudo chown -R ${uid}:${gid} ${home.folder}`,
+    command: `${stop}sudo chown -R ${uid}:${gid} ${shellWord(home.folder)}`,
   };
 }
 

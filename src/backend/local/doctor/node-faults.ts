@@ -4,6 +4,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { REMOVED_CODE } from '../../../node/configuration.js';
+import { shellWord } from '../../../terminal/text/shell-word.js';
 import { systemErrorCode, UserError } from '../../../terminal/user-error.js';
 import { damageRemedy, hasToStayDown, repairOf } from '../../../wal/damage-remedy.js';
 import { DamagedLogError, DiskFailureError, LostWritesError } from '../../../wal/errors.js';
@@ -158,5 +159,5 @@ function rebuildCommand({ record, id, running }: MemberNode): string | undefined
 function allowCommand({ home, record, id }: DownNode): string | undefined {
   const folder = record.ephemeral ? nodeDataFolder(home, record, id) : home.nodeFolder(record.name, id);
   const isOwn = statSync(folder, { throwIfNoEntry: false })?.uid === process.getuid?.();
-  return isOwn ? `chmod -R u+rwX ${folder}` : undefined;
+  return isOwn ? `chmod -R u+rwX ${shellWord(folder)}` : undefined;
 }

@@ -1,0 +1,33 @@
+/** `conclave autocomplete script`. It replaces the command of oclif's plugin, which does not quote its paths. */
+import { join } from 'node:path';
+import { string } from '@oclif/core/args';
+import { BaseCommand } from '../../src/cli/base-command.js';
+import { powerShellWord } from '../../src/cli/env/shell-text.js';
+import { parseChoice } from '../../src/terminal/input/did-you-mean.js';
+import { shellWord } from '../../src/terminal/text/shell-word.js';
+
+export default class AutocompleteScript extends BaseCommand {
+  static override hidden = true;
+  static override needsProcess = true;
+  static override summary = 'Print the line that loads completion into a shell.';
+  static override examples = ['<%= config.bin %> autocomplete script bash >> ~/.bashrc'];
+
+  static override args = {
+    shell: string({ ignoreStdin: true, description: 'bash, zsh or powershell (default: your shell).' }),
+  };
+
+  async run(): Promise<unknown> {
+    const { args } = await this.parse(AutocompleteScript);
+    const shell = parseChoice(args.shell ?? this.config.shell, ['bash', 'zsh', 'powershell']);
+    const folder = join(this.config.cacheDir, 'autocomplete', 'functions', shell);
+    // The plugin's instructions name this variable.
+    const path = `CONCLAVE_AC_${shell.toUpperCase()}_SETUP_PATH`;
+    const script = {
+      bash: `${path}=${shellWord(join(folder, 'conclave.bash'))} && test -f "$${path}" && source "$${path}";`,
+      zsh: `${path}=${shellWord(folder)} && fpath=("$${path}" $fpath) && autoload -Uz compinit && compinit;`,
+      powershell: `. ${powerShellWord(join(folder, 'conclave.ps1'))}`,
+    }[shell];
+    this.print(`\n${script} # conclave autocomplete setup\n`);
+    return { script };
+  }
+}
