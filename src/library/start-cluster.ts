@@ -3,6 +3,7 @@ import { NODES_MAX } from '../backend/clusters.js';
 import { withEphemeralCluster } from '../backend/local/ephemeral-cluster.js';
 import { temporaryHome } from '../backend/local/registry/temporary-home.js';
 import { ENGINE_NAMES, type EngineName } from '../report/engines.js';
+import { WAIT_MS_MAX } from '../terminal/input/duration.js';
 import { alternatives } from '../terminal/text/count.js';
 import { usageError } from '../terminal/user-error.js';
 import { userErrorOf } from './errors.js';
@@ -25,7 +26,9 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<TestClu
           end();
           return removed;
         };
-        resolve(new LocalTestCluster(backend, home.folder, { timeoutMs }, stop));
+        resolve(
+          new LocalTestCluster(backend, home.folder, { timeoutMs: Math.min(timeoutMs, WAIT_MS_MAX) }, stop),
+        );
       });
     });
     removed.catch((error) => reject(userErrorOf(error)));

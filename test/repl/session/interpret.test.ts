@@ -107,3 +107,33 @@ describe('within a transaction', () => {
     expect(() => read('put a 1', true)).toThrow(expect.objectContaining({ code: 'IN_TRANSACTION' }));
   });
 });
+
+describe('a lone # starts a comment only after a complete command and before more text', () => {
+  test.each([
+    ['del session   # log the user out', 'del session'],
+    ["DEL a\t# the user's key", 'DEL a'],
+    ['3 conclave incr n # "three', 'incr n'],
+    ['put k -5 # negative', 'put k -5'],
+    ['put k # # a mark', 'put k #'],
+    ['put k # --ttl 5s', 'put k # --ttl 5s'],
+    ['put k v --ttl # --json', 'put k v --ttl # --json'],
+    ['put k #', 'put k #'],
+    ['del a # ', 'del a #'],
+    ['del a #fff "#" b', 'del a #fff # b'],
+    ['put k "a # b" # c', 'put k a # b'],
+    ['SET k # NX', 'SET k # NX'],
+    ['SET k v NX # once', 'SET k v NX'],
+    ['SET k v IFEQ # GET', 'SET k v IFEQ # GET'],
+    ['MSET a 1 b # c 3 # pairs', 'MSET a 1 b # c 3'],
+    ['CLIENT SETNAME # # name', 'CLIENT SETNAME #'],
+    ['.mode json # for jq', '.mode json'],
+  ])('%s', (line, words) => {
+    expect(parseLine(line, verbs).words.join(' ')).toBe(words);
+  });
+});
+
+test('refuses a huge word and a line of too many words', () => {
+  const { words } = parseLine('x'.repeat(5e6), verbs);
+  expect(() => interpret(words, verbs, false)).toThrow(/^There is no command "x{80}…"\.$/);
+  expect(() => parseLine('a '.repeat(1e6), verbs)).toThrow(/more than 262144 words/);
+});
