@@ -87,6 +87,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', () => {
   it.each(OWN_ENGINE_NAMES)(`from ${FIRST} restarts all nodes together under %s`, async (engine) => {
     const { conclave } = await oldCluster(FIRST, '--engine', engine);
     await expectAdvice(conclave);
+    const backup = await conclave.failure('backup', join(conclave.home.folder, 'backup'));
+    expect(backup.hint).toContain('conclave upgrade');
     await conclave.output('node', 'kill', 'n3');
     const pids = conclave.pids();
     for (const command of [

@@ -1,6 +1,8 @@
 /** Reads and writes the keys of a cluster over the Redis protocol. Keys and values are binary strings. */
+
 import { ClusterClient, type ClusterClientOptions } from '../../../client/cluster-client.js';
 import type { EngineTraits } from '../../../report/engines.js';
+import { describedCommand } from '../../../resp/catalog/catalog.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../resp/reply.js';
 import { UserError } from '../../../terminal/user-error.js';
 import type { CallManner, CallWatcher, Keys, PutOptions, ReadKey } from '../../keys.js';
@@ -83,7 +85,7 @@ export class ClusterKeys implements Keys {
 
   async send(command: readonly BinaryString[], manner?: CallManner): Promise<Reply> {
     const reply = await this.client.call(command, manner);
-    if (reply instanceof ErrorReply) throw refusedBy(reply);
+    if (reply instanceof ErrorReply) throw refusedBy(reply, command[0] ?? '');
     return reply;
   }
 
@@ -108,9 +110,11 @@ function escapeGlob(prefix: BinaryString): BinaryString {
 }
 
 /** An error reply of the cluster as a `UserError`, with the first word of the reply as its code. */
-function refusedBy({ code, detail }: ErrorReply): UserError {
+function refusedBy({ code, detail }: ErrorReply, name: string): UserError {
+  const isTooNew = detail.startsWith('unknown command') && describedCommand(name) !== undefined;
   return new UserError(
     code === null || code === 'ERR' ? 'REFUSED' : code,
     `The cluster rejected the command: ${detail}`,
+    isTooNew ? 'Its nodes run an earlier version of conclave. See: conclave upgrade --help' : null,
   );
 }
