@@ -4,7 +4,7 @@ import { boolean, custom } from '@oclif/core/flags';
 import { faultWordsOf } from '../src/backend/faults/fault-words.js';
 import { readFault } from '../src/backend/faults/plan-fault.js';
 import { BaseCommand } from '../src/cli/base-command.js';
-import { nodesFlag } from '../src/cli/clusters/creation-flags.js';
+import { maxMemoryFlag, nodesFlag } from '../src/cli/clusters/creation-flags.js';
 import { engineFlag } from '../src/cli/clusters/engine-flag.js';
 import { commandArgument, reading } from '../src/cli/flags/value-flags.js';
 import { chaosFlags, schedulesOf } from '../src/cli/run/chaos-flags.js';
@@ -47,6 +47,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
 
   static override flags = {
     nodes: nodesFlag,
+    'max-memory': maxMemoryFlag,
     engine: engineFlag(
       'Consensus engine: raft has a leader and one log; paxos decides each key separately; etcd runs an etcd cluster behind the nodes.',
     ),
@@ -76,7 +77,14 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       context,
       command: args.command,
       stdio,
-      cluster: { nodes, engine, endpoint: flags.endpoint ?? schedules !== null, tempo: 'normal', wait: true },
+      cluster: {
+        nodes,
+        engine,
+        endpoint: flags.endpoint ?? schedules !== null,
+        dataBytesMax: flags['max-memory'],
+        tempo: 'normal',
+        wait: true,
+      },
       faults: flags.fault ?? [],
       timeoutMs: this.timeoutMs(flags),
     };

@@ -8,6 +8,7 @@ import { sentence, UserError } from '../terminal/user-error.js';
  * - `NO_QUORUM`: the nodes that answer have no leader, or it has no majority.
  * - `UNKNOWN_OUTCOME`: the command was sent but not answered; it may take effect, even later.
  * - `OVERLOADED`: the cluster has too much to do; try again later.
+ * - `OUT_OF_MEMORY`: the data has reached its limit on memory.
  * - `WRONG_PASSWORD`: the password is missing or wrong.
  * - `NOT_SUPPORTED`: this engine does not offer the command.
  * - `TOO_LARGE`: the request exceeds the limit of every node and was not sent.
@@ -19,6 +20,7 @@ export type ClientErrorCode =
   | 'NO_QUORUM'
   | 'UNKNOWN_OUTCOME'
   | 'OVERLOADED'
+  | 'OUT_OF_MEMORY'
   | 'WRONG_PASSWORD'
   | 'NOT_SUPPORTED'
   | 'TOO_LARGE'

@@ -41,6 +41,8 @@ export interface UpRequest {
   readonly heartbeatMs?: number | undefined;
   readonly electionTimeoutMs?: number | undefined;
   readonly tempo?: Tempo | undefined;
+  /** The memory that the data of each node may take; undefined: a share of the machine's. */
+  readonly dataBytesMax?: number | undefined;
   readonly password?: string | undefined;
   /** The path of the etcd program, for the engine `etcd`; undefined: the one on the path. */
   readonly etcdProgram?: string | undefined;
@@ -114,6 +116,7 @@ export type FindingKind =
   | 'newer data'
   | 'leftover data'
   | 'crashed node'
+  | 'out of memory'
   | 'paused node'
   | 'silent node'
   | 'slow node'
@@ -149,7 +152,7 @@ export interface Finding {
   readonly isOver?: true;
 }
 
-export interface EphemeralRequest {
+export interface EphemeralRequest extends Pick<UpRequest, 'dataBytesMax'> {
   readonly endpoint?: boolean | undefined;
   readonly engine: EngineName;
   readonly nodes: number;

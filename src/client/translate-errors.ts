@@ -11,6 +11,7 @@ const MEANINGS: Readonly<Partial<Record<ErrorCode, Meaning>>> = {
   CLUSTERDOWN: ['NO_QUORUM', 'see `conclave status`, and start nodes until a majority is running'],
   UNKNOWNOUTCOME: ['UNKNOWN_OUTCOME', 'read the key to check whether the write was applied before you retry'],
   TRYAGAIN: ['OVERLOADED', 'nothing was done: try again in a moment'],
+  OOM: ['OUT_OF_MEMORY', 'delete keys, or raise --max-memory; "conclave doctor" shows how'],
   NOTSUPPORTED: ['NOT_SUPPORTED', 'list the available commands with `conclave exec -- COMMAND LIST`'],
   NOAUTH: ['WRONG_PASSWORD', 'provide the cluster password'],
   WRONGPASS: ['WRONG_PASSWORD', 'check the cluster password'],

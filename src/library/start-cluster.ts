@@ -2,6 +2,7 @@
 import { NODES_MAX } from '../backend/clusters.js';
 import { withEphemeralCluster } from '../backend/local/ephemeral-cluster.js';
 import { temporaryHome } from '../backend/local/registry/temporary-home.js';
+import { parseMemoryLimit } from '../backend/memory-limit.js';
 import { ENGINE_NAMES, type EngineName } from '../report/engines.js';
 import { WAIT_MS_MAX } from '../terminal/input/duration.js';
 import { alternatives } from '../terminal/text/count.js';
@@ -17,9 +18,11 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<TestClu
   const { endpoint, engine = 'raft', nodes = 3, timeoutMs = TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
     checkOptions(nodes, engine);
+    const dataBytesMax =
+      options.maxMemory === undefined ? undefined : parseMemoryLimit(String(options.maxMemory));
     const home = temporaryHome();
     const removed = withEphemeralCluster(home, 'default', async (start) => {
-      const request = { endpoint, engine, nodes, tempo: 'normal', wait: true } as const;
+      const request = { endpoint, engine, nodes, dataBytesMax, tempo: 'normal', wait: true } as const;
       const backend = await start(request, new AbortController().signal);
       await new Promise<void>((end) => {
         const stop = (): Promise<void> => {

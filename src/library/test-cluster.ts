@@ -9,6 +9,8 @@ export interface ClusterOptions {
   readonly nodes?: number | undefined;
   /** `raft` (the default) has a leader; `paxos` decides each key separately. */
   readonly engine?: EngineName | undefined;
+  /** Memory for the data of each node, in bytes or such as `'64mb'`; by default a share of the machine's. */
+  readonly maxMemory?: number | string | undefined;
   /** How long each operation may take, in milliseconds; 10,000 by default. */
   readonly timeoutMs?: number | undefined;
 }

@@ -58,6 +58,8 @@ export interface NodeConfiguration {
   /** Clients must AUTH with it; null: no password, loopback only. */
   readonly password: string | null;
   readonly limits: NodeLimits;
+  /** The memory that the data of each node may take; undefined: a share of the machine's. */
+  readonly dataBytesMax?: number | undefined;
   /** Only for the engine `etcd`: how to reach the cluster that has the data. */
   readonly etcd?: EtcdAccess;
   /**

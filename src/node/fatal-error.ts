@@ -22,6 +22,7 @@ export type FatalCode =
   | 'BAD_CONFIGURATION'
   | 'DISK_FAILURE'
   | 'FILES_GONE'
+  | 'OUT_OF_MEMORY'
   | 'ETCD_NOT_FOUND'
   | 'ETCD_ENDED'
   | 'INTERNAL_ERROR';
@@ -53,6 +54,8 @@ export function asFatal(error: unknown): FatalError {
     return new FatalError('DATA_TOO_NEW', `${error.message} ${error.hint}`);
   if (isFileError(error)) return new FatalError('DISK_FAILURE', error.message);
   const message = error instanceof Error ? error.message : String(error);
+  if (/allocation failed|failed to allocate/i.test(message))
+    return new FatalError('OUT_OF_MEMORY', 'The node ran out of memory.', error);
   return new FatalError('INTERNAL_ERROR', `The node stopped because of a bug: ${message}`, error);
 }
 

@@ -14,6 +14,7 @@ import { nodeFileSystem } from '../wal/files/node-file-system.js';
 import { refuseNewerData } from '../wal/newer-data.js';
 import { type NodeConfiguration, SURVIVOR_FILE } from './configuration.js';
 import { etcdSettings } from './etcd-settings.js';
+import { memoryShare } from './memory-share.js';
 
 /** Fine enough to separate candidates, coarse enough to cost nothing. */
 const TICKS_PER_HEARTBEAT = 5;
@@ -68,6 +69,7 @@ export function raftSettings(configuration: NodeConfiguration): RaftReplicaSetti
     tickMs,
     requestTimeoutMs: limits.requestTimeoutMs,
     snapshotLogBytes: snapshotLogBytes(configuration),
+    dataBytesMax: configuration.dataBytesMax ?? memoryShare(configuration.members.length),
     raft: {
       electionTimeoutTicksMin,
       electionTimeoutTicksMax: 2 * electionTimeoutTicksMin,
@@ -109,6 +111,7 @@ export function paxosSettings(configuration: NodeConfiguration): PaxosReplicaSet
     tickMs: PAXOS_TICK_MS,
     requestTimeoutMs: limits.requestTimeoutMs,
     snapshotLogBytes: snapshotLogBytes(configuration),
+    dataBytesMax: configuration.dataBytesMax ?? memoryShare(configuration.members.length),
     paxos: {
       requestTicks: ticksOf(limits.requestTimeoutMs),
       resendTicks: ticksOf(RESEND_MS),

@@ -73,6 +73,7 @@ function readFields(fields: FieldReader): NodeConfiguration {
     electionTimeoutMs: fields.number('electionTimeoutMs', 1),
     messageDelayMs: fields.number('messageDelayMs', 0),
     password: fields.textOrNull('password'),
+    dataBytesMax: fields.has('dataBytesMax') ? fields.number('dataBytesMax', 1) : undefined,
     limits: readLimits(fields.object('limits')),
     ...(engine === 'etcd'
       ? {

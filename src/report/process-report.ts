@@ -2,7 +2,18 @@
  * The part of a node's status that every engine shares: its place in the cluster, its process and its peers.
  */
 import { LINK_CONDITIONS } from '../faults/faulty-link.js';
-import { type Described, flag, listOf, mapOf, number, oneOf, optionalList, orElse, text } from './fields.js';
+import {
+  type Described,
+  flag,
+  listOf,
+  mapOf,
+  number,
+  oneOf,
+  optionalList,
+  optionalNumber,
+  orElse,
+  text,
+} from './fields.js';
 
 const PEER_FIELDS = {
   id: text,
@@ -20,6 +31,9 @@ export const PROCESS_FIELDS = {
   pid: number,
   uptimeMs: number,
   rssBytes: number,
+  /** The memory that keys and values take, and its limit. Null for a gateway, and for a node of an older version. */
+  dataBytes: optionalNumber,
+  dataBytesMax: optionalNumber,
   /**
    * The longest time within the last minute that the node answered no one, because it was busy or suspended.
    * Null for a simulated node, and for a node of an older version.

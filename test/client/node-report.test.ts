@@ -60,6 +60,8 @@ it('parses every field with its type', async () => {
     pid: 4242,
     uptimeMs: 90_210,
     rssBytes: 61_000_000,
+    dataBytes: null,
+    dataBytesMax: null,
     longestPauseMs: 320,
     conclaveVersion: '0.1.0',
     clusterVersion: 1,

@@ -50,11 +50,11 @@ async function start(
   home: Home,
   name: string,
   firstPort: number,
-  { endpoint, engine, nodes, tempo, wait }: EphemeralRequest,
+  { tempo, ...shape }: EphemeralRequest,
   signal: AbortSignal,
 ): Promise<Backend> {
-  const defaults = { nodes, engine, tempo, firstPort };
-  const request = { name, nodes, engine, endpoint, ephemeral: true, defaults, wait, rollback: true };
+  const defaults = { nodes: shape.nodes, engine: shape.engine, tempo, firstPort };
+  const request = { ...shape, name, ephemeral: true, defaults, rollback: true };
   const options = { timeoutMs: START_MS_MAX, isPatient: true, signal };
   const { record } = await bringUp({ home, entryFile: nodeEntryFile() }, request, options);
   return new LocalBackend(home, record);

@@ -71,3 +71,25 @@ export function withEtcdProgram(record: ClusterRecord, { etcdProgram }: UpReques
     'Leave out --etcd-binary, or create another cluster: conclave up --engine etcd --cluster NAME',
   );
 }
+
+/** Nodes read their limit when they start. */
+export function withMemoryLimit(
+  record: ClusterRecord,
+  { dataBytesMax }: UpRequest,
+  allDown: boolean,
+): ClusterRecord {
+  if (dataBytesMax === undefined || dataBytesMax === record.dataBytesMax) return record;
+  if (!ENGINES[record.engine].hasOwnData) {
+    throw usageError(
+      'USAGE',
+      'A memory limit does not apply to etcd, which has a quota of its own.',
+      'Leave out --max-memory.',
+    );
+  }
+  if (allDown) return { ...record, dataBytesMax };
+  throw usageError(
+    'CLUSTER_DIFFERS',
+    `The cluster "${record.name}" is running with another memory limit.`,
+    `Stop its nodes first (conclave node stop all${clusterOption(record.name)}), then bring it up with the new limit.`,
+  );
+}

@@ -35,7 +35,7 @@ import { removeCluster, saveClusterRecord } from './registry/registry.js';
 import { awaitUsable, findEnded, type Judge } from './state/await-cluster.js';
 import { clusterStatus, observeNodes } from './state/status.js';
 import { describeProblem, groupTroubles } from './state/trouble.js';
-import { checkSameShape, withEtcdProgram, withTiming } from './up-request.js';
+import { checkSameShape, withEtcdProgram, withMemoryLimit, withTiming } from './up-request.js';
 
 const PORT_ATTEMPTS_MAX = 5;
 /** A few split votes in a row are bad luck; more are a fault. */
@@ -102,7 +102,7 @@ async function createCluster(
     password: request.password ?? (passwordFile === undefined ? undefined : readPasswordFile(passwordFile)),
     etcdProgram: ENGINES[engine].hasOwnData ? undefined : findEtcd(request.etcdProgram, process.env),
   };
-  const record = await planCluster(context.home, plan);
+  const record = withMemoryLimit(await planCluster(context.home, plan), request, true);
   const allIds = record.members.map((member) => member.id);
   try {
     const ready = await startNodes(context, record, allIds, request.wait, options, throwFirst);
@@ -128,7 +128,7 @@ async function restartCluster(
   const down = ids.filter((id) => (processes.get(id) ?? []).length === 0);
   const allDown = down.length === ids.length;
   const shaped = withEtcdProgram(withTiming(existing, request, allDown), request);
-  const record = withPassword(shaped, request.password, allDown);
+  const record = withPassword(withMemoryLimit(shaped, request, allDown), request.password, allDown);
   if (request.wait) await requireAble(home, record);
   if (down.length === 0) {
     const untouched = { record, launched: [], failed: [] };

@@ -3,6 +3,7 @@ import { boolean, custom, option } from '@oclif/core/flags';
 import type { UpRequest } from '../../backend/clusters.js';
 import { NODES_MAX, PORT_MAX, PORT_MIN, TIMING_MS_MAX } from '../../backend/clusters.js';
 import { isAddressList } from '../../backend/environment.js';
+import { parseMemoryLimit } from '../../backend/memory-limit.js';
 import { TEMPOS, type Tempo } from '../../backend/settings.js';
 import type { EngineName } from '../../report/engines.js';
 import { durationOf, parseWhole } from '../../terminal/input/duration.js';
@@ -24,6 +25,12 @@ export const nodesFlag = custom<number | undefined>({
   env: 'CONCLAVE_NODES',
   description: `Number of nodes in a new cluster, 1 to ${NODES_MAX} (default: 3).`,
   helpValue: 'COUNT',
+});
+
+export const maxMemoryFlag = custom<number>({ parse: reading(parseMemoryLimit) })({
+  description:
+    'Memory for the keys and values of each node, such as 512mb; beyond it, writes that add data are rejected (default: a share of the memory of this machine or container).',
+  helpValue: 'SIZE',
 });
 
 export const creationFlags = {
@@ -60,6 +67,7 @@ export const creationFlags = {
     description: 'Minimum election timeout in milliseconds; each timeout is random, up to twice this.',
     helpValue: 'MS',
   }),
+  'max-memory': maxMemoryFlag,
   'etcd-binary': fileFlag({
     description: 'The etcd program, for --engine etcd (default: the one on the path).',
     helpValue: 'FILE',
@@ -85,6 +93,7 @@ interface CreationFlags {
   readonly 'base-port'?: number | undefined;
   readonly heartbeat?: number | undefined;
   readonly 'election-timeout'?: number | undefined;
+  readonly 'max-memory'?: number | undefined;
   readonly tempo?: Tempo | undefined;
   readonly 'password-file'?: string | undefined;
   readonly 'etcd-binary'?: string | undefined;
@@ -106,6 +115,7 @@ export async function creationRequest(
     basePort: flags['base-port'],
     heartbeatMs: flags.heartbeat,
     electionTimeoutMs: flags['election-timeout'],
+    dataBytesMax: flags['max-memory'],
     tempo: given.tempo,
     etcdProgram: flags['etcd-binary'],
     password: passwordFile === undefined ? undefined : await readGivenPassword(passwordFile, context),

@@ -268,3 +268,10 @@ describe('commands of the node inside MULTI', () => {
     }
   });
 });
+
+it('discards a transaction for which there is no memory, in the words of Redis', async () => {
+  const host = await startHost();
+  host.engine.refusal = new ErrorReply('OOM full');
+  const replies = await (await host.connect()).ask('MULTI', 'SET k 1', 'EXEC');
+  expect(replies.at(-1)).toBe('-EXECABORT Transaction discarded because of: OOM full');
+});

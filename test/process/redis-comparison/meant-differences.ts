@@ -108,6 +108,11 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     conclave: /^[*%]\d+\r\n/,
   },
   {
+    line: /^CONFIG GET maxmemory maxmemory(-policy)?$/,
+    why: 'memory is limited by default',
+    conclave: /maxmemory\r\n\$\d+\r\n[1-9]\d+\r\n/,
+  },
+  {
     line: /^CONFIG GET (appendonly|proto-max-bulk-len)$/,
     why: 'the values are those of conclave: every write is synced, and a value may have up to 16 MiB',
     without: (answer) => answer.replace(/\$\d+\r\n(yes|no|\d+)\r\n/g, ''),

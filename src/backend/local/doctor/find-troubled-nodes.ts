@@ -22,6 +22,7 @@ import {
   troubleOf,
 } from '../state/trouble.js';
 import { type Examination, type Problem, readableRecords } from './findings.js';
+import { describeFullMemory } from './memory.js';
 
 const ANSWER_MS_MAX = 1000;
 
@@ -56,6 +57,7 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
             other.command ?? undefined,
           ),
         ),
+        ...describeFullMemory(record, nodes),
         ...describeQuorum(record, nodes, earlier),
       ];
     }),

@@ -18,6 +18,7 @@ import { isFalseLoss } from '../registry/first-release.js';
 import type { Home } from '../registry/home.js';
 import { lastFatalLine } from '../state/can-start.js';
 import { LOST_DATA_CODES } from '../state/intact-data.js';
+import { explainMemoryCrash } from './memory.js';
 
 const MEBIBYTE = 1024 * 1024;
 
@@ -122,6 +123,13 @@ function describeFailure(node: DownNode, failure: DiskFailureError): NodeFault {
 
 function lastFailure(node: DownNode): NodeFault | null {
   const { home, record, id } = node;
+  const message = explainMemoryCrash(home, record, id);
+  if (message !== null)
+    return {
+      kind: 'out of memory',
+      message,
+      command: `conclave node start ${id}${clusterOption(record.name)}`,
+    };
   const last = lastFatalLine(home, record, id);
   if (last === null) return null;
   if (last.fields.code === REMOVED_CODE) {

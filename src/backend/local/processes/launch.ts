@@ -6,6 +6,7 @@ import { UserError, withFileErrors } from '../../../terminal/user-error.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { builtFile } from './built-file.js';
+import { countMemoryKills } from './memory-kills.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 import { writeNodeConfiguration, writeNodeProcess } from './node-files.js';
 import { ownEnvironment } from './own-environment.js';
@@ -115,7 +116,7 @@ function launchNode(context: ClusterContext, record: ClusterRecord, id: string):
  */
 export function recordProcess(home: Home, cluster: string, id: string, identity: ProcessIdentity): void {
   try {
-    writeNodeProcess(home, cluster, id, identity);
+    writeNodeProcess(home, cluster, id, { ...identity, memoryKills: countMemoryKills() });
   } catch (error) {
     if (!(error instanceof UserError) || error.code !== 'DISK_FULL') throw error;
   }

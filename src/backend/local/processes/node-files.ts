@@ -37,6 +37,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     electionTimeoutMs: record.electionTimeoutMs,
     messageDelayMs: record.messageDelayMs ?? 0,
     password: record.password ?? null,
+    dataBytesMax: record.dataBytesMax,
     limits: nodeLimits(record.electionTimeoutMs),
     ...etcdPart(record, node),
   };
@@ -60,6 +61,8 @@ export function forgetEtcdData(home: Home, record: ClusterRecord, node: string):
 export interface RecordedProcess extends ProcessIdentity {
   /** It is being stopped on purpose, so its end is not a crash. */
   readonly isStopping?: boolean;
+  /** `countMemoryKills` when it started. */
+  readonly memoryKills?: number | undefined;
 }
 
 /**

@@ -55,6 +55,8 @@ export interface ClusterRecord {
   readonly electionTimeoutMs: number;
   /** Delays every message between nodes by this much. Missing: no delay. */
   readonly messageDelayMs?: number;
+  /** The memory that the data of each node may take; undefined: a share of the machine's. */
+  readonly dataBytesMax?: number | undefined;
   /** The password of clients; left out if they need none. */
   readonly password?: string;
   /** The program that each node runs beside itself; only under `etcd`. An absolute path. */
@@ -220,6 +222,7 @@ export function isRecord(value: unknown): value is ClusterRecord {
     (value.password === undefined || typeof value.password === 'string') &&
     (value.etcdProgram === undefined || typeof value.etcdProgram === 'string') &&
     (value.attached === undefined || isAttached(value.attached)) &&
+    (value.dataBytesMax === undefined || typeof value.dataBytesMax === 'number') &&
     (value.messageDelayMs === undefined || typeof value.messageDelayMs === 'number') &&
     value.members.every(isMember)
   );

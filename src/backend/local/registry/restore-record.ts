@@ -47,6 +47,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     heartbeatMs,
     electionTimeoutMs,
     messageDelayMs,
+    dataBytesMax: configuration.dataBytesMax,
     ...(isSameList(founders, members) ? {} : { founders }),
     ...(password === null ? {} : { password }),
     ...(typeof etcdProgram === 'string' ? { etcdProgram } : {}),

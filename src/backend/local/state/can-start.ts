@@ -23,9 +23,14 @@ export function canStart(home: Home, record: ClusterRecord, id: string): boolean
 
 /** The last line of a node's log if it is fatal: it says why the node exited. Null otherwise. */
 export function lastFatalLine(home: Home, record: ClusterRecord, id: string): LogLine | null {
-  const reader = new LogFileReader(home.nodeLogFile(record.name, id), null, LOG_BYTES_MAX);
-  const last = [...reader.next(), ...reader.rest()].at(-1);
+  const last = lastLines(home, record, id).at(-1);
   if (last?.level !== 'fatal' || isFalseLoss(home, record, id, last.message)) return null;
   // A taken port may be free again, and is checked separately.
   return last.fields.code === 'PORT_TAKEN' ? null : last;
+}
+
+/** The end of a node's log. */
+export function lastLines(home: Home, record: ClusterRecord, id: string): readonly LogLine[] {
+  const reader = new LogFileReader(home.nodeLogFile(record.name, id), null, LOG_BYTES_MAX);
+  return [...reader.next(), ...reader.rest()];
 }

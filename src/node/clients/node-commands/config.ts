@@ -33,7 +33,7 @@ export const configCommand: NodeBehaviour = {
 };
 
 function settings(client: Client): readonly (readonly [string, string])[] {
-  const { configuration, information } = client.server;
+  const { configuration, engine, information } = client.server;
   return [
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
@@ -45,7 +45,7 @@ function settings(client: Client): readonly (readonly [string, string])[] {
     ['latency-monitor-threshold', '0'],
     ['latency-tracking', 'no'],
     ['maxclients', String(configuration.limits.connectionsMax)],
-    ['maxmemory', '0'],
+    ['maxmemory', String(engine.memory?.dataBytesMax ?? 0)],
     ['maxmemory-policy', 'noeviction'],
     ['notify-keyspace-events', ''],
     ['port', String(information.address.clientPort)],
@@ -76,7 +76,12 @@ function set(client: Client, pairs: readonly BinaryString[]): Reply {
   const known = new Map(settings(client));
   const given = pairs.filter((_, at) => at % 2 === 0);
   const names = given.map((name) => name.toLowerCase());
-  const isChanged = (name: string, at: number): boolean => known.get(name) !== pairs[2 * at + 1];
+  // Programs reset the limit with 0, which holds as long as the user has chosen none.
+  const chosenLimit = String(client.server.configuration.dataBytesMax ?? 0);
+  const isChanged = (name: string, at: number): boolean => {
+    const value = pairs[2 * at + 1];
+    return value !== known.get(name) && !(name === 'maxmemory' && value === chosenLimit);
+  };
   for (const [at, name] of names.entries()) {
     const shown = given[at] ?? '';
     if (!known.has(name)) {

@@ -129,6 +129,7 @@ function clientFields({ server }: Client): readonly Field[] {
 function memoryFields({ server }: Client): readonly Field[] {
   const usage = process.memoryUsage();
   const used = usage.heapUsed + usage.arrayBuffers;
+  const { dataBytes = 0, dataBytesMax = 0 } = server.engine.memory ?? {};
   return [
     ['used_memory', used],
     ['used_memory_human', mebibytes(used)],
@@ -141,8 +142,9 @@ function memoryFields({ server }: Client): readonly Field[] {
     ['client_input_bytes_max', server.configuration.limits.inputBytesTotalMax],
     ['client_output_bytes', server.memory.outputBytes],
     ['client_output_bytes_max', server.configuration.limits.outputBytesTotalMax],
-    ['maxmemory', 0],
-    ['maxmemory_human', '0B'],
+    ['used_memory_dataset', dataBytes],
+    ['maxmemory', dataBytesMax],
+    ['maxmemory_human', dataBytesMax === 0 ? '0B' : mebibytes(dataBytesMax)],
     ['maxmemory_policy', 'noeviction'],
   ];
 }

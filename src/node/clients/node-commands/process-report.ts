@@ -11,6 +11,8 @@ export function processReport({ server }: Client): ProcessReport {
     pid: process.pid,
     uptimeMs: Math.floor(performance.now() - information.startedMs),
     rssBytes: process.memoryUsage.rss(),
+    dataBytes: server.engine.memory?.dataBytes ?? null,
+    dataBytesMax: server.engine.memory?.dataBytesMax ?? null,
     longestPauseMs: information.longestPauseMs(),
     host: address.host,
     port: address.clientPort,
