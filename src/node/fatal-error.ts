@@ -63,3 +63,15 @@ export function asFatal(error: unknown): FatalError {
 function isFileError(error: unknown): error is Error {
   return error instanceof Error && 'code' in error && 'path' in error && 'syscall' in error;
 }
+
+/** A node cannot resolve a port conflict itself: the user has to choose another port. */
+export async function openPort(port: number, listen: () => Promise<void>): Promise<void> {
+  try {
+    await listen();
+  } catch (error) {
+    const code = error instanceof Error && 'code' in error ? error.code : null;
+    if (code !== 'EADDRINUSE' && code !== 'EACCES') throw error;
+    const reason = code === 'EACCES' ? 'cannot be opened by this user' : 'is in use by another process';
+    throw new FatalError('PORT_TAKEN', `Port ${port} ${reason}.`);
+  }
+}

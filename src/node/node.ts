@@ -20,7 +20,7 @@ import { ETCD_FILE, FAULTS_FOLDER, type MemberAddress, type NodeConfiguration } 
 import { MemberNames } from './etcd-process/election-events.js';
 import { EtcdProcess } from './etcd-process/etcd-process.js';
 import { EventFeed } from './event-feed.js';
-import { FatalError } from './fatal-error.js';
+import { FatalError, openPort } from './fatal-error.js';
 import { ClientFaults } from './faults/client-faults.js';
 import { ClockFaults } from './faults/clock-faults.js';
 import { DiskFaults } from './faults/disk-faults.js';
@@ -338,16 +338,4 @@ function reachedMembers(engine: Engine): ProcessReport['peers'] | null {
 /** A clock that all nodes of this machine share. `performance.now()` starts with its process. */
 function machineMs(): number {
   return millisecondsOf(process.hrtime.bigint());
-}
-
-/** A node cannot resolve a port conflict itself: the user has to choose another port. */
-async function openPort(port: number, listen: () => Promise<void>): Promise<void> {
-  try {
-    await listen();
-  } catch (error) {
-    const code = error instanceof Error && 'code' in error ? error.code : null;
-    if (code !== 'EADDRINUSE' && code !== 'EACCES') throw error;
-    const reason = code === 'EACCES' ? 'cannot be opened by this user' : 'is in use by another process';
-    throw new FatalError('PORT_TAKEN', `Port ${port} ${reason}.`);
-  }
 }
