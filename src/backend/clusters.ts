@@ -126,6 +126,7 @@ export type FindingKind =
   | 'recovering node'
   | 'no quorum'
   | 'etcd alarm'
+  | 'gateway warning'
   | 'foreign owner'
   | 'lost data'
   | 'failed node'

@@ -79,6 +79,8 @@ export interface ClusterStatus {
   readonly paxos?: PaxosFigures | null;
   /** A majority of the nodes answers, is not recovering, and is not isolated. */
   readonly quorum: boolean;
+  /** Present if the gateway to an attached etcd has found something to fix, such as a wrong clock. */
+  readonly warnings?: readonly string[];
   /** The shortest time without a leader after which a node starts an election. */
   readonly electionTimeoutMs: number;
   /** Present if clients need a password. */

@@ -9,9 +9,10 @@ type WriteStatistics = Pick<EtcdStatus, 'calls' | 'commands' | 'conflicts'>;
 
 export function describeGateway(
   { access, configuration, id }: EtcdSettings,
-  { preferred, reports }: Members,
-  client: Pick<EtcdClient, 'endpoint' | 'isRejected'>,
+  { isConnecting, preferred, reports }: Members,
+  client: Pick<EtcdClient, 'endpoint' | 'endpoints' | 'isRejected'>,
   statistics: WriteStatistics,
+  skewMs: number,
 ): EtcdStatus {
   const leader = leaderAmong(reports);
   const isLeader = preferred?.reachable === true && preferred.name === leader;
@@ -32,12 +33,31 @@ export function describeGateway(
     prefix: access.prefix,
     endpoint: client.endpoint,
     rejected: client.isRejected,
+    connecting: isConnecting,
+    unrelated: client.endpoints.unrelated,
+    warnings: warningsOf(client, skewMs),
     dbSizeBytes: preferred?.dbSizeBytes ?? 0,
     version: preferred?.version ?? '',
     alarms: preferred?.alarms ?? [],
     ...statistics,
     etcdMembers: reports,
   };
+}
+
+function warningsOf(
+  { endpoints: { refusal, unrelated } }: Pick<EtcdClient, 'endpoints'>,
+  skewMs: number,
+): readonly string[] {
+  const warnings =
+    refusal?.type === 'refused' && refusal.reply.code === 'MISCONF'
+      ? [`The gateway refuses commands: ${refusal.reply.message}.`]
+      : unrelated.map((url) => `${url} belongs to a different etcd cluster, so the gateway does not use it.`);
+  if (skewMs === 0) return warnings;
+  const skew = `${Math.round(Math.abs(skewMs) / 1000)} s ${skewMs > 0 ? 'ahead of' : 'behind'}`;
+  return [
+    ...warnings,
+    `The clock of the gateway is about ${skew} that of etcd. Gateways whose clocks differ disagree on when a key expires, and may grant a lock twice. Synchronize the clocks, for example with NTP.`,
+  ];
 }
 
 /** As the members in the newest term know it: others may still follow a former leader. */

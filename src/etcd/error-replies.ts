@@ -9,6 +9,16 @@ export function noMajority(waitedMs: number): ErrorReply {
   );
 }
 
+export const REVISION_GONE = new ErrorReply(
+  'TRYAGAIN etcd compacted its history, or was restored, while the keys were being read. Run the command again; if this repeats, raise --auto-compaction-retention of etcd',
+);
+
+/** The error for a failed read; null if no member with a majority has answered. */
+export function replyTo(failure: CallFailure): ErrorReply | null {
+  if (failure.type === 'refused') return failure.reply;
+  return failure.type === 'notDone' && failure.reason === 'revision' ? REVISION_GONE : null;
+}
+
 /** `reason` is the text of etcd or gRPC. */
 export function outcomeUnknown(reason: string, waitedMs: number): ErrorReply {
   return new ErrorReply(

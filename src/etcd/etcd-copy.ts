@@ -9,98 +9,94 @@ import { beginRecord } from '../archive/record.js';
 import { OutputBuffer } from '../bytes/output-buffer.js';
 import type { KeyCopy } from '../replica/key-copy.js';
 import type { ErrorReply } from '../resp/reply.js';
-import { isDue } from '../store/keyspace/key-record.js';
-import { DATABASE_COUNT } from '../store/keyspace/keyspace.js';
-import { expiryOf } from './keys/expiry-leases.js';
-import type { KeyNames } from './keys/key-names.js';
-import type { RangeAnswer } from './protocol/messages.js';
-import type { RangePages } from './reads/range-pages.js';
+import type { ExpiryClock } from './keys/expiry-clock.js';
+import { heldKeyOf, type States } from './keys/held-key.js';
+import type { KeyNames, NameRange } from './keys/key-names.js';
+import type { ForeignLeases } from './reads/foreign-leases.js';
+import { piecesOf, type RangePages, resultOf } from './reads/range-pages.js';
 
-/** Read together. They may have more than a megabyte each. */
-const PIECE_KEYS = 100;
+const consistency = 'linearizable';
+
+export interface CopyParts {
+  readonly pages: RangePages;
+  readonly names: KeyNames;
+  readonly foreign: ForeignLeases;
+  readonly clock: ExpiryClock;
+}
+
+/** Keys that are still to be copied. */
+interface Part {
+  readonly database: number;
+  readonly range: NameRange;
+  /** Whether it is known to be short enough for one piece. */
+  readonly isPiece: boolean;
+}
 
 export class EtcdCopy implements KeyCopy {
-  private database = 0;
-  /** Where the next piece begins. */
-  private start: string;
-  /** Where the next pieces end. */
-  private ends: readonly string[] = [];
-
   private constructor(
-    private readonly pages: RangePages,
-    private readonly names: KeyNames,
+    private readonly parts: CopyParts,
     private readonly nowMs: number,
     private readonly revision: number,
+    private readonly left: Part[],
     readonly report: KeyCopy['report'],
-  ) {
-    this.start = names.rangeOf(0).key;
-  }
+  ) {}
 
-  /** Answers with the copy as of now. */
-  static open(
-    pages: RangePages,
-    names: KeyNames,
-    nowMs: number,
-    answer: (copy: KeyCopy | ErrorReply) => void,
-  ): void {
-    const options = { consistency: 'linearizable', keysOnly: true, limit: 1 } as const;
-    pages.read(names.everything, options, answer, ({ count, header }) => {
-      const report = { index: null, term: null, keyCount: count };
-      answer(new EtcdCopy(pages, names, nowMs, header?.revision ?? 0, report));
-      return false;
+  /** The copy as of now. */
+  static open(parts: CopyParts): Promise<KeyCopy | ErrorReply> {
+    const { clock, names, pages } = parts;
+    const options = { consistency, keysOnly: true, limit: 1 } as const;
+    return resultOf(async () => {
+      const nowMs = clock.nowMs();
+      const { revision } = await pages.read(names.rangeOf(0), options);
+      const firsts = await Promise.all(
+        names.databases.map((range) => pages.read(range, { ...options, revision })),
+      );
+      const left = firsts.flatMap(({ count }, database) =>
+        count === 0 ? [] : { database, range: names.rangeOf(database), isPiece: false },
+      );
+      const keyCount = firsts.reduce((sum, { count }) => sum + count, 0);
+      return new EtcdCopy(parts, nowMs, revision, left, { index: null, term: null, keyCount });
     });
   }
 
   read(answer: (piece: ArchivedPiece | ErrorReply | null) => void): void {
-    const { database } = this;
-    const [end] = this.ends;
-    if (database === DATABASE_COUNT) answer(null);
-    else if (end === undefined) this.findEnds(answer);
-    else {
-      const options = { ...this.options, keysOnly: false, limit: PIECE_KEYS };
-      this.pages.read({ key: this.start, rangeEnd: end }, options, answer, (page) => {
-        this.passTo(end);
-        answer(this.pieceOf(database, page));
-        return false;
-      });
-    }
+    void resultOf(() => this.nextPiece(), 0).then(answer);
   }
 
   /** etcd holds nothing for the copy. */
   end(): void {}
 
-  private get options(): { readonly consistency: 'linearizable'; readonly revision: number } {
-    return { consistency: 'linearizable', revision: this.revision };
-  }
-
-  private findEnds(answer: Parameters<KeyCopy['read']>[0]): void {
-    const { rangeEnd } = this.names.rangeOf(this.database);
-    this.pages.read({ key: this.start, rangeEnd }, { ...this.options, keysOnly: true }, answer, (page) => {
-      const names = page.keyValues.map(({ key }) => key);
-      const last = page.more ? `${names.at(-1)}\0` : rangeEnd;
-      this.ends = [...names.filter((_, place) => place > 0 && place % PIECE_KEYS === 0), last];
-      this.read(answer);
-      return false;
+  private async nextPiece(): Promise<ArchivedPiece | null> {
+    const { foreign, pages } = this.parts;
+    const [part] = this.left;
+    if (part === undefined) return null;
+    const { database, isPiece, range } = part;
+    const { keyValues, more } = await pages.read(range, {
+      consistency,
+      revision: this.revision,
+      keysOnly: !isPiece,
     });
+    if (!isPiece) {
+      const pieces = piecesOf(keyValues).map((piece) => ({ database, range: piece, isPiece: true }));
+      const rest = more ? [{ ...part, range: { ...range, key: `${keyValues.at(-1)?.key}\0` } }] : [];
+      this.left.splice(0, 1, ...pieces, ...rest);
+      return this.nextPiece();
+    }
+    const found = new Map(keyValues.map((one) => [one.key, heldKeyOf(one)]));
+    const states = await pages.retry<States>((done, failed) => foreign.resolve(found, done, failed));
+    this.left.shift();
+    return this.pieceOf(database, states);
   }
 
-  private passTo(end: string): void {
-    this.ends = this.ends.slice(1);
-    this.start = end;
-    if (end !== this.names.rangeOf(this.database).rangeEnd) return;
-    this.database += 1;
-    this.start = this.names.rangeOf(this.database).key;
-  }
-
-  private pieceOf(database: number, { keyValues }: RangeAnswer): ArchivedPiece {
+  private pieceOf(database: number, states: States): ArchivedPiece {
+    const { clock, names } = this.parts;
     const output = new OutputBuffer();
     let keyCount = 0;
-    for (const { key, lease, value } of keyValues) {
-      const expiresAtMs = expiryOf(lease);
-      if (isDue(expiresAtMs, this.nowMs)) continue;
-      beginRecord(output, database, expiresAtMs);
-      output.writeString(this.names.keyIn(database, key));
-      output.writeString(value);
+    for (const [name, held] of states) {
+      if (held.record === null || clock.hasExpired(name, held, this.nowMs)) continue;
+      beginRecord(output, database, held.record.expiresAtMs);
+      output.writeString(names.keyIn(database, name));
+      output.writeString(held.record.value);
       keyCount += 1;
     }
     return { keyCount, bytes: Buffer.concat(output.take()) };

@@ -8,7 +8,6 @@ import type { Answer, EtcdNodeEngine } from '../replica/engine.js';
 import { asReadReply, stopping } from '../replica/error-replies.js';
 import type { Host } from '../replica/host.js';
 import type { KeyCopy } from '../replica/key-copy.js';
-import { LeaderClock } from '../replica/leader-clock.js';
 import { RequestGathering } from '../replica/request-gathering.js';
 import { Turns } from '../replica/turns.js';
 import type { Consistency } from '../report/engines.js';
@@ -18,15 +17,18 @@ import { ErrorReply, OK, type Reply } from '../resp/reply.js';
 import type { ReadCommand, SingleCommand, WriteCommand } from '../store/command.js';
 import { FetchedKeysMachine, isAboutDatabases } from '../store/fetched-keys.js';
 import { EtcdClient } from './client/etcd-client.js';
+import { ClockSkew } from './clock-skew.js';
 import { describeGateway } from './describe-gateway.js';
 import { noMajority, notSupported, transferFailed } from './error-replies.js';
-import { EtcdCopy } from './etcd-copy.js';
+import { type CopyParts, EtcdCopy } from './etcd-copy.js';
+import { ExpiryClock } from './keys/expiry-clock.js';
 import { ExpiryLeases } from './keys/expiry-leases.js';
 import type { States } from './keys/held-key.js';
 import { KeyCache } from './keys/key-cache.js';
 import { KeyNames, type NameRange } from './keys/key-names.js';
 import { type KeyCommand, Trial } from './keys/trial.js';
 import { LeaderWatch } from './leader-watch.js';
+import { ANSWER_MS_MAX } from './member-status.js';
 import { Members } from './members.js';
 import { METHODS } from './protocol/messages.js';
 import { ForeignLeases } from './reads/foreign-leases.js';
@@ -34,20 +36,25 @@ import { KeyListing } from './reads/key-listing.js';
 import { KeyReader } from './reads/key-reader.js';
 import { RangePages } from './reads/range-pages.js';
 import type { EtcdSettings } from './settings.js';
+import { LeaseCollector } from './writes/lease-collector.js';
 import { WriteQueue } from './writes/write-queue.js';
 
 const NO_KEYS: States = new Map();
+/** Just long enough to find out that a member nearby hangs. */
+const PROBE_MS_MAX = ANSWER_MS_MAX + 50;
 
 export class EtcdEngine implements EtcdNodeEngine {
   readonly kind = 'etcd';
   /** Writes of a key always keep their order. */
   readonly orderedTerm = 0;
   private readonly client: EtcdClient;
-  private readonly clock: LeaderClock;
+  private readonly clock: ExpiryClock;
+  private readonly skew: ClockSkew;
+  private readonly collector: LeaseCollector;
   private readonly names: KeyNames;
   private readonly machine: FetchedKeysMachine;
   private readonly readers: Readonly<Record<Consistency, KeyReader>>;
-  private readonly pages: RangePages;
+  private readonly copyParts: CopyParts;
   private readonly listing: KeyListing;
   private readonly writes: WriteQueue;
   private readonly members: Members;
@@ -61,24 +68,33 @@ export class EtcdEngine implements EtcdNodeEngine {
     private readonly host: Host,
   ) {
     const { access, requestTimeoutMs: timeoutMs } = settings;
-    this.clock = new LeaderClock(host);
     this.names = new KeyNames(access.prefix);
     this.machine = new FetchedKeysMachine(host.random);
-    this.client = new EtcdClient(access, host);
+    this.client = new EtcdClient(access, settings.pin, host);
+    this.skew = new ClockSkew(access.certificates, host);
+    const leases = new ExpiryLeases(this.client, host, timeoutMs, (lease) => this.collector.add(lease));
+    this.clock = new ExpiryClock(this.client, host, () => {
+      leases.forget();
+      this.skew.measureSoon();
+    });
     const turns = new Turns(host);
     const { wake } = turns;
     turns.carryOut = () => this.startDue();
     this.turns = turns;
     this.gathering = new RequestGathering(host, wake);
-    const { client, machine, names } = this;
+    const { client, clock, machine, names } = this;
     const cache = new KeyCache();
     const foreign = new ForeignLeases(client, host);
     this.readers = {
       linearizable: new KeyReader(client, foreign, cache, host, { timeoutMs, wake, mayBeStale: false }),
       stale: new KeyReader(client, foreign, cache, host, { timeoutMs, wake, mayBeStale: true }),
     };
-    this.pages = new RangePages(client, host, timeoutMs);
-    this.listing = new KeyListing(this.pages, names, host);
+    this.collector = new LeaseCollector(client, this.readers.linearizable, host, (lease) =>
+      leases.retire(lease),
+    );
+    const pages = new RangePages(client, host, timeoutMs);
+    this.copyParts = { pages, names, foreign, clock };
+    this.listing = new KeyListing(pages, names, clock, host);
     this.members = new Members(client, access, () => host.nowMs());
     this.writes = new WriteQueue({
       client,
@@ -89,7 +105,9 @@ export class EtcdEngine implements EtcdNodeEngine {
       wake,
       cache,
       leader: new LeaderWatch(this.members, client, host, wake),
-      leases: new ExpiryLeases(client, host, timeoutMs),
+      leases,
+      clock,
+      collector: this.collector,
       reader: this.readers.linearizable,
     });
   }
@@ -126,7 +144,9 @@ export class EtcdEngine implements EtcdNodeEngine {
     const { machine, names } = this;
     const reply = this.gathered(answer);
     const readWith = (known: States): void => {
-      const trial = new Trial(command, nowMs, machine, names, (name) => known.get(name));
+      const trial = new Trial(command, nowMs, machine, names, (name) =>
+        this.clock.view(name, known.get(name), nowMs),
+      );
       if (trial.missing.size === 0) reply(trial.reply);
       else {
         this.readers[consistency].read(trial.used, readWith, (refusal, waitedMs) =>
@@ -138,11 +158,21 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   status(): EtcdStatus {
-    return describeGateway(this.settings, this.members, this.client, this.writes.statistics);
+    return describeGateway(
+      this.settings,
+      this.members,
+      this.client,
+      this.writes.statistics,
+      this.skew.aheadMs,
+    );
   }
 
+  /** The tools do not wait long, so members that are far away are reported by their last answers. */
   probe(answer: (status: EtcdStatus) => void): void {
-    this.members.ask(() => answer(this.status()));
+    void new Promise<void>((resolve) => {
+      this.host.after(PROBE_MS_MAX, resolve);
+      this.members.ask(resolve);
+    }).then(() => answer(this.status()));
   }
 
   /** Only the leader can move the leadership. */
@@ -178,7 +208,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
-    EtcdCopy.open(this.pages, this.names, this.clock.nowMs(), answer);
+    void EtcdCopy.open(this.copyParts).then(answer);
   }
 
   takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
@@ -191,6 +221,12 @@ export class EtcdEngine implements EtcdNodeEngine {
 
   /** Call it regularly: it ends writes that have waited too long. */
   tick(): void {
+    const { endpoint } = this.client;
+    // etcd may come back from a snapshot, with other keys at the same revisions.
+    if (endpoint === null) this.listing.scan.forget();
+    void this.skew.measureIfDue(endpoint);
+    this.clock.tick();
+    this.collector.tick();
     this.listing.tick();
     this.turns.wake();
   }
@@ -208,10 +244,16 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   /** Writes that start together run at the same time, so keys with the same time to live share a lease. */
-  private enqueue(command: KeyCommand, deletes: NameRange | null, answer: Answer): void {
+  private enqueue(command: KeyCommand, deletes: readonly NameRange[] | null, answer: Answer): void {
     const write = {
-      ...{ command, deletes, answer: this.gathered(answer), startedMs: this.host.nowMs() },
-      ...{ names: [], known: NO_KEYS, conflicts: 0, isAlone: false },
+      command,
+      deletes,
+      answer: this.gathered(answer),
+      startedMs: this.host.nowMs(),
+      names: [],
+      known: NO_KEYS,
+      conflicts: 0,
+      isAlone: false,
     };
     this.start(() => this.writes.add({ ...write, nowMs: this.clock.nowMs() }));
   }
@@ -232,7 +274,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   /** The keys that a command deletes whatever they are; null if it is about certain keys. */
-  private deletedBy(command: KeyCommand): NameRange | ErrorReply | null {
+  private deletedBy(command: KeyCommand): readonly NameRange[] | ErrorReply | null {
     if (command.kind === 'transaction') {
       if (!command.commands.some(isAboutDatabases)) return null;
       return notSupported(
@@ -242,13 +284,13 @@ export class EtcdEngine implements EtcdNodeEngine {
     return isAboutDatabases(command) ? this.flushedBy(command) : null;
   }
 
-  private flushedBy(command: SingleCommand): NameRange | ErrorReply {
+  private flushedBy(command: SingleCommand): readonly NameRange[] | ErrorReply {
     const [name = ''] = command.arguments;
     // Without keys, this only checks the arguments.
     const reply: Reply = this.machine.run(command, NOTHING_FETCHED, 0);
     if (reply instanceof ErrorReply) return reply;
     if (name === 'SWAPDB') return notSupported('etcd cannot exchange all keys of two databases at once');
-    return name === 'FLUSHALL' ? this.names.everything : this.names.rangeOf(command.database);
+    return name === 'FLUSHALL' ? this.names.databases : [this.names.rangeOf(command.database)];
   }
 }
 

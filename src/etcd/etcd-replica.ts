@@ -13,6 +13,7 @@ export class EtcdReplica implements NodeReplica {
   readonly configuration: Configuration;
   readonly formerMembers = [];
   private leader: string | null = null;
+  private warnings: readonly string[] = [];
   private timers: readonly (() => void)[] = [];
 
   constructor(
@@ -76,7 +77,9 @@ export class EtcdReplica implements NodeReplica {
   }
 
   private askMembers(): void {
-    this.engine.probe(({ leader, term }) => {
+    this.engine.probe(({ leader, term, warnings }) => {
+      for (const warning of warnings) if (!this.warnings.includes(warning)) this.host.log.warn({}, warning);
+      this.warnings = warnings;
       if (leader === this.leader) return;
       this.leader = leader;
       // The member beside this gateway may be behind, or not answer yet.

@@ -1,5 +1,5 @@
-/** The metrics of a member of etcd, which it shows to everyone, in the text format of Prometheus. */
-import { request as requestPlainly } from 'node:http';
+/** What a member of etcd shows to everyone over plain HTTP: its metrics, in the text format of Prometheus, and its time. */
+import { type IncomingMessage, request as requestPlainly } from 'node:http';
 import { request as requestSecurely } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
@@ -8,6 +8,9 @@ import type { Certificates } from './settings.js';
 
 /** Short, because the status of the other members waits for it. */
 const ANSWER_MS_MAX = 150;
+/** For TCP, TLS and a long answer. */
+const ROUND_TRIPS = 5;
+const TIME_MS_MAX = 5000;
 const TEXT_BYTES_MAX = 16 * 1024 * 1024;
 
 export interface MemberMetrics {
@@ -25,9 +28,22 @@ export interface MemberMetrics {
 export async function readMetrics(
   endpoint: string,
   certificates: Certificates,
+  roundTripMs: number,
 ): Promise<MemberMetrics | null> {
   try {
-    return parseMetrics(await fetchText(new URL('/metrics', endpoint), certificates));
+    const timeoutMs = ANSWER_MS_MAX + ROUND_TRIPS * roundTripMs;
+    return parseMetrics(await textOf(await get(new URL('/metrics', endpoint), certificates, timeoutMs)));
+  } catch {
+    return null;
+  }
+}
+
+/** The member's wall clock, rounded down to a second; null if it does not show it. */
+export async function readTimeMs(endpoint: string, certificates: Certificates): Promise<number | null> {
+  try {
+    const response = await get(new URL('/version', endpoint), certificates, TIME_MS_MAX);
+    await buffer(response);
+    return Date.parse(response.headers.date ?? '') || null;
   } catch {
     return null;
   }
@@ -49,17 +65,21 @@ function parseMetrics(text: string): MemberMetrics | null {
   };
 }
 
-async function fetchText(url: URL, certificates: Certificates): Promise<string> {
-  const options = { headers: { 'accept-encoding': 'gzip' }, signal: AbortSignal.timeout(ANSWER_MS_MAX) };
-  const body = await new Promise<Buffer>((resolve, reject) => {
+function get(url: URL, certificates: Certificates, timeoutMs: number): Promise<IncomingMessage> {
+  const options = { headers: { 'accept-encoding': 'gzip' }, signal: AbortSignal.timeout(timeoutMs) };
+  return new Promise((resolve, reject) => {
     const sent =
       url.protocol === 'https:'
         ? requestSecurely(url, { ...options, ...certificates })
         : requestPlainly(url, options);
-    sent.once('response', (response) => void buffer(response).then(resolve, reject));
+    sent.once('response', resolve);
     sent.on('error', reject);
     sent.end();
   });
+}
+
+async function textOf(response: IncomingMessage): Promise<string> {
+  const body = await buffer(response);
   const isCompressed = body[0] === 0x1f && body[1] === 0x8b;
   const text = isCompressed ? await promisify(gunzip)(body, { maxOutputLength: TEXT_BYTES_MAX }) : body;
   return text.toString('utf8');

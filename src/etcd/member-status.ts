@@ -5,15 +5,13 @@
 import type { CallFailure } from './client/call-failure.js';
 import type { EtcdClient } from './client/etcd-client.js';
 import { type MemberMetrics, readMetrics } from './member-metrics.js';
-import { METHODS, type MemberStatus } from './protocol/messages.js';
+import { type Header, METHODS, type MemberStatus } from './protocol/messages.js';
 import type { Certificates } from './settings.js';
 
 /** Shorter than the tools wait for the status of a gateway, so that a member which hangs does not make it look dead. */
 export const ANSWER_MS_MAX = 300;
 /** Metrics are long, and a production cluster has better things to do than to write them all the time. */
 const METRICS_AGE_MS_MAX = 300;
-
-type Header = NonNullable<MemberStatus['header']>;
 
 interface KnownMetrics {
   readonly readMs: number;
@@ -29,7 +27,7 @@ export class MemberStatuses {
   private leader = { term: 0, id: 0n };
 
   constructor(
-    private readonly client: Pick<EtcdClient, 'callAt'>,
+    private readonly client: Pick<EtcdClient, 'callAt' | 'roundTripMsTo'>,
     private readonly certificates: Certificates,
     private readonly nowMs: () => number,
   ) {}
@@ -67,7 +65,7 @@ export class MemberStatuses {
     const known = this.known.get(endpoint);
     const nowMs = this.nowMs();
     if (known?.term === term && nowMs - known.readMs < METRICS_AGE_MS_MAX) return known.metrics;
-    const metrics = await readMetrics(endpoint, this.certificates);
+    const metrics = await readMetrics(endpoint, this.certificates, this.client.roundTripMsTo(endpoint));
     // The leader of another term may not have led in this one.
     const isSameTerm = (await this.headerOf(endpoint))?.raftTerm === term;
     const found = isSameTerm ? metrics : null;

@@ -23,6 +23,8 @@ interface Answers {
 export class Members {
   /** In the order of their names. Empty until a member has answered. */
   reports: readonly EtcdMemberReport[] = [];
+  /** Whether members may be missing from the reports only because the gateway has just started. */
+  isConnecting = true;
   private known: Answers = { members: [], statuses: new Map() };
   private isAsking = false;
   private readonly waiting: (() => void)[] = [];
@@ -49,6 +51,7 @@ export class Members {
     if (this.isAsking) return;
     this.isAsking = true;
     const statuses = new Map<string, MemberStatus | null>();
+    const { isConnecting } = this.client.endpoints;
     let { members } = this.known;
     let left = this.endpoints.length + 1;
     const end = (): void => {
@@ -56,6 +59,7 @@ export class Members {
       if (left > 0) return;
       this.known = { members, statuses };
       this.reports = reportsOf(this.known, this.reports);
+      this.isConnecting = isConnecting;
       this.isAsking = false;
       for (const waiting of this.waiting.splice(0)) waiting();
     };
@@ -127,7 +131,7 @@ function reportsOf(
 function alarmsOf(id: bigint, statuses: Answers['statuses']): readonly string[] {
   const errors = [...statuses.values()].flatMap((status) => status?.errors ?? []);
   const names = errors.flatMap((error) => {
-    const [, member, name] = /^memberID:(\d+) alarm:(\w+)/.exec(error) ?? [];
+    const [, member, name] = /^memberID:(\d+)\s+alarm:(\w+)/.exec(error) ?? [];
     return member === String(id) && name !== undefined ? [name] : [];
   });
   return [...new Set(names)];

@@ -8,6 +8,14 @@ export interface EtcdSettings {
   readonly configuration: Configuration;
   readonly requestTimeoutMs: number;
   readonly access: EtcdAccess;
+  readonly pin: ClusterPin;
+}
+
+/** The only etcd cluster that a gateway may use. Ids are hexadecimal, as in the log of etcd. */
+export interface ClusterPin {
+  /** Null until the gateway has reached etcd for the first time. */
+  readonly id: string | null;
+  save(id: string): void;
 }
 
 /** What secure connections need besides the defaults of Node.js: authorities to trust, and a certificate of the node with its key. */

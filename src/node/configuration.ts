@@ -11,6 +11,9 @@ export const PROCESS_FILE = 'process.json';
 /** Next to the configuration of a node that runs an etcd process: the settings of that, in the format of etcd. */
 export const ETCD_FILE = 'etcd.json';
 
+/** In the data folder of a gateway to an attached etcd: the id of that cluster, in hexadecimal. */
+export const ETCD_CLUSTER_FILE = 'etcd-cluster-id';
+
 /**
  * Next to the configuration of a node: its injected faults, as described in `faults/saved-fault.ts`. The node reads the
  * folder when it starts and whenever it gets `FAULTS_SIGNAL`, then writes the ids of the faults in force to `FAULTS_ACTIVE_FILE`

@@ -1,9 +1,11 @@
 /** The settings of a gateway to etcd, with the contents of its files. */
+import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { newConfiguration } from '../consensus/configuration.js';
-import type { Certificates, EtcdSettings } from '../etcd/settings.js';
-import type { EtcdAccess, NodeConfiguration } from './configuration.js';
+import type { Certificates, ClusterPin, EtcdSettings } from '../etcd/settings.js';
+import { ETCD_CLUSTER_FILE, type EtcdAccess, type NodeConfiguration } from './configuration.js';
 import { FatalError } from './fatal-error.js';
 
 /** Permissions of the group and of others. */
@@ -24,6 +26,7 @@ export async function etcdSettings(configuration: NodeConfiguration): Promise<Et
       members,
     ),
     requestTimeoutMs: limits.requestTimeoutMs,
+    pin: await readPin(configuration),
     access: {
       endpoints,
       prefix,
@@ -32,6 +35,24 @@ export async function etcdSettings(configuration: NodeConfiguration): Promise<Et
       certificates: await readCertificates(etcd),
     },
   };
+}
+
+/** A node that runs its own member takes the id from that at every start. */
+async function readPin({ dataFolder, etcdProgram }: NodeConfiguration): Promise<ClusterPin> {
+  if (etcdProgram) return { id: null, save: () => undefined };
+  const file = join(dataFolder, ETCD_CLUSTER_FILE);
+  const id = existsSync(file) ? String(await readIfNamed(file)).trim() : null;
+  if (id !== null && !/^[\da-f]{1,16}$/.test(id)) {
+    throw new FatalError(
+      'BAD_CONFIGURATION',
+      `${file} does not contain the id of an etcd cluster. Detach the cluster and attach it again.`,
+    );
+  }
+  const save = (found: string): void => {
+    writeFileSync(`${file}.new`, `${found}\n`, { flush: true });
+    renameSync(`${file}.new`, file);
+  };
+  return { id, save };
 }
 
 async function readCertificates({ caFile, certificateFile, keyFile }: EtcdAccess): Promise<Certificates> {

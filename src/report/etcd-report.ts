@@ -13,6 +13,7 @@ import {
   number,
   oneOf,
   optionalList,
+  orElse,
   text,
   textOrNull,
 } from './fields.js';
@@ -66,6 +67,12 @@ export const ETCD_FIELDS = {
   endpoint: inInfo(textOrNull),
   /** Whether etcd rejected the user of the gateway, or its password. */
   rejected: inInfo(flag),
+  /** Whether the gateway has just started, and still waits for the first answer of some members. */
+  connecting: orElse(flag, false),
+  /** Endpoints at which a different etcd cluster answers. They are not used. */
+  unrelated: optionalList(text),
+  /** Whole sentences on what the operator should fix. */
+  warnings: inInfo(optionalList(text)),
   dbSizeBytes: inInfo(number),
   version: inInfo(text),
   alarms: inInfo(listOf(text)),

@@ -26,6 +26,9 @@ export const FORMATS = {
   fault: { version: 1, title: 'fault', code: 'HOME_TOO_NEW' },
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
   backup: { version: 1, title: 'backup', code: 'BACKUP_TOO_NEW' },
+  etcdKeys: { version: 1, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
+  // A lease of a later format counts as that of another program: see `etcd/keys/lease-ids.ts`.
+  etcdLease: { version: 2, title: 'lease id in etcd', code: 'DATA_TOO_NEW' },
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
   plan: { version: 1, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },

@@ -2,7 +2,8 @@
 import { expect, it } from 'vitest';
 import type { CallFailure } from '../../src/etcd/client/call-failure.js';
 import type { EtcdClient } from '../../src/etcd/client/etcd-client.js';
-import { ExpiryLeases, leaseOf } from '../../src/etcd/keys/expiry-leases.js';
+import { ExpiryLeases } from '../../src/etcd/keys/expiry-leases.js';
+import { privateLease, sharedLease } from '../../src/etcd/keys/lease-ids.js';
 
 const TIMEOUT_MS = 1000;
 
@@ -22,13 +23,12 @@ function start() {
     done: () => void,
     failed: SentCall['failed'],
   ) => void calls.push({ request, done, failed });
-  const host = { nowMs: () => clock.timeMs, wallMs: () => clock.timeMs };
-  const leases = new ExpiryLeases({ call } as unknown as EtcdClient, host, TIMEOUT_MS);
+  const host = { nowMs: () => clock.timeMs, random: () => 0 };
+  const leases = new ExpiryLeases({ call } as unknown as EtcdClient, host, TIMEOUT_MS, () => undefined);
   const outcomes: string[] = [];
   const grant = (expiresAtMs: number): void => {
-    const lease = leaseOf(expiresAtMs);
-    leases.grant(lease, (refusal) =>
-      outcomes.push(refusal?.message ?? `${expiresAtMs} ${leases.isGranted(lease)}`),
+    leases.grant(expiresAtMs, 0, (refusal) =>
+      outcomes.push(refusal?.message ?? `${expiresAtMs} ${leases.find(expiresAtMs) !== undefined}`),
     );
   };
   return { calls, clock, grant, outcomes };
@@ -38,18 +38,21 @@ it('creates a lease once for all keys that expire at the same time', () => {
   const { calls, grant, outcomes } = start();
   grant(5000);
   grant(5000);
-  expect(calls.map(({ request }) => request)).toEqual([{ id: leaseOf(5000), ttlSeconds: 7 }]);
+  expect(calls.map(({ request }) => request)).toEqual([{ id: sharedLease(5000), ttlSeconds: 7 }]);
   calls[0]?.done();
   expect(outcomes).toEqual(['5000 true', '5000 true']);
 });
 
-it('uses a lease that exists already, and reports one that could not be created', () => {
+it('uses a lease that exists already only if it finds no free id, and reports one that could not be created', () => {
   const { calls, grant, outcomes } = start();
   grant(5000);
   grant(6000);
   calls[0]?.failed({ type: 'notDone', reason: 'leaseExists' });
   calls[1]?.failed({ type: 'notDone', reason: 'noLeader' });
-  expect(outcomes).toEqual(['5000 true', '6000 false']);
+  expect(calls[2]?.request.id).toBe(privateLease(5000, 0));
+  while (outcomes.length < 2) calls.at(-1)?.failed({ type: 'notDone', reason: 'leaseExists' });
+  expect(calls.at(-1)?.request.id).toBe(sharedLease(5000));
+  expect(outcomes).toEqual(['6000 false', '5000 true']);
 });
 
 it('creates only so many at once, and gives up those that have waited too long', () => {

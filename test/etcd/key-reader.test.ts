@@ -13,6 +13,7 @@ const ignore = (): void => undefined;
 function callsToRead(names: readonly string[], mayBeStale: boolean): readonly unknown[] {
   const calls: unknown[] = [];
   const client = {
+    operationsMax: OPERATIONS_MAX,
     call: ({ path }: { path: string }, request: unknown, _: unknown, done: (answer: unknown) => void) => {
       calls.push([path, request]);
       done({ header: { revision: REVISION }, answers: [], keyValues: [] });

@@ -45,7 +45,7 @@ async function serve(text: string, requested = (): void => undefined): Promise<s
 function clientOf(
   ids: Readonly<Record<string, bigint>>,
   termOf: (endpoint: string) => number | null,
-): Pick<EtcdClient, 'callAt'> {
+): EtcdClient {
   const callAt = (
     endpoint: string,
     method: unknown,
@@ -63,7 +63,7 @@ function clientOf(
     if (raftTerm === null) failed({ type: 'notDone', reason: 'unreachable' });
     else done({ header, members: [] } as never);
   };
-  return { callAt } as Pick<EtcdClient, 'callAt'>;
+  return { callAt, roundTripMsTo: () => 0 } as unknown as EtcdClient;
 }
 
 const ask = (statuses: MemberStatuses, endpoint: string): Promise<MemberStatus | null> =>

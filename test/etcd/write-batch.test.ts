@@ -1,12 +1,13 @@
 /** What the writes of one call become, without etcd. */
 import { describe, expect, it } from 'vitest';
-import { expiryOf, isForeign, leaseOf } from '../../src/etcd/keys/expiry-leases.js';
 import { ABSENT, type HeldKey } from '../../src/etcd/keys/held-key.js';
 import { KeyNames } from '../../src/etcd/keys/key-names.js';
+import { expiryOf, isForeign, privateLease, sharedLease } from '../../src/etcd/keys/lease-ids.js';
 import { Trial } from '../../src/etcd/keys/trial.js';
-import { MOD_REVISION } from '../../src/etcd/protocol/messages.js';
+import { LEASE, MOD_REVISION, OPERATIONS_MAX, VALUE } from '../../src/etcd/protocol/messages.js';
 import type { Write } from '../../src/etcd/writes/write.js';
 import { WriteBatch } from '../../src/etcd/writes/write-batch.js';
+import { WritePreparation } from '../../src/etcd/writes/write-preparation.js';
 import { FetchedKeysMachine } from '../../src/store/fetched-keys.js';
 import { Encoding } from '../../src/store/keyspace/key-record.js';
 import { SingleRecord } from '../../src/store/single-key.js';
@@ -14,12 +15,14 @@ import { SingleRecord } from '../../src/store/single-key.js';
 const NOW_MS = 1_700_000_000_000;
 const names = new KeyNames('p/');
 const machine = new FetchedKeysMachine(() => 0.5);
+const leases = { find: sharedLease };
+const preparation = new WritePreparation({ leases } as never, null as never);
 
 function held(value: string, modRevision: number, expiresAtMs: number | null = null): HeldKey {
   return {
     record: new SingleRecord(value, Encoding.Automatic, expiresAtMs),
     modRevision,
-    lease: leaseOf(expiresAtMs),
+    lease: expiresAtMs === null ? 0n : sharedLease(expiresAtMs),
   };
 }
 
@@ -37,12 +40,12 @@ function add(batch: WriteBatch, text: string, known: Readonly<Record<string, Hel
     ...{ command, deletes: null, answer: () => undefined, nowMs: NOW_MS, startedMs: 0 },
     ...{ names: trial.used, known: new Map(), conflicts: 0, isAlone: false },
   };
-  return batch.add(write, trial) && trial.reply;
+  return batch.add(write, trial, (name) => preparation.leaseFor(trial, name)) && trial.reply;
 }
 
 describe('a batch of writes', () => {
   it('stores a value without conditions if the reply does not depend on the key', () => {
-    const batch = new WriteBatch();
+    const batch = new WriteBatch(OPERATIONS_MAX);
     add(batch, 'SET a 1');
     add(batch, 'SET b 2');
     expect(batch.toTransaction()).toEqual({
@@ -54,26 +57,30 @@ describe('a batch of writes', () => {
   });
 
   it('runs the writes of a key one after the other, and stores only the result', () => {
-    const batch = new WriteBatch();
+    const batch = new WriteBatch(OPERATIONS_MAX);
     const known = { 'p/0/n': held('5', 17) };
     expect(add(batch, 'INCR n', known)).toBe(6);
     expect(add(batch, 'INCR n', known)).toBe(7);
     expect(add(batch, 'SETNX n 1', known)).toBe(0);
     expect(batch.toTransaction()).toEqual({
-      compare: [{ target: MOD_REVISION, key: 'p/0/n', modRevision: 17 }],
+      compare: [
+        { target: MOD_REVISION, key: 'p/0/n', modRevision: 17 },
+        { target: VALUE, key: 'p/0/n', value: '5' },
+        { target: LEASE, key: 'p/0/n', lease: 0n },
+      ],
       success: [{ put: { key: 'p/0/n', value: '7', lease: 0n } }],
       failure: [{ range: { key: 'p/0/n' } }],
     });
   });
 
   it('makes only the writes run again whose keys have changed', () => {
-    const batch = new WriteBatch();
+    const batch = new WriteBatch(OPERATIONS_MAX);
     add(batch, 'INCR a', { 'p/0/a': held('1', 3) });
     add(batch, 'INCR b', { 'p/0/b': held('1', 4) });
     const changed = { key: 'p/0/b', value: '9', modRevision: 8, createRevision: 1, lease: 0n };
     const range = { header: null, keyValues: [changed], more: false, count: 1 };
     const outcomes = batch.outcomes({
-      header: { revision: 10, memberId: 1n, raftTerm: 1 },
+      header: { clusterId: 1n, revision: 10, memberId: 1n, raftTerm: 1 },
       succeeded: true,
       answers: [
         { range: null, transaction: { header: null, succeeded: true, answers: [] } },
@@ -89,11 +96,11 @@ describe('a batch of writes', () => {
   });
 
   it('is full when etcd would refuse more operations, because it adds up outer and inner ones', () => {
-    const batch = new WriteBatch();
+    const batch = new WriteBatch(OPERATIONS_MAX);
     let count = 0;
     while (add(batch, `SET key:${count} x`) !== false) count += 1;
     expect(count).toBe(127);
-    const several = new WriteBatch();
+    const several = new WriteBatch(OPERATIONS_MAX);
     expect(
       add(several, `MSET ${Array.from({ length: 100 }, (_, number) => `m:${number} x`).join(' ')}`),
     ).not.toBe(false);
@@ -103,22 +110,24 @@ describe('a batch of writes', () => {
 
   it('keeps the lease of a key whose expiry time stays the same, and drops it with SET', () => {
     const foreign: HeldKey = { ...held('5', 3, NOW_MS + 9000), lease: 77n };
-    const batch = new WriteBatch();
+    const batch = new WriteBatch(OPERATIONS_MAX);
     add(batch, 'INCR kept', { 'p/0/kept': foreign });
     add(batch, 'GETSET dropped 1', { 'p/0/dropped': foreign });
     add(batch, 'SET timed 1 PX 500');
     const leases = batch.toTransaction().success?.map(({ put, transaction }) => {
       return (put ?? transaction?.success?.[0]?.put)?.lease;
     });
-    expect(leases).toEqual([77n, 0n, leaseOf(NOW_MS + 500)]);
+    expect(leases).toEqual([77n, 0n, sharedLease(NOW_MS + 500)]);
   });
 });
 
 describe('leases', () => {
   it('contain the expiry time of their keys', () => {
-    expect(expiryOf(leaseOf(NOW_MS))).toBe(NOW_MS);
-    expect(isForeign(leaseOf(NOW_MS))).toBe(false);
-    expect([leaseOf(null), expiryOf(0n), isForeign(0n)]).toEqual([0n, null, false]);
+    const ids = [sharedLease(NOW_MS), privateLease(NOW_MS, 0)!, privateLease(NOW_MS, 0.999)!];
+    expect(ids).toEqual([0x636c_018b_cfe5_6800n, 0x636d_018b_cfe5_6800n, 0x636d_fd8b_cfe5_6800n]);
+    expect(ids.map(expiryOf)).toEqual([NOW_MS, NOW_MS, NOW_MS]);
+    expect(ids.some(isForeign)).toBe(false);
+    expect([privateLease(2 ** 42, 0), expiryOf(0n), isForeign(0n)]).toEqual([null, null, false]);
   });
 
   it('of other programs are recognized by their ids', () => {
@@ -136,6 +145,6 @@ describe('names of keys', () => {
     expect(isIn(names.nameOf(1, '\xff\xff'))).toBe(true);
     expect([names.nameOf(0, 'a'), names.nameOf(10, 'a'), names.nameOf(2, ''), 'q'].some(isIn)).toBe(false);
     expect(names.keyIn(10, names.nameOf(10, 'a/b'))).toBe('a/b');
-    expect(new KeyNames('\u{10ffff}').everything.rangeEnd > '\xf4').toBe(true);
+    expect(new KeyNames('\u{10ffff}').rangeOf(0).rangeEnd > '\xf4').toBe(true);
   });
 });

@@ -1,5 +1,6 @@
 /** Writes copied keys into a cluster. Only a few groups are on their way at a time, so memory stays bounded. */
 import type { ArchivedKey } from '../../archive/record.js';
+import { ClientError } from '../../backend/client-error.js';
 import type { Keys } from '../../backend/keys.js';
 import type { EngineTraits } from '../../report/engines.js';
 import { toPrintable } from '../../terminal/text/printable.js';
@@ -73,11 +74,19 @@ export class KeyLoader {
     }
   }
 
-  private async sendGroup(keys: readonly ArchivedKey[], effect: 'written' | 'deleted'): Promise<void> {
-    const commands = (effect === 'written' ? loadCommands : deleteCommands)(keys, this.traits);
+  private async sendGroup(
+    keys: readonly ArchivedKey[],
+    effect: 'written' | 'deleted',
+    traits = this.traits,
+  ): Promise<void> {
+    const commands = (effect === 'written' ? loadCommands : deleteCommands)(keys, traits);
     try {
       await Promise.all(commands.map((command) => this.keys.send(command, { isBound: true })));
     } catch (error) {
+      // An etcd may be configured to change fewer keys at once.
+      if (traits.hasTransactions && error instanceof ClientError && error.code === 'NOT_SUPPORTED') {
+        return this.sendGroup(keys, effect, { ...traits, hasTransactions: false });
+      }
       throw nameLongValue(error, keys);
     }
     this.counts[effect] += keys.length;

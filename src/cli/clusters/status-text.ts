@@ -93,6 +93,7 @@ export function formatStatus(status: ClusterStatus, paint: Paint): string {
     const advice = other.command === null ? '' : ` Run: ${other.command}`;
     notes.push(`${describeOtherVersion(status.cluster, other)}${advice}`);
   }
+  notes.push(...(status.warnings ?? []));
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
   return `${formatHeadline(status, paint)}\n${formatEndpoint(status, paint)}\n${table}${paragraph}`;

@@ -16,7 +16,7 @@ export interface CallError {
 /** Nothing was done. Another member, or the same one a little later, may carry the call out. */
 interface NotDone {
   readonly type: 'notDone';
-  readonly reason: 'unreachable' | 'noLeader' | 'token' | 'lease' | 'leaseExists';
+  readonly reason: 'unreachable' | 'noLeader' | 'token' | 'lease' | 'leaseExists' | 'learner' | 'revision';
 }
 
 /** etcd carried nothing out and never will. */
@@ -43,7 +43,9 @@ export type CallFailure = NotDone | Refused | Unknown;
 const RETRIED: readonly (readonly [text: string, reason: NotDone['reason']])[] = [
   ['etcdserver: no leader', 'noLeader'],
   ['raft proposal dropped', 'noLeader'],
-  ['rpc not supported for learner', 'unreachable'],
+  ['rpc not supported for learner', 'learner'],
+  ['required revision has been compacted', 'revision'],
+  ['required revision is a future revision', 'revision'],
   ['invalid auth token', 'token'],
   ['revision of auth store is old', 'token'],
   ['requested lease not found', 'lease'],
@@ -119,6 +121,21 @@ export function failureOf({ isUnsent, status, text }: CallError): CallFailure {
   const refused = REFUSED.find(([part]) => text.includes(part));
   if (refused !== undefined) return { type: 'refused', ...refused[1] };
   return { type: 'unknown', text: `${text} (code ${status})` };
+}
+
+/** Whether a transaction was longer than etcd's --max-txn-ops. */
+export function isTooLong(failure: CallFailure): boolean {
+  return failure.type === 'refused' && failure.reply.code === 'NOTSUPPORTED';
+}
+
+/** Not about what the user may do, but about who it is. */
+export function isAboutUser(failure: CallFailure): boolean {
+  return failure.type === 'refused' && failure.reply.code === 'NOPERM' && !failure.isAboutOne;
+}
+
+/** For calls that fail until the cluster is attached in another way. */
+export function misattached(problem: string, advice: string): CallFailure {
+  return { type: 'refused', ...refusal(`MISCONF ${problem}; nothing was done. ${advice}`) };
 }
 
 function refusal(text: ErrorText, isAboutOne = false): Omit<Refused, 'type'> {

@@ -3,31 +3,32 @@
  * caller knows whether that is harmless.
  */
 import type { Host } from '../../replica/host.js';
-import { METHODS, type Method } from '../protocol/messages.js';
-import type { EtcdAccess } from '../settings.js';
-import { type CallError, type CallFailure, failureOf } from './call-failure.js';
-import { MemberConnection } from './member-connection.js';
+import { METHODS, type MemberStatus, type Method, OPERATIONS_MAX } from '../protocol/messages.js';
+import type { ClusterPin, EtcdAccess } from '../settings.js';
+import { type CallError, type CallFailure, failureOf, isAboutUser } from './call-failure.js';
+import { type Endpoint, Endpoints } from './endpoints.js';
+import { identify, type Login } from './identify.js';
 
 /** After a failure, other members are preferred for this long. */
 const AVOIDED_MS = 1000;
 const AUTHENTICATION_MS_MAX = 2000;
 const NOT_ENABLED = 'authentication is not enabled';
-
-interface KnownMember {
-  readonly connection: MemberConnection;
-  avoidedUntilMs: number;
-  /** Whether it does not know the token, as after a restart. The others may. */
-  refusesToken: boolean;
-}
+const UNREACHABLE: CallFailure = { type: 'notDone', reason: 'unreachable' };
 
 export interface CallRequest {
   readonly timeoutMs: number;
   /** Whether an answer from a member without a leader is good enough. */
   readonly mayBeStale?: boolean;
+  readonly isProbe?: boolean;
 }
 
 export class EtcdClient {
-  private readonly members: readonly KnownMember[];
+  readonly endpoints: Endpoints;
+  /** How long a transaction may be. etcd does not report its --max-txn-ops, so this falls when it refuses one. */
+  operationsMax = OPERATIONS_MAX;
+  /** That of the last answer. */
+  revision = 0;
+  private readonly login: Login | null;
   private token: string | null = null;
   private isAuthenticating = false;
   /** Why etcd rejected the user; null if it did not. */
@@ -38,13 +39,14 @@ export class EtcdClient {
 
   constructor(
     private readonly access: EtcdAccess,
-    private readonly host: Pick<Host, 'defer' | 'log' | 'nowMs'>,
+    pin: ClusterPin,
+    private readonly host: Pick<Host, 'after' | 'defer' | 'log' | 'nowMs'>,
   ) {
-    this.members = access.endpoints.map((endpoint) => ({
-      connection: new MemberConnection(endpoint, access.certificates),
-      avoidedUntilMs: 0,
-      refusesToken: false,
-    }));
+    const { password, user } = access;
+    this.login = user === null ? null : { name: binary(user), password: binary(password ?? '') };
+    this.endpoints = new Endpoints(access, pin, host, (connection) =>
+      identify(connection, this.token, this.login),
+    );
   }
 
   /** The member that the next call goes to; null if none is connected. */
@@ -54,7 +56,16 @@ export class EtcdClient {
 
   /** Whether etcd has rejected the user or its password, so that all calls fail. */
   get isRejected(): boolean {
-    return this.rejection !== null;
+    return isAboutUser(this.rejection ?? this.endpoints.refusal ?? UNREACHABLE);
+  }
+
+  /** Call it when etcd has refused a transaction of this length. */
+  shortenBelow(operations: number): void {
+    this.operationsMax = Math.min(this.operationsMax, Math.ceil(operations / 2));
+  }
+
+  roundTripMsTo(endpoint: string): number {
+    return this.endpoints.find(endpoint)?.connection.roundTripMs ?? 0;
   }
 
   /** Calls the best member. `failed` gets whether anything may have been done. Both are called in a later turn. */
@@ -66,7 +77,7 @@ export class EtcdClient {
     failed: (failure: CallFailure) => void,
   ): void {
     const member = this.choose();
-    if (member === null) this.host.defer(() => failed({ type: 'notDone', reason: 'unreachable' }));
+    if (member === null) this.host.defer(() => failed(this.endpoints.refusal ?? UNREACHABLE));
     else this.callMember(member, method, request, options, done, failed);
   }
 
@@ -79,53 +90,60 @@ export class EtcdClient {
     done: (answer: Answer) => void,
     failed: (failure: CallFailure) => void,
   ): void {
-    const member = this.members.find(({ connection }) => connection.endpoint === endpoint);
-    if (member?.connection.isReady !== true) {
-      this.host.defer(() => failed({ type: 'notDone', reason: 'unreachable' }));
-    } else this.callMember(member, method, request, { timeoutMs, mayBeStale: true }, done, failed);
+    const member = this.endpoints.find(endpoint);
+    const options = { timeoutMs, mayBeStale: true, isProbe: true };
+    if (member === undefined || !this.endpoints.isUsable(member)) this.host.defer(() => failed(UNREACHABLE));
+    else this.callMember(member, method, request, options, done, failed);
   }
 
   /** True for an endpoint that this client does not use, because nothing speaks against it. */
   isConnectedTo(endpoint: string): boolean {
-    return (
-      this.members.find(({ connection }) => connection.endpoint === endpoint)?.connection.isReady ?? true
-    );
+    const member = this.endpoints.find(endpoint);
+    return member === undefined || this.endpoints.isUsable(member);
   }
 
   close(): void {
     this.isClosed = true;
-    for (const { connection } of this.members) connection.close();
+    for (const { connection } of this.endpoints.all) connection.close();
   }
 
-  private choose(): KnownMember | null {
+  private choose(): Endpoint | null {
     if (this.isClosed) return null;
     const nowMs = this.host.nowMs();
-    const ready = this.members.filter(({ connection }) => connection.isReady);
-    const isFit = ({ avoidedUntilMs, refusesToken }: KnownMember): boolean =>
+    const ready = this.endpoints.all.filter((member) => this.endpoints.isUsable(member));
+    const voters = ready.filter(({ isLearner }) => !isLearner);
+    const isFit = ({ avoidedUntilMs, refusesToken }: Endpoint): boolean =>
       avoidedUntilMs <= nowMs && !refusesToken;
-    return ready.find(isFit) ?? ready[0] ?? null;
+    return voters.find(isFit) ?? voters[0] ?? ready[0] ?? null;
   }
 
   private callMember<Request, Answer>(
-    member: KnownMember,
+    member: Endpoint,
     method: Method<Request, Answer>,
     request: Request,
-    { mayBeStale = false, timeoutMs }: CallRequest,
+    { isProbe = false, mayBeStale = false, timeoutMs }: CallRequest,
     done: (answer: Answer) => void,
     failed: (failure: CallFailure) => void,
   ): void {
     const { token } = this;
     if (this.access.user !== null && (token === null || member.refusesToken)) {
-      this.authenticate(member);
-      const failure = this.rejection ?? { type: 'notDone', reason: 'token' };
+      this.authenticate(member.isLearner ? (this.choose() ?? member) : member);
+      const failure = this.rejection ?? this.endpoints.refusal ?? { type: 'notDone', reason: 'token' };
       this.host.defer(() => failed(failure));
       return;
     }
     member.connection.call(
       method,
       request,
-      { timeoutMs, token, needsLeader: !mayBeStale },
+      { timeoutMs, token, isProbe, needsLeader: !mayBeStale },
       (answer) => {
+        const { header, isLearner } = answer as Partial<MemberStatus>;
+        if (header?.clusterId && !this.endpoints.confirm(member, header.clusterId)) {
+          failed({ type: 'unknown', text: 'a different etcd cluster answered' });
+          return;
+        }
+        this.revision = header?.revision || this.revision;
+        member.isLearner = isLearner ?? member.isLearner;
         member.avoidedUntilMs = 0;
         this.rejection = null;
         if (!mayBeStale) this.decidedMs = this.host.nowMs();
@@ -136,7 +154,9 @@ export class EtcdClient {
         if (isAboutToken(failure) && this.token === token) member.refusesToken = true;
         if (isAboutUser(failure)) this.rejection = failure;
         if (isAboutMember(failure)) member.avoidedUntilMs = this.host.nowMs() + AVOIDED_MS;
-        failed(failure);
+        const isLearner = failure.type === 'notDone' && failure.reason === 'learner';
+        member.isLearner ||= isLearner;
+        failed((isLearner && this.endpoints.refusal) || failure);
       },
     );
   }
@@ -149,15 +169,14 @@ export class EtcdClient {
   }
 
   /** Calls fail until it is done. */
-  private authenticate({ connection }: KnownMember): void {
-    const { password, user } = this.access;
-    if (this.isAuthenticating || user === null) return;
+  private authenticate({ connection }: Endpoint): void {
+    const { user } = this.access;
+    if (this.isAuthenticating || this.login === null) return;
     this.isAuthenticating = true;
-    const request = { name: binary(user), password: binary(password ?? '') };
     const options = { timeoutMs: AUTHENTICATION_MS_MAX, token: null, needsLeader: true };
     connection.call(
       METHODS.authenticate,
-      request,
+      this.login,
       options,
       ({ token }) => this.authenticated(token),
       (error) => {
@@ -176,18 +195,13 @@ export class EtcdClient {
   private authenticated(token: string): void {
     this.isAuthenticating = false;
     this.token = token;
-    for (const member of this.members) member.refusesToken = false;
+    for (const member of this.endpoints.all) member.refusesToken = false;
     this.rejection = null;
   }
 }
 
 function isAboutToken(failure: CallFailure): boolean {
   return failure.type === 'notDone' && failure.reason === 'token';
-}
-
-/** Not about what the user may do, but about who it is. */
-function isAboutUser(failure: CallFailure): boolean {
-  return failure.type === 'refused' && failure.reply.code === 'NOPERM' && !failure.isAboutOne;
 }
 
 /** Whether another member may do better. */

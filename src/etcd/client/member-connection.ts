@@ -9,21 +9,29 @@ import { openChannel, RECONNECT_MS_MIN } from './open-channel.js';
 const CONNECT_MS_MAX = 20_000;
 /** A member that says nothing for so long gets a new connection. */
 const SILENCE_MS_MAX = 5000;
+/** A longer one was probably a pause of the member. */
+const ROUND_TRIP_MS_MAX = 2000;
 /** Serves as a ping: it needs neither a leader nor a user, and an error is an answer, too. */
 const HEALTH_CHECK = '/grpc.health.v1.Health/Check';
 /** How the library reports a call that the member has certainly not seen. */
-const UNSENT = /^(No connection established|Stream refused by server)/;
+const UNSENT = /^(No connection established|Stream refused by server|Channel closed before call started)/;
 const UNREACHABLE: CallError = { status: status.UNAVAILABLE, text: 'there is no connection', isUnsent: true };
 const UNREADABLE: CallError = { status: status.INTERNAL, text: 'the answer cannot be read', isUnsent: false };
 
 export interface CallOptions {
+  /** For the work of the member. The time on the network is added. */
   readonly timeoutMs: number;
+  /** Whether the member answers at once, so that the call measures the round trip. */
+  readonly isProbe?: boolean;
   readonly token: string | null;
   /** A member without a leader then refuses at once, before it has done anything. */
   readonly needsLeader: boolean;
 }
 
 export class MemberConnection {
+  roundTripMs = 0;
+  /** Changes whenever another server may be at the other end. */
+  generation = 0;
   private channel: Channel;
   /** Those in progress. Closing a channel does not end them. */
   private readonly calls = new Set<ReturnType<Channel['createCall']>>();
@@ -36,6 +44,8 @@ export class MemberConnection {
   constructor(
     readonly endpoint: string,
     private readonly certificates: Certificates,
+    /** Called once for each new connection. */
+    private readonly connected: () => void = () => undefined,
   ) {
     this.channel = openChannel(endpoint, certificates);
     this.keepConnected(this.channel);
@@ -44,6 +54,11 @@ export class MemberConnection {
   /** Whether a call would be sent at once, to a member that answers. */
   get isReady(): boolean {
     return !this.isSuspected && this.isConnected;
+  }
+
+  /** Whether the last attempt to connect has failed. */
+  get hasFailed(): boolean {
+    return this.channel.getConnectivityState(false) === connectivityState.TRANSIENT_FAILURE;
   }
 
   /** One of the functions is called later. */
@@ -74,6 +89,7 @@ export class MemberConnection {
 
   close(): void {
     this.isClosed = true;
+    this.generation += 1;
     for (const call of this.calls) call.cancelWithStatus(status.CANCELLED, 'the connection was lost');
     this.channel.close();
   }
@@ -86,13 +102,20 @@ export class MemberConnection {
   private send(
     path: string,
     request: Buffer,
-    { needsLeader, timeoutMs, token }: CallOptions,
+    { isProbe, needsLeader, timeoutMs, token }: CallOptions,
     ended: (result: StatusObject, message: Buffer | null) => void,
   ): void {
     const metadata = new Metadata();
     if (needsLeader) metadata.set('hasleader', 'true');
     if (token) metadata.set('token', token);
-    const call = this.channel.createCall(path, Date.now() + timeoutMs, null, null, null);
+    const sentMs = performance.now();
+    const call = this.channel.createCall(
+      path,
+      Date.now() + timeoutMs + 2 * this.roundTripMs,
+      null,
+      null,
+      null,
+    );
     this.calls.add(call);
     let message: Buffer | null = null;
     call.start(metadata, {
@@ -103,6 +126,9 @@ export class MemberConnection {
       },
       onReceiveStatus: (result) => {
         this.calls.delete(call);
+        if (isProbe && result.code !== status.DEADLINE_EXCEEDED) {
+          this.roundTripMs = Math.min(ROUND_TRIP_MS_MAX, Math.round(performance.now() - sentMs));
+        }
         ended(result, message);
       },
     });
@@ -115,31 +141,42 @@ export class MemberConnection {
   private keepConnected(channel: Channel): void {
     if (this.isClosed || channel !== this.channel) return;
     const state = channel.getConnectivityState(true);
-    const deadline =
-      state === connectivityState.READY ? Number.POSITIVE_INFINITY : Date.now() + CONNECT_MS_MAX;
-    channel.watchConnectivityState(state, deadline, (overdue) => {
-      if (overdue) this.replaceChannel();
-      else setTimeout(() => this.keepConnected(channel), RECONNECT_MS_MIN).unref();
+    if (state === connectivityState.READY) {
+      // A channel serves one connection only, or it could send a waiting call to a server that no one has identified.
+      channel.watchConnectivityState(state, Number.POSITIVE_INFINITY, () => this.replace(channel));
+      this.connected();
+      return;
+    }
+    channel.watchConnectivityState(state, Date.now() + CONNECT_MS_MAX, (overdue) => {
+      if (overdue) this.replace(channel);
+      else if (this.isConnected) this.keepConnected(channel);
+      else this.connectSoon(channel);
     });
+  }
+
+  private connectSoon(channel: Channel): void {
+    setTimeout(() => this.keepConnected(channel), RECONNECT_MS_MIN).unref();
   }
 
   /** Nothing has arrived since a call was sent that is overdue now. */
   private suspect(): void {
     if (!this.isReady) return;
     this.isSuspected = true;
-    const options = { timeoutMs: SILENCE_MS_MAX, token: null, needsLeader: false };
+    const { channel } = this;
+    const options = { timeoutMs: SILENCE_MS_MAX, isProbe: true, token: null, needsLeader: false };
     this.send(HEALTH_CHECK, Buffer.alloc(0), options, ({ code }) => {
       this.isSuspected = false;
-      if (code === status.DEADLINE_EXCEEDED) this.replaceChannel();
+      if (code === status.DEADLINE_EXCEEDED) this.replace(channel);
     });
   }
 
   /** Calls in progress may still be answered. */
-  private replaceChannel(): void {
-    if (this.isClosed) return;
-    this.channel.close();
+  private replace(channel: Channel): void {
+    if (this.isClosed || channel !== this.channel) return;
+    this.generation += 1;
     this.channel = openChannel(this.endpoint, this.certificates);
-    this.keepConnected(this.channel);
+    channel.close();
+    this.connectSoon(this.channel);
   }
 }
 

@@ -1,8 +1,8 @@
 /** A key as etcd holds it. */
 import { Encoding } from '../../store/keyspace/key-record.js';
 import { SingleRecord } from '../../store/single-key.js';
-import type { OperationAnswer } from '../protocol/messages.js';
-import { expiryOf } from './expiry-leases.js';
+import type { KeyValue } from '../protocol/messages.js';
+import { expiryOf } from './lease-ids.js';
 
 export interface HeldKey {
   /** Null if etcd does not have the key. One that has expired may still be there. */
@@ -16,9 +16,22 @@ export interface HeldKey {
 /** By the name of the key in etcd. */
 export type States = ReadonlyMap<string, HeldKey>;
 
-type KeyValue = NonNullable<OperationAnswer['range']>['keyValues'][number];
-
 export const ABSENT: HeldKey = { record: null, modRevision: 0, lease: 0n };
+
+/** The same key with another expiry time. */
+export function expiringAt(held: HeldKey, expiresAtMs: number): HeldKey {
+  const { record } = held;
+  return { ...held, record: record && new SingleRecord(record.value, record.encoding, expiresAtMs) };
+}
+
+/** The revision alone does not say so: etcd uses revisions again after it is restored from a snapshot. */
+export function isSame(one: HeldKey, other: HeldKey | undefined): boolean {
+  return (
+    one.modRevision === other?.modRevision &&
+    one.lease === other.lease &&
+    one.record?.value === other.record?.value
+  );
+}
 
 export function heldKeyOf({ lease, modRevision, value }: KeyValue): HeldKey {
   return { record: new SingleRecord(value, Encoding.Automatic, expiryOf(lease)), modRevision, lease };

@@ -2,8 +2,9 @@
  * What this gateway has last seen of some keys. It answers no command: it is a guess that saves a round trip, because etcd
  * carries out a write only if the guess is right.
  */
-import { isForeign } from './expiry-leases.js';
+
 import type { HeldKey } from './held-key.js';
+import { isForeign } from './lease-ids.js';
 
 const BYTES_MAX = 32 * 1024 * 1024;
 /** The approximate memory of an entry besides its name and value. */

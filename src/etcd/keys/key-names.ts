@@ -8,18 +8,16 @@ export interface NameRange {
   readonly rangeEnd: string;
 }
 
-const BYTE_MAX = 0xff;
-
 export class KeyNames {
-  /** Of all databases. */
-  readonly everything: NameRange;
+  /** One range for each database. Other names under the prefix may belong to someone else. */
+  readonly databases: readonly NameRange[];
   private readonly beginnings: readonly string[];
 
   /** `prefix` is as people write it, in UTF-8. */
   constructor(prefix: string) {
     const beginning = Buffer.from(prefix).toString('latin1');
-    this.everything = namesAfter(beginning);
     this.beginnings = Array.from({ length: DATABASE_COUNT }, (_, database) => `${beginning}${database}/`);
+    this.databases = this.beginnings.map(namesAfter);
   }
 
   nameOf(database: number, key: BinaryString): string {
@@ -39,10 +37,7 @@ export class KeyNames {
   }
 }
 
-/** All names that start with `beginning`, which is not empty. */
+/** All names that start with `beginning`. It ends in a slash, and the next character after that is the zero. */
 function namesAfter(beginning: string): NameRange {
-  let length = beginning.length;
-  while (length > 1 && beginning.charCodeAt(length - 1) === BYTE_MAX) length -= 1;
-  const last = String.fromCharCode(beginning.charCodeAt(length - 1) + 1);
-  return { key: beginning, rangeEnd: beginning.slice(0, length - 1) + last };
+  return { key: beginning, rangeEnd: `${beginning.slice(0, -1)}0` };
 }

@@ -2,6 +2,7 @@
  * A command or transaction that runs on keys as this gateway knows them. It shows which keys are needed and how they change;
  * etcd decides later whether that happens.
  */
+import { createHash } from 'node:crypto';
 import { NULL_ARRAY, type Reply } from '../../resp/reply.js';
 import type { SingleCommand, TransactionCommand } from '../../store/command.js';
 import type { FetchedKeys, FetchedKeysMachine } from '../../store/fetched-keys.js';
@@ -54,13 +55,20 @@ export class Trial implements FetchedKeys {
   }
 
   /**
-   * The revision of its last change. Every key that does not exist has 0: if one is created and deleted again, a transaction
+   * A hash of its revision and content, since a restored etcd uses revisions again.
+   * Every key that does not exist has 0: if one is created and deleted again, a transaction
    * that watches it is carried out, because the key is as it was.
    */
   version(database: number, key: string): number {
     const held = this.look(this.names.nameOf(database, key)) ?? ABSENT;
     if (held.modRevision === TO_BE_DECIDED) return TO_BE_DECIDED;
-    return isDue(held.record?.expiresAtMs ?? null, this.nowMs) ? 0 : held.modRevision;
+    const { lease, modRevision, record } = held;
+    if (record === null || isDue(record.expiresAtMs, this.nowMs)) return 0;
+    return createHash('sha256')
+      .update(`${modRevision} ${lease} `)
+      .update(record.value, 'latin1')
+      .digest()
+      .readUIntBE(0, 6);
   }
 
   private isWatchBroken({ watched }: TransactionCommand): boolean {

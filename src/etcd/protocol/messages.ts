@@ -8,11 +8,14 @@ type Received<Codec extends Pick<MessageCodec<unknown, never>, 'decode'>> = Retu
 type Sent<Codec extends Pick<MessageCodec<unknown, never>, 'encode'>> = Parameters<Codec['encode']>[0];
 
 const header = message({
+  clusterId: id(1),
   memberId: id(2),
   /** The revision of the whole store after the call. */
   revision: number(3),
   raftTerm: number(4),
 });
+
+export type Header = Received<typeof header>;
 
 const keyValue = message({
   key: bytes(1),
@@ -22,6 +25,8 @@ const keyValue = message({
   /** 0 without a lease. */
   lease: id(6),
 });
+
+export type KeyValue = Received<typeof keyValue>;
 
 const range = message({
   key: bytes(1),
@@ -49,18 +54,23 @@ const put = message({ key: bytes(1), value: bytes(2), lease: id(3) });
 const deleteRange = message({ key: bytes(1), rangeEnd: bytes(2) });
 const deleteRangeAnswer = message({ header: nested(1, () => header), deleted: number(2) });
 
-/** Holds if the key was last changed at `modRevision`; 0 means that it does not exist. */
-const compare = message({ target: number(2), key: bytes(3), modRevision: number(6) });
+/** Holds if the field that `target` names is equal in every key of the range. A key that does not exist has the revision 0. */
+const compare = message({
+  target: number(2),
+  key: bytes(3),
+  modRevision: number(6),
+  value: bytes(7),
+  lease: id(8),
+  rangeEnd: bytes(64),
+});
 export const MOD_REVISION = 2;
+export const VALUE = 3;
+export const LEASE = 4;
 
 /** How many keys etcd compares and changes in one transaction, unless it is started with another --max-txn-ops. */
 export const OPERATIONS_MAX = 128;
 
-interface SentCompare {
-  readonly target: number;
-  readonly key: string;
-  readonly modRevision: number;
-}
+export type SentCompare = Sent<typeof compare>;
 
 /** Exactly one of these. */
 export interface SentOperation {
@@ -153,10 +163,11 @@ export const METHODS = {
     request: message({ ttlSeconds: number(1), id: id(2) }),
     answer: nothing,
   },
+  leaseRevoke: { path: '/etcdserverpb.Lease/LeaseRevoke', request: message({ id: id(1) }), answer: nothing },
   leaseTimeToLive: {
     path: '/etcdserverpb.Lease/LeaseTimeToLive',
     request: message({ id: id(1) }),
-    answer: message({ ttlSeconds: id(3) }),
+    answer: message({ ttlSeconds: id(3), grantedSeconds: number(4) }),
   },
   memberList: {
     path: '/etcdserverpb.Cluster/MemberList',
@@ -178,6 +189,6 @@ export const METHODS = {
   authenticate: {
     path: '/etcdserverpb.Auth/Authenticate',
     request: message({ name: bytes(1), password: bytes(2) }),
-    answer: message({ token: bytes(2) }),
+    answer: message({ header: nested(1, () => header), token: bytes(2) }),
   },
 } as const;

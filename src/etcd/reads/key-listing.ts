@@ -1,6 +1,6 @@
 /**
- * Commands on all keys of a database: SCAN, KEYS, DBSIZE, RANDOMKEY and internal counts. The names are read page by page at one
- * revision. Then the commands run as in any other engine, in the order of the hashes, so a SCAN may continue at another gateway.
+ * Commands on all keys of a database: KEYS, DBSIZE, RANDOMKEY and internal counts. The names are read page by page at one revision.
+ * Then the commands run as in any other engine.
  */
 import type { Answer } from '../../replica/engine.js';
 import type { Host } from '../../replica/host.js';
@@ -15,37 +15,27 @@ import { longReads } from '../../store/commands/long-handlers.js';
 import { parseScan } from '../../store/commands/scan.js';
 import { DATABASE_OUT_OF_RANGE } from '../../store/errors.js';
 import { KeyBytes } from '../../store/keyspace/key-bytes.js';
-import { Encoding, isDue } from '../../store/keyspace/key-record.js';
+import { Encoding } from '../../store/keyspace/key-record.js';
 import { DATABASE_COUNT, Keyspace } from '../../store/keyspace/keyspace.js';
 import type { LongTask } from '../../store/long-task.js';
-import { expiryOf } from '../keys/expiry-leases.js';
+import type { ExpiryClock } from '../keys/expiry-clock.js';
 import type { KeyNames } from '../keys/key-names.js';
-import { PAGE_KEYS_MAX, type RangePages } from './range-pages.js';
+import { expiryOf } from '../keys/lease-ids.js';
+import { isNameCursor, KeyScan } from './key-scan.js';
+import { PAGE_KEYS_MAX, type Page, type RangePages, resultOf } from './range-pages.js';
 
-/** A SCAN in progress continues with the names that it started with, unless it pauses for longer. */
+/** RANDOMKEY lists a large database only this often. */
 const KEPT_MS = 30_000;
 /** Handled between two pauses. */
 const SLICE_KEYS = 256;
-/** Commands that are often repeated. */
-const KEEPING: ReadonlySet<string> = new Set(['SCAN', 'RANDOMKEY']);
 
 interface KeptList {
   readonly keyspace: Keyspace;
-  usedMs: number;
-}
-
-/** Whether its names are too many to list them again for each command. */
-function isLarge(keyspace: Keyspace, database: number): boolean {
-  return keyspace.database(database).keys.size > PAGE_KEYS_MAX;
-}
-
-/** A scan begins with cursor 0. One with invalid arguments needs no keys to be refused. */
-function isBeginning(words: readonly string[]): boolean {
-  const options = parseScan(words);
-  return !(options instanceof ErrorReply) && options.cursor === 0;
+  readonly listedMs: number;
 }
 
 export class KeyListing {
+  readonly scan: KeyScan;
   /** By database. */
   private readonly kept = new Map<number, KeptList>();
   private readonly longTasks: LongTasks;
@@ -53,121 +43,98 @@ export class KeyListing {
   constructor(
     private readonly pages: RangePages,
     private readonly names: KeyNames,
-    private readonly host: Pick<Host, 'defer' | 'nowMs' | 'random' | 'wallMs'>,
+    private readonly clock: ExpiryClock,
+    private readonly host: Pick<Host, 'defer' | 'nowMs' | 'random'>,
   ) {
     this.longTasks = new LongTasks(host, () => true);
+    this.scan = new KeyScan(pages, names, clock, host);
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
-    const { arguments: words, database } = command;
-    const [name = ''] = words;
-    if (database >= DATABASE_COUNT) {
-      answer(DATABASE_OUT_OF_RANGE);
-      return;
-    }
-    const kept = this.kept.get(database);
-    if (name === 'SCAN' && kept !== undefined && !isBeginning(words)) {
-      kept.usedMs = this.host.nowMs();
-      answer(this.run(command, kept.keyspace));
-    } else if (name === 'RANDOMKEY' && kept !== undefined && isLarge(kept.keyspace, database)) {
-      this.chooseKey(command, kept.keyspace, consistency, answer);
-    } else if (name === 'DBSIZE' || name === KEYSPACE_READ) this.count(command, consistency, answer);
-    else {
-      this.list(database, consistency, answer, (keyspace) => {
-        if (KEEPING.has(name)) this.kept.set(database, { keyspace, usedMs: this.host.nowMs() });
-        this.runLong(command, keyspace, answer);
-      });
-    }
+    if (command.database >= DATABASE_COUNT) answer(DATABASE_OUT_OF_RANGE);
+    else void resultOf(() => this.replyTo(command, consistency)).then(answer);
   }
 
   /** Frees lists that are not used any more. */
   tick(): void {
-    const nowMs = this.host.nowMs();
-    for (const [database, { usedMs }] of this.kept) {
-      if (nowMs - usedMs > KEPT_MS) this.kept.delete(database);
+    this.scan.tick();
+    for (const [database, { listedMs }] of this.kept) {
+      if (this.host.nowMs() - listedMs > KEPT_MS) this.kept.delete(database);
     }
   }
 
-  /** Answers with a key that exists now: the next one from a place that is chosen among the names of a moment ago. */
-  private chooseKey(
-    command: ReadCommand,
-    keyspace: Keyspace,
-    consistency: Consistency,
-    answer: Answer,
-  ): void {
-    const { database } = command;
-    const place = this.run(command, keyspace);
-    const { rangeEnd } = this.names.rangeOf(database);
-    const key = this.names.nameOf(database, typeof place === 'string' ? place : '');
-    const options = { consistency, keysOnly: true, limit: 1 };
-    this.pages.read({ key, rangeEnd }, options, answer, ({ keyValues: [found] }) => {
-      if (found !== undefined && !isDue(expiryOf(found.lease), this.host.wallMs())) {
-        answer(this.names.keyIn(database, found.key));
-      } else {
-        this.kept.delete(database);
-        this.read(command, consistency, answer);
-      }
-      return false;
-    });
+  private async replyTo(command: ReadCommand, consistency: Consistency): Promise<Reply> {
+    const { arguments: words, database } = command;
+    const [name = ''] = words;
+    if (name === 'DBSIZE' || name === KEYSPACE_READ) return this.count(command, consistency);
+    if (name === 'RANDOMKEY') return this.chooseKey(command, consistency);
+    if (name === 'SCAN') {
+      const options = parseScan(words);
+      if (options instanceof ErrorReply) return options;
+      const cursor = Number(words[1]);
+      if (isNameCursor(cursor)) return this.scan.next({ ...options, cursor, database, consistency });
+    }
+    const keyspace = await this.list(database, consistency);
+    const read = longReads.get(name);
+    if (read === undefined) return this.run(command, keyspace);
+    return this.inSlices(() => read(this.executionOn(keyspace, database), words));
   }
 
-  private list(
-    database: number,
-    consistency: Consistency,
-    refuse: (reply: ErrorReply) => void,
-    done: (keyspace: Keyspace) => void,
-  ): void {
+  /** A key that exists now. In a large database, the next one from a place that is chosen among the names of a moment ago. */
+  private async chooseKey(command: ReadCommand, consistency: Consistency): Promise<Reply> {
+    const { database } = command;
+    const kept = this.kept.get(database);
+    const place = kept && this.run(command, kept.keyspace);
+    if (typeof place === 'string') {
+      const range = { ...this.names.rangeOf(database), key: this.names.nameOf(database, place) };
+      const [found] = (await this.pages.read(range, { consistency, limit: 1 })).keyValues;
+      if (found && !this.clock.hasExpired(found.key, found, this.clock.nowMs()))
+        return this.names.keyIn(database, found.key);
+    }
+    const keyspace = await this.list(database, consistency);
+    if (keyspace.database(database).keys.size <= PAGE_KEYS_MAX) this.kept.delete(database);
+    else this.kept.set(database, { keyspace, listedMs: this.host.nowMs() });
+    return this.run(command, keyspace);
+  }
+
+  private async list(database: number, consistency: Consistency): Promise<Keyspace> {
     const keyspace = new Keyspace();
-    this.pages.read(this.names.rangeOf(database), { consistency, keysOnly: true }, refuse, (page) => {
-      const add = (): LongTask<void> => this.addTo(keyspace, database, page.keyValues);
-      this.longTasks.add(add, () => {
-        if (!page.more) done(keyspace);
-      });
-      return true;
-    });
+    for await (const page of this.pages.list(this.names.rangeOf(database), { consistency })) {
+      await this.inSlices(() => this.addTo(keyspace, database, page));
+    }
+    return keyspace;
   }
 
   /**
-   * Needs one call. In a database of more keys than a page has, those that have expired count until etcd deletes them, which
-   * takes a few seconds.
+   * Reads one page. In a database of more keys than that, those that have expired count until etcd deletes them, which takes a few
+   * seconds.
    */
-  private count(command: ReadCommand, consistency: Consistency, answer: Answer): void {
-    const range = this.names.rangeOf(command.database);
-    this.pages.read(range, { consistency, keysOnly: true }, answer, ({ count, keyValues, more }) => {
-      const keyspace = new Keyspace();
-      const add = (): LongTask<void> => this.addTo(keyspace, command.database, keyValues);
-      this.longTasks.add(add, () => {
-        const reply = this.run(command, keyspace);
-        if (!more) answer(reply);
-        else answer(Array.isArray(reply) ? [count, ...reply.slice(1)] : count);
-      });
-      return false;
-    });
+  private async count(command: ReadCommand, consistency: Consistency): Promise<Reply> {
+    const page = await this.pages.readNames(this.names.rangeOf(command.database), { consistency });
+    const keyspace = new Keyspace();
+    await this.inSlices(() => this.addTo(keyspace, command.database, page));
+    const reply = this.run(command, keyspace);
+    if (!page.more) return reply;
+    return Array.isArray(reply) ? [page.count, ...reply.slice(1)] : page.count;
   }
 
-  private *addTo(
-    keyspace: Keyspace,
-    database: number,
-    found: readonly { readonly key: string; readonly lease: bigint }[],
-  ): LongTask<void> {
+  private *addTo(keyspace: Keyspace, database: number, { keyValues }: Page): LongTask<void> {
     const { keys } = keyspace.database(database);
-    for (const [position, { key, lease }] of found.entries()) {
+    const nowMs = this.clock.nowMs();
+    for (const [position, found] of keyValues.entries()) {
       if (position % SLICE_KEYS === 0) yield;
-      keys.put(KeyBytes.of(this.names.keyIn(database, key)), {
+      if (this.clock.hasExpired(found.key, found, nowMs)) continue;
+      keys.put(KeyBytes.of(this.names.keyIn(database, found.key)), {
         value: '',
         encoding: Encoding.Automatic,
-        expiresAtMs: expiryOf(lease),
+        expiresAtMs: expiryOf(found.lease),
         version: 0,
       });
     }
   }
 
-  /** Visits many keys in several turns. */
-  private runLong(command: ReadCommand, keyspace: Keyspace, answer: Answer): void {
-    const { arguments: words, database } = command;
-    const read = longReads.get(words[0] ?? '');
-    if (read === undefined) answer(this.run(command, keyspace));
-    else this.longTasks.add(() => read(this.executionOn(keyspace, database), words), answer);
+  private inSlices<Result>(begin: () => LongTask<Result>): Promise<Result> {
+    return new Promise((resolve) => this.longTasks.add(begin, resolve));
   }
 
   private run({ arguments: words, database }: ReadCommand, keyspace: Keyspace): Reply {
@@ -178,7 +145,7 @@ export class KeyListing {
 
   private executionOn(keyspace: Keyspace, database: number): Execution {
     const execution = new Execution(keyspace);
-    execution.nowMs = this.host.wallMs();
+    execution.nowMs = this.clock.nowMs();
     execution.random = this.host.random;
     execution.select(database);
     return execution;

@@ -4,13 +4,13 @@
  */
 import type { Host } from '../../replica/host.js';
 import type { ErrorReply } from '../../resp/reply.js';
-import type { CallFailure } from '../client/call-failure.js';
+import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { ABSENT, type HeldKey, heldKeyOf, type States } from '../keys/held-key.js';
+import { replyTo } from '../error-replies.js';
+import { ABSENT, type HeldKey, heldKeyOf, isSame, type States } from '../keys/held-key.js';
 import type { KeyCache } from '../keys/key-cache.js';
 import {
   METHODS,
-  OPERATIONS_MAX,
   type OperationAnswer,
   type RangeAnswer,
   type TransactionAnswer,
@@ -29,6 +29,8 @@ type ReadAnswer = Pick<TransactionAnswer, 'answers' | 'header'>;
 interface ReadRequest {
   readonly names: readonly string[];
   readonly startedMs: number;
+  /** Whether its keys are read one by one, because etcd refused the transaction that they were in. */
+  readonly isAlone?: boolean;
   readonly done: (states: States) => void;
   readonly failed: (reply: ErrorReply | null, waitedMs: number) => void;
 }
@@ -64,7 +66,7 @@ export class KeyReader {
   startDue(): void {
     while (this.waiting.length > 0 && this.calls < CALLS_MAX) {
       const [first] = this.waiting;
-      if (first !== undefined && first.names.length > OPERATIONS_MAX) {
+      if (first !== undefined && (first.isAlone || first.names.length > this.client.operationsMax)) {
         this.waiting.shift();
         this.readInParts(first);
       } else this.start(this.takeBatch());
@@ -76,7 +78,7 @@ export class KeyReader {
     const names = new Set<string>();
     let count = 0;
     for (const request of this.waiting) {
-      if (names.size + request.names.length > OPERATIONS_MAX) break;
+      if (request.isAlone || names.size + request.names.length > this.client.operationsMax) break;
       for (const name of request.names) names.add(name);
       count += 1;
     }
@@ -85,9 +87,13 @@ export class KeyReader {
 
   private start({ names, requests }: ReturnType<KeyReader['takeBatch']>): void {
     this.call(names, 0, requests, (answer) => {
-      this.foreign.resolve(this.statesIn(names, answer.answers), (states) => {
-        for (const { done } of requests) done(states);
-      });
+      this.foreign.resolve(
+        this.statesIn(names, answer.answers),
+        (states) => {
+          for (const { done } of requests) done(states);
+        },
+        (failure) => this.failed(requests, failure),
+      );
     });
   }
 
@@ -95,9 +101,9 @@ export class KeyReader {
   private readInParts(request: ReadRequest): void {
     const states = new Map<string, HeldKey>();
     const readFrom = (start: number, revision: number): void => {
-      const names = request.names.slice(start, start + OPERATIONS_MAX);
+      const names = request.names.slice(start, start + (request.isAlone ? 1 : this.client.operationsMax));
       if (names.length === 0) {
-        this.foreign.resolve(states, request.done);
+        this.foreign.resolve(states, request.done, (failure) => this.failed([request], failure));
         return;
       }
       this.call(names, revision, [request], (answer) => {
@@ -126,7 +132,11 @@ export class KeyReader {
     };
     const failed = (failure: CallFailure): void => {
       end();
-      this.failed(requests, failure);
+      if (failure.type !== 'refused' || names.length === 1) this.failed(requests, failure);
+      else {
+        if (isTooLong(failure)) this.client.shortenBelow(names.length);
+        this.waiting.unshift(...requests.map((request) => ({ ...request, isAlone: !isTooLong(failure) })));
+      }
     };
     const options = { timeoutMs: Math.min(timeoutMs, ATTEMPT_MS_MAX), mayBeStale };
     const success = names.map((key) => ({ range: { key, revision, serializable: mayBeStale } }));
@@ -145,7 +155,7 @@ export class KeyReader {
     const left = requests.filter(({ failed, startedMs }) => {
       const waitedMs = nowMs - startedMs;
       if (failure.type !== 'refused' && waitedMs < this.options.timeoutMs) return true;
-      failed(failure.type === 'refused' ? failure.reply : null, waitedMs);
+      failed(replyTo(failure), waitedMs);
       return false;
     });
     if (left.length === 0) return;
@@ -163,7 +173,8 @@ export class KeyReader {
         if (found === undefined) return [name, ABSENT];
         // What this gateway wrote itself has an encoding, for OBJECT ENCODING. etcd does not store that.
         const written = this.cache.find(name);
-        return [name, written?.modRevision === found.modRevision ? written : heldKeyOf(found)];
+        const held = heldKeyOf(found);
+        return [name, written !== undefined && isSame(held, written) ? written : held];
       }),
     );
   }

@@ -5,16 +5,17 @@
  */
 import type { Reply } from '../../resp/reply.js';
 import type { SingleRecord } from '../../store/single-key.js';
-import { leaseOf } from '../keys/expiry-leases.js';
-import { ABSENT, type HeldKey, heldKeyOf } from '../keys/held-key.js';
+import { ABSENT, type HeldKey, heldKeyOf, isSame } from '../keys/held-key.js';
 import { TO_BE_DECIDED, type Trial } from '../keys/trial.js';
 import {
+  LEASE,
   MOD_REVISION,
-  OPERATIONS_MAX,
   type OperationAnswer,
+  type SentCompare,
   type SentOperation,
   type SentTransaction,
   type TransactionAnswer,
+  VALUE,
 } from '../protocol/messages.js';
 import type { Write } from './write.js';
 
@@ -24,10 +25,16 @@ const BYTES_MAX = 1024 * 1024;
 const WRITES_MAX = 2000;
 /** The approximate size of a key in a call besides its name and value. */
 const KEY_BYTES = 64;
+/** Reading a longer value again is cheaper than sending it through the log of etcd to compare it. */
+const COMPARED_BYTES_MAX = 4096;
+/** Its revision, value and lease. */
+const COMPARES_PER_KEY = 3;
 
 interface UnitKey {
   /** What must still be so; null if the result does not depend on it. */
   readonly expected: HeldKey | null;
+  readonly compare: readonly SentCompare[];
+  lease: bigint;
   /** What the key holds afterwards; undefined if it does not change. */
   after: SingleRecord | null | undefined;
 }
@@ -40,6 +47,8 @@ interface RunWrite {
 interface Unit {
   readonly keys: Map<string, UnitKey>;
   readonly writes: RunWrite[];
+  /** As etcd counts them, at most. */
+  operations: number;
 }
 
 /** The outcome of a unit. */
@@ -56,12 +65,25 @@ export class WriteBatch {
   private readonly unitOf = new Map<string, Unit>();
   /** No write that uses other keys can be added. */
   isFull = false;
-  private keysMax = 0;
+  private longest = 0;
   private bytes = 0;
   private writeCount = 0;
 
   /** When its oldest write arrived. */
   startedMs = Number.POSITIVE_INFINITY;
+
+  constructor(readonly operationsMax: number) {}
+
+  get operations(): number {
+    return operationsOf(this.units.length, this.longest);
+  }
+
+  /** The keys that it stores with a lease. */
+  *leased(): Iterable<readonly [name: string, lease: bigint]> {
+    for (const { keys } of this.units) {
+      for (const [name, { lease }] of keys) if (lease !== 0n) yield [name, lease];
+    }
+  }
 
   get isEmpty(): boolean {
     return this.units.length === 0;
@@ -80,7 +102,7 @@ export class WriteBatch {
     const key = this.unitOf.get(name)?.keys.get(name);
     if (key === undefined) return undefined;
     if (key.after === undefined) return key.expected ?? undefined;
-    return { record: key.after, modRevision: TO_BE_DECIDED, lease: leaseAfter(key) };
+    return { record: key.after, modRevision: TO_BE_DECIDED, lease: key.lease };
   }
 
   /** Whether the batch already decides what all these keys hold. */
@@ -90,34 +112,53 @@ export class WriteBatch {
     return unit !== undefined && names.every((name) => this.unitOf.get(name) === unit);
   }
 
+  /**
+   * Whether etcd can check what the trial assumed. A restored etcd uses revisions again, so a revision is enough only for a key
+   * that was read for this write. One from the cache needs its content compared.
+   */
+  canCheck({ known, names }: Write, { looked }: Trial): boolean {
+    for (const [name, held] of looked) {
+      if (held.record === null || this.unitOf.has(name) || this.comparesContent(held, names.length)) continue;
+      if (!isSame(held, known.get(name))) return false;
+    }
+    return true;
+  }
+
   /** Adds a write that was tried on the keys of this batch. Returns false if it has to wait for the next one. */
-  add(write: Write, trial: Trial): boolean {
+  add(write: Write, trial: Trial, leaseFor: (name: string) => bigint | undefined): boolean {
     const names = trial.used;
     const units = new Set(names.flatMap((name) => this.unitOf.get(name) ?? []));
     if (units.size > 1) return false;
     const [unit = newUnit()] = units;
-    const added = names.filter((name) => !unit.keys.has(name));
-    const keysMax = Math.max(this.keysMax, unit.keys.size + added.length);
-    const unitCount = this.units.length + (units.size === 0 ? 1 : 0);
-    // etcd subtracts the number of outer operations from what it allows within each.
-    const isTooMuch = unitCount > 1 && unitCount + keysMax > OPERATIONS_MAX;
+    const added = names
+      .filter((name) => !unit.keys.has(name))
+      .map((name) => [name, this.newKey(name, trial.looked.get(name) ?? null, names.length)] as const);
+    const operations = added.reduce(
+      (sum, [, { compare }]) => sum + Math.max(1, compare.length),
+      unit.operations,
+    );
+    const longest = Math.max(this.longest, operations);
+    const isTooMuch = operationsOf(this.units.length + 1 - units.size, longest) > this.operationsMax;
     const bytes = this.bytes + bytesOf(names, trial);
     if (!this.isEmpty && (isTooMuch || bytes > BYTES_MAX || this.writeCount === WRITES_MAX)) {
       this.isFull = true;
       return false;
     }
     if (units.size === 0) this.units.push(unit);
-    this.keysMax = keysMax;
+    unit.operations = operations;
+    this.longest = longest;
     this.bytes = bytes;
     this.writeCount += 1;
     this.startedMs = Math.min(this.startedMs, write.startedMs);
-    for (const name of added) {
-      unit.keys.set(name, { expected: trial.looked.get(name) ?? null, after: undefined });
+    for (const [name, key] of added) {
+      unit.keys.set(name, key);
       this.unitOf.set(name, unit);
     }
     for (const [name, record] of trial.changes) {
       const key = unit.keys.get(name);
-      if (key !== undefined) key.after = record;
+      if (key === undefined) continue;
+      key.after = record;
+      key.lease = leaseFor(name) ?? 0n;
     }
     unit.writes.push({ write, reply: trial.reply });
     return true;
@@ -140,15 +181,42 @@ export class WriteBatch {
       return outcomeOf(unit, inner?.succeeded ?? true, inner?.answers ?? [], revision);
     });
   }
+
+  private comparesContent({ record }: HeldKey, keyCount: number): boolean {
+    return (
+      record !== null &&
+      record.value.length <= COMPARED_BYTES_MAX &&
+      COMPARES_PER_KEY * keyCount <= this.operationsMax
+    );
+  }
+
+  private newKey(key: string, expected: HeldKey | null, keyCount: number): UnitKey {
+    const compare: SentCompare[] = expected
+      ? [{ target: MOD_REVISION, key, modRevision: expected.modRevision }]
+      : [];
+    if (expected?.record && this.comparesContent(expected, keyCount)) {
+      compare.push(
+        { target: VALUE, key, value: expected.record.value },
+        { target: LEASE, key, lease: expected.lease },
+      );
+    }
+    return { expected, compare, lease: 0n, after: undefined };
+  }
+}
+
+/** etcd subtracts the number of outer operations from what it allows within each. */
+function operationsOf(unitCount: number, longest: number): number {
+  return unitCount > 1 ? unitCount + longest : longest;
 }
 
 function newUnit(): Unit {
-  return { keys: new Map(), writes: [] };
+  return { keys: new Map(), writes: [], operations: 0 };
 }
 
-function bytesOf(names: readonly string[], { changes }: Trial): number {
+function bytesOf(names: readonly string[], { changes, looked }: Trial): number {
   let bytes = 0;
   for (const name of names) bytes += KEY_BYTES + name.length + (changes.get(name)?.value.length ?? 0);
+  for (const { record } of looked.values()) bytes += Math.min(COMPARED_BYTES_MAX, record?.value.length ?? 0);
   return bytes;
 }
 
@@ -162,27 +230,20 @@ function operationOf(unit: Unit): SentOperation {
 
 /** If a condition fails, the answer has the current state of all keys that are compared. */
 function transactionOf({ keys }: Unit): SentTransaction {
-  const compare: NonNullable<SentTransaction['compare']>[number][] = [];
+  const compare: SentCompare[] = [];
   const success: SentOperation[] = [];
   const failure: SentOperation[] = [];
   for (const [name, key] of keys) {
     if (key.expected !== null) {
-      compare.push({ target: MOD_REVISION, key: name, modRevision: key.expected.modRevision });
+      compare.push(...key.compare);
       failure.push({ range: { key: name } });
     }
     if (key.after === null) success.push({ deleteRange: { key: name } });
     else if (key.after !== undefined) {
-      success.push({ put: { key: name, value: key.after.value, lease: leaseAfter(key) } });
+      success.push({ put: { key: name, value: key.after.value, lease: key.lease } });
     }
   }
   return { compare, success, failure };
-}
-
-/** A key whose expiry time stays the same keeps its lease, which may be that of another program. */
-function leaseAfter({ after, expected }: UnitKey): bigint {
-  if (!after) return 0n;
-  const isKept = expected?.record != null && expected.record.expiresAtMs === after.expiresAtMs;
-  return isKept ? expected.lease : leaseOf(after.expiresAtMs);
 }
 
 function outcomeOf(
@@ -196,7 +257,7 @@ function outcomeOf(
     for (const [name, key] of keys) {
       if (key.after === null) states.push([name, ABSENT]);
       else if (key.after) {
-        states.push([name, { record: key.after, modRevision: revision, lease: leaseAfter(key) }]);
+        states.push([name, { record: key.after, modRevision: revision, lease: key.lease }]);
       }
     }
   } else {

@@ -2,18 +2,21 @@
 import type { ErrorReply } from '../../resp/reply.js';
 import type { FetchedKeysMachine } from '../../store/fetched-keys.js';
 import { noMajority } from '../error-replies.js';
-import { type ExpiryLeases, leaseOf } from '../keys/expiry-leases.js';
+import type { ExpiryClock } from '../keys/expiry-clock.js';
+import type { ExpiryLeases } from '../keys/expiry-leases.js';
 import { ABSENT, type HeldKey } from '../keys/held-key.js';
 import type { KeyCache } from '../keys/key-cache.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { Trial } from '../keys/trial.js';
 import type { KeyReader } from '../reads/key-reader.js';
 import type { Write } from './write.js';
+import type { WriteBatch } from './write-batch.js';
 
 export interface PreparationParts {
   readonly machine: FetchedKeysMachine;
   readonly names: KeyNames;
   readonly cache: KeyCache;
+  readonly clock: ExpiryClock;
   readonly leases: ExpiryLeases;
   readonly reader: KeyReader;
 }
@@ -34,20 +37,39 @@ export class WritePreparation {
     private readonly queue: LeftQueue,
   ) {}
 
-  /** Runs a write on keys as `find` knows them. */
-  try(write: Write, find: (name: string) => HeldKey | undefined): Trial {
-    return new Trial(write.command, write.nowMs, this.parts.machine, this.parts.names, find);
+  /** Runs a write on keys as `find` knows them, after the writes that `earlier` has. */
+  try({ command, nowMs }: Write, find: (name: string) => HeldKey | undefined, earlier?: WriteBatch): Trial {
+    const { clock, machine, names } = this.parts;
+    return new Trial(
+      command,
+      nowMs,
+      machine,
+      names,
+      (name) => earlier?.find(name) ?? clock.view(name, find(name), nowMs),
+    );
   }
 
-  /** The leases that the changes need and that do not exist yet. */
-  missingLeases({ changes, missing }: Trial): readonly bigint[] {
-    if (missing.size > 0) return [];
-    const needed = new Set([...changes.values()].map((record) => leaseOf(record?.expiresAtMs ?? null)));
-    return [...needed].filter((lease) => !this.parts.leases.isGranted(lease));
+  /**
+   * The lease of a changed key; undefined if it has to be created. A key whose expiry time stays the same keeps its lease, which
+   * may be that of another program.
+   */
+  leaseFor({ changes, looked }: Trial, name: string): bigint | undefined {
+    const expiresAtMs = changes.get(name)?.expiresAtMs ?? null;
+    if (expiresAtMs === null) return 0n;
+    const before = looked.get(name);
+    return before?.record?.expiresAtMs === expiresAtMs ? before.lease : this.parts.leases.find(expiresAtMs);
+  }
+
+  /** The expiry times for which the changes need new leases. */
+  missingLeases(trial: Trial): readonly number[] {
+    if (trial.missing.size > 0) return [];
+    return [...trial.changes].flatMap(([name, record]) =>
+      this.leaseFor(trial, name) === undefined ? (record?.expiresAtMs ?? []) : [],
+    );
   }
 
   /** Then the write returns to the queue. */
-  createLeases(write: Write, needed: readonly bigint[]): void {
+  createLeases(write: Write, needed: readonly number[]): void {
     const { leases } = this.parts;
     const release = this.queue.hold(write);
     let left = needed.length;
@@ -61,10 +83,10 @@ export class WritePreparation {
         write.answer(refused);
         return;
       }
-      if (!needed.every((lease) => leases.isGranted(lease))) this.queue.pause();
+      if (needed.some((timeMs) => leases.find(timeMs) === undefined)) this.queue.pause();
       this.queue.resume([write]);
     };
-    for (const lease of needed) leases.grant(lease, created);
+    for (const timeMs of needed) leases.grant(timeMs, write.nowMs, created);
   }
 
   /** Then answers the write if it changes nothing, or returns it to the queue with what was read. */

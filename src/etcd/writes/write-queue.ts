@@ -8,11 +8,14 @@
 import { tooManyWaiting } from '../../replica/error-replies.js';
 import type { Host } from '../../replica/host.js';
 import { type ErrorReply, OK } from '../../resp/reply.js';
-import type { CallFailure } from '../client/call-failure.js';
+import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { noMajority, outcomeUnknown, tooBusy, tooManyKeys, writtenByOthers } from '../error-replies.js';
+import { isForeign } from '../keys/lease-ids.js';
 import type { LeaderWatch } from '../leader-watch.js';
 import { METHODS, OPERATIONS_MAX } from '../protocol/messages.js';
+import { deleteRanges } from './delete-ranges.js';
+import type { LeaseCollector } from './lease-collector.js';
 import { QuotaAlarm } from './quota-alarm.js';
 import type { Write } from './write.js';
 import { type Outcome, WriteBatch } from './write-batch.js';
@@ -22,8 +25,6 @@ import { type PreparationParts, WritePreparation } from './write-preparation.js'
 const CALLS_MAX = 8;
 /** Even if the writes have waited long before, because a call that is given up has an unknown outcome. */
 const CALL_MS_MIN = 1000;
-/** etcd takes seconds to delete hundreds of thousands of keys, and does nothing else meanwhile. */
-const DELETION_MS_MAX = 60_000;
 const WAITING_MAX = 100_000;
 const RETRY_MS = 20;
 /** After this many lost races, a write waits a moment so that others can finish. */
@@ -33,6 +34,7 @@ const BACKOFF_MS_MAX = 50;
 
 export interface WriteParts extends PreparationParts {
   readonly client: EtcdClient;
+  readonly collector: LeaseCollector;
   readonly host: Pick<Host, 'after' | 'nowMs' | 'random'>;
   readonly leader: Pick<LeaderWatch, 'isLost'>;
   readonly timeoutMs: number;
@@ -92,7 +94,7 @@ export class WriteQueue {
 
   /** Runs the writes whose keys are free. The others stay, in their order. */
   private compose(): WriteBatch {
-    const batch = new WriteBatch();
+    const batch = new WriteBatch(this.parts.client.operationsMax);
     const blocked = new Set<string>();
     const isBlocked = (name: string): boolean => this.busy.has(name) || blocked.has(name);
     const { waiting } = this;
@@ -114,10 +116,7 @@ export class WriteQueue {
   /** Returns false if the write has to wait. */
   private place(write: Write, batch: WriteBatch, isBlocked: (name: string) => boolean): boolean {
     const { cache } = this.parts;
-    const trial = this.preparation.try(
-      write,
-      (name) => batch.find(name) ?? cache.find(name) ?? write.known.get(name),
-    );
+    const trial = this.preparation.try(write, (name) => cache.find(name) ?? write.known.get(name), batch);
     write.names = trial.used;
     if (write.names.length === 0) {
       write.answer(trial.reply);
@@ -136,8 +135,11 @@ export class WriteQueue {
       if (!batch.isEmpty) return false;
       batch.isFull = true;
     }
-    if (trial.missing.size === 0 && (trial.changes.size > 0 || batch.decides(write.names))) {
-      if (write.names.length <= OPERATIONS_MAX) return batch.add(write, trial);
+    const isKnown = trial.missing.size === 0 && batch.canCheck(write, trial);
+    if (isKnown && (trial.changes.size > 0 || batch.decides(write.names))) {
+      if (write.names.length <= OPERATIONS_MAX) {
+        return batch.add(write, trial, (name) => this.preparation.leaseFor(trial, name));
+      }
       write.answer(tooManyKeys(write.names.length));
       return true;
     }
@@ -148,8 +150,9 @@ export class WriteQueue {
 
   /** Deletes all keys in a range, once every write before it is done. Later ones wait for it. */
   private deleteRange(write: Write): void {
-    const { cache, client } = this.parts;
-    if (write.deletes === null || this.calls > 0 || this.preparing > 0) return;
+    const { cache, client, collector } = this.parts;
+    const { deletes } = write;
+    if (deletes === null || this.calls > 0 || this.preparing > 0) return;
     this.waiting.shift();
     this.isDeleting = true;
     const end = (): void => {
@@ -158,12 +161,12 @@ export class WriteQueue {
       this.parts.wake();
     };
     const wasFull = this.alarm.isRaised;
-    client.call(
-      METHODS.deleteRange,
-      write.deletes,
-      { timeoutMs: DELETION_MS_MAX },
+    deleteRanges(
+      client,
+      deletes,
       () => {
         end();
+        collector.noteDeleted(deletes);
         write.answer(OK);
       },
       (failure) => {
@@ -208,6 +211,7 @@ export class WriteQueue {
       this.parts.wake();
     };
     const wasFull = this.alarm.isRaised;
+    const settled = this.parts.collector.sending(batch.leased());
     client.call(
       METHODS.transaction,
       batch.toTransaction(),
@@ -215,23 +219,33 @@ export class WriteQueue {
       (answer) => {
         end();
         for (const outcome of batch.outcomes(answer)) this.finish(outcome);
+        settled();
       },
       (failure) => {
         end();
         for (const name of batch.names) this.parts.cache.remove(name);
-        this.handle(batch.writes, failure, wasFull);
+        if (failure.type !== 'unknown') settled();
+        // A batch above its own limit is a single write that cannot be shortened.
+        if (isTooLong(failure) && batch.operations > 1 && batch.operations <= batch.operationsMax) {
+          client.shortenBelow(batch.operations);
+          this.resume(batch.writes);
+        } else this.handle(batch.writes, failure, wasFull);
       },
     );
   }
 
   private finish({ isDone, states, writes }: Outcome): void {
-    for (const [name, held] of states) this.parts.cache.put(name, held);
+    for (const [name, held] of states) {
+      this.parts.cache.put(name, held);
+      this.parts.collector.note(name, held.lease);
+    }
     if (isDone) {
       if (states.some(([, { record }]) => record !== null)) this.alarm.isRaised = false;
       for (const { reply, write } of writes) write.answer(reply);
       return;
     }
-    const known = new Map(states);
+    // The end of another program's lease is not in the answer, so such a key is read again.
+    const known = new Map(states.filter(([, { lease }]) => !isForeign(lease)));
     for (const { write } of writes) write.known = known;
     this.runAgain(writes.map(({ write }) => write));
   }
@@ -263,6 +277,8 @@ export class WriteQueue {
   private handle(writes: readonly Write[], failure: CallFailure, wasFull: boolean): void {
     if (failure.type === 'notDone') {
       if (failure.reason === 'lease') this.parts.leases.forget();
+      // etcd may come back from a snapshot.
+      for (const write of writes) write.known = new Map();
       this.pause();
       this.resume(writes);
     } else if (failure.type === 'refused' && (!failure.isFull || wasFull)) {

@@ -6,8 +6,8 @@ import type { KeyCommand } from '../keys/trial.js';
 
 export interface Write {
   readonly command: KeyCommand;
-  /** Not null for a command that deletes every key in this range, whatever it is. */
-  readonly deletes: NameRange | null;
+  /** Not null for a command that deletes every key in these ranges, whatever it is. */
+  readonly deletes: readonly NameRange[] | null;
   readonly answer: Answer;
   /** In milliseconds since the epoch. The command runs at this time, however often it is repeated. */
   readonly nowMs: number;

@@ -21,8 +21,17 @@ async function startMember(tokens: ReadonlySet<string>): Promise<string> {
 
 function clientOf(endpoints: readonly string[]): EtcdClient {
   const access = { endpoints, prefix: '', user: 'app', password: 'secret', certificates: {} };
-  const host = { defer: setImmediate, log: { warn: () => undefined }, nowMs: () => performance.now() };
-  const client = new EtcdClient(access, host as unknown as ConstructorParameters<typeof EtcdClient>[1]);
+  const host = {
+    after: (delayMs: number, action: () => void) => setTimeout(action, delayMs),
+    defer: setImmediate,
+    log: { warn: () => undefined },
+    nowMs: () => performance.now(),
+  };
+  const client = new EtcdClient(
+    access,
+    { id: null, save: () => undefined },
+    host as unknown as ConstructorParameters<typeof EtcdClient>[2],
+  );
   onTestFinished(() => client.close());
   return client;
 }

@@ -31,9 +31,11 @@ import { chooseFreePorts, LOOPBACK } from '../registry/ports.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
 import { writeWhole } from '../registry/write-whole.js';
 import { findBasePort } from '../settings/settings-sources.js';
+import { observeLocalNodes } from '../state/status.js';
 import { AttachedBackend } from './attached-backend.js';
 import { checkEndpoint } from './check-endpoint.js';
 import { GATEWAY } from './gateway.js';
+import { describeOverlaps, enclosingPrefixes } from './shared-keys.js';
 
 /** For a member that is down, or behind a firewall. */
 const ENDPOINT_MS_MAX = 3000;
@@ -47,7 +49,10 @@ export async function attach(home: Home, request: AttachRequest, patience: Patie
   await withOperationLock(home, name, 'attach', patience, async () => {
     const existing = readClusterRecord(home, name);
     if (existing !== null) throw clusterExists(name, removalCommand(existing));
-    const record = await recordOf(home, request);
+    // The gateway pins the cluster that answers at the first endpoint.
+    const failing = problems.map(({ endpoint }) => endpoint);
+    const endpoints = [...request.etcd.endpoints.filter((url) => !failing.includes(url)), ...failing];
+    const record = await recordOf(home, { ...request, etcd: { ...request.etcd, endpoints } });
     saveClusterRecord(home, record);
     if (request.password !== undefined) {
       makeFolder(home.nodeFolder(name, GATEWAY));
@@ -56,12 +61,17 @@ export async function attach(home: Home, request: AttachRequest, patience: Patie
   });
   try {
     await checkUser(home, request, patience);
-    const first = await openAttached(home, name).describe(patience.timeoutMs);
-    const isComplete = !(await addOtherMembers(home, name, first, patience));
-    const backend = openAttached(home, name);
-    const [gateway] = backend.nodes;
-    const status = isComplete ? first : await backend.describe(patience.timeoutMs);
-    return { status, problems, port: gateway?.clientPort ?? 0 };
+    refuseOverlap(home, name);
+    const describe = (): Promise<ClusterStatus> => openAttached(home, name).describe(patience.timeoutMs);
+    let status = await describe();
+    if (await addOtherMembers(home, name, status, patience)) status = await describe();
+    const unrelated = await removeUnrelated(home, name, patience);
+    if (unrelated.length > 0) status = await describe();
+    return {
+      status: withPrefixWarning(status, request.etcd.prefix ?? PREFIX),
+      problems: [...problems, ...unrelated],
+      port: openAttached(home, name).nodes[0]?.clientPort ?? 0,
+    };
   } catch (error) {
     await detach(home, name, patience);
     throw error;
@@ -70,6 +80,24 @@ export async function attach(home: Home, request: AttachRequest, patience: Patie
 
 function openAttached(home: Home, name: string): AttachedBackend {
   return new AttachedBackend(home, requireClusterRecord(home, name));
+}
+
+function refuseOverlap(home: Home, name: string): void {
+  const [overlap] = describeOverlaps(home, requireClusterRecord(home, name));
+  if (overlap === undefined) return;
+  throw new UserError(
+    'PREFIX_OVERLAP',
+    overlap,
+    'Nothing was attached. Choose a prefix that does not start like the other one. To reach keys that are stored under this one already, detach the other cluster first; its keys stay in etcd.',
+  );
+}
+
+/** Attachments on other machines cannot be checked. A shorter prefix that ends within a word of this one is too unlikely. */
+function withPrefixWarning(status: ClusterStatus, prefix: string): ClusterStatus {
+  const other = enclosingPrefixes(prefix).find((one) => one.endsWith('/') || !prefix.endsWith('/'));
+  if (other === undefined) return status;
+  const warning = `The prefix "${prefix}" overlaps the prefix "${other}". Make sure that no one attaches this etcd with that one.`;
+  return { ...status, warnings: [...(status.warnings ?? []), warning] };
 }
 
 async function checkUser(home: Home, { etcd, name }: AttachRequest, { timeoutMs }: Patience): Promise<void> {
@@ -118,23 +146,46 @@ async function addOtherMembers(
   patience: Patience,
 ): Promise<boolean> {
   const silent = nodes.filter(({ reachable }) => !reachable);
-  if (silent.length === 0) return false;
+  const access = requireClusterRecord(home, name).attached?.access;
+  if (access === undefined) return false;
+  const protocol = new URL(access.endpoints[0] ?? '').protocol;
+  const others = [...new Set(silent.map(({ host, port }) => `${protocol}//${host}:${port}`))].filter(
+    (endpoint) => !access.endpoints.includes(endpoint) && URL.canParse(endpoint),
+  );
+  const reasons = await Promise.all(others.map((one) => checkEndpoint(one, access, ENDPOINT_MS_MAX)));
+  const found = others.filter((_, place) => reasons[place] === null);
+  if (found.length > 0) await changeEndpoints(home, name, patience, (urls) => [...urls, ...found]);
+  return found.length > 0;
+}
+
+/** Forgets the endpoints at which the gateway has found another cluster. */
+async function removeUnrelated(
+  home: Home,
+  name: string,
+  patience: Patience,
+): Promise<AttachResult['problems']> {
+  const [gateway] = await observeLocalNodes(home, requireClusterRecord(home, name), patience.timeoutMs);
+  const unrelated = gateway?.report?.engine === 'etcd' ? gateway.report.unrelated : [];
+  if (unrelated.length > 0) {
+    await changeEndpoints(home, name, patience, (urls) => urls.filter((url) => !unrelated.includes(url)));
+  }
+  return unrelated.map((endpoint) => ({ endpoint, reason: 'a different etcd cluster answers there' }));
+}
+
+/** Stops the gateway, so that it starts with the new ones. */
+function changeEndpoints(
+  home: Home,
+  name: string,
+  patience: Patience,
+  change: (endpoints: readonly string[]) => readonly string[],
+): Promise<void> {
   return withOperationLock(home, name, 'attach', patience, async () => {
     const record = requireClusterRecord(home, name);
     const { attached } = record;
-    if (attached === undefined) return false;
-    const { access } = attached;
-    const protocol = new URL(access.endpoints[0] ?? '').protocol;
-    const others = silent
-      .map(({ host, port }) => `${protocol}//${host}:${port}`)
-      .filter((endpoint) => !access.endpoints.includes(endpoint) && URL.canParse(endpoint));
-    const reasons = await Promise.all(others.map((one) => checkEndpoint(one, access, ENDPOINT_MS_MAX)));
-    const found = others.filter((_, place) => reasons[place] === null);
-    if (found.length === 0) return false;
-    const endpoints = [...access.endpoints, ...found];
+    if (attached === undefined) return;
+    const access = { ...attached.access, endpoints: change(attached.access.endpoints) };
     await stopNodes(home, name, [GATEWAY], stopGraceMs(record));
-    saveClusterRecord(home, { ...record, attached: { ...attached, access: { ...access, endpoints } } });
-    return true;
+    saveClusterRecord(home, { ...record, attached: { ...attached, access } });
   });
 }
 

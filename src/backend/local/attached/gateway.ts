@@ -1,6 +1,6 @@
 /** Starts the gateway to an attached cluster when it is needed, since it stops when no one uses it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { EtcdMemberReport } from '../../../report/etcd-report.js';
+import type { EtcdReport } from '../../../report/etcd-report.js';
 import { UserError } from '../../../terminal/user-error.js';
 import { readNodeProcess } from '../processes/node-files.js';
 import { stateOf } from '../processes/process-identity.js';
@@ -46,7 +46,7 @@ export async function ensureGateway(home: Home, cluster: string): Promise<void> 
       record.members.map((member) => probeNode(record, member, CONNECT_MS_MAX)),
     );
     const gateways = reports.flatMap((report) => (report?.engine === 'etcd' ? report : []));
-    if (gateways.some(({ etcdMembers, rejected }) => rejected || etcdMembers.some(isReachable))) return;
+    if (gateways.some(knowsMembers)) return;
     await sleep(POLL_MS);
   }
 }
@@ -69,8 +69,8 @@ async function remainsRunning(home: Home, cluster: string): Promise<boolean> {
   return isRunning(home, cluster);
 }
 
-function isReachable({ reachable }: EtcdMemberReport): boolean {
-  return reachable;
+function knowsMembers({ connecting, etcdMembers, rejected }: EtcdReport): boolean {
+  return rejected || (!connecting && etcdMembers.some(({ reachable }) => reachable));
 }
 
 /** Another program may have taken the port while the gateway did not run. Applications rely on the port of one that is kept. */

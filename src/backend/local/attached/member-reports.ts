@@ -7,6 +7,8 @@ export interface MemberView<Report> {
   readonly id: string;
   readonly host: string;
   readonly port: number;
+  /** Whether the gateway has no address for it, as behind a tunnel to another member. */
+  readonly isHidden?: boolean;
   /** Null if the member does not answer the gateway. */
   readonly report: Report | null;
 }
@@ -23,6 +25,7 @@ export function membersBehind<Report extends ObservedEtcd>(
   return members.map((member) => ({
     ...placeOf(member.endpoint),
     id: nameOf(member),
+    isHidden: !endpoints.includes(member.endpoint) || gateway.unrelated.includes(member.endpoint),
     report: member.reachable ? reportOf(member, gateway) : null,
   }));
 }

@@ -5,6 +5,7 @@ import { durationText } from '../../../terminal/input/duration.js';
 import { clusterOption } from '../../clusters.js';
 import { describeOtherVersion } from '../../upgrade.js';
 import { ensureGateway } from '../attached/gateway.js';
+import { describeOverlaps } from '../attached/shared-keys.js';
 import { readLock } from '../processes/operation-lock.js';
 import { identityOf } from '../processes/process-identity.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
@@ -48,6 +49,9 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
         ...nodes.flatMap((node) => describeFaults(record, node, nodes)),
         ...nodes.flatMap((node) => describePause(record, node)),
         ...nodes.flatMap((node) => describeAlarms(record, node)),
+        ...[...(nodes[0]?.warnings ?? []), ...describeOverlaps(home, record)].map((warning) =>
+          problem(record, 'gateway warning', `"${record.name}": ${warning}`, undefined),
+        ),
         ...describeStrays(home, record, nodes, earlier),
         ...otherVersionsOf(record, reportsOf(nodes)).map((other) =>
           problem(

@@ -34,6 +34,10 @@ export interface ObservedNode {
   readonly membership?: PartialMembership;
   /** Where a node listens that conclave did not start. Its `member` has the address of the gateway to it. */
   readonly place?: { readonly host: string; readonly port: number };
+  /** A member of etcd that may be running, but that the gateway has no address for. */
+  readonly isHidden?: boolean;
+  /** Those of the gateway to it. */
+  readonly warnings?: readonly string[];
 }
 
 /** Null if the node did not answer, or if its engine has no leader. */
@@ -75,13 +79,15 @@ function nodesBehind({ attached }: ClusterRecord): (gateway: ObservedNode) => re
   return ({ member, report }) => {
     const gateway = report?.engine === 'etcd' ? report : null;
     return membersBehind(gateway, attached?.access.endpoints ?? []).map(
-      ({ host, id, port, report: own }) => ({
+      ({ host, id, isHidden = false, port, report: own }) => ({
         member: { ...member, id },
         process: 'running',
         identity: null,
         report: own,
         ...(gateway?.rejected ? { wantsPassword: true } : {}),
         place: { host, port },
+        isHidden,
+        warnings: gateway?.warnings ?? [],
       }),
     );
   };
@@ -153,7 +159,7 @@ export function findLeader(nodes: readonly ObservedNode[]): ObservedNode | null 
   const leads = (node: ObservedNode): boolean => {
     const report = ledReportOf(node.report);
     return report === null
-      ? refusesClients(node) && isFollowed(node.member)
+      ? (refusesClients(node) || node.isHidden === true) && isFollowed(node.member)
       : report.role === 'leader' && newest.includes(report);
   };
   return nodes.find(leads) ?? null;
@@ -187,6 +193,8 @@ export function hasStarted(node: ObservedNode, nodes: readonly ObservedNode[]): 
  * can count.
  */
 export function hasQuorum(nodes: readonly ObservedNode[], able: readonly ObservedNode[]): boolean {
+  // A leader of etcd steps down without a majority.
+  if (nodes.some(({ isHidden }) => isHidden) && findLeader(nodes) !== null) return true;
   const counting = able
     .filter((node) => hasStarted(node, able) && !node.report?.recovering)
     .map(({ member, report }) => report ?? { id: member.id, peers: [] });
@@ -208,6 +216,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
   const commitIndex = highest(ledReports(nodes).map((one) => one.commitIndex));
   const described = nodes.map((node) => describeNode(record.engine, node, commitIndex));
   const otherVersions = otherVersionsOf(record, reportsOf(nodes));
+  const warnings = nodes[0]?.warnings ?? [];
   const figures = described.flatMap(({ paxos }) => paxos ?? []);
   return {
     cluster: record.name,
@@ -217,6 +226,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     commitIndex,
     ...(record.engine === 'paxos' ? { paxos: sumOfFigures(figures) } : {}),
     quorum: hasQuorum(nodes, nodes),
+    ...(warnings.length === 0 ? {} : { warnings }),
     electionTimeoutMs: record.electionTimeoutMs,
     ...(record.password === undefined ? {} : { password: true as const }),
     ...(otherVersions.length === 0 ? {} : { otherVersions }),

@@ -1,0 +1,69 @@
+/**
+ * Asks a server which etcd cluster it belongs to. No single call works everywhere: a learner only reports its status, and newer
+ * versions of etcd answer only users. The token and the password are sent last, because the server may be the wrong one.
+ */
+import { type Header, METHODS, type Member, type Method } from '../protocol/messages.js';
+import { type CallFailure, failureOf } from './call-failure.js';
+import type { MemberConnection } from './member-connection.js';
+
+const ANSWER_MS_MAX = 3000;
+
+export interface Identity {
+  readonly clusterId: bigint;
+  readonly isLearner: boolean;
+  /** The client URLs of all members; empty if the server does not list them. */
+  readonly advertised: readonly string[];
+}
+
+export interface Login {
+  readonly name: string;
+  readonly password: string;
+}
+
+interface Answer {
+  readonly header: Header | null;
+  readonly members?: readonly Member[];
+  readonly isLearner?: boolean;
+  readonly token?: string;
+}
+
+export async function identify(
+  connection: MemberConnection,
+  knownToken: string | null,
+  login: Login | null,
+): Promise<Identity | CallFailure> {
+  let failure: CallFailure = { type: 'notDone', reason: 'unreachable' };
+  const ask = <Request>(
+    method: Method<Request, Answer>,
+    request: Request,
+    token: string | null,
+  ): Promise<Answer | null> =>
+    new Promise((resolve) => {
+      const options = { timeoutMs: ANSWER_MS_MAX, token, needsLeader: false, isProbe: true };
+      connection.call(method, request, options, resolve, (error) => {
+        failure = failureOf(error);
+        resolve(null);
+      });
+    });
+  const describe = async (token: string | null): Promise<Answer | null> => {
+    const list = await ask(METHODS.memberList, {}, token);
+    // etcd's gRPC proxy makes up a list of its own, without a header.
+    return list?.header ? list : ask(METHODS.status, {}, token);
+  };
+  const wantsUser = (): boolean =>
+    failure.type === 'refused' || (failure.type === 'notDone' && failure.reason === 'token');
+
+  let answer = await describe(null);
+  if (answer === null && wantsUser() && knownToken) answer = await describe(knownToken);
+  if (answer === null && wantsUser() && login !== null) {
+    const session = await ask(METHODS.authenticate, login, null);
+    answer = session && ((await describe(session.token ?? null)) ?? session);
+  }
+  if (answer === null) return failure;
+  const { header, isLearner = false, members = [] } = answer;
+  return {
+    clusterId: header?.clusterId ?? 0n,
+    isLearner,
+    advertised: members.flatMap(({ clientUrls }) => clientUrls),
+  };
+}

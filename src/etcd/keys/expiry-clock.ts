@@ -1,0 +1,99 @@
+/**
+ * Decides which keys have expired. The time is the wall clock, the only one that gateways share. etcd keeps an expired key until
+ * its lease ends, so a step back would revive it: such keys stay expired, and are deleted if a client has seen them expire.
+ */
+import type { Host } from '../../replica/host.js';
+import { isDue } from '../../store/keyspace/key-record.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import { LEASE, METHODS, MOD_REVISION } from '../protocol/messages.js';
+import { expiringAt, type HeldKey } from './held-key.js';
+import { expiryOf } from './lease-ids.js';
+
+/** Smaller differences between the two clocks are noise. */
+const STEP_MS_MIN = 50;
+/** etcd has normally deleted a key that expired this long ago. */
+const LINGER_MS = 5000;
+const SEEN_MAX = 20_000;
+const DELETION_MS_MAX = 2000;
+
+type Version = Pick<HeldKey, 'lease' | 'modRevision'>;
+
+export class ExpiryClock {
+  private offsetMs: number;
+  private lastStepBack = { fromMs: 0, revision: 0 };
+  /** Keys that commands have found expired, the oldest first. */
+  private readonly seen = new Map<string, Version>();
+  private revived: (readonly [name: string, version: Version])[] = [];
+  private isDeleting = false;
+
+  constructor(
+    private readonly client: Pick<EtcdClient, 'call' | 'revision'>,
+    private readonly host: Pick<Host, 'nowMs' | 'wallMs'>,
+    /** Called after a step in either direction. */
+    private readonly stepped: () => void,
+  ) {
+    this.offsetMs = host.wallMs() - host.nowMs();
+  }
+
+  /** Whole milliseconds since the epoch. */
+  nowMs(): number {
+    const beforeMs = this.host.nowMs();
+    const wallMs = this.host.wallMs();
+    // A pause of the process between the two readings would look like a step.
+    if (this.host.nowMs() - beforeMs > STEP_MS_MIN) return this.nowMs();
+    const stepMs = wallMs - beforeMs - this.offsetMs;
+    this.offsetMs += stepMs;
+    if (stepMs < -STEP_MS_MIN) {
+      this.lastStepBack = { fromMs: wallMs - stepMs, revision: this.client.revision };
+      this.revived = [...this.seen].filter(([, { lease }]) => !isDue(expiryOf(lease), wallMs));
+    }
+    if (Math.abs(stepMs) > STEP_MS_MIN) this.stepped();
+    return Math.floor(wallMs);
+  }
+
+  hasExpired(name: string, { lease, modRevision }: Version, nowMs: number): boolean {
+    const expiresAtMs = expiryOf(lease);
+    if (expiresAtMs === null) return false;
+    if (isDue(expiresAtMs, nowMs)) return true;
+    const seen = this.seen.get(name);
+    if (seen?.modRevision === modRevision && seen.lease === lease) return true;
+    const { fromMs, revision } = this.lastStepBack;
+    return modRevision <= revision && expiresAtMs < fromMs && expiresAtMs > fromMs - LINGER_MS;
+  }
+
+  /** The key as a command must see it. */
+  view(name: string, held: HeldKey | undefined, nowMs: number): HeldKey | undefined {
+    if (held === undefined || !this.hasExpired(name, held, nowMs)) return held;
+    this.seen.set(name, { lease: held.lease, modRevision: held.modRevision });
+    if (this.seen.size > SEEN_MAX) {
+      for (const oldest of [...this.seen.keys()].slice(0, SEEN_MAX / 2)) this.seen.delete(oldest);
+    }
+    return expiringAt(held, 0);
+  }
+
+  /** Notices a step while no command arrives, and deletes what it has revived. */
+  tick(): void {
+    this.nowMs();
+    const next = this.isDeleting ? undefined : this.revived.pop();
+    if (next === undefined) return;
+    const [key, { lease, modRevision }] = next;
+    const compare = [
+      { target: MOD_REVISION, key, modRevision },
+      { target: LEASE, key, lease },
+    ];
+    this.isDeleting = true;
+    this.client.call(
+      METHODS.transaction,
+      { compare, success: [{ deleteRange: { key } }] },
+      { timeoutMs: DELETION_MS_MAX },
+      () => {
+        this.isDeleting = false;
+        this.tick();
+      },
+      ({ type }) => {
+        this.isDeleting = false;
+        if (type !== 'refused') this.revived.push(next);
+      },
+    );
+  }
+}
