@@ -1,10 +1,14 @@
 /** `conclave backup`. */
+
 import { string } from '@oclif/core/args';
 import { resolveOne } from '../src/backend/backend.js';
 import { formatSaved } from '../src/cli/backup/backup-text.js';
 import { runBackup } from '../src/cli/backup/run-backup.js';
+import { incompleteOutput, StandardOutput } from '../src/cli/backup/standard-output.js';
 import { BaseCommand } from '../src/cli/base-command.js';
 import { atFlag } from '../src/cli/keys/key-flags.js';
+import { outputEnded } from '../src/terminal/process/standard-streams.js';
+import { usageError } from '../src/terminal/user-error.js';
 
 export default class Backup extends BaseCommand {
   static override summary = 'Save all keys of a running cluster to a file.';
@@ -16,24 +20,42 @@ Under Raft, the file shows all keys at one moment, with every write that was ack
 The file appears under its name only once it is complete, and replaces an older one.`;
   static override examples = [
     '<%= config.bin %> backup monday.backup',
+    '<%= config.bin %> backup - | gzip > monday.backup.gz',
     '<%= config.bin %> backup monday.backup --at n2',
     '<%= config.bin %> backup monday.backup --cluster big --json',
   ];
 
   static override args = {
-    file: string({ required: true, ignoreStdin: true, description: 'File to write.' }),
+    file: string({
+      required: true,
+      ignoreStdin: true,
+      description: 'File to write; "-" is standard output.',
+    }),
   };
 
   static override flags = { ...atFlag };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Backup);
+    const isStreamed = args.file === '-';
+    if (isStreamed && (this.jsonEnabled() || this.context.showsValues || !this.context.ownsTerminal)) {
+      throw usageError(
+        'FILE_FAILED',
+        'A backup is binary, so it cannot be written to a terminal or beside other output.',
+        'Name a file, or use a pipe without --json: conclave backup - | gzip > FILE',
+      );
+    }
     const backend = this.backend(flags);
     const timeoutMs = this.timeoutMs(flags);
     const node = flags.at === undefined ? null : await resolveOne(backend, flags.at, timeoutMs);
-    const request = { backend, file: args.file, node, timeoutMs };
-    const saved = await this.context.interruptible((signal) => runBackup(request, signal, this.progress()));
-    this.print(formatSaved(backend, args.file, saved));
+    const request = { backend, file: isStreamed ? new StandardOutput() : args.file, node, timeoutMs };
+    const saved = await this.context
+      .interruptible((signal) => runBackup(request, signal, this.progress()))
+      .catch((error: unknown) => {
+        throw isStreamed && outputEnded.aborted ? incompleteOutput() : error;
+      });
+    if (isStreamed) this.remark(formatSaved(backend, args.file, saved));
+    else this.print(formatSaved(backend, args.file, saved));
     return { cluster: backend.name, engine: backend.engine, file: args.file, ...saved };
   }
 }

@@ -1,6 +1,8 @@
 /** `conclave doctor`. */
+
 import { boolean } from '@oclif/core/flags';
 import type { Finding } from '../src/backend/clusters.js';
+import { copiesKeys } from '../src/backend/operation.js';
 import { BaseCommand } from '../src/cli/base-command.js';
 import { formatFindings } from '../src/cli/clusters/findings-text.js';
 import { EXIT_REFUSED } from '../src/cli/error-report.js';
@@ -8,15 +10,28 @@ import { EXIT_REFUSED } from '../src/cli/error-report.js';
 export default class Doctor extends BaseCommand {
   static override summary = 'Diagnose and repair clusters.';
   static override description =
-    `Checks all clusters for nodes that crashed, are paused or isolated, do not answer, or recently did not for a while; for orphaned processes, stale locks and process IDs, occupied ports, damaged files and leftover data. Logs and snapshots of stopped nodes are read, never changed.
+    `Checks all clusters for nodes that crashed, are paused or isolated, do not answer, or recently did not for a while; for orphaned processes, stale locks and process IDs, occupied ports, damaged files, leftover data and unfinished operations. Logs and snapshots of stopped nodes are read, never changed.
 
 Exits with code 1 if problems remain.`;
   static override examples = ['<%= config.bin %> doctor', '<%= config.bin %> doctor --fix'];
 
-  static override flags = { fix: boolean({ description: 'Repair what can be repaired safely.' }) };
+  static override flags = {
+    fix: boolean({ description: 'Repair what can be repaired safely.' }),
+    abandon: boolean({
+      description:
+        'Give up an unfinished move or restore into the chosen cluster, which keeps the keys that it has.',
+    }),
+  };
 
   async run(): Promise<{ healthy: boolean; findings: readonly Finding[] }> {
     const { flags } = await this.parse(Doctor);
+    if (flags.abandon) {
+      const backend = this.backend(flags);
+      for (const operation of backend.operations.filter(copiesKeys)) {
+        await backend.markOperation(operation, 'ended', { timeoutMs: this.timeoutMs(flags) });
+        this.remark(`Gave up the ${operation.kind} into "${backend.name}".\n`);
+      }
+    }
     const progress = this.progress();
     const findings = await this.clusters
       .examine(flags.fix === true, (text) => progress.update(text))

@@ -13,6 +13,10 @@ export default class Down extends BaseCommand {
 
   static override flags = {
     wipe: boolean({ description: 'Delete the cluster and all its data.' }),
+    'keep-files': boolean({
+      dependsOn: ['wipe'],
+      description: 'With --wipe, set the files aside instead of deleting them.',
+    }),
     yes: boolean({ char: 'y', description: 'Skip the confirmation.' }),
   };
 
@@ -22,9 +26,12 @@ export default class Down extends BaseCommand {
     const control = controlOf(backend);
     if (flags.wipe && !flags.yes) {
       const isQuiet = this.jsonEnabled() || !this.context.ownsTerminal;
-      await confirm(`Delete cluster "${backend.name}" and all its data?`, '--yes', isQuiet);
+      const data = flags['keep-files'] ? 'set its data aside' : 'all its data';
+      await confirm(`Delete cluster "${backend.name}" and ${data}?`, '--yes', isQuiet);
     }
-    const result = await control.takeDown(flags.wipe, { timeoutMs: this.timeoutMs(flags) });
+    const result = await control.takeDown(flags['keep-files'] ? 'keep files' : flags.wipe === true, {
+      timeoutMs: this.timeoutMs(flags),
+    });
     this.print(formatDownResult(result));
     return result;
   }

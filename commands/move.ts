@@ -1,5 +1,7 @@
 /** `conclave move`. */
+
 import { boolean, string } from '@oclif/core/flags';
+import { clusterChanged } from '../src/backend/clusters.js';
 import { BaseCommand, clusterFlag } from '../src/cli/base-command.js';
 import { EXIT_REFUSED } from '../src/cli/error-report.js';
 import { formatMoved, movedToJson } from '../src/cli/move/move-text.js';
@@ -17,7 +19,7 @@ export default class Move extends BaseCommand {
 
 After an interruption or a failure, run the same command again: it copies only what is missing. Keys that change in the source meanwhile are copied again, and those that are deleted there are deleted in the target. Exits with code 1 if the source changes faster than it can be copied.
 
-Refuses a target that already has keys, unless they come from the same unfinished move. With --wipe, the target becomes equal to the source: keys that both have get the value of the source, and all others are deleted. That also copies what has changed since an earlier move.`;
+Refuses a target that already has keys, unless the same unfinished move wrote them. With --wipe, the target becomes equal to the source: keys that both have get the value of the source, and all others are deleted. That also copies what has changed since an earlier move.`;
   static override examples = [
     '<%= config.bin %> move --from default --to big',
     '<%= config.bin %> move --from default --to big --prefix user:',
@@ -42,6 +44,9 @@ Refuses a target that already has keys, unless they come from the same unfinishe
     if (flags.wipe && !flags.yes) {
       const isQuiet = this.jsonEnabled() || !this.context.ownsTerminal;
       await confirm(`Replace the keys of cluster "${to.name}" by those of "${from.name}"?`, '--yes', isQuiet);
+      for (const { clusterId, name } of [from, to]) {
+        if (this.clusters.open(name).clusterId !== clusterId) throw clusterChanged(name);
+      }
     }
     const request = {
       from,

@@ -14,14 +14,13 @@ export default class Recover extends BaseCommand {
 
 Refused while the cluster has a majority, or could have one. To replace a single lost node: <%= config.bin %> node replace.`;
   static override examples = [
-    '<%= config.bin %> recover --from n2',
+    '<%= config.bin %> recover',
     '<%= config.bin %> recover --from n2 --yes --cluster big',
   ];
 
   static override flags = {
     from: nodeFlag('Name a node, such as n1.')({
-      required: true,
-      description: 'Node whose data to continue with, such as n2.',
+      description: 'Node whose data to continue with, such as n2 (default: the one with the newest data).',
       helpValue: 'NODE',
     }),
     yes: boolean({ char: 'y', description: 'Skip the confirmation.' }),
@@ -32,17 +31,19 @@ Refused while the cluster has a majority, or could have one. To replace a single
     const backend = this.backend(flags);
     const control = controlOf(backend);
     const timeoutMs = this.timeoutMs(flags);
-    const { from } = flags;
     const survivor = await this.context.interruptible((signal) =>
-      control.examineSurvivor(from, { timeoutMs, signal }),
+      control.examineSurvivor(flags.from ?? null, { timeoutMs, signal }),
     );
-    if (flags.yes) this.remark(`${lossText(survivor, Date.now())}\n`);
+    if (survivor.isConfirmed) this.remark('Finishing the recovery that was interrupted.\n');
+    else if (flags.yes) this.remark(`${lossText(survivor, Date.now())}\n`);
     else {
       const isQuiet = this.jsonEnabled() || !this.context.ownsTerminal;
-      const question = `${lossText(survivor, Date.now())}\nContinue "${backend.name}" with ${from} alone?`;
+      const question = `${lossText(survivor, Date.now())}\nContinue "${backend.name}" with ${survivor.id} alone?`;
       await confirm(question, '--yes', isQuiet);
     }
-    const status = await this.context.interruptible((signal) => control.recover(from, { timeoutMs, signal }));
+    const status = await this.context.interruptible((signal) =>
+      control.recover(survivor, { timeoutMs, signal }),
+    );
     this.print(nextStepText(backend, survivor));
     return status;
   }

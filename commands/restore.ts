@@ -1,6 +1,8 @@
 /** `conclave restore`. */
+
 import { string } from '@oclif/core/args';
-import { formatRestored } from '../src/cli/backup/backup-text.js';
+import { ArchiveFile } from '../src/cli/backup/archive-file.js';
+import { formatRestored, restoreWarnings } from '../src/cli/backup/backup-text.js';
 import { runRestore } from '../src/cli/backup/run-restore.js';
 import { BaseCommand } from '../src/cli/base-command.js';
 import { creationFlags, creationRequest } from '../src/cli/clusters/creation-flags.js';
@@ -8,31 +10,48 @@ import { formatFailures } from '../src/cli/clusters/failures-text.js';
 import { warnOfReaders } from '../src/cli/clusters/given-password.js';
 import { formatUpResult } from '../src/cli/clusters/up-command.js';
 import { givenFlags } from '../src/cli/flags/given-flags.js';
+import { requireStandardInput, standardInput } from '../src/terminal/input/standard-input.js';
+import { usageError } from '../src/terminal/user-error.js';
 
 export default class Restore extends BaseCommand {
   static override summary = 'Create a cluster from a backup.';
   static override description =
-    `Checks the whole file, creates a new cluster and loads all keys with their expiry times. Keys that have expired since the backup are left out. The cluster may have another engine or size than the one that was saved. An existing cluster is never changed.
+    `Checks the whole file, creates a new cluster and loads all keys with their expiry times. Keys that have expired since the backup are left out. The cluster may have another engine or size than the one that was saved. An existing cluster is refused.
 
-Returns when the cluster has all keys; connect applications only then. After a failure or an interruption, the new cluster is removed again.`;
+Returns when the cluster has all keys; connect applications only then. After a failure or an interruption, the new cluster is removed again. If the command is killed, run it again: it adds the missing keys, and keeps those that were written since.`;
   static override examples = [
     '<%= config.bin %> restore monday.backup --cluster monday',
+    '<%= config.bin %> restore - --cluster monday < monday.backup',
     '<%= config.bin %> restore monday.backup --cluster big --nodes 5',
     '<%= config.bin %> restore monday.backup --cluster leaderless --engine paxos',
     '<%= config.bin %> restore monday.backup --cluster test --ephemeral --json',
   ];
 
   static override args = {
-    file: string({ required: true, ignoreStdin: true, description: 'File that "conclave backup" wrote.' }),
+    file: string({
+      required: true,
+      ignoreStdin: true,
+      description: 'File that "conclave backup" wrote; "-" is standard input.',
+    }),
   };
 
   static override flags = creationFlags;
 
   async run(): Promise<unknown> {
     const { args, flags, raw } = await this.parse(Restore);
+    const isStreamed = args.file === '-';
+    if (isStreamed) requireStandardInput(this.context);
+    if (isStreamed && (process.stdin.isTTY || flags['password-file'] === '-')) {
+      throw usageError(
+        'NO_STANDARD_INPUT',
+        'Standard input must be a pipe or a file that holds only the backup.',
+        'For example: gunzip < FILE | conclave restore -',
+      );
+    }
     const creation = await creationRequest(flags, givenFlags(flags, raw), this.context);
     const request = {
       file: args.file,
+      received: isStreamed ? await ArchiveFile.receive('Standard input', standardInput()) : undefined,
       cluster: { ...creation, name: this.clusterName(flags) },
       timeoutMs: this.timeoutMs(flags),
       isPatient: flags.timeout === undefined,
@@ -43,6 +62,13 @@ Returns when the cluster has all keys; connect applications only then. After a f
     const { archive, expired, keys, up } = restored;
     this.print(formatRestored(restored) + formatUpResult(up, this.paint));
     this.remark(warnOfReaders(creation.defaults.passwordFile) + formatFailures(up.failed));
-    return { ...up.status, failed: up.failed, restored: { file: args.file, keys, expired, from: archive } };
+    const warnings = restoreWarnings(restored);
+    for (const warning of warnings) this.remark(`Warning: ${warning}\n`);
+    return {
+      ...up.status,
+      ...(warnings.length === 0 ? {} : { warnings }),
+      failed: up.failed,
+      restored: { file: args.file, keys, expired, from: archive },
+    };
   }
 }

@@ -16,7 +16,7 @@ const countArgument = customArgument<number>({
 export default class NodeAdd extends MemberCommand {
   static override summary = 'Add nodes to a running cluster.';
   static override description =
-    `Starts new nodes, copies the data to them, and gives them a vote once they have caught up. The cluster keeps serving meanwhile. After a failure or an interruption, the new nodes are removed again.
+    `Starts new nodes, copies the data to them, and gives them a vote once they have caught up. The cluster keeps serving meanwhile. After a failure or an interruption, the new nodes are removed again. If the command is killed, run it again to finish.
 
 An even number of nodes survives no more failures than one node less.`;
   static override examples = [

@@ -8,7 +8,7 @@ import { confirm } from '../../src/terminal/input/confirm.js';
 export default class NodeRebuild extends BaseCommand {
   static override summary = 'Rebuild a node whose data is lost or damaged.';
   static override description =
-    `Deletes the remaining data of the node, starts it empty, and returns once it has received all acknowledged data from the others. Until then, it cannot vote and does not count towards a majority.
+    `Sets aside the remaining data of the node, starts it empty, and returns once it has received all acknowledged data from the others. Until then, it cannot vote and does not count towards a majority.
 
 Requires a leader and a majority of all nodes without this one.`;
   static override examples = [
@@ -36,7 +36,7 @@ Requires a leader and a majority of all nodes without this one.`;
     if (!flags.yes) {
       const isQuiet = this.jsonEnabled() || !this.context.ownsTerminal;
       await confirm(
-        `Delete the remaining data of ${args.node} in cluster "${backend.name}"?`,
+        `Discard the remaining data of ${args.node} in cluster "${backend.name}"?`,
         '--yes',
         isQuiet,
       );
@@ -50,6 +50,7 @@ Requires a leader and a majority of all nodes without this one.`;
     );
     progress.clear();
     this.print(`${node.id} is rebuilt and can vote again${node.pid === null ? '' : ` (pid ${node.pid})`}\n`);
+    if (node.setAside !== undefined) this.remark(`Its former data was set aside in ${node.setAside}\n`);
     return { cluster: backend.name, nodes: [node] };
   }
 }

@@ -1,6 +1,8 @@
 /** `conclave node start`. */
+
 import { boolean } from '@oclif/core/flags';
 import { controlOf } from '../../src/backend/backend.js';
+import type { GlobalFlags } from '../../src/cli/base-command.js';
 import { NodeActionCommand, type NodeActionOutput } from '../../src/cli/clusters/node-action-command.js';
 import { confirm } from '../../src/terminal/input/confirm.js';
 
@@ -33,10 +35,7 @@ A node that may have lost the end of its log cannot vote until the others have r
   }
 
   /** Asks for confirmation, with the possible loss of each node. */
-  private async acceptLoss(
-    selector: string,
-    flags: { readonly cluster?: string | undefined; readonly yes: boolean },
-  ): Promise<void> {
+  private async acceptLoss(selector: string, flags: GlobalFlags & { readonly yes: boolean }): Promise<void> {
     const control = controlOf(this.backend(flags));
     const losses = await control.losses(selector);
     if (losses.length === 0) return;
@@ -45,6 +44,6 @@ A node that may have lost the end of its log cannot vote until the others have r
       const isQuiet = this.jsonEnabled() || !this.context.ownsTerminal;
       await confirm(`${reasons}Accept this loss?`, '--yes', isQuiet);
     }
-    for (const { id } of losses) await control.acceptLoss(id);
+    for (const loss of losses) await control.acceptLoss(loss, { timeoutMs: this.timeoutMs(flags) });
   }
 }

@@ -10,15 +10,24 @@ export interface ArchiveDescription {
   /** The log entry up to which all keys are included, and its term; null if the engine has no common log. */
   readonly index: number | null;
   readonly term: number | null;
+  /** Present if clients needed a password. The password itself is not saved. */
+  readonly hadPassword?: true;
 }
 
 /** Null if `content` describes no archive. */
 export function parseDescription(content: Buffer): ArchiveDescription | null {
-  const { cluster, engine, index, savedAt, term } = parseObject(content);
+  const { cluster, engine, hadPassword, index, savedAt, term } = parseObject(content);
   const isDescribed =
     typeof cluster === 'string' && typeof engine === 'string' && typeof savedAt === 'string';
   if (!isDescribed) return null;
-  return { cluster, engine, savedAt, index: numberOrNull(index), term: numberOrNull(term) };
+  return {
+    cluster,
+    engine,
+    savedAt,
+    index: numberOrNull(index),
+    term: numberOrNull(term),
+    ...(hadPassword === true ? { hadPassword } : {}),
+  };
 }
 
 /** The number of keys in the last part; null if it has none. */

@@ -1,10 +1,11 @@
 /** One cluster, as commands, the REPL and the dashboard use it. */
+
 import type { EngineName, EngineTraits } from '../report/engines.js';
-import type { BinaryString } from '../resp/reply.js';
 import { UserError, usageError } from '../terminal/user-error.js';
 import type { Condition } from './condition.js';
 import type { Control, Patience } from './control.js';
 import type { Keys, KeysOptions } from './keys.js';
+import type { Operation, OperationState } from './operation.js';
 import type { ClusterStatus } from './status.js';
 import type { Watch } from './watch.js';
 
@@ -13,14 +14,6 @@ export interface NodeAddress {
   readonly id: string;
   readonly host: string;
   readonly clientPort: number;
-}
-
-/** Copying keys into a cluster has begun; see `conclave move`. */
-export interface UnfinishedMove {
-  /** The `clusterId` of the cluster that the keys come from. */
-  readonly from: string;
-  /** Only keys that start with it are copied. */
-  readonly prefix: BinaryString;
 }
 
 export interface Backend {
@@ -66,10 +59,12 @@ export interface Backend {
   readonly removalCommand: string;
   /** Its addresses answer only while conclave or another client uses the cluster. */
   readonly stopsWhenIdle: boolean;
-  /** Null if no keys were copied into this cluster, or if all were. */
-  readonly unfinishedMove: UnfinishedMove | null;
-  /** Null: the move is complete. */
-  saveUnfinishedMove(move: UnfinishedMove | null, patience: Patience): Promise<void>;
+  /** Operations of several steps that have begun and not ended. */
+  readonly operations: readonly Operation[];
+  /** Saves the state of a restore or a move. Throws `CLUSTER_BUSY` if another process is working on it. */
+  markOperation(operation: Operation, state: OperationState, patience: Patience): Promise<void>;
+  /** Where moves note what they write into this cluster. It is deleted when the last one ends. */
+  readonly moveJournalFile: string;
   /** Null if conclave did not start the processes. */
   readonly control: Control | null;
 }

@@ -1,9 +1,11 @@
 /** The clusters of this user: list, open, create and examine them. */
+
 import type { EngineName } from '../report/engines.js';
 import { reasonAgainstName } from '../report/node-names.js';
 import { UserError, usageError } from '../terminal/user-error.js';
 import type { Backend } from './backend.js';
 import type { NodeFailure, Patience } from './control.js';
+import type { Operation } from './operation.js';
 import type { Settings, Tempo } from './settings.js';
 import type { ClusterStatus } from './status.js';
 
@@ -48,6 +50,8 @@ export interface UpRequest {
   readonly etcdProgram?: string | undefined;
   /** Refuse an existing cluster instead of starting it. */
   readonly isNew?: true;
+  /** Saved with a new cluster, as an operation that this process is working on. */
+  readonly operation?: Operation;
   /** For new clusters. */
   readonly defaults: {
     readonly nodes: number;
@@ -217,6 +221,15 @@ export function clusterExists(name: string, removalCommand: string): UserError {
     'CLUSTER_EXISTS',
     `The cluster "${name}" already exists, and its data is kept. Nothing was done.`,
     `Choose another name with --cluster NAME, or remove this one first: ${removalCommand}`,
+  );
+}
+
+/** For commands that have waited for a confirmation or a lock. */
+export function clusterChanged(name: string): UserError {
+  return new UserError(
+    'CLUSTER_CHANGED',
+    `The cluster "${name}" has changed since this command began. Nothing was done.`,
+    'Run the command again.',
   );
 }
 

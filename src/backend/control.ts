@@ -56,6 +56,8 @@ export interface NodeActionResult {
   readonly pid: number | null;
   /** Why it did not start although others did. */
   readonly failure?: NodeFailure;
+  /** Where its former data is kept. */
+  readonly setAside?: string;
 }
 
 /** What one node still has after a majority was lost for good. */
@@ -67,8 +69,12 @@ export interface Survivor {
   readonly last: { readonly index: number; readonly term: number } | null;
   /** Milliseconds since the epoch; null if unknown. */
   readonly lastWriteMs: number | null;
-  /** Another node that answers and has more. */
+  /** The node with the newest data, if that is another one. */
   readonly better: string | null;
+  /** Without a common log: the other intact nodes, whose newer values it takes. */
+  readonly merged: readonly string[];
+  /** An interrupted command has given up the others already, so there is nothing left to ask. */
+  readonly isConfirmed: boolean;
 }
 
 /** A node that is down and may have lost acknowledged writes. */
@@ -85,6 +91,8 @@ export interface DownResult {
   readonly nodes: ReadonlyArray<{ readonly id: string; readonly outcome: StopOutcome }>;
   /** The data was deleted. */
   readonly wiped: boolean;
+  /** Where the files are, if they were kept. */
+  readonly setAside?: string;
 }
 
 export interface Patience {
@@ -136,16 +144,16 @@ export interface Control {
   ): Promise<readonly NodeActionResult[]>;
   /** Resolves once the node that `selector` matches leads. */
   transfer(selector: string, patience: Patience): Promise<Leadership>;
-  /** Starts the node if it is down. Throws `HAS_MAJORITY` if nothing has to be lost. */
-  examineSurvivor(node: string, patience: Patience): Promise<Survivor>;
-  /** Gives up all other nodes, and resolves once `node` is a cluster of its own, under the same name. */
-  recover(node: string, patience: Patience): Promise<ClusterStatus>;
+  /** Starts the node if it is down; null: the one with the newest data. Throws `HAS_MAJORITY` if nothing has to be lost. */
+  examineSurvivor(node: string | null, patience: Patience): Promise<Survivor>;
+  /** Gives up all other nodes, and resolves once the survivor is a cluster of its own, under the same name. */
+  recover(survivor: Survivor, patience: Patience): Promise<ClusterStatus>;
   /** The leader transfers its leadership to the follower that is most up to date. Resolves once that one leads. */
   stepDown(patience: Patience): Promise<Leadership>;
   /** Throws if `rebuild` would refuse the node, before the user is asked whether to delete its data. */
   checkRebuild(node: string): Promise<void>;
   /**
-   * Deletes the remaining data of a node that is down, and resolves once the node has recovered everything
+   * Sets aside the remaining data of a node that is down, and resolves once the node has recovered everything
    * from the others. `onProgress`: how many log entries the node and the leader have.
    */
   rebuild(
@@ -159,9 +167,9 @@ export interface Control {
    */
   losses(names: string): Promise<readonly NodeLoss[]>;
   /** Lets the node count toward majorities again from its next start, without the writes it may have lost. */
-  acceptLoss(node: string): Promise<void>;
+  acceptLoss(loss: NodeLoss, patience: Patience): Promise<void>;
   /** Restarts the nodes that run an earlier version of conclave. `timeoutMs` applies to each step. */
   upgrade(patience: Patience, onStep: OnUpgradeStep): Promise<UpgradeResult>;
   /** Stops every node. Keeps the data unless `wipe` is true or the cluster is ephemeral. */
-  takeDown(wipe: boolean, patience: Patience): Promise<DownResult>;
+  takeDown(wipe: boolean | 'keep files', patience: Patience): Promise<DownResult>;
 }

@@ -2,7 +2,9 @@
  * Operations of several steps. Each is saved with its cluster before the first step and removed after the last, so whoever comes
  * next knows about one that was interrupted, and the same command finishes it.
  */
+
 import type { BinaryString } from '../resp/reply.js';
+import { UserError } from '../terminal/user-error.js';
 
 interface Intent {
   /** The command line that finishes it. */
@@ -25,7 +27,7 @@ interface Move extends Intent {
 
 interface Recovery extends Intent {
   readonly kind: 'recover';
-  /** The nodes that were given up, and those of them that still have their data. */
+  /** The nodes that were given up, and those of them whose newer values the survivor takes. */
   readonly others: readonly string[];
   readonly intact: readonly string[];
   /** The data folder belongs to the new cluster, so its node only has to start. */
@@ -44,11 +46,14 @@ export interface MemberChange extends Intent {
   readonly nodes: readonly string[];
   /** The words that chose `nodes`. `leader` means another node by the time the command runs again. */
   readonly selector?: string;
-  /** The new nodes get no vote. */
+  /** The new node replaces a learner, so it gets no vote. */
   readonly asLearners?: boolean;
 }
 
 export type Operation = Restore | Move | Recovery | Upgrade | MemberChange;
+
+/** `stopped`: unfinished, and no one is working on it. */
+export type OperationState = 'running' | 'stopped' | 'ended';
 
 /** As `status --json` prints it. */
 export interface UnfinishedOperation extends Intent {
@@ -70,9 +75,27 @@ export function isSameOperation(one: Operation, other: Operation): boolean {
   return 'joining' in one ? one.command === other.command : one.kind === other.kind;
 }
 
+export function copiesKeys({ kind }: Pick<Operation, 'kind'>): boolean {
+  return kind === 'restore' || kind === 'move';
+}
+
 /** One sentence. */
 export function describeUnfinished(cluster: string, { kind, pid }: UnfinishedOperation): string {
   const state = pid === null ? 'did not finish' : `is in progress (process ${pid})`;
-  const effect = kind === 'restore' || kind === 'move' ? ', so keys may be missing' : '';
+  const effect = copiesKeys({ kind }) ? ', so keys may be missing' : '';
   return `"${kind}" ${state} in "${cluster}"${effect}.`;
+}
+
+/** A copy of a cluster that has only some keys of its backup would pass for a whole one. */
+export function requireRestored(cluster: {
+  readonly name: string;
+  readonly operations: readonly Operation[];
+}): void {
+  const restore = operationOf(cluster, 'restore');
+  if (restore === undefined) return;
+  throw new UserError(
+    'UNFINISHED_OPERATION',
+    `The restore of "${cluster.name}" is not finished, so keys may be missing. Nothing was done.`,
+    `To finish it: ${restore.command}`,
+  );
 }

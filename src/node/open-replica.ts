@@ -1,6 +1,6 @@
 /** Opens this node's replica, with settings derived from the configuration of the node. */
 
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { newConfiguration } from '../consensus/configuration.js';
 import type { Configuration } from '../consensus/types.js';
@@ -43,7 +43,14 @@ const openers = {
   raft: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) =>
     RaftReplica.open({ ...raftSettings(configuration), isSoleSurvivor }, host),
   paxos: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) =>
-    PaxosReplica.open({ ...paxosSettings(configuration), isSoleSurvivor }, host),
+    PaxosReplica.open(
+      {
+        ...paxosSettings(configuration),
+        isSoleSurvivor,
+        intactFolders: isSoleSurvivor ? intactFolders(configuration) : [],
+      },
+      host,
+    ),
   // Its client for gRPC is large, and no other engine needs it.
   etcd: async (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) => {
     const { EtcdReplica } = await import('../etcd/etcd-replica.js');
@@ -53,6 +60,15 @@ const openers = {
     return replica;
   },
 };
+
+/** The note of a survivor lists the data folders of the other intact voters, relative to its own. */
+function intactFolders({ dataFolder }: NodeConfiguration): readonly string[] {
+  const lines = readFileSync(join(dataFolder, SURVIVOR_FILE), 'utf8').split('\n');
+  return lines
+    .filter((line) => line !== '')
+    .map((line) => join(dataFolder, line))
+    .filter(existsSync);
+}
 
 function tickMsOf(heartbeatMs: number): number {
   return Math.max(1, Math.round(heartbeatMs / TICKS_PER_HEARTBEAT));

@@ -17,7 +17,12 @@ const REPLACE_REMEDY =
 /** For clusters where the remaining nodes, if any, are not a majority. */
 const RESTORE_REMEDY =
   'Restore the data folder as the node left it: without this node there is no majority to recover the ' +
-  'data from. To start over without the data, run "conclave down --wipe".';
+  'data from. To start over without the data, run "conclave down --wipe --keep-files".';
+
+/** The other one of two nodes has every acknowledged write. */
+const RECOVER_REMEDY =
+  'Restore the data folder as the node left it: without this node there is no majority. To continue with ' +
+  'the data of the other node, run "conclave recover".';
 
 /**
  * The subcommand of `conclave node` that restores one of `nodes` nodes from the others; null if the others are not a
@@ -42,6 +47,6 @@ export function hasToStayDown(engine: EngineName, nodes: number, { of }: { reado
 /** Whole sentences, for one of `nodes` nodes. */
 export function damageRemedy(engine: EngineName, nodes: number): string {
   const repair = repairOf(engine, nodes);
-  if (repair === null) return RESTORE_REMEDY;
+  if (repair === null) return nodes === 1 ? RESTORE_REMEDY : RECOVER_REMEDY;
   return repair === 'rebuild' ? REBUILD_REMEDY : REPLACE_REMEDY;
 }

@@ -1,8 +1,10 @@
 /** Nodes that conclave knows and the cluster does not, and the reverse. */
+
 import { expect, test } from 'vitest';
 import { registerMembers } from '../../src/backend/local/members/save-members.js';
 import { requireClusterRecord } from '../../src/backend/local/registry/cluster-record.js';
 import { saveClusterRecord } from '../../src/backend/local/registry/registry.js';
+import { adding } from '../backend/local/cluster-record.js';
 import { freeBasePort } from '../backend/local/free-ports.js';
 import { Cluster } from './cluster.js';
 
@@ -13,7 +15,7 @@ async function interruptJoin(cluster: Cluster, id: string): Promise<void> {
   const clientPort = await freeBasePort(1);
   const record = requireClusterRecord(cluster.home, 'default');
   const address = { id, host: '127.0.0.1', clientPort, peerPort: clientPort + 100 };
-  registerMembers(cluster.home, record, [address]);
+  registerMembers(cluster.home, record, [address], adding(id));
 }
 
 async function changeAsClient(
@@ -38,7 +40,7 @@ test.each(ENGINES)(
   async (engine) => {
     const cluster = await Cluster.up({ nodes: 3, flags: ['--engine', engine] });
     await interruptJoin(cluster, 'n4');
-    expect(await findings(cluster)).toEqual(['stray node: conclave node remove n4']);
+    expect(await findings(cluster)).toEqual(['unfinished operation: conclave node add']);
     await cluster.command('node', 'kill', 'n3');
     await cluster.command('up');
     await cluster.command('node', 'restart', 'all');
@@ -68,7 +70,7 @@ test.each(ENGINES)(
     await cluster.command('node', 'add');
     // As the killed command leaves it.
     const record = requireClusterRecord(cluster.home, 'default');
-    saveClusterRecord(cluster.home, { ...record, learners: ['n2'], joining: ['n2'] });
+    saveClusterRecord(cluster.home, { ...record, learners: ['n2'], operations: [adding('n2')] });
     await cluster.command('down');
     expect(await cluster.command('up')).toMatch(/n2 +running /);
     await cluster.command('node', 'kill', 'n2');
@@ -76,7 +78,7 @@ test.each(ENGINES)(
       /n2 crashed.*conclave up/s,
     );
     await cluster.command('up');
-    expect(await findings(cluster)).toEqual(['stray node: conclave node promote n2']);
+    expect(await findings(cluster)).toEqual(['unfinished operation: conclave node add']);
     await cluster.command('node', 'promote', 'n2');
     expect(await findings(cluster)).toEqual([]);
     // A client removes it, as does a command that is killed before it deletes the files.

@@ -8,7 +8,7 @@ import { findNodeProcesses } from './processes/process-table.js';
 import { stopGraceMs, stopNodes } from './processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from './registry/cluster-record.js';
 import type { Home } from './registry/home.js';
-import { removeCluster } from './registry/registry.js';
+import { removeCluster, setClusterAside } from './registry/registry.js';
 import { probeNode } from './state/node-probe.js';
 
 const ANSWER_MS_MAX = 500;
@@ -34,7 +34,7 @@ async function requireNoAnswers(record: ClusterRecord): Promise<void> {
 export function takeDown(
   home: Home,
   name: string,
-  wipe: boolean,
+  wipe: boolean | 'keep files',
   wait: LockWait,
   graceMs?: number,
 ): Promise<DownResult> {
@@ -48,15 +48,13 @@ export function takeDown(
       ...strays.map((found) => found.node),
     ]);
     const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record));
-    const wiped = wipe || record.ephemeral;
-    if (wiped) {
-      await requireNoAnswers(record);
-      removeCluster(home, name);
-    }
-    return {
-      cluster: name,
-      nodes: [...outcomes].filter(([id]) => id !== ENDPOINT).map(([id, outcome]) => ({ id, outcome })),
-      wiped,
-    };
+    const wiped = wipe !== false || record.ephemeral;
+    const nodes = [...outcomes].filter(([id]) => id !== ENDPOINT).map(([id, outcome]) => ({ id, outcome }));
+    const result = { cluster: name, nodes, wiped };
+    if (!wiped) return result;
+    await requireNoAnswers(record);
+    if (wipe === 'keep files') return { ...result, setAside: setClusterAside(home, name) };
+    removeCluster(home, name);
+    return result;
   });
 }

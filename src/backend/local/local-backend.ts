@@ -4,12 +4,13 @@
  */
 
 import { ENGINES, type EngineName, type EngineTraits } from '../../report/engines.js';
-import type { Backend, NodeAddress, UnfinishedMove } from '../backend.js';
+import type { Backend, NodeAddress } from '../backend.js';
 import { ClientError, withClusterOption } from '../client-error.js';
 import { clusterOption } from '../clusters.js';
 import type { Condition } from '../condition.js';
 import type { Control, Patience } from '../control.js';
 import type { Keys, KeysOptions } from '../keys.js';
+import type { Operation, OperationState } from '../operation.js';
 import type { ClusterStatus } from '../status.js';
 import type { Watch } from '../watch.js';
 import { readEndpointPort } from './endpoint/endpoint-file.js';
@@ -120,13 +121,17 @@ export class LocalBackend implements Backend {
     return this.opened.attached?.isGatewayKept === false;
   }
 
-  get unfinishedMove(): UnfinishedMove | null {
-    return this.record.unfinishedMove ?? null;
+  get operations(): readonly Operation[] {
+    return this.record.operations ?? [];
   }
 
-  async saveUnfinishedMove(move: UnfinishedMove | null, patience: Patience): Promise<void> {
-    const { saveUnfinishedMove } = await import('./registry/unfinished-move.js');
-    await saveUnfinishedMove(this.home, this.opened, move, patience);
+  async markOperation(operation: Operation, state: OperationState, patience: Patience): Promise<void> {
+    const { markOperation } = await import('./registry/operations.js');
+    await markOperation(this.home, this.opened, operation, state, patience);
+  }
+
+  get moveJournalFile(): string {
+    return this.home.moveJournalFile(this.name);
   }
 
   async explain(error: unknown, nodes: readonly string[] | null, waitedMs: number | null): Promise<unknown> {

@@ -2,7 +2,7 @@
 
 import { UserError } from '../../terminal/user-error.js';
 import { type Backend, resolveOne } from '../backend.js';
-import { resizeCommands } from '../clusters.js';
+import { clusterChanged, resizeCommands } from '../clusters.js';
 import type {
   AddRequest,
   Control,
@@ -23,6 +23,7 @@ import type { ClusterStatus, Leadership } from '../status.js';
 import type { OnUpgradeStep, UpgradeResult } from '../upgrade.js';
 import { normalSelector } from './nodes/selectors.js';
 import type { ClusterContext } from './processes/launch.js';
+import type { LockWait } from './processes/operation-lock.js';
 import { requireClusterRecord } from './registry/cluster-record.js';
 import type { Home } from './registry/home.js';
 
@@ -94,22 +95,14 @@ export class LocalControl implements Control {
     return prepareFault(this.home, requireClusterRecord(this.home, this.backend.name), fault, node);
   }
 
-  async examineSurvivor(node: string, patience: Patience): Promise<Survivor> {
+  async examineSurvivor(node: string | null, patience: Patience): Promise<Survivor> {
     const { examineSurvivor } = await import('./members/recover.js');
     return examineSurvivor(await this.context(), this.backend.name, node, patience);
   }
 
-  async recover(node: string, patience: Patience): Promise<ClusterStatus> {
-    const [{ beginRecovery }, { bringUp }] = await Promise.all([
-      import('./members/recover.js'),
-      import('./up.js'),
-    ]);
-    const { engine, name } = this.backend;
-    await beginRecovery(this.home, name, node, patience);
-    const defaults = { nodes: 1, engine, tempo: 'normal' } as const;
-    const request = { name, defaults, wait: true, rollback: false };
-    const { status } = await bringUp(await this.context(), request, { ...patience, isPatient: true });
-    return status;
+  async recover(survivor: Survivor, patience: Patience): Promise<ClusterStatus> {
+    const { recover } = await import('./members/recover.js');
+    return recover(await this.context(), this.backend.name, survivor, this.confirmed(patience));
   }
 
   async stepDown(patience: Patience): Promise<Leadership> {
@@ -150,7 +143,7 @@ export class LocalControl implements Control {
     onProgress: (held: number, all: number) => void,
   ): Promise<NodeActionResult> {
     const [{ rebuildNode }, context] = await Promise.all([import('./nodes/rebuild-node.js'), this.context()]);
-    return rebuildNode(context, this.backend.name, node, { ...patience, onProgress });
+    return rebuildNode(context, this.backend.name, node, { ...this.confirmed(patience), onProgress });
   }
 
   async losses(selector: string): Promise<readonly NodeLoss[]> {
@@ -164,9 +157,9 @@ export class LocalControl implements Control {
     });
   }
 
-  async acceptLoss(node: string): Promise<void> {
+  async acceptLoss(loss: NodeLoss, patience: Patience): Promise<void> {
     const { acceptNodeLoss } = await import('./nodes/node-loss.js');
-    await acceptNodeLoss(this.home, requireClusterRecord(this.home, this.backend.name), node);
+    await acceptNodeLoss(this.home, this.backend.name, loss, this.confirmed(patience));
   }
 
   async upgrade(patience: Patience, onStep: OnUpgradeStep): Promise<UpgradeResult> {
@@ -174,9 +167,19 @@ export class LocalControl implements Control {
     return upgradeCluster(this.home, this.backend.name, patience, onStep);
   }
 
-  async takeDown(wipe: boolean, patience: Patience): Promise<DownResult> {
+  async takeDown(wipe: boolean | 'keep files', patience: Patience): Promise<DownResult> {
     const { takeDown } = await import('./down.js');
-    return takeDown(this.home, this.backend.name, wipe, patience);
+    return takeDown(this.home, this.backend.name, wipe, wipe ? this.confirmed(patience) : patience);
+  }
+
+  /** A confirmation holds for the cluster that was opened, not for a later one of the same name. */
+  private confirmed(patience: Patience): LockWait {
+    const { backend, home } = this;
+    const recheck = (): void => {
+      if (requireClusterRecord(home, backend.name).clusterId !== backend.clusterId)
+        throw clusterChanged(backend.name);
+    };
+    return { ...patience, recheck };
   }
 
   /** A cluster with etcd keeps the members that it was created with. */

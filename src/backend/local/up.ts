@@ -6,6 +6,7 @@ import { UserError } from '../../terminal/user-error.js';
 import type { UpOptions, UpRequest, UpResult } from '../clusters.js';
 import { checkClusterName, clusterExists } from '../clusters.js';
 import { NodesFailedError } from '../control.js';
+import { operationOf } from '../operation.js';
 import type { ClusterStatus } from '../status.js';
 import { notStartedHere } from './attached/attached-control.js';
 import { chooseTiming } from './election-timing.js';
@@ -16,7 +17,7 @@ import type { ClusterContext } from './processes/launch.js';
 import { NodeEndedError } from './processes/node-exit.js';
 import { describeFailures, type FailedNode, requireQuorum } from './processes/node-failure.js';
 import { forgetEtcdData } from './processes/node-files.js';
-import { withOperationLock } from './processes/operation-lock.js';
+import { ownIdentity, withOperationLock } from './processes/operation-lock.js';
 import { type StartedNodes, startEachNode } from './processes/start-nodes.js';
 import { processesBeforeStart, stopNodes } from './processes/stop-nodes.js';
 import {
@@ -29,11 +30,13 @@ import {
 } from './registry/cluster-record.js';
 import type { Home } from './registry/home.js';
 import { type ClusterPlan, moveToFreePorts, planCluster } from './registry/new-cluster.js';
+import { endOperation, withOperation } from './registry/operations.js';
 import { withPassword } from './registry/password.js';
 import { portsOf } from './registry/ports.js';
 import { removeCluster, saveClusterRecord } from './registry/registry.js';
 import { awaitUsable, findEnded, type Judge } from './state/await-cluster.js';
-import { clusterStatus, observeNodes } from './state/status.js';
+import { withoutRemovedVoters } from './state/can-start.js';
+import { clusterStatus, observeNodes, withUnfinished } from './state/status.js';
 import { describeProblem, groupTroubles } from './state/trouble.js';
 import { checkSameShape, withEtcdProgram, withMemoryLimit, withTiming } from './up-request.js';
 
@@ -102,7 +105,10 @@ async function createCluster(
     password: request.password ?? (passwordFile === undefined ? undefined : readPasswordFile(passwordFile)),
     etcdProgram: ENGINES[engine].hasOwnData ? undefined : findEtcd(request.etcdProgram, process.env),
   };
-  const record = withMemoryLimit(await planCluster(context.home, plan), request, true);
+  const planned = withMemoryLimit(await planCluster(context.home, plan), request, true);
+  const { operation } = request;
+  const record =
+    operation === undefined ? planned : withOperation(planned, { ...operation, worker: ownIdentity() });
   const allIds = record.members.map((member) => member.id);
   try {
     const ready = await startNodes(context, record, allIds, request.wait, options, throwFirst);
@@ -115,7 +121,21 @@ async function createCluster(
   }
 }
 
-async function restartCluster(
+/** Starts the nodes that are down, which is also the last step of a recovery. The caller holds the operation lock. */
+export async function restartCluster(
+  context: ClusterContext,
+  existing: ClusterRecord,
+  request: UpRequest,
+  options: UpOptions,
+): Promise<StartedCluster> {
+  const { home } = context;
+  const started = await startMissing(context, existing, request, options);
+  const recovery = request.wait ? operationOf(existing, 'recover') : undefined;
+  const record = recovery === undefined ? started.record : endOperation(home, started.record, recovery);
+  return { ...started, record, status: withUnfinished(home, record, started.status) };
+}
+
+async function startMissing(
   context: ClusterContext,
   existing: ClusterRecord,
   request: UpRequest,
@@ -164,7 +184,7 @@ async function requireAble(home: Home, record: ClusterRecord): Promise<void> {
   const able = settledMembersOf(record)
     .map(({ id }) => id)
     .filter((id) => !stuck.includes(id));
-  if (isMajority(record, able)) return;
+  if (isMajority(withoutRemovedVoters(home, record), able)) return;
   const { problem, hint } = describeProblem(home, record, groups);
   throw new UserError('NO_QUORUM', `The cluster "${record.name}" cannot serve: ${problem}.`, hint);
 }

@@ -1,12 +1,17 @@
 /** A backup on disk: checked as a whole before anything is restored from it. */
-import { type FileHandle, open } from 'node:fs/promises';
+
+import { randomUUID } from 'node:crypto';
+import { type FileHandle, open, unlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { ArchiveError } from '../../archive/archive-error.js';
 import { ArchiveReader } from '../../archive/archive-reader.js';
 import type { ArchiveDescription } from '../../archive/description.js';
 import type { ArchivedKey } from '../../archive/record.js';
 import { readFailure } from '../../terminal/input/read-failure.js';
-import { usageError } from '../../terminal/user-error.js';
+import { writeFailure } from '../../terminal/input/user-file.js';
+import { UserError, usageError } from '../../terminal/user-error.js';
 
 /** What a file that passed the check contains. */
 export interface CheckedArchive extends ArchiveDescription {
@@ -39,7 +44,28 @@ export class ArchiveFile {
     if (stats.isFile()) return new ArchiveFile(name, file, stats.size);
     await file.close();
     // It is read twice, which a pipe does not allow.
-    throw usageError('FILE_FAILED', `${name} is not a regular file.`, 'Save the backup to a file first.');
+    throw usageError(
+      'FILE_FAILED',
+      `${name} is not a regular file.`,
+      'Save the backup to a file first, or pipe it to: conclave restore -',
+    );
+  }
+
+  /** Copies a stream to a temporary file. That has no name, so it disappears however the process ends. */
+  static async receive(name: string, stream: AsyncIterable<Buffer>): Promise<ArchiveFile> {
+    const path = join(tmpdir(), `conclave-restore-${randomUUID()}`);
+    let file: FileHandle | undefined;
+    try {
+      file = await open(path, 'wx+', 0o600);
+      await unlink(path);
+      for await (const chunk of stream) {
+        await file.writeFile(chunk);
+      }
+      return new ArchiveFile(name, file, (await file.stat()).size);
+    } catch (error) {
+      await file?.close();
+      throw error instanceof UserError ? error : writeFailure(error, path);
+    }
   }
 
   /** Reads the whole file. Throws a usage error with what is wrong and where. */

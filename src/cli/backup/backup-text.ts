@@ -1,5 +1,7 @@
 /** What `backup`, `restore` and `snapshot` print. */
+
 import type { Backend } from '../../backend/backend.js';
+import { shellWord } from '../../terminal/text/shell-word.js';
 import { type Column, formatTable } from '../../terminal/text/table.js';
 import { keysText, sizeText } from './figures.js';
 import type { Restored } from './run-restore.js';
@@ -15,14 +17,22 @@ export function formatSaved(
     index === null
       ? 'Each key is as it was when it was read.'
       : `It contains every write up to log entry ${index}${term === null ? '' : ` of term ${term}`}.`;
-  return `Saved ${keysText(keys)} of cluster "${name}" to ${file} (${sizeText(bytes)}). ${moment}
-Restore it into a new cluster with: conclave restore ${file} --cluster NAME
+  return `Saved ${keysText(keys)} of cluster "${name}" to ${file === '-' ? 'standard output' : file} (${sizeText(bytes)}). ${moment}
+Restore it into a new cluster with: conclave restore ${shellWord(file)} --cluster NAME
 `;
 }
 
 export function formatRestored({ archive, expired, keys }: Restored): string {
   const left = expired === 0 ? '' : ` Left out ${keysText(expired)} that expired since then.`;
   return `Restored ${keysText(keys)} of cluster "${archive.cluster}", saved at ${archive.savedAt}.${left}\n`;
+}
+
+/** Whole sentences. */
+export function restoreWarnings({ archive, up: { status } }: Restored): readonly string[] {
+  if (!archive.hadPassword || status.password) return [];
+  return [
+    `"${archive.cluster}" had a password, but "${status.cluster}" has none: every program on this machine can read its keys. A backup does not hold the password; give one with --password-file, to "restore", or to "up" while the cluster is stopped.`,
+  ];
 }
 
 const SNAPSHOT_COLUMNS: readonly Column[] = [

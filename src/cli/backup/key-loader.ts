@@ -31,6 +31,7 @@ export class KeyLoader {
     private readonly keys: Keys,
     private readonly traits: EngineTraits,
     readonly counts = new LoadCounts(),
+    private readonly writeCommands: typeof loadCommands = loadCommands,
   ) {}
 
   /** Resolves once there is room for the next part. */
@@ -79,7 +80,7 @@ export class KeyLoader {
     effect: 'written' | 'deleted',
     traits = this.traits,
   ): Promise<void> {
-    const commands = (effect === 'written' ? loadCommands : deleteCommands)(keys, traits);
+    const commands = (effect === 'written' ? this.writeCommands : deleteCommands)(keys, traits);
     try {
       await Promise.all(commands.map((command) => this.keys.send(command, { isBound: true })));
     } catch (error) {

@@ -34,6 +34,11 @@ export function loadCommands(
   return commands;
 }
 
+/** Like `loadCommands`, but leaves existing keys as they are. */
+export function fillCommands(keys: readonly ArchivedKey[]): readonly (readonly BinaryString[])[] {
+  return loadCommands(keys, { hasTransactions: false }).map((command) => [...command, 'NX']);
+}
+
 /** `keys` must all be in the same database. */
 export function deleteCommands(
   keys: readonly ArchivedKey[],

@@ -1,14 +1,16 @@
 /** Runs `conclave backup`. */
+
 import type { Backend } from '../../backend/backend.js';
+import { requireRestored } from '../../backend/operation.js';
 import type { Progress } from '../../terminal/process/progress.js';
 import { counted } from './figures.js';
 import { NewFile } from './new-file.js';
 import { withOwnKeys } from './own-keys.js';
-import { type SavedKeys, saveKeys } from './save-keys.js';
+import { type BackupSink, type SavedKeys, saveKeys } from './save-keys.js';
 
 export interface BackupRequest {
   readonly backend: Backend;
-  readonly file: string;
+  readonly file: string | BackupSink;
   /** Read from this node only; null: any. */
   readonly node: string | null;
   /** How long to wait for each answer of the cluster. */
@@ -21,7 +23,8 @@ export async function runBackup(
   signal: AbortSignal,
   progress: Progress,
 ): Promise<SavedKeys> {
-  const file = await NewFile.create(name);
+  requireRestored(backend);
+  const file = typeof name === 'string' ? await NewFile.create(name) : name;
   const nodes = node === null ? null : [node];
   try {
     return await withOwnKeys(backend, { nodes, timeoutMs }, signal, (keys) =>

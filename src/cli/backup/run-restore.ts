@@ -1,15 +1,28 @@
-/** Runs `conclave restore`: checks the file, creates a cluster and loads the keys; all of it or nothing. */
+/** Runs `conclave restore`: checks the file, creates a cluster and loads the keys, or finishes a restore that was killed. */
+
+import { resolve } from 'node:path';
 import { type Backend, controlOf } from '../../backend/backend.js';
 import { ClientError } from '../../backend/client-error.js';
-import { type Clusters, clusterExists, type UpRequest, type UpResult } from '../../backend/clusters.js';
+import {
+  type Clusters,
+  clusterChanged,
+  clusterExists,
+  clusterOption,
+  type UpRequest,
+  type UpResult,
+} from '../../backend/clusters.js';
+import type { Patience } from '../../backend/control.js';
+import { type Operation, operationOf } from '../../backend/operation.js';
 import { isAbort } from '../../terminal/process/interruption.js';
 import type { Progress } from '../../terminal/process/progress.js';
+import { shellWord } from '../../terminal/text/shell-word.js';
 import { UserError } from '../../terminal/user-error.js';
 import { runUp } from '../clusters/up-command.js';
 import { describeError, InterruptedError } from '../error-report.js';
 import { ArchiveFile, type CheckedArchive } from './archive-file.js';
 import { counted, sizeText } from './figures.js';
-import { KeyLoader } from './key-loader.js';
+import { KeyLoader, LoadCounts } from './key-loader.js';
+import { fillCommands, loadCommands } from './load-commands.js';
 import { withOwnKeys } from './own-keys.js';
 
 /** How long the removal of a cluster waits for another command on it. */
@@ -19,6 +32,8 @@ const WRITE_MS_MIN = 60_000;
 
 export interface RestoreRequest {
   readonly file: string;
+  /** The content, if it came from a stream. */
+  readonly received?: ArchiveFile | undefined;
   readonly cluster: Omit<UpRequest, 'wait' | 'rollback' | 'isNew'>;
   readonly timeoutMs: number;
   /** Wait longer for the cluster if its elections take longer. */
@@ -40,36 +55,85 @@ export async function runRestore(
   progress: Progress,
 ): Promise<Restored> {
   const { name } = request.cluster;
-  // Checked again when the cluster is created; this saves reading a long file for nothing.
   const existing = clusters.find(name);
-  if (existing !== null) throw clusterExists(name, existing.removalCommand);
-  const file = await ArchiveFile.open(request.file);
+  const file = request.received ?? (await ArchiveFile.open(request.file));
   try {
+    // Checked again when the cluster is created; this saves reading a long file for nothing.
+    if (existing !== null && operationOf(existing, 'restore') === undefined)
+      throw clusterExists(name, existing.removalCommand);
     const archive = await file.check(signal, (bytes) =>
       progress.update(`Checked ${sizeText(bytes)} of ${sizeText(file.length)}`),
     );
-    const up = await runUp(
-      clusters,
-      { ...request.cluster, isNew: true, wait: true, rollback: true },
-      { ...request, progress, interruptible: (work) => work(signal) },
-    );
+    const path = request.received === undefined ? shellWord(resolve(request.file)) : '-';
+    const operation: Operation = {
+      kind: 'restore',
+      command: `conclave restore ${path}${clusterOption(name)}`,
+      backup: `${archive.cluster} ${archive.savedAt} ${archive.keys}`,
+    };
+    const start = (creation: Pick<UpRequest, 'isNew' | 'operation'>): Promise<UpResult> =>
+      runUp(
+        clusters,
+        { ...request.cluster, ...creation, wait: true, rollback: true },
+        { ...request, progress, interruptible: (work) => work(signal) },
+      );
+    const load = async (backend: Backend, up: UpResult): Promise<Restored> => {
+      const counts = new LoadCounts();
+      await withOwnKeys(
+        backend,
+        { nodes: null, timeoutMs: Math.max(request.timeoutMs, WRITE_MS_MIN) },
+        signal,
+        async (keys) => {
+          // What clients have written since the first attempt is newer than the backup.
+          const loader = new KeyLoader(
+            keys,
+            backend.traits,
+            counts,
+            existing === null ? loadCommands : fillCommands,
+          );
+          await file.read(async (part) => {
+            await loader.load(part);
+            progress.update(`Loaded ${counted(counts.written)} of ${counted(archive.keys)} keys`);
+          });
+          await loader.finish();
+        },
+      );
+      await backend.markOperation(operation, 'ended', { timeoutMs: WRITE_MS_MIN });
+      const status = await backend.describe(request.timeoutMs);
+      return { archive, up: { ...up, status }, keys: counts.written, expired: counts.expired };
+    };
+    if (existing !== null)
+      return await resume(existing, operation, request, async () => load(existing, await start({})));
+    const up = await start({ isNew: true, operation });
     const backend = clusters.open(name);
-    const timeoutMs = Math.max(request.timeoutMs, WRITE_MS_MIN);
-    const counts = await orRemove(backend, () =>
-      withOwnKeys(backend, { nodes: null, timeoutMs }, signal, async (keys) => {
-        const loader = new KeyLoader(keys, backend.traits);
-        await file.read(async (part) => {
-          await loader.load(part);
-          progress.update(`Loaded ${counted(loader.counts.written)} of ${counted(archive.keys)} keys`);
-        });
-        await loader.finish();
-        return { keys: loader.counts.written, expired: loader.counts.expired };
-      }),
-    );
-    return { archive, up: { ...up, status: await backend.describe(request.timeoutMs) }, ...counts };
+    return await orRemove(backend, () => load(backend, up));
   } finally {
     progress.clear();
     await file.close();
+  }
+}
+
+/** The cluster may have been used since the first attempt, so it is kept if `load` fails. */
+async function resume<T>(
+  backend: Backend,
+  operation: Operation & { readonly kind: 'restore' },
+  patience: Patience,
+  load: () => Promise<T>,
+): Promise<T> {
+  const begun = operationOf(backend, 'restore');
+  if (begun === undefined) throw clusterChanged(backend.name);
+  if (begun.backup !== operation.backup) {
+    throw new UserError(
+      'CLUSTER_EXISTS',
+      `"${backend.name}" already exists, with the unfinished restore of another backup. Nothing was done.`,
+      `Choose another name with --cluster NAME, or finish that one: ${begun.command}`,
+    );
+  }
+  await backend.markOperation(operation, 'running', patience);
+  try {
+    return await load();
+  } catch (error) {
+    await backend.markOperation(operation, 'stopped', patience);
+    throw error;
   }
 }
 

@@ -6,6 +6,9 @@ import type { Keys } from '../../backend/keys.js';
 import { copyKeys } from './copied-keys.js';
 import type { NewFile } from './new-file.js';
 
+/** A new file, or a stream. */
+export type BackupSink = Pick<NewFile, 'discard' | 'finish' | 'length' | 'write'>;
+
 /** What was saved, as `--json` prints it. */
 export interface SavedKeys {
   readonly keys: number;
@@ -19,16 +22,25 @@ export interface SavedKeys {
 
 /** `onProgress` gets the number of keys so far and the approximate total. */
 export async function saveKeys(
-  { engine, name }: Backend,
+  { engine, name, password }: Backend,
   keys: Keys,
-  file: NewFile,
+  file: BackupSink,
   onProgress: (saved: number, about: number) => void,
 ): Promise<SavedKeys> {
   const savedAt = new Date().toISOString();
   const copy = await copyKeys(keys);
   const { index, keyCount, term } = copy.report;
   const writer = new ArchiveWriter(crc32);
-  await file.write(writer.begin({ cluster: name, engine, savedAt, index, term }));
+  await file.write(
+    writer.begin({
+      cluster: name,
+      engine,
+      savedAt,
+      index,
+      term,
+      ...(password === null ? {} : { hadPassword: true }),
+    }),
+  );
   for await (const piece of copy.pieces) {
     await file.write(writer.add(piece));
     onProgress(writer.keyCount, keyCount);

@@ -27,8 +27,9 @@ export abstract class MemberCommand extends BaseCommand {
         work(control, { timeoutMs, signal }, onProgress),
       );
       progress.clear();
-      for (const { id, outcome, pid } of nodes) {
+      for (const { id, outcome, pid, setAside } of nodes) {
         this.print(`${id} ${outcome}${pid === null ? '' : ` (pid ${pid})`}\n`);
+        if (setAside !== undefined) this.remark(`Its data was set aside in ${setAside}\n`);
       }
       return { cluster: backend.name, nodes };
     } finally {

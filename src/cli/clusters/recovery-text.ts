@@ -5,14 +5,16 @@ import type { Survivor } from '../../backend/control.js';
 import { durationText } from '../../terminal/input/duration.js';
 
 /** What may be lost, as whole sentences without a final line break. */
-export function lossText({ id, others, last, lastWriteMs, better }: Survivor, nowMs: number): string {
+export function lossText({ id, others, last, lastWriteMs, better, merged }: Survivor, nowMs: number): string {
   const age =
     lastWriteMs === null
       ? ''
       : `, written at ${new Date(lastWriteMs).toISOString()} (${durationText(Math.max(0, nowMs - lastWriteMs))} ago)`;
+  const lost = others.filter((other) => !merged.includes(other));
+  const taken = merged.length === 0 ? '' : `, and takes newer ones from ${merged.join(', ')}`;
   const extent =
     last === null
-      ? `${id} has its newest copy of each key; later writes that only ${others.join(', ')} had are lost.`
+      ? `${id} has its newest copy of each key${taken}; later writes that only ${lost.join(', ')} had are lost.`
       : `The data of ${id} ends with entry ${last.index} of term ${last.term}${age}. Later writes are lost.`;
   const advice = better === null ? '' : ` ${better} has newer data: --from ${better} loses less.`;
   return `${extent}${advice} ${others.join(', ')} can never come back.`;

@@ -2,6 +2,7 @@
  * One pass of a move: reads all keys of both clusters, and writes only what differs. So a pass after an interruption
  * continues where the one before it stopped, and a pass that finds no difference proves that the move is complete.
  */
+
 import { crc32 } from 'node:zlib';
 import type { ArchivedKey } from '../../archive/record.js';
 import type { Keys } from '../../backend/keys.js';
@@ -10,6 +11,7 @@ import type { KeyLoader } from '../backup/key-loader.js';
 import { fingerprintOf, KeyDigest } from './fingerprint.js';
 import { FingerprintTable } from './fingerprint-table.js';
 import { readLiveKeys } from './live-keys.js';
+import { addToJournal, readJournal } from './move-journal.js';
 
 /** The largest number of keys that are named. */
 const NAMES_MAX = 10;
@@ -19,6 +21,8 @@ export interface Sides {
   readonly target: Keys;
   /** Writes to the target, on a connection of its own. */
   readonly loader: KeyLoader;
+  /** See `move-journal.ts`. */
+  readonly journal: string;
 }
 
 export interface PassOptions {
@@ -29,6 +33,8 @@ export interface PassOptions {
    * in several slices, and both clusters are read again for each.
    */
   readonly slices: number;
+  /** The error for keys that others have written to the target. Left out if the move may discard them. */
+  readonly refusal?: ((count: number) => Error) | undefined;
   readonly onRead: (side: 'source' | 'target', read: number, about: number) => void;
 }
 
@@ -63,6 +69,7 @@ class SliceOfKeys {
   async equalize(): Promise<void> {
     const { target } = this.compared;
     await this.readTarget();
+    await this.refuseForeign();
     await this.copyMissing();
     this.unmatched.takeExpired(Date.now(), (fingerprint) => target.remove(fingerprint));
     if (this.unmatched.size > 0) await this.deleteSurplus();
@@ -78,6 +85,23 @@ class SliceOfKeys {
     }
   }
 
+  /** A key of the target that is neither in the journal nor in the source would be lost. */
+  private async refuseForeign(): Promise<void> {
+    const { refusal } = this.options;
+    if (refusal === undefined) return;
+    const foreign = this.unmatched.fork();
+    await readJournal(this.sides.journal, (fingerprint) => foreign.take(fingerprint));
+    if (foreign.size === 0) return;
+    for await (const keys of this.read('source')) {
+      addToJournal(
+        this.sides.journal,
+        keys.filter((key) => foreign.take(fingerprintOf(key))),
+      );
+    }
+    foreign.takeExpired(Date.now(), () => undefined);
+    if (foreign.size > 0) throw refusal(foreign.size);
+  }
+
   private async copyMissing(): Promise<void> {
     const { loader } = this.sides;
     for await (const keys of this.read('source')) {
@@ -87,6 +111,7 @@ class SliceOfKeys {
         return !this.unmatched.take(fingerprint);
       });
       this.name(missing);
+      addToJournal(this.sides.journal, missing);
       await loader.load(missing);
     }
     await loader.finish();

@@ -29,6 +29,13 @@ export class FingerprintTable {
     this.left += 1;
   }
 
+  /** A table to take from without changing this one. They share memory, so nothing may be added to either afterwards. */
+  fork(): FingerprintTable {
+    const fork = Object.assign(new FingerprintTable(), this);
+    fork.expiries = this.expiries.slice();
+    return fork;
+  }
+
   /** Removes a fingerprint. Returns whether it was there. */
   take({ high, low }: Fingerprint): boolean {
     const { expiries, highs, lows } = this;

@@ -2,7 +2,10 @@
  * Runs `conclave move`: makes the keys of one cluster equal to those of another one. A pass skips what is there already, so
  * no position is saved: after an interruption, another pass continues.
  */
+
 import { ClientError } from '../../backend/client-error.js';
+import type { Operation } from '../../backend/operation.js';
+import { moveCommand } from '../../backend/operation-commands.js';
 import { BACKUP_FIELDS } from '../../report/backup-report.js';
 import { readFields } from '../../report/fields.js';
 import { isAbort } from '../../terminal/process/interruption.js';
@@ -12,7 +15,7 @@ import { counted, keysText } from '../backup/figures.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
 import { withOwnKeys } from '../backup/own-keys.js';
 import { describeError, InterruptedError } from '../error-report.js';
-import { claimTarget, type MoveRequest } from './claim-target.js';
+import { claimTarget, type MoveRequest, targetNotEmpty } from './claim-target.js';
 import { type Compared, equalize, type Sides } from './equalize.js';
 
 /** Enough for a source that is written to, unless it changes faster than it can be copied. */
@@ -34,9 +37,7 @@ export interface Moved extends LoadCounts, Compared {
 export async function runMove(request: MoveRequest, signal: AbortSignal, progress: Progress): Promise<Moved> {
   try {
     await claimTarget(request, signal);
-    const moved = await new Move(request, signal, progress).run();
-    if (moved.isComplete) await request.to.saveUnfinishedMove(null, request);
-    return moved;
+    return await new Move(request, signal, progress).run();
   } finally {
     progress.clear();
   }
@@ -44,6 +45,8 @@ export async function runMove(request: MoveRequest, signal: AbortSignal, progres
 
 class Move {
   private readonly counts = new LoadCounts();
+  /** Null until both clusters have answered: a move that fails before that leaves nothing unfinished. */
+  private operation: Operation | null = null;
 
   constructor(
     private readonly request: MoveRequest,
@@ -52,16 +55,33 @@ class Move {
   ) {}
 
   async run(): Promise<Moved> {
+    let isComplete = false;
     try {
       for (let pass = 1; ; pass += 1) {
         const compared = await this.pass();
         const { source, target } = compared;
-        const isComplete = source.keys === target.keys && source.text === target.text;
+        isComplete = source.keys === target.keys && source.text === target.text;
         if (isComplete || pass === PASSES_MAX) return { ...this.counts, ...compared, isComplete };
       }
     } catch (error) {
       throw this.explained(error);
+    } finally {
+      const { operation, request } = this;
+      if (operation !== null)
+        await request.to.markOperation(operation, isComplete ? 'ended' : 'stopped', request);
     }
+  }
+
+  private async begin(): Promise<Operation> {
+    const { from, prefix, timeoutMs, to } = this.request;
+    const operation: Operation = {
+      kind: 'move',
+      command: moveCommand(from.name, to.name, prefix),
+      from: from.clusterId,
+      prefix,
+    };
+    await to.markOperation(operation, 'running', { timeoutMs, signal: this.signal });
+    return operation;
   }
 
   /** Repeats the pass if a node is lost, as long as both clusters still answer. */
@@ -72,8 +92,12 @@ class Move {
         return await this.withSides(async (sides) => {
           const slices = await sliceCount(sides);
           hasBegun = true;
-          const { prefix } = this.request;
-          return equalize(sides, { prefix, slices, onRead: (...read) => this.report(...read) });
+          this.operation ??= await this.begin();
+          const { prefix, wipe } = this.request;
+          const refusal = wipe
+            ? undefined
+            : (count: number): Error => targetNotEmpty(this.request, count, ' that this move did not write.');
+          return equalize(sides, { prefix, slices, refusal, onRead: (...read) => this.report(...read) });
         });
       } catch (error) {
         if (!hasBegun || failures === FAILURES_MAX || !isTemporary(error)) throw error;
@@ -87,7 +111,12 @@ class Move {
     return withOwnKeys(from, options, this.signal, (source) =>
       withOwnKeys(to, options, this.signal, (target) =>
         withOwnKeys(to, options, this.signal, (keys) =>
-          work({ source, target, loader: new KeyLoader(keys, to.traits, this.counts) }),
+          work({
+            source,
+            target,
+            journal: to.moveJournalFile,
+            loader: new KeyLoader(keys, to.traits, this.counts),
+          }),
         ),
       ),
     );
@@ -105,6 +134,7 @@ class Move {
     const copied = keysText(this.counts.written);
     if (isAbort(error)) return new InterruptedError(`Interrupted after copying ${copied}. ${CONTINUE}`);
     if (!(error instanceof UserError || error instanceof ClientError)) return error;
+    if (error.code === 'TARGET_NOT_EMPTY') return error;
     const { code, hint, message } = describeError(error);
     const next = hint === null ? CONTINUE : `${hint}\n${CONTINUE}`;
     return new UserError(code, `The move stopped after copying ${copied}: ${message}`, next);

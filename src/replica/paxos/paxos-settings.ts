@@ -8,6 +8,8 @@ export interface PaxosReplicaSettings {
   readonly configuration: Configuration;
   /** The other voters are lost for good, and this node continues without them: see `sole-voter.ts`. */
   readonly isSoleSurvivor?: boolean;
+  /** The data folders of stopped voters, from which a sole survivor takes what is newer than its own. */
+  readonly intactFolders?: readonly string[];
   /** Contains the folders `log` and `snapshots`. */
   readonly dataFolder: string;
   /** Timing in ticks, and limits, of the core. */

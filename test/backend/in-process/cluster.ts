@@ -3,7 +3,9 @@
  * client ports are real, but all nodes share one store instead of replicating. The first node that is up
  * leads, as long as a majority is up.
  */
-import type { Backend, UnfinishedMove } from '../../../src/backend/backend.js';
+
+import { join } from 'node:path';
+import type { Backend } from '../../../src/backend/backend.js';
 import { ClientError } from '../../../src/backend/client-error.js';
 import type { Condition } from '../../../src/backend/condition.js';
 import type {
@@ -20,6 +22,7 @@ import type {
 import type { Keys, KeysOptions } from '../../../src/backend/keys.js';
 import { ClusterKeys } from '../../../src/backend/local/keys/cluster-keys.js';
 import { resolveSelector } from '../../../src/backend/local/nodes/selectors.js';
+import type { Operation, OperationState } from '../../../src/backend/operation.js';
 import type { ClusterStatus } from '../../../src/backend/status.js';
 import type { FollowedEvents, RecentEvents, Watch } from '../../../src/backend/watch.js';
 import { ClusterCounters } from '../../../src/client/cluster-counters.js';
@@ -28,6 +31,7 @@ import { ENGINES, type EngineName, type EngineTraits } from '../../../src/report
 import { ErrorReply } from '../../../src/resp/reply.js';
 import { Store } from '../../../src/store/store.js';
 import { UserError } from '../../../src/terminal/user-error.js';
+import { temporaryFolder } from '../../temporary-folder.js';
 import { NodeInProcess } from './node.js';
 
 export class ClusterInProcess implements Backend {
@@ -40,7 +44,8 @@ export class ClusterInProcess implements Backend {
   term = 1;
   /** A new node never has all the data. */
   isCatchingUp = false;
-  unfinishedMove: UnfinishedMove | null = null;
+  operations: readonly Operation[] = [];
+  readonly moveJournalFile = join(temporaryFolder(), 'journal');
   /** How often a node was to be added. */
   nodesAdded = 0;
   private currentLeader: string | null;
@@ -72,8 +77,8 @@ export class ClusterInProcess implements Backend {
     return `in-process ${this.name}`;
   }
 
-  async saveUnfinishedMove(move: UnfinishedMove | null): Promise<void> {
-    this.unfinishedMove = move;
+  async markOperation(operation: Operation, state: OperationState): Promise<void> {
+    this.operations = state === 'ended' ? [] : [operation];
   }
 
   get connectionKey(): string {

@@ -1,6 +1,8 @@
 /** The record of a cluster, as test data. */
+
 import type { NodeAddress } from '../../../src/backend/backend.js';
 import type { ClusterRecord } from '../../../src/backend/local/registry/cluster-record.js';
+import type { MemberChange } from '../../../src/backend/operation.js';
 import { FORMATS } from '../../../src/versions/formats.js';
 
 export function clusterRecord(
@@ -23,4 +25,9 @@ export function clusterRecord(
     createdMs: 1,
     ...changes,
   };
+}
+
+/** What `conclave node add` saves for these new nodes. */
+export function adding(...joining: readonly string[]): MemberChange {
+  return { kind: 'node add', command: 'conclave node add', joining, nodes: [] };
 }

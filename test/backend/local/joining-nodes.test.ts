@@ -5,14 +5,14 @@ import { resolveSelectors } from '../../../src/backend/local/nodes/resolve-selec
 import { Home } from '../../../src/backend/local/registry/home.js';
 import { bestSuccessor } from '../../../src/backend/local/state/best-successor.js';
 import { temporaryFolder } from '../../temporary-folder.js';
-import { clusterRecord } from './cluster-record.js';
+import { adding, clusterRecord } from './cluster-record.js';
 
 const members = ['n1', 'n2', 'n3', 'n4'].map((id, place) => ({
   id,
   host: '127.0.0.1',
   clientPort: place + 1,
 }));
-const record = clusterRecord(members, { learners: ['n4'], joining: ['n4'] });
+const record = clusterRecord(members, { learners: ['n4'], operations: [adding('n4')] });
 
 test('no one is sent to a node that is being added, unless it is named', async () => {
   const home = new Home(temporaryFolder());

@@ -151,7 +151,7 @@ test('an unfinished move is not continued from another cluster or with another p
     { from: 'an earlier cluster a', prefix: '' },
     { from: pair.from.clusterId, prefix: 'x' },
   ]) {
-    pair.to.unfinishedMove = unfinishedMove;
+    pair.to.operations = [{ kind: 'move', command: 'conclave move', ...unfinishedMove }];
     await expect(move(pair)).rejects.toMatchObject({ code: 'TARGET_NOT_EMPTY' });
   }
   await expect(move({ from: pair.to, to: pair.to })).rejects.toMatchObject({ code: 'SAME_CLUSTER' });
@@ -211,7 +211,7 @@ async function openSides({ from, to }: Pair): Promise<Sides> {
   const options = { nodes: null, consistency: 'linearizable', timeoutMs: TIMEOUT_MS } as const;
   const [source, target, writer] = [await from.keys(options), await to.keys(options), await to.keys(options)];
   onTestFinished(() => [source, target, writer].forEach((keys) => void keys.close()));
-  return { source, target, loader: new KeyLoader(writer, to.traits) };
+  return { source, target, journal: to.moveJournalFile, loader: new KeyLoader(writer, to.traits) };
 }
 
 test('a key that expires while the source is read makes no difference', async () => {

@@ -1,9 +1,11 @@
 /** Finds nodes that are down and would fail to start, or would not count toward a majority. */
+
 import { UserError } from '../../../terminal/user-error.js';
 import { settledProcessesOf } from '../processes/stop-nodes.js';
-import { type ClusterRecord, settledMembersOf } from '../registry/cluster-record.js';
+import { type ClusterRecord, isBeingChanged, settledMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { adviseOnLoss } from '../state/intact-data.js';
+import { rankCopies } from '../state/best-copy.js';
+import { adviseOnLoss, intactMembers, isIntactMajority } from '../state/intact-data.js';
 import { type Examination, type Problem, problemOfError, readableRecords } from './findings.js';
 import { faultOf, faultOfRunning, type NodeFault } from './node-faults.js';
 
@@ -23,7 +25,7 @@ export async function findFailedNodes(home: Home, { onProgress }: Examination): 
       );
       if (problem !== null) ofCluster.push({ ...problem, failedNodes: [id] });
     }
-    problems.push(...withPossibleCures(record, ofCluster));
+    problems.push(...(await withPossibleCures(home, record, ofCluster)));
   }
   return problems;
 }
@@ -33,18 +35,23 @@ interface FailedNodeProblem extends Problem {
 }
 
 /** Nodes cannot be rebuilt from others that have lost their data, too. */
-function withPossibleCures(
+async function withPossibleCures(
+  home: Home,
   record: ClusterRecord,
   problems: readonly FailedNodeProblem[],
-): readonly Problem[] {
+): Promise<readonly Problem[]> {
   const lost = problems.flatMap(({ failedNodes = [], lossAdvice }) =>
     lossAdvice === undefined ? [] : failedNodes,
   );
-  const intact = settledMembersOf(record)
-    .map(({ id }) => id)
-    .filter((id) => !lost.includes(id));
-  const advice = adviseOnLoss(record, intact);
-  return problems.map((problem) => {
+  const intact = intactMembers(home, record).filter((id) => !lost.includes(id));
+  const isLost = lost.length > 0 && !isIntactMajority(home, record, intact);
+  const best = isLost ? (await rankCopies(home, record, intact)).slice(0, 1).map(({ id }) => id) : null;
+  const advice = best === null ? null : adviseOnLoss(record, best);
+  // A node that is about to leave needs no repair.
+  const open = problems.filter(
+    ({ failedNodes = [] }) => isLost || !failedNodes.some((id) => isBeingChanged(record, id)),
+  );
+  return open.map((problem) => {
     const { finding, lossAdvice } = problem;
     if (lossAdvice === undefined) return problem;
     const { command, message } = advice ?? { message: lossAdvice, command: finding.command };

@@ -1,4 +1,5 @@
 /** Finds stale locks, damaged files, and data that belongs to no cluster. */
+import { shellWord } from '../../../terminal/text/shell-word.js';
 import { UserError } from '../../../terminal/user-error.js';
 import { clusterOption } from '../../clusters.js';
 import { folderAside } from '../nodes/rebuild-node.js';
@@ -9,7 +10,7 @@ import { findNodeProcesses } from '../processes/process-table.js';
 import { listClusterNames, readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { isThere, listFolder } from '../registry/presence.js';
-import { removeCluster, saveClusterRecord } from '../registry/registry.js';
+import { saveClusterRecord, setAside, setClusterAside } from '../registry/registry.js';
 import { recordFromNodes } from '../registry/restore-record.js';
 import { readSettings } from '../settings/settings.js';
 import { repairSettings, settingsAside } from '../settings/settings-file.js';
@@ -71,10 +72,18 @@ function examineFile(cluster: string | null, read: () => unknown, cure: () => Cu
 function restoring(home: Home, cluster: string): Cure {
   const restored = recordFromNodes(home, cluster);
   if (restored === null)
-    return { remedy: null, command: `rm -r ${home.clusterFolder(cluster)}`, repair: null };
+    return {
+      remedy: null,
+      command: `mv ${shellWord(home.clusterFolder(cluster))} ${shellWord(`${home.asideFolder(null)}-${cluster}`)}`,
+      repair: null,
+    };
   return {
     remedy: 'restore it from the configuration of its nodes',
-    repair: underLock(home, cluster, async () => saveClusterRecord(home, restored)),
+    repair: underLock(home, cluster, async () => {
+      if (readableRecords(home).some(({ name }) => name === cluster)) return;
+      setAside(home, cluster, home.recordFile(cluster), 'cluster.json');
+      saveClusterRecord(home, restored);
+    }),
   };
 }
 
@@ -89,13 +98,16 @@ export function findLeftovers(home: Home): readonly Problem[] {
         kind: 'leftover data',
         cluster,
         message: `Files of an unregistered cluster "${cluster}" are left over.`,
-        remedy: 'delete them',
+        remedy: `move them to ${home.asideFolder(null)}`,
       },
-      repair: underLock(home, cluster, async () => removeCluster(home, cluster)),
+      repair: underLock(home, cluster, async () => {
+        // The cluster may have been created while this waited for the lock.
+        if (!listClusterNames(home).includes(cluster)) setClusterAside(home, cluster);
+      }),
     }));
 }
 
-/** Old data of nodes whose rebuild was interrupted before it could delete that data. */
+/** Old data of nodes whose rebuild was interrupted before they had recovered. */
 export function findUnfinishedRebuilds(home: Home): readonly Problem[] {
   return readableRecords(home)
     .filter(({ name }) => readLock(home, name)?.stale !== false)

@@ -8,7 +8,7 @@ import { ensureGateway } from '../attached/gateway.js';
 import { describeOverlaps } from '../attached/shared-keys.js';
 import { readLock } from '../processes/operation-lock.js';
 import { identityOf } from '../processes/process-identity.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, isBeingChanged } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { otherVersionsOf } from '../state/other-versions.js';
 import { membersAmong, type ObservedNode, observeNodes, reportsOf, settledAmong } from '../state/status.js';
@@ -79,6 +79,7 @@ function describeNode(
   // What is wrong with a node that is not a member does not matter.
   if (group === undefined || group.trouble === 'stopped' || node.membership !== undefined) return [];
   const { trouble } = group;
+  if (trouble === 'crashed' && isBeingChanged(record, node.member.id)) return [];
   // An earlier finding says why it cannot start.
   if (trouble === 'crashed' && earlier.some((one) => isAbout(one, record, node))) return [];
   // A pid that now belongs to another program is reported separately.
@@ -133,25 +134,16 @@ function describeStrays(
 ): readonly Problem[] {
   // They may be about to join or to leave.
   if (readLock(home, record.name)?.stale === false) return [];
-  const command = (action: 'promote' | 'remove', id: string): string =>
-    `conclave node ${action} ${id}${clusterOption(record.name)}`;
   const stray = (id: string, message: string): Problem =>
-    problem(record, 'stray node', message, command('remove', id));
-  // It may have its vote already, and may have replaced another node.
-  const unfinished = (id: string): Problem => {
-    const message = `Adding ${id} to "${record.name}" was interrupted. It can be undone (${command('remove', id)}) or completed.`;
-    return problem(record, 'stray node', message, command('promote', id));
-  };
+    problem(record, 'stray node', message, `conclave node remove ${id}${clusterOption(record.name)}`);
   const ids = nodes.map(({ member }) => member.id);
   const foreign = (membersAmong(nodes) ?? []).filter((id) => !ids.includes(id));
   return [
     ...nodes
-      .filter(({ member, membership }) => membership !== undefined || record.joining?.includes(member.id))
+      .filter(({ member, membership }) => membership === 'none' && !isBeingChanged(record, member.id))
       .filter((node) => !earlier.some((one) => isAbout(one, record, node)))
-      .map(({ member: { id }, membership }) =>
-        membership === 'none'
-          ? stray(id, `${id} is not a member of "${record.name}", but its files are still here.`)
-          : unfinished(id),
+      .map(({ member: { id } }) =>
+        stray(id, `${id} is not a member of "${record.name}", but its files are still here.`),
       ),
     ...foreign.map((id) =>
       stray(id, `${id} is a member of "${record.name}", but conclave has no such node on this machine.`),

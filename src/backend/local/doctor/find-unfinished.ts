@@ -1,5 +1,6 @@
 /** Finds operations of several steps that were interrupted or have failed. */
-import { describeUnfinished } from '../../operation.js';
+import { clusterOption } from '../../clusters.js';
+import { copiesKeys, describeUnfinished } from '../../operation.js';
 import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { type Problem, readableRecords } from './findings.js';
@@ -12,7 +13,11 @@ export function findUnfinished(home: Home): readonly Problem[] {
         finding: {
           kind: 'unfinished operation',
           cluster: record.name,
-          message: describeUnfinished(record.name, operation),
+          message:
+            describeUnfinished(record.name, operation) +
+            (copiesKeys(operation)
+              ? ` Finish it, or keep the keys as they are with "doctor --abandon${clusterOption(record.name)}".`
+              : ''),
           remedy: null,
           command: operation.command,
         },

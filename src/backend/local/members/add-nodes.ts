@@ -2,18 +2,20 @@
  * Adds nodes to a running cluster. A new node first receives the data without a vote, so that the cluster never waits for
  * a node that has nothing yet (dissertation, section 4.2.1), and is promoted once it has caught up.
  */
+
 import { ENGINES } from '../../../report/engines.js';
 import { UserError, usageError } from '../../../terminal/user-error.js';
 import { clusterOption, NODES_MAX } from '../../clusters.js';
 import type { AddRequest, NodeActionResult } from '../../control.js';
+import { addCommand } from '../../operation-commands.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { withOperationLock } from '../processes/operation-lock.js';
-import { type ClusterRecord, requireClusterRecord, settledMembersOf } from '../registry/cluster-record.js';
+import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
 import { awaitCaughtUp, whileCatchingUp } from './catching-up.js';
 import { areVoters, joinNodes } from './join-nodes.js';
 import type { MemberOptions } from './member-options.js';
 import { askForMembers, requestChange, requestScene } from './request-change.js';
-import { registerVoters } from './save-members.js';
+import { earlierChange, registerVoters } from './save-members.js';
 
 /** Throws a `UserError` after it has removed the new nodes again. */
 export function addNodes(
@@ -26,12 +28,15 @@ export function addNodes(
   return withOperationLock(home, cluster, 'node add', options, async () => {
     const record = requireClusterRecord(home, cluster);
     if (request.asLearners) checkLearners(record);
-    checkSize(record, request.count);
+    const command = addCommand(cluster, request);
+    const earlier = earlierChange(record, (one) => one.command === command);
+    if (earlier === undefined) checkSize(record, request.count);
+    const change = earlier ?? { kind: 'node add', command, joining: [], nodes: [] };
     const asked = requestScene(home, record, options);
     const known = await askForMembers(asked);
-    return joinNodes(context, asked, known, request, async (scene, ids) => {
+    return joinNodes(context, asked, known, { ...request, change }, async (scene, ids) => {
       if (request.asLearners) await awaitCaughtUp(scene, ids, options.onProgress);
-      else {
+      else if (!areVoters(known, ids)) {
         await whileCatchingUp(scene, ids, options.onProgress, (watched) =>
           requestChange(watched, ['PROMOTE', ...ids], (members) => areVoters(members, ids)),
         );
@@ -43,7 +48,7 @@ export function addNodes(
 
 /** The nodes of a cluster share one machine. */
 function checkSize(record: ClusterRecord, added: number): void {
-  const count = settledMembersOf(record).length;
+  const count = record.members.length;
   if (count + added <= NODES_MAX) return;
   throw usageError(
     'TOO_MANY_NODES',

@@ -1,4 +1,5 @@
 /** Watches how new nodes receive the data of their cluster. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeReport } from '../../../report/node-report.js';
 import { durationText } from '../../../terminal/input/duration.js';
@@ -6,9 +7,10 @@ import { UserError } from '../../../terminal/user-error.js';
 import { clusterOption } from '../../clusters.js';
 import type { CatchingUp, OnCatchingUp } from '../../control.js';
 import type { NodeProcessState } from '../../status.js';
+import { joiningOf } from '../registry/cluster-record.js';
 import { lastFatalLine } from '../state/can-start.js';
 import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
-import type { RequestScene } from './request-change.js';
+import { type RequestScene, stalledHint } from './request-change.js';
 
 const POLL_MS = 200;
 const ANSWER_MS_MAX = 500;
@@ -52,7 +54,7 @@ function hasEnded(process: NodeProcessState): boolean {
 function endedError({ home, record }: RequestScene, { member: { id }, process }: ObservedNode): UserError {
   const fatal = lastFatalLine(home, record, id);
   const what = process === 'crashed' ? 'crashed' : 'was stopped';
-  const isNew = record.joining?.includes(id) === true;
+  const isNew = joiningOf(record).includes(id);
   return new UserError(
     'NODE_ENDED',
     `${id} ${what}, so it cannot catch up with the others${fatal === null ? '' : `: ${fatal.message}`}.`,
@@ -82,7 +84,7 @@ export async function awaitCaughtUp(
         throw new UserError(
           'TIMEOUT',
           `${names} received nothing for ${waited}.`,
-          'Allow more time with --timeout.',
+          stalledHint(scene, await observeNodes(scene.home, scene.record, ANSWER_MS_MAX)),
         );
       }
       await sleep(POLL_MS, undefined, { signal });

@@ -1,18 +1,21 @@
 /** Removes, promotes and demotes members of a running cluster. */
+
 import type { MemberReport } from '../../../report/member-report.js';
 import { UserError } from '../../../terminal/user-error.js';
 import { clusterOption } from '../../clusters.js';
 import type { MemberAction, NodeActionResult } from '../../control.js';
+import type { MemberChange } from '../../operation.js';
 import { resolveSelectors } from '../nodes/resolve-selectors.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { withOperationLock } from '../processes/operation-lock.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { endOperation, saveOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
 import { areRemoved, areVoters } from './join-nodes.js';
 import type { MemberOptions } from './member-options.js';
-import { askForMembers, requestChange, requestScene } from './request-change.js';
-import { forgetMembers, registerVoters } from './save-members.js';
+import { askForMembers, leftUnfinished, requestChange, requestScene } from './request-change.js';
+import { earlierChange, forgetMembers, registerVoters } from './save-members.js';
 
 interface Procedure {
   readonly outcome: string;
@@ -63,21 +66,34 @@ export function changeNodes(
     const record = requireClusterRecord(home, cluster);
     const scene = requestScene(home, record, options);
     const known = await askForMembers(scene);
-    const ids = await resolveSelectors(
-      home,
-      withForeignMembers(record, known),
-      [selector],
-      options.timeoutMs,
+    const kind = `node ${action}` as const;
+    const earlier = earlierChange(
+      record,
+      (one) => one.kind === kind && [one.selector, one.nodes.join()].includes(selector),
     );
+    const ids =
+      earlier?.nodes ??
+      (await resolveSelectors(home, withForeignMembers(record, known), [selector], options.timeoutMs));
+    const command = `conclave ${kind} ${ids.join()}${clusterOption(cluster)}`;
+    const change: MemberChange = { kind, command, joining: [], nodes: ids, selector };
     const { already, finish, isDone, outcome } = PROCEDURES[action];
     const due = ids.filter((id) => !isDone(known, [id]));
-    if (action !== 'promote') requireVoterLeft(record, known, due);
-    if (due.length > 0) {
-      await whileCatchingUp(scene, action === 'promote' ? due : [], options.onProgress, (watched) =>
-        requestChange(watched, [action.toUpperCase(), ...due], (members) => isDone(members, due)),
-      );
+    saveOperation(home, record, change);
+    try {
+      if (action !== 'promote') requireVoterLeft(record, known, due);
+      if (due.length > 0) {
+        await whileCatchingUp(scene, action === 'promote' ? due : [], options.onProgress, (watched) =>
+          requestChange(watched, [action.toUpperCase(), ...due], (members) => isDone(members, due)),
+        );
+      }
+    } catch (error) {
+      const isRefused = error instanceof UserError && error.code === 'CHANGE_REFUSED';
+      if (scene.sent.size > 0 || (earlier !== undefined && !isRefused)) throw leftUnfinished(error, change);
+      endOperation(home, record, change);
+      throw error;
     }
     await finish(context, record, ids);
+    endOperation(home, record, change);
     return ids.map((id) => ({ id, outcome: due.includes(id) ? outcome : already, pid: null }));
   });
 }

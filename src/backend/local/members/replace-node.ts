@@ -2,22 +2,25 @@
  * Replaces a node by a new one under a new name, as needed when its disk is lost: no one remembers what it promised, so its
  * name must not vote again. The old node leaves in the same step in which the new one gets its vote.
  */
+
 import type { MemberReport } from '../../../report/member-report.js';
 import { UserError, usageError } from '../../../terminal/user-error.js';
 import { clusterOption } from '../../clusters.js';
 import type { NodeActionResult } from '../../control.js';
+import type { MemberChange } from '../../operation.js';
 import { checkSelector } from '../nodes/selectors.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { withOperationLock } from '../processes/operation-lock.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { endOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
 import { areRemoved, areVoters, joinNodes } from './join-nodes.js';
 import type { MemberOptions } from './member-options.js';
 import { askForMembers, requestChange, requestScene } from './request-change.js';
-import { forgetMembers, registerVoters } from './save-members.js';
+import { earlierChange, forgetMembers, registerVoters, setNodeAside } from './save-members.js';
 
-/** Throws a `UserError` after it has removed the new node again. The old one stays until it is replaced. */
+/** After a failure, the new node is removed again, unless it may have taken the place of the old one. */
 export function replaceNode(
   context: ClusterContext,
   cluster: string,
@@ -29,26 +32,42 @@ export function replaceNode(
   return withOperationLock(home, cluster, 'node replace', options, async () => {
     const record = requireClusterRecord(home, cluster);
     const members = record.members.map(({ id }) => id);
-    checkSelector(former, members);
-    if (!members.includes(former)) throw usageError('ONE_NODE_ONLY', `Name one node to replace, such as n2.`);
+    const earlier = earlierChange(
+      record,
+      ({ kind, nodes }) => kind === 'node replace' && nodes.includes(former),
+    );
+    if (earlier === undefined && !members.includes(former)) {
+      checkSelector(former, members);
+      throw usageError('ONE_NODE_ONLY', `Name one node to replace, such as n2.`);
+    }
     const asked = requestScene(home, record, options);
     const known = await askForMembers(asked);
-    const isLearner = roleOf(record, known, former) === 'learner';
-    const replaced = { id: former, outcome: 'removed', pid: null };
-    const added = await joinNodes(context, asked, known, { count: 1, name }, async (scene, ids) => {
-      const words = isLearner ? ['REMOVE', former] : ['PROMOTE', ...ids, 'REPLACING', former];
-      await whileCatchingUp(scene, ids, options.onProgress, (watched) =>
-        requestChange(
-          watched,
-          words,
-          (members) => areRemoved(members, [former]) && (isLearner || areVoters(members, ids)),
-        ),
-      );
-      const changed = registerVoters(home, scene.record, ids, !isLearner);
-      await stopNodes(home, cluster, [former], stopGraceMs(record));
-      forgetMembers(home, changed, [former]);
+    const change: MemberChange = earlier ?? {
+      kind: 'node replace',
+      command: `conclave node replace ${former}${clusterOption(cluster)}`,
+      joining: [],
+      nodes: [former],
+      asLearners: roleOf(record, known, former) === 'learner',
+    };
+    const { asLearners } = change;
+    const added = await joinNodes(context, asked, known, { count: 1, name, change }, async (scene, ids) => {
+      const hasRole = (now: readonly MemberReport[]): boolean => asLearners || areVoters(now, ids);
+      const isDone = (now: readonly MemberReport[]): boolean => hasRole(now) && areRemoved(now, [former]);
+      const replacing = areRemoved(known, [former]) ? [] : ['REPLACING', former];
+      const words = hasRole(known) ? ['REMOVE', former] : ['PROMOTE', ...ids, ...replacing];
+      if (!isDone(known))
+        await whileCatchingUp(scene, ids, options.onProgress, (watched) =>
+          requestChange(watched, words, isDone),
+        );
+      registerVoters(home, scene.record, ids, !asLearners);
     });
-    return [...added, replaced];
+    await stopNodes(home, cluster, [former], stopGraceMs(record));
+    const setAside = setNodeAside(home, record, former);
+    endOperation(home, forgetMembers(home, record, [former]), change);
+    return [
+      ...added,
+      { id: former, outcome: 'removed', pid: null, ...(setAside === null ? {} : { setAside }) },
+    ];
   });
 }
 

@@ -2,6 +2,7 @@
  * Requests a change of the members from the cluster, until it is done. The cluster itself decides whether a change is
  * possible: a leader may be lost at any moment, and a change may be complete although no one could report that.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectToNode } from '../../../client/connect-to-node.js';
 import type { NodeConnection } from '../../../client/node-connection.js';
@@ -14,10 +15,12 @@ import { UserError } from '../../../terminal/user-error.js';
 import { ClientError } from '../../client-error.js';
 import { clusterOption } from '../../clusters.js';
 import type { Patience } from '../../control.js';
+import type { MemberChange } from '../../operation.js';
 import { type ClusterRecord, isMajority, type MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
-import { findLeader, observeNodes } from '../state/status.js';
+import { withoutRemovedVoters } from '../state/can-start.js';
+import { findLeader, type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
 import {
   type Diagnosis,
   describeProblem,
@@ -40,10 +43,18 @@ export interface RequestScene {
   readonly record: ClusterRecord;
   readonly deadline: ProgressDeadline;
   readonly signal?: AbortSignal | undefined;
+  /** The subcommands that were sent and not refused. They have taken effect, or may do so later. */
+  readonly sent: Set<string>;
 }
 
 export function requestScene(home: Home, record: ClusterRecord, patience: Patience): RequestScene {
-  return { home, record, deadline: new ProgressDeadline(patience.timeoutMs), signal: patience.signal };
+  return {
+    home,
+    record,
+    deadline: new ProgressDeadline(patience.timeoutMs),
+    signal: patience.signal,
+    sent: new Set(),
+  };
 }
 
 /**
@@ -69,13 +80,20 @@ export function requestChange(
   words: readonly string[],
   isDone: (members: readonly MemberReport[]) => boolean,
 ): Promise<void> {
-  const { record } = scene;
+  const { record, sent } = scene;
+  const [subcommand = ''] = words;
   return repeat(scene, async (connection) => {
+    const wasSent = sent.has(subcommand);
+    sent.add(subcommand);
     const reply = await connection.call([record.engine.toUpperCase(), ...words], scene.deadline.timeoutMs);
     if (!(reply instanceof ErrorReply)) return null;
-    if (TEMPORARY.includes(reply.code)) return reply.detail;
+    if (TEMPORARY.includes(reply.code)) {
+      if (!wasSent && reply.code !== 'UNKNOWNOUTCOME') sent.delete(subcommand);
+      return reply.detail;
+    }
     const members = await membersFrom(record, connection);
     if (members !== null && isDone(members)) return null;
+    sent.delete(subcommand);
     throw new UserError(
       reply.code === 'NOTSUPPORTED' ? 'NOT_SUPPORTED' : 'CHANGE_REFUSED',
       `The cluster "${record.name}" refused the change: ${reply.detail}.`,
@@ -92,7 +110,8 @@ async function requireMajority({ deadline, home, record, signal }: RequestScene)
     if (diagnosis === null) return;
     const starting = nodes.filter((node) => MAY_ANSWER.includes(troubleOf(node, nodes)));
     const ids = starting.map(({ member }) => member.id);
-    if (!isMajority(record, ids) || deadline.isOver) throw noMajorityError(record, diagnosis);
+    if (!isMajority(withoutRemovedVoters(home, record), ids) || deadline.isOver)
+      throw noMajorityError(record, diagnosis);
     await sleep(POLL_MS, undefined, { signal });
   }
 }
@@ -154,16 +173,29 @@ async function membersFrom(
   return parseMembers(await connection.call([engine.toUpperCase(), 'MEMBERS'], ANSWER_MS_MAX));
 }
 
-async function timeoutError({ home, record, deadline }: RequestScene, reason: string): Promise<UserError> {
+async function timeoutError(scene: RequestScene, reason: string): Promise<UserError> {
+  const { home, record, deadline } = scene;
   const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
   const diagnosis = diagnose(home, record, nodes);
   if (diagnosis !== null) return noMajorityError(record, diagnosis);
   const message = `No progress for ${durationText(deadline.timeoutMs)}: ${reason}.`;
-  // The change may need a node that the present majority can do without.
+  return new UserError('TIMEOUT', message, stalledHint(scene, nodes));
+}
+
+/** A change may need a node or a link that the present majority can do without. */
+export function stalledHint({ home, record }: RequestScene, nodes: readonly ObservedNode[]): string {
   const groups = groupTroubles(nodes);
-  const hint =
-    groups.length === 0 ? 'Allow more time with --timeout.' : describeProblem(home, record, groups).hint;
-  return new UserError('TIMEOUT', message, hint);
+  if (groups.length > 0) return describeProblem(home, record, groups).hint;
+  return reportsOf(nodes).some(({ faults }) => faults.length > 0)
+    ? `Injected faults are in effect. Run: conclave fault heal${clusterOption(record.name)}`
+    : 'Allow more time with --timeout.';
+}
+
+/** The error of a change that stays on record, because the cluster may have begun it. */
+export function leftUnfinished(error: unknown, { command }: MemberChange): unknown {
+  if (!(error instanceof UserError)) return error;
+  const message = `${error.message} The change may still take effect; "${command}" finishes it.`;
+  return new UserError('UNKNOWN_OUTCOME', message, error.hint);
 }
 
 function noMajorityError({ name }: ClusterRecord, { hint, problem }: Diagnosis): UserError {

@@ -2,26 +2,37 @@
  * Keeps the files of a cluster in step with its members. Each function changes the newest record: since the caller read its own,
  * nodes may have started, and their runs must not be forgotten (see `data-folders.ts`).
  */
+
+import type { MemberChange } from '../../operation.js';
 import { nodeDataFolder, writeNodeConfiguration } from '../processes/node-files.js';
-import { type ClusterRecord, foundersOf, type MemberAddress } from '../registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  foundersOf,
+  type MemberAddress,
+  type SavedOperation,
+} from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { withOperation } from '../registry/operations.js';
 import { presentRecord } from '../registry/present-record.js';
-import { saveClusterRecord } from '../registry/registry.js';
+import { saveClusterRecord, setAside } from '../registry/registry.js';
 import { remove } from '../registry/remove.js';
 
-/** Registers new members before they start, so that `down` and `doctor` find them whatever happens. */
+/** Registers new members with the change that adds them, before they start, so that `down` and `doctor` find them. */
 export function registerMembers(
   home: Home,
   known: ClusterRecord,
   added: readonly MemberAddress[],
+  change: MemberChange,
 ): ClusterRecord {
   const record = presentRecord(home, known);
+  const joining = added.map(({ id }) => id);
+  // A node that was given up in a recovery may have had the name, without the survivor knowing it.
+  for (const id of joining) setNodeAside(home, record, id);
   return saveMembers(home, {
-    ...record,
+    ...withOperation(record, { ...change, joining }),
     founders: foundersOf(record),
     members: [...record.members, ...added],
-    learners: [...(record.learners ?? []), ...added.map(({ id }) => id)],
-    joining: [...(record.joining ?? []), ...added.map(({ id }) => id)],
+    learners: [...(record.learners ?? []), ...joining],
   });
 }
 
@@ -36,7 +47,7 @@ export function registerVoters(
   const others = without(record.learners, ids);
   const own = ids.filter((id) => record.members.some((member) => member.id === id));
   const learners = isVoting ? others : [...others, ...own];
-  return saveMembers(home, { ...record, learners, joining: without(record.joining, ids) });
+  return saveMembers(home, { ...record, learners, operations: withoutJoining(record, ids, ['node add']) });
 }
 
 /** Removes nodes that are no members any more, with their data. Their processes must have ended. */
@@ -49,7 +60,7 @@ export function forgetMembers(home: Home, known: ClusterRecord, ids: readonly st
     founders: foundersOf(record),
     members: record.members.filter(stays),
     learners: without(record.learners, ids),
-    joining: without(record.joining, ids),
+    operations: withoutJoining(record, ids, ['node add', 'node replace']),
     runs: Object.fromEntries(runs),
   });
   for (const id of ids) {
@@ -57,6 +68,34 @@ export function forgetMembers(home: Home, known: ClusterRecord, ids: readonly st
     remove(home.nodeFolder(record.name, id));
   }
   return left;
+}
+
+/** Returns where the data of the node is now; null if it has none. */
+export function setNodeAside(home: Home, record: ClusterRecord, id: string): string | null {
+  const place = setAside(home, record.name, nodeDataFolder(home, record, id), id);
+  remove(home.nodeFolder(record.name, id));
+  return place;
+}
+
+/** A change ends with its last new node. */
+function withoutJoining(
+  { operations = [] }: ClusterRecord,
+  ids: readonly string[],
+  kinds: readonly MemberChange['kind'][],
+): readonly SavedOperation[] {
+  return operations.flatMap((one): readonly SavedOperation[] => {
+    if (!('joining' in one) || !kinds.includes(one.kind)) return [one];
+    const joining = without(one.joining, ids);
+    return joining.length === 0 ? [] : [{ ...one, joining }];
+  });
+}
+
+/** The change that an earlier command left unfinished. */
+export function earlierChange(
+  { operations = [] }: ClusterRecord,
+  matches: (change: MemberChange) => boolean,
+): MemberChange | undefined {
+  return operations.find((one): one is MemberChange => 'joining' in one && matches(one));
 }
 
 function without(names: readonly string[] = [], ids: readonly string[]): readonly string[] {

@@ -1,8 +1,10 @@
 /** Registers new nodes and starts their processes. They are no members of the cluster yet. */
+
 import { type NodeActionResult, NodesFailedError } from '../../control.js';
+import type { MemberChange } from '../../operation.js';
 import { start } from '../nodes/start-actions.js';
 import type { ClusterContext } from '../processes/launch.js';
-import { stopNodes } from '../processes/stop-nodes.js';
+import { processesBeforeStart, stopNodes } from '../processes/stop-nodes.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import { portsOf } from '../registry/ports.js';
 import { addressesFor } from './new-members.js';
@@ -24,20 +26,17 @@ export interface NewNodes {
  */
 export async function startNewNodes(
   context: ClusterContext,
-  { deadline, home, record: known, signal }: RequestScene,
-  names: readonly string[],
+  scene: RequestScene,
+  change: MemberChange,
 ): Promise<NewNodes> {
+  const { home, record: known } = scene;
+  const names = change.joining;
   const avoid = new Set<number>();
   for (let attempt = 1; ; attempt += 1) {
     const addresses = await addressesFor(home, known, names, avoid);
-    const record = registerMembers(home, known, addresses);
+    const record = registerMembers(home, known, addresses, change);
     try {
-      const wait = { timeoutMs: deadline.timeoutMs, signal };
-      const started = await start({ context, record, processes: new Map(), wait }, names);
-      const failed = started.flatMap(({ failure }) => failure ?? []);
-      const [first] = failed;
-      if (first === undefined) return { record, addresses, started };
-      throw new NodesFailedError(first.code, first.message, first.hint, failed);
+      return { record, addresses, started: await startJoining(context, { ...scene, record }, names) };
     } catch (error) {
       await stopNodes(home, known.name, names, ROLLBACK_GRACE_MS);
       forgetMembers(home, record, names);
@@ -45,6 +44,23 @@ export async function startNewNodes(
       for (const port of addresses.flatMap(portsOf)) avoid.add(port);
     }
   }
+}
+
+/** Starts those of the registered nodes that are down. Throws unless all of them run. */
+export async function startJoining(
+  context: ClusterContext,
+  { deadline, home, record, signal }: RequestScene,
+  names: readonly string[],
+): Promise<readonly NodeActionResult[]> {
+  const processes = await processesBeforeStart(home, record, names);
+  const started = await start(
+    { context, record, processes, wait: { timeoutMs: deadline.timeoutMs, signal } },
+    names,
+  );
+  const failed = started.flatMap(({ failure }) => failure ?? []);
+  const [first] = failed;
+  if (first === undefined) return started;
+  throw new NodesFailedError(first.code, first.message, first.hint, failed);
 }
 
 function isPortTaken(error: unknown): boolean {

@@ -1,15 +1,18 @@
 /** Reads and clears the note of a node that may have lost acknowledged writes. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ENGINES } from '../../../report/engines.js';
 import { explainReadError, UserError } from '../../../terminal/user-error.js';
+import { isLocked } from '../../../wal/files/folder-lock.js';
 import { nodeFileSystem } from '../../../wal/files/node-file-system.js';
 import { decodeLoss, forgetLoss, LOSS_FILE, type Loss } from '../../../wal/loss.js';
-import { clusterOption } from '../../clusters.js';
+import { clusterChanged, clusterOption } from '../../clusters.js';
+import type { NodeLoss } from '../../control.js';
 import { nodeDataFolder } from '../processes/node-files.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
+import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { refuseNewerNode } from '../registry/newer-node.js';
 import { isAbsence } from '../registry/presence.js';
 
 /** Null if it lost nothing. Throws `HOME_NOT_READABLE`, or `DAMAGED_FILE` if the note cannot be parsed. */
@@ -31,18 +34,34 @@ export function readNodeLoss(home: Home, record: ClusterRecord, id: string): Los
  * Clears the loss of a node that is down, so that it counts toward majorities again from its next start.
  * Throws if it lost its whole disk, since then it must not count.
  */
-export async function acceptNodeLoss(home: Home, record: ClusterRecord, id: string): Promise<void> {
-  refuseNewerNode(home, record, id);
-  const loss = readNodeLoss(home, record, id);
-  if (loss === null) return;
-  if (loss.of === 'disk') {
-    throw new UserError(
-      'DATA_LOST',
-      `${id} lost all its data, so it cannot continue without rebuilding.`,
-      rebuildHint(record, id),
-    );
-  }
-  await forgetLoss(nodeFileSystem, nodeDataFolder(home, record, id));
+export function acceptNodeLoss(
+  home: Home,
+  cluster: string,
+  { id, reason }: NodeLoss,
+  wait: LockWait,
+): Promise<void> {
+  return withOperationLock(home, cluster, 'node start', wait, async () => {
+    const record = requireClusterRecord(home, cluster);
+    const loss = readNodeLoss(home, record, id);
+    if (loss === null) return;
+    if (loss.reason !== reason) throw clusterChanged(cluster);
+    if (loss.of === 'disk') {
+      throw new UserError(
+        'DATA_LOST',
+        `${id} lost all its data, so it cannot continue without rebuilding.`,
+        rebuildHint(record, id),
+      );
+    }
+    const folder = nodeDataFolder(home, record, id);
+    if (await isLocked(folder)) {
+      throw new UserError(
+        'NODE_RUNNING',
+        `${id} is running, and the others may still restore what it has lost.`,
+        `To accept the loss, stop it first: conclave node stop ${id}${clusterOption(cluster)}`,
+      );
+    }
+    await forgetLoss(nodeFileSystem, folder);
+  });
 }
 
 function rebuildHint(record: ClusterRecord, id: string): string | null {

@@ -1,8 +1,9 @@
 /**
  * Rebuilds a node whose data is lost or damaged from the other nodes, under its old name. The node does
  * not count toward a quorum until a leader with a quorum of the others has restored its log (see
- * raft/recovery.ts). This file makes sure that such a quorum exists before it deletes anything.
+ * raft/recovery.ts). This file makes sure that such a quorum exists before it changes anything.
  */
+
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -27,6 +28,7 @@ import {
 import { adoptDataFolder } from '../registry/data-folders.js';
 import type { Home } from '../registry/home.js';
 import { refuseNewerNode } from '../registry/newer-node.js';
+import { setAside } from '../registry/registry.js';
 import { remove } from '../registry/remove.js';
 import { lossHint } from '../state/intact-data.js';
 import { findLeader, hasQuorum, ledReportOf, type ObservedNode, observeNodes } from '../state/status.js';
@@ -64,7 +66,7 @@ export function rebuildNode(
     let pid = processes.get(id)?.[0]?.pid ?? null;
     if (pid === null) {
       await requireQuorumOfOthers(home, record, id, options);
-      withFileErrors(home.folder, () => setAside(folder, aside));
+      withFileErrors(home.folder, () => makeWay(home, cluster, id, folder));
       if (record.etcdProgram === undefined) startFromScratch(home, record, id, folder);
       else {
         await renewEtcdMember(record, id, options);
@@ -74,8 +76,8 @@ export function rebuildNode(
       pid = result?.pid ?? null;
     }
     await awaitRecovery(home, record, id, options);
-    withFileErrors(home.folder, () => remove(aside));
-    return { id, outcome: 'rebuilt', pid };
+    const place = setAside(home, cluster, aside, id);
+    return { id, outcome: 'rebuilt', pid, ...(place === null ? {} : { setAside: place }) };
   });
 }
 
@@ -177,12 +179,15 @@ function checkQuorumOfOthers(record: ClusterRecord, nodes: readonly ObservedNode
   );
 }
 
-/** Keeps the old data until the node has recovered, even if the rebuild is started several times. */
-function setAside(folder: string, aside: string): void {
+/** Keeps the old data, even if the rebuild is started several times. */
+function makeWay(home: Home, cluster: string, id: string, folder: string): void {
+  const aside = folderAside(folder);
   if (!existsSync(folder)) return;
-  const place = existsSync(aside) && isUnfinished(folder) ? folder : aside;
-  remove(place);
-  if (place === aside) renameSync(folder, aside);
+  if (existsSync(aside) && isUnfinished(folder)) remove(folder);
+  else {
+    setAside(home, cluster, aside, id);
+    renameSync(folder, aside);
+  }
 }
 
 /** The folder holds only what an interrupted rebuild wrote. */

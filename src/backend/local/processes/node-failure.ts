@@ -1,8 +1,10 @@
 /** Nodes that failed to start, each with its reason. */
+
 import { UserError } from '../../../terminal/user-error.js';
 import { type NodeFailure, NodesFailedError } from '../../control.js';
 import { type ClusterRecord, isMajority, settledMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { withoutRemovedVoters } from '../state/can-start.js';
 import { LOST_DATA_CODES, lossHint } from '../state/intact-data.js';
 
 export interface FailedNode {
@@ -27,7 +29,8 @@ export function requireQuorum(
   failed: readonly FailedNode[],
   able: readonly string[],
 ): void {
-  if (failed.length > 0 && !isMajority(record, able)) throw nodesFailedError(home, record, failed, able);
+  if (failed.length > 0 && !isMajority(withoutRemovedVoters(home, record), able))
+    throw nodesFailedError(home, record, failed, able);
 }
 
 /** `failed` must not be empty; `able`: the nodes that can run. */

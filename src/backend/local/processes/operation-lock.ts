@@ -37,6 +37,8 @@ export interface LockWait {
   readonly signal?: AbortSignal | undefined;
   /** Continue without a lock if the disk is full or read-only: stopping a cluster must always work. */
   readonly isOptional?: boolean | undefined;
+  /** Throws if what the user has confirmed no longer holds. Called once the lock is held. */
+  readonly recheck?: () => void;
   /** Called once, when another operation holds the lock. */
   readonly onWait?: ((operation: string, pid: number) => void) | undefined;
 }
@@ -53,6 +55,7 @@ export async function withOperationLock<T>(
 ): Promise<T> {
   const release = await takeLock(home, cluster, operation, wait);
   try {
+    wait.recheck?.();
     return await work();
   } finally {
     release();
@@ -142,7 +145,7 @@ async function takeLock(home: Home, cluster: string, operation: string, wait: Lo
   }
 }
 
-function busyError(cluster: string, owner: LockOwner | null): UserError {
+export function busyError(cluster: string, owner: LockOwner | null): UserError {
   const who =
     owner === null ? 'a command of another user' : `"${owner.operation}" (process ${owner.process.pid})`;
   return new UserError(

@@ -13,10 +13,10 @@ import { readBounded } from '../../../terminal/input/read-failure.js';
 import { decodeText } from '../../../terminal/input/text-encoding.js';
 import { explainReadError, systemErrorCode, UserError } from '../../../terminal/user-error.js';
 import { FORMATS } from '../../../versions/formats.js';
-import type { UnfinishedMove } from '../../backend.js';
 import { checkClusterName, clusterOption } from '../../clusters.js';
 import type { Operation } from '../../operation.js';
 import type { ProcessIdentity } from '../processes/process-identity.js';
+import { withoutMarks } from './former-marks.js';
 import type { Home } from './home.js';
 import type { NodePorts } from './ports.js';
 import { isThere, listFolder } from './presence.js';
@@ -49,8 +49,6 @@ export interface ClusterRecord {
   readonly founders?: readonly string[];
   /** Members that do not vote. */
   readonly learners?: readonly string[];
-  /** Nodes that are being added. One that is left here was added by a command that failed or was killed. */
-  readonly joining?: readonly string[];
   readonly heartbeatMs: number;
   readonly electionTimeoutMs: number;
   /** Delays every message between nodes by this much. Missing: no delay. */
@@ -69,10 +67,6 @@ export interface ClusterRecord {
   readonly portsFixed: boolean;
   /** It has been ready once; from then on it keeps its ports. */
   readonly formed: boolean;
-  /** See `recovered-cluster.ts`. */
-  readonly isBeingRecovered?: true;
-  /** Left out if no keys were copied into this cluster, or if all were. */
-  readonly unfinishedMove?: UnfinishedMove;
   /** Operations that have begun and not ended, oldest first. */
   readonly operations?: readonly SavedOperation[];
   /** How often each node was started. A node that was started has data that it must not lose. */
@@ -85,16 +79,34 @@ export function removalCommand({ attached, name }: ClusterRecord): string {
   return `conclave ${attached === undefined ? 'down --wipe' : 'detach'}${clusterOption(name)}`;
 }
 
+/** Nodes that are being added. */
+export function joiningOf({ operations = [] }: ClusterRecord): readonly string[] {
+  return operations.flatMap((one) => ('joining' in one ? one.joining : []));
+}
+
+/** Whether an unfinished operation adds the node or takes it out. */
+export function isBeingChanged({ operations = [] }: ClusterRecord, id: string): boolean {
+  return operations.some(
+    (one) =>
+      'joining' in one &&
+      one.kind !== 'node promote' &&
+      one.kind !== 'node demote' &&
+      [...one.joining, ...one.nodes].includes(id),
+  );
+}
+
 /** Without nodes that are being added: those may not be members, and no one should use them. */
-export function settledMembersOf({ joining = [], members }: ClusterRecord): readonly MemberAddress[] {
-  return members.filter(({ id }) => !joining.includes(id));
+export function settledMembersOf(record: ClusterRecord): readonly MemberAddress[] {
+  return record.members.filter(({ id }) => !joiningOf(record).includes(id));
 }
 
 /**
  * The nodes that the cluster may need for a majority. A node that is being added can have its vote before the command that adds
  * it records that, but not before its first start.
  */
-export function neededMembersOf({ joining = [], members, runs = {} }: ClusterRecord): readonly string[] {
+export function neededMembersOf(record: ClusterRecord): readonly string[] {
+  const { members, runs = {} } = record;
+  const joining = joiningOf(record);
   return members.map(({ id }) => id).filter((id) => !joining.includes(id) || (runs[id] ?? 0) > 0);
 }
 
@@ -136,12 +148,22 @@ export function readClusterRecord(home: Home, name: string): ClusterRecord | nul
     );
   }
   checkFormat('cluster', file, parsed);
-  if (isRecord(parsed) && parsed.name === name) return parsed;
+  if (isRecord(parsed) && parsed.name === name) return withoutMarks(parsed, (id) => nameOfCluster(home, id));
   throw new UserError(
     'DAMAGED_REGISTRY',
     `${file} is damaged: it does not describe the cluster "${name}".`,
     RESTORE,
   );
+}
+
+function nameOfCluster(home: Home, clusterId: string): string | undefined {
+  return listClusterNames(home).find((name) => {
+    try {
+      return Object(readJsonFile(home.recordFile(name))).clusterId === clusterId;
+    } catch {
+      return false;
+    }
+  });
 }
 
 /**
@@ -217,6 +239,8 @@ export function isRecord(value: unknown): value is ClusterRecord {
     (value.founders === undefined || isTexts(value.founders)) &&
     (value.learners === undefined || isTexts(value.learners)) &&
     (value.joining === undefined || isTexts(value.joining)) &&
+    (value.operations === undefined ||
+      (Array.isArray(value.operations) && value.operations.every(isOperation))) &&
     (value.runs === undefined || isRuns(value.runs)) &&
     (value.unfinishedMove === undefined || isUnfinishedMove(value.unfinishedMove)) &&
     (value.password === undefined || typeof value.password === 'string') &&
@@ -235,6 +259,13 @@ function isAttached(value: unknown): boolean {
 
 function isTexts(value: unknown): boolean {
   return Array.isArray(value) && value.every((item) => typeof item === 'string');
+}
+
+function isOperation(value: unknown): boolean {
+  if (!isObject(value) || typeof value.kind !== 'string' || typeof value.command !== 'string') return false;
+  if (value.kind === 'move') return isUnfinishedMove(value);
+  if (value.kind === 'recover') return isTexts(value.others) && isTexts(value.intact);
+  return !value.kind.startsWith('node ') || (isTexts(value.joining) && isTexts(value.nodes));
 }
 
 function isUnfinishedMove(value: unknown): boolean {

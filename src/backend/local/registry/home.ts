@@ -1,9 +1,11 @@
 /** The home folder of conclave and the paths inside it. */
+
 import { realpathSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import { FAULTS_FOLDER, PROCESS_FILE } from '../../../node/configuration.js';
 import { UserError } from '../../../terminal/user-error.js';
+import { FORMATS } from '../../../versions/formats.js';
 
 /** Only computes paths, all absolute; reads and creates nothing. */
 export class Home {
@@ -37,6 +39,15 @@ export class Home {
 
   recordFile(cluster: string): string {
     return join(this.clusterFolder(cluster), 'cluster.json');
+  }
+
+  moveJournalFile(cluster: string): string {
+    return join(this.clusterFolder(cluster), `move-journal.${FORMATS.moveJournal.version}`);
+  }
+
+  /** What repairs have discarded of a cluster, under a name that no node can have; null: whole clusters. */
+  asideFolder(cluster: string | null): string {
+    return join(cluster === null ? this.folder : this.clusterFolder(cluster), '_set-aside');
   }
 
   nodeFolder(cluster: string, node: string): string {

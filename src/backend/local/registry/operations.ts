@@ -1,11 +1,25 @@
 /** Saves operations of several steps in the record of their cluster. The caller holds the operation lock to change them. */
-import { isSameOperation, type Operation, type UnfinishedOperation } from '../../operation.js';
-import { readLock } from '../processes/operation-lock.js';
+import { clusterChanged } from '../../clusters.js';
+import {
+  isSameOperation,
+  type Operation,
+  type OperationState,
+  operationOf,
+  type UnfinishedOperation,
+} from '../../operation.js';
+import {
+  busyError,
+  type LockWait,
+  ownIdentity,
+  readLock,
+  withOperationLock,
+} from '../processes/operation-lock.js';
 import { stateOf } from '../processes/process-identity.js';
-import type { ClusterRecord, SavedOperation } from './cluster-record.js';
+import { type ClusterRecord, readClusterRecord, type SavedOperation } from './cluster-record.js';
 import type { Home } from './home.js';
-import { presentRecord } from './present-record.js';
+import { isSameCluster, presentRecord } from './present-record.js';
 import { saveClusterRecord } from './registry.js';
+import { remove } from './remove.js';
 
 export { operationOf } from '../../operation.js';
 
@@ -41,5 +55,34 @@ export function unfinishedOf(
     const owner = readLock(home, name)?.owner;
     const process = worker ?? (owner?.operation === kind ? owner.process : null);
     return { kind, command, pid: process === null || stateOf(process) === 'ended' ? null : process.pid };
+  });
+}
+
+/**
+ * For operations that copy keys. They take the lock only for this, so that nodes can be started meanwhile. Throws `CLUSTER_BUSY`
+ * if another process is working on the operation.
+ */
+export function markOperation(
+  home: Home,
+  known: ClusterRecord,
+  operation: Operation,
+  state: OperationState,
+  wait: LockWait,
+): Promise<void> {
+  return withOperationLock(home, known.name, operation.kind, wait, async () => {
+    const record = readClusterRecord(home, known.name);
+    if (record === null || !isSameCluster(record, known)) {
+      if (state === 'running') throw clusterChanged(known.name);
+      return;
+    }
+    const worker = record.operations?.find((one) => isSameOperation(one, operation))?.worker;
+    if (worker !== undefined && worker.pid !== process.pid && stateOf(worker) !== 'ended') {
+      throw busyError(known.name, { process: worker, operation: operation.kind });
+    }
+    if (state !== 'ended') {
+      saveOperation(home, record, state === 'running' ? { ...operation, worker: ownIdentity() } : operation);
+    } else if (operationOf(endOperation(home, record, operation), 'move') === undefined) {
+      remove(home.moveJournalFile(known.name));
+    }
   });
 }

@@ -2,22 +2,31 @@
  * Makes a cluster of its own from the data of one node. The new record is saved first, in one step, so an interruption
  * leaves either the old cluster or one that is completed when its node starts.
  */
+
 import { randomBytes, randomUUID } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { SURVIVOR_FILE } from '../../../node/configuration.js';
 import { withFileErrors } from '../../../terminal/user-error.js';
+import { operationOf } from '../../operation.js';
+import { recoverCommand } from '../../operation-commands.js';
 import { nodeDataFolder } from '../processes/node-files.js';
 import { type ClusterRecord, foundersOf } from './cluster-record.js';
-import { adoptDataFolder } from './data-folders.js';
+import { adoptDataFolder, checkDataFolders } from './data-folders.js';
 import type { Home } from './home.js';
+import { withOperation } from './operations.js';
 import { saveClusterRecord } from './registry.js';
+import { remove } from './remove.js';
+import { writeWhole } from './write-whole.js';
 
 /**
  * A cluster with `survivor` as its only member. Its new ID and secret keep the former members out for good, should one of
  * them ever start again.
  */
-export function recoveredFrom(record: ClusterRecord, survivor: string): ClusterRecord {
+export function recoveredFrom(
+  record: ClusterRecord,
+  survivor: string,
+  lost: { readonly others: readonly string[]; readonly intact: readonly string[] },
+): ClusterRecord {
   const runs = Object.entries(record.runs ?? {}).filter(([id]) => id === survivor);
   return {
     ...record,
@@ -26,21 +35,32 @@ export function recoveredFrom(record: ClusterRecord, survivor: string): ClusterR
     founders: foundersOf(record),
     members: record.members.filter(({ id }) => id === survivor),
     learners: [],
-    joining: [],
     runs: Object.fromEntries(runs),
-    isBeingRecovered: true,
+    operations: [
+      ...(record.operations ?? []).filter((one) => !('joining' in one) && one.kind !== 'recover'),
+      { kind: 'recover', command: recoverCommand(record.name, survivor), ...lost, isPrepared: false },
+    ],
   };
 }
 
-/** Does what is left to do before the node of a recovered cluster starts. Returns the record without its mark. */
+/** Does what is left to do before the node of a recovered cluster starts for the first time. */
 export function completeRecovery(home: Home, record: ClusterRecord): ClusterRecord {
-  const { isBeingRecovered, ...completed } = record;
-  if (isBeingRecovered !== true) return record;
+  const recovery = operationOf(record, 'recover');
+  if (recovery === undefined || recovery.isPrepared) return record;
   for (const { id } of record.members) {
-    const note = join(nodeDataFolder(home, record, id), SURVIVOR_FILE);
-    withFileErrors(note, () => writeFileSync(note, '', { mode: 0o600, flush: true }));
-    adoptDataFolder(home, completed, id);
+    checkDataFolders(home, record, [id]);
+    const folder = nodeDataFolder(home, record, id);
+    const others = recovery.intact.map(
+      (other) => `${relative(folder, nodeDataFolder(home, record, other))}\n`,
+    );
+    withFileErrors(folder, () => {
+      writeWhole(join(folder, SURVIVOR_FILE), others.join(''));
+      // A partition of the former cluster would cut off every new node.
+      remove(home.nodeFaultsFolder(record.name, id));
+    });
+    adoptDataFolder(home, record, id);
   }
-  saveClusterRecord(home, completed);
-  return completed;
+  const prepared = withOperation(record, { ...recovery, isPrepared: true });
+  saveClusterRecord(home, prepared);
+  return prepared;
 }

@@ -1,11 +1,13 @@
 /** Writes the registry of clusters: one file per cluster. */
-import { rmdirSync } from 'node:fs';
+
+import { renameSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeFolder } from '../../../terminal/make-folder.js';
 import { withFileErrors } from '../../../terminal/user-error.js';
+import { FORMATS } from '../../../versions/formats.js';
 import type { ClusterRecord } from './cluster-record.js';
 import type { Home } from './home.js';
-import { listFolder } from './presence.js';
+import { isThere, listFolder } from './presence.js';
 import { remove } from './remove.js';
 import { writeJson } from './write-whole.js';
 
@@ -13,7 +15,11 @@ import { writeJson } from './write-whole.js';
 export function saveClusterRecord(home: Home, record: ClusterRecord): void {
   withFileErrors(home.folder, () => {
     makeFolder(home.clusterFolder(record.name));
-    writeJson(home.recordFile(record.name), record);
+    const { operations = [], ...settled } = record;
+    // Earlier releases would overlook unfinished operations, and understand everything else.
+    const saved =
+      operations.length === 0 ? { ...settled, version: 1 } : { ...record, version: FORMATS.cluster.version };
+    writeJson(home.recordFile(record.name), saved);
   });
 }
 
@@ -30,6 +36,26 @@ export function removeCluster(home: Home, name: string): void {
     withFileErrors(path, () => remove(path));
   }
   for (const folder of [home.clustersFolder, home.temporaryFolder]) removeIfEmpty(folder);
+}
+
+/** Moves what a repair discards into `Home.asideFolder`. Returns its new path; null if it does not exist. */
+export function setAside(home: Home, cluster: string | null, path: string, name: string): string | null {
+  if (!isThere(path)) return null;
+  const folder = home.asideFolder(cluster);
+  const place = join(folder, `${name}-${new Date().toISOString().replaceAll(':', '')}`);
+  withFileErrors(path, () => {
+    makeFolder(folder);
+    renameSync(path, place);
+  });
+  return place;
+}
+
+/** Like `removeCluster`, but keeps the files. Returns where. */
+export function setClusterAside(home: Home, name: string): string {
+  setAside(home, null, home.ephemeralFolder(name), `${name}-data`);
+  const place = setAside(home, null, home.clusterFolder(name), name);
+  removeCluster(home, name);
+  return place ?? home.asideFolder(null);
 }
 
 /** Does nothing if the folder is not empty or does not exist. */

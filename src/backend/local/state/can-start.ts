@@ -1,8 +1,9 @@
 /** Checks whether a node that is down would start, without reading all its data. */
+import { REMOVED_CODE } from '../../../node/configuration.js';
 import { UserError } from '../../../terminal/user-error.js';
 import type { LogLine } from '../../watch.js';
 import { LogFileReader } from '../logs/node-log.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
 import { checkDataFolders } from '../registry/data-folders.js';
 import { isFalseLoss } from '../registry/first-release.js';
 import type { Home } from '../registry/home.js';
@@ -33,4 +34,17 @@ export function lastFatalLine(home: Home, record: ClusterRecord, id: string): Lo
 export function lastLines(home: Home, record: ClusterRecord, id: string): readonly LogLine[] {
   const reader = new LogFileReader(home.nodeLogFile(record.name, id), null, LOG_BYTES_MAX);
   return [...reader.next(), ...reader.rest()];
+}
+
+/** For counting majorities: the record still lists nodes that a client has removed, as with `RAFT REMOVE`. */
+export function withoutRemovedVoters(home: Home, record: ClusterRecord): ClusterRecord {
+  const removed = votingMembersOf(record).filter((id) => {
+    try {
+      return lastFatalLine(home, record, id)?.fields.code === REMOVED_CODE;
+    } catch (error) {
+      if (error instanceof UserError) return false;
+      throw error;
+    }
+  });
+  return { ...record, learners: [...(record.learners ?? []), ...removed] };
 }

@@ -14,7 +14,7 @@ import { membersBehind } from '../attached/member-reports.js';
 import { faultNames } from '../faults/fault-files.js';
 import { type ProcessIdentity, stateOf } from '../processes/process-identity.js';
 import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
-import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+import { type ClusterRecord, joiningOf, type MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { queryNode } from './node-probe.js';
@@ -94,16 +94,13 @@ function nodesBehind({ attached }: ClusterRecord): (gateway: ObservedNode) => re
 }
 
 /** Marks the nodes that the cluster does not know, or not for certain. One that has a vote counts, whatever the record says. */
-function withMembership(
-  { joining = [] }: ClusterRecord,
-  nodes: readonly ObservedNode[],
-): readonly ObservedNode[] {
+function withMembership(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly ObservedNode[] {
   const members = membersAmong(nodes);
   const voters = electoratesAmong(nodes).flat();
   return nodes.map((node) => {
     const { id } = node.member;
     if (members?.includes(id) === false) return { ...node, membership: 'none' };
-    return joining.includes(id) && !voters.includes(id) ? { ...node, membership: 'joining' } : node;
+    return joiningOf(record).includes(id) && !voters.includes(id) ? { ...node, membership: 'joining' } : node;
   });
 }
 
@@ -201,7 +198,7 @@ export function hasQuorum(nodes: readonly ObservedNode[], able: readonly Observe
   return reachMajority(counting, electoratesAmong(nodes));
 }
 
-function electoratesAmong(nodes: readonly ObservedNode[]): Electorates {
+export function electoratesAmong(nodes: readonly ObservedNode[]): Electorates {
   const report = bestInformed(reportsOf(nodes));
   return report === null ? [[]] : electoratesOf(report);
 }

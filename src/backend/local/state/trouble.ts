@@ -1,5 +1,7 @@
 /** What keeps nodes from taking part in their cluster, and the commands that help. */
+
 import { cuttersOf } from '../../../report/links.js';
+import type { NodeReport } from '../../../report/node-report.js';
 import { UserError } from '../../../terminal/user-error.js';
 import { clusterOption } from '../../clusters.js';
 import { attachCommand } from '../attached/attach-command.js';
@@ -10,9 +12,10 @@ import {
   settledMembersOf,
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { canStart } from './can-start.js';
+import { canStart, withoutRemovedVoters } from './can-start.js';
 import { lossHint } from './intact-data.js';
 import {
+  electoratesAmong,
   hasQuorum,
   isIsolated,
   type ObservedNode,
@@ -78,8 +81,23 @@ export function groupTroubles(
 ): readonly TroubledNodes[] {
   return TROUBLES.map((trouble) => {
     const ids = chosen.filter((node) => troubleOf(node, nodes) === trouble).map(({ member }) => member.id);
+    if (trouble === 'recovering') return { trouble, ids, causes: fewestForMajority(nodes, ids) };
     return { trouble, ids, causes: trouble === 'isolated' ? cuttersOf(ids, reportsOf(nodes)) : ids };
   }).filter(({ ids }) => ids.length > 0);
+}
+
+/**
+ * The recovering nodes with the newest logs that a majority needs. If more of them accepted their loss, they could outvote a
+ * node that has lost nothing.
+ */
+function fewestForMajority(nodes: readonly ObservedNode[], ids: readonly string[]): readonly string[] {
+  const voters = new Set(electoratesAmong(nodes).flat());
+  const termOf = (report: NodeReport): number => (report.engine === 'raft' ? report.lastLogTerm : 0);
+  const recovering = reportsOf(nodes)
+    .filter(({ id }) => ids.includes(id) && voters.has(id))
+    .sort((one, other) => termOf(other) - termOf(one) || other.lastLogIndex - one.lastLogIndex);
+  const needed = recovering.length - Math.floor((voters.size - 1) / 2);
+  return needed > 0 ? recovering.slice(0, needed).map(({ id }) => id) : ids;
 }
 
 /** For example `n1, n2 are paused; n3 crashed`. */
@@ -163,7 +181,7 @@ function adviseFor(home: Home, record: ClusterRecord, groups: readonly TroubledN
   }));
   const remedies = remediesFor(record, others);
   const intact = record.members.map(({ id }) => id).filter((id) => !failed.includes(id));
-  const isQuorumLost = !isMajority(record, intact);
+  const isQuorumLost = !isMajority(withoutRemovedVoters(home, record), intact);
   if (failed.length > 0 && (isQuorumLost || remedies.length === 0)) {
     return lossHint(home, record) ?? 'Run: conclave doctor';
   }
@@ -171,7 +189,7 @@ function adviseFor(home: Home, record: ClusterRecord, groups: readonly TroubledN
   const recovering = groups.find(({ trouble }) => trouble === 'recovering');
   return recovering === undefined
     ? `Run: conclave status${clusterOption(record.name)}`
-    : adviseRecovery(record, recovering.ids.join(','));
+    : adviseRecovery(record, recovering.causes.join(','));
 }
 
 /**

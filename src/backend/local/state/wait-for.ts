@@ -1,10 +1,12 @@
 /** Waits until a condition holds for a cluster. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ENGINES, type EngineName } from '../../../report/engines.js';
 import { durationText } from '../../../terminal/input/duration.js';
 import { UserError, usageError } from '../../../terminal/user-error.js';
 import { clusterOption } from '../../clusters.js';
 import { type Condition, DIFFERENT_STATES } from '../../condition.js';
+import { operationOf } from '../../operation.js';
 import { type ClusterStatus, settledNodesOf } from '../../status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -85,8 +87,10 @@ export async function waitFor(
     const nodes = await observeNodes(home, record, Math.min(ANSWER_MS_MAX, timeoutMs));
     const status = summarize(record, nodes);
     const settled = settledAmong(nodes);
+    const restore = requirement.round === 'every node' ? operationOf(record, 'restore') : undefined;
     const missing =
       requirement.missing(settled, status) ??
+      (restore === undefined ? null : 'the restore is not finished') ??
       (requirement.sameData ? await missingSameData(home, record, requirement, deadline, signal) : null) ??
       (await missingByRound(record, settled, requirement));
     if (missing === null) return status;
@@ -100,7 +104,8 @@ export async function waitFor(
       throw new UserError(
         'TIMEOUT',
         `Timed out after ${durationText(timeoutMs)} waiting for "${requirement.name}": ${reasons.join('; ')}.`,
-        diagnosis?.hint ?? generalHint(record, requirement),
+        diagnosis?.hint ??
+          (restore === undefined ? generalHint(record, requirement) : `To finish it: ${restore.command}`),
       );
     }
     await sleep(POLL_MS, undefined, { signal });

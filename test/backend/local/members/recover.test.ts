@@ -1,9 +1,11 @@
 /** When a cluster may give up all nodes but one. */
+
 import { appendFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { takeDown } from '../../../../src/backend/local/down.js';
 import { examineSurvivor } from '../../../../src/backend/local/members/recover.js';
 import { registerMembers } from '../../../../src/backend/local/members/save-members.js';
+import { adding } from '../cluster-record.js';
 import { World } from '../world.js';
 
 const WAIT = { timeoutMs: 5000 };
@@ -36,7 +38,12 @@ test('a disk that fails or is full is not lost: the cluster waits until it works
 
 test('a node that never became a member neither counts nor survives', async () => {
   const { record } = await world.up();
-  registerMembers(world.home, record, [{ id: 'n4', host: '127.0.0.1', clientPort: 1, peerPort: 2 }]);
+  registerMembers(
+    world.home,
+    record,
+    [{ id: 'n4', host: '127.0.0.1', clientPort: 1, peerPort: 2 }],
+    adding('n4'),
+  );
   await takeDown(world.home, 'default', false, WAIT);
   for (const id of ['n2', 'n3']) logFailure(id, 'DAMAGED_LOG');
   await expect(examineSurvivor(world.context, 'default', 'n4', WAIT)).rejects.toMatchObject({

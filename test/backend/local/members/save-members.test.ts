@@ -9,7 +9,7 @@ import { readClusterRecord } from '../../../../src/backend/local/registry/cluste
 import { Home } from '../../../../src/backend/local/registry/home.js';
 import { saveClusterRecord } from '../../../../src/backend/local/registry/registry.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
-import { clusterRecord } from '../cluster-record.js';
+import { adding, clusterRecord } from '../cluster-record.js';
 
 test('a new node that has run keeps its count of runs, so that it never starts without its data', () => {
   const home = new Home(temporaryFolder());
@@ -23,7 +23,7 @@ test('a new node that has run keeps its count of runs, so that it never starts w
   saveClusterRecord(home, clusterRecord([n1, n2], { runs: { n1: 1, n2: 1 } }));
   const opened = readClusterRecord(home, 'default');
   if (opened === null) throw new Error('no record');
-  const grown = registerMembers(home, opened, [n3]);
+  const grown = registerMembers(home, opened, [n3], adding('n3'));
   // As starting the node does.
   saveClusterRecord(home, { ...grown, runs: { ...grown.runs, n3: 1 } });
   expect(registerVoters(home, grown, ['n3'], true)).toMatchObject({
