@@ -47,7 +47,7 @@ export const ROOMS = {
   backend: {
     rooms: 'faults report resp trace',
     files:
-      'consensus/events.ts terminal/input/did-you-mean.ts terminal/input/duration.ts terminal/input/list.ts terminal/input/numbers.ts terminal/input/wrong-value.ts terminal/user-error.ts',
+      'consensus/events.ts terminal/input/did-you-mean.ts terminal/input/duration.ts terminal/input/list.ts terminal/input/numbers.ts terminal/input/wrong-value.ts terminal/text/shell-word.ts terminal/user-error.ts',
   },
   client: { rooms: 'backend report resp trace', files: 'consensus/events.ts', packages: 'node:*' },
   'backend/local': {

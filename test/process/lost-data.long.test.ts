@@ -84,10 +84,15 @@ test('a last write that is damaged on every node that had it is dropped only wit
   for (const id of ['n1', 'n2']) damageLastBatch(cluster, id, 0.5);
   await cluster.command('node', 'start', 'all');
   const refused = await cluster.run('put', 'other', 'lead', '--timeout', '3s', '--json');
-  expect(JSON.parse(refused.stdout).error.hint).toContain('conclave node start n1,n2 --accept-loss');
+  // Together, the two could outvote n3, which has lost nothing.
+  const [, id = ''] = /node start (\S+) --accept-loss/.exec(JSON.parse(refused.stdout).error.hint) ?? [];
+  expect(['n1', 'n2']).toContain(id);
   await expectRefused(cluster);
-  await cluster.command('node', 'stop', 'n1,n2');
-  await cluster.command('node', 'start', 'n1,n2', '--accept-loss', '--yes');
+  expect((await cluster.run('node', 'start', id, '--accept-loss', '--yes')).stderr).toContain(
+    'stop it first',
+  );
+  await cluster.command('node', 'stop', id);
+  await cluster.command('node', 'start', id, '--accept-loss', '--yes');
   await cluster.healthy();
   expect((await cluster.run('get', 'precious')).code).toBe(1);
 });

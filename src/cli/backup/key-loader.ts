@@ -1,8 +1,10 @@
 /** Writes copied keys into a cluster. Only a few groups are on their way at a time, so memory stays bounded. */
+
 import type { ArchivedKey } from '../../archive/record.js';
 import { ClientError } from '../../backend/client-error.js';
 import type { Keys } from '../../backend/keys.js';
 import type { EngineTraits } from '../../report/engines.js';
+import { markStep } from '../../terminal/process/step.js';
 import { toPrintable } from '../../terminal/text/printable.js';
 import { sentence, UserError } from '../../terminal/user-error.js';
 import { sizeText } from './figures.js';
@@ -91,6 +93,7 @@ export class KeyLoader {
       throw nameLongValue(error, keys);
     }
     this.counts[effect] += keys.length;
+    markStep();
   }
 }
 

@@ -72,7 +72,7 @@ test.each(['', '..', 'a/b', '-x', '.x', 'x'.repeat(64)])('"%s" is not a valid cl
 
 test('rejects a cluster record of a newer version', () => {
   mkdirSync(home.clusterFolder('default'), { recursive: true });
-  writeFileSync(home.recordFile('default'), JSON.stringify({ ...record, version: 2 }));
+  writeFileSync(home.recordFile('default'), JSON.stringify({ ...record, version: 99 }));
   expect(() => readClusterRecord(home, 'default')).toThrow(expect.objectContaining({ code: 'HOME_TOO_NEW' }));
 });
 

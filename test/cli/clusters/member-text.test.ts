@@ -27,6 +27,8 @@ test('a recovery says what may be lost, and whether another node has more', () =
     last: { index: 6, term: 2 },
     lastWriteMs: 1000,
     better: null,
+    merged: [],
+    isConfirmed: false,
   };
   expect(lossText(survivor, 4000)).toBe(
     'The data of n1 ends with entry 6 of term 2, written at 1970-01-01T00:00:01.000Z (3 s ago). Later writes are lost. n2, n3 can never come back.',

@@ -144,6 +144,40 @@ test('an interrupted move continues with what is missing, and follows the source
   await expect(move(pair)).rejects.toMatchObject({ code: 'TARGET_NOT_EMPTY' });
 });
 
+test('a move whose source is down leaves no claim on the target', async () => {
+  const pair = await startPair();
+  await pair.from.control.act('kill', 'all', { timeoutMs: TIMEOUT_MS });
+  await expect(move(pair, { timeoutMs: 200 })).rejects.toThrow(/The move stopped/);
+  expect(pair.to.operations).toEqual([]);
+  await run(pair.to, 'SET mine 1');
+  await pair.from.control.act('start', 'all', { timeoutMs: TIMEOUT_MS });
+  await expect(move(pair)).rejects.toMatchObject({ code: 'TARGET_NOT_EMPTY' });
+  expect(await run(pair.to, 'GET mine')).toEqual(['1']);
+});
+
+test.each(['mine', 'copied'])(
+  'a move stops at the key "%s" if a client has written it to the target meanwhile',
+  async (key) => {
+    const pair = await startPair();
+    await run(pair.from, 'SET copied 1');
+    beforeEachCopy(pair.to, async () => {
+      if ((await run(pair.to, 'DBSIZE'))[0] === 1) await run(pair.to, `SET ${key} precious`);
+    });
+    for (const attempt of ['first', 'continued']) {
+      await expect(move(pair), attempt).rejects.toMatchObject({ code: 'TARGET_NOT_EMPTY' });
+      expect(await run(pair.to, `GET ${key}`)).toEqual(['precious']);
+    }
+  },
+);
+
+test('a move without a journal continues if the target has only keys of the source', async () => {
+  const pair = await startPair();
+  await run(pair.from, 'MSET a 1 b 2');
+  await run(pair.to, 'SET a 1');
+  pair.to.operations = [{ kind: 'move', command: 'conclave move', from: pair.from.clusterId, prefix: '' }];
+  expect(await move(pair)).toMatchObject({ written: 1, isComplete: true });
+});
+
 test('an unfinished move is not continued from another cluster or with another prefix', async () => {
   const pair = await startPair();
   await run(pair.to, 'SET k v');

@@ -28,8 +28,10 @@ export function registerMembers(
   const joining = added.map(({ id }) => id);
   // A node that was given up in a recovery may have had the name, without the survivor knowing it.
   for (const id of joining) setNodeAside(home, record, id);
+  // A cluster that can grow has recovered, whichever command started its node.
+  const operations = (record.operations ?? []).filter(({ kind }) => kind !== 'recover');
   return saveMembers(home, {
-    ...withOperation(record, { ...change, joining }),
+    ...withOperation({ ...record, operations }, { ...change, joining }),
     founders: foundersOf(record),
     members: [...record.members, ...added],
     learners: [...(record.learners ?? []), ...joining],

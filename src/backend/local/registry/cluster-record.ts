@@ -38,7 +38,7 @@ interface AttachedEtcd {
 export type SavedOperation = Operation & { readonly worker?: ProcessIdentity };
 
 export interface ClusterRecord {
-  readonly version: typeof FORMATS.cluster.version;
+  readonly version: 1 | typeof FORMATS.cluster.version;
   readonly name: string;
   readonly clusterId: string;
   /** 64 hexadecimal digits. Only the owner may read the file. */
@@ -225,7 +225,7 @@ export function isObject(value: unknown): value is Record<string, unknown> {
 
 /** Whether all required fields exist and have the right type. */
 export function isRecord(value: unknown): value is ClusterRecord {
-  if (!isObject(value) || value.version !== FORMATS.cluster.version) return false;
+  if (!isObject(value) || (value.version !== 1 && value.version !== FORMATS.cluster.version)) return false;
   if (!isEngineName(value.engine)) return false;
   const texts = [value.name, value.clusterId, value.clusterSecret];
   const numbers = [value.heartbeatMs, value.electionTimeoutMs, value.createdMs];

@@ -6,6 +6,7 @@ import { explainReadError, UserError, withFileErrors } from '../../../terminal/u
 import { BEGUN_FILE } from '../../../wal/begun.js';
 import { damageRemedy, repairOf } from '../../../wal/damage-remedy.js';
 import { clusterOption } from '../../clusters.js';
+import { operationOf } from '../../operation.js';
 import { nodeDataFolder } from '../processes/node-files.js';
 import { type ClusterRecord, votingMembersOf } from './cluster-record.js';
 import { forgetFalseLoss, hasFirstReleaseLog, hasUncountedRuns } from './first-release.js';
@@ -126,7 +127,9 @@ function readOwner(folder: string, record: ClusterRecord, id: string): Owner {
   try {
     const match = /^(\S+) (\S+)(?: (\d+))?\n$/.exec(readFileSync(file, 'utf8'));
     if (match === null) return 'damaged';
-    if (match[1] !== record.clusterId || match[2] !== id) return 'another';
+    // Until a recovery has prepared the folder, it names the former cluster.
+    const isOfCluster = match[1] === record.clusterId || operationOf(record, 'recover')?.isPrepared === false;
+    if (!isOfCluster || match[2] !== id) return 'another';
     return match[3] === undefined ? uncounted() : Number(match[3]);
   } catch (error) {
     if (isAbsence(error)) return uncounted();

@@ -3,6 +3,7 @@
 import { renameSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeFolder } from '../../../terminal/make-folder.js';
+import { markStep } from '../../../terminal/process/step.js';
 import { withFileErrors } from '../../../terminal/user-error.js';
 import { FORMATS } from '../../../versions/formats.js';
 import type { ClusterRecord } from './cluster-record.js';
@@ -19,7 +20,9 @@ export function saveClusterRecord(home: Home, record: ClusterRecord): void {
     // Earlier releases would overlook unfinished operations, and understand everything else.
     const saved =
       operations.length === 0 ? { ...settled, version: 1 } : { ...record, version: FORMATS.cluster.version };
+    markStep();
     writeJson(home.recordFile(record.name), saved);
+    markStep();
   });
 }
 
