@@ -68,7 +68,7 @@ export function bringUp(
     if (existing === null) return createCluster(context, request, options);
     if (existing.attached !== undefined) throw notStartedHere(existing.name);
     if (request.isNew === true) throw clusterExists(request.name, removalCommand(existing));
-    return completeStart(home, await restartCluster(context, existing, request, options), request);
+    return restartCluster(context, existing, request, options);
   });
 }
 
@@ -129,7 +129,7 @@ export async function restartCluster(
   options: UpOptions,
 ): Promise<StartedCluster> {
   const { home } = context;
-  const started = await startMissing(context, existing, request, options);
+  const started = await completeStart(home, await startMissing(context, existing, request, options), request);
   const recovery = request.wait ? operationOf(existing, 'recover') : undefined;
   const record = recovery === undefined ? started.record : endOperation(home, started.record, recovery);
   return { ...started, record, status: withUnfinished(home, record, started.status) };
