@@ -171,14 +171,14 @@ test('a restored record still shows lost data and ephemeral clusters', async () 
 test('reports files of a newer version but never repairs them', async () => {
   mkdirSync(world.home.clusterFolder('newer'), { recursive: true });
   for (const file of [world.home.recordFile('newer'), world.home.settingsFile]) {
-    writeFileSync(file, '{"version":2}');
+    writeFileSync(file, '{"version":99}');
   }
   const findings = await examine(world.home, true);
   expect(findings).toMatchObject([
     { fixed: false, message: expect.stringContaining('Upgrade conclave') },
     { fixed: false, message: expect.stringContaining('Upgrade conclave') },
   ]);
-  expect(readFileSync(world.home.settingsFile, 'utf8')).toBe('{"version":2}');
+  expect(readFileSync(world.home.settingsFile, 'utf8')).toBe('{"version":99}');
 });
 
 test('resets damaged settings, and leaves clusters that cannot be restored to the user', async () => {
@@ -196,7 +196,7 @@ test('resets damaged settings, and leaves clusters that cannot be restored to th
   ]);
 });
 
-test('deletes data that belongs to no cluster', async () => {
+test('sets aside data that belongs to no cluster', async () => {
   mkdirSync(world.home.ephemeralFolder('gone'), { recursive: true });
   await expectRepaired('leftover data');
 });
