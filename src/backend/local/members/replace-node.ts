@@ -61,6 +61,8 @@ export function replaceNode(
         );
       registerVoters(home, scene.record, ids, !asLearners);
     });
+    // A voter without its data would look like a loss.
+    registerVoters(home, record, [former], false);
     await stopNodes(home, cluster, [former], stopGraceMs(record));
     const setAside = setNodeAside(home, record, former);
     endOperation(home, forgetMembers(home, record, [former]), change);
