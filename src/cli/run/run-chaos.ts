@@ -7,7 +7,6 @@ import { formatCount } from '../../terminal/text/count.js';
 import { shellWord } from '../../terminal/text/shell-word.js';
 import { systemErrorCode } from '../../terminal/user-error.js';
 import { formatSchedule, type ScheduledStep } from '../../torture/schedule/schedule.js';
-import { formatStep } from '../faults/fault-text.js';
 import { type ChaosFlags, type Schedules, TRIES } from './chaos-flags.js';
 import { faultsOf, shrinkSchedule } from './shrink-schedule.js';
 import { runTrial, type Trial, type TrialSetup } from './trial.js';
@@ -50,10 +49,7 @@ export class ChaosRuns {
 
   /** `part`: where its files go, within the folder of the failure. */
   private reportFailure(trial: Trial, part: string): void {
-    const when = trial.steps.length === 0 ? ', before the first fault' : '';
-    const timeline =
-      trial.timeline + formatStep(trial.durationMs, `the command exited with code ${trial.exitCode}${when}`);
-    this.say(timeline);
+    this.say(trial.timeline);
     const parent = resolve(this.flags.output ?? join(this.setup.context.clusters.files.folder, 'failures'));
     try {
       makeFolder(parent, 0o777);
@@ -64,7 +60,7 @@ export class ChaosRuns {
       const schedule = join(folder, 'schedule.txt');
       makeFolder(folder, 0o777);
       writeFileSync(schedule, formatSchedule(trial.steps));
-      writeFileSync(join(folder, 'timeline.txt'), timeline);
+      writeFileSync(join(folder, 'timeline.txt'), trial.timeline);
       for (const node of new Set(trial.logs.map((line) => line.node))) {
         const lines = trial.logs.filter((line) => line.node === node);
         writeFileSync(join(folder, `${node}.log`), lines.map(({ raw }) => `${raw}\n`).join(''));

@@ -1,4 +1,5 @@
 /** One run of a command: a new cluster, the command, and a schedule of faults for as long as the command runs. */
+
 import type { Backend } from '../../backend/backend.js';
 import type { EphemeralRequest } from '../../backend/clusters.js';
 import { environmentOf } from '../../backend/environment.js';
@@ -7,6 +8,7 @@ import type { NodeLogLine } from '../../backend/watch.js';
 import { isAbort } from '../../terminal/process/interruption.js';
 import type { ScheduledStep } from '../../torture/schedule/schedule.js';
 import type { CommandContext } from '../command-context.js';
+import { formatStep } from '../faults/fault-text.js';
 import { narrateSchedule } from '../faults/run-schedule-command.js';
 import type { ProgramOrder } from './program-thread.js';
 import { type ProgramEnd, runProgram } from './run-program.js';
@@ -23,7 +25,7 @@ export type Planner = (backend: Backend) => Promise<readonly ScheduledStep[]>;
 
 export interface Trial extends ProgramEnd {
   readonly durationMs: number;
-  /** The steps that were due before the command ended. */
+  /** The steps that began before the command ended. */
   readonly steps: readonly ScheduledStep[];
   /** The steps that were not possible, and why. */
   readonly skipped: readonly string[];
@@ -59,19 +61,25 @@ async function runUnder(
   const over = new AbortController();
   const lines: string[] = [];
   const skipped: string[] = [];
+  const reached: ScheduledStep[] = [];
   let startedMs = 0;
   let failure: Promise<unknown> = Promise.resolve();
   const end = await runProgram(order, () => {
     startedMs = performance.now();
     const run = { backend, steps, signal: over.signal, leavesFaults: true };
     failure = narrateSchedule(
-      { ...run, skipped: (text, { message }) => skipped.push(`${text}: ${message}`) },
+      {
+        ...run,
+        reached: (step) => reached.push(step),
+        skipped: (text, { message }) => skipped.push(`${text}: ${message}`),
+      },
       (line) => lines.push(line),
     ).catch((error: unknown) => error);
   }).finally(() => over.abort());
   const durationMs = performance.now() - startedMs;
+  const when = reached.length === 0 ? ', before the first fault' : '';
+  lines.push(formatStep(durationMs, `the command exited with code ${end.exitCode}${when}`));
   const error = await failure;
   if (error !== undefined && !isAbort(error)) throw error;
-  const due = steps.filter(({ atMs }) => atMs <= durationMs);
-  return { ...end, durationMs, steps: due, skipped, timeline: lines.join('') };
+  return { ...end, durationMs, steps: reached, skipped, timeline: lines.join('') };
 }

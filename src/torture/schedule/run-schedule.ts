@@ -14,8 +14,10 @@ export interface ScheduleRun {
   readonly steps: readonly ScheduledStep[];
   /** Aborting it ends all faults that have begun. */
   readonly signal: AbortSignal;
-  /** Aborting ends no faults, because the cluster is about to be deleted. */
+  /** Aborting only prevents further steps, for a cluster that is about to be deleted. */
   readonly leavesFaults?: boolean;
+  /** Called just before a step begins, which is late if earlier ones took long. */
+  readonly reached?: (step: ScheduledStep) => void;
   /** Called when a step has taken effect, with the nodes that it struck. */
   readonly began?: (text: string, nodes: readonly string[]) => void;
   /**
@@ -38,6 +40,7 @@ export async function runSchedule(run: ScheduleRun): Promise<void> {
   try {
     for (const step of run.steps) {
       await sleep(Math.max(0, step.atMs - (performance.now() - startedMs)), undefined, { signal });
+      run.reached?.(step);
       const begun = await begin(run, step);
       if (begun === null) continue;
       if (begun.forMs === null) unlimited.push(begun);
@@ -59,12 +62,15 @@ export async function runSchedule(run: ScheduleRun): Promise<void> {
 
 /** Null if the step was not possible. */
 async function begin(
-  { backend, began, signal, skipped }: ScheduleRun,
+  { backend, began, leavesFaults, signal, skipped }: ScheduleRun,
   { words }: ScheduledStep,
 ): Promise<BegunAction | null> {
   const text = textOf(words);
   try {
-    const begun = await beginAction(backend, words, { timeoutMs: ACTION_MS_MAX, signal });
+    const begun = await beginAction(backend, words, {
+      timeoutMs: ACTION_MS_MAX,
+      signal: leavesFaults ? undefined : signal,
+    });
     began?.(text, begun.nodes);
     return begun;
   } catch (error) {
