@@ -1,4 +1,5 @@
 /** The endpoint under every engine, through faults and changes of the members, and from its start to its end. */
+
 import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -6,6 +7,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { endpointFile } from '../../src/backend/local/endpoint/endpoint-file.js';
+import { requireClusterRecord } from '../../src/backend/local/registry/cluster-record.js';
+import { saveOperation } from '../../src/backend/local/registry/operations.js';
 import { findProgram } from '../../src/terminal/process/programs.js';
 import { eventually } from '../eventually.js';
 import { EndpointCluster } from './endpoint-cluster.js';
@@ -67,6 +70,16 @@ test('it keeps its port after a crash and a restart, and ends when its files are
   expect(await cluster.output('status')).toContain(`:${port}   running`);
   rmSync(cluster.home.clustersFolder, { recursive: true });
   await eventually(() => expect(cluster.pids()).toEqual([]));
+});
+
+test('an upgrade replaces its process, on the same port', async () => {
+  const cluster = new EndpointCluster();
+  const { pid, port } = await cluster.up('--endpoint', '--nodes', '1');
+  const record = requireClusterRecord(cluster.home, 'default');
+  saveOperation(cluster.home, record, { kind: 'upgrade', command: 'conclave upgrade' });
+  await cluster.output('upgrade');
+  expect(await cluster.json('status')).toMatchObject({ endpoint: { port, process: 'running' } });
+  expect(cluster.pids()).not.toContain(pid);
 });
 
 test('a taken port or a damaged file is reported with a way out', async () => {

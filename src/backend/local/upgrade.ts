@@ -17,6 +17,8 @@ import {
   type UpgradedNode,
   type UpgradeResult,
 } from '../upgrade.js';
+import { knownEndpointPort } from './endpoint/endpoint-file.js';
+import { startEndpoint, stopEndpoint } from './endpoint/endpoint-process.js';
 import { restart } from './nodes/start-actions.js';
 import { firstReleaseNodes } from './processes/first-release.js';
 import { nodeEntryFile } from './processes/launch.js';
@@ -90,6 +92,7 @@ class Upgrade {
     const operation: Operation = { kind: 'upgrade', command: upgradeCommand(record) };
     saveOperation(home, record, operation);
     if (result.downtime !== null) this.onStep(`Clients are not served for a moment: ${result.downtime}.`);
+    await this.restartEndpoint();
     await this.restartAll(plan);
     await this.awaitClusterVersion();
     endOperation(home, record, operation);
@@ -113,6 +116,15 @@ class Upgrade {
       }
       await sleep(POLL_MS, undefined, { signal: patience.signal });
     }
+  }
+
+  /** It goes first, because a new endpoint understands old nodes, but not always the reverse. */
+  private async restartEndpoint(): Promise<void> {
+    const { cluster, home } = this;
+    if (knownEndpointPort(home, cluster) === null) return;
+    this.onStep('Restarting the endpoint; its clients have to connect again.');
+    await stopEndpoint(home, cluster);
+    await startEndpoint(home, cluster);
   }
 
   private async restartAll({ absent, isAtOnce, outdated }: UpgradePlan): Promise<void> {

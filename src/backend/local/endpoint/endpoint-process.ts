@@ -44,12 +44,21 @@ export async function startEndpoint(home: Home, cluster: string): Promise<void> 
   throw new UserError('PORT_TAKEN', `${problem}: another program uses port ${port}.`, newPortHint(cluster));
 }
 
+/** For work on nodes, which must not fail because of the endpoint. `status` and `doctor` report one that did not start. */
+export async function tryStartEndpoint(home: Home, cluster: string): Promise<void> {
+  await startEndpoint(home, cluster).catch((error: unknown) => {
+    if (!(error instanceof UserError)) throw error;
+  });
+}
+
 export async function stopEndpoint(home: Home, cluster: string): Promise<void> {
   await stopNodes(home, cluster, [ENDPOINT], GRACE_MS);
 }
 
 /** It gets the first free port after that of the first node. */
 async function addEndpoint(home: Home, { members, name }: ClusterRecord): Promise<void> {
+  // That of a folder which was just deleted may still run.
+  await stopEndpoint(home, name);
   const taken = new Set([...portsOfOthers(home, name), ...members.flatMap(portsOf)]);
   for (let attempt = 1; ; attempt += 1) {
     const [port] = await nextFreePorts(Math.min(...members.map(({ clientPort }) => clientPort)), 1, taken);

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../terminal/user-error.js';
 import type { NodeActionResult } from '../../control.js';
-import { startEndpoint } from '../endpoint/endpoint-process.js';
+import { tryStartEndpoint } from '../endpoint/endpoint-process.js';
 import { firstReleaseNodes, requireCompatiblePeers } from '../processes/first-release.js';
 import { isFull } from '../processes/node-exit.js';
 import {
@@ -87,7 +87,7 @@ async function startAll(
     .map(({ id }) => id)
     .filter((id) => !isDown(id) || (down.includes(id) && !isFailed(failed, id)));
   if (failed.length === ids.length) throw nodesFailedError(context.home, record, failed, able);
-  await startEndpoint(context.home, record.name);
+  await tryStartEndpoint(context.home, record.name);
   requireQuorum(context.home, record, failed, able);
   return ids.map((id) => {
     const [failure] = describeFailures(failed.filter((one) => one.id === id));
