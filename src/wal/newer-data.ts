@@ -15,8 +15,20 @@ import { HEADER_BYTES_MAX, TRAILER_BYTES } from './snapshots/snapshot-format.js'
 const CHECKSUM_BYTES = 4;
 const PIECE_BYTES = 1024 * 1024;
 
+/** An empty file in the data folder. With the version in its name, it cannot be half written. */
+export const CLUSTER_VERSION_PREFIX = 'cluster-version-';
+
+/** Throws NewerFormatError if the cluster has moved past this version of conclave, or the error of the disk. */
+export function readClusterVersion(dataFolder: string): number {
+  const names = readdirSync(dataFolder).filter((name) => name.startsWith(CLUSTER_VERSION_PREFIX));
+  const version = Math.max(1, ...names.map((name) => Number(name.slice(CLUSTER_VERSION_PREFIX.length)) || 0));
+  refuseNewer('clusterVersion', dataFolder, version);
+  return version;
+}
+
 /** Reads only the beginning of each file. Throws NewerFormatError. */
 export function refuseNewerData(dataFolder: string): void {
+  ifReadable(() => readClusterVersion(dataFolder));
   forEachFile(join(dataFolder, 'log'), SEGMENT_SUFFIX, (file, path) => {
     checkHeader('log', path, read(file, 0, SEGMENT_HEADER_BYTES));
     checkHeader('durableMark', path, read(file, DURABLE_MARK_POSITION, MARK_BYTES));
@@ -65,7 +77,7 @@ function read(file: number, position: number, length: number): Buffer {
 }
 
 function forEachFile(folder: string, suffix: string, check: (file: number, path: string) => void): void {
-  try {
+  ifReadable(() => {
     for (const name of readdirSync(folder).filter((each) => each.endsWith(suffix))) {
       const file = openSync(join(folder, name), 'r');
       try {
@@ -74,6 +86,12 @@ function forEachFile(folder: string, suffix: string, check: (file: number, path:
         closeSync(file);
       }
     }
+  });
+}
+
+function ifReadable(check: () => void): void {
+  try {
+    check();
   } catch (error) {
     if (!(error instanceof Error && 'syscall' in error)) throw error;
   }

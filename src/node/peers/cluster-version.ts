@@ -9,13 +9,10 @@
  *
  * So every node that has a new kind of entry has the version on disk, and never passes the entry to an older node.
  */
-import { closeSync, fsyncSync, openSync, readdirSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { refuseNewer } from '../../versions/newer-format.js';
+import { CLUSTER_VERSION_PREFIX, readClusterVersion } from '../../wal/newer-data.js';
 import type { NodeLog } from '../node-log.js';
-
-/** An empty file in the data folder. With the version in its name, it cannot be half written. */
-const FILE_PREFIX = 'cluster-version-';
 
 export interface Announcement {
   readonly ready: number;
@@ -36,18 +33,14 @@ export class ClusterVersion {
 
   /** Throws NewerFormatError if the cluster has moved past this version of conclave. */
   load(): void {
-    for (const name of readdirSync(this.dataFolder)) {
-      const version = name.startsWith(FILE_PREFIX) ? Number(name.slice(FILE_PREFIX.length)) : 0;
-      if (version > this.inForce) this.inForce = version;
-    }
-    refuseNewer('clusterVersion', this.dataFolder, this.inForce);
+    this.inForce = readClusterVersion(this.dataFolder);
   }
 
   /** Blocks until the version is durable, once for each upgrade. Has no effect if the disk fails or is full. */
   raise(version: number): void {
     if (version <= this.inForce) return;
     try {
-      sync(join(this.dataFolder, `${FILE_PREFIX}${version}`), 'w');
+      sync(join(this.dataFolder, `${CLUSTER_VERSION_PREFIX}${version}`), 'w');
       sync(this.dataFolder, 'r');
       this.inForce = version;
     } catch (error) {

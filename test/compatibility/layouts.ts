@@ -1,0 +1,192 @@
+/** One sample of each byte layout, encoded by this build. Neighbouring fields differ, so that a swap changes the bytes. */
+import { crc32 } from 'node:zlib';
+import { ArchiveWriter } from '../../src/archive/archive-writer.js';
+import { beginRecord } from '../../src/archive/record.js';
+import { OutputBuffer } from '../../src/bytes/output-buffer.js';
+import { EntryKind, LogEntry } from '../../src/consensus/types.js';
+import { encodedFrame } from '../../src/node/peers/frame-codec.js';
+import type { PaxosMessage } from '../../src/paxos/messages.js';
+import type { RaftMessage } from '../../src/raft/messages.js';
+import { encodeRecords } from '../../src/replica/paxos/register-codec.js';
+import type { SurveyMessage } from '../../src/replica/paxos/survey-messages.js';
+import type { ReplicaMessage } from '../../src/replica/replica-message.js';
+import { SingleKeyMachine } from '../../src/store/single-key.js';
+import { encodeBatch } from '../../src/wal/log/batch.js';
+import { DurableMarkEncoder } from '../../src/wal/log/durable-mark.js';
+import { encodeSegmentHeader } from '../../src/wal/log/segment-header.js';
+import { encodeSnapshotHeader, encodeSnapshotTrailer } from '../../src/wal/snapshots/snapshot-format.js';
+import { Machine, START_MS, snapshotOf } from '../store/machine.js';
+
+const salt = Buffer.from('saltSALT');
+const hardState = { currentTerm: 7, votedFor: 'n2' };
+const position = { index: 10, term: 6 };
+const configuration = {
+  voters: ['n1'],
+  votersOutgoing: ['n2'],
+  learners: ['n3'],
+  removed: ['n4'],
+  addresses: [{ id: 'n1', host: '127.0.0.1', clientPort: 7401, peerPort: 7501 }],
+};
+const metadata = { ...position, configuration };
+const entries = [EntryKind.Command, EntryKind.Noop, EntryKind.Configuration, EntryKind.Registers].map(
+  (kind, at) => new LogEntry(11 + at, 7, kind, Buffer.from('data')),
+);
+const ballot = { counter: 21, nodeId: 'n1' };
+const later = { counter: 22, nodeId: 'n2' };
+const value = { state: 'state', changes: [later] };
+const membership = { version: 5, floor: 6, change: 'change', configuration };
+const key = 'key';
+
+function batch(): Buffer {
+  const bytes = Buffer.alloc(1024);
+  const place = { groupId: 1, salt, position: 2048 };
+  return bytes.subarray(0, encodeBatch(bytes, { sequence: 3, hardState, reset: position, entries }, place));
+}
+
+function machine(): Machine {
+  const sample = new Machine();
+  for (const text of ['SET a 1 EX 100', 'MOVE a 3', 'SET b 2', 'DEL b', 'SWAPDB 0 2']) sample.run(text);
+  sample.database = 5;
+  sample.execute(sample.watch('c'), `SET c ${'x'.repeat(130)}`, 'APPEND c y');
+  sample.tick();
+  return sample;
+}
+
+function registerState(): Buffer {
+  const command = { kind: 'single', database: 0, arguments: ['SET', key, 'value', 'EX', '100'] } as const;
+  return Buffer.from(String(new SingleKeyMachine().run(null, command, START_MS).state), 'latin1');
+}
+
+function backup(): Buffer {
+  const writer = new ArchiveWriter(crc32);
+  const record = new OutputBuffer();
+  beginRecord(record, 3, START_MS);
+  record.writeString(key);
+  record.writeString('value');
+  return Buffer.concat([
+    ...writer.begin({ cluster: 'default', engine: 'raft', savedAt: '2026-01-01T00:00:00Z', ...position }),
+    ...writer.add({ keyCount: 1, bytes: Buffer.concat(record.take()) }),
+    ...writer.end(),
+  ]);
+}
+
+const raft = { groupId: 1, from: 'n1', to: 'n2', term: 7 };
+const paxos = { groupId: 1, from: 'n1', to: 'n2', version: 2, key, ballot };
+const RAFT: readonly RaftMessage[] = [
+  { ...raft, type: 'requestVote', preVote: true, leadershipTransfer: false, lastLogIndex: 2, lastLogTerm: 3 },
+  { ...raft, type: 'requestVoteResponse', preVote: false, granted: true, recovering: 2 },
+  {
+    ...raft,
+    type: 'appendEntries',
+    prevLogIndex: 10,
+    prevLogTerm: 2,
+    leaderCommit: 3,
+    readRound: 4,
+    wholeIncarnation: 5,
+    announcesSilence: true,
+    entries,
+  },
+  {
+    ...raft,
+    type: 'appendEntriesResponse',
+    success: true,
+    matchIndex: 2,
+    rejectedIndex: 3,
+    hintIndex: 4,
+    hintTerm: 5,
+    readRound: 6,
+    recovering: 8,
+  },
+  { ...raft, type: 'installSnapshot', metadata, offset: 2, data: salt, done: true },
+  {
+    ...raft,
+    type: 'installSnapshotResponse',
+    snapshotIndex: 2,
+    receivedBytes: 3,
+    matchIndex: 4,
+    recovering: 5,
+  },
+  { ...raft, type: 'timeoutNow' },
+  { ...raft, type: 'readIndex', incarnation: 2, context: 3 },
+  { ...raft, type: 'readIndexResponse', incarnation: 2, context: 3, index: 4, refused: 'overloaded' },
+];
+const registers = [{ key, ballot }];
+const accepted = { ballot: later, value };
+const PAXOS: readonly PaxosMessage[] = [
+  { ...paxos, type: 'prepare', age: 3 },
+  { ...paxos, type: 'promise', accepted },
+  { ...paxos, type: 'accept', age: 3, value, next: later },
+  { ...paxos, type: 'accepted', nextPromised: true },
+  { ...paxos, type: 'rejected', promised: later },
+  { ...paxos, type: 'chosen', registers },
+  { ...paxos, type: 'invalidate', collection: 3, registers },
+  { ...paxos, type: 'invalidated', collection: 3, age: 4 },
+  { ...paxos, type: 'raiseAges', collection: 3, ages: [{ nodeId: 'n3', age: 4 }] },
+  { ...paxos, type: 'agesRaised', collection: 3 },
+  { ...paxos, type: 'remove', collection: 3, registers },
+  { ...paxos, type: 'removed', collection: 3 },
+  { ...paxos, type: 'recall', recovery: 3 },
+  { ...paxos, type: 'recalled', recovery: 3, counter: 4, age: 5 },
+  { ...paxos, type: 'raiseFloor', recovery: 3, floor: later },
+  { ...paxos, type: 'floorRaised', recovery: 3, members: accepted },
+  { ...paxos, type: 'configured', membership, counter: 3, progress: { scanned: 4, total: 5 } },
+  { ...paxos, type: 'scan', scan: 3, page: 4, countMax: 5 },
+  { ...paxos, type: 'scanned', scan: 3, page: 4, size: 5, counter: 6, registers, next: 7 },
+];
+const SURVEY: readonly SurveyMessage[] = [
+  { type: 'listKeys', request: 1, version: 2, database: 3, fromHash: 4, countMax: 5 },
+  {
+    type: 'keysListed',
+    request: 1,
+    isRecovering: true,
+    keys: [{ key, ballot, expiresAtMs: 2 }],
+    nextHash: 3,
+  },
+  { type: 'inspectRegister', request: 1, key },
+  { type: 'registerInspected', request: 1, register: { promised: ballot, accepted, isChosen: true } },
+];
+const FRAMES: readonly ReplicaMessage[] = [
+  ...RAFT.map((message) => ({ type: 'raft', message }) as const),
+  ...PAXOS.map((message) => ({ type: 'paxos', message }) as const),
+  ...SURVEY.map((message) => ({ type: 'survey', message }) as const),
+  { type: 'forward', requestId: 1, term: 2, payload: salt },
+  { type: 'forwardReply', requestId: 1, reply: { value: ['text', 2, null, true] } },
+  { type: 'progressQuestion', requestId: 1, term: 2 },
+  { type: 'progressAnswer', requestId: 1, term: 2, commitIndex: 3, matchIndexes: [4, 5] },
+];
+
+export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
+  'segment header': encodeSegmentHeader({
+    groupId: 1,
+    sequence: 2,
+    previous: position,
+    firstBatchSequence: 3,
+    sizeBytes: 4096,
+    salt,
+    hardState,
+  }),
+  'durable mark': new DurableMarkEncoder(salt, 'boot').encode(1024, 2048, true),
+  batch: batch(),
+  'snapshot header': encodeSnapshotHeader(metadata),
+  'snapshot trailer': encodeSnapshotTrailer(2, 3),
+  commands: Buffer.concat(machine().log),
+  store: snapshotOf(machine().store),
+  'register state': registerState(),
+  'register records': encodeRecords([
+    { type: 'promised', key, ballot },
+    { type: 'accepted', key, ballot, value, promised: later },
+    { type: 'removed', key },
+    { type: 'agesRaised', ages: [{ nodeId: 'n3', age: 2 }] },
+    { type: 'proposer', reservedCounter: 3, age: 4 },
+    { type: 'floorRaised', floor: ballot },
+    { type: 'copied', key, ballot, value: { state: null, changes: [] } },
+    { type: 'configured', membership },
+  ]),
+  backup: backup(),
+  ...Object.fromEntries(
+    FRAMES.map((frame) => [
+      `message ${('message' in frame ? frame.message : frame).type}`,
+      encodedFrame(frame),
+    ]),
+  ),
+};

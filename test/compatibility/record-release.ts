@@ -1,0 +1,98 @@
+/** Has an earlier commit store everything that it can, and packs the results. See `record.js`. */
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { execa } from 'execa';
+import { buildRelease } from './build-release.js';
+import { withClient, writeSampleKeys } from './sample-keys.js';
+import { pack, readJson } from './stored-folder.js';
+
+const commit = process.argv[2];
+if (commit === undefined) throw new Error('usage: node test/compatibility/record.js COMMIT');
+const release = await buildRelease(commit);
+/** It has no etcd, password, backup, torture, lasting faults or changes of members. */
+const isFirst = !existsSync(join(release, 'commands/backup.ts'));
+
+async function run(home: string, line: string, build = release): Promise<string> {
+  const options = { cwd: home, env: { CONCLAVE_HOME: home, CONCLAVE_CLUSTER: 'default' } };
+  return (await execa('node', [join(build, 'bin/run.js'), ...line.split(' ')], options)).stdout;
+}
+
+async function inHome(work: (home: string) => Promise<void>): Promise<void> {
+  const home = mkdtempSync(join(tmpdir(), 'conclave-release-'));
+  try {
+    await work(home);
+  } finally {
+    if (existsSync(join(home, 'clusters/default'))) await run(home, 'down');
+    rmSync(home, { recursive: true });
+  }
+}
+
+/** Runs the nodes with a low threshold, since the first release takes a snapshot only after 64 MiB of log. */
+async function takeSnapshots(home: string): Promise<void> {
+  await run(home, 'down');
+  const folders = ['n1', 'n2', 'n3'].map((id) => join(home, 'clusters/default', id));
+  const nodes = folders.map((folder) => {
+    const file = join(folder, 'node.json');
+    const configuration = readJson(file);
+    configuration.limits.snapshotLogBytes = 1024;
+    writeFileSync(file, JSON.stringify(configuration));
+    return execa('node', [join(release, 'dist/node/main.js'), file], { reject: false });
+  });
+  const hasSnapshot = (folder: string): boolean =>
+    readdirSync(join(folder, 'data/snapshots')).some((name) => name.endsWith('.snapshot'));
+  await withClient(home, async (client) => {
+    // It connects again until the node listens.
+    client.on('error', () => undefined);
+    while (!folders.every(hasSnapshot))
+      await Promise.allSettled([client.set('deleted', 'x'.repeat(500)), sleep(50)]);
+  });
+  for (const node of nodes) node.kill();
+  await Promise.all(nodes);
+  await run(home, 'up');
+}
+
+async function recordCluster(home: string, engine: string): Promise<void> {
+  // Members of etcd store each other's ports, so only a single one can move to the ports of a test.
+  const nodes = engine === 'etcd' ? 1 : 3;
+  if (!isFirst) writeFileSync(join(home, 'password'), 'open sesame', { mode: 0o600 });
+  await run(home, `up --engine ${engine} --nodes ${nodes}${isFirst ? '' : ' --password-file password'}`);
+  await writeSampleKeys(home, 'early');
+  if (nodes > 1) await takeSnapshots(home);
+  if (nodes > 1 && !isFirst) {
+    await run(home, 'node replace n2 --name spare');
+    await run(home, 'fault delay 1ms --from n3');
+  }
+  await writeSampleKeys(home, 'late');
+  if (!isFirst) await run(home, 'backup keys.backup');
+  if (nodes > 1) await run(home, 'node stop n3');
+  await run(home, 'node kill all');
+  pack(home, `${commit}-${engine}`);
+  if (!isFirst) return;
+  // The next release could not open this cluster, but changed its files at each attempt.
+  const next = await buildRelease('7a08f8db');
+  for (const line of ['up', 'up', 'down']) await run(home, line, next).catch(() => undefined);
+  pack(home, `${commit}-${engine}-touched`);
+}
+
+async function recordFiles(home: string): Promise<void> {
+  await run(home, 'config set nodes 5');
+  await run(home, 'config set engine paxos');
+  writeFileSync(join(home, 'ring.json'), await run(home, 'ring show --nodes a,b,c:2 --json'));
+  await run(home, 'sim shrink 1 --bug acknowledge-before-fsync --output raft-plan.json');
+  await run(home, 'sim shrink 1 --engine paxos --bug promise-not-persisted --output paxos-plan.json');
+  if (!isFirst) {
+    await run(
+      home,
+      'torture --engine raft --nodes 3 --time 5s --rate 20 --faults kill --seed 1 --output runs',
+    );
+    rmSync(join(home, 'runs/latest'));
+  }
+  pack(home, `${commit}-files`);
+}
+
+await inHome(recordFiles);
+for (const engine of isFirst ? ['raft', 'paxos'] : ['raft', 'paxos', 'etcd']) {
+  await inHome((home) => recordCluster(home, engine));
+}

@@ -1,0 +1,64 @@
+/** The keys in every stored cluster and backup. A change needs new fixtures of all releases. */
+import { join } from 'node:path';
+import { Redis } from 'ioredis';
+import { readJson } from './stored-folder.js';
+
+type Key = readonly [database: number, key: string, value: string, expiresAtMs: number];
+
+const DATABASES = [0, 3, 15];
+const ALL_BYTES = String.fromCharCode(...Array(256).keys());
+const NEVER = -1;
+const EXPIRY_MS = Date.UTC(2100, 0);
+
+const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
+
+/** `early` keys end up in a snapshot, `late` ones in the log after it. */
+export const SAMPLE_KEYS: readonly Key[] = DATABASES.flatMap((database) =>
+  ['early', 'late'].flatMap((phase): Key[] => [
+    [database, `${phase} \0\xff\r\n`, ALL_BYTES, NEVER],
+    [database, `${phase} counter`, String(40 + database), NEVER],
+    [database, `${phase} empty`, '', NEVER],
+    [database, `${phase} lease`, 'held', EXPIRY_MS],
+  ]),
+);
+
+export function writeSampleKeys(home: string, phase: 'early' | 'late'): Promise<void> {
+  return withClient(home, async (client) => {
+    for (const database of DATABASES) {
+      await client.select(database);
+      await client.set(bytesOf(`${phase} \0\xff\r\n`), bytesOf(ALL_BYTES));
+      await client.set(`${phase} counter`, 40);
+      await client.incrby(`${phase} counter`, database);
+      await client.set(`${phase} empty`, '');
+      await client.set(`${phase} lease`, 'held', 'PXAT', EXPIRY_MS);
+      await client.set(`${phase} expired`, 'gone', 'PX', 1);
+      await (phase === 'early' ? client.set('deleted', 'gone') : client.del('deleted'));
+    }
+  });
+}
+
+/** In the order of `SAMPLE_KEYS`. */
+export function readAllKeys(home: string): Promise<readonly Key[]> {
+  return withClient(home, async (client) => {
+    const keys: Key[] = [];
+    for (let database = 0; database < 16; database += 1) {
+      await client.select(database);
+      for (const key of (await client.keysBuffer('*')).sort(Buffer.compare)) {
+        const [value, expiresAtMs] = await Promise.all([client.getBuffer(key), client.pexpiretime(key)]);
+        keys.push([database, key.toString('latin1'), String(value?.toString('latin1')), expiresAtMs]);
+      }
+    }
+    return keys;
+  });
+}
+
+/** Connects to the first node of the default cluster. */
+export async function withClient<T>(home: string, use: (client: Redis) => Promise<T>): Promise<T> {
+  const { members, password } = readJson(join(home, 'clusters/default/cluster.json'));
+  const client = new Redis({ host: members[0].host, port: members[0].clientPort, password });
+  try {
+    return await use(client);
+  } finally {
+    client.disconnect();
+  }
+}
