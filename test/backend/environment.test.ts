@@ -13,7 +13,7 @@ test('the URL has the password in a form that every client can read', () => {
   expect([url.host, decodeURIComponent(url.password), url.username]).toEqual([
     '127.0.0.1:7401',
     password,
-    '',
+    'default',
   ]);
   expect(REDIS_PASSWORD).toBe(password);
   expect(CONCLAVE_NODES).toBe('127.0.0.1:7401,127.0.0.1:7402');
