@@ -45,6 +45,7 @@ export async function runBatch(
 export async function* batchLines(
   executed: readonly string[],
   file: string | null,
+  signal?: AbortSignal,
 ): AsyncGenerator<BatchLine> {
   for (const text of executed) {
     for (const line of text.split(/\r\n?|\n/)) yield { text: line, place: null };
@@ -59,11 +60,15 @@ export async function* batchLines(
     bytesHint: 'Write bytes that are not text as escapes, such as "\\xff".',
   };
   let count = 0;
-  for await (const { lines } of splitLines(inputChunks(file), source)) {
-    for (const line of lines) {
-      count += 1;
-      if (line !== '')
-        yield { text: lineText(line, count, source), place: `line ${count} of ${source.name}` };
+  try {
+    for await (const { lines } of splitLines(inputChunks(file, signal), source)) {
+      for (const line of lines) {
+        count += 1;
+        if (line !== '')
+          yield { text: lineText(line, count, source), place: `line ${count} of ${source.name}` };
+      }
     }
+  } catch (error) {
+    if (signal?.aborted !== true) throw error;
   }
 }

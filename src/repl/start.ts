@@ -42,7 +42,7 @@ async function startBatch(basis: ReplBasis, request: ReplRequest): Promise<numbe
   const { executed, file, keepsGoing } = request;
   try {
     return await withInterrupt((signal) =>
-      runBatch(session, batchLines(executed, file), { sink: processContext, keepsGoing, signal }),
+      runBatch(session, batchLines(executed, file, signal), { sink: processContext, keepsGoing, signal }),
     );
   } finally {
     session.close();

@@ -3,7 +3,6 @@ import type { BinaryString } from './reply.js';
 
 /** What ends plain text outside quotes; vertical tab and form feed do not, as in Redis. */
 const ENDS_PLAIN = /[ \n\r\t"']/g;
-const ENDS_DOUBLE_QUOTED = /["\\]/g;
 const ENDS_SINGLE_QUOTED = /(?<!\\)'/g;
 /** What is skipped between arguments. */
 const BLANK = new Set([' ', '\n', '\r', '\t', '\v', '\f']);
@@ -22,7 +21,7 @@ interface Piece {
  * the line early: it gets the position of each argument and those before it.
  */
 export function splitArguments(
-  line: string,
+  line: BinaryString,
   endsAt?: (at: number, before: readonly BinaryString[]) => boolean,
 ): BinaryString[] | null {
   const found: BinaryString[] = [];
@@ -54,23 +53,30 @@ function readArgument(line: string, start: number): Piece | null {
 }
 
 function readDoubleQuoted(line: string, start: number): Piece | null {
-  const parts: string[] = [];
-  for (let from = start; ; ) {
-    const at = find(ENDS_DOUBLE_QUOTED, line, from);
-    if (at > from) parts.push(line.slice(from, at));
-    if (line[at] === '"') return { text: parts.join(''), end: at + 1 };
-    if (at + 1 >= line.length) return null;
-    const piece = readEscape(line, at + 1);
-    parts.push(piece.text);
-    from = piece.end;
+  let end = start;
+  while (end < line.length && line[end] !== '"') end += line[end] === '\\' ? 2 : 1;
+  if (end >= line.length) return null;
+  const text = line.slice(start, end);
+  return { text: text.includes('\\') ? unescaped(text) : text, end: end + 1 };
+}
+
+/** Fills a buffer, because a string that grows by single characters takes many times the memory. */
+function unescaped(text: BinaryString): BinaryString {
+  const bytes = Buffer.allocUnsafe(text.length);
+  let length = 0;
+  for (let at = 0; at < text.length; length += 1) {
+    const piece = text[at] === '\\' ? readEscape(text, at + 1) : null;
+    bytes[length] = piece === null ? text.charCodeAt(at) : piece.text.charCodeAt(0);
+    at = piece === null ? at + 1 : piece.end;
   }
+  return bytes.toString('latin1', 0, length);
 }
 
 /** `at` is the position after the backslash, within the line. */
 function readEscape(line: string, at: number): Piece {
   const character = line.charAt(at);
-  const digits = line.slice(at + 1, at + 3);
-  if (character === 'x' && TWO_HEXADECIMAL_DIGITS.test(digits)) {
+  const digits = character === 'x' ? line.slice(at + 1, at + 3) : '';
+  if (TWO_HEXADECIMAL_DIGITS.test(digits)) {
     return { text: String.fromCharCode(Number.parseInt(digits, 16)), end: at + 3 };
   }
   return { text: ESCAPES[character] ?? character, end: at + 1 };

@@ -1,10 +1,11 @@
 /** Commands read histories, rings and settings as people and other programs write them. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { LocalClusters } from '../../src/backend/local/local-clusters.js';
 import { HistoryClock } from '../../src/check/history-clock.js';
 import { Ring } from '../../src/ring/index.js';
@@ -140,4 +141,15 @@ test('completion loads from a folder with spaces and quotes', () => {
   expect(execFileSync('bash', ['-c', script, process.execPath], { env, stdio: 'pipe' }).toString()).toContain(
     '-F _conclave',
   );
+});
+
+test('SIGTERM ends a script that waits for its next line', async () => {
+  const child = spawn(process.execPath, ['bin/run.js', 'repl'], {
+    env: { ...process.env, CONCLAVE_HOME: folder },
+  });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  child.stdin.write('.mode\n');
+  await once(child.stdout, 'data');
+  child.kill('SIGTERM');
+  expect(await once(child, 'exit')).toEqual([143, null]);
 });

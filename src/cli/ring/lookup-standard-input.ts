@@ -1,7 +1,7 @@
 /** Looks up keys from standard input and writes the results to standard output. */
 import { once } from 'node:events';
 import type { Ring } from '../../ring/index.js';
-import { standardInput } from '../../terminal/input/standard-input.js';
+import { inputChunks } from '../../terminal/input/lines.js';
 import { writeOutput } from '../../terminal/process/standard-streams.js';
 import { keysOf, type LineFormat, LineFormatter, lookupLines } from './lookup-stream.js';
 
@@ -19,10 +19,9 @@ export async function lookupStandardInput(
     if (process.stdout.writableNeedDrain)
       await once(process.stdout, 'drain', { signal }).catch(() => undefined);
   };
-  signal.addEventListener('abort', () => process.stdin.destroy(), { once: true });
   try {
     await lookupLines(
-      keysOf(standardInput(), raw, warn),
+      keysOf(inputChunks('-', signal), raw, warn),
       write,
       new LineFormatter(ring, replicas, format),
       signal,

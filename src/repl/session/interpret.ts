@@ -17,6 +17,8 @@ export type Request =
   | { readonly kind: 'redis'; readonly words: readonly BinaryString[] };
 
 const NAME_LENGTH_MAX = 100;
+/** The time that oclif needs to parse arguments grows with the square of their number. */
+const ARGUMENTS_MAX = 10_000;
 const LEAVING = ['exit', 'quit'];
 const HELP_FLAGS = ['--help', '-h'];
 
@@ -80,6 +82,13 @@ function worksOnKeys(entry: CommandEntry): boolean {
 }
 
 function textsOf(words: readonly BinaryString[]): readonly string[] {
+  if (words.length > ARGUMENTS_MAX) {
+    throw usageError(
+      'LINE_TOO_LONG',
+      `This command takes at most ${ARGUMENTS_MAX} arguments.`,
+      'Split it up, or use a Redis command such as DEL.',
+    );
+  }
   return words.map((word) => {
     const text = toText(word);
     if (text !== null) return text;

@@ -1,5 +1,6 @@
 /** Splits input of any length into lines, holding no more than one chunk and one line in memory. */
 import { createReadStream } from 'node:fs';
+import { addAbortSignal } from 'node:stream';
 import type { BinaryString } from '../../resp/reply.js';
 import { toText } from '../text/binary-text.js';
 import { usageError } from '../user-error.js';
@@ -36,9 +37,11 @@ export function inputName(path: string): string {
 }
 
 /** The bytes of a file, or of standard input for `-`. Throws a usage error if they cannot be read. */
-export async function* inputChunks(path: string): AsyncGenerator<Buffer> {
+export async function* inputChunks(path: string, signal?: AbortSignal): AsyncGenerator<Buffer> {
+  // Otherwise a silent pipe would keep the process waiting.
+  if (path === '-' && signal !== undefined) addAbortSignal(signal, process.stdin);
   try {
-    yield* path === '-' ? standardInput() : createReadStream(path);
+    yield* path === '-' ? standardInput() : createReadStream(path, { signal });
   } catch (error) {
     throw readFailure(error, path, 'NO_SUCH_FILE', 'Give a file, or - for standard input.');
   }
