@@ -1,6 +1,6 @@
 /**
  * Which room may import which. A room is a folder of src (or the folder commands), or one within it that has rules of its own. It
- * imports itself and what stands beside it here, types included. Rooms without packages are pure: no Node, no clock, no
+ * imports itself and what stands beside it here, types included. Rooms without packages, or with only valibot, are pure: no Node, no clock, no
  * chance but what they are handed, so that the node, the simulator and a replay run the same code.
  */
 export const ROOMS = {
@@ -38,7 +38,8 @@ export const ROOMS = {
   },
   node: {
     rooms: 'bytes consensus etcd raft paxos report resp store trace faults wal replica',
-    packages: 'node:* pino',
+    files: 'terminal/input/read-failure.ts terminal/input/text-encoding.ts',
+    packages: 'node:* pino valibot',
   },
 
   // Clusters, from outside. A node is spawned and never imported: only the shape of its configuration file is known.

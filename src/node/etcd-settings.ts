@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { newConfiguration } from '../consensus/configuration.js';
 import type { Certificates, ClusterPin, EtcdSettings } from '../etcd/settings.js';
+import { readBounded } from '../terminal/input/read-failure.js';
+import { decodeText } from '../terminal/input/text-encoding.js';
 import { ETCD_CLUSTER_FILE, type EtcdAccess, type NodeConfiguration } from './configuration.js';
 import { FatalError } from './fatal-error.js';
 
@@ -81,7 +83,7 @@ async function readIfNamed(file: string | null): Promise<Buffer | null> {
   }
 }
 
-/** The first line of the file. */
+/** The first line of the file that is not blank. */
 async function readPassword(file: string): Promise<string> {
   const { mode } = await stat(file).catch((error) => {
     throw unreadable(file, error);
@@ -92,8 +94,15 @@ async function readPassword(file: string): Promise<string> {
       `Other users may read the password for etcd in ${file}. Run: chmod 600 ${file}`,
     );
   }
-  const content = await readIfNamed(file);
-  return content?.toString().split(/\r?\n/, 1)[0] ?? '';
+  try {
+    return (
+      decodeText(readBounded(file, 'BAD_CONFIGURATION'), file)
+        .split('\n')
+        .find((line) => line.trim() !== '') ?? ''
+    );
+  } catch (error) {
+    throw unreadable(file, error);
+  }
 }
 
 function unreadable(file: string, error: unknown): FatalError {

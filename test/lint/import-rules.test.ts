@@ -9,7 +9,9 @@ import { ROOMS, type Room } from '../../lint/rooms.js';
 
 const project = resolve(import.meta.dirname, '../..');
 const rooms: readonly (readonly [string, Room])[] = Object.entries(ROOMS);
-const pureRooms = rooms.filter(([, room]) => room.packages === undefined).map(([name]) => name);
+const pureRooms = rooms
+  .filter(([, room]) => [undefined, 'valibot'].includes(room.packages))
+  .map(([name]) => name);
 
 const folderOf = (room: string): string => (room === 'commands' ? 'commands' : `src/${room}`);
 const words = (text = ''): string[] => text.split(' ').filter((word) => word !== '');

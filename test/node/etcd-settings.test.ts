@@ -21,3 +21,17 @@ it('names the files of a certificate that cannot be used', async () => {
     message: expect.stringContaining(`Cannot use ${certificateFile}, ${keyFile} to connect to etcd`),
   });
 });
+
+it('reads the password from a file that Windows saved', async () => {
+  const dataFolder = temporaryFolder();
+  const passwordFile = join(dataFolder, 'password');
+  writeFileSync(passwordFile, '\ufeff\r\nsésame\r\n', { encoding: 'utf16le', mode: 0o600 });
+  const etcd = { passwordFile, caFile: null, certificateFile: null, keyFile: null };
+  const configuration = {
+    dataFolder,
+    members: [{ id: 'n1' }],
+    limits: {},
+    etcd,
+  } as unknown as NodeConfiguration;
+  expect((await etcdSettings(configuration)).access.password).toBe('sésame');
+});

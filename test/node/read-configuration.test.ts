@@ -47,13 +47,9 @@ describe('the configuration of a node', () => {
 
   it.each([
     ['a newer format', { ...valid, version: 2 }, /format 2.*only supports format 1/],
-    ['a missing field', { ...valid, clusterId: undefined }, /"clusterId" must be a non-empty string/],
+    ['a missing field', { ...valid, clusterId: undefined }, /"clusterId" is missing/],
     ['a number of the wrong type', { ...valid, heartbeatMs: '50' }, /"heartbeatMs" must be a whole number/],
-    [
-      'a nested field',
-      { ...valid, members: [{ id: 'n1' }] },
-      /"members\[0\]\.host" must be a non-empty string/,
-    ],
+    ['a nested field', { ...valid, members: [{ id: 'n1' }] }, /"members\.0\.host" is missing/],
     [
       'a limit of 0',
       { ...valid, limits: { ...valid.limits, requestBytesMax: 0 } },

@@ -4,8 +4,9 @@
  */
 
 import { readdirSync } from 'node:fs';
+import * as v from 'valibot';
 import type { MemberAddress as Address, EtcdAccess } from '../../../node/configuration.js';
-import { type EngineName, isEngineName } from '../../../report/engines.js';
+import { ENGINE_NAMES, type EngineName } from '../../../report/engines.js';
 import { closest } from '../../../terminal/input/did-you-mean.js';
 import { checkFormat } from '../../../terminal/input/file-format.js';
 import { parseJson } from '../../../terminal/input/json-file.js';
@@ -223,66 +224,47 @@ export function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+const texts = v.array(v.string());
+const move = v.object({ from: v.string(), prefix: v.string() });
+const operation = v.intersect([
+  v.object({ command: v.string() }),
+  v.variant('kind', [
+    v.object({ kind: v.literal('move'), ...move.entries }),
+    v.object({ kind: v.literal('recover'), others: texts, intact: texts }),
+    v.object({ kind: v.pipe(v.string(), v.startsWith('node ')), joining: texts, nodes: texts }),
+    v.object({ kind: v.pipe(v.string(), v.regex(/^(?!move$|recover$|node )/)) }),
+  ]),
+]);
+const member = v.object({
+  id: v.string(),
+  host: v.string(),
+  clientPort: v.number(),
+  peerPort: v.number(),
+  etcdPort: v.optional(v.number()),
+});
+const RECORD = v.object({
+  version: v.picklist([1, FORMATS.cluster.version]),
+  engine: v.picklist(ENGINE_NAMES),
+  ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
+  ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),
+  ...v.entriesFromList(['ephemeral', 'portsFixed', 'formed'], v.boolean()),
+  ...v.entriesFromList(['founders', 'learners', 'joining'], v.optional(texts)),
+  ...v.entriesFromList(['password', 'etcdProgram'], v.optional(v.string())),
+  ...v.entriesFromList(['dataBytesMax', 'messageDelayMs'], v.optional(v.number())),
+  members: v.pipe(v.array(member), v.nonEmpty()),
+  operations: v.optional(v.array(operation)),
+  runs: v.optional(
+    v.pipe(
+      v.custom<Record<string, number>>(isObject),
+      v.record(v.string(), v.pipe(v.number(), v.safeInteger())),
+    ),
+  ),
+  unfinishedMove: v.optional(move),
+  // The gateway checks the rest when it starts.
+  attached: v.optional(v.object({ access: v.object({ endpoints: texts }) })),
+});
+
 /** Whether all required fields exist and have the right type. */
 export function isRecord(value: unknown): value is ClusterRecord {
-  if (!isObject(value) || (value.version !== 1 && value.version !== FORMATS.cluster.version)) return false;
-  if (!isEngineName(value.engine)) return false;
-  const texts = [value.name, value.clusterId, value.clusterSecret];
-  const numbers = [value.heartbeatMs, value.electionTimeoutMs, value.createdMs];
-  const booleans = [value.ephemeral, value.portsFixed, value.formed];
-  return (
-    texts.every((text) => typeof text === 'string') &&
-    numbers.every((number) => typeof number === 'number') &&
-    booleans.every((boolean) => typeof boolean === 'boolean') &&
-    Array.isArray(value.members) &&
-    value.members.length > 0 &&
-    (value.founders === undefined || isTexts(value.founders)) &&
-    (value.learners === undefined || isTexts(value.learners)) &&
-    (value.joining === undefined || isTexts(value.joining)) &&
-    (value.operations === undefined ||
-      (Array.isArray(value.operations) && value.operations.every(isOperation))) &&
-    (value.runs === undefined || isRuns(value.runs)) &&
-    (value.unfinishedMove === undefined || isUnfinishedMove(value.unfinishedMove)) &&
-    (value.password === undefined || typeof value.password === 'string') &&
-    (value.etcdProgram === undefined || typeof value.etcdProgram === 'string') &&
-    (value.attached === undefined || isAttached(value.attached)) &&
-    (value.dataBytesMax === undefined || typeof value.dataBytesMax === 'number') &&
-    (value.messageDelayMs === undefined || typeof value.messageDelayMs === 'number') &&
-    value.members.every(isMember)
-  );
-}
-
-/** The gateway checks the rest when it starts. */
-function isAttached(value: unknown): boolean {
-  return isObject(value) && isObject(value.access) && isTexts(value.access.endpoints);
-}
-
-function isTexts(value: unknown): boolean {
-  return Array.isArray(value) && value.every((item) => typeof item === 'string');
-}
-
-function isOperation(value: unknown): boolean {
-  if (!isObject(value) || typeof value.kind !== 'string' || typeof value.command !== 'string') return false;
-  if (value.kind === 'move') return isUnfinishedMove(value);
-  if (value.kind === 'recover') return isTexts(value.others) && isTexts(value.intact);
-  return !value.kind.startsWith('node ') || (isTexts(value.joining) && isTexts(value.nodes));
-}
-
-function isUnfinishedMove(value: unknown): boolean {
-  return isObject(value) && typeof value.from === 'string' && typeof value.prefix === 'string';
-}
-
-function isRuns(value: unknown): boolean {
-  return isObject(value) && Object.values(value).every(Number.isSafeInteger);
-}
-
-function isMember(value: unknown): boolean {
-  return (
-    isObject(value) &&
-    typeof value.id === 'string' &&
-    typeof value.host === 'string' &&
-    typeof value.clientPort === 'number' &&
-    typeof value.peerPort === 'number' &&
-    (value.etcdPort === undefined || typeof value.etcdPort === 'number')
-  );
+  return v.is(RECORD, value);
 }
