@@ -101,7 +101,7 @@ export class HistoryParser {
         'Write each event as a JSON object on a separate line.',
       );
     }
-    const { type } = event;
+    const type = typeof event.type === 'string' ? event.type.trim().toLowerCase() : event.type;
     if (type !== 'invoke' && type !== 'ok' && type !== 'fail' && type !== 'info' && type !== 'unknown') {
       throw new HistoryError(`Invalid "type": ${shown(type)}.`, `Event types: ${TYPES}.`);
     }

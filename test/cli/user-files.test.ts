@@ -8,6 +8,7 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { LocalClusters } from '../../src/backend/local/local-clusters.js';
 import { HistoryClock } from '../../src/check/history-clock.js';
+import { readGivenPassword } from '../../src/cli/clusters/given-password.js';
 import { Ring } from '../../src/ring/index.js';
 import { collectingContext, commandsInProcess } from './commands-in-process.js';
 
@@ -46,7 +47,7 @@ test.each(['180000000000000000', '1800000000.00000000'])(
           `{"type":"invoke","client":"a","id":"a","time":${start}0,"command":["INCR","n"]}`,
           `{"trace":{"time":1},"type":"ok","id":"a","time":${start}5,"response":1}`,
           `{"type":"invoke","client":"b","id":"b","time":${start}${second},"command":["EXISTS","n"]}`,
-          `{"type":"ok","id":"b","time":${start}9,"response":0,"times":2}`,
+          `{"type":"OK","id":"b","time":${start}9,"response":0,"times":2}`,
         ].join('\r'),
       );
     expect(await run('check', history(6))).toEqual({
@@ -152,4 +153,10 @@ test('SIGTERM ends a script that waits for its next line', async () => {
   await once(child.stdout, 'data');
   child.kill('SIGTERM');
   expect(await once(child, 'exit')).toEqual([143, null]);
+});
+
+test('space around a password stays, with a warning', async () => {
+  const { context, outcome } = collectingContext(LocalClusters.of({ CONCLAVE_HOME: folder }));
+  expect(await readGivenPassword(save('secret', 'sesame \n'), context)).toBe('sesame ');
+  expect(outcome().stderr).toContain('has space around the password');
 });

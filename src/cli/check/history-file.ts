@@ -83,6 +83,12 @@ async function readHistory(
 }
 
 function readEvent(parser: HistoryParser, line: string, isWhole: boolean): void {
+  if (line.trimStart().startsWith('[')) {
+    throw new HistoryError(
+      `Line ${parser.lineCount + 1} starts an array, not an event.`,
+      "Write one event per line, as jq -c '.[]' does.",
+    );
+  }
   const limit = exceededJsonLimit(line);
   if (limit !== null)
     throw new HistoryError(`Line ${parser.lineCount + 1} ${limit}.`, 'Write one event per line.');

@@ -11,7 +11,7 @@ import type { CommandContext } from '../command-context.js';
 import { flagSource } from '../flags/flag-source.js';
 import { fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 import { engineFlag } from './engine-flag.js';
-import { readGivenPassword } from './given-password.js';
+import { readGivenPassword, warnOfSpace } from './given-password.js';
 
 const millisecondsOf = (text: string): number => durationOf(text, 1);
 const readNodes = reading((text) => parseWhole(text, 1, NODES_MAX));
@@ -107,6 +107,8 @@ export async function creationRequest(
 ): Promise<Omit<UpRequest, 'name' | 'wait' | 'rollback'>> {
   const { settings } = context.clusters;
   const passwordFile = given['password-file'];
+  const defaultFile = (flags['password-file'] ?? settings.value('password-file')) || undefined;
+  if (passwordFile === undefined && defaultFile !== undefined) await warnOfSpace(defaultFile, context);
   return {
     nodes: given.nodes,
     engine: given.engine,
@@ -123,7 +125,7 @@ export async function creationRequest(
       nodes: flags.nodes ?? settings.value('nodes'),
       engine: flags.engine ?? settings.value('engine'),
       tempo: flags.tempo ?? settings.value('tempo'),
-      passwordFile: (flags['password-file'] ?? settings.value('password-file')) || undefined,
+      passwordFile: defaultFile,
     },
   };
 }

@@ -17,6 +17,15 @@ export async function readGivenPassword(file: string, context: CommandContext): 
   return password;
 }
 
+/** For the file of a setting, which is read later. A pipe can be read only once. */
+export async function warnOfSpace(file: string, context: CommandContext): Promise<void> {
+  try {
+    if (statSync(file).isFile()) await readGivenPassword(file, context);
+  } catch {
+    // It is an error only if a new cluster needs the password.
+  }
+}
+
 const ACCESS_OF_OTHERS = 0o077;
 
 /** Empty if only the owner can read the file. Not an error, because secrets in containers are often readable. */

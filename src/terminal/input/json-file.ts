@@ -17,6 +17,8 @@ const SLIPS: readonly (readonly [RegExp, string])[] = [
   [/,\s*[\]}]/, 'a comma before a closing bracket'],
   [/[{[,:]\s*['‘“„]/, 'quotes other than "'],
   [/\u00a0/, 'a no-break space'],
+  [/^```/m, 'a Markdown fence'],
+  [/\b(NaN|Infinity)\b/, 'NaN or Infinity'],
 ];
 
 /** Throws a usage error that names the cause. It never quotes the text, which may contain secrets. */
