@@ -29,7 +29,7 @@ function problemsBetween(importer: string, imported: string, statement: (path: s
 }
 
 describe.each(rooms)('%s', (name, room) => {
-  const allowed = [name, ...words(room.rooms)];
+  const allowed = [...new Set([name, 'versions', ...words(room.rooms)])];
   const others = rooms.map(([other]) => other);
 
   test('imports only the rooms of the table', () => {

@@ -11,6 +11,7 @@ it('names the files of a certificate that cannot be used', async () => {
   const access = { endpoints: ['https://127.0.0.1:2379'], prefix: '', user: null, passwordFile: null };
   const configuration = {
     nodeId: 'n1',
+    dataFolder: temporaryFolder(),
     founders: ['n1'],
     members: [{ id: 'n1' }],
     limits: { requestTimeoutMs: 1000 },
