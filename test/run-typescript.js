@@ -9,7 +9,7 @@ export async function runTypeScript(input) {
   const name = basename(input, '.ts');
   // As deep below the project root as the source, so that relative paths stay valid. Not in node_modules, which may be a link.
   const output = fileURLToPath(new URL(`../dist/scripts/${name}.js`, import.meta.url));
-  await bundle.write({ file: output, format: 'esm' });
+  await bundle.write({ file: output, format: 'esm', codeSplitting: false });
   await bundle.close();
   await import(output);
 }

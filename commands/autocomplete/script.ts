@@ -6,6 +6,8 @@ import { powerShellWord } from '../../src/cli/env/shell-text.js';
 import { parseChoice } from '../../src/terminal/input/did-you-mean.js';
 import { shellWord } from '../../src/terminal/text/shell-word.js';
 
+const SHELLS = ['bash', 'zsh', 'powershell'] as const;
+
 export default class AutocompleteScript extends BaseCommand {
   static override hidden = true;
   static override needsProcess = true;
@@ -13,12 +15,16 @@ export default class AutocompleteScript extends BaseCommand {
   static override examples = ['<%= config.bin %> autocomplete script bash >> ~/.bashrc'];
 
   static override args = {
-    shell: string({ ignoreStdin: true, description: 'bash, zsh or powershell (default: your shell).' }),
+    shell: string({
+      ignoreStdin: true,
+      options: [...SHELLS],
+      description: 'Shell to set up (default: your shell).',
+    }),
   };
 
   async run(): Promise<unknown> {
     const { args } = await this.parse(AutocompleteScript);
-    const shell = parseChoice(args.shell ?? this.config.shell, ['bash', 'zsh', 'powershell']);
+    const shell = parseChoice(args.shell ?? this.config.shell, SHELLS);
     const folder = join(this.config.cacheDir, 'autocomplete', 'functions', shell);
     // The plugin's instructions name this variable.
     const path = `CONCLAVE_AC_${shell.toUpperCase()}_SETUP_PATH`;

@@ -105,7 +105,7 @@ test('a cluster without a majority says so', async () => {
   try {
     await cluster.kill('majority');
     const { code, hint } = await failureOf(() => cluster.get('a'));
-    expect([code, hint]).toEqual(['NO_QUORUM', expect.any(String)]);
+    expect([code, hint]).toEqual(['NO_QUORUM', expect.stringContaining("cluster.start('n")]);
   } finally {
     await cluster.stop();
   }

@@ -1,6 +1,6 @@
 /** What `npm pack` ships: everything that runs, and nothing that only developers need. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseSync } from 'oxc-parser';
@@ -58,19 +58,20 @@ function importsOf(file: string): string[] {
 const commands = Object.values(manifest.commands).map(({ relativePath }) => relativePath.join('/'));
 const targetsOf = (entry: object | string): string[] =>
   typeof entry === 'string' ? [posix.normalize(entry)] : Object.values(entry).flatMap(targetsOf);
+/** Processes and threads, which the source starts by their names. */
+const started = readdirSync(join(ROOT, 'src'), { recursive: true, encoding: 'utf8' })
+  .filter((file) => file.endsWith('.ts'))
+  .flatMap((file) => [
+    ...readFileSync(join(ROOT, 'src', file), 'utf8').matchAll(/builtFile\('(\w+)', '([\w-]+\.js)'\)/g),
+  ])
+  .map(([, folder, name]) => `dist/${folder}/${name}`);
 const entries = [
   ...Object.values<string>(bin),
   ...Object.values<string>(oclif.hooks),
   oclif.helpClass,
   ...targetsOf(exports).filter((file) => file.endsWith('js')),
-  ...[
-    'remove-ephemeral',
-    'library-worker',
-    'simulation-worker',
-    'bench-worker',
-    'bench-answering-server',
-  ].map((name) => `dist/cli/${name}.js`),
-  ...['dist/node/main.js', 'dist/timeline/page.js'],
+  ...started,
+  'dist/timeline/page.js',
   ...commands,
 ].map((file) => posix.normalize(file));
 const imported = everythingImportedBy(entries);

@@ -87,6 +87,8 @@ describe.each(['raft', 'paxos'])('a %s cluster with a password', (engine) => {
     };
     expect(await cli('-a', PASSWORD, 'SET', 'cli', 'x')).toBe('OK\n');
     expect(await cli('-a', PASSWORD, '--user', 'default', '-3', 'GET', 'cli')).toBe('x\n');
+    const { REDIS_URL } = JSON.parse(await cluster.command('env', '--json'));
+    expect(await cli('-u', REDIS_URL, 'GET', 'cli')).toBe('x\n');
     expect(await cli('GET', 'cli')).toBe('NOAUTH Authentication required.\n\n');
     expect(await cli('-a', 'wrong', 'GET', 'cli')).toContain('WRONGPASS invalid username-password pair');
     expect(await cli('-a', PASSWORD, 'CONFIG', 'GET', 'requirepass')).not.toContain(PASSWORD);

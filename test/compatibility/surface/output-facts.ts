@@ -1,0 +1,62 @@
+/** Runs command lines with `--json`, and describes their exit codes, their error codes, and the fields that they print. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Conclave } from '../../commands/conclave.js';
+
+/** `program`: bin/run.js of another copy of conclave. */
+export async function outputFacts(lines: readonly string[], program?: string): Promise<readonly string[]> {
+  const conclave = new Conclave(program);
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-surface-'));
+  try {
+    writeFileSync(join(folder, 'ok.ndjson'), historyOfRead(null));
+    writeFileSync(join(folder, 'illegal.ndjson'), historyOfRead('never written'));
+    writeFileSync(join(folder, 'schedule.txt'), '0s delay 1ms\n100ms heal\n');
+    const facts: string[] = [];
+    for (const line of lines) {
+      const words = line
+        .replace(/^\? /, '')
+        .replace(/ -- |$/, ' --json$&')
+        .split(' ');
+      const { code, stdout } = await conclave.run(words.map((word) => word.replace('@', folder)));
+      if (line.startsWith('?')) continue;
+      // Streams print one value a line.
+      const values = stdout
+        .split(/\n(?=[{[])/)
+        .filter(Boolean)
+        .map((text) => JSON.parse(text));
+      const printed = values.flatMap((value) =>
+        line.endsWith(' COMMAND') ? redisFacts(value.reply) : fieldFacts('', value),
+      );
+      facts.push(...[`exits with ${code}`, ...new Set(printed)].map((fact) => `${line}: ${fact}`));
+    }
+    return facts;
+  } finally {
+    conclave.remove();
+    rmSync(folder, { recursive: true });
+  }
+}
+
+function historyOfRead(response: string | null): string {
+  const invocation = { type: 'invoke', client: 'c1', id: 1, time: 0, command: ['GET', 'k'] };
+  return `${JSON.stringify(invocation)}\n${JSON.stringify({ type: 'ok', id: 1, time: 1, response })}\n`;
+}
+
+export function fieldFacts(path: string, value: unknown): readonly string[] {
+  if (value === null) return [path];
+  if (Array.isArray(value))
+    return [path, `${path} is array`, ...value.flatMap((one) => fieldFacts(`${path}[]`, one))];
+  if (typeof value === 'object')
+    return [path, ...Object.entries(value).flatMap(([name, one]) => fieldFacts(`${path}.${name}`, one))];
+  return [path, `${path} is ${['.error.code', '.verdict'].includes(path) ? value : typeof value}`];
+}
+
+/** From the reply to COMMAND. An arity counts the words; a negative one is a minimum. */
+function redisFacts(commands: readonly (readonly [string, number, ...unknown[]])[]): readonly string[] {
+  return commands.flatMap(([name, arity, ...rest]) => [
+    name,
+    `${name} takes ${Math.abs(arity)} words`,
+    ...(arity < 0 ? [`${name} takes more words`] : []),
+    ...redisFacts(rest.at(-1) as typeof commands),
+  ]);
+}

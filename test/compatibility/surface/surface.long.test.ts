@@ -1,0 +1,14 @@
+/** The rest of the public surface: commands that need several nodes, another engine, or some seconds. */
+import { expect, test } from 'vitest';
+import { hasEtcd } from '../../etcd/etcd-cluster.js';
+import { breaks, recorded } from './facts.js';
+import { outputFacts } from './output-facts.js';
+import { LONG_SCRIPTS } from './scripts.js';
+
+test.for(Object.entries(LONG_SCRIPTS))(
+  '%s: JSON, exit codes and Redis commands are as released',
+  async ([part, lines], { skip }) => {
+    skip(part === 'etcd' && !hasEtcd, 'needs etcd');
+    expect(breaks(recorded(part), await outputFacts(lines))).toEqual([]);
+  },
+);
