@@ -12,6 +12,7 @@ export default class AutocompleteScript extends BaseCommand {
   static override hidden = true;
   static override needsProcess = true;
   static override summary = 'Print the line that loads completion into a shell.';
+  static override description = 'Add it to the startup file of your shell.';
   static override examples = ['<%= config.bin %> autocomplete script bash >> ~/.bashrc'];
 
   static override args = {
