@@ -40,7 +40,7 @@ it('waits until nodes that have just started elect a leader', async () => {
   await expect(rebuild()).resolves.toMatchObject({ outcome: 'rebuilt' });
 });
 
-it('keeps the old data through failed attempts, and deletes it after a successful one', async () => {
+it('keeps the old data through failed attempts, and sets it aside after a successful one', async () => {
   await world.up();
   await act('stop', 'n3');
   const aside = `${dataFolder()}-before-rebuild`;
