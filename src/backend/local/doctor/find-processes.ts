@@ -1,6 +1,7 @@
 /** Finds node processes that should not run, and recorded pids that now belong to other programs. */
 import { ENDPOINT } from '../endpoint/endpoint-file.js';
-import { forgetNodeProcess, readNodeProcess, writeNodeProcess } from '../processes/node-files.js';
+import { recordProcess } from '../processes/launch.js';
+import { forgetNodeProcess, readNodeProcess } from '../processes/node-files.js';
 import { identityOf, sameProcess, stateOf } from '../processes/process-identity.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { endProcess } from '../processes/stop-nodes.js';
@@ -58,7 +59,7 @@ export function findLostProcesses(home: Home, { earlier }: Examination): readonl
           message: `Process ${identity.pid} runs as ${node} of "${cluster}", but its pid is not recorded.`,
           remedy: 'record the pid',
         },
-        repair: underLock(home, cluster, async () => writeNodeProcess(home, cluster, node, identity)),
+        repair: underLock(home, cluster, async () => recordProcess(home, cluster, node, identity)),
       } as const,
     ];
   });
