@@ -1,6 +1,7 @@
 /** `conclave restore`. */
 
 import { string } from '@oclif/core/args';
+import type { UpRequest, UpResult } from '../src/backend/clusters.js';
 import { ArchiveFile } from '../src/cli/backup/archive-file.js';
 import { formatRestored, restoreWarnings } from '../src/cli/backup/backup-text.js';
 import { runRestore } from '../src/cli/backup/run-restore.js';
@@ -8,7 +9,7 @@ import { BaseCommand } from '../src/cli/base-command.js';
 import { creationFlags, creationRequest } from '../src/cli/clusters/creation-flags.js';
 import { formatFailures } from '../src/cli/clusters/failures-text.js';
 import { warnOfReaders } from '../src/cli/clusters/given-password.js';
-import { formatUpResult } from '../src/cli/clusters/up-command.js';
+import { formatUpResult, runUp } from '../src/cli/clusters/up-command.js';
 import { givenFlags } from '../src/cli/flags/given-flags.js';
 import { requireStandardInput, standardInput } from '../src/terminal/input/standard-input.js';
 import { usageError } from '../src/terminal/user-error.js';
@@ -54,11 +55,18 @@ Returns when the cluster has all keys; connect applications only then. After a f
       received: isStreamed ? await ArchiveFile.receive('Standard input', standardInput()) : undefined,
       cluster: { ...creation, name: this.clusterName(flags) },
       timeoutMs: this.timeoutMs(flags),
-      isPatient: flags.timeout === undefined,
     };
-    const restored = await this.context.interruptible((signal) =>
-      runRestore(this.clusters, request, signal, this.progress()),
-    );
+    const restored = await this.context.interruptible((signal) => {
+      const progress = this.progress();
+      const up = (cluster: UpRequest): Promise<UpResult> =>
+        runUp(this.clusters, cluster, {
+          timeoutMs: request.timeoutMs,
+          isPatient: flags.timeout === undefined,
+          progress,
+          interruptible: (work) => work(signal),
+        });
+      return runRestore(this.clusters, { ...request, up }, signal, progress);
+    });
     const { archive, expired, keys, up } = restored;
     this.print(formatRestored(restored) + formatUpResult(up, this.paint));
     this.remark(warnOfReaders(creation.defaults.passwordFile) + formatFailures(up.failed));

@@ -52,6 +52,7 @@ export function withClusterOption(error: ClientError, option: string): ClientErr
 const COMMAND = /`(conclave [a-z ]+?)( -- [^`]*)?`/g;
 
 /** The same error in whole sentences, for the user. */
-export function explainClientError({ code, hint, message }: ClientError): UserError {
-  return new UserError(code, sentence(message), sentence(hint));
+export function explainClientError(error: ClientError | UserError): UserError {
+  if (error instanceof UserError) return error;
+  return new UserError(error.code, sentence(error.message), sentence(error.hint));
 }

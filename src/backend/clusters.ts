@@ -242,3 +242,12 @@ export function checkClusterName(name: string): void {
     'Use up to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit.',
   );
 }
+
+/** For everything that only the operators of the cluster can do. */
+export function notStartedHere(name: string): UserError {
+  return new UserError(
+    'NOT_SUPPORTED',
+    `conclave did not start the members of "${name}", so it does not start, stop, change or disturb them.`,
+    `Use the tools of the machines they run on. To end the connection to them: conclave detach${clusterOption(name)}`,
+  );
+}

@@ -1,7 +1,8 @@
 /** Converts any error to what the user sees: a message, a hint and an exit code. */
+
 import { ClientError, explainClientError } from '../backend/client-error.js';
 import { type NodeFailure, NodesFailedError } from '../backend/control.js';
-import { isAbort } from '../terminal/process/interruption.js';
+import { InterruptedError, isAbort } from '../terminal/process/interruption.js';
 import { visible } from '../terminal/text/printable.js';
 import { sentence, UserError } from '../terminal/user-error.js';
 import { NewerFormatError } from '../versions/newer-format.js';
@@ -18,14 +19,6 @@ export interface ErrorReport {
   readonly exitCode: number;
   /** Nodes that did not start, with the reasons. */
   readonly failed?: readonly NodeFailure[] | undefined;
-}
-
-/** A command was stopped by Ctrl-C and has cleaned up. */
-export class InterruptedError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = 'InterruptedError';
-  }
 }
 
 export function describeError(error: unknown): ErrorReport {

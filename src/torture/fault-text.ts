@@ -1,5 +1,7 @@
 /** Describes the faults of a run. */
-import type { FaultPeriod, TortureRun } from './run.js';
+
+import type { TortureRun } from './run.js';
+import type { FaultPeriod } from './schedule/schedule.js';
 
 /** A fault often shows only after it has ended. */
 const MATTERS_MS = 3000;

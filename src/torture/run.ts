@@ -1,9 +1,11 @@
 /** What a torture run did and saw: all that its verdict and its report are made from. */
+
 import type { HistoryCommand } from '../check/history.js';
 import type { Violation } from '../check/verdict.js';
 import type { EngineName } from '../report/engines.js';
 import type { Reply } from '../resp/reply.js';
 import type { ClusterEvent } from '../trace/events.js';
+import type { FaultPeriod } from './schedule/schedule.js';
 
 /** `refused`: certainly without effect. `unknown`: it may have taken effect, now or later. */
 export type Outcome = 'acknowledged' | 'refused' | 'unknown';
@@ -20,15 +22,6 @@ export interface RunOperation {
   readonly outcome: Outcome;
   /** The answer; for a refusal its error. Null if there was none. */
   readonly response: Reply;
-}
-
-export interface FaultPeriod {
-  /** As in a schedule: `partition n1,n2`, `kill leader`. */
-  readonly text: string;
-  /** The nodes that it struck. */
-  readonly nodes: readonly string[];
-  readonly fromMs: number;
-  readonly untilMs: number;
 }
 
 /** A time during which one node led. Gaps between them are times without a leader. */

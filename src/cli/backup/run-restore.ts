@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { type Backend, controlOf } from '../../backend/backend.js';
-import { ClientError } from '../../backend/client-error.js';
+import { ClientError, explainClientError } from '../../backend/client-error.js';
 import {
   type Clusters,
   clusterChanged,
@@ -13,12 +13,10 @@ import {
 } from '../../backend/clusters.js';
 import type { Patience } from '../../backend/control.js';
 import { type Operation, operationOf } from '../../backend/operation.js';
-import { isAbort } from '../../terminal/process/interruption.js';
+import { InterruptedError, isAbort } from '../../terminal/process/interruption.js';
 import type { Progress } from '../../terminal/process/progress.js';
 import { shellWord } from '../../terminal/text/shell-word.js';
 import { UserError } from '../../terminal/user-error.js';
-import { runUp } from '../clusters/up-command.js';
-import { describeError, InterruptedError } from '../error-report.js';
 import { ArchiveFile, type CheckedArchive } from './archive-file.js';
 import { counted, sizeText } from './figures.js';
 import { KeyLoader, LoadCounts } from './key-loader.js';
@@ -36,8 +34,8 @@ export interface RestoreRequest {
   readonly received?: ArchiveFile | undefined;
   readonly cluster: Omit<UpRequest, 'wait' | 'rollback' | 'isNew'>;
   readonly timeoutMs: number;
-  /** Wait longer for the cluster if its elections take longer. */
-  readonly isPatient: boolean;
+  /** Creates the cluster, or starts it again. */
+  readonly up: (request: UpRequest) => Promise<UpResult>;
 }
 
 export interface Restored {
@@ -71,11 +69,7 @@ export async function runRestore(
       backup: `${archive.cluster} ${archive.savedAt} ${archive.keys}`,
     };
     const start = (creation: Pick<UpRequest, 'isNew' | 'operation'>): Promise<UpResult> =>
-      runUp(
-        clusters,
-        { ...request.cluster, ...creation, wait: true, rollback: true },
-        { ...request, progress, interruptible: (work) => work(signal) },
-      );
+      request.up({ ...request.cluster, ...creation, wait: true, rollback: true });
     const load = async (backend: Backend, up: UpResult): Promise<Restored> => {
       const counts = new LoadCounts();
       await withOwnKeys(
@@ -146,7 +140,7 @@ async function orRemove<T>(backend: Backend, load: () => Promise<T>): Promise<T>
     const removed = `the new cluster "${backend.name}" was removed again`;
     if (isAbort(error)) throw new InterruptedError(`Interrupted; ${removed}.`);
     if (!(error instanceof UserError || error instanceof ClientError)) throw error;
-    const message = `The keys could not be loaded, and ${removed}. ${describeError(error).message}`;
+    const message = `The keys could not be loaded, and ${removed}. ${explainClientError(error).message}`;
     throw new UserError(error.code, message, 'Run the command again.');
   }
 }

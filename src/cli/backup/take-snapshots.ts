@@ -1,13 +1,13 @@
 /** Makes nodes write snapshots, one after the other, because they may share a disk. */
+
 import type { Backend } from '../../backend/backend.js';
-import { ClientError } from '../../backend/client-error.js';
+import { ClientError, explainClientError } from '../../backend/client-error.js';
 import { clusterOption } from '../../backend/clusters.js';
 import type { NodeFailure, Patience } from '../../backend/control.js';
 import { readFields } from '../../report/fields.js';
 import { SNAPSHOT_FIELDS, type SnapshotReport } from '../../report/snapshot-report.js';
 import type { Progress } from '../../terminal/process/progress.js';
 import { UserError } from '../../terminal/user-error.js';
-import { describeError } from '../error-report.js';
 import { withOwnKeys } from './own-keys.js';
 
 /** A node that answers at all may need this long for gigabytes on a slow disk. */
@@ -38,7 +38,7 @@ export async function takeSnapshots(
       nodes.push({ id, ...(await takeSnapshot(backend, id, signal)) });
     } catch (error) {
       if (!(error instanceof UserError || error instanceof ClientError)) throw error;
-      const { code, hint, message } = describeError(error);
+      const { code, hint, message } = explainClientError(error);
       failed.push({ id, code, hint, message });
     }
   }

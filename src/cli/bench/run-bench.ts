@@ -1,14 +1,14 @@
 /** Runs `conclave bench`: starts the rivals, measures, and removes everything that it made, also on Ctrl-C. */
+
 import { measureSystems } from '../../bench/measurement/measure-systems.js';
 import type { SystemResult } from '../../bench/measurement/result.js';
 import type { System } from '../../bench/measurement/system.js';
 import { withRival } from '../../bench/rivals/rival.js';
 import { RIVALS, type RivalName } from '../../bench/rivals/rivals.js';
-import { isAbort } from '../../terminal/process/interruption.js';
+import { InterruptedError, isAbort } from '../../terminal/process/interruption.js';
 import type { Progress } from '../../terminal/process/progress.js';
 import { withKeys } from '../cluster-access.js';
 import type { CommandContext } from '../command-context.js';
-import { InterruptedError } from '../error-report.js';
 import type { BenchPlan } from './bench-flags.js';
 import { type ClusterSystemOptions, removeKeys, withClusterSystem } from './cluster-system.js';
 

@@ -1,12 +1,12 @@
 /** Runs `up` with a progress line and a clean end on Ctrl-C, and formats its result. */
+
 import { type Clusters, clusterOption, type UpRequest, type UpResult } from '../../backend/clusters.js';
 import { type ClusterStatus, settledNodesOf } from '../../backend/status.js';
 import { ENGINES } from '../../report/engines.js';
-import { isAbort } from '../../terminal/process/interruption.js';
+import { InterruptedError, isAbort } from '../../terminal/process/interruption.js';
 import type { Progress } from '../../terminal/process/progress.js';
 import type { Paint } from '../../terminal/text/paint.js';
 import type { CommandContext } from '../command-context.js';
-import { InterruptedError } from '../error-report.js';
 import { formatStatus } from './status-text.js';
 
 export interface UpManner {

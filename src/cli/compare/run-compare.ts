@@ -1,13 +1,13 @@
 /** Runs `conclave compare`: shows progress and cleans up on Ctrl-C. */
+
 import { availableParallelism } from 'node:os';
 import type { Clusters } from '../../backend/clusters.js';
 import type { EngineName } from '../../report/engines.js';
-import { isAbort } from '../../terminal/process/interruption.js';
+import { InterruptedError, isAbort } from '../../terminal/process/interruption.js';
 import type { Progress } from '../../terminal/process/progress.js';
 import { glyphsFor } from '../../terminal/text/glyphs.js';
 import type { Paint } from '../../terminal/text/paint.js';
 import type { CommandContext } from '../command-context.js';
-import { InterruptedError } from '../error-report.js';
 import type { CompareView } from './compare-text.js';
 import { compareEngines } from './measurement/compare-engines.js';
 import type { EngineRun } from './measurement/engine-run.js';

@@ -1,9 +1,9 @@
 /** Runs the demo as a printed story, on a temporary cluster. */
+
 import type { Clusters } from '../../backend/clusters.js';
 import type { Tempo } from '../../backend/settings.js';
 import { ENGINES, type EngineName } from '../../report/engines.js';
-import { isAbort } from '../../terminal/process/interruption.js';
-import { InterruptedError } from '../error-report.js';
+import { InterruptedError, isAbort } from '../../terminal/process/interruption.js';
 import { narratePaxos, type PaxosDemoResult } from './paxos-story.js';
 import { narrateRaft, type RaftDemoResult } from './raft-story.js';
 import { AudienceLeftError, type Stage } from './stage.js';

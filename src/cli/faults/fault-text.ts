@@ -1,8 +1,9 @@
 /** The output of `fault` commands. */
+
 import type { ClusterFault } from '../../backend/faults/fault-control.js';
 import { durationText, formatUptime } from '../../terminal/input/duration.js';
 import { formatTable } from '../../terminal/text/table.js';
-import type { FaultPeriod } from '../../torture/run.js';
+import type { FaultPeriod } from '../../torture/schedule/schedule.js';
 
 /** The fault with the nodes that carry it out, unless its text names them: `isolate leader (n2)`. */
 export function faultAt(text: string, nodes: readonly string[]): string {

@@ -1,8 +1,8 @@
 /** Runs a schedule of faults for `fault schedule` and `fault chaos`, and prints what happens when. */
+
 import type { Backend } from '../../backend/backend.js';
-import type { FaultPeriod } from '../../torture/run.js';
 import { runSchedule, type ScheduleRun } from '../../torture/schedule/run-schedule.js';
-import type { ScheduledStep } from '../../torture/schedule/schedule.js';
+import type { FaultPeriod, ScheduledStep } from '../../torture/schedule/schedule.js';
 import type { CommandContext } from '../command-context.js';
 import { faultAt, formatPeriodEnd, formatStep } from './fault-text.js';
 

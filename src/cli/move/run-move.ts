@@ -3,18 +3,17 @@
  * no position is saved: after an interruption, another pass continues.
  */
 
-import { ClientError } from '../../backend/client-error.js';
+import { ClientError, explainClientError } from '../../backend/client-error.js';
 import type { Operation } from '../../backend/operation.js';
 import { moveCommand } from '../../backend/operation-commands.js';
 import { BACKUP_FIELDS } from '../../report/backup-report.js';
 import { readFields } from '../../report/fields.js';
-import { isAbort } from '../../terminal/process/interruption.js';
+import { InterruptedError, isAbort } from '../../terminal/process/interruption.js';
 import type { Progress } from '../../terminal/process/progress.js';
 import { UserError } from '../../terminal/user-error.js';
 import { counted, keysText } from '../backup/figures.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
 import { withOwnKeys } from '../backup/own-keys.js';
-import { describeError, InterruptedError } from '../error-report.js';
 import { claimTarget, type MoveRequest, targetNotEmpty } from './claim-target.js';
 import { type Compared, equalize, type Sides } from './equalize.js';
 
@@ -135,7 +134,7 @@ class Move {
     if (isAbort(error)) return new InterruptedError(`Interrupted after copying ${copied}. ${CONTINUE}`);
     if (!(error instanceof UserError || error instanceof ClientError)) return error;
     if (error.code === 'TARGET_NOT_EMPTY') return error;
-    const { code, hint, message } = describeError(error);
+    const { code, hint, message } = explainClientError(error);
     const next = hint === null ? CONTINUE : `${hint}\n${CONTINUE}`;
     return new UserError(code, `The move stopped after copying ${copied}: ${message}`, next);
   }

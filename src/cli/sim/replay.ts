@@ -1,12 +1,12 @@
 /** Prints the transcript of a run: at full speed, or in slowed virtual time for people to watch. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SimulationWorker } from '../../sim/campaigns/simulation-worker.js';
 import { withWorkers } from '../../sim/campaigns/simulation-worker.js';
 import type { RunOutcome, RunTask, TimedLine } from '../../sim/campaigns/worker-protocol.js';
-import { Interruption, isAbort } from '../../terminal/process/interruption.js';
+import { InterruptedError, Interruption, isAbort } from '../../terminal/process/interruption.js';
 import { suspend } from '../../terminal/process/suspension.js';
 import type { CommandContext } from '../command-context.js';
-import { InterruptedError } from '../error-report.js';
 
 /** Longest pause between two lines, however long nothing happens in virtual time. */
 const PAUSE_MS_MAX = 2_000;

@@ -2,18 +2,18 @@
  * Runs `conclave sim shrink`: finds the smallest plan that still violates the same invariant as the plan of a
  * seed.
  */
+
 import { type SimulationWorker, withWorkers } from '../../sim/campaigns/simulation-worker.js';
 import type { Plan } from '../../sim/plan.js';
 import { type Shrunk, shrink } from '../../sim/shrink.js';
 import { faultSentence, secondsText } from '../../sim/transcript/fault-text.js';
 import { checkWritable } from '../../terminal/input/user-file.js';
-import { isAbort } from '../../terminal/process/interruption.js';
+import { InterruptedError, isAbort } from '../../terminal/process/interruption.js';
 import type { Progress } from '../../terminal/process/progress.js';
 import type { Paint } from '../../terminal/text/paint.js';
 import { shellWord } from '../../terminal/text/shell-word.js';
 import { UserError } from '../../terminal/user-error.js';
 import type { CommandContext } from '../command-context.js';
-import { InterruptedError } from '../error-report.js';
 import { countText, nodesText } from './figures.js';
 import { writePlanFile } from './plan-file.js';
 import { flagWords, type PlanRequest, planOf } from './plan-flags.js';

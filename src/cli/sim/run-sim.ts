@@ -2,6 +2,7 @@
  * Runs `conclave sim`: starts workers, shows progress, stops at once on Ctrl-C, and collects the last events
  * before a violation.
  */
+
 import { availableParallelism } from 'node:os';
 import {
   type CampaignProgress,
@@ -12,10 +13,9 @@ import {
 } from '../../sim/campaigns/campaign.js';
 import { type SimulationWorker, withWorkers } from '../../sim/campaigns/simulation-worker.js';
 import type { TranscriptOptions } from '../../sim/campaigns/worker-protocol.js';
-import { isAbort } from '../../terminal/process/interruption.js';
+import { InterruptedError, isAbort } from '../../terminal/process/interruption.js';
 import type { Progress } from '../../terminal/process/progress.js';
 import type { CommandContext } from '../command-context.js';
-import { InterruptedError } from '../error-report.js';
 import { progressText } from './campaign-text.js';
 import { countText, simulatedText } from './figures.js';
 import { flagWords, type PlanRequest, planOf } from './plan-flags.js';

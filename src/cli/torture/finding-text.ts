@@ -1,9 +1,11 @@
 /** What a cluster did wrong, as an excerpt of the run: what was acknowledged, what was read then, under which fault. */
+
 import { clipped, formatCommand, formatResponse } from '../../terminal/text/operation-text.js';
 import { toPrintable } from '../../terminal/text/printable.js';
 import { formatTable } from '../../terminal/text/table.js';
 import { faultsAround, formatFault } from '../../torture/fault-text.js';
-import type { FaultPeriod, Finding, RunOperation, TortureRun } from '../../torture/run.js';
+import type { Finding, RunOperation, TortureRun } from '../../torture/run.js';
+import type { FaultPeriod } from '../../torture/schedule/schedule.js';
 import { expectedText, incidentTitle } from '../../torture/timeline/incident-title.js';
 import { incidentsOf } from '../../torture/timeline/incidents.js';
 

@@ -1,8 +1,9 @@
 /** Runs `conclave torture`: a cluster for each run, the checks, and the report. */
+
 import type { Backend } from '../../backend/backend.js';
 import type { Clusters } from '../../backend/clusters.js';
 import { parseCondition } from '../../backend/condition.js';
-import { isAbort } from '../../terminal/process/interruption.js';
+import { InterruptedError, isAbort } from '../../terminal/process/interruption.js';
 import type { Progress } from '../../terminal/process/progress.js';
 import { withKeysOf } from '../../torture/cluster/own-keys.js';
 import { RunFolder } from '../../torture/folder/run-folder.js';
@@ -12,7 +13,6 @@ import { drawSchedule } from '../../torture/schedule/draw-schedule.js';
 import { parseSchedule, type ScheduledStep } from '../../torture/schedule/schedule.js';
 import { tortureCluster } from '../../torture/torture-cluster.js';
 import type { CommandContext } from '../command-context.js';
-import { InterruptedError } from '../error-report.js';
 import { type FinishedRun, judgeRun, type RunReport, reportOf } from './judge-run.js';
 import { progressText } from './run-text.js';
 import { runsFolderOf } from './saved-runs.js';

@@ -3,8 +3,8 @@
 import { ClientError } from '../../backend/client-error.js';
 import type { Clusters } from '../../backend/clusters.js';
 import type { CommandContext } from '../../cli/command-context.js';
-import { describeError, formatReport, InterruptedError, reportToJson } from '../../cli/error-report.js';
-import { type Interruption, interruptionOf } from '../../terminal/process/interruption.js';
+import { describeError, formatReport, reportToJson } from '../../cli/error-report.js';
+import { InterruptedError, type Interruption, interruptionOf } from '../../terminal/process/interruption.js';
 import { type Paint, painter } from '../../terminal/text/paint.js';
 import { formatJson } from '../../terminal/text/printable.js';
 import { type SeenLeader, withLeaderNews } from './leader-news.js';

@@ -43,3 +43,11 @@ export function interruptionOf(signal: AbortSignal): Interruption | null {
 export function isAbort(error: unknown): boolean {
   return error instanceof Error && error.name === 'AbortError';
 }
+
+/** A command was stopped by Ctrl-C and has cleaned up. */
+export class InterruptedError extends Error {
+  constructor(message: string) {
+    super(message);
+    this.name = 'InterruptedError';
+  }
+}

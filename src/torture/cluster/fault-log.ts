@@ -1,5 +1,5 @@
 /** Records which faults were in force when. */
-import type { FaultPeriod } from '../run.js';
+import type { FaultPeriod } from '../schedule/schedule.js';
 import { endsProcesses, firstWord, stopsNodes } from './stopping-faults.js';
 
 type OpenFault = Omit<FaultPeriod, 'untilMs'>;

@@ -1,6 +1,8 @@
 /** Determines who led when, from the events of the nodes and the faults. */
+
 import type { ClusterEvent } from '../../trace/events.js';
-import type { FaultPeriod, Leader, LeaderPeriod } from '../run.js';
+import type { Leader, LeaderPeriod } from '../run.js';
+import type { FaultPeriod } from '../schedule/schedule.js';
 import { stopsNodes } from './stopping-faults.js';
 
 /** The clock of events, which is in milliseconds since the epoch, and the end of the run since its start. */

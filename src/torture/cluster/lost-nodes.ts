@@ -1,6 +1,8 @@
 /** Finds nodes whose process ended although no fault ended it. */
+
 import type { ClusterStatus } from '../../backend/status.js';
-import type { FaultPeriod, Finding } from '../run.js';
+import type { Finding } from '../run.js';
+import type { FaultPeriod } from '../schedule/schedule.js';
 import { endsProcesses } from './stopping-faults.js';
 
 /** A node was down at this moment, in milliseconds since the start of the run. */

@@ -1,5 +1,5 @@
 /** Which faults end or freeze the processes of nodes. */
-import type { FaultPeriod } from '../run.js';
+import type { FaultPeriod } from '../schedule/schedule.js';
 
 /** By the first word of the fault. A node stops by itself if its disk fails. */
 const ENDING: readonly string[] = ['kill', 'stop', 'restart', 'failing-disk'];

@@ -1,10 +1,10 @@
 /** Carries out a schedule on a running cluster. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Backend } from '../../backend/backend.js';
 import { UserError } from '../../terminal/user-error.js';
-import type { FaultPeriod } from '../run.js';
 import { type BegunAction, beginAction } from './action.js';
-import type { ScheduledStep } from './schedule.js';
+import type { FaultPeriod, ScheduledStep } from './schedule.js';
 
 /** A node that starts again may have a long log to read. */
 const ACTION_MS_MAX = 30_000;

@@ -72,3 +72,12 @@ function sceneOfNames(backend: Backend): FaultScene {
 function parseTime(text: string): number {
   return durationOf(text) === 0 ? 0 : parseWait(text);
 }
+
+export interface FaultPeriod {
+  /** As in a schedule: `partition n1,n2`, `kill leader`. */
+  readonly text: string;
+  /** The nodes that it struck. */
+  readonly nodes: readonly string[];
+  readonly fromMs: number;
+  readonly untilMs: number;
+}

@@ -1,8 +1,9 @@
 /** A process may only end while a fault has ended it. */
+
 import { expect, it } from 'vitest';
 import type { ClusterStatus, NodeProcessState } from '../../../src/backend/status.js';
 import { LostNodes } from '../../../src/torture/cluster/lost-nodes.js';
-import type { FaultPeriod } from '../../../src/torture/run.js';
+import type { FaultPeriod } from '../../../src/torture/schedule/schedule.js';
 
 function lostNodes(seen: Readonly<Record<number, NodeProcessState>>): LostNodes {
   const lost = new LostNodes();

@@ -1,4 +1,5 @@
 /** What a run writes to its folder is read again as it was, also if the run was killed in the middle. */
+
 import { appendFileSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -14,7 +15,7 @@ import {
   type SavedResult,
 } from '../../../src/torture/folder/run-folder.js';
 import { OperationLog } from '../../../src/torture/load/operation-log.js';
-import type { FaultPeriod } from '../../../src/torture/run.js';
+import type { FaultPeriod } from '../../../src/torture/schedule/schedule.js';
 import type { ClusterEvent } from '../../../src/trace/events.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 

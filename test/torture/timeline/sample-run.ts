@@ -2,6 +2,7 @@
  * A torture run as a real cluster would produce it, from a seed: faults, elections, clients that wait for them, and
  * writes whose outcome is unknown. On request, a node that was cut off answers one read with an old value.
  */
+
 import { checkHistory } from '../../../src/check/check-history.js';
 import { compileOperation } from '../../../src/check/compiled-operation.js';
 import type { HistoryCommand, Operation } from '../../../src/check/history.js';
@@ -9,7 +10,8 @@ import { KeyValueModel } from '../../../src/check/model/key-value-model.js';
 import type { KeyState } from '../../../src/check/model/values.js';
 import { ErrorReply, OK } from '../../../src/resp/reply.js';
 import { Random } from '../../../src/sim/random.js';
-import type { FaultPeriod, LeaderPeriod, RunOperation, TortureRun } from '../../../src/torture/run.js';
+import type { LeaderPeriod, RunOperation, TortureRun } from '../../../src/torture/run.js';
+import type { FaultPeriod } from '../../../src/torture/schedule/schedule.js';
 
 export interface SampleOptions {
   readonly seed?: number;

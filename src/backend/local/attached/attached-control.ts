@@ -1,8 +1,8 @@
 /** What can be done to an etcd cluster that others operate: only its leadership can be transferred. */
-import { UserError } from '../../../terminal/user-error.js';
+
 import type { Backend } from '../../backend.js';
 import { resolveOne } from '../../backend.js';
-import { clusterOption } from '../../clusters.js';
+import { notStartedHere } from '../../clusters.js';
 import type { Control, Patience } from '../../control.js';
 import type { Leadership } from '../../status.js';
 import { requireClusterRecord } from '../registry/cluster-record.js';
@@ -63,13 +63,4 @@ async function transfer(
   }
   const { term } = await waitFor(home, record, leadershipOf(target), timeoutMs, signal);
   return { leader: target, term };
-}
-
-/** For everything that only the operators of the cluster can do. */
-export function notStartedHere(name: string): UserError {
-  return new UserError(
-    'NOT_SUPPORTED',
-    `conclave did not start the members of "${name}", so it does not start, stop, change or disturb them.`,
-    `Use the tools of the machines they run on. To end the connection to them: conclave detach${clusterOption(name)}`,
-  );
 }

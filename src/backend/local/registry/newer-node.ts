@@ -1,5 +1,9 @@
 /** Keeps the tools from starting, repairing or replacing a node whose files a newer version wrote. */
-import { refuseNewerFile, withFormatErrors } from '../../../terminal/input/file-format.js';
+
+import { readFileSync } from 'node:fs';
+import { checkFormat, withFormatErrors } from '../../../terminal/input/file-format.js';
+import { UserError } from '../../../terminal/user-error.js';
+import type { FormatName } from '../../../versions/formats.js';
 import { refuseNewerData } from '../../../wal/newer-data.js';
 import { readFaults } from '../faults/fault-files.js';
 import { nodeDataFolder } from '../processes/node-files.js';
@@ -11,4 +15,13 @@ export function refuseNewerNode(home: Home, record: ClusterRecord, id: string): 
   refuseNewerFile('node', home.nodeConfigurationFile(record.name, id));
   readFaults(home, record.name, id);
   withFormatErrors(() => refuseNewerData(nodeDataFolder(home, record, id)));
+}
+
+/** For a JSON file that is about to be replaced. One that is missing or damaged passes. */
+function refuseNewerFile(format: FormatName, file: string): void {
+  try {
+    checkFormat(format, file, JSON.parse(readFileSync(file, 'utf8')));
+  } catch (error) {
+    if (error instanceof UserError) throw error;
+  }
 }
