@@ -3,9 +3,8 @@ import type { NodeAddress } from '../backend/backend.js';
 import { ClientError } from '../backend/client-error.js';
 import { type ClusterIdentity, connectToNode } from '../client/connect-to-node.js';
 import type { NodeConnection } from '../client/node-connection.js';
-import { memberReport } from '../client/node-report.js';
 import { quorumRead } from '../client/quorum-read.js';
-import { ErrorReply } from '../resp/reply.js';
+import { ErrorReply, MapReply } from '../resp/reply.js';
 
 /** What the endpoint knows of its cluster. */
 export interface ServedCluster extends ClusterIdentity {
@@ -23,9 +22,10 @@ export class NodeCheck {
   servedMs = Number.NEGATIVE_INFINITY;
   /** When the first check after that began; null if none has. */
   doubtedMs: number | null = null;
-  /** When the node was first asked for a status that it has not given; null if it has. */
+  /** When the node was first sent a greeting that it has not answered; null if it has. */
   silentMs: number | null = null;
-  leads = false;
+  /** Assumed until it says otherwise. Under Paxos, it holds for every node. */
+  leads = true;
   private connection: NodeConnection | null = null;
   private isRunning = false;
   private isWanted = false;
@@ -65,12 +65,11 @@ export class NodeCheck {
     this.doubtedMs ??= beganMs;
     this.silentMs ??= beganMs;
     if (!this.connection?.isOpen)
-      this.connection = await connectToNode(this.address, { password, timeoutMs });
-    const report = await memberReport(this.connection, cluster, timeoutMs);
-    // Another cluster has taken the port of a node that is down.
-    if (report === null) return this.connection.close();
+      this.connection = await connectToNode(this.address, { cluster, password, timeoutMs });
+    // A status would also show the role, but a gateway asks every member of etcd for that.
+    const hello = await this.connection.call(['HELLO', '3'], timeoutMs);
     this.silentMs = null;
-    this.leads = 'role' in report && report.role === 'leader';
+    this.leads = hello instanceof MapReply && new Map(hello.entries).get('role') === 'master';
     if ((await this.connection.call(quorumRead(cluster.engine), timeoutMs)) instanceof ErrorReply) return;
     this.servedMs = beganMs;
     this.doubtedMs = null;
