@@ -70,15 +70,15 @@ async function bundle(folder, inputs, formats, plugins = []) {
 }
 
 const cli = {
-  execute: 'src/cli/execute.ts',
-  help: 'src/cli/help.ts',
-  'command-not-found': 'src/cli/command-not-found.ts',
-  'remove-ephemeral': 'src/backend/local/ephemeral/remove-ephemeral.ts',
-  'library-worker': 'src/library/worker.ts',
-  'program-thread': 'src/cli/run/program-thread.ts',
-  'simulation-worker': 'src/sim/campaigns/worker.ts',
-  'bench-worker': 'src/bench/load/worker.ts',
-  'bench-answering-server': 'src/bench/answering/server.ts',
+  execute: 'src/ui/cli/execute.ts',
+  help: 'src/ui/cli/help.ts',
+  'command-not-found': 'src/ui/cli/command-not-found.ts',
+  'remove-ephemeral': 'src/cluster/local/ephemeral/remove-ephemeral.ts',
+  'library-worker': 'src/cluster/library/worker.ts',
+  'program-thread': 'src/ui/cli/run/program-thread.ts',
+  'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
+  'bench-worker': 'src/verify/bench/load/worker.ts',
+  'bench-answering-server': 'src/verify/bench/answering/server.ts',
   ...Object.fromEntries(commands.map((name) => [`commands/${name}`, `commands/${name}.ts`])),
 };
 /** One file for what `get` imports, like most commands, since opening many files takes longer than parsing them. */
@@ -97,7 +97,7 @@ const FEWER_FILES = {
 const pageStyle = {
   name: 'page-style',
   generateBundle() {
-    const source = readFileSync(join(root, 'src/torture/timeline/page/style.css'), 'utf8');
+    const source = readFileSync(join(root, 'src/verify/torture/timeline/page/style.css'), 'utf8');
     this.emitFile({ type: 'asset', fileName: 'style.css', source });
   },
 };
@@ -108,10 +108,12 @@ const modules = [
   ...(await bundle('cli', [cli], { ...SMALLER, ...FEWER_FILES })),
   ...(await bundle(
     'node',
-    [{ main: 'src/node/main.ts' }, { 'endpoint-main': 'src/endpoint/main.ts' }],
+    [{ main: 'src/server/node/main.ts' }, { 'endpoint-main': 'src/cluster/endpoint/main.ts' }],
     SMALLER,
   )),
   ...(await bundle('library', libraries, BOTH_FORMATS)),
 ];
-await bundle('timeline', [{ page: 'src/torture/timeline/page/main.ts' }], { format: 'iife' }, [pageStyle]);
+await bundle('timeline', [{ page: 'src/verify/torture/timeline/page/main.ts' }], { format: 'iife' }, [
+  pageStyle,
+]);
 writeFileSync(join(root, 'dist', 'LICENSES.txt'), licensesOf(modules));

@@ -1,9 +1,9 @@
 /** `conclave attach`. */
 import { boolean, custom, string } from '@oclif/core/flags';
-import type { AttachResult } from '../src/backend/clusters.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { attachRequest, formatAttachResult, parseEndpoints } from '../src/cli/clusters/attach-text.js';
-import { fileFlag, reading } from '../src/cli/flags/value-flags.js';
+import type { AttachResult } from '../src/cluster/api/clusters.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { attachRequest, formatAttachResult, parseEndpoints } from '../src/ui/cli/clusters/attach-text.js';
+import { fileFlag, reading } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Attach extends BaseCommand {
   static override summary = 'Use an etcd cluster that is already running.';

@@ -1,14 +1,14 @@
 /** `conclave backup`. */
 
 import { string } from '@oclif/core/args';
-import { resolveOne } from '../src/backend/backend.js';
-import { formatSaved } from '../src/cli/backup/backup-text.js';
-import { runBackup } from '../src/cli/backup/run-backup.js';
-import { incompleteOutput, StandardOutput } from '../src/cli/backup/standard-output.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { atFlag } from '../src/cli/keys/key-flags.js';
-import { outputEnded } from '../src/terminal/process/standard-streams.js';
-import { usageError } from '../src/terminal/user-error.js';
+import { usageError } from '../src/base/errors/user-error.js';
+import { resolveOne } from '../src/cluster/api/backend.js';
+import { runBackup } from '../src/cluster/transfer/backup/run-backup.js';
+import { formatSaved } from '../src/ui/cli/backup/backup-text.js';
+import { incompleteOutput, StandardOutput } from '../src/ui/cli/backup/standard-output.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { atFlag } from '../src/ui/cli/keys/key-flags.js';
+import { outputEnded } from '../src/ui/terminal/standard-streams.js';
 
 export default class Backup extends BaseCommand {
   static override summary = 'Save all keys of a running cluster to a file.';

@@ -1,6 +1,6 @@
 /** `conclave bench`. */
-import { BaseCommand } from '../src/cli/base-command.js';
-import { benchFlags, planOf } from '../src/cli/bench/bench-flags.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { benchFlags, planOf } from '../src/ui/cli/bench/bench-flags.js';
 
 export default class Bench extends BaseCommand {
   static override summary = 'Measure the throughput and latency of a cluster.';
@@ -27,10 +27,10 @@ Exits with code 1 if no request succeeds.`;
     const plan = planOf(flags);
     const backend = this.backend(flags);
     const [{ runBench }, { formatBench }, { benchToJson }, { glyphsFor }] = await Promise.all([
-      import('../src/cli/bench/run-bench.js'),
-      import('../src/cli/bench/bench-text.js'),
-      import('../src/cli/bench/bench-json.js'),
-      import('../src/terminal/text/glyphs.js'),
+      import('../src/ui/cli/bench/run-bench.js'),
+      import('../src/ui/cli/bench/bench-text.js'),
+      import('../src/ui/cli/bench/bench-json.js'),
+      import('../src/ui/terminal/glyphs.js'),
     ]);
     const scene = {
       backend,

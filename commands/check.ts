@@ -1,13 +1,13 @@
 /** `conclave check`. */
 import { string } from '@oclif/core/args';
 import { custom } from '@oclif/core/flags';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { checkHistoryFile } from '../src/cli/check/history-file.js';
-import { parseMemory, usualMemory } from '../src/cli/check/sizes.js';
-import { checkToJson, exitCodeOf } from '../src/cli/check/verdict-json.js';
-import { formatCheck } from '../src/cli/check/verdict-text.js';
-import { longDurationFlag, reading } from '../src/cli/flags/value-flags.js';
-import { requireStandardInput } from '../src/terminal/input/standard-input.js';
+import { requireStandardInput } from '../src/base/input/standard-input.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { checkHistoryFile } from '../src/ui/cli/check/history-file.js';
+import { parseMemory, usualMemory } from '../src/ui/cli/check/sizes.js';
+import { checkToJson, exitCodeOf } from '../src/ui/cli/check/verdict-json.js';
+import { formatCheck } from '../src/ui/cli/check/verdict-text.js';
+import { longDurationFlag, reading } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Check extends BaseCommand {
   static override summary = 'Check whether a recorded history is linearizable.';

@@ -1,9 +1,9 @@
 /** `conclave compare`. */
 import { string } from '@oclif/core/args';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { compareFlags, planOf } from '../src/cli/compare/plan-flags.js';
-import { EXIT_REFUSED } from '../src/cli/error-report.js';
-import { ENGINE_NAMES, OWN_ENGINE_NAMES } from '../src/report/engines.js';
+import { ENGINE_NAMES, OWN_ENGINE_NAMES } from '../src/contracts/report/engines.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { compareFlags, planOf } from '../src/ui/cli/compare/plan-flags.js';
+import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
 
 export default class Compare extends BaseCommand {
   static override summary = 'Compare Raft, Paxos and etcd under the same load and fault.';
@@ -33,13 +33,13 @@ Exits with code 1 if an acknowledged write is missing at the end.`;
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Compare);
-    const { parseEngines } = await import('../src/cli/compare/engine-names.js');
+    const { parseEngines } = await import('../src/ui/cli/compare/engine-names.js');
     const engines = parseEngines(args.engines ?? []);
     const plan = planOf(flags);
     const [{ isKept, runCompare, viewOf }, { formatComparison }, { comparisonToJson }] = await Promise.all([
-      import('../src/cli/compare/run-compare.js'),
-      import('../src/cli/compare/compare-text.js'),
-      import('../src/cli/compare/compare-json.js'),
+      import('../src/ui/cli/compare/run-compare.js'),
+      import('../src/ui/cli/compare/compare-text.js'),
+      import('../src/ui/cli/compare/compare-json.js'),
     ]);
     const { interruptible } = this.context;
     const runs = await runCompare(this.clusters, engines, plan, {

@@ -1,10 +1,10 @@
 /** `conclave dash`. */
 import { constants } from 'node:os';
 import { boolean } from '@oclif/core/flags';
-import { BaseCommand, type GlobalFlags } from '../src/cli/base-command.js';
-import { commandTableOf } from '../src/cli/command-table.js';
-import type { CommandLine } from '../src/dashboard/command-line.js';
-import { loadDashboard } from '../src/dashboard/load.js';
+import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
+import { commandTableOf } from '../src/ui/cli/command-table.js';
+import type { CommandLine } from '../src/ui/dashboard/command-line.js';
+import { loadDashboard } from '../src/ui/dashboard/load.js';
 
 export default class Dash extends BaseCommand {
   static override summary = 'Watch and control a cluster live.';
@@ -27,9 +27,9 @@ In a pipe, prints one event per line; with --json, as JSON.`;
   async run(): Promise<undefined> {
     const { flags } = await this.parse(Dash);
     const backend = this.backend(flags);
-    const { LiveSource } = await import('../src/dashboard/live/live-source.js');
+    const { LiveSource } = await import('../src/ui/dashboard/live/live-source.js');
     const source = new LiveSource(backend);
-    const { isTerminal, printDashboard } = await import('../src/dashboard/plain/print-dashboard.js');
+    const { isTerminal, printDashboard } = await import('../src/ui/dashboard/plain/print-dashboard.js');
     if (this.jsonEnabled() || !isTerminal(process)) {
       await this.follow((signal) =>
         printDashboard(source, { asJson: this.jsonEnabled(), write: this.context.write, signal }),
@@ -38,7 +38,7 @@ In a pipe, prints one event per line; with --json, as JSON.`;
     }
     const [{ openDashboard }, { LiveActions }] = await Promise.all([
       loadDashboard(),
-      import('../src/dashboard/live/live-actions.js'),
+      import('../src/ui/dashboard/live/live-actions.js'),
     ]);
     const actions = flags.readonly
       ? null
@@ -58,7 +58,7 @@ In a pipe, prints one event per line; with --json, as JSON.`;
   }
 
   private async openSession(flags: GlobalFlags): Promise<CommandLine> {
-    const { openPanelSession } = await import('../src/repl/panel-session.js');
+    const { openPanelSession } = await import('../src/ui/repl/panel-session.js');
     return openPanelSession({
       table: commandTableOf(this.config),
       clusters: this.clusters,

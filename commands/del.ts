@@ -1,8 +1,8 @@
 /** `conclave del`. */
 import { string } from '@oclif/core/args';
-import { withKeys } from '../src/cli/cluster-access.js';
-import { atFlag, KeyCommand } from '../src/cli/keys/key-flags.js';
-import { toBinary } from '../src/terminal/text/binary-text.js';
+import { toBinary } from '../src/base/text/binary-text.js';
+import { withKeys } from '../src/ui/cli/cluster-access.js';
+import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 
 export default class Del extends KeyCommand {
   static override summary = 'Delete keys.';

@@ -1,12 +1,12 @@
 /** `conclave demo`. */
 import { constants } from 'node:os';
 import { boolean, option } from '@oclif/core/flags';
-import { TEMPOS } from '../src/backend/settings.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { engineFlag } from '../src/cli/clusters/engine-flag.js';
-import { commandTableOf } from '../src/cli/command-table.js';
-import type { DemoPlan } from '../src/cli/demo/run-demo.js';
-import type { CommandLine } from '../src/dashboard/command-line.js';
+import { TEMPOS } from '../src/cluster/api/settings.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
+import { commandTableOf } from '../src/ui/cli/command-table.js';
+import type { DemoPlan } from '../src/ui/cli/demo/run-demo.js';
+import type { CommandLine } from '../src/ui/dashboard/command-line.js';
 
 /** For each action on the cluster of the tour. */
 const TIMEOUT_MS = 10_000;
@@ -46,7 +46,7 @@ In a pipe or with --text, prints the same story with real events and measured ti
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Demo);
-    const { isTerminal } = await import('../src/dashboard/plain/print-dashboard.js');
+    const { isTerminal } = await import('../src/ui/dashboard/plain/print-dashboard.js');
     const engine = flags.engine ?? this.clusters.settings.value('engine');
     const { tempo } = flags;
     if (!this.jsonEnabled() && !flags.text && isTerminal(process)) {
@@ -60,8 +60,8 @@ In a pipe or with --text, prints the same story with real events and measured ti
 
   private async guide(plan: DemoPlan, isReadonly: boolean, signal: AbortSignal): Promise<void> {
     const [{ NODES }, { openTour }] = await Promise.all([
-      import('../src/cli/demo/scene.js'),
-      import('../src/dashboard/tour/open-tour.js'),
+      import('../src/ui/cli/demo/scene.js'),
+      import('../src/ui/dashboard/tour/open-tour.js'),
     ]);
     const { clusters } = this;
     const endedBy = await clusters.withEphemeral('demo', async (start) => {
@@ -74,7 +74,7 @@ In a pipe or with --text, prints the same story with real events and measured ti
   }
 
   private async openSession(cluster: string): Promise<CommandLine> {
-    const { openPanelSession } = await import('../src/repl/panel-session.js');
+    const { openPanelSession } = await import('../src/ui/repl/panel-session.js');
     const table = commandTableOf(this.config);
     const { clusters } = this;
     return openPanelSession({ table, clusters, timeoutMs: TIMEOUT_MS, cluster, timeout: null });
@@ -82,8 +82,8 @@ In a pipe or with --text, prints the same story with real events and measured ti
 
   private async printStory(plan: DemoPlan): Promise<unknown> {
     const [{ runDemo }, { PlainStage, TerminalStage }] = await Promise.all([
-      import('../src/cli/demo/run-demo.js'),
-      import('../src/cli/demo/stage.js'),
+      import('../src/ui/cli/demo/run-demo.js'),
+      import('../src/ui/cli/demo/stage.js'),
     ]);
     const isLive = process.stdin.isTTY && process.stdout.isTTY && !this.jsonEnabled();
     const write = (text: string): void => this.print(text);

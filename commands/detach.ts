@@ -1,5 +1,5 @@
 /** `conclave detach`. */
-import { BaseCommand } from '../src/cli/base-command.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
 
 export default class Detach extends BaseCommand {
   static override summary = 'Forget an attached etcd cluster.';

@@ -1,11 +1,11 @@
 /** `conclave doctor`. */
 
 import { boolean } from '@oclif/core/flags';
-import type { Finding } from '../src/backend/clusters.js';
-import { copiesKeys } from '../src/backend/operation.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { formatFindings } from '../src/cli/clusters/findings-text.js';
-import { EXIT_REFUSED } from '../src/cli/error-report.js';
+import type { Finding } from '../src/cluster/api/clusters.js';
+import { copiesKeys } from '../src/cluster/api/operation.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { formatFindings } from '../src/ui/cli/clusters/findings-text.js';
+import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
 
 export default class Doctor extends BaseCommand {
   static override summary = 'Diagnose and repair clusters.';

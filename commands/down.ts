@@ -1,9 +1,9 @@
 /** `conclave down`. */
 import { boolean } from '@oclif/core/flags';
-import { controlOf } from '../src/backend/backend.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { formatDownResult } from '../src/cli/clusters/down-text.js';
-import { confirm } from '../src/terminal/input/confirm.js';
+import { controlOf } from '../src/cluster/api/backend.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { formatDownResult } from '../src/ui/cli/clusters/down-text.js';
+import { confirm } from '../src/ui/terminal/confirm.js';
 
 export default class Down extends BaseCommand {
   static override summary = 'Stop a cluster.';

@@ -1,8 +1,8 @@
 /** `conclave env`. */
 import { option } from '@oclif/core/flags';
-import { environmentOf } from '../src/backend/environment.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { exportText, idleWarning, SHELLS } from '../src/cli/env/shell-text.js';
+import { environmentOf } from '../src/cluster/api/environment.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { exportText, idleWarning, SHELLS } from '../src/ui/cli/env/shell-text.js';
 
 export default class Env extends BaseCommand {
   static override summary = 'Print environment variables with the addresses of a cluster.';

@@ -2,14 +2,14 @@
 
 import { string } from '@oclif/core/args';
 import { boolean, string as stringFlag } from '@oclif/core/flags';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { wholeFlag } from '../src/cli/flags/value-flags.js';
-import { chooseEvents } from '../src/cli/logs/event-choice.js';
-import { streamEvents } from '../src/cli/logs/event-stream.js';
-import { formatEvent } from '../src/cli/logs/event-text.js';
-import { formatJson } from '../src/terminal/text/printable.js';
-import type { ClusterEvent } from '../src/trace/events.js';
-import { EVENT_TYPES } from '../src/trace/events.js';
+import { formatJson } from '../src/base/text/printable.js';
+import type { ClusterEvent } from '../src/contracts/trace/events.js';
+import { EVENT_TYPES } from '../src/contracts/trace/events.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { chooseEvents } from '../src/ui/cli/logs/event-choice.js';
+import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
+import { formatEvent } from '../src/ui/cli/logs/event-text.js';
 
 export default class Events extends BaseCommand {
   static override summary = 'Show the events of a cluster.';

@@ -1,10 +1,11 @@
 /** `conclave exec`. */
-import { withKeys } from '../src/cli/cluster-access.js';
-import { commandArgument } from '../src/cli/flags/value-flags.js';
-import { atFlag, consistencyFlag, KeyCommand } from '../src/cli/keys/key-flags.js';
-import { refuseUnanswered } from '../src/repl/session/unanswered-commands.js';
-import { toBinary } from '../src/terminal/text/binary-text.js';
-import { formatReply, replyToJson } from '../src/terminal/text/reply-text.js';
+
+import { toBinary } from '../src/base/text/binary-text.js';
+import { formatReply, replyToJson } from '../src/base/text/reply-text.js';
+import { withKeys } from '../src/ui/cli/cluster-access.js';
+import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
+import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { refuseUnanswered } from '../src/ui/repl/session/unanswered-commands.js';
 
 export default class Exec extends KeyCommand {
   static override summary = 'Send any Redis command.';
@@ -27,7 +28,7 @@ export default class Exec extends KeyCommand {
     refuseUnanswered(request);
     const reply = await withKeys(this.access(flags), (keys) => keys.send(request)).catch(
       async (error: unknown) => {
-        const { explainOtherCommand } = await import('../src/repl/session/unknown-command.js');
+        const { explainOtherCommand } = await import('../src/ui/repl/session/unknown-command.js');
         throw explainOtherCommand(error, request);
       },
     );

@@ -1,10 +1,10 @@
 /** `conclave get`. */
 import { string } from '@oclif/core/args';
-import { withKeys } from '../src/cli/cluster-access.js';
-import { atFlag, consistencyFlag, KeyCommand } from '../src/cli/keys/key-flags.js';
-import { getKey } from '../src/cli/keys/key-operations.js';
-import { toBinary, toBytes, toJsonField } from '../src/terminal/text/binary-text.js';
-import { toPrintable } from '../src/terminal/text/printable.js';
+import { toBinary, toBytes, toJsonField } from '../src/base/text/binary-text.js';
+import { toPrintable } from '../src/base/text/printable.js';
+import { withKeys } from '../src/ui/cli/cluster-access.js';
+import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { getKey } from '../src/ui/cli/keys/key-operations.js';
 
 export default class Get extends KeyCommand {
   static override summary = 'Print the value of a key.';

@@ -1,11 +1,11 @@
 /** `conclave incr`. */
 import { string } from '@oclif/core/args';
 import { custom } from '@oclif/core/flags';
-import { withKeys } from '../src/cli/cluster-access.js';
-import { reading } from '../src/cli/flags/value-flags.js';
-import { atFlag, KeyCommand } from '../src/cli/keys/key-flags.js';
-import { parseIncrement } from '../src/cli/keys/key-operations.js';
-import { toBinary, toJsonField } from '../src/terminal/text/binary-text.js';
+import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
+import { withKeys } from '../src/ui/cli/cluster-access.js';
+import { reading } from '../src/ui/cli/flags/value-flags.js';
+import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { parseIncrement } from '../src/ui/cli/keys/key-operations.js';
 
 export default class Incr extends KeyCommand {
   static override summary = 'Increment a number and print the result.';

@@ -2,11 +2,11 @@
 
 import { string } from '@oclif/core/args';
 import { boolean, custom } from '@oclif/core/flags';
-import type { LogFilter, NodeLogLine } from '../src/backend/watch.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { reading } from '../src/cli/flags/value-flags.js';
-import { formatLogLine, parsePattern, parseSince } from '../src/cli/logs/log-text.js';
-import { formatJson } from '../src/terminal/text/printable.js';
+import { formatJson } from '../src/base/text/printable.js';
+import type { LogFilter, NodeLogLine } from '../src/cluster/api/watch.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { reading } from '../src/ui/cli/flags/value-flags.js';
+import { formatLogLine, parsePattern, parseSince } from '../src/ui/cli/logs/log-text.js';
 
 export default class Logs extends BaseCommand {
   static override summary = "Print the nodes' logs.";

@@ -1,7 +1,7 @@
 /** `conclave ls`. */
-import type { ListedCluster } from '../src/backend/clusters.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { formatClusters } from '../src/cli/clusters/cluster-list-text.js';
+import type { ListedCluster } from '../src/cluster/api/clusters.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { formatClusters } from '../src/ui/cli/clusters/cluster-list-text.js';
 
 export default class Ls extends BaseCommand {
   static override summary = 'List all clusters.';

@@ -1,13 +1,13 @@
 /** `conclave move`. */
 
 import { boolean, string } from '@oclif/core/flags';
-import { clusterChanged } from '../src/backend/clusters.js';
-import { BaseCommand, clusterFlag } from '../src/cli/base-command.js';
-import { EXIT_REFUSED } from '../src/cli/error-report.js';
-import { formatMoved, movedToJson } from '../src/cli/move/move-text.js';
-import { runMove } from '../src/cli/move/run-move.js';
-import { confirm } from '../src/terminal/input/confirm.js';
-import { toBinary } from '../src/terminal/text/binary-text.js';
+import { toBinary } from '../src/base/text/binary-text.js';
+import { clusterChanged } from '../src/cluster/api/clusters.js';
+import { runMove } from '../src/cluster/transfer/move/run-move.js';
+import { BaseCommand, clusterFlag } from '../src/ui/cli/base-command.js';
+import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
+import { formatMoved, movedToJson } from '../src/ui/cli/move/move-text.js';
+import { confirm } from '../src/ui/terminal/confirm.js';
 
 /** How often a log gets a line of progress. */
 const LINE_MS = 5000;

@@ -1,12 +1,12 @@
 /** `conclave put`. */
 import { string } from '@oclif/core/args';
 import { boolean, string as stringFlag } from '@oclif/core/flags';
-import { withKeys } from '../src/cli/cluster-access.js';
-import { longDurationFlag } from '../src/cli/flags/value-flags.js';
-import { atFlag, KeyCommand } from '../src/cli/keys/key-flags.js';
-import { putKey } from '../src/cli/keys/key-operations.js';
-import { readStandardInput } from '../src/terminal/input/standard-input.js';
-import { toBinary, toJsonField } from '../src/terminal/text/binary-text.js';
+import { readStandardInput } from '../src/base/input/standard-input.js';
+import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
+import { withKeys } from '../src/ui/cli/cluster-access.js';
+import { longDurationFlag } from '../src/ui/cli/flags/value-flags.js';
+import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { putKey } from '../src/ui/cli/keys/key-operations.js';
 
 export default class Put extends KeyCommand {
   static override summary = 'Set the value of a key.';

@@ -1,11 +1,11 @@
 /** `conclave recover`. */
 import { boolean } from '@oclif/core/flags';
-import { controlOf } from '../src/backend/backend.js';
-import type { ClusterStatus } from '../src/backend/status.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { lossText, nextStepText } from '../src/cli/clusters/recovery-text.js';
-import { nodeFlag } from '../src/cli/flags/value-flags.js';
-import { confirm } from '../src/terminal/input/confirm.js';
+import { controlOf } from '../src/cluster/api/backend.js';
+import type { ClusterStatus } from '../src/cluster/api/status.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { lossText, nextStepText } from '../src/ui/cli/clusters/recovery-text.js';
+import { nodeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { confirm } from '../src/ui/terminal/confirm.js';
 
 export default class Recover extends BaseCommand {
   static override summary = 'Continue with one node after a majority was lost.';

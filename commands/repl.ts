@@ -1,8 +1,8 @@
 /** `conclave repl`. */
 import { boolean, string } from '@oclif/core/flags';
-import { commandTableOf } from '../src/cli/command-table.js';
-import { fileFlag } from '../src/cli/flags/value-flags.js';
-import { atFlag, consistencyFlag, KeyCommand } from '../src/cli/keys/key-flags.js';
+import { commandTableOf } from '../src/ui/cli/command-table.js';
+import { fileFlag } from '../src/ui/cli/flags/value-flags.js';
+import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 
 export default class Repl extends KeyCommand {
   static override summary = 'Open an interactive prompt.';
@@ -43,7 +43,7 @@ With -e or -f, or in a pipe, runs the lines without a prompt or colours and stop
 
   async run(): Promise<void> {
     const { flags } = await this.parse(Repl);
-    const { startRepl } = await import('../src/repl/start.js');
+    const { startRepl } = await import('../src/ui/repl/start.js');
     const basis = {
       table: commandTableOf(this.config),
       clusters: this.clusters,

@@ -1,18 +1,18 @@
 /** `conclave restore`. */
 
 import { string } from '@oclif/core/args';
-import type { UpRequest, UpResult } from '../src/backend/clusters.js';
-import { ArchiveFile } from '../src/cli/backup/archive-file.js';
-import { formatRestored, restoreWarnings } from '../src/cli/backup/backup-text.js';
-import { runRestore } from '../src/cli/backup/run-restore.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { creationFlags, creationRequest } from '../src/cli/clusters/creation-flags.js';
-import { formatFailures } from '../src/cli/clusters/failures-text.js';
-import { warnOfReaders } from '../src/cli/clusters/given-password.js';
-import { formatUpResult, runUp } from '../src/cli/clusters/up-command.js';
-import { givenFlags } from '../src/cli/flags/given-flags.js';
-import { requireStandardInput, standardInput } from '../src/terminal/input/standard-input.js';
-import { usageError } from '../src/terminal/user-error.js';
+import { usageError } from '../src/base/errors/user-error.js';
+import { requireStandardInput, standardInput } from '../src/base/input/standard-input.js';
+import type { UpRequest, UpResult } from '../src/cluster/api/clusters.js';
+import { ArchiveFile } from '../src/cluster/transfer/backup/archive-file.js';
+import { runRestore } from '../src/cluster/transfer/backup/run-restore.js';
+import { formatRestored, restoreWarnings } from '../src/ui/cli/backup/backup-text.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { creationFlags, creationRequest } from '../src/ui/cli/clusters/creation-flags.js';
+import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
+import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
+import { formatUpResult, runUp } from '../src/ui/cli/clusters/up-command.js';
+import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
 
 export default class Restore extends BaseCommand {
   static override summary = 'Create a cluster from a backup.';

@@ -1,17 +1,17 @@
 /** `conclave run`. */
 
 import { boolean, custom } from '@oclif/core/flags';
-import { faultWordsOf } from '../src/backend/faults/fault-words.js';
-import { readFault } from '../src/backend/faults/plan-fault.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { maxMemoryFlag, nodesFlag } from '../src/cli/clusters/creation-flags.js';
-import { engineFlag } from '../src/cli/clusters/engine-flag.js';
-import { commandArgument, reading } from '../src/cli/flags/value-flags.js';
-import { chaosFlags, schedulesOf } from '../src/cli/run/chaos-flags.js';
-import { inheritedDescriptors } from '../src/cli/run/proc-files.js';
-import { ChaosRuns } from '../src/cli/run/run-chaos.js';
-import { checkCommand, ProgramError } from '../src/cli/run/run-program.js';
-import { runTrial, type TrialSetup } from '../src/cli/run/trial.js';
+import { faultWordsOf } from '../src/cluster/api/faults/fault-words.js';
+import { readFault } from '../src/cluster/api/faults/plan-fault.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { maxMemoryFlag, nodesFlag } from '../src/ui/cli/clusters/creation-flags.js';
+import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
+import { commandArgument, reading } from '../src/ui/cli/flags/value-flags.js';
+import { chaosFlags, schedulesOf } from '../src/ui/cli/run/chaos-flags.js';
+import { inheritedDescriptors } from '../src/ui/cli/run/proc-files.js';
+import { ChaosRuns } from '../src/ui/cli/run/run-chaos.js';
+import { checkCommand, ProgramError } from '../src/ui/cli/run/run-program.js';
+import { runTrial, type TrialSetup } from '../src/ui/cli/run/trial.js';
 
 /** Checked before the cluster starts, as far as possible without one. */
 const faultFlag = custom<readonly string[]>({

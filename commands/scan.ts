@@ -1,12 +1,12 @@
 /** `conclave scan`. */
 import { string } from '@oclif/core/args';
 import { boolean } from '@oclif/core/flags';
-import type { ReadKey } from '../src/backend/keys.js';
-import { withKeys } from '../src/cli/cluster-access.js';
-import { wholeFlag } from '../src/cli/flags/value-flags.js';
-import { atFlag, consistencyFlag, KeyCommand } from '../src/cli/keys/key-flags.js';
-import { toBinary, toJsonField } from '../src/terminal/text/binary-text.js';
-import { toPrintable } from '../src/terminal/text/printable.js';
+import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
+import { toPrintable } from '../src/base/text/printable.js';
+import type { ReadKey } from '../src/cluster/api/keys.js';
+import { withKeys } from '../src/ui/cli/cluster-access.js';
+import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 
 export default class Scan extends KeyCommand {
   static override summary = 'List keys.';

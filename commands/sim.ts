@@ -1,9 +1,9 @@
 /** `conclave sim`. */
-import { BaseCommand } from '../src/cli/base-command.js';
-import { EXIT_REFUSED } from '../src/cli/error-report.js';
-import { formatVerdict, formatViolation, reportOf, type SimReport } from '../src/cli/sim/campaign-text.js';
-import { parsePlanFlags, planFlags } from '../src/cli/sim/plan-flags.js';
-import { chooseSeeds, seedFlags } from '../src/cli/sim/seeds.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
+import { formatVerdict, formatViolation, reportOf, type SimReport } from '../src/ui/cli/sim/campaign-text.js';
+import { parsePlanFlags, planFlags } from '../src/ui/cli/sim/plan-flags.js';
+import { chooseSeeds, seedFlags } from '../src/ui/cli/sim/seeds.js';
 
 export default class Sim extends BaseCommand {
   static override summary = 'Simulate clusters with faults and check every invariant.';
@@ -30,7 +30,7 @@ Stops at the first violation and exits with code 1.`;
     const plan = parsePlanFlags(flags);
     const { seed, runs } = chooseSeeds(flags.seed, flags.runs);
     const jobs = flags.jobs ?? null;
-    const { runSim } = await import('../src/cli/sim/run-sim.js');
+    const { runSim } = await import('../src/ui/cli/sim/run-sim.js');
     const onStart = (): void => {
       if (flags.seed === undefined) this.remark(`First seed: ${seed}.\n`);
     };

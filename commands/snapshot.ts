@@ -1,9 +1,9 @@
 /** `conclave snapshot`. */
 import { string } from '@oclif/core/args';
-import { formatSnapshots } from '../src/cli/backup/backup-text.js';
-import { takeSnapshots } from '../src/cli/backup/take-snapshots.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { EXIT_REFUSED } from '../src/cli/error-report.js';
+import { takeSnapshots } from '../src/cluster/transfer/backup/take-snapshots.js';
+import { formatSnapshots } from '../src/ui/cli/backup/backup-text.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
 
 export default class Snapshot extends BaseCommand {
   static override summary = 'Write snapshots and shorten the logs of nodes.';

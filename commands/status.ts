@@ -1,11 +1,11 @@
 /** `conclave status`. */
 import { boolean } from '@oclif/core/flags';
-import type { Backend } from '../src/backend/backend.js';
-import type { ClusterStatus } from '../src/backend/status.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { formatStatus } from '../src/cli/clusters/status-text.js';
-import { watchInPipe } from '../src/cli/clusters/watch-status.js';
-import { loadStatusWatch } from '../src/dashboard/load.js';
+import type { Backend } from '../src/cluster/api/backend.js';
+import type { ClusterStatus } from '../src/cluster/api/status.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { formatStatus } from '../src/ui/cli/clusters/status-text.js';
+import { watchInPipe } from '../src/ui/cli/clusters/watch-status.js';
+import { loadStatusWatch } from '../src/ui/dashboard/load.js';
 
 const ANSWER_MS_MAX = 1000;
 
@@ -27,7 +27,7 @@ export default class Status extends BaseCommand {
     const deadlineMs = Math.min(this.timeoutMs(flags), ANSWER_MS_MAX);
     const query = (): Promise<ClusterStatus> => backend.describe(deadlineMs);
     if (flags.watch) {
-      const { isTerminal } = await import('../src/dashboard/plain/print-dashboard.js');
+      const { isTerminal } = await import('../src/ui/dashboard/plain/print-dashboard.js');
       const isLive = this.context.ownsTerminal && isTerminal(process) && !this.jsonEnabled();
       if (isLive) await this.watchLive(backend);
       else await this.follow((signal) => watchInPipe(query, this.jsonEnabled(), this.context, signal));
@@ -41,7 +41,7 @@ export default class Status extends BaseCommand {
   private async watchLive(backend: Backend): Promise<void> {
     const [{ watchLive }, { LiveSource }] = await Promise.all([
       loadStatusWatch(),
-      import('../src/dashboard/live/live-source.js'),
+      import('../src/ui/dashboard/live/live-source.js'),
     ]);
     this.context.setExitCode(await watchLive(new LiveSource(backend)));
   }

@@ -1,7 +1,7 @@
 /** `conclave torture`. */
-import { BaseCommand } from '../src/cli/base-command.js';
-import { readTextFile } from '../src/cli/faults/text-file.js';
-import { planOf, tortureFlags } from '../src/cli/torture/plan-flags.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { readTextFile } from '../src/ui/cli/faults/text-file.js';
+import { planOf, tortureFlags } from '../src/ui/cli/torture/plan-flags.js';
 
 export default class Torture extends BaseCommand {
   static override summary = 'Put load and faults on a cluster, and check its promises.';
@@ -29,8 +29,8 @@ Exits with code 0 if the cluster kept its promises, with 1 if it did not, and wi
       flags.schedule === undefined ? null : await readTextFile(flags.schedule, this.context),
     );
     const [{ runTorture }, { exitCodeOf, formatFinished, verdictOf }] = await Promise.all([
-      import('../src/cli/torture/run-torture.js'),
-      import('../src/cli/torture/finished-runs.js'),
+      import('../src/ui/cli/torture/run-torture.js'),
+      import('../src/ui/cli/torture/finished-runs.js'),
     ]);
     this.remark(`Seed ${plan.seed}.\n`);
     const { runs } = flags;

@@ -1,8 +1,8 @@
 /** `conclave trace`. */
 import { boolean } from '@oclif/core/flags';
-import { commandArgument, fileFlag } from '../src/cli/flags/value-flags.js';
-import { atFlag, KeyCommand } from '../src/cli/keys/key-flags.js';
-import { formatDuration } from '../src/terminal/input/duration.js';
+import { formatDuration } from '../src/base/text/duration.js';
+import { commandArgument, fileFlag } from '../src/ui/cli/flags/value-flags.js';
+import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 
 export default class Trace extends KeyCommand {
   static override summary = 'Run a command and draw the messages it causes.';
@@ -30,9 +30,9 @@ An arrow that ends in "✗" was lost; one that ends in "?" went to a node that r
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Trace);
     const backend = this.backend(flags);
-    const { commandTableOf } = await import('../src/cli/command-table.js');
-    const { printTrace } = await import('../src/cli/trace/print-trace.js');
-    const { redisSyntax } = await import('../src/resp/catalog/catalog.js');
+    const { commandTableOf } = await import('../src/ui/cli/command-table.js');
+    const { printTrace } = await import('../src/ui/cli/trace/print-trace.js');
+    const { redisSyntax } = await import('../src/base/resp/catalog/catalog.js');
     return printTrace({
       words: args.command,
       flags: [

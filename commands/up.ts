@@ -1,14 +1,14 @@
 /** `conclave up`. */
 import { boolean } from '@oclif/core/flags';
-import type { UpRequest } from '../src/backend/clusters.js';
-import type { NodeFailure } from '../src/backend/control.js';
-import type { ClusterStatus } from '../src/backend/status.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { creationFlags, creationRequest } from '../src/cli/clusters/creation-flags.js';
-import { formatFailures } from '../src/cli/clusters/failures-text.js';
-import { warnOfReaders } from '../src/cli/clusters/given-password.js';
-import { formatUpResult, runUp } from '../src/cli/clusters/up-command.js';
-import { givenFlags } from '../src/cli/flags/given-flags.js';
+import type { UpRequest } from '../src/cluster/api/clusters.js';
+import type { NodeFailure } from '../src/cluster/api/control.js';
+import type { ClusterStatus } from '../src/cluster/api/status.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { creationFlags, creationRequest } from '../src/ui/cli/clusters/creation-flags.js';
+import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
+import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
+import { formatUpResult, runUp } from '../src/ui/cli/clusters/up-command.js';
+import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
 
 export default class Up extends BaseCommand {
   static override summary = 'Start a cluster.';

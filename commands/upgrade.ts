@@ -1,7 +1,7 @@
 /** `conclave upgrade`. */
-import { controlOf } from '../src/backend/backend.js';
-import type { UpgradeResult } from '../src/backend/upgrade.js';
-import { BaseCommand } from '../src/cli/base-command.js';
+import { controlOf } from '../src/cluster/api/backend.js';
+import type { UpgradeResult } from '../src/cluster/api/upgrade.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
 
 export default class Upgrade extends BaseCommand {
   static override summary = 'Move a running cluster to the installed version.';

@@ -1,10 +1,10 @@
 /** `conclave wait`. */
 import { custom } from '@oclif/core/flags';
-import { type Condition, parseCondition } from '../src/backend/condition.js';
-import { type ClusterStatus, settledNodesOf } from '../src/backend/status.js';
-import { BaseCommand } from '../src/cli/base-command.js';
-import { reading } from '../src/cli/flags/value-flags.js';
-import { ENGINES } from '../src/report/engines.js';
+import { type Condition, parseCondition } from '../src/cluster/api/condition.js';
+import { type ClusterStatus, settledNodesOf } from '../src/cluster/api/status.js';
+import { ENGINES } from '../src/contracts/report/engines.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { reading } from '../src/ui/cli/flags/value-flags.js';
 
 const conditionFlag = custom<Condition>({ parse: reading(parseCondition) });
 

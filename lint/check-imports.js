@@ -1,12 +1,12 @@
 /**
- * Holds the code to the table in lint/rooms.js: a room imports what the table names, and there are no cycles, neither
- * between files nor between rooms. Types count, since a file that needs another's type cannot be read without it.
+ * Holds the imports to lint/layers.js, and rejects cycles between files or modules. Types count, since a file that needs
+ * another's type cannot be read without it.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseSync } from 'oxc-parser';
-import { ROOMS } from './rooms.js';
+import { BARRIERS, INJECTED_IO, MODULES } from './layers.js';
 
 const projectFolder = fileURLToPath(new URL('..', import.meta.url));
 
@@ -14,14 +14,14 @@ const projectFolder = fileURLToPath(new URL('..', import.meta.url));
 export function importProblems(sources) {
   const imports = new Map([...sources].map(([path, text]) => [path, importsOf(path, text)]));
   const files = new Map();
-  const rooms = new Map();
+  const modules = new Map();
   const problems = [];
   for (const [path, specifiers] of imports) {
     const targets = specifiers
       .filter((name) => name.startsWith('.'))
       .map((name) => resolve(sources, path, name));
     files.set(path, targets);
-    for (const target of targets) addTo(rooms, roomOf(path), roomOf(target));
+    for (const target of targets) addTo(modules, moduleOf(path), moduleOf(target));
     problems.push(
       ...forbidden(
         path,
@@ -31,7 +31,7 @@ export function importProblems(sources) {
     );
   }
   for (const cycle of cycles(files)) problems.push(`These files import each other: ${cycle.join(', ')}`);
-  for (const cycle of cycles(rooms)) problems.push(`These rooms import each other: ${cycle.join(', ')}`);
+  for (const cycle of cycles(modules)) problems.push(`These modules import each other: ${cycle.join(', ')}`);
   return problems;
 }
 
@@ -65,27 +65,34 @@ function resolve(sources, importer, specifier) {
   return candidates.find((candidate) => sources.has(candidate)) ?? candidates[1];
 }
 
-/** `src/raft/core.ts` is in raft, `commands/get.ts` in commands; of a room within another one, the inner counts. */
-function roomOf(path) {
-  const place = path.replace(/^src\//, '');
-  const rooms = Object.keys(ROOMS).filter((room) => place.startsWith(`${room}/`));
-  return rooms.sort((one, other) => other.length - one.length)[0] ?? place.split('/')[0];
+/** The innermost module that contains a file, or its folder if none does. */
+function moduleOf(path) {
+  const folder = posix.dirname(path.replace(/^src\//, ''));
+  return [...MODULES.keys()].findLast((name) => isWithin(folder, name)) ?? folder;
 }
 
-/** What a file imports and its room may not. */
+/** What a file imports and its module may not. */
 function forbidden(path, targets, packages) {
-  const name = roomOf(path);
-  const room = ROOMS[name];
-  if (room === undefined) return [`${path}: the room ${name} is not in lint/rooms.js`];
-  const rooms = [name, 'versions', ...words(room.rooms)];
-  const files = words(room.files).map((file) => `src/${file}`);
+  const name = moduleOf(path);
+  const module = MODULES.get(name);
+  if (module === undefined) return [`${path}: the module ${name} is not in lint/layers.js`];
+  const unlisted = packages.filter((one) => !module.packages.some((allowed) => isWithin(one, allowed)));
   return [
-    ...targets.filter((target) => !rooms.includes(roomOf(target)) && !files.includes(target)),
-    ...packages.filter((one) => !words(room.packages).some((allowed) => isWithin(one, allowed))),
-  ].map((target) => `${path} imports ${target}, which ${name} may not: see lint/rooms.js`);
+    ...targets.map((target) => [target, objection(name, moduleOf(target))]),
+    ...unlisted.map((one) => [one, `lint/layers.js does not list it for ${name}`]),
+  ].flatMap(([target, reason]) => (reason === null ? [] : `${path} imports ${target}, but ${reason}`));
 }
 
-const words = (text = '') => text.split(' ').filter((word) => word !== '');
+/** Why one module may not import another, or null if it may. */
+function objection(importer, imported) {
+  if (importer === imported) return null;
+  const [own, other] = [MODULES.get(importer), MODULES.get(imported)];
+  if (other === undefined) return 'that is in no module';
+  if (other.level > own.level) return 'that is in a higher layer';
+  if (own.isPure && !other.isPure && !INJECTED_IO.includes(imported)) return `${importer} must stay pure`;
+  const covers = (folders, name) => folders.some((folder) => isWithin(name, folder));
+  return BARRIERS.find(({ from, to }) => covers(from, importer) && covers(to, imported))?.reason ?? null;
+}
 
 /** `ink` allows all of that package, `node:*` every module of Node. */
 const isWithin = (specifier, allowed) =>

@@ -7,8 +7,8 @@ const LONGEST = [
   'test/process/redis-suite.long.test.ts',
   'test/process/kill-rounds-paxos.long.test.ts',
   'test/process/kill-rounds.long.test.ts',
-  'test/sim/random-runs.long.test.ts',
-  'test/sim/bugs.long.test.ts',
+  'test/verify/sim/random-runs.long.test.ts',
+  'test/verify/sim/bugs.long.test.ts',
   'test/process/failover.test.ts',
   'test/process/lost-data.long.test.ts',
   'test/commands/pipes.long.test.ts',
@@ -17,8 +17,8 @@ const LONGEST = [
   'test/commands/troubles.long.test.ts',
   'test/commands/up-and-down.long.test.ts',
   'test/commands/repl.test.ts',
-  'test/backend/local/up.long.test.ts',
-  'test/backend/local/partial-start.long.test.ts',
+  'test/cluster/local/up.long.test.ts',
+  'test/cluster/local/partial-start.long.test.ts',
 ];
 
 export class LongestFirst extends BaseSequencer {

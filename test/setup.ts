@@ -1,4 +1,4 @@
 /** Runs before each test file and gives it its own ports, because files run in parallel. */
-import { takePortBlock } from './backend/local/free-ports.js';
+import { takePortBlock } from './cluster/local/free-ports.js';
 
 await takePortBlock();

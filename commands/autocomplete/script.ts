@@ -1,10 +1,10 @@
 /** `conclave autocomplete script`. It replaces the command of oclif's plugin, which does not quote its paths. */
 import { join } from 'node:path';
 import { string } from '@oclif/core/args';
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { powerShellWord } from '../../src/cli/env/shell-text.js';
-import { parseChoice } from '../../src/terminal/input/did-you-mean.js';
-import { shellWord } from '../../src/terminal/text/shell-word.js';
+import { parseChoice } from '../../src/base/errors/did-you-mean.js';
+import { shellWord } from '../../src/base/text/shell-word.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { powerShellWord } from '../../src/ui/cli/env/shell-text.js';
 
 const SHELLS = ['bash', 'zsh', 'powershell'] as const;
 

@@ -1,7 +1,7 @@
 /** `conclave config get`. */
 import { string } from '@oclif/core/args';
-import type { SettingState } from '../../src/backend/settings.js';
-import { BaseCommand } from '../../src/cli/base-command.js';
+import type { SettingState } from '../../src/cluster/api/settings.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
 
 export default class ConfigGet extends BaseCommand {
   static override summary = 'Print a setting.';

@@ -1,7 +1,8 @@
 /** `conclave config list`. */
-import type { SettingState } from '../../src/backend/settings.js';
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { formatTable } from '../../src/terminal/text/table.js';
+
+import { formatTable } from '../../src/base/text/table.js';
+import type { SettingState } from '../../src/cluster/api/settings.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
 
 export default class ConfigList extends BaseCommand {
   static override summary = 'List all settings.';

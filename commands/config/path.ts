@@ -1,5 +1,5 @@
 /** `conclave config path`. */
-import { BaseCommand } from '../../src/cli/base-command.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
 
 export default class ConfigPath extends BaseCommand {
   static override summary = 'Print the path of the settings file.';

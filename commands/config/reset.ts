@@ -1,6 +1,6 @@
 /** `conclave config reset`. */
 import { string } from '@oclif/core/args';
-import { BaseCommand } from '../../src/cli/base-command.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
 
 export default class ConfigReset extends BaseCommand {
   static override summary = 'Restore default settings.';

@@ -1,6 +1,6 @@
 /** `conclave config set`. */
 import { string } from '@oclif/core/args';
-import { BaseCommand } from '../../src/cli/base-command.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
 
 export default class ConfigSet extends BaseCommand {
   static override summary = 'Change a setting.';

@@ -1,13 +1,13 @@
 /** `conclave fault chaos`. */
 import { boolean } from '@oclif/core/flags';
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { drawSeed, kindsFlag, seedFlag } from '../../src/cli/faults/draw-flags.js';
-import { runScheduleFor } from '../../src/cli/faults/run-schedule-command.js';
-import { durationFlag } from '../../src/cli/flags/value-flags.js';
-import { formatDuration } from '../../src/terminal/input/duration.js';
-import { usageError } from '../../src/terminal/user-error.js';
-import { DRAWN_KINDS, drawSchedule } from '../../src/torture/schedule/draw-schedule.js';
-import { formatSchedule } from '../../src/torture/schedule/schedule.js';
+import { usageError } from '../../src/base/errors/user-error.js';
+import { formatDuration } from '../../src/base/text/duration.js';
+import { DRAWN_KINDS, drawSchedule } from '../../src/cluster/schedule/draw-schedule.js';
+import { formatSchedule } from '../../src/cluster/schedule/schedule.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { drawSeed, kindsFlag, seedFlag } from '../../src/ui/cli/faults/draw-flags.js';
+import { runScheduleFor } from '../../src/ui/cli/faults/run-schedule-command.js';
+import { durationFlag } from '../../src/ui/cli/flags/value-flags.js';
 
 export default class FaultChaos extends BaseCommand {
   static override summary = 'Inject random faults for some time.';

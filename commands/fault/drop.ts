@@ -1,5 +1,5 @@
 /** `conclave fault drop`. */
-import { drop } from '../../src/backend/faults/kinds/links.js';
-import { faultCommand } from '../../src/cli/faults/fault-command.js';
+import { drop } from '../../src/cluster/api/faults/kinds/links.js';
+import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(drop);

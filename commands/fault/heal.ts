@@ -1,10 +1,10 @@
 /** `conclave fault heal`. */
 import { string } from '@oclif/core/args';
-import { controlOf } from '../../src/backend/backend.js';
-import type { ClusterFault } from '../../src/backend/faults/fault-control.js';
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { chooseFaults } from '../../src/cli/faults/choose-faults.js';
-import { formatHealed } from '../../src/cli/faults/fault-text.js';
+import { controlOf } from '../../src/cluster/api/backend.js';
+import type { ClusterFault } from '../../src/cluster/api/faults/fault-control.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { chooseFaults } from '../../src/ui/cli/faults/choose-faults.js';
+import { formatHealed } from '../../src/ui/cli/faults/fault-text.js';
 
 export default class FaultHeal extends BaseCommand {
   static override summary = 'End faults.';

@@ -1,8 +1,8 @@
 /** `conclave fault list`. */
-import { controlOf } from '../../src/backend/backend.js';
-import type { ClusterFault } from '../../src/backend/faults/fault-control.js';
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { formatFaults } from '../../src/cli/faults/fault-text.js';
+import { controlOf } from '../../src/cluster/api/backend.js';
+import type { ClusterFault } from '../../src/cluster/api/faults/fault-control.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { formatFaults } from '../../src/ui/cli/faults/fault-text.js';
 
 export default class FaultList extends BaseCommand {
   static override summary = 'List the faults in force.';

@@ -1,5 +1,5 @@
 /** `conclave fault preset`. */
-import { preset } from '../../src/backend/faults/kinds/preset.js';
-import { faultCommand } from '../../src/cli/faults/fault-command.js';
+import { preset } from '../../src/cluster/api/faults/kinds/preset.js';
+import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(preset);

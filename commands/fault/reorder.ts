@@ -1,5 +1,5 @@
 /** `conclave fault reorder`. */
-import { reorder } from '../../src/backend/faults/kinds/links.js';
-import { faultCommand } from '../../src/cli/faults/fault-command.js';
+import { reorder } from '../../src/cluster/api/faults/kinds/links.js';
+import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(reorder);

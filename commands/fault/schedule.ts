@@ -1,9 +1,9 @@
 /** `conclave fault schedule`. */
 import { string } from '@oclif/core/args';
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { runScheduleFor, type ScheduleOutcome } from '../../src/cli/faults/run-schedule-command.js';
-import { readTextFile } from '../../src/cli/faults/text-file.js';
-import { parseSchedule } from '../../src/torture/schedule/schedule.js';
+import { parseSchedule } from '../../src/cluster/schedule/schedule.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { runScheduleFor, type ScheduleOutcome } from '../../src/ui/cli/faults/run-schedule-command.js';
+import { readTextFile } from '../../src/ui/cli/faults/text-file.js';
 
 export default class FaultSchedule extends BaseCommand {
   static override summary = 'Run a schedule of faults from a file.';

@@ -1,5 +1,5 @@
 /** `conclave leader show`. */
-import { BaseCommand } from '../../src/cli/base-command.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
 
 export default class LeaderShow extends BaseCommand {
   static override summary = 'Show the leader and its term.';

@@ -1,7 +1,7 @@
 /** `conclave leader step-down`. */
-import { controlOf } from '../../src/backend/backend.js';
-import type { Leadership } from '../../src/backend/status.js';
-import { BaseCommand } from '../../src/cli/base-command.js';
+import { controlOf } from '../../src/cluster/api/backend.js';
+import type { Leadership } from '../../src/cluster/api/status.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
 
 export default class LeaderStepDown extends BaseCommand {
   static override summary = 'Let the leader hand over to the node that is most up to date.';

@@ -1,8 +1,8 @@
 /** `conclave leader transfer`. */
 import { string } from '@oclif/core/args';
-import { controlOf } from '../../src/backend/backend.js';
-import type { Leadership } from '../../src/backend/status.js';
-import { BaseCommand } from '../../src/cli/base-command.js';
+import { controlOf } from '../../src/cluster/api/backend.js';
+import type { Leadership } from '../../src/cluster/api/status.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
 
 export default class LeaderTransfer extends BaseCommand {
   static override summary = 'Transfer leadership to another node.';

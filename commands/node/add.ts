@@ -1,13 +1,13 @@
 /** `conclave node add`. */
 import { custom as customArgument } from '@oclif/core/args';
 import { boolean } from '@oclif/core/flags';
-import { NODES_MAX } from '../../src/backend/clusters.js';
-import { MemberCommand } from '../../src/cli/clusters/member-command.js';
-import type { NodeActionOutput } from '../../src/cli/clusters/node-action-command.js';
-import { newNameFlag } from '../../src/cli/clusters/node-name-flag.js';
-import { parseWhole } from '../../src/terminal/input/duration.js';
-import { readFrom } from '../../src/terminal/input/wrong-value.js';
-import { usageError } from '../../src/terminal/user-error.js';
+import { usageError } from '../../src/base/errors/user-error.js';
+import { readFrom } from '../../src/base/errors/wrong-value.js';
+import { parseWhole } from '../../src/base/text/duration.js';
+import { NODES_MAX } from '../../src/cluster/api/clusters.js';
+import { MemberCommand } from '../../src/ui/cli/clusters/member-command.js';
+import type { NodeActionOutput } from '../../src/ui/cli/clusters/node-action-command.js';
+import { newNameFlag } from '../../src/ui/cli/clusters/node-name-flag.js';
 
 const countArgument = customArgument<number>({
   parse: async (text) => readFrom('COUNT', text, (given) => parseWhole(given, 1, NODES_MAX - 1)),

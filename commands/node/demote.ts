@@ -1,5 +1,5 @@
 /** `conclave node demote`. */
-import { MemberActionCommand } from '../../src/cli/clusters/member-action-command.js';
+import { MemberActionCommand } from '../../src/ui/cli/clusters/member-action-command.js';
 
 export default class NodeDemote extends MemberActionCommand {
   static override summary = 'Turn voters into learners.';

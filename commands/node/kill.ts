@@ -1,5 +1,5 @@
 /** `conclave node kill`. */
-import { NodeActionCommand } from '../../src/cli/clusters/node-action-command.js';
+import { NodeActionCommand } from '../../src/ui/cli/clusters/node-action-command.js';
 
 export default class NodeKill extends NodeActionCommand {
   static override summary = 'Kill nodes, as a crash or power failure would.';

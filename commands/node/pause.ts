@@ -1,5 +1,5 @@
 /** `conclave node pause`. */
-import { NodeActionCommand } from '../../src/cli/clusters/node-action-command.js';
+import { NodeActionCommand } from '../../src/ui/cli/clusters/node-action-command.js';
 
 export default class NodePause extends NodeActionCommand {
   static override summary = 'Pause nodes, as an overloaded machine would.';

@@ -1,5 +1,5 @@
 /** `conclave node promote`. */
-import { MemberActionCommand } from '../../src/cli/clusters/member-action-command.js';
+import { MemberActionCommand } from '../../src/ui/cli/clusters/member-action-command.js';
 
 export default class NodePromote extends MemberActionCommand {
   static override summary = 'Give learners a vote.';

@@ -1,9 +1,9 @@
 /** `conclave node rebuild`. */
 import { string } from '@oclif/core/args';
 import { boolean } from '@oclif/core/flags';
-import { controlOf } from '../../src/backend/backend.js';
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { confirm } from '../../src/terminal/input/confirm.js';
+import { controlOf } from '../../src/cluster/api/backend.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { confirm } from '../../src/ui/terminal/confirm.js';
 
 export default class NodeRebuild extends BaseCommand {
   static override summary = 'Rebuild a node whose data is lost or damaged.';

@@ -1,5 +1,5 @@
 /** `conclave node remove`. */
-import { MemberActionCommand } from '../../src/cli/clusters/member-action-command.js';
+import { MemberActionCommand } from '../../src/ui/cli/clusters/member-action-command.js';
 
 export default class NodeRemove extends MemberActionCommand {
   static override summary = 'Remove nodes from a running cluster for good.';

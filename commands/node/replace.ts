@@ -1,8 +1,8 @@
 /** `conclave node replace`. */
 import { string } from '@oclif/core/args';
-import { MemberCommand } from '../../src/cli/clusters/member-command.js';
-import type { NodeActionOutput } from '../../src/cli/clusters/node-action-command.js';
-import { newNameFlag } from '../../src/cli/clusters/node-name-flag.js';
+import { MemberCommand } from '../../src/ui/cli/clusters/member-command.js';
+import type { NodeActionOutput } from '../../src/ui/cli/clusters/node-action-command.js';
+import { newNameFlag } from '../../src/ui/cli/clusters/node-name-flag.js';
 
 export default class NodeReplace extends MemberCommand {
   static override summary = 'Replace a node, for example after its disk was lost.';

@@ -1,5 +1,5 @@
 /** `conclave node restart`. */
-import { NodeActionCommand } from '../../src/cli/clusters/node-action-command.js';
+import { NodeActionCommand } from '../../src/ui/cli/clusters/node-action-command.js';
 
 export default class NodeRestart extends NodeActionCommand {
   static override summary = 'Restart nodes gracefully.';

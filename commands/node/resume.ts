@@ -1,5 +1,5 @@
 /** `conclave node resume`. */
-import { NodeActionCommand } from '../../src/cli/clusters/node-action-command.js';
+import { NodeActionCommand } from '../../src/ui/cli/clusters/node-action-command.js';
 
 export default class NodeResume extends NodeActionCommand {
   static override summary = 'Resume paused nodes.';

@@ -1,10 +1,10 @@
 /** `conclave node start`. */
 
 import { boolean } from '@oclif/core/flags';
-import { controlOf } from '../../src/backend/backend.js';
-import type { GlobalFlags } from '../../src/cli/base-command.js';
-import { NodeActionCommand, type NodeActionOutput } from '../../src/cli/clusters/node-action-command.js';
-import { confirm } from '../../src/terminal/input/confirm.js';
+import { controlOf } from '../../src/cluster/api/backend.js';
+import type { GlobalFlags } from '../../src/ui/cli/base-command.js';
+import { NodeActionCommand, type NodeActionOutput } from '../../src/ui/cli/clusters/node-action-command.js';
+import { confirm } from '../../src/ui/terminal/confirm.js';
 
 export default class NodeStart extends NodeActionCommand {
   static override summary = 'Start nodes that are down.';

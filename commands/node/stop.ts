@@ -1,5 +1,5 @@
 /** `conclave node stop`. */
-import { NodeActionCommand } from '../../src/cli/clusters/node-action-command.js';
+import { NodeActionCommand } from '../../src/ui/cli/clusters/node-action-command.js';
 
 export default class NodeStop extends NodeActionCommand {
   static override summary = 'Stop nodes gracefully.';

@@ -1,11 +1,11 @@
 /** `conclave ring compare`. */
 import { custom } from '@oclif/core/flags';
-import { reading } from '../../src/cli/flags/value-flags.js';
-import { type Comparison, compareMethods } from '../../src/cli/ring/compare.js';
-import { formatComparison } from '../../src/cli/ring/compare-text.js';
-import { type NamedNode, parseNodesOrCount } from '../../src/cli/ring/node-names.js';
-import { RingCommand, ringOptionFlags } from '../../src/cli/ring/ring-command.js';
-import { parseKeyCount } from '../../src/cli/ring/sample-keys.js';
+import { reading } from '../../src/ui/cli/flags/value-flags.js';
+import { type Comparison, compareMethods } from '../../src/ui/cli/ring/compare.js';
+import { formatComparison } from '../../src/ui/cli/ring/compare-text.js';
+import { type NamedNode, parseNodesOrCount } from '../../src/ui/cli/ring/node-names.js';
+import { RingCommand, ringOptionFlags } from '../../src/ui/cli/ring/ring-command.js';
+import { parseKeyCount } from '../../src/ui/cli/ring/sample-keys.js';
 
 export default class RingCompare extends RingCommand {
   static override summary = 'Compare methods of consistent hashing.';

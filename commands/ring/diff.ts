@@ -1,11 +1,16 @@
 /** `conclave ring diff`. */
 import { custom } from '@oclif/core/flags';
-import { fileFlag, reading } from '../../src/cli/flags/value-flags.js';
-import { type NamedNode, parseNames, parseNodes } from '../../src/cli/ring/node-names.js';
-import { changeBetween, changedRing, formatChange, type RingChange } from '../../src/cli/ring/ring-change.js';
-import { RingCommand, ringFlags } from '../../src/cli/ring/ring-command.js';
-import { readRing } from '../../src/cli/ring/ring-file.js';
-import { usageError } from '../../src/terminal/user-error.js';
+import { usageError } from '../../src/base/errors/user-error.js';
+import { fileFlag, reading } from '../../src/ui/cli/flags/value-flags.js';
+import { type NamedNode, parseNames, parseNodes } from '../../src/ui/cli/ring/node-names.js';
+import {
+  changeBetween,
+  changedRing,
+  formatChange,
+  type RingChange,
+} from '../../src/ui/cli/ring/ring-change.js';
+import { RingCommand, ringFlags } from '../../src/ui/cli/ring/ring-command.js';
+import { readRing } from '../../src/ui/cli/ring/ring-file.js';
 
 export default class RingDiff extends RingCommand {
   static override summary = 'Show which keys move when the ring changes.';

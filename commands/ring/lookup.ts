@@ -1,12 +1,12 @@
 /** `conclave ring lookup`. */
 import { string } from '@oclif/core/args';
 import { boolean } from '@oclif/core/flags';
-import { wholeFlag } from '../../src/cli/flags/value-flags.js';
-import { formatPlaced, place, placedToJson } from '../../src/cli/ring/lookup-text.js';
-import { RingCommand, ringFlags } from '../../src/cli/ring/ring-command.js';
-import { requireStandardInput } from '../../src/terminal/input/standard-input.js';
-import { toBinary } from '../../src/terminal/text/binary-text.js';
-import { usageError } from '../../src/terminal/user-error.js';
+import { usageError } from '../../src/base/errors/user-error.js';
+import { requireStandardInput } from '../../src/base/input/standard-input.js';
+import { toBinary } from '../../src/base/text/binary-text.js';
+import { wholeFlag } from '../../src/ui/cli/flags/value-flags.js';
+import { formatPlaced, place, placedToJson } from '../../src/ui/cli/ring/lookup-text.js';
+import { RingCommand, ringFlags } from '../../src/ui/cli/ring/ring-command.js';
 
 const STANDARD_INPUT = '-';
 
@@ -61,7 +61,7 @@ With -, reads keys from standard input, one per line, and prints one line for ea
       );
     }
     requireStandardInput(this.context);
-    const { lookupStandardInput } = await import('../../src/cli/ring/lookup-standard-input.js');
+    const { lookupStandardInput } = await import('../../src/ui/cli/ring/lookup-standard-input.js');
     const format = this.jsonEnabled() ? 'ndjson' : 'tsv';
     await this.follow((signal) =>
       lookupStandardInput(ring, flags, format, (text) => this.context.writeMessage(text), signal),

@@ -1,7 +1,7 @@
 /** `conclave ring show`. */
-import { RingCommand, ringFlags } from '../../src/cli/ring/ring-command.js';
-import { formatRing, type ShownRing, showRing } from '../../src/cli/ring/show-text.js';
-import { glyphsFor } from '../../src/terminal/text/glyphs.js';
+import { RingCommand, ringFlags } from '../../src/ui/cli/ring/ring-command.js';
+import { formatRing, type ShownRing, showRing } from '../../src/ui/cli/ring/show-text.js';
+import { glyphsFor } from '../../src/ui/terminal/glyphs.js';
 
 export default class RingShow extends RingCommand {
   static override summary = 'Draw the ring and the share of each node.';

@@ -1,9 +1,9 @@
 /** `conclave ring simulate`. */
 import { custom } from '@oclif/core/flags';
-import { reading } from '../../src/cli/flags/value-flags.js';
-import { RingCommand, ringFlags } from '../../src/cli/ring/ring-command.js';
-import { parseKeyCount } from '../../src/cli/ring/sample-keys.js';
-import { formatSimulation, parseExcess, type Simulation, simulate } from '../../src/cli/ring/simulate.js';
+import { reading } from '../../src/ui/cli/flags/value-flags.js';
+import { RingCommand, ringFlags } from '../../src/ui/cli/ring/ring-command.js';
+import { parseKeyCount } from '../../src/ui/cli/ring/sample-keys.js';
+import { formatSimulation, parseExcess, type Simulation, simulate } from '../../src/ui/cli/ring/simulate.js';
 
 export default class RingSimulate extends RingCommand {
   static override summary = 'Place keys with bounded loads.';

@@ -1,6 +1,6 @@
 /** `conclave sim bugs`. */
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { formatBugs, type ListedBug, listBugs } from '../../src/cli/sim/bugs-text.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { formatBugs, type ListedBug, listBugs } from '../../src/ui/cli/sim/bugs-text.js';
 
 export default class SimBugs extends BaseCommand {
   static override summary = 'List the bugs that can be planted in the protocols.';

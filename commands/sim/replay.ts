@@ -1,12 +1,12 @@
 /** `conclave sim replay`. */
 import { constants } from 'node:os';
 import { boolean } from '@oclif/core/flags';
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { EXIT_REFUSED } from '../../src/cli/error-report.js';
-import { fileFlag } from '../../src/cli/flags/value-flags.js';
-import { planFlags, seedArgument } from '../../src/cli/sim/plan-flags.js';
-import { momentFlag, speedFlag } from '../../src/cli/sim/replay-flags.js';
-import type { ReplayView } from '../../src/cli/sim/run-replay.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { EXIT_REFUSED } from '../../src/ui/cli/error-report.js';
+import { fileFlag } from '../../src/ui/cli/flags/value-flags.js';
+import { planFlags, seedArgument } from '../../src/ui/cli/sim/plan-flags.js';
+import { momentFlag, speedFlag } from '../../src/ui/cli/sim/replay-flags.js';
+import type { ReplayView } from '../../src/ui/cli/sim/run-replay.js';
 
 export default class SimReplay extends BaseCommand {
   static override summary = 'Replay a simulated run step by step.';
@@ -62,9 +62,9 @@ Exits with code 1 if the run violates an invariant.`;
 
   async run(): Promise<void> {
     const { args, flags } = await this.parse(SimReplay);
-    const { runReplay, watchReplay } = await import('../../src/cli/sim/run-replay.js');
+    const { runReplay, watchReplay } = await import('../../src/ui/cli/sim/run-replay.js');
     const isText = this.jsonEnabled() || flags.text || flags.all || !this.context.ownsTerminal;
-    const { isTerminal } = await import('../../src/dashboard/plain/print-dashboard.js');
+    const { isTerminal } = await import('../../src/ui/dashboard/plain/print-dashboard.js');
     if (!isText && isTerminal(process)) {
       await this.openDashboard(watchReplay(args.seed, flags), flags.follow);
       return;
@@ -75,8 +75,8 @@ Exits with code 1 if the run violates an invariant.`;
 
   private async openDashboard(view: ReplayView, isPlayedAtOnce: boolean): Promise<void> {
     const [{ openReplay }, { formatOutcome }] = await Promise.all([
-      import('../../src/dashboard/replay/open-replay.js'),
-      import('../../src/cli/sim/replay-text.js'),
+      import('../../src/ui/dashboard/replay/open-replay.js'),
+      import('../../src/ui/cli/sim/replay-text.js'),
     ]);
     const endedBy = await this.context.interruptible((signal) =>
       openReplay({ ...view, isPlayedAtOnce, signal }),

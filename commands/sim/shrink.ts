@@ -1,7 +1,7 @@
 /** `conclave sim shrink`. */
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { fileFlag } from '../../src/cli/flags/value-flags.js';
-import { parsePlanFlags, planFlags, seedArgument } from '../../src/cli/sim/plan-flags.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { fileFlag } from '../../src/ui/cli/flags/value-flags.js';
+import { parsePlanFlags, planFlags, seedArgument } from '../../src/ui/cli/sim/plan-flags.js';
 
 export default class SimShrink extends BaseCommand {
   static override summary = 'Find the smallest plan that still breaks the same invariant.';
@@ -37,7 +37,7 @@ Exits with code 1 if the seed does not violate an invariant.`;
       progress: this.progress(),
       interruptible: this.context.interruptible,
     };
-    const { formatShrunk, runShrink, shrunkToJson } = await import('../../src/cli/sim/run-shrink.js');
+    const { formatShrunk, runShrink, shrunkToJson } = await import('../../src/ui/cli/sim/run-shrink.js');
     const result = await runShrink(request);
     this.print(formatShrunk(result, request, this.paint));
     return shrunkToJson(result, request);

@@ -1,7 +1,7 @@
 /** `conclave torture open`. */
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { openInBrowser } from '../../src/cli/torture/open-in-browser.js';
-import { findTimeline, runArgument } from '../../src/cli/torture/saved-runs.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { openInBrowser } from '../../src/ui/cli/torture/open-in-browser.js';
+import { findTimeline, runArgument } from '../../src/ui/cli/torture/saved-runs.js';
 
 export default class TortureOpen extends BaseCommand {
   static override summary = 'Show the picture of a torture run in the browser.';

@@ -1,6 +1,6 @@
 /** `conclave torture recheck`. */
-import { BaseCommand } from '../../src/cli/base-command.js';
-import { findRun, runArgument } from '../../src/cli/torture/saved-runs.js';
+import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { findRun, runArgument } from '../../src/ui/cli/torture/saved-runs.js';
 
 export default class TortureRecheck extends BaseCommand {
   static override summary = 'Check the recorded history of a torture run again.';
@@ -17,8 +17,8 @@ Exits like <%= config.bin %> torture: with code 0 if the cluster kept its promis
   async run(): Promise<unknown> {
     const { args } = await this.parse(TortureRecheck);
     const [{ recheckRun, reportOf }, { exitCodeOf, formatFinished }] = await Promise.all([
-      import('../../src/cli/torture/judge-run.js'),
-      import('../../src/cli/torture/finished-runs.js'),
+      import('../../src/ui/cli/torture/judge-run.js'),
+      import('../../src/ui/cli/torture/finished-runs.js'),
     ]);
     const progress = this.progress();
     const finished = await recheckRun(findRun(args.run, this.clusters), progress).finally(() =>

@@ -1,6 +1,6 @@
 /** Measures `checkHistory`. Goal: 10,000 operations by 10 clients on 10 keys in less than 5 s. */
-import { checkHistory } from '../../src/check/check-history.js';
-import { type Recording, recordHistory } from '../check/recorded-history.js';
+import { checkHistory } from '../../src/verify/check/check-history.js';
+import { type Recording, recordHistory } from '../verify/check/recorded-history.js';
 import { summary, timed } from './harness.js';
 
 const ROUNDS = 7;

@@ -6,10 +6,10 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type IPty, spawn } from '@lydell/node-pty';
-import { connectToNode } from '../../src/client/connect-to-node.js';
-import type { NodeConnection } from '../../src/client/node-connection.js';
-import { parseEvent } from '../../src/client/parse-event.js';
-import type { ClusterEvent } from '../../src/trace/events.js';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
+import { parseEvent } from '../../src/cluster/client/parse-event.js';
+import type { ClusterEvent } from '../../src/contracts/trace/events.js';
 import { BenchmarkCluster, RUN, summary } from './harness.js';
 
 const COLUMNS = 120;

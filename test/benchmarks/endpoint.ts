@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import type { ClusterStatus } from '../../src/backend/status.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { BenchmarkCluster, median, program, requireProgram, summary } from './harness.js';
 
 const [engine = 'raft', rounds = '5'] = process.argv.slice(3);

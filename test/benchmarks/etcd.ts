@@ -3,14 +3,14 @@
  * latency of both, and how many times as fast the gateway is.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { measureSystems } from '../../src/bench/measurement/measure-systems.js';
-import type { System } from '../../src/bench/measurement/system.js';
-import { freePorts } from '../../src/bench/rivals/rival.js';
-import type { Workload } from '../../src/bench/workload.js';
-import { connectToNode } from '../../src/client/connect-to-node.js';
-import { nodeReport } from '../../src/client/node-report.js';
-import type { EtcdReport } from '../../src/report/etcd-report.js';
-import { EtcdCluster, type EtcdNode } from '../etcd/etcd-cluster.js';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import { nodeReport } from '../../src/cluster/client/node-report.js';
+import type { EtcdReport } from '../../src/contracts/report/etcd-report.js';
+import { measureSystems } from '../../src/verify/bench/measurement/measure-systems.js';
+import type { System } from '../../src/verify/bench/measurement/system.js';
+import { freePorts } from '../../src/verify/bench/rivals/rival.js';
+import type { Workload } from '../../src/verify/bench/workload.js';
+import { EtcdCluster, type EtcdNode } from '../server/etcd/etcd-cluster.js';
 import { median, requireProgram } from './harness.js';
 
 const ROUNDS = 3;

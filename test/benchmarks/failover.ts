@@ -1,5 +1,5 @@
 /** Measures how long three nodes accept no writes after the leader is killed. Goal: a median of 600 ms. */
-import { SimpleString } from '../../src/resp/reply.js';
+import { SimpleString } from '../../src/base/resp/reply.js';
 import { BenchmarkCluster, summary } from './harness.js';
 
 const ROUNDS = 20;

@@ -3,7 +3,7 @@
  * milliseconds, and within 10 % of the speed.
  */
 import { Redis } from 'ioredis';
-import type { MemberAddress } from '../../src/node/configuration.js';
+import type { MemberAddress } from '../../src/contracts/configuration/configuration.js';
 import { BenchmarkCluster, median } from './harness.js';
 
 const DELAY_MS = 100;

@@ -4,9 +4,9 @@
  * `npm run benchmark -- fill 2000000` sets the number of keys.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { KEYS_MAX } from '../../src/bench/protocols/request-template.js';
-import { ClusterCounters } from '../../src/client/cluster-counters.js';
-import type { MemberAddress } from '../../src/node/configuration.js';
+import { ClusterCounters } from '../../src/cluster/client/cluster-counters.js';
+import type { MemberAddress } from '../../src/contracts/configuration/configuration.js';
+import { KEYS_MAX } from '../../src/verify/bench/protocols/request-template.js';
 import { BenchmarkCluster, timed } from './harness.js';
 import { fillKeys } from './load/fill-keys.js';
 

@@ -2,7 +2,7 @@
  * Adds a node to a cluster with a gigabyte of data. Measures how long that takes, the memory of the nodes, and the latency of
  * clients before and meanwhile. `npm run benchmark -- join 100000` sets the number of values, of 1 KiB each.
  */
-import { ClusterCounters } from '../../src/client/cluster-counters.js';
+import { ClusterCounters } from '../../src/cluster/client/cluster-counters.js';
 import { BenchmarkCluster, timed } from './harness.js';
 import { fillKeys } from './load/fill-keys.js';
 import { ServiceGap } from './load/service-gap.js';

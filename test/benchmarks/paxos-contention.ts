@@ -2,7 +2,7 @@
  * Measures contention between proposers. A client at each of three Paxos nodes increments a key as fast as it
  * can: first its own key, then a shared one.
  */
-import type { PaxosReport } from '../../src/report/paxos-report.js';
+import type { PaxosReport } from '../../src/contracts/report/paxos-report.js';
 import { BenchmarkCluster } from './harness.js';
 
 const DURATION_MS = 10_000;

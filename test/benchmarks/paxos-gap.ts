@@ -4,7 +4,7 @@
  * kill, to show how much the machine itself contributes.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SimpleString } from '../../src/resp/reply.js';
+import { SimpleString } from '../../src/base/resp/reply.js';
 import { BenchmarkCluster, median, summary } from './harness.js';
 
 const ROUNDS = 20;

@@ -10,9 +10,9 @@ import ConsistentHash from 'consistent-hash';
 import HashRing from 'hashring';
 import { measure as measureCalls } from 'mitata';
 import NodeHashRing from 'node-hashring';
-import { bytes, count, milliseconds, percent } from '../../src/cli/ring/figures.js';
-import { HASH_NAMES, Ring } from '../../src/ring/index.js';
-import { formatTable } from '../../src/terminal/text/table.js';
+import { formatTable } from '../../src/base/text/table.js';
+import { HASH_NAMES, Ring } from '../../src/protocols/ring/index.js';
+import { bytes, count, milliseconds, percent } from '../../src/ui/cli/ring/figures.js';
 
 const VIRTUAL_NODES = 150;
 /**

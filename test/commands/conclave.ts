@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findNodeProcesses } from '../../src/backend/local/processes/process-table.js';
-import { Home } from '../../src/backend/local/registry/home.js';
-import { runInProcess } from '../cli/commands-in-process.js';
+import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
+import { Home } from '../../src/cluster/local/registry/home.js';
+import { runInProcess } from '../ui/cli/commands-in-process.js';
 
 const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
 

@@ -3,11 +3,11 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect } from 'vitest';
-import { findNodeProcesses } from '../../src/backend/local/processes/process-table.js';
-import { Home } from '../../src/backend/local/registry/home.js';
+import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
+import { Home } from '../../src/cluster/local/registry/home.js';
 import { eventually } from '../eventually.js';
-import { ctrl, PseudoTerminal, type TerminalOptions } from '../terminal/pseudo-terminal.js';
-import { terminalTest } from '../terminal/terminal-test.js';
+import { ctrl, PseudoTerminal, type TerminalOptions } from '../ui/terminal/pseudo-terminal.js';
+import { terminalTest } from '../ui/terminal/terminal-test.js';
 
 let home: Home;
 

@@ -1,6 +1,6 @@
 /** The fault commands on a real cluster. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { ClusterStatus } from '../../src/backend/status.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;

@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { requireClusterRecord } from '../../src/backend/local/registry/cluster-record.js';
-import { connectToNode } from '../../src/client/connect-to-node.js';
-import { ErrorReply } from '../../src/resp/reply.js';
+import { ErrorReply } from '../../src/base/resp/reply.js';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;

@@ -1,6 +1,6 @@
 /** The commands on a Paxos cluster, which has no leader. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { ClusterStatus } from '../../src/backend/status.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { readNodeProcess } from '../../src/backend/local/processes/node-files.js';
+import { readNodeProcess } from '../../src/cluster/local/processes/node-files.js';
 import { Conclave, type Outcome } from './conclave.js';
 
 const OTHER_USER = 65_534;

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { PseudoTerminal } from '../terminal/pseudo-terminal.js';
-import { terminalTest } from '../terminal/terminal-test.js';
+import { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
+import { terminalTest } from '../ui/terminal/terminal-test.js';
 import { Conclave } from './conclave.js';
 
 const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));

@@ -1,9 +1,9 @@
 /** `conclave repl` in a real pseudo-terminal, on a real cluster. */
 import { readFileSync, statSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
-import type { ClusterStatus } from '../../src/backend/status.js';
-import { ctrl, PseudoTerminal, type TerminalOptions } from '../terminal/pseudo-terminal.js';
-import { terminalTest } from '../terminal/terminal-test.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
+import { ctrl, PseudoTerminal, type TerminalOptions } from '../ui/terminal/pseudo-terminal.js';
+import { terminalTest } from '../ui/terminal/terminal-test.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;

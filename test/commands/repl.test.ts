@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { ClusterStatus } from '../../src/backend/status.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { Conclave, type Outcome } from './conclave.js';
 
 let conclave: Conclave;

@@ -1,7 +1,7 @@
 /** `sim replay` on a real terminal: playing, stepping, and restoring the terminal. */
 import { describe, expect } from 'vitest';
-import { PseudoTerminal, type TerminalOptions } from '../terminal/pseudo-terminal.js';
-import { terminalTest } from '../terminal/terminal-test.js';
+import { PseudoTerminal, type TerminalOptions } from '../ui/terminal/pseudo-terminal.js';
+import { terminalTest } from '../ui/terminal/terminal-test.js';
 
 async function withReplay(
   work: (terminal: PseudoTerminal) => Promise<void>,

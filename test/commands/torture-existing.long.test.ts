@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { ClusterStatus } from '../../src/backend/status.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { eventually } from '../eventually.js';
 import { Conclave } from './conclave.js';
 

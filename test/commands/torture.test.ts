@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { RunReport } from '../../src/cli/torture/judge-run.js';
-import { HISTORY_FILE, TIMELINE_FILE } from '../../src/torture/folder/run-folder.js';
+import type { RunReport } from '../../src/ui/cli/torture/judge-run.js';
+import { HISTORY_FILE, TIMELINE_FILE } from '../../src/verify/torture/folder/run-folder.js';
 import { eventually } from '../eventually.js';
 import { Conclave } from './conclave.js';
 

@@ -1,7 +1,7 @@
 /** For each problem that stops a cluster, the error names it, and the suggested command fixes it. */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { ENGINE_NAMES, ENGINES } from '../../src/report/engines.js';
-import { hasEtcd } from '../etcd/etcd-cluster.js';
+import { ENGINE_NAMES, ENGINES } from '../../src/contracts/report/engines.js';
+import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { Conclave } from './conclave.js';
 
 describe.for(ENGINE_NAMES)('%s', (engine) => {

@@ -1,6 +1,6 @@
 /** The commands report correctly why a cluster cannot serve, and their hints help. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { ClusterStatus } from '../../src/backend/status.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;

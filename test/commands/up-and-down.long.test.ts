@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { ClusterStatus } from '../../src/backend/status.js';
-import { freeBasePort } from '../backend/local/free-ports.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
+import { freeBasePort } from '../cluster/local/free-ports.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;

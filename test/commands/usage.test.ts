@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Config } from '@oclif/core/config';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import ConclaveHelp from '../../src/cli/help.js';
+import ConclaveHelp from '../../src/ui/cli/help.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;

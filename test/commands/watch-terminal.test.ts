@@ -1,7 +1,7 @@
 /** `status --watch` on a real terminal. */
 import { afterAll, beforeAll, expect } from 'vitest';
-import { ctrl, PseudoTerminal } from '../terminal/pseudo-terminal.js';
-import { terminalTest } from '../terminal/terminal-test.js';
+import { ctrl, PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
+import { terminalTest } from '../ui/terminal/terminal-test.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;

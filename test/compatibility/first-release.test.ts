@@ -2,15 +2,15 @@
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { requireClusterRecord } from '../../src/backend/local/registry/cluster-record.js';
-import { checkDataFolders, claimDataFolders } from '../../src/backend/local/registry/data-folders.js';
-import { recordFromNodes } from '../../src/backend/local/registry/restore-record.js';
-import { DamagedLogError } from '../../src/wal/errors.js';
-import { BATCHES_START, DURABLE_MARK_POSITION } from '../../src/wal/log/durable-mark.js';
-import { decodeSegmentHeader, encodeSegmentHeader } from '../../src/wal/log/segment-header.js';
+import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { checkDataFolders, claimDataFolders } from '../../src/cluster/local/registry/data-folders.js';
+import { recordFromNodes } from '../../src/cluster/local/registry/restore-record.js';
+import { DamagedLogError } from '../../src/server/wal/errors.js';
+import { BATCHES_START, DURABLE_MARK_POSITION } from '../../src/server/wal/log/durable-mark.js';
+import { decodeSegmentHeader, encodeSegmentHeader } from '../../src/server/wal/log/segment-header.js';
 import type { Conclave } from '../commands/conclave.js';
-import { FOLDER, openOn } from '../wal/log-model.js';
-import { SimulatedDisk, seeded } from '../wal/simulated-disk.js';
+import { FOLDER, openOn } from '../server/wal/log-model.js';
+import { SimulatedDisk, seeded } from '../server/wal/simulated-disk.js';
 import { filesLike, storedHome } from './stored-home.js';
 
 const SEGMENT_BYTES = 32 * 1024;

@@ -1,21 +1,24 @@
 /** One sample of each byte layout, encoded by this build. Neighbouring fields differ, so that a swap changes the bytes. */
 import { crc32 } from 'node:zlib';
-import { ArchiveWriter } from '../../src/archive/archive-writer.js';
-import { beginRecord } from '../../src/archive/record.js';
-import { OutputBuffer } from '../../src/bytes/output-buffer.js';
-import { EntryKind, LogEntry } from '../../src/consensus/types.js';
-import { encodedFrame } from '../../src/node/peers/frame-codec.js';
-import type { PaxosMessage } from '../../src/paxos/messages.js';
-import type { RaftMessage } from '../../src/raft/messages.js';
-import { encodeRecords } from '../../src/replica/paxos/register-codec.js';
-import type { SurveyMessage } from '../../src/replica/paxos/survey-messages.js';
-import type { ReplicaMessage } from '../../src/replica/replica-message.js';
-import { SingleKeyMachine } from '../../src/store/single-key.js';
-import { encodeBatch } from '../../src/wal/log/batch.js';
-import { DurableMarkEncoder } from '../../src/wal/log/durable-mark.js';
-import { encodeSegmentHeader } from '../../src/wal/log/segment-header.js';
-import { encodeSnapshotHeader, encodeSnapshotTrailer } from '../../src/wal/snapshots/snapshot-format.js';
-import { Machine, START_MS, snapshotOf } from '../store/machine.js';
+import { OutputBuffer } from '../../src/base/bytes/output-buffer.js';
+import { ArchiveWriter } from '../../src/contracts/archive/archive-writer.js';
+import { beginRecord } from '../../src/contracts/archive/record.js';
+import { EntryKind, LogEntry } from '../../src/protocols/consensus/types.js';
+import type { PaxosMessage } from '../../src/protocols/paxos/messages.js';
+import type { RaftMessage } from '../../src/protocols/raft/messages.js';
+import { encodedFrame } from '../../src/server/node/peers/frames/frame-codec.js';
+import { encodeRecords } from '../../src/server/replica/paxos/register-codec.js';
+import type { SurveyMessage } from '../../src/server/replica/paxos/survey-messages.js';
+import type { ReplicaMessage } from '../../src/server/replica/replica-message.js';
+import { SingleKeyMachine } from '../../src/server/store/single-key.js';
+import { encodeBatch } from '../../src/server/wal/log/batch.js';
+import { DurableMarkEncoder } from '../../src/server/wal/log/durable-mark.js';
+import { encodeSegmentHeader } from '../../src/server/wal/log/segment-header.js';
+import {
+  encodeSnapshotHeader,
+  encodeSnapshotTrailer,
+} from '../../src/server/wal/snapshots/snapshot-format.js';
+import { Machine, START_MS, snapshotOf } from '../server/store/machine.js';
 
 const salt = Buffer.from('saltSALT');
 const hardState = { currentTerm: 7, votedFor: 'n2' };

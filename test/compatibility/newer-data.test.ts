@@ -3,15 +3,20 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { type EntryKind, LogEntry } from '../../src/consensus/types.js';
-import { type BinaryFormat, FORMATS, type FormatName, magicOf } from '../../src/versions/formats.js';
-import { NewerFormatError } from '../../src/versions/newer-format.js';
-import { examineData } from '../../src/wal/examine-data.js';
-import { encodeBatch } from '../../src/wal/log/batch.js';
-import { BATCHES_START } from '../../src/wal/log/durable-mark.js';
+import {
+  type BinaryFormat,
+  FORMATS,
+  type FormatName,
+  magicOf,
+} from '../../src/contracts/versions/formats.js';
+import { NewerFormatError } from '../../src/contracts/versions/newer-format.js';
+import { type EntryKind, LogEntry } from '../../src/protocols/consensus/types.js';
+import { examineData } from '../../src/server/wal/examine-data.js';
+import { encodeBatch } from '../../src/server/wal/log/batch.js';
+import { BATCHES_START } from '../../src/server/wal/log/durable-mark.js';
 import type { Conclave } from '../commands/conclave.js';
-import { openOn } from '../wal/log-model.js';
-import { SimulatedDisk } from '../wal/simulated-disk.js';
+import { openOn } from '../server/wal/log-model.js';
+import { SimulatedDisk } from '../server/wal/simulated-disk.js';
 import { readJson } from './stored-folder.js';
 import { filesLike, storedHome } from './stored-home.js';
 

@@ -1,12 +1,12 @@
 /** This version beside a newer one. */
 import { expect, it, onTestFinished } from 'vitest';
-import { type ClusterRecord, requireClusterRecord } from '../../src/backend/local/registry/cluster-record.js';
-import { otherVersionsOf } from '../../src/backend/local/state/other-versions.js';
-import type { ClusterStatus } from '../../src/backend/status.js';
-import type { NodeReport } from '../../src/report/node-report.js';
-import { encodeCommand } from '../../src/store/codec/command-codec.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
+import { type ClusterRecord, requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { otherVersionsOf } from '../../src/cluster/local/state/other-versions.js';
+import type { NodeReport } from '../../src/contracts/report/node-report.js';
+import { encodeCommand } from '../../src/server/store/codec/command-codec.js';
 import { Conclave } from '../commands/conclave.js';
-import { members, start, until } from '../node/peers/harness.js';
+import { members, start, until } from '../server/node/peers/harness.js';
 
 it('a node stops at a committed entry that it cannot apply, and no one calls its data damaged', async () => {
   const conclave = new Conclave();

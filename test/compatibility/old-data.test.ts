@@ -1,10 +1,10 @@
 /** Everything that a release stored opens with the plain command. `record.js` made the fixtures. */
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { readRing } from '../../src/cli/ring/ring-file.js';
-import { readPlanFile } from '../../src/cli/sim/plan-file.js';
-import { Ring } from '../../src/ring/index.js';
-import { hasEtcd } from '../etcd/etcd-cluster.js';
+import { Ring } from '../../src/protocols/ring/index.js';
+import { readRing } from '../../src/ui/cli/ring/ring-file.js';
+import { readPlanFile } from '../../src/ui/cli/sim/plan-file.js';
+import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { readAllKeys, SAMPLE_KEYS } from './sample-keys.js';
 import { readJson, storedFolders } from './stored-folder.js';
 import { filesLike, storedHome } from './stored-home.js';

@@ -2,8 +2,8 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { findProgram } from '../../src/terminal/process/programs.js';
-import { freeBasePort, freePort } from '../backend/local/free-ports.js';
+import { findProgram } from '../../src/base/system/programs.js';
+import { freeBasePort, freePort } from '../cluster/local/free-ports.js';
 import { Conclave } from '../commands/conclave.js';
 import { filesIn, readJson, unpack } from './stored-folder.js';
 

@@ -5,44 +5,41 @@ import { tmpdir } from 'node:os';
 import { dirname, join, posix, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { importProblems } from '../../lint/check-imports.js';
-import { ROOMS, type Room } from '../../lint/rooms.js';
+import { MODULES } from '../../lint/layers.js';
 
 const project = resolve(import.meta.dirname, '../..');
-const rooms: readonly (readonly [string, Room])[] = Object.entries(ROOMS);
-const pureRooms = rooms
-  .filter(([, room]) => [undefined, 'valibot'].includes(room.packages))
-  .map(([name]) => name);
+const modules = [...MODULES];
+const pureModules = modules.filter(([, { isPure }]) => isPure).map(([name]) => name);
+const BOTTOM_UP = ['base', 'protocols', 'contracts', 'server', 'cluster', 'verify', 'ui', 'commands'];
 
-const folderOf = (room: string): string => (room === 'commands' ? 'commands' : `src/${room}`);
-const words = (text = ''): string[] => text.split(' ').filter((word) => word !== '');
+const folderOf = (module: string): string => (module === 'commands' ? 'commands' : `src/${module}`);
+const levelOf = (module: string): number => BOTTOM_UP.indexOf(module.split('/')[0]!);
 
 /** What is found if `from` contains `text`, and the files that are imported exist. */
 function problemsOf(from: string, text: string, ...others: [path: string, text: string][]): string[] {
   return importProblems(new Map([[from, text], ...others]));
 }
 
-/** What is found if a file of one room imports one of another. */
+/** What is found if a file of one module imports one of another. */
 function problemsBetween(importer: string, imported: string, statement: (path: string) => string): string[] {
   const [from, to] = [`${folderOf(importer)}/deep/planted.ts`, `${folderOf(imported)}/other.ts`];
   const specifier = posix.relative(posix.dirname(from), to).replace(/\.ts$/, '.js');
   return problemsOf(from, statement(specifier), [to, 'export const other = 1;\n']);
 }
 
-describe.each(rooms)('%s', (name, room) => {
-  const allowed = [...new Set([name, 'versions', ...words(room.rooms)])];
-  const others = rooms.map(([other]) => other);
-
-  test('imports only the rooms of the table', () => {
-    const importable = others.filter(
+describe.each(modules)('%s', (name, module) => {
+  test('imports itself and the base, and nothing from a higher layer', () => {
+    const importable = [...MODULES.keys()].filter(
       (other) => problemsBetween(name, other, (path) => `import '${path}';`).length === 0,
     );
-    expect(importable.sort()).toEqual(allowed.sort());
+    expect(importable).toEqual(expect.arrayContaining([name, 'base/bytes']));
+    expect(importable.filter((other) => levelOf(other) > levelOf(name))).toEqual([]);
   });
 
   test('imports only the packages of the table', () => {
     const packages = ['node:fs', 'node:fs/promises', '@oclif/core/flags', 'ink', 'react/jsx-runtime', 'conf'];
     for (const specifier of packages) {
-      const isAllowed = words(room.packages).some((one) => specifier.startsWith(one.replace('*', '')));
+      const isAllowed = module.packages.some((one) => specifier.startsWith(one.replace('*', '')));
       const problems = problemsOf(`${folderOf(name)}/planted.ts`, `import '${specifier}';`);
       expect([specifier, problems.length]).toEqual([specifier, isAllowed ? 0 : 1]);
     }
@@ -58,34 +55,38 @@ test.each([
   ['all that is exported again', (path: string) => `export * from '${path}';`],
   ['what is loaded late', (path: string) => `export const late = () => import('${path}');`],
 ])('an import of %s counts', (_, statement) => {
-  expect(problemsBetween('raft', 'paxos', statement)).toHaveLength(1);
+  expect(problemsBetween('protocols/raft', 'protocols/paxos', statement)).toHaveLength(1);
 });
 
 describe('the rules that matter most are in the table', () => {
   test.each([
-    ['raft', 'paxos'],
-    ['raft', 'trace'],
-    ['paxos', 'raft'],
-    ['paxos', 'trace'],
-    ['consensus', 'trace'],
-    ['check', 'raft'],
-    ['check', 'paxos'],
-    ['check', 'consensus'],
-    ['sim', 'node'],
-    ['replica', 'node'],
-    ['backend/local', 'node'],
-    ['node', 'backend/local'],
-    ['commands', 'raft'],
-    ['commands', 'store'],
-    ['commands', 'sim'],
-    ['repl', 'raft'],
-    ['dashboard', 'replica'],
+    ['protocols/raft', 'protocols/paxos'],
+    ['protocols/raft', 'contracts/trace'],
+    ['protocols/paxos', 'protocols/raft'],
+    ['protocols/paxos', 'contracts/trace'],
+    ['protocols/consensus', 'contracts/trace'],
+    ['verify/check', 'protocols/raft'],
+    ['verify/check', 'protocols/paxos'],
+    ['verify/check', 'protocols/consensus'],
+    ['verify/sim', 'server/node'],
+    ['server/replica', 'server/node'],
+    ['cluster/local', 'server/node'],
+    ['server/node', 'cluster/local'],
+    ['commands', 'protocols/raft'],
+    ['commands', 'server/store'],
+    ['commands', 'verify/sim'],
+    ['ui/repl', 'protocols/raft'],
+    ['cluster/api', 'cluster/client'],
+    ['cluster/api', 'cluster/local'],
+    ['ui/cli', 'cluster/local'],
+    ['server/store', 'base/system'],
+    ['ui/dashboard', 'server/replica'],
   ])('%s never imports %s', (importer, imported) => {
     expect(problemsBetween(importer, imported, (path) => `import '${path}';`)).toHaveLength(1);
   });
 
   test.each(['@oclif/core', 'ink', 'react'])('the node never loads %s', (specifier) => {
-    expect(problemsOf('src/node/planted.ts', `import '${specifier}';`)).toHaveLength(1);
+    expect(problemsOf('src/server/node/planted.ts', `import '${specifier}';`)).toHaveLength(1);
   });
 
   test('a folder that is not in the table is a problem', () => {
@@ -96,30 +97,30 @@ describe('the rules that matter most are in the table', () => {
 describe('no cycles', () => {
   test('of files, not even of types', () => {
     const problems = problemsOf(
-      'src/raft/one.ts',
+      'src/protocols/raft/one.ts',
       "import './two.js';",
-      ['src/raft/two.ts', "import type {} from './three.js';"],
-      ['src/raft/three.ts', "import type {} from './one.js';"],
-      ['src/raft/four.ts', "import './one.js';"],
+      ['src/protocols/raft/two.ts', "import type {} from './three.js';"],
+      ['src/protocols/raft/three.ts', "import type {} from './one.js';"],
+      ['src/protocols/raft/four.ts', "import './one.js';"],
     );
     expect(problems).toEqual([
-      'These files import each other: src/raft/one.ts, src/raft/three.ts, src/raft/two.ts',
+      'These files import each other: src/protocols/raft/one.ts, src/protocols/raft/three.ts, src/protocols/raft/two.ts',
     ]);
   });
 
-  test('of rooms', () => {
+  test('of modules', () => {
     const problems = problemsOf(
-      'src/consensus/one.ts',
+      'src/protocols/consensus/one.ts',
       "import type {} from '../raft/two.js';",
-      ['src/raft/two.ts', ''],
-      ['src/raft/three.ts', "import '../consensus/four.js';"],
-      ['src/consensus/four.ts', ''],
+      ['src/protocols/raft/two.ts', ''],
+      ['src/protocols/raft/three.ts', "import '../consensus/four.js';"],
+      ['src/protocols/consensus/four.ts', ''],
     );
-    expect(problems).toContain('These rooms import each other: consensus, raft');
+    expect(problems).toContain('These modules import each other: protocols/consensus, protocols/raft');
   });
 });
 
-describe('pure rooms', () => {
+describe('pure modules', () => {
   const impure: readonly (readonly [name: string, text: string, category: string])[] = [
     ['the clock', 'export const planted = Date.now();\n', 'noRestrictedGlobals'],
     ['a timer', 'setTimeout(String, 1);\n', 'noRestrictedGlobals'],
@@ -129,13 +130,13 @@ describe('pure rooms', () => {
   ];
 
   test('use no clock, timer, process or chance of their own', () => {
-    const planted = pureRooms.flatMap((room) =>
-      impure.map(([name, text]) => [`src/${room}/${name.replaceAll(' ', '-')}.ts`, text] as const),
+    const planted = pureModules.flatMap((module) =>
+      impure.map(([name, text]) => [`src/${module}/${name.replaceAll(' ', '-')}.ts`, text] as const),
     );
     const found = lint(planted);
-    for (const room of pureRooms) {
+    for (const module of pureModules) {
       for (const [name, , category] of impure) {
-        expect(found.get(`src/${room}/${name.replaceAll(' ', '-')}.ts`)).toEqual([
+        expect(found.get(`src/${module}/${name.replaceAll(' ', '-')}.ts`)).toEqual([
           expect.stringContaining(category),
         ]);
       }

@@ -1,5 +1,5 @@
 /**
- * Replies have one byte per character, so a node would send any other character as a wrong one. All texts in the rooms that
+ * Replies have one byte per character, so a node would send any other character as a wrong one. All texts in the modules that
  * answer clients are ASCII, unless they are encoded or only compared.
  */
 import { readdirSync, readFileSync } from 'node:fs';
@@ -8,7 +8,15 @@ import { parseSync } from 'oxc-parser';
 import { expect, test } from 'vitest';
 
 const source = resolve(import.meta.dirname, '../../src');
-const ROOMS = ['consensus', 'node', 'paxos', 'raft', 'replica', 'resp/catalog', 'store'];
+const MODULES = [
+  'protocols/consensus',
+  'server/node',
+  'protocols/paxos',
+  'protocols/raft',
+  'server/replica',
+  'base/resp/catalog',
+  'server/store',
+];
 
 interface SyntaxNode {
   readonly type: string;
@@ -35,10 +43,10 @@ function foreignTexts(path: string, text: string): readonly string[] {
 }
 
 test('a text that a node could send is ASCII', () => {
-  const files = ROOMS.flatMap((room) =>
-    readdirSync(join(source, room), { recursive: true, encoding: 'utf8' })
+  const files = MODULES.flatMap((module) =>
+    readdirSync(join(source, module), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts'))
-      .map((name) => join(source, room, name)),
+      .map((name) => join(source, module, name)),
   );
   expect(files.length).toBeGreaterThan(100);
   expect(files.flatMap((file) => foreignTexts(file, readFileSync(file, 'utf8')))).toEqual([]);

@@ -5,9 +5,9 @@ import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, test } from 'vitest';
-import type { NodeConnection } from '../../src/client/node-connection.js';
-import { OK, type Reply } from '../../src/resp/reply.js';
-import { Generator } from '../raft/generator.js';
+import { OK, type Reply } from '../../src/base/resp/reply.js';
+import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
+import { Generator } from '../protocols/raft/generator.js';
 import { Cluster } from './cluster.js';
 
 const GARBAGE = Buffer.from(

@@ -14,20 +14,24 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
-import type { Backend } from '../../src/backend/backend.js';
-import { LocalClusters } from '../../src/backend/local/local-clusters.js';
-import { identityOf, stateOf } from '../../src/backend/local/processes/process-identity.js';
-import { findNodeProcesses } from '../../src/backend/local/processes/process-table.js';
-import { Home } from '../../src/backend/local/registry/home.js';
-import { isPortFree } from '../../src/backend/local/registry/ports.js';
-import { connectToNode } from '../../src/client/connect-to-node.js';
-import type { NodeConnection } from '../../src/client/node-connection.js';
-import { nodeReport, type ReportDetail } from '../../src/client/node-report.js';
-import type { MemberAddress, NodeConfiguration, NodeLimits } from '../../src/node/configuration.js';
-import type { RaftReport } from '../../src/report/raft-report.js';
-import type { ClusterEvent } from '../../src/trace/events.js';
-import { freeBasePort } from '../backend/local/free-ports.js';
-import { runInProcess } from '../cli/commands-in-process.js';
+import type { Backend } from '../../src/cluster/api/backend.js';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
+import { nodeReport, type ReportDetail } from '../../src/cluster/client/node-report.js';
+import { identityOf, stateOf } from '../../src/cluster/local/processes/process-identity.js';
+import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
+import { Home } from '../../src/cluster/local/registry/home.js';
+import { isPortFree } from '../../src/cluster/local/registry/ports.js';
+import { LocalClusters } from '../../src/cluster/machine/local-clusters.js';
+import type {
+  MemberAddress,
+  NodeConfiguration,
+  NodeLimits,
+} from '../../src/contracts/configuration/configuration.js';
+import type { RaftReport } from '../../src/contracts/report/raft-report.js';
+import type { ClusterEvent } from '../../src/contracts/trace/events.js';
+import { freeBasePort } from '../cluster/local/free-ports.js';
+import { runInProcess } from '../ui/cli/commands-in-process.js';
 
 const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
 const NODE_ENTRY = fileURLToPath(new URL('../../dist/node/main.js', import.meta.url));

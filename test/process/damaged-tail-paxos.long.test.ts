@@ -4,10 +4,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { nodeReport } from '../../src/client/node-report.js';
-import { ErrorReply, OK, type Reply } from '../../src/resp/reply.js';
-import { LOSS_FILE } from '../../src/wal/loss.js';
-import { wipeLastBatch } from '../wal/wipe-last-batch.js';
+import { ErrorReply, OK, type Reply } from '../../src/base/resp/reply.js';
+import { nodeReport } from '../../src/cluster/client/node-report.js';
+import { LOSS_FILE } from '../../src/server/wal/loss.js';
+import { wipeLastBatch } from '../server/wal/wipe-last-batch.js';
 import { Cluster } from './cluster.js';
 
 const ANSWER_MS_MAX = 30_000;

@@ -1,10 +1,10 @@
 /** The dashboard partitions and heals a real cluster, and shows the groups that its nodes report. */
 import { expect, test } from 'vitest';
-import { LocalClusters } from '../../src/backend/local/local-clusters.js';
-import { LiveActions } from '../../src/dashboard/live/live-actions.js';
-import { LiveSource } from '../../src/dashboard/live/live-source.js';
-import { groupsOf } from '../../src/dashboard/model/partition.js';
-import { DashboardStore } from '../../src/dashboard/store.js';
+import { LocalClusters } from '../../src/cluster/machine/local-clusters.js';
+import { LiveActions } from '../../src/ui/dashboard/live/live-actions.js';
+import { LiveSource } from '../../src/ui/dashboard/live/live-source.js';
+import { groupsOf } from '../../src/ui/dashboard/model/partition.js';
+import { DashboardStore } from '../../src/ui/dashboard/store.js';
 import { Cluster } from './cluster.js';
 
 const MS_MAX = 20_000;

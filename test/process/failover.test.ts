@@ -1,9 +1,9 @@
 /** Failover: nodes crash, freeze, stop or lose their disk. */
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { connectToNode } from '../../src/client/connect-to-node.js';
-import type { NodeConnection } from '../../src/client/node-connection.js';
-import { type ErrorReply, OK, type Reply } from '../../src/resp/reply.js';
+import { type ErrorReply, OK, type Reply } from '../../src/base/resp/reply.js';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { Cluster } from './cluster.js';
 import { Load } from './load.js';
 

@@ -1,6 +1,6 @@
 /** Faults that the tools begin: they are kept in the folders of the nodes, whether those run or not. */
 import { expect, test } from 'vitest';
-import { beginFault } from '../../src/backend/faults/begin-fault.js';
+import { beginFault } from '../../src/cluster/api/faults/begin-fault.js';
 import { Cluster } from './cluster.js';
 
 const LEADER_MS_MAX = 20_000;

@@ -1,7 +1,7 @@
 /** Faults of the disks, clocks and clients of real nodes. */
 import { expect, test } from 'vitest';
-import { beginFault } from '../../src/backend/faults/begin-fault.js';
-import { ErrorReply, OK } from '../../src/resp/reply.js';
+import { ErrorReply, OK } from '../../src/base/resp/reply.js';
+import { beginFault } from '../../src/cluster/api/faults/begin-fault.js';
 import { Cluster } from './cluster.js';
 
 const LEADER_MS_MAX = 20_000;

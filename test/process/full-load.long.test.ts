@@ -1,7 +1,7 @@
 /** Under as many writes as the machine can handle, the leader stays leader. */
 import { expect, test } from 'vitest';
-import type { NodeConnection } from '../../src/client/node-connection.js';
-import { OK } from '../../src/resp/reply.js';
+import { OK } from '../../src/base/resp/reply.js';
+import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { Cluster } from './cluster.js';
 
 const FULL_LOAD_MS = 10_000;

@@ -1,15 +1,15 @@
 /** Clients of different nodes that use the same few keys, and the history of what they sent and got back. */
 
 import { expect, onTestFinished } from 'vitest';
-import { ClientError } from '../../src/backend/client-error.js';
-import { checkHistory } from '../../src/check/check-history.js';
-import type { HistoryCommand, Operation } from '../../src/check/history.js';
-import { connectToNode } from '../../src/client/connect-to-node.js';
-import type { NodeConnection } from '../../src/client/node-connection.js';
-import { ENGINES, type EngineName } from '../../src/report/engines.js';
-import { ErrorReply, type Reply } from '../../src/resp/reply.js';
-import { Random } from '../../src/sim/random.js';
-import { type DrawnCommand, KeyGroup } from '../../src/torture/load/key-group.js';
+import { Random } from '../../src/base/random/random.js';
+import { ErrorReply, type Reply } from '../../src/base/resp/reply.js';
+import { ClientError } from '../../src/cluster/api/client-error.js';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
+import { ENGINES, type EngineName } from '../../src/contracts/report/engines.js';
+import { checkHistory } from '../../src/verify/check/check-history.js';
+import type { HistoryCommand, Operation } from '../../src/verify/check/history.js';
+import { type DrawnCommand, KeyGroup } from '../../src/verify/torture/load/key-group.js';
 import type { ObservedCluster } from './load.js';
 
 const GROUPS = 3;

@@ -1,6 +1,6 @@
 /** Interrupted simulations in worker threads report how far they got. */
 import { expect, test } from 'vitest';
-import { openTestSession } from '../repl/open-test-session.js';
+import { openTestSession } from '../ui/repl/open-test-session.js';
 
 test.each([
   [

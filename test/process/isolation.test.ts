@@ -1,6 +1,6 @@
 /** Fault injection: the other nodes keep running without an isolated node, and it catches up once healed. */
 import { expect, test } from 'vitest';
-import { ErrorReply, OK } from '../../src/resp/reply.js';
+import { ErrorReply, OK } from '../../src/base/resp/reply.js';
 import { Cluster } from './cluster.js';
 
 const ANSWER_MS_MAX = 10_000;

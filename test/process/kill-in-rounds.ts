@@ -1,7 +1,7 @@
 /** Repeatedly kills and restarts nodes under load. No acknowledged write may be lost. */
 import { relative } from 'node:path';
 import { expect } from 'vitest';
-import { Generator } from '../raft/generator.js';
+import { Generator } from '../protocols/raft/generator.js';
 import { Cluster } from './cluster.js';
 import { Load } from './load.js';
 

@@ -1,12 +1,12 @@
 /** A steady load of writes from several connections, which records what the cluster acknowledged. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
-import { ClientError } from '../../src/backend/client-error.js';
-import { connectToNode } from '../../src/client/connect-to-node.js';
-import type { NodeConnection } from '../../src/client/node-connection.js';
-import { clusterError } from '../../src/client/translate-errors.js';
-import type { MemberAddress } from '../../src/node/configuration.js';
-import type { Reply } from '../../src/resp/reply.js';
+import type { Reply } from '../../src/base/resp/reply.js';
+import { ClientError } from '../../src/cluster/api/client-error.js';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
+import { clusterError } from '../../src/cluster/client/translate-errors.js';
+import type { MemberAddress } from '../../src/contracts/configuration/configuration.js';
 
 const WRITERS = 6;
 /**

@@ -1,6 +1,6 @@
 /** A node that was suspended reports for how long, and the tools name it. */
 import { expect, test } from 'vitest';
-import type { VerbatimReply } from '../../src/resp/reply.js';
+import type { VerbatimReply } from '../../src/base/resp/reply.js';
 import { Cluster } from './cluster.js';
 
 const ANSWER_MS_MAX = 60_000;

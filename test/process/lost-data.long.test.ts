@@ -5,9 +5,9 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { OK } from '../../src/resp/reply.js';
-import { readDurableMark } from '../../src/wal/log/durable-mark.js';
-import { decodeSegmentHeader } from '../../src/wal/log/segment-header.js';
+import { OK } from '../../src/base/resp/reply.js';
+import { readDurableMark } from '../../src/server/wal/log/durable-mark.js';
+import { decodeSegmentHeader } from '../../src/server/wal/log/segment-header.js';
 import { Cluster } from './cluster.js';
 
 const ANSWER_MS_MAX = 20_000;

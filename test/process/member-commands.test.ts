@@ -2,11 +2,11 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { whileCatchingUp } from '../../src/backend/local/members/catching-up.js';
-import { requestScene } from '../../src/backend/local/members/request-change.js';
-import { requireClusterRecord } from '../../src/backend/local/registry/cluster-record.js';
-import { connectToNode } from '../../src/client/connect-to-node.js';
-import { parseMembers } from '../../src/report/member-report.js';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import { whileCatchingUp } from '../../src/cluster/local/members/catching-up.js';
+import { requestScene } from '../../src/cluster/local/members/request-change.js';
+import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { parseMembers } from '../../src/contracts/report/member-report.js';
 import { Cluster } from './cluster.js';
 
 const ANSWER_MS_MAX = 20_000;

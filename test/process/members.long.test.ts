@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { relative } from 'node:path';
 import { expect, test } from 'vitest';
-import { Generator } from '../raft/generator.js';
+import { Generator } from '../protocols/raft/generator.js';
 import { Cluster } from './cluster.js';
 import { HistoryClients } from './history-clients.js';
 import { Load } from './load.js';

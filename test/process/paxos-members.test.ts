@@ -2,11 +2,11 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { connectToNode } from '../../src/client/connect-to-node.js';
-import type { NodeConnection } from '../../src/client/node-connection.js';
-import type { MemberAddress } from '../../src/node/configuration.js';
-import { type MapReply, OK, type Reply } from '../../src/resp/reply.js';
-import { freeBasePort } from '../backend/local/free-ports.js';
+import { type MapReply, OK, type Reply } from '../../src/base/resp/reply.js';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
+import type { MemberAddress } from '../../src/contracts/configuration/configuration.js';
+import { freeBasePort } from '../cluster/local/free-ports.js';
 import { Cluster } from './cluster.js';
 import { Load } from './load.js';
 

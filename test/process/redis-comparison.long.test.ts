@@ -3,7 +3,7 @@
  * in reply.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { freePort } from '../backend/local/free-ports.js';
+import { freePort } from '../cluster/local/free-ports.js';
 import { Cluster, hasProgram } from './cluster.js';
 import { differencesIn, startRedis } from './redis-comparison/comparison.js';
 import { INTENDED_DIFFERENCES } from './redis-comparison/meant-differences.js';

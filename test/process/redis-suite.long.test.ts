@@ -8,13 +8,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { otherPorts } from '../backend/local/free-ports.js';
-import { hasEtcd } from '../etcd/etcd-cluster.js';
+import { otherPorts } from '../cluster/local/free-ports.js';
+import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { Cluster, findProgram, hasProgram } from './cluster.js';
 
 const SOURCE = process.env.CONCLAVE_REDIS_SOURCE ?? '';
 const DENYLIST = fileURLToPath(new URL('redis-suite-denylist.txt', import.meta.url));
-const ETCD_DENYLIST = fileURLToPath(new URL('../etcd/redis-suite-denylist.txt', import.meta.url));
+const ETCD_DENYLIST = fileURLToPath(new URL('../server/etcd/redis-suite-denylist.txt', import.meta.url));
 const UNITS = [
   ...['unit/type/string', 'unit/type/incr', 'unit/keyspace', 'unit/expire'],
   ...['unit/scan', 'unit/protocol', 'unit/multi', 'unit/other', 'unit/introspection', 'unit/querybuf'],

@@ -1,11 +1,11 @@
 /** Nodes that conclave knows and the cluster does not, and the reverse. */
 
 import { expect, test } from 'vitest';
-import { registerMembers } from '../../src/backend/local/members/save-members.js';
-import { requireClusterRecord } from '../../src/backend/local/registry/cluster-record.js';
-import { saveClusterRecord } from '../../src/backend/local/registry/registry.js';
-import { adding } from '../backend/local/cluster-record.js';
-import { freeBasePort } from '../backend/local/free-ports.js';
+import { registerMembers } from '../../src/cluster/local/members/save-members.js';
+import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { saveClusterRecord } from '../../src/cluster/local/registry/registry.js';
+import { adding } from '../cluster/local/cluster-record.js';
+import { freeBasePort } from '../cluster/local/free-ports.js';
 import { Cluster } from './cluster.js';
 
 const ENGINES = ['raft', 'paxos'] as const;

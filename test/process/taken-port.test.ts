@@ -3,8 +3,8 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { Home } from '../../src/backend/local/registry/home.js';
-import { runInProcess } from '../cli/commands-in-process.js';
+import { Home } from '../../src/cluster/local/registry/home.js';
+import { runInProcess } from '../ui/cli/commands-in-process.js';
 import { Cluster } from './cluster.js';
 
 test('no command reaches a cluster that has taken the port of a node', async () => {

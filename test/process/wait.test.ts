@@ -1,6 +1,6 @@
 /** WAIT returns the same count through followers as through the leader. */
 import { describe, expect, test } from 'vitest';
-import { OK } from '../../src/resp/reply.js';
+import { OK } from '../../src/base/resp/reply.js';
 import { Cluster } from './cluster.js';
 
 const ANSWER_MS_MAX = 60_000;

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { connectToNode } from '../../src/client/connect-to-node.js';
-import type { VerbatimReply } from '../../src/resp/reply.js';
+import type { VerbatimReply } from '../../src/base/resp/reply.js';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import { Cluster } from './cluster.js';
 
 const PRELOAD = fileURLToPath(new URL('count-allocations.js', import.meta.url));

@@ -2,7 +2,7 @@
  * Draws a recorded terminal as an SVG that plays in a loop, without scripts. A mark is written once for each time that
  * it appears, however many frames it stays for. CSS shows and hides it.
  */
-import type { ScreenCell } from '../terminal/screen-cell.js';
+import type { ScreenCell } from '../ui/terminal/screen-cell.js';
 import { drawn, type Group, type Mark, marksOf, noteOf, usedRows } from './marks.js';
 import { type Caption, windowOf } from './window.js';
 

@@ -1,6 +1,6 @@
 /** Films the messages view of a slow cluster: a write, the death of the leader, an election, and the next write. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PseudoTerminal } from '../terminal/pseudo-terminal.js';
+import type { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 import type { Frame } from './animation.js';
 import { Recorder } from './recorder.js';
 

@@ -2,7 +2,7 @@
  * What a row of a terminal consists of: backgrounds, the dots of Braille characters, and text. Each mark has its own
  * position, so that it can be drawn alone, and equal marks are equal strings.
  */
-import type { ScreenCell } from '../terminal/screen-cell.js';
+import type { ScreenCell } from '../ui/terminal/screen-cell.js';
 import { CELL_HEIGHT, CELL_WIDTH, COLOURS, escaped, INK, ORIGIN, rounded } from './window.js';
 
 /** The distance from the top of a row to the baseline of its text. */

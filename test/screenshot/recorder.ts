@@ -1,5 +1,5 @@
 /** Films a terminal. The film can run faster than the real time, and then says so. */
-import type { PseudoTerminal } from '../terminal/pseudo-terminal.js';
+import type { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 import type { Frame } from './animation.js';
 
 /** Each frame lasts this long, or a multiple of it. */

@@ -1,5 +1,5 @@
 /** Rows of a terminal, for tests of pictures. */
-import type { ScreenCell } from '../terminal/screen-cell.js';
+import type { ScreenCell } from '../ui/terminal/screen-cell.js';
 
 const PLAIN: Omit<ScreenCell, 'text'> = {
   colour: null,

@@ -1,5 +1,5 @@
 /** Leads to a busy overview: transfers leadership, then kills the leader, during continuous writes. */
-import type { PseudoTerminal } from '../terminal/pseudo-terminal.js';
+import type { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 
 export async function showOverview(terminal: PseudoTerminal): Promise<void> {
   const first = await leaderShown(terminal);

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { Tempo } from '../../src/backend/settings.js';
-import { PseudoTerminal } from '../terminal/pseudo-terminal.js';
+import type { Tempo } from '../../src/cluster/api/settings.js';
+import { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 
 const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
 /** Shown in the picture. */

@@ -1,6 +1,6 @@
 /** The SVG of a terminal: positions and styles of characters, and escaping. */
 import { describe, expect, it } from 'vitest';
-import type { ScreenCell } from '../terminal/screen-cell.js';
+import type { ScreenCell } from '../ui/terminal/screen-cell.js';
 import { row } from './rows.js';
 import { svgOf } from './svg.js';
 

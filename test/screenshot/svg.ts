@@ -1,7 +1,7 @@
 /**
  * Draws a terminal as a self-contained SVG with real text. The same cells always give the same picture.
  */
-import type { ScreenCell } from '../terminal/screen-cell.js';
+import type { ScreenCell } from '../ui/terminal/screen-cell.js';
 import { drawn, marksOf, usedRows } from './marks.js';
 import { type Caption, windowOf } from './window.js';
 

@@ -1,9 +1,9 @@
 /** Fills a cluster with keys, through one connection with a deep pipeline. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { putRequest } from '../../../src/bench/protocols/redis/redis-conversation.js';
-import { ReplyScanner } from '../../../src/bench/protocols/redis/reply-scanner.js';
-import type { MemberAddress } from '../../../src/node/configuration.js';
+import type { MemberAddress } from '../../../src/contracts/configuration/configuration.js';
+import { putRequest } from '../../../src/verify/bench/protocols/redis/redis-conversation.js';
+import { ReplyScanner } from '../../../src/verify/bench/protocols/redis/reply-scanner.js';
 
 const BATCH_BYTES = 64 * 1024;
 /** Requests that wait for their replies, in bytes. */

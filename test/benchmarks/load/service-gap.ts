@@ -1,6 +1,6 @@
 /** Measures how long a cluster answers no one: a client at each node writes all the time, one write after the other. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SimpleString } from '../../../src/resp/reply.js';
+import { SimpleString } from '../../../src/base/resp/reply.js';
 import type { BenchmarkCluster } from '../harness.js';
 
 const CALL_MS_MAX = 10_000;

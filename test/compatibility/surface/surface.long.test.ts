@@ -1,6 +1,6 @@
 /** The rest of the public surface: commands that need several nodes, another engine, or some seconds. */
 import { expect, test } from 'vitest';
-import { hasEtcd } from '../../etcd/etcd-cluster.js';
+import { hasEtcd } from '../../server/etcd/etcd-cluster.js';
 import { breaks, recorded } from './facts.js';
 import { outputFacts } from './output-facts.js';
 import { LONG_SCRIPTS } from './scripts.js';

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isPortFree } from '../../../src/backend/local/registry/ports.js';
+import { isPortFree } from '../../../src/cluster/local/registry/ports.js';
 import { eventually } from '../../eventually.js';
 import { play } from './conversation.js';
 import { type Answers, type IntendedDifference, intendedDifference } from './meant-differences.js';

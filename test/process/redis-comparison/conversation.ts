@@ -1,7 +1,7 @@
 /** Runs a script against one server, and records the bytes of each reply. */
 import { connect, type Socket } from 'node:net';
-import { encodeRequest } from '../../../src/resp/encode-request.js';
-import { ReplyDecoder } from '../../../src/resp/reply-decoder.js';
+import { encodeRequest } from '../../../src/base/resp/encode-request.js';
+import { ReplyDecoder } from '../../../src/base/resp/reply-decoder.js';
 import type { Script } from './script.js';
 
 /** Marks the end of the connection in the recorded bytes. */

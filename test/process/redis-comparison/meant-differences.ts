@@ -2,7 +2,7 @@
  * Every intended difference between the replies of Redis 7.0 and those of a node, with its reason. All others
  * are bugs.
  */
-import { ReplyDecoder } from '../../../src/resp/reply-decoder.js';
+import { ReplyDecoder } from '../../../src/base/resp/reply-decoder.js';
 
 export interface Answers {
   /** The line of the script. */

@@ -11,8 +11,8 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { encodeRequest } from '../../../src/resp/encode-request.js';
-import { splitArguments } from '../../../src/resp/split-arguments.js';
+import { encodeRequest } from '../../../src/base/resp/encode-request.js';
+import { splitArguments } from '../../../src/base/resp/split-arguments.js';
 
 const FOLDER = fileURLToPath(new URL('scripts/', import.meta.url));
 const LINE = /^(?<silent>> )?(?:(?<connection>[2-9]): )?(?:raw(?: (?<replies>\d+))?(?<raw>: ?))?(?<text>.*)$/;

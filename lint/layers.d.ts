@@ -1,0 +1,7 @@
+export interface Module {
+  readonly level: number;
+  readonly isPure: boolean;
+  /** `ink` is that package, `node:*` every module of Node. */
+  readonly packages: readonly string[];
+}
+export const MODULES: ReadonlyMap<string, Module>;

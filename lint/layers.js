@@ -1,0 +1,107 @@
+/** The layers of the source, their modules, and the imports that are forbidden although they lead downward. */
+
+/** A pure module is handed time, randomness and I/O, so that nodes, the simulator and a replay run the same code. */
+const PURE = { isPure: true, packages: [] };
+const pureWith = (...packages) => ({ isPure: true, packages });
+const NODE = { isPure: false, packages: ['node:*'] };
+const nodeWith = (...packages) => ({ isPure: false, packages: ['node:*', ...packages] });
+
+/**
+ * From the bottom up. A module is the folder `src/LAYER/MODULE`. It may import the packages named here, and modules of its own
+ * layer or a lower one. `commands/` is above all layers.
+ */
+const LAYERS = {
+  base: {
+    bytes: PURE,
+    resp: PURE,
+    errors: PURE,
+    text: pureWith('node:buffer'),
+    random: PURE,
+    input: nodeWith('valibot'),
+    system: NODE,
+  },
+  protocols: { consensus: PURE, raft: PURE, paxos: PURE, ring: PURE },
+  contracts: { versions: PURE, faults: PURE, report: PURE, trace: PURE, archive: PURE, configuration: PURE },
+  server: {
+    store: PURE,
+    wal: NODE,
+    replica: PURE,
+    etcd: nodeWith('@grpc/grpc-js'),
+    node: nodeWith('pino', 'valibot'),
+  },
+  cluster: {
+    api: PURE,
+    client: NODE,
+    local: nodeWith('execa', 'conf', 'valibot'),
+    attached: NODE,
+    machine: NODE,
+    endpoint: NODE,
+    schedule: NODE,
+    transfer: NODE,
+    library: NODE,
+  },
+  verify: {
+    check: pureWith('valibot'),
+    workload: PURE,
+    sim: PURE,
+    'sim/campaigns': NODE,
+    torture: nodeWith('valibot'),
+    bench: nodeWith('hdr-histogram-js'),
+    compare: NODE,
+  },
+  ui: {
+    terminal: NODE,
+    cli: nodeWith('@oclif/core', 'valibot'),
+    repl: NODE,
+    dashboard: nodeWith('ink', 'react'),
+  },
+};
+
+/** By folder, such as `server/store`. A module of a higher layer has a higher level. */
+export const MODULES = new Map([
+  ...Object.entries(LAYERS).flatMap(([layer, modules], level) =>
+    Object.entries(modules).map(([name, module]) => [`${layer}/${name}`, { ...module, level }]),
+  ),
+  ['commands', { ...nodeWith('@oclif/core'), level: Object.keys(LAYERS).length }],
+]);
+
+/** Pure modules may import these, because they do their I/O through a file system that the caller hands in. */
+export const INJECTED_IO = ['server/wal'];
+
+const CONSENSUS = ['protocols/consensus', 'protocols/raft', 'protocols/paxos'];
+
+/** No layer or module in `from` imports one in `to`. */
+export const BARRIERS = [
+  {
+    from: ['protocols'],
+    to: ['protocols/raft', 'protocols/paxos'],
+    reason: 'the protocols do not know each other',
+  },
+  { from: ['verify/check'], to: CONSENSUS, reason: 'the checker must not share a bug with a protocol' },
+  {
+    from: ['cluster', 'verify'],
+    to: ['server/node', 'server/etcd'],
+    reason: 'a node is spawned, never imported',
+  },
+  {
+    from: ['cluster'],
+    to: ['server/replica', 'server/store', 'protocols/raft', 'protocols/paxos'],
+    reason: 'this layer sees nodes from outside',
+  },
+  {
+    from: ['ui', 'commands'],
+    to: ['server', 'protocols/raft', 'protocols/paxos'],
+    reason: 'the user interface knows nodes only by their reports',
+  },
+  {
+    from: ['cluster/schedule', 'cluster/transfer', 'verify', 'ui', 'commands'],
+    to: ['cluster/client', 'cluster/local', 'cluster/attached', 'cluster/endpoint'],
+    reason: 'tools reach a cluster through cluster/api',
+  },
+  {
+    from: ['verify', 'ui/repl', 'ui/dashboard', 'commands'],
+    to: ['cluster/machine'],
+    reason: 'only the context of a command chooses the implementation of cluster/api',
+  },
+  { from: ['commands'], to: ['verify/sim'], reason: 'a command only parses flags and prints' },
+];

@@ -1,0 +1,38 @@
+/** Reads and writes files that the user names, and explains errors. */
+import { accessSync, constants, existsSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { UserError } from '../errors/user-error.js';
+import { readNamedFile } from './read-failure.js';
+import { decodeText } from './text-encoding.js';
+
+/**
+ * Called before the work whose result goes to the file. Throws if the file, or its folder if it does not
+ * exist yet, is not writable.
+ */
+export function checkWritable(file: string): void {
+  const isThere = existsSync(file);
+  withReason(file, () => accessSync(isThere ? file : dirname(resolve(file)), constants.W_OK));
+}
+
+export function writeUserFile(file: string, text: string): void {
+  withReason(file, () => writeFileSync(file, text));
+}
+
+/** The text without a byte-order mark. Throws a usage error, with `code` if the file cannot be read. */
+export function readUserFile(file: string, code: string): string {
+  return decodeText(readNamedFile(file, code), file);
+}
+
+function withReason<T>(file: string, operation: () => T): T {
+  try {
+    return operation();
+  } catch (error) {
+    throw writeFailure(error, file);
+  }
+}
+
+/** Explains an error of the operating system. */
+export function writeFailure(error: unknown, file: string): UserError {
+  const reason = error instanceof Error ? error.message.replace(/, .*$/, '') : String(error);
+  return new UserError('FILE_FAILED', `Cannot write ${file}: ${reason}.`, 'Choose another file.');
+}

@@ -1,0 +1,37 @@
+/**
+ * The codes with which the errors of a node begin. Programs rely on the code; the text after it may change.
+ * Every code except `UNKNOWNOUTCOME` guarantees that nothing was done and nothing will be. The texts are
+ * where the errors are created: those of a cluster that cannot serve are in `server/replica/error-replies.ts`.
+ */
+export type ErrorCode =
+  /** The command itself cannot be run. Redis uses this code for errors without a code of their own. */
+  | 'ERR'
+  /** No majority of the nodes, or no leader, could be reached in time. */
+  | 'CLUSTERDOWN'
+  /** The command was forwarded and never answered: it may take effect, even later. */
+  | 'UNKNOWNOUTCOME'
+  /** Not now: the leader has changed, or too many requests are waiting. */
+  | 'TRYAGAIN'
+  /** The engine of this cluster does not support the command. */
+  | 'NOTSUPPORTED'
+  /** The disk is full. */
+  | 'MISCONF'
+  /** The data has reached its limit on memory. */
+  | 'OOM'
+  /** The client has not sent a password yet, or sent the wrong one. */
+  | 'NOAUTH'
+  /** The user with which the node calls etcd may not do this. */
+  | 'NOPERM'
+  | 'WRONGPASS'
+  /** The node does not support this protocol version. */
+  | 'NOPROTO'
+  /** The transaction was discarded, because one of its commands was rejected. */
+  | 'EXECABORT'
+  /** Another client ended a blocking command of this one. */
+  | 'UNBLOCKED';
+
+/** The form of errors that conclave creates. */
+export type ErrorText = `${ErrorCode} ${string}`;
+
+/** Redis has no code for this error, so programs recognise the text. */
+export const TOO_MANY_CLIENTS = 'ERR max number of clients reached' satisfies ErrorText;

@@ -1,0 +1,90 @@
+/** Formats any reply of a node, like redis-cli or as JSON. */
+import {
+  type BinaryString,
+  BytesReply,
+  DoubleReply,
+  ErrorReply,
+  MapReply,
+  NULL_ARRAY,
+  PushReply,
+  type Reply,
+  SetReply,
+  SimpleString,
+  VerbatimReply,
+} from '../resp/reply.js';
+import { toBytes, toText } from './binary-text.js';
+import { toPrintable, visible } from './printable.js';
+
+/** Has no final line break. Collections take several lines. */
+export function formatReply(reply: Reply, indent = ''): string {
+  if (reply === null || reply === NULL_ARRAY) return '(nil)';
+  if (typeof reply === 'string') return toPrintable(reply);
+  if (reply instanceof BytesReply) return toPrintable(textOf(reply));
+  if (typeof reply === 'number' || typeof reply === 'bigint') return `(integer) ${reply}`;
+  if (typeof reply === 'boolean') return reply ? '(true)' : '(false)';
+  if (reply instanceof SimpleString) return visible(reply.text);
+  if (reply instanceof ErrorReply) return `(error) ${visible(reply.message)}`;
+  if (reply instanceof DoubleReply) return `(double) ${reply.value}`;
+  if (reply instanceof VerbatimReply) return visibleLines(reply.text);
+  if (reply instanceof MapReply) return formatMap(reply, indent);
+  return formatList(reply instanceof SetReply || reply instanceof PushReply ? reply.items : reply, indent);
+}
+
+/**
+ * Integers beyond 2^53 become strings, bytes that are not UTF-8 become `{"base64": …}`, and maps with text
+ * keys become objects.
+ */
+export function replyToJson(reply: Reply): unknown {
+  if (reply === null || reply === NULL_ARRAY) return null;
+  if (typeof reply === 'string') return toText(reply) ?? { base64: toBytes(reply).toString('base64') };
+  if (reply instanceof BytesReply) return replyToJson(textOf(reply));
+  if (typeof reply === 'bigint') return String(reply);
+  if (typeof reply === 'number' || typeof reply === 'boolean') return reply;
+  if (reply instanceof SimpleString) return reply.text;
+  if (reply instanceof ErrorReply) return { error: reply.message };
+  if (reply instanceof DoubleReply) return Number.isFinite(reply.value) ? reply.value : String(reply.value);
+  if (reply instanceof VerbatimReply) return replyToJson(reply.text);
+  if (reply instanceof MapReply) return mapToJson(reply);
+  const items = reply instanceof SetReply || reply instanceof PushReply ? reply.items : reply;
+  return items.map(replyToJson);
+}
+
+function textOf({ bytes }: BytesReply): BinaryString {
+  return bytes.toString('latin1');
+}
+
+/** For verbatim replies, such as that of INFO, which keep their line breaks. */
+function visibleLines(value: BinaryString): string {
+  const text = toText(value);
+  return text === null ? toPrintable(value) : visible(text.replaceAll('\r\n', '\n'));
+}
+
+function formatList(items: readonly Reply[], indent: string): string {
+  if (items.length === 0) return '(empty array)';
+  const width = String(items.length).length;
+  return items
+    .map((item, position) => {
+      const label = `${String(position + 1).padStart(width)}) `;
+      return label + formatReply(item, indent + ' '.repeat(label.length));
+    })
+    .join(`\n${indent}`);
+}
+
+function formatMap({ entries }: MapReply, indent: string): string {
+  if (entries.length === 0) return '(empty map)';
+  return entries
+    .map(([name, value]) => {
+      const label = `${formatReply(name)}: `;
+      const isLong = typeof value === 'object' && value !== null;
+      const inner = `${indent}   `;
+      const text = formatReply(value, inner);
+      return isLong && text.includes('\n') ? `${label}\n${inner}${text}` : label + text;
+    })
+    .join(`\n${indent}`);
+}
+
+function mapToJson({ entries }: MapReply): unknown {
+  const named = entries.every(([name]) => typeof name === 'string' && toText(name) !== null);
+  if (!named) return entries.map(([name, value]) => [replyToJson(name), replyToJson(value)]);
+  return Object.fromEntries(entries.map(([name, value]) => [replyToJson(name), replyToJson(value)]));
+}

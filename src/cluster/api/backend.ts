@@ -1,0 +1,91 @@
+/** One cluster, as commands, the REPL and the dashboard use it. */
+
+import { UserError, usageError } from '../../base/errors/user-error.js';
+import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
+import type { Condition } from './condition.js';
+import type { Control, Patience } from './control.js';
+import type { Keys, KeysOptions } from './keys.js';
+import type { Operation, OperationState } from './operation.js';
+import type { ClusterStatus } from './status.js';
+import type { Watch } from './watch.js';
+
+/** Where a node listens for clients. */
+export interface NodeAddress {
+  readonly id: string;
+  readonly host: string;
+  readonly clientPort: number;
+}
+
+export interface Backend {
+  readonly name: string;
+  readonly engine: EngineName;
+  /** The capabilities of the engine. */
+  readonly traits: EngineTraits;
+  /** How long a node may take to report that there is no leader or no quorum. */
+  readonly patienceMs: number;
+  /** The members at this moment, without nodes that are being added. */
+  readonly nodes: readonly NodeAddress[];
+  /** One port for the whole cluster, on the host of its nodes; null if it has no endpoint. */
+  readonly endpointPort: number | null;
+  /** Distinguishes two clusters of the same name. */
+  readonly clusterId: string;
+  /** Never changes. Another one than that of a `Backend` opened earlier: its connections have to be opened again. */
+  readonly connectionKey: string;
+  /**
+   * For programs that open connections of their own, as a client sends it: one character per byte. Null: the
+   * cluster has no password.
+   */
+  readonly password: string | null;
+  /** Queries all nodes in parallel; one that does not answer in time counts as unreachable. */
+  describe(timeoutMs: number): Promise<ClusterStatus>;
+  /** Resolves with the status in which the condition held. Throws `TIMEOUT` with what is missing. */
+  waitFor(condition: Condition, patience: Patience): Promise<ClusterStatus>;
+  /** The leader, confirmed by a majority. Throws `NO_LEADER`. */
+  leader(timeoutMs: number): Promise<{ readonly leader: string; readonly term: number }>;
+  /**
+   * The nodes that match any of the selectors. Queries the cluster only if a selector is not a plain name.
+   */
+  resolve(selectors: readonly string[], timeoutMs: number): Promise<readonly string[]>;
+  /** The caller closes it. */
+  keys(options: KeysOptions): Promise<Keys>;
+  /**
+   * Turns the error of an operation on keys into one that names the cause, by looking at all nodes. Returns
+   * errors whose cause is clear unchanged. `nodes`: the nodes that the operation could use; null: any. `waitedMs`: null
+   * if earlier parts of the operation have succeeded.
+   */
+  explain(error: unknown, nodes: readonly string[] | null, waitedMs: number | null): Promise<unknown>;
+  readonly watch: Watch;
+  /** Removes the cluster from this machine. */
+  readonly removalCommand: string;
+  /** Its addresses answer only while conclave or another client uses the cluster. */
+  readonly stopsWhenIdle: boolean;
+  /** Operations of several steps that have begun and not ended. */
+  readonly operations: readonly Operation[];
+  /** Saves the state of a restore or a move. Throws `CLUSTER_BUSY` if another process is working on it. */
+  markOperation(operation: Operation, state: OperationState, patience: Patience): Promise<void>;
+  /** Where moves note what they write into this cluster. It is deleted when the last one ends. */
+  readonly moveJournalFile: string;
+  /** Null if conclave did not start the processes. */
+  readonly control: Control | null;
+}
+
+/** Throws `NOT_SUPPORTED` if conclave did not start the processes of the cluster. */
+export function controlOf({ control, name }: Backend): Control {
+  if (control !== null) return control;
+  throw new UserError(
+    'NOT_SUPPORTED',
+    `conclave did not start the nodes of "${name}", so it cannot control them.`,
+    'Control them with the tools of the machines they run on.',
+  );
+}
+
+/** Throws a `UserError` unless the selector matches exactly one node. */
+export async function resolveOne(backend: Backend, selector: string, timeoutMs: number): Promise<string> {
+  const chosen = await backend.resolve([selector], timeoutMs);
+  const [only] = chosen;
+  if (only !== undefined && chosen.length === 1) return only;
+  throw usageError(
+    'ONE_NODE_ONLY',
+    `"${selector}" matches ${chosen.length} nodes (${chosen.join(', ')}), but exactly one is needed.`,
+  );
+}

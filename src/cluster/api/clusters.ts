@@ -1,0 +1,253 @@
+/** The clusters of this user: list, open, create and examine them. */
+
+import { UserError, usageError } from '../../base/errors/user-error.js';
+import type { EngineName } from '../../contracts/report/engines.js';
+import { reasonAgainstName } from '../../contracts/report/node-names.js';
+import type { Backend } from './backend.js';
+import type { NodeFailure, Patience } from './control.js';
+import type { Operation } from './operation.js';
+import type { Settings, Tempo } from './settings.js';
+import type { ClusterStatus } from './status.js';
+
+export interface ListedCluster {
+  readonly name: string;
+  /** Null if the cluster's file is damaged; `problem` says how. */
+  readonly engine: string | null;
+  readonly nodes: number;
+  /** Nodes whose process is running. */
+  readonly running: number;
+  /** Nodes whose process is suspended by a signal. */
+  readonly paused: number;
+  readonly ephemeral: boolean;
+  /** Client ports, in the order of the nodes. */
+  readonly ports: readonly number[];
+  readonly problem: string | null;
+}
+
+/** They all run on one machine. */
+export const NODES_MAX = 9;
+export const TIMING_MS_MAX = 600_000;
+/** Lower ports are reserved for root. */
+export const PORT_MIN = 1024;
+export const PORT_MAX = 65_535;
+
+export interface UpRequest {
+  readonly name: string;
+  /** Undefined: taken from the existing cluster, or from `defaults` for a new one. */
+  readonly nodes?: number | undefined;
+  readonly engine?: EngineName | undefined;
+  readonly ephemeral?: boolean | undefined;
+  /** Adds or removes the endpoint; undefined: no change. */
+  readonly endpoint?: boolean | undefined;
+  readonly basePort?: number | undefined;
+  readonly heartbeatMs?: number | undefined;
+  readonly electionTimeoutMs?: number | undefined;
+  readonly tempo?: Tempo | undefined;
+  /** The memory that the data of each node may take; undefined: a share of the machine's. */
+  readonly dataBytesMax?: number | undefined;
+  readonly password?: string | undefined;
+  /** The path of the etcd program, for the engine `etcd`; undefined: the one on the path. */
+  readonly etcdProgram?: string | undefined;
+  /** Refuse an existing cluster instead of starting it. */
+  readonly isNew?: true;
+  /** Saved with a new cluster, as an operation that this process is working on. */
+  readonly operation?: Operation;
+  /** For new clusters. */
+  readonly defaults: {
+    readonly nodes: number;
+    readonly engine: EngineName;
+    readonly tempo: Tempo;
+    readonly passwordFile?: string | undefined;
+    /** Where the search for free ports starts; undefined: at the `base-port` setting. */
+    readonly firstPort?: number | undefined;
+  };
+  /** False: return as soon as the processes have started. */
+  readonly wait: boolean;
+  /** False: keep everything after a failure, for inspection. */
+  readonly rollback: boolean;
+}
+
+export interface UpOptions extends Patience {
+  /** Wait longer than `timeoutMs` if the cluster's election timeout requires it. */
+  readonly isPatient: boolean;
+  readonly onProgress?: ((status: ClusterStatus) => void) | undefined;
+  /** Called once, if another operation on the cluster has to finish first. */
+  readonly onWait?: ((operation: string, pid: number) => void) | undefined;
+}
+
+export interface UpResult {
+  readonly outcome: 'created' | 'restarted' | 'completed' | 'already running';
+  readonly started: readonly string[];
+  /** Nodes that failed to start; the others are a quorum. */
+  readonly failed: readonly NodeFailure[];
+  readonly ephemeral: boolean;
+  readonly status: ClusterStatus;
+}
+
+/** An etcd cluster that others operate. Files are absolute paths. */
+export interface AttachRequest {
+  readonly name: string;
+  readonly etcd: {
+    /** The client URLs of its members. */
+    readonly endpoints: readonly string[];
+    /** Undefined: the one that conclave uses for its own clusters. */
+    readonly prefix?: string | undefined;
+    readonly caFile?: string | undefined;
+    readonly certificateFile?: string | undefined;
+    readonly keyFile?: string | undefined;
+    readonly user?: string | undefined;
+  };
+  /** That of `user`. */
+  readonly password?: string | undefined;
+  /** Keep the gateway running for applications. */
+  readonly isGatewayKept: boolean;
+}
+
+export interface AttachResult {
+  readonly status: ClusterStatus;
+  /** The endpoints that cannot be used although others can, and why. */
+  readonly problems: readonly { readonly endpoint: string; readonly reason: string }[];
+  /** Where the gateway listens for clients, on the loopback interface. */
+  readonly port: number;
+}
+
+export type FindingKind =
+  | 'orphan'
+  | 'stale lock'
+  | 'foreign pid'
+  | 'taken port'
+  | 'damaged file'
+  | 'newer data'
+  | 'leftover data'
+  | 'crashed node'
+  | 'out of memory'
+  | 'paused node'
+  | 'silent node'
+  | 'slow node'
+  | 'wrong password'
+  | 'isolated node'
+  | 'faulty link'
+  | 'recovering node'
+  | 'no quorum'
+  | 'etcd alarm'
+  | 'gateway warning'
+  | 'foreign owner'
+  | 'lost data'
+  | 'failed node'
+  | 'failed endpoint'
+  | 'former member'
+  | 'stray node'
+  | 'other version'
+  | 'unfinished operation'
+  | 'full disk'
+  | 'nearly full disk'
+  | 'read-only disk'
+  | 'no permission';
+
+export interface Finding {
+  readonly kind: FindingKind;
+  readonly cluster: string | null;
+  readonly message: string;
+  /** What `--fix` does about it; null if it cannot be repaired automatically. */
+  readonly remedy: string | null;
+  /** What the user can run where `--fix` does nothing. */
+  readonly command?: string | undefined;
+  readonly fixed: boolean;
+  /** Present if the problem has ended by itself. It may return, but the cluster is healthy. */
+  readonly isOver?: true;
+}
+
+export interface EphemeralRequest extends Pick<UpRequest, 'dataBytesMax'> {
+  readonly endpoint?: boolean | undefined;
+  readonly engine: EngineName;
+  readonly nodes: number;
+  readonly tempo: Tempo;
+  /** True: return once the cluster can serve. False: as soon as its processes run. */
+  readonly wait: boolean;
+}
+
+export type StartCluster = (request: EphemeralRequest, signal: AbortSignal) => Promise<Backend>;
+
+export interface Clusters {
+  /** Absolute paths to show: the home folder, the settings, and the history of the REPL. */
+  readonly files: { readonly folder: string; readonly settings: string; readonly history: string };
+  readonly settings: Settings;
+  names(): readonly string[];
+  list(): Promise<readonly ListedCluster[]>;
+  /** Throws if the cluster does not exist, and lists those that do. */
+  open(name: string): Backend;
+  /** Null if the cluster does not exist. */
+  find(name: string): Backend | null;
+  /** Creates the cluster, or starts those nodes of an existing one that are down. */
+  up(request: UpRequest, options: UpOptions): Promise<UpResult>;
+  /** Registers a running etcd cluster under a new name. */
+  attach(request: AttachRequest, patience: Patience): Promise<AttachResult>;
+  /** Forgets an attached cluster, and changes nothing about it. */
+  detach(name: string, patience: Patience): Promise<void>;
+  /**
+   * Runs `work` with a function that starts a temporary cluster, and always removes that cluster afterwards.
+   */
+  withEphemeral<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T>;
+  /** Finds what crashes and other programs left behind. With `fix`, repairs what can be repaired safely. */
+  examine(fix: boolean, onProgress: (text: string) => void): Promise<readonly Finding[]>;
+}
+
+/** Throws `BAD_NODE_NAME` unless a new node can be called `name`. `taken`: the names of present and former members. */
+export function checkNewName(name: string, taken: readonly string[] = []): void {
+  const reason = taken.includes(name)
+    ? 'it is or was the name of a node of this cluster'
+    : reasonAgainstName(name, taken);
+  if (reason === null) return;
+  throw usageError(
+    'BAD_NODE_NAME',
+    `No new node can be called "${name}": ${reason}.`,
+    'Choose another name, or leave out --name.',
+  );
+}
+
+/** The option that selects this cluster on a command line. */
+export function clusterOption(name: string): string {
+  return name === 'default' ? '' : ` -c ${name}`;
+}
+
+/** For clusters whose nodes cannot change. */
+export function resizeCommands({ engine, name }: Pick<Backend, 'engine' | 'name'>): string {
+  return `conclave up --engine ${engine} --nodes COUNT -c NAME ; conclave move --from ${name} --to NAME`;
+}
+
+/** For commands that only create clusters. `removalCommand`: see `Backend`. */
+export function clusterExists(name: string, removalCommand: string): UserError {
+  return new UserError(
+    'CLUSTER_EXISTS',
+    `The cluster "${name}" already exists, and its data is kept. Nothing was done.`,
+    `Choose another name with --cluster NAME, or remove this one first: ${removalCommand}`,
+  );
+}
+
+/** For commands that have waited for a confirmation or a lock. */
+export function clusterChanged(name: string): UserError {
+  return new UserError(
+    'CLUSTER_CHANGED',
+    `The cluster "${name}" has changed since this command began. Nothing was done.`,
+    'Run the command again.',
+  );
+}
+
+/** Throws unless `name` is a valid folder name on every system. */
+export function checkClusterName(name: string): void {
+  if (/^[a-z0-9][a-z0-9._-]{0,62}$/i.test(name)) return;
+  throw usageError(
+    'BAD_CLUSTER_NAME',
+    `"${name}" is not a valid cluster name.`,
+    'Use up to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit.',
+  );
+}
+
+/** For everything that only the operators of the cluster can do. */
+export function notStartedHere(name: string): UserError {
+  return new UserError(
+    'NOT_SUPPORTED',
+    `conclave did not start the members of "${name}", so it does not start, stop, change or disturb them.`,
+    `Use the tools of the machines they run on. To end the connection to them: conclave detach${clusterOption(name)}`,
+  );
+}

@@ -1,0 +1,175 @@
+/** What can be done to nodes that conclave started. */
+
+import { UserError } from '../../base/errors/user-error.js';
+import type { FaultControl } from './faults/fault-control.js';
+import type { ClusterStatus, Leadership } from './status.js';
+import type { OnUpgradeStep, UpgradeResult } from './upgrade.js';
+
+export type NodeAction = 'start' | 'stop' | 'restart' | 'kill' | 'pause' | 'resume';
+
+/** Changes of members that exist already. */
+export type MemberAction = 'remove' | 'promote' | 'demote';
+
+export interface AddRequest {
+  readonly count: number;
+  /** Null: the next free name. Otherwise `count` is 1. */
+  readonly name: string | null;
+  /** They receive all data, but do not vote. */
+  readonly asLearners: boolean;
+}
+
+/** How much of the data a new node has. */
+export interface CatchingUp {
+  readonly id: string;
+  readonly done: number;
+  readonly all: number;
+  readonly unit: 'bytes' | 'entries' | 'keys';
+}
+
+export type OnCatchingUp = (progress: readonly CatchingUp[]) => void;
+
+/** A node that did not start although others did, as `--json` prints it. */
+export interface NodeFailure {
+  readonly id: string;
+  /** An error code, such as `DAMAGED_LOG`, `PORT_TAKEN` or `DATA_LOST`. */
+  readonly code: string;
+  readonly message: string;
+  readonly hint: string | null;
+}
+
+/** Too few nodes started for the cluster to serve; those that did keep running. */
+export class NodesFailedError extends UserError {
+  constructor(
+    code: string,
+    message: string,
+    hint: string | null,
+    readonly failed: readonly NodeFailure[],
+  ) {
+    super(code, message, hint);
+  }
+}
+
+export interface NodeActionResult {
+  readonly id: string;
+  /** For example `stopped` or `already running`. */
+  readonly outcome: string;
+  readonly pid: number | null;
+  /** Why it did not start although others did. */
+  readonly failure?: NodeFailure;
+  /** Where its former data is kept. */
+  readonly setAside?: string;
+}
+
+/** What one node still has after a majority was lost for good. */
+export interface Survivor {
+  readonly id: string;
+  /** The nodes that would be given up. */
+  readonly others: readonly string[];
+  /** Its last entry; null if its engine has no common log. */
+  readonly last: { readonly index: number; readonly term: number } | null;
+  /** Milliseconds since the epoch; null if unknown. */
+  readonly lastWriteMs: number | null;
+  /** The node with the newest data, if that is another one. */
+  readonly better: string | null;
+  /** Without a common log: the other intact nodes, whose newer values it takes. */
+  readonly merged: readonly string[];
+  /** An interrupted command has given up the others already, so there is nothing left to ask. */
+  readonly isConfirmed: boolean;
+}
+
+/** A node that is down and may have lost acknowledged writes. */
+export interface NodeLoss {
+  readonly id: string;
+  readonly reason: string;
+}
+
+/** `killed`: it did not exit in time and was force-killed. */
+export type StopOutcome = 'stopped' | 'killed' | 'was not running';
+
+export interface DownResult {
+  readonly cluster: string;
+  readonly nodes: ReadonlyArray<{ readonly id: string; readonly outcome: StopOutcome }>;
+  /** The data was deleted. */
+  readonly wiped: boolean;
+  /** Where the files are, if they were kept. */
+  readonly setAside?: string;
+}
+
+export interface Patience {
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Faults that can be injected into a node. */
+export type NodeFault = 'kill' | 'pause' | 'isolate';
+
+/** All slow preparation is done, so the fault takes effect as soon as `begin` is called. */
+export interface PreparedFault {
+  begin(): Promise<void>;
+  /** Ends the fault; a killed node stays down. */
+  end(): Promise<void>;
+  close(): void;
+}
+
+/** Every method rejects with a `UserError` that says what was not done and why. */
+export interface Control {
+  /** Whether conclave started the nodes. If not, only their leadership can be transferred. */
+  readonly ownsProcesses: boolean;
+  /** Throws for an unknown node or selector, and if too few nodes start. */
+  act(action: NodeAction, selector: string, patience: Patience): Promise<readonly NodeActionResult[]>;
+  readonly faults: FaultControl;
+  prepareFault(fault: NodeFault, node: string): Promise<PreparedFault>;
+  /**
+   * Starts new nodes and returns once they are members. After a failure, they are removed again. For this and the next two,
+   * `timeoutMs` counts only while there is no progress.
+   */
+  add(
+    request: AddRequest,
+    patience: Patience,
+    onProgress: OnCatchingUp,
+  ): Promise<readonly NodeActionResult[]>;
+  /** Removes nodes with their data, gives them a vote, or takes it away. */
+  change(
+    action: MemberAction,
+    selector: string,
+    patience: Patience,
+    onProgress: OnCatchingUp,
+  ): Promise<readonly NodeActionResult[]>;
+  /** Puts a new node in the place of `node`, whose data may be lost. `name`: see `AddRequest`. */
+  replace(
+    node: string,
+    name: string | null,
+    patience: Patience,
+    onProgress: OnCatchingUp,
+  ): Promise<readonly NodeActionResult[]>;
+  /** Resolves once the node that `selector` matches leads. */
+  transfer(selector: string, patience: Patience): Promise<Leadership>;
+  /** Starts the node if it is down; null: the one with the newest data. Throws `HAS_MAJORITY` if nothing has to be lost. */
+  examineSurvivor(node: string | null, patience: Patience): Promise<Survivor>;
+  /** Gives up all other nodes, and resolves once the survivor is a cluster of its own, under the same name. */
+  recover(survivor: Survivor, patience: Patience): Promise<ClusterStatus>;
+  /** The leader transfers its leadership to the follower that is most up to date. Resolves once that one leads. */
+  stepDown(patience: Patience): Promise<Leadership>;
+  /** Throws if `rebuild` would refuse the node, before the user is asked whether to delete its data. */
+  checkRebuild(node: string): Promise<void>;
+  /**
+   * Sets aside the remaining data of a node that is down, and resolves once the node has recovered everything
+   * from the others. `onProgress`: how many log entries the node and the leader have.
+   */
+  rebuild(
+    node: string,
+    patience: Patience,
+    onProgress: (held: number, all: number) => void,
+  ): Promise<NodeActionResult>;
+  /**
+   * Those of the named nodes that are down and may have lost writes. `names`: node names separated by commas,
+   * or `all`.
+   */
+  losses(names: string): Promise<readonly NodeLoss[]>;
+  /** Lets the node count toward majorities again from its next start, without the writes it may have lost. */
+  acceptLoss(loss: NodeLoss, patience: Patience): Promise<void>;
+  /** Restarts the nodes that run an earlier version of conclave. `timeoutMs` applies to each step. */
+  upgrade(patience: Patience, onStep: OnUpgradeStep): Promise<UpgradeResult>;
+  /** Stops every node. Keeps the data unless `wipe` is true or the cluster is ephemeral. */
+  takeDown(wipe: boolean | 'keep files', patience: Patience): Promise<DownResult>;
+}

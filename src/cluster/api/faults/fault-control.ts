@@ -1,0 +1,49 @@
+/** Faults of a cluster: they outlast the command that began them, and a restart of the nodes. */
+import type { NodeFault } from '../../../contracts/faults/node-fault.js';
+
+/** What a fault does at each node. */
+export interface FaultPlan {
+  /** As typed after `conclave fault`, such as `partition n1,n2`. */
+  readonly text: string;
+  readonly parts: ReadonlyMap<string, readonly NodeFault[]>;
+  /** When it ends by itself, from its start; null: never. */
+  readonly forMs: number | null;
+  /** Ends earlier faults with the same slot: a new partition replaces the last one, a longer delay the shorter one. */
+  readonly slot: string;
+}
+
+/** A fault in force, as `fault list --json` prints it. */
+export interface ClusterFault {
+  /** Short, such as `f1`. */
+  readonly id: string;
+  /** See `FaultPlan`. */
+  readonly text: string;
+  /** The nodes that carry it out. */
+  readonly nodes: readonly string[];
+  /** Milliseconds since the epoch. */
+  readonly sinceMs: number;
+  /** Null: until it is healed. */
+  readonly untilMs: number | null;
+}
+
+/** The id of a fault is free again once it has ended. */
+export function isSameFault(one: ClusterFault, other: ClusterFault): boolean {
+  return one.id === other.id && one.sinceMs === other.sinceMs;
+}
+
+export interface HealChoice {
+  /** Null: all faults. */
+  readonly ids: readonly string[] | null;
+  /** Faults that one of these nodes takes part in; they end at all nodes. Null: all faults. */
+  readonly nodes: readonly string[] | null;
+}
+
+/** Every method rejects with a `UserError` that says what was not done and why. */
+export interface FaultControl {
+  /** Resolves once the fault is in force. A node that is down or paused has it from its next moment on. */
+  begin(plan: FaultPlan): Promise<ClusterFault>;
+  /** In the order in which they began. */
+  list(): Promise<readonly ClusterFault[]>;
+  /** Returns the faults that it ended. */
+  heal(choice: HealChoice): Promise<readonly ClusterFault[]>;
+}

@@ -1,0 +1,137 @@
+/** Plans faults from words, as typed after `conclave fault`. */
+import { suggest } from '../../../base/errors/did-you-mean.js';
+import { usageError } from '../../../base/errors/user-error.js';
+import { quoted, readFrom } from '../../../base/errors/wrong-value.js';
+import { parseDuration } from '../../../base/text/duration.js';
+import type { FaultPlan } from './fault-control.js';
+import type { FaultKind, FaultOption, FaultScene, FaultWords } from './fault-kind.js';
+import { delay, drop, duplicate, reorder, throttle } from './kinds/links.js';
+import { client, clock, failingDisk, fullDisk, slowDisk } from './kinds/nodes.js';
+import { isolate, partition } from './kinds/partition.js';
+import { preset } from './kinds/preset.js';
+
+/** In the order of help. */
+const kinds: readonly FaultKind[] = [
+  partition,
+  isolate,
+  preset,
+  delay,
+  drop,
+  duplicate,
+  reorder,
+  throttle,
+  slowDisk,
+  fullDisk,
+  failingDisk,
+  clock,
+  client,
+];
+
+export const FAULT_KINDS: ReadonlyMap<string, FaultKind> = new Map(kinds.map((kind) => [kind.name, kind]));
+
+/** All kinds have it. */
+const FOR_OPTION = 'for';
+const FOR: FaultOption = {
+  description: 'End the fault after this time, such as 10s.',
+  value: { name: 'TIME', parse: parseDuration },
+};
+
+export function optionsOf(kind: FaultKind): Readonly<Record<string, FaultOption>> {
+  return { ...kind.options, [FOR_OPTION]: FOR };
+}
+
+/** Plans a fault such as `['partition', 'n1,n2', '--for', '10s']`. Throws a usage error for a wrong word. */
+export async function planFault(words: readonly string[], scene: FaultScene): Promise<FaultPlan> {
+  const { kind, sorted } = readFault(words);
+  return planKind(kind, sorted, scene);
+}
+
+/** Needs no cluster. Throws a usage error for an unknown fault or option, and for a wrong number of arguments. */
+export function readFault(words: readonly string[]): {
+  readonly kind: FaultKind;
+  readonly sorted: FaultWords;
+} {
+  const [name = '', ...rest] = words;
+  const kind = FAULT_KINDS.get(name);
+  if (kind !== undefined) return { kind, sorted: sortWords(kind, rest) };
+  throw usageError('UNKNOWN_FAULT', `Unknown fault ${quoted(name)}.`, suggest(name, [...FAULT_KINDS.keys()]));
+}
+
+/** `words`: with valid options. */
+export async function planKind(kind: FaultKind, words: FaultWords, scene: FaultScene): Promise<FaultPlan> {
+  const duration = words.options.get(FOR_OPTION);
+  const forMs = duration === undefined ? null : parseDuration(duration);
+  const { parts, slot } = await kind.plan(words, scene);
+  return { text: faultText(kind, words), parts, forMs, slot };
+}
+
+/** As typed after `conclave fault`, without the duration. */
+function faultText(kind: FaultKind, { arguments: given, options }: FaultWords): string {
+  const flags = [...options]
+    .filter(([name]) => name !== FOR_OPTION)
+    .flatMap(([name, value]) => (value === '' ? [`--${name}`] : [`--${name}`, value]));
+  return [kind.name, ...given, ...flags].join(' ');
+}
+
+/** Separates options from arguments, and checks their number. */
+function sortWords(kind: FaultKind, words: readonly string[]): FaultWords {
+  const options = new Map<string, string>();
+  const given: string[] = [];
+  const rest = [...words];
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    if (!word.startsWith('--')) {
+      given.push(word);
+      continue;
+    }
+    const [name = '', value] = word.slice(2).split('=', 2);
+    options.set(name, optionValue(kind, name, value ?? null, rest));
+  }
+  checkArguments(kind, given);
+  checkRequiredOptions(kind, options);
+  return { arguments: given, options };
+}
+
+/** Takes the value of an option from `rest` if it is not in the same word, and checks it. */
+function optionValue(kind: FaultKind, name: string, attached: string | null, rest: string[]): string {
+  const known = optionsOf(kind);
+  const option = Object.hasOwn(known, name) ? known[name] : undefined;
+  if (option === undefined) {
+    const names = Object.keys(known).map((each) => `--${each}`);
+    throw usageError('UNKNOWN_OPTION', `${kind.name} has no option --${name}.`, suggest(`--${name}`, names));
+  }
+  if (option.value === null) return '';
+  const text = attached ?? rest.shift();
+  if (text === undefined) throw usageError('NO_VALUE', `--${name} needs a value.`, option.description);
+  readFrom(`--${name}`, text, option.value.parse);
+  return text;
+}
+
+function checkArguments(kind: FaultKind, given: readonly string[]): void {
+  const missing = kind.arguments.filter(({ isRequired }) => isRequired)[given.length];
+  if (missing !== undefined) {
+    throw usageError(
+      'MISSING_ARGUMENT',
+      `${kind.name} needs ${missing.name}: ${missing.description}`,
+      example(kind),
+    );
+  }
+  const isOpen = kind.arguments.some(({ isMultiple }) => isMultiple === true);
+  if (isOpen || given.length <= kind.arguments.length) return;
+  throw usageError(
+    'UNEXPECTED_ARGUMENT',
+    `${kind.name} does not take ${quoted(given[kind.arguments.length] ?? '')}.`,
+    example(kind),
+  );
+}
+
+function checkRequiredOptions(kind: FaultKind, given: ReadonlyMap<string, string>): void {
+  const missing = Object.entries(kind.options).find(
+    ([name, { isRequired }]) => isRequired === true && !given.has(name),
+  );
+  if (missing === undefined) return;
+  throw usageError('MISSING_OPTION', `${kind.name} needs --${missing[0]}.`, example(kind));
+}
+
+function example({ examples }: FaultKind): string {
+  return `For example: ${examples[0]}`;
+}

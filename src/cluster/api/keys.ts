@@ -1,0 +1,85 @@
+/** The keys of a cluster: typed reads and writes, and any command of the Redis protocol. */
+
+import type { BinaryString, Reply } from '../../base/resp/reply.js';
+import type { Consistency } from '../../contracts/report/engines.js';
+
+export interface KeysOptions {
+  /** Use only these nodes; null: any. */
+  readonly nodes: readonly string[] | null;
+  /** `stale`: reads return the local state of the node that answers. */
+  readonly consistency: Consistency;
+  /** For one whole operation, including connecting and retries on other nodes. */
+  readonly timeoutMs: number;
+}
+
+export interface PutOptions {
+  readonly ttlMs?: number | undefined;
+  /** Only if the key does not exist. */
+  readonly ifAbsent?: boolean;
+  /** Only if this is the current value. */
+  readonly ifValue?: BinaryString | undefined;
+}
+
+export interface ReadKey {
+  readonly key: BinaryString;
+  /** Null if the key no longer exists. */
+  readonly value: BinaryString | null;
+}
+
+export interface CallManner {
+  /**
+   * The command depends on the connection of the previous call, as in a transaction. If that connection is
+   * lost, the call fails with UNREACHABLE instead of using another node.
+   */
+  readonly isBound: boolean;
+}
+
+/** A command as it is sent to one node. */
+interface SentCall {
+  readonly node: string;
+  /** `host:port` of the client's end of the connection. */
+  readonly client: string;
+  readonly command: readonly BinaryString[];
+}
+
+/**
+ * Called with each command before it is sent. The function it returns is called with the reply, if one
+ * arrives.
+ */
+export type CallWatcher = (call: SentCall) => (reply: Reply) => void;
+
+/** Every engine can change so many keys with one command. etcd accepts at most 128 changes at once. */
+export const KEYS_TOGETHER_MAX = 100;
+
+/**
+ * Uses one connection, opened on demand. Operations reject with `ClientError` if the cluster could not carry
+ * them out; only the code `UNKNOWN_OUTCOME` leaves open whether there was an effect. If the cluster rejects a
+ * command, they reject with a `UserError` that has the code of the reply.
+ */
+export interface Keys {
+  watcher: CallWatcher | null;
+  /** The node that received the last command; null once that connection has closed. */
+  readonly connectedTo: string | null;
+  /** Null if the key does not exist. */
+  get(key: BinaryString): Promise<BinaryString | null>;
+  /** False if the condition does not hold and nothing was written. */
+  put(key: BinaryString, value: BinaryString, options?: PutOptions): Promise<boolean>;
+  /**
+   * Returns how many of the keys existed. On engines without transactions, a failure may leave some of the
+   * keys deleted.
+   */
+  delete(keys: readonly BinaryString[]): Promise<number>;
+  /** Returns the new value as text, since it has 64 bits; `by` is an integer. */
+  increment(key: BinaryString, by: string): Promise<string>;
+  /**
+   * Up to `limit` keys that start with `prefix`, sorted. A key that exists during the whole scan is listed
+   * exactly once; one that is created or deleted during the scan may be missing.
+   */
+  scan(prefix: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]>;
+  /** The values of the keys, in the same order. */
+  read(keys: readonly BinaryString[]): Promise<readonly ReadKey[]>;
+  /** Sends a command unchanged. */
+  send(command: readonly BinaryString[], manner?: CallManner): Promise<Reply>;
+  /** Rejects pending operations and all later ones. */
+  close(): void;
+}

@@ -1,0 +1,63 @@
+/**
+ * The input of the dashboard's model: events and reports of nodes, each with its time. Live clusters and
+ * replayed simulations produce the same observations; the model has no clock of its own.
+ */
+import type { EngineName } from '../../contracts/report/engines.js';
+import type { ObservedEtcd, ObservedPaxos, ObservedRaft } from '../../contracts/report/node-report.js';
+import type { HeldRegister } from '../../contracts/report/paxos-report.js';
+import type { ClusterEvent } from '../../contracts/trace/events.js';
+import type { SentMessage } from '../../contracts/trace/peer-message.js';
+
+/** `unknown`: not checked yet. */
+export type ProcessState = 'running' | 'paused' | 'stopped' | 'crashed' | 'unknown';
+
+export type RaftReport = ObservedRaft;
+export type PaxosReport = ObservedPaxos;
+export type EtcdReport = ObservedEtcd;
+export type NodeReport = RaftReport | PaxosReport | EtcdReport;
+
+export type Observation =
+  | { readonly type: 'event'; readonly event: ClusterEvent }
+  | {
+      readonly type: 'report';
+      readonly node: string;
+      /**
+       * Milliseconds since the epoch, or of virtual time; never later than the state that the report
+       * describes.
+       */
+      readonly timeMs: number;
+      readonly process: ProcessState;
+      readonly pid: number | null;
+      /** Null if the node did not answer. */
+      readonly report: NodeReport | null;
+      /** Its injected faults if it did not answer, which may be the reason. */
+      readonly savedFaults?: readonly string[];
+    }
+  /** The membership has changed: the nodes moved to other ports, or the cluster was recreated. */
+  | { readonly type: 'membership'; readonly timeMs: number; readonly membership: Membership }
+  /** The cluster does not exist or cannot be read, until the next `membership`. */
+  | { readonly type: 'absent'; readonly timeMs: number; readonly text: string }
+  | ({ readonly type: 'message' } & SentMessage)
+  /** An action of the dashboard on the cluster, as a sentence. */
+  | { readonly type: 'action'; readonly timeMs: number; readonly text: string; readonly failed: boolean };
+
+/** The nodes of the cluster; known before anything is observed. */
+export interface Membership {
+  readonly cluster: string;
+  /** Distinguishes two clusters of the same name; left out where there is only one, as in a replay. */
+  readonly identity?: string;
+  readonly engine: EngineName;
+  readonly nodes: readonly { readonly id: string; readonly port: number | null }[];
+}
+
+export interface RegisterInspection {
+  readonly key: string;
+  readonly acceptors: readonly HeldRegister[];
+}
+
+export interface Inspection {
+  /** The newest entries of its log, oldest first. */
+  readonly entries: readonly { readonly index: number; readonly term: number; readonly text: string }[];
+  /** The last lines of its log file, oldest first. */
+  readonly lines: readonly { readonly timeMs: number; readonly text: string; readonly isBad: boolean }[];
+}

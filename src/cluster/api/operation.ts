@@ -1,0 +1,101 @@
+/**
+ * Operations of several steps. Each is saved with its cluster before the first step and removed after the last, so whoever comes
+ * next knows about one that was interrupted, and the same command finishes it.
+ */
+
+import { UserError } from '../../base/errors/user-error.js';
+import type { BinaryString } from '../../base/resp/reply.js';
+
+interface Intent {
+  /** The command line that finishes it. */
+  readonly command: string;
+}
+
+interface Restore extends Intent {
+  readonly kind: 'restore';
+  /** Identifies the backup, whatever its file is called. */
+  readonly backup: string;
+}
+
+/** Saved with the target. */
+interface Move extends Intent {
+  readonly kind: 'move';
+  /** The `clusterId` of the source. */
+  readonly from: string;
+  readonly prefix: BinaryString;
+}
+
+interface Recovery extends Intent {
+  readonly kind: 'recover';
+  /** The nodes that were given up, and those of them whose newer values the survivor takes. */
+  readonly others: readonly string[];
+  readonly intact: readonly string[];
+  /** The data folder belongs to the new cluster, so its node only has to start. */
+  readonly isPrepared: boolean;
+}
+
+interface Upgrade extends Intent {
+  readonly kind: 'upgrade';
+}
+
+export interface MemberChange extends Intent {
+  readonly kind: 'node add' | 'node replace' | 'node remove' | 'node promote' | 'node demote';
+  /** New nodes. They may not be members yet, so no client is sent to them. */
+  readonly joining: readonly string[];
+  /** The members that it replaces, removes, promotes or demotes. */
+  readonly nodes: readonly string[];
+  /** The words that chose `nodes`. `leader` means another node by the time the command runs again. */
+  readonly selector?: string;
+  /** The new node replaces a learner, so it gets no vote. */
+  readonly asLearners?: boolean;
+}
+
+export type Operation = Restore | Move | Recovery | Upgrade | MemberChange;
+
+/** `stopped`: unfinished, and no one is working on it. */
+export type OperationState = 'running' | 'stopped' | 'ended';
+
+/** As `status --json` prints it. */
+export interface UnfinishedOperation extends Intent {
+  readonly kind: Operation['kind'];
+  /** The process that is working on it; null if it was interrupted or has failed. */
+  readonly pid: number | null;
+}
+
+export function operationOf<Kind extends Operation['kind']>(
+  { operations = [] }: { readonly operations?: readonly Operation[] },
+  kind: Kind,
+): (Operation & { readonly kind: Kind }) | undefined {
+  return operations.find((one): one is Operation & { readonly kind: Kind } => one.kind === kind);
+}
+
+/** Whether one continues or supersedes the other. Different operations may be unfinished at the same time. */
+export function isSameOperation(one: Operation, other: Operation): boolean {
+  if (one.kind === 'move' && other.kind === 'move') return one.prefix === other.prefix;
+  return 'joining' in one ? one.command === other.command : one.kind === other.kind;
+}
+
+export function copiesKeys({ kind }: Pick<Operation, 'kind'>): boolean {
+  return kind === 'restore' || kind === 'move';
+}
+
+/** One sentence. */
+export function describeUnfinished(cluster: string, { kind, pid }: UnfinishedOperation): string {
+  const state = pid === null ? 'did not finish' : `is in progress (process ${pid})`;
+  const effect = copiesKeys({ kind }) ? ', so keys may be missing' : '';
+  return `"${kind}" ${state} in "${cluster}"${effect}.`;
+}
+
+/** A copy of a cluster that has only some keys of its backup would pass for a whole one. */
+export function requireRestored(cluster: {
+  readonly name: string;
+  readonly operations: readonly Operation[];
+}): void {
+  const restore = operationOf(cluster, 'restore');
+  if (restore === undefined) return;
+  throw new UserError(
+    'UNFINISHED_OPERATION',
+    `The restore of "${cluster.name}" is not finished, so keys may be missing. Nothing was done.`,
+    `To finish it: ${restore.command}`,
+  );
+}

@@ -1,0 +1,106 @@
+/** The status of a cluster, as `status --json` prints it. Always live; nothing is cached. */
+
+import type { EngineName } from '../../contracts/report/engines.js';
+import type { PaxosFigures } from '../../contracts/report/paxos-report.js';
+import type { RaftReport } from '../../contracts/report/raft-report.js';
+import type { UnfinishedOperation } from './operation.js';
+import type { OtherVersion } from './upgrade.js';
+
+/** `stopped`: stopped on purpose, or never started. `crashed`: it should be running but is not. */
+export type NodeProcessState = 'running' | 'paused' | 'stopped' | 'crashed';
+
+/**
+ * Why a node does not count: `joining` while it is being added and has no vote, or if that was interrupted; `none` if the
+ * cluster does not know it.
+ */
+export type PartialMembership = 'joining' | 'none';
+
+/** As the node reports it; null if it did not answer, or if its engine has no such value. */
+type Reported = { readonly [Name in ReportedField]: RaftReport[Name] | null };
+type ReportedField =
+  | 'role'
+  | 'term'
+  | 'leader'
+  | 'commitIndex'
+  | 'lastApplied'
+  | 'lastLogIndex'
+  | 'uptimeMs'
+  | 'rssBytes'
+  | 'longestPauseMs';
+
+/** Fields from the node's report are null if the node did not answer. */
+export interface NodeStatus extends Reported {
+  readonly id: string;
+  readonly process: NodeProcessState;
+  /** The node answered, and it is the right node of the right cluster. */
+  readonly reachable: boolean;
+  /** Entries that are known to be committed but not yet applied by this node. */
+  readonly lag: number | null;
+  /** Only under Paxos, where nodes have no role, term or commit index. */
+  readonly paxos?: PaxosFigures | null;
+  readonly pid: number | null;
+  readonly host: string;
+  readonly port: number;
+  /** Null for a node that conclave did not start. */
+  readonly peerPort: number | null;
+  /** Only under etcd: what the member beside the node, or behind the gateway, reports of its data. */
+  readonly etcd?: {
+    readonly version: string;
+    readonly dbSizeBytes: number;
+    /** `NOSPACE` or `CORRUPT`. */
+    readonly alarms: readonly string[];
+  };
+  readonly faults: readonly string[];
+  /** Present if the node answers and conclave started it. The cluster version rises once all members support the next one. */
+  readonly versions?: { readonly conclave: string; readonly cluster: number };
+  /** Present if the node answers but needs a different password than the one on record. */
+  readonly wantsPassword?: true;
+  /**
+   * Present while the node is recovering, when it does not count toward a quorum: why it may have lost
+   * acknowledged writes.
+   */
+  readonly recovering?: string;
+  /** Left out for members. */
+  readonly membership?: PartialMembership;
+}
+
+/** The process that passes connections to a node that can serve. */
+export type EndpointStatus = Pick<NodeStatus, 'host' | 'port' | 'process' | 'pid'>;
+
+export interface ClusterStatus {
+  readonly cluster: string;
+  readonly engine: EngineName;
+  readonly leader: string | null;
+  /** The newest term that a node reports; null if no node answers, and under Paxos. */
+  readonly term: number | null;
+  /** The highest commit index that a node reports; null if no node answers, and under Paxos. */
+  readonly commitIndex: number | null;
+  /** Only under Paxos: the totals of all nodes. */
+  readonly paxos?: PaxosFigures | null;
+  /** A majority of the nodes answers, is not recovering, and is not isolated. */
+  readonly quorum: boolean;
+  /** Present if the gateway to an attached etcd has found something to fix, such as a wrong clock. */
+  readonly warnings?: readonly string[];
+  /** The shortest time without a leader after which a node starts an election. */
+  readonly electionTimeoutMs: number;
+  /** Present if clients need a password. */
+  readonly password?: true;
+  /** Present if the cluster has an endpoint. */
+  readonly endpoint?: EndpointStatus;
+  /** Present while operations of several steps have begun and not ended. */
+  readonly unfinished?: readonly UnfinishedOperation[];
+  /** Present if nodes run another version of conclave than the installed one. */
+  readonly otherVersions?: readonly OtherVersion[];
+  readonly nodes: readonly NodeStatus[];
+}
+
+/** Without nodes that are not members, or not for certain. */
+export function settledNodesOf({ nodes }: ClusterStatus): readonly NodeStatus[] {
+  return nodes.filter(({ membership }) => membership === undefined);
+}
+
+/** The leader and its term. */
+export interface Leadership {
+  readonly leader: string;
+  readonly term: number | null;
+}

@@ -1,0 +1,108 @@
+/**
+ * Connects to a node and performs the handshake: TCP, `HELLO 3`, the password if there is one, and a check that it is the
+ * right node, under one deadline.
+ */
+
+import { ErrorReply } from '../../base/resp/reply.js';
+import type { EngineName } from '../../contracts/report/engines.js';
+import type { NodeAddress } from '../api/backend.js';
+import { ClientError, type ClientErrorCode } from '../api/client-error.js';
+import { describeAddress } from './node-address.js';
+import { type ConnectionHandlers, NodeConnection } from './node-connection.js';
+import { memberReport } from './node-report.js';
+import { clusterError } from './translate-errors.js';
+
+/** Identifies a cluster, and says how to ask one of its nodes. */
+export interface ClusterIdentity {
+  readonly clusterId: string;
+  readonly engine: EngineName;
+}
+
+const NOT_A_STATUS: readonly ClientErrorCode[] = ['PROTOCOL', 'NOT_SUPPORTED'];
+
+export interface ConnectOptions {
+  /** One char per byte, as it is sent; null: no password. */
+  readonly password: string | null;
+  /** For the connection and the handshake together. */
+  readonly timeoutMs: number;
+  /** Reads on this connection may be answered from the node's own state, without the leader. */
+  readonly stale?: boolean;
+  /** Refuse any other program: the port of a node that is down may belong to another cluster by now. */
+  readonly cluster?: ClusterIdentity | undefined;
+  /** Cancels the attempt. Has no effect once the connection is open. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Rejects with ClientError: UNREACHABLE (nothing listens, no answer in time, or another cluster), WRONG_PASSWORD, OVERLOADED
+ * (too many clients) or PROTOCOL (the program at the port is not a node).
+ */
+export async function connectToNode(
+  address: NodeAddress,
+  options: ConnectOptions,
+  handlers: ConnectionHandlers = {},
+): Promise<NodeConnection> {
+  const deadline = performance.now() + options.timeoutMs;
+  const { signal, timeoutMs } = options;
+  const connection = await NodeConnection.open(address, timeoutMs, handlers, signal);
+  const giveUp = (): void => connection.close();
+  signal?.addEventListener('abort', giveUp);
+  try {
+    const remainingMs = Math.max(1, Math.round(deadline - performance.now()));
+    await Promise.all([
+      ...greetings(options).map((greeting) => greet(connection, greeting, remainingMs)),
+      ...(options.cluster === undefined ? [] : [checkMember(connection, options.cluster, remainingMs)]),
+    ]);
+    return connection;
+  } catch (error) {
+    connection.close();
+    throw error;
+  } finally {
+    signal?.removeEventListener('abort', giveUp);
+  }
+}
+
+async function checkMember(
+  connection: NodeConnection,
+  cluster: ClusterIdentity,
+  timeoutMs: number,
+): Promise<void> {
+  const report = await memberReport(connection, cluster, timeoutMs).catch((error: unknown) => {
+    // Programs that are no node, and nodes of the other engine, give no valid status.
+    if (error instanceof ClientError && NOT_A_STATUS.includes(error.code)) return null;
+    throw beforeFirstCommand(error);
+  });
+  if (report !== null) return;
+  throw new ClientError(
+    'UNREACHABLE',
+    `the program at ${describeAddress(connection.address)} is not a node of this cluster`,
+    'stop the program that uses the port, then start the node',
+  );
+}
+
+/** The caller's command was not sent yet, so another node may be tried. */
+function beforeFirstCommand(error: unknown): unknown {
+  const isLate = error instanceof ClientError && error.code === 'TIMEOUT';
+  return isLate ? new ClientError('UNREACHABLE', error.message, error.hint) : error;
+}
+
+function greetings(options: ConnectOptions): string[][] {
+  const hello =
+    options.password === null ? ['HELLO', '3'] : ['HELLO', '3', 'AUTH', 'default', options.password];
+  return options.stale === true ? [hello, ['READONLY']] : [hello];
+}
+
+async function greet(connection: NodeConnection, greeting: string[], timeoutMs: number): Promise<void> {
+  const reply = await connection.call(greeting, timeoutMs).catch((error: unknown) => {
+    throw beforeFirstCommand(error);
+  });
+  if (!(reply instanceof ErrorReply)) return;
+  throw (
+    clusterError(reply, connection.address) ??
+    new ClientError(
+      'PROTOCOL',
+      `${describeAddress(connection.address)} rejected HELLO: ${reply.message}`,
+      'another program may be using the port: run `conclave doctor`',
+    )
+  );
+}

@@ -1,0 +1,228 @@
+/**
+ * One connection to one node: RESP3 over TCP, with pipelined calls and out-of-band pushes. When it breaks,
+ * each call learns whether its command certainly had no effect, or whether its outcome is unknown.
+ */
+import { connect as connectSocket, type Socket } from 'node:net';
+import { encodeRequest } from '../../base/resp/encode-request.js';
+import { REQUEST_BYTES_MAX } from '../../base/resp/limits.js';
+import { ProtocolError } from '../../base/resp/protocol-error.js';
+import { type BinaryString, PushReply, type Reply } from '../../base/resp/reply.js';
+import { ReplyDecoder } from '../../base/resp/reply-decoder.js';
+import type { NodeAddress } from '../api/backend.js';
+import { ClientError } from '../api/client-error.js';
+import { describeAddress } from './node-address.js';
+import { changesNothing } from './read-commands.js';
+
+const REPLY_LIMITS = { replyBytesMax: 1024 * 1024 * 1024, depthMax: 32 };
+
+export interface ConnectionHandlers {
+  /** Out-of-band data, such as that of `EVENTS FOLLOW`. */
+  readonly push?: (items: readonly Reply[]) => void;
+  /** Called once when the connection has ended, whichever side closed it. */
+  readonly closed?: () => void;
+}
+
+/** A call waiting for its answer. Answers arrive in the order of the calls. */
+interface PendingCall {
+  readonly isRead: boolean;
+  readonly timer: NodeJS.Timeout;
+  resolve(reply: Reply): void;
+  reject(error: ClientError): void;
+}
+
+export class NodeConnection {
+  private readonly decoder = new ReplyDecoder(REPLY_LIMITS);
+  private readonly pending: PendingCall[] = [];
+  private receivedMs = performance.now();
+  private ended = false;
+  private isRetired = false;
+
+  private constructor(
+    readonly address: NodeAddress,
+    private readonly socket: Socket,
+    private readonly handlers: ConnectionHandlers,
+  ) {
+    socket.on('data', (chunk) => this.receive(chunk));
+    socket.on('error', (error) => this.end(error.message));
+    socket.on('close', () => this.end('the node closed the connection'));
+    // Pending calls keep the process alive by their timers. An idle connection should not.
+    if (handlers.push === undefined) socket.unref();
+  }
+
+  /**
+   * Connects without a handshake; see `connectToNode`. Rejects with ClientError UNREACHABLE if there is no
+   * connection after `timeoutMs`, or once `signal` is aborted.
+   */
+  static open(
+    address: NodeAddress,
+    timeoutMs: number,
+    handlers: ConnectionHandlers,
+    signal: AbortSignal | undefined,
+  ): Promise<NodeConnection> {
+    return new Promise((resolve, reject) => {
+      const socket = connectSocket({ host: address.host, port: address.clientPort, noDelay: true });
+      const settle = (): void => {
+        clearTimeout(timer);
+        signal?.removeEventListener('abort', giveUp);
+        socket.removeAllListeners('error');
+      };
+      const fail = (reason: string, cause?: Error): void => {
+        settle();
+        // The socket may still emit an error, which must not crash the process.
+        socket.on('error', () => {});
+        socket.destroy();
+        reject(unreachable(address, reason, cause));
+      };
+      const giveUp = (): void => fail('the attempt was cancelled');
+      const timer = setTimeout(() => fail(`no connection within ${timeoutMs} ms`), timeoutMs);
+      signal?.addEventListener('abort', giveUp);
+      socket.once('error', (error) => fail(error.message, error));
+      socket.once('connect', () => {
+        settle();
+        resolve(new NodeConnection(address, socket, handlers));
+      });
+    });
+  }
+
+  /** `host:port` of this end, as the node sees it. */
+  get localAddress(): string {
+    return `${this.socket.localAddress}:${this.socket.localPort}`;
+  }
+
+  /** Whether no call is pending and nothing was received for `ms`. */
+  isIdleFor(ms: number): boolean {
+    return this.pending.length === 0 && performance.now() - this.receivedMs > ms;
+  }
+
+  get isOpen(): boolean {
+    return !this.ended;
+  }
+
+  /**
+   * Sends a command and returns its answer, which may be an error reply. Rejects with ClientError:
+   * UNREACHABLE or TOO_LARGE if it certainly had no effect, TIMEOUT if a command that only reads took longer
+   * than `timeoutMs`, UNKNOWN_OUTCOME if any other command was sent and its answer will never be known.
+   */
+  call(commandArguments: readonly BinaryString[], timeoutMs: number): Promise<Reply> {
+    if (this.ended) return Promise.reject(unreachable(this.address, 'the connection is closed'));
+    const request = encodeRequest(commandArguments);
+    if (request.length > REQUEST_BYTES_MAX) return Promise.reject(tooLarge(request.length));
+    return new Promise((resolve, reject) => {
+      const call: PendingCall = {
+        isRead: changesNothing(commandArguments),
+        // The call keeps its place after the timeout: its answer may still arrive, and is dropped.
+        timer: setTimeout(() => reject(this.late(call.isRead, timeoutMs)), timeoutMs),
+        resolve,
+        reject,
+      };
+      this.pending.push(call);
+      this.write(request);
+    });
+  }
+
+  /** Requests of the same turn are sent together: a system call for each would take longer than the request. */
+  private write(request: Buffer): void {
+    if (this.socket.writableCorked === 0) {
+      this.socket.cork();
+      process.nextTick(() => this.socket.uncork());
+    }
+    this.socket.write(request);
+  }
+
+  /** Ends the connection now. Pending calls are rejected. */
+  close(): void {
+    this.end('this side closed the connection');
+  }
+
+  /** Ends the connection once the pending calls are answered. */
+  closeOnceIdle(): void {
+    this.isRetired = true;
+    if (this.pending.length === 0) this.close();
+  }
+
+  private receive(chunk: Buffer): void {
+    this.receivedMs = performance.now();
+    this.decoder.push(chunk);
+    try {
+      for (let reply = this.decoder.next(); reply !== undefined && !this.ended; reply = this.decoder.next()) {
+        this.deliver(reply);
+      }
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      this.endWith((isRead) => (isRead ? notANode(this.address, error.detail) : this.lost(error.message)));
+    }
+  }
+
+  private deliver(reply: Reply): void {
+    if (reply instanceof PushReply) {
+      this.handlers.push?.(reply.items);
+      return;
+    }
+    const call = this.pending.shift();
+    if (call === undefined) throw new ProtocolError('received a reply without a request');
+    clearTimeout(call.timer);
+    call.resolve(reply);
+    if (this.isRetired && this.pending.length === 0) this.close();
+  }
+
+  private end(reason: string): void {
+    this.endWith((isRead) => (isRead ? unreachable(this.address, reason) : this.lost(reason)));
+  }
+
+  private endWith(errorFor: (isRead: boolean) => ClientError): void {
+    if (this.ended) return;
+    this.ended = true;
+    this.socket.destroy();
+    for (const call of this.pending.splice(0)) {
+      clearTimeout(call.timer);
+      call.reject(errorFor(call.isRead));
+    }
+    this.handlers.closed?.();
+  }
+
+  private lost(reason: string): ClientError {
+    return unknownOutcome(
+      `the connection to ${describeAddress(this.address)} was lost before a reply arrived: ${reason}`,
+    );
+  }
+
+  private late(isRead: boolean, timeoutMs: number): ClientError {
+    const message = `${describeAddress(this.address)} did not answer within ${timeoutMs} ms`;
+    return isRead
+      ? new ClientError('TIMEOUT', message, 'it may be paused or busy: see `conclave status`')
+      : unknownOutcome(message);
+  }
+}
+
+function tooLarge(bytes: number): ClientError {
+  return new ClientError(
+    'TOO_LARGE',
+    `the request has ${bytes} bytes, more than the limit of ${REQUEST_BYTES_MAX}; it was not sent`,
+    'split it into smaller requests',
+  );
+}
+
+function unreachable(address: NodeAddress, reason: string, cause?: Error): ClientError {
+  return new ClientError(
+    'UNREACHABLE',
+    `${describeAddress(address)} cannot be reached: ${reason}`,
+    'see `conclave status`; start a stopped node with `conclave node start`',
+    cause,
+  );
+}
+
+function notANode(address: NodeAddress, detail: string): ClientError {
+  return new ClientError(
+    'PROTOCOL',
+    `the program at ${describeAddress(address)} does not speak RESP: ${detail}`,
+    'another program may be using the port: run `conclave doctor`',
+  );
+}
+
+function unknownOutcome(message: string): ClientError {
+  return new ClientError(
+    'UNKNOWN_OUTCOME',
+    `${message}. The command may or may not have taken effect`,
+    'read the key to check whether the write was applied before you retry',
+  );
+}

@@ -1,0 +1,53 @@
+/** Parses what nodes push: JSON in UTF-8. */
+import type { Reply } from '../../base/resp/reply.js';
+import type { ClusterEvent } from '../../contracts/trace/events.js';
+import type { SentMessage } from '../../contracts/trace/peer-message.js';
+import type { PlacedStep } from '../../contracts/trace/steps.js';
+
+/** Null if `reply` is not an event. Types that this version does not know are accepted. */
+export function parseEvent(reply: Reply | undefined): ClusterEvent | null {
+  return parsePushed<ClusterEvent>(reply, 'time');
+}
+
+/** Null if `reply` is not a step. */
+export function parseStep(reply: Reply | undefined): PlacedStep | null {
+  return parsePushed<PlacedStep>(reply, 'timeMs');
+}
+
+/** Null if `reply` is not a message between nodes. */
+export function parseMessage(reply: Reply | undefined): SentMessage | null {
+  const value = parseJson(reply);
+  if (typeof value !== 'object' || value === null) return null;
+  const { from, message, timeMs, to } = value as Partial<SentMessage>;
+  const isMessage = typeof message === 'object' && typeof message.type === 'string';
+  return isMessage && typeof from === 'string' && typeof to === 'string' && typeof timeMs === 'number'
+    ? (value as SentMessage)
+    : null;
+}
+
+function parsePushed<Pushed>(reply: Reply | undefined, timeField: string): Pushed | null {
+  const value = parseJson(reply);
+  return isPushed(value, timeField) ? (value as Pushed) : null;
+}
+
+/** Undefined if it is not JSON. */
+function parseJson(reply: Reply | undefined): unknown {
+  if (typeof reply !== 'string') return undefined;
+  try {
+    return JSON.parse(Buffer.from(reply, 'latin1').toString('utf8'));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Everything that nodes push has a type, a time, a node and a sequence number. */
+function isPushed(value: unknown, timeField: string): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  const { type, node, sequence, [timeField]: time } = value as Partial<Record<string, unknown>>;
+  return (
+    typeof type === 'string' &&
+    typeof node === 'string' &&
+    typeof time === 'number' &&
+    typeof sequence === 'number'
+  );
+}

@@ -1,0 +1,17 @@
+/** Which commands change nothing: they may be repeated, and their outcome is never unknown. */
+import { describedCommand } from '../../base/resp/catalog/catalog.js';
+import { upperCase } from '../../base/resp/upper-case.js';
+
+/** True only if running the command twice, or not at all, makes no difference to the cluster. */
+export function changesNothing([name = '', subcommand = '']: readonly string[]): boolean {
+  const command = describedCommand(name);
+  if (command?.kind !== 'node') return command?.kind === 'read';
+  const { changesNothing } = command;
+  if (changesNothing === undefined || changesNothing === true) return changesNothing === true;
+  return changesNothing.includes(upperCase(subcommand));
+}
+
+/** True if the command only reads keys. Any node gives the same answer, so two nodes may be asked at once. */
+export function readsKeys([name = '']: readonly string[]): boolean {
+  return describedCommand(name)?.kind === 'read';
+}

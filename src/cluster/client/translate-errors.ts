@@ -1,0 +1,45 @@
+/** Turns error replies about the state of the cluster, rather than the command, into ClientErrors. */
+
+import { type ErrorCode, TOO_MANY_CLIENTS } from '../../base/resp/error-code.js';
+import { ErrorReply, type Reply } from '../../base/resp/reply.js';
+import type { NodeAddress } from '../api/backend.js';
+import { ClientError, type ClientErrorCode } from '../api/client-error.js';
+import { describeAddress } from './node-address.js';
+
+type Meaning = readonly [code: ClientErrorCode, hint: string];
+
+const MEANINGS: Readonly<Partial<Record<ErrorCode, Meaning>>> = {
+  CLUSTERDOWN: ['NO_QUORUM', 'see `conclave status`, and start nodes until a majority is running'],
+  UNKNOWNOUTCOME: ['UNKNOWN_OUTCOME', 'read the key to check whether the write was applied before you retry'],
+  TRYAGAIN: ['OVERLOADED', 'nothing was done: try again in a moment'],
+  OOM: ['OUT_OF_MEMORY', 'delete keys, or raise --max-memory; "conclave doctor" shows how'],
+  NOTSUPPORTED: ['NOT_SUPPORTED', 'list the available commands with `conclave exec -- COMMAND LIST`'],
+  NOAUTH: ['WRONG_PASSWORD', 'provide the cluster password'],
+  WRONGPASS: ['WRONG_PASSWORD', 'check the cluster password'],
+};
+const meaningOf: ReadonlyMap<string | null, Meaning> = new Map(Object.entries(MEANINGS));
+
+/** Null if `reply` answers the command itself, even if with an error. */
+export function clusterError(reply: Reply, address: NodeAddress): ClientError | null {
+  if (!(reply instanceof ErrorReply)) return null;
+  const meaning = meaningOf.get(reply.code);
+  if (meaning !== undefined) {
+    const [code, hint] = meaning;
+    const [reason, advice] = code === 'NOT_SUPPORTED' ? splitAdvice(reply.detail) : [reply.detail, null];
+    return new ClientError(code, `${describeAddress(address)} answered: ${reason}`, advice ?? hint);
+  }
+  if (reply.message === TOO_MANY_CLIENTS) {
+    return new ClientError(
+      'OVERLOADED',
+      `${describeAddress(address)} has too many clients`,
+      'close some of its connections',
+    );
+  }
+  return null;
+}
+
+/** A node that does not support something may say what to do instead, in its last sentence. */
+function splitAdvice(detail: string): readonly [reason: string, advice: string | null] {
+  const end = detail.lastIndexOf('. ');
+  return end < 0 ? [detail, null] : [detail.slice(0, end), detail.slice(end + 2)];
+}

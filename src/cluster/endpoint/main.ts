@@ -1,0 +1,67 @@
+/**
+ * The process of an endpoint, one address for a whole cluster: `main.js HOME/clusters/CLUSTER/.endpoint/endpoint.json`. It
+ * prints `LISTENING`, or the code of the error that prevents that, and logs to standard error.
+ */
+import { createServer } from 'node:net';
+import { basename, resolve } from 'node:path';
+import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
+import { LISTENING, readEndpointPort } from '../local/endpoint/endpoint-file.js';
+import { requireClusterRecord, settledMembersOf } from '../local/registry/cluster-record.js';
+import { Home } from '../local/registry/home.js';
+import { nodeLimits } from '../local/registry/node-limits.js';
+import { clientPassword } from '../local/registry/password.js';
+import { LOOPBACK } from '../local/registry/ports.js';
+import type { ServedCluster } from './node-check.js';
+import { relay } from './relay.js';
+import { Router, TICK_MS } from './router.js';
+
+const REFRESH_MS = 250;
+
+const clusterFolder = resolve(process.argv[2] ?? '', '../..');
+const name = basename(clusterFolder);
+const home = new Home(resolve(clusterFolder, '../..'));
+const port = readEndpointPort(home, name) ?? process.exit(1);
+const router = new Router(readCluster(), log);
+let clients = 0;
+
+// Neither a full disk nor the end of the command that started it may stop the endpoint.
+for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+
+const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
+  clients += 1;
+  client.on('close', () => {
+    clients -= 1;
+  });
+  void relay(client, router);
+});
+server.on('error', (error) => {
+  log(error.message);
+  if (!server.listening) process.stdout.write(`${systemErrorCode(error)}`);
+});
+server.listen({ port, host: LOOPBACK }, () => {
+  log(`listening on ${LOOPBACK}:${port}`);
+  process.stdout.write(LISTENING);
+  setInterval(refresh, REFRESH_MS);
+  setInterval(() => clients > 0 && router.tick(), TICK_MS);
+});
+
+/** Follows the files of the cluster, and ends the process once they are deleted. */
+function refresh(): void {
+  try {
+    if (readEndpointPort(home, name) !== port) process.exit(0);
+    router.update(readCluster());
+  } catch (error) {
+    // The nodes keep serving while a file is damaged or cannot be opened, so the endpoint does too.
+    if (!(error instanceof UserError) && systemErrorCode(error) === null) throw error;
+  }
+}
+
+function readCluster(): ServedCluster {
+  const record = requireClusterRecord(home, name);
+  const { requestTimeoutMs } = nodeLimits(record.electionTimeoutMs);
+  return { ...record, nodes: settledMembersOf(record), password: clientPassword(record), requestTimeoutMs };
+}
+
+function log(message: string): void {
+  process.stderr.write(`${new Date().toISOString()} ${message}\n`);
+}

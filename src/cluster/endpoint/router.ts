@@ -1,0 +1,129 @@
+/**
+ * Decides which node gets a new connection, and when a node loses its connections. Nodes are checked only while there are
+ * clients, so an unused endpoint causes no messages in the cluster.
+ */
+import { EventEmitter, once } from 'node:events';
+import type { Socket } from 'node:net';
+import type { NodeAddress } from '../api/backend.js';
+import { NodeCheck, type ServedCluster } from './node-check.js';
+
+export const TICK_MS = 100;
+/** A node may fail its checks for this many election timeouts, and on a busy machine for at least `DOUBT_MS_MIN`. */
+const DOUBT_ELECTIONS = 3;
+const DOUBT_MS_MIN = 900;
+/** After an election, the nodes do not all serve again at the same moment. */
+const MISSES_MAX = 3;
+/** How long a new connection waits for the preferred node once another one could serve it. */
+const PREFERENCE_MS = 50;
+
+export interface Route {
+  readonly check: NodeCheck;
+  readonly clients: Set<Socket>;
+  /** The ticks since its last successful check in which another node had one. */
+  misses: number;
+}
+
+function ageMs(sinceMs: number | null): number {
+  return sinceMs === null ? 0 : performance.now() - sinceMs;
+}
+
+export class Router {
+  private readonly routes = new Map<string, Route>();
+  private readonly news = new EventEmitter().setMaxListeners(0);
+  private hasServed = false;
+
+  constructor(
+    private cluster: ServedCluster,
+    private readonly log: (message: string) => void,
+  ) {
+    this.update(cluster);
+  }
+
+  /** Follows a change of the members. Those that stay keep their connections. */
+  update(cluster: ServedCluster): void {
+    this.cluster = cluster;
+    const nodes = new Map(cluster.nodes.map((node) => [`${node.id} ${node.host}:${node.clientPort}`, node]));
+    for (const [key, route] of this.routes) {
+      if (nodes.has(key)) continue;
+      this.disconnect(route, 'is no longer a member');
+      route.check.close();
+      this.routes.delete(key);
+    }
+    for (const [key, node] of nodes) if (!this.routes.has(key)) this.routes.set(key, this.routeTo(node));
+  }
+
+  /** Call it every `TICK_MS` while there are clients. */
+  tick(): void {
+    for (const route of this.routes.values()) {
+      const { doubtedMs, silentMs } = route.check;
+      if (doubtedMs !== null && this.hasServed) route.misses += 1;
+      // Closing makes the outcome of commands unknown, so a node gets more time if no other one does better.
+      if (route.misses >= MISSES_MAX && ageMs(doubtedMs) > this.doubtMs) {
+        this.disconnect(route, 'cannot serve, while other nodes can');
+      } else if (ageMs(silentMs) > this.cluster.requestTimeoutMs) {
+        this.disconnect(route, 'does not answer');
+      }
+    }
+    this.hasServed = false;
+    this.news.emit('news');
+    this.checkAll();
+  }
+
+  /**
+   * A node that has passed a check since this call, so never one that failed just before it. Without a majority, any node that
+   * answers: it explains that to the client. Null if there is none. `refused`: those that did not accept the connection.
+   */
+  async choose(refused: ReadonlySet<Route>): Promise<Route | null> {
+    const sinceMs = performance.now();
+    let deadlineMs = sinceMs + 2 * this.doubtMs;
+    this.checkAll();
+    for (;;) {
+      await once(this.news, 'news');
+      const routes = this.byPreference().filter((route) => !refused.has(route));
+      const serving = routes.find(({ check }) => check.servedMs >= sinceMs);
+      const preferred = routes.find(({ check }) => ageMs(check.doubtedMs) < TICK_MS);
+      if (serving !== undefined) {
+        if (serving === preferred) return serving;
+        deadlineMs = Math.min(deadlineMs, performance.now() + PREFERENCE_MS);
+      }
+      if (performance.now() >= deadlineMs) {
+        return serving ?? routes.find(({ check }) => ageMs(check.silentMs) < this.doubtMs) ?? null;
+      }
+    }
+  }
+
+  private get doubtMs(): number {
+    return Math.max(DOUBT_MS_MIN, DOUBT_ELECTIONS * this.cluster.electionTimeoutMs);
+  }
+
+  /** The leader saves a hop. Without one, all clients share a node, so that their proposals do not conflict. */
+  private byPreference(): readonly Route[] {
+    return [...this.routes.values()].sort(
+      (one, other) => Number(other.check.leads) - Number(one.check.leads),
+    );
+  }
+
+  private checkAll(): void {
+    for (const { check } of this.routes.values()) void check.request();
+  }
+
+  private routeTo(node: NodeAddress): Route {
+    const served = (): void => {
+      route.misses = 0;
+      this.hasServed = true;
+      this.news.emit('news');
+    };
+    const route: Route = {
+      check: new NodeCheck(node, () => this.cluster, served),
+      clients: new Set(),
+      misses: 0,
+    };
+    return route;
+  }
+
+  private disconnect({ check, clients }: Route, reason: string): void {
+    if (clients.size > 0) this.log(`${check.address.id} ${reason}; connections closed: ${clients.size}`);
+    for (const client of clients) client.destroy();
+    clients.clear();
+  }
+}

@@ -1,0 +1,185 @@
+/** A cluster for tests whose nodes are processes on this machine. */
+
+import { UserError, usageError } from '../../base/errors/user-error.js';
+import type { BinaryString } from '../../base/resp/reply.js';
+import { toBinary, toText } from '../../base/text/binary-text.js';
+import { replyToJson } from '../../base/text/reply-text.js';
+import { isFaultId } from '../../contracts/report/node-names.js';
+import { type Backend, controlOf } from '../api/backend.js';
+import { parseCondition } from '../api/condition.js';
+import type { NodeAction } from '../api/control.js';
+import { environmentOf, urlOf } from '../api/environment.js';
+import { beginFault } from '../api/faults/begin-fault.js';
+import type { Keys } from '../api/keys.js';
+import { userErrorOf } from './errors.js';
+import type { PutOptions, Reply, Selector, TestCluster, TestNode, WaitCondition } from './test-cluster.js';
+import { STOPPED } from './thread-messages.js';
+
+export class LocalTestCluster implements TestCluster {
+  private keys: Promise<Keys> | null = null;
+  private stopped: Promise<void> | null = null;
+
+  constructor(
+    private readonly backend: Backend,
+    private readonly home: string,
+    private readonly patience: { readonly timeoutMs: number },
+    /** Resolves once all processes and files are gone. */
+    private readonly remove: () => Promise<void>,
+  ) {}
+
+  get nodes(): readonly TestNode[] {
+    return this.backend.nodes.map(({ clientPort: port, host, id }) => ({ id, host, port }));
+  }
+
+  get url(): string {
+    return urlOf(this.backend);
+  }
+
+  get environment(): Readonly<Record<string, string>> {
+    return environmentOf(this.backend, this.home);
+  }
+
+  put(key: string, value: string, { ifAbsent = false, ifValue, ttlMs }: PutOptions = {}): Promise<boolean> {
+    return this.withKeys((keys) => {
+      const expected = ifValue === undefined ? undefined : encoded(ifValue);
+      return keys.put(encoded(key), encoded(value), { ifAbsent, ifValue: expected, ttlMs });
+    });
+  }
+
+  async get(key: string): Promise<string | null> {
+    const value = await this.withKeys((keys) => keys.get(encoded(key)));
+    const text = value === null ? null : toText(value);
+    if (value === null || text !== null) return text;
+    throw new UserError('NOT_TEXT', `The value of ${key} is not UTF-8.`, 'Read it with a Redis client.');
+  }
+
+  exec(...command: string[]): Promise<Reply> {
+    return this.withKeys(async (keys) => {
+      if (command.length === 0)
+        throw usageError('USAGE', 'The command is missing.', "For example: exec('PING')");
+      return replyToJson(await keys.send(command.map(encoded))) as Reply;
+    });
+  }
+
+  async leader(): Promise<string> {
+    const { leader } = await this.run(() => this.backend.waitFor(parseCondition('leader'), this.patience));
+    return leader ?? '';
+  }
+
+  async waitFor(condition: WaitCondition): Promise<void> {
+    await this.run(() => this.backend.waitFor(parseCondition(condition), this.patience));
+  }
+
+  kill(nodes: Selector): Promise<readonly string[]> {
+    return this.act('kill', nodes);
+  }
+
+  pause(nodes: Selector): Promise<readonly string[]> {
+    return this.act('pause', nodes);
+  }
+
+  resume(nodes: Selector): Promise<readonly string[]> {
+    return this.act('resume', nodes);
+  }
+
+  start(nodes: Selector): Promise<readonly string[]> {
+    return this.act('start', nodes);
+  }
+
+  restart(nodes: Selector): Promise<readonly string[]> {
+    return this.act('restart', nodes);
+  }
+
+  stop(): Promise<void>;
+  stop(nodes: Selector): Promise<readonly string[]>;
+  async stop(nodes?: Selector): Promise<unknown> {
+    if (nodes !== undefined) return this.act('stop', nodes);
+    this.stopped ??= this.end();
+    return this.stopped;
+  }
+
+  partition(...groups: Selector[]): Promise<string> {
+    return this.fault('partition', ...groups.map(String));
+  }
+
+  isolate(nodes: Selector): Promise<string> {
+    return this.fault('isolate', String(nodes));
+  }
+
+  delay(time: string): Promise<string> {
+    return this.fault('delay', time);
+  }
+
+  async fault(...words: string[]): Promise<string> {
+    const { id } = await this.run(() => {
+      words.forEach(requireText);
+      return beginFault(this.backend, words, this.patience.timeoutMs);
+    });
+    return id;
+  }
+
+  async heal(...faults: string[]): Promise<void> {
+    const ids = faults.length === 0 ? null : faults;
+    await this.run(() => {
+      const unknown = ids?.find((id) => !isFaultId(id));
+      if (unknown === undefined) return controlOf(this.backend).faults.heal({ ids, nodes: null });
+      throw usageError(
+        'UNKNOWN_FAULT',
+        `${JSON.stringify(unknown)} is not a fault.`,
+        'Pass what partition, isolate, delay or fault has returned, or nothing to end all faults.',
+      );
+    });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  private async act(action: NodeAction, nodes: Selector): Promise<readonly string[]> {
+    const results = await this.run(() => controlOf(this.backend).act(action, String(nodes), this.patience));
+    return results.map(({ id }) => id);
+  }
+
+  /** Errors of the cluster are explained by the state of its nodes. */
+  private withKeys<T>(work: (keys: Keys) => Promise<T>): Promise<T> {
+    const { backend } = this;
+    return this.run(async () => {
+      this.keys ??= backend.keys({ nodes: null, consistency: 'linearizable', ...this.patience });
+      const startedMs = performance.now();
+      try {
+        return await work(await this.keys);
+      } catch (error) {
+        throw await backend.explain(error, null, performance.now() - startedMs);
+      }
+    });
+  }
+
+  private async run<T>(work: () => Promise<T>): Promise<T> {
+    if (this.stopped !== null) throw new UserError(STOPPED.code, STOPPED.message, STOPPED.hint);
+    try {
+      return await work();
+    } catch (error) {
+      throw userErrorOf(error);
+    }
+  }
+
+  private async end(): Promise<void> {
+    (await this.keys)?.close();
+    try {
+      await this.remove();
+    } catch (error) {
+      throw userErrorOf(error);
+    }
+  }
+}
+
+function encoded(text: string): BinaryString {
+  requireText(text);
+  return toBinary(text);
+}
+
+/** For callers without types: throws a usage error for a number, for example. */
+function requireText(text: string): void {
+  if (typeof text === 'string') return;
+  throw usageError('USAGE', `Expected a string, not ${JSON.stringify(text)}.`, 'Convert it with String().');
+}

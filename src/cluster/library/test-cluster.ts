@@ -1,0 +1,101 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+/** A cluster as tests see it. Everything here is public; docs/TESTING.md describes it. */
+import type { EngineName } from '../../contracts/report/engines.js';
+
+export interface ClusterOptions {
+  /** Adds one address that survives the loss of any node; `url` and `environment` then name it. Default: false. */
+  readonly endpoint?: boolean;
+  /** 1 to 9; 3 by default. */
+  readonly nodes?: number | undefined;
+  /** `raft` (the default) has a leader; `paxos` decides each key separately. */
+  readonly engine?: EngineName | undefined;
+  /** Memory for the data of each node, in bytes or such as `'64mb'`; by default a share of the machine's. */
+  readonly maxMemory?: number | string | undefined;
+  /** How long each operation may take, in milliseconds; 10,000 by default. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/**
+ * Names nodes: `n1`, `n1,n3` or `['n1', 'n3']`, `leader`, `followers`, `random`, `minority`, `majority` or `all`. A random choice
+ * is made among the nodes on which the action has an effect.
+ */
+export type Selector = string | readonly string[];
+
+/**
+ * `leader`: a majority confirms the leader. `healthy`: every node answers and can serve. `converged`: healthy, and every node has
+ * applied the same log to the same data. `commit>=N`: log index N is committed. Only `healthy` exists under Paxos.
+ */
+export type WaitCondition = 'leader' | 'healthy' | 'converged' | `commit>=${number}`;
+
+export interface TestNode {
+  /** Such as `n1`. */
+  readonly id: string;
+  readonly host: string;
+  /** For Redis clients. */
+  readonly port: number;
+}
+
+export interface PutOptions {
+  /** The key expires after this many milliseconds. */
+  readonly ttlMs?: number | undefined;
+  /** Only if the key does not exist. */
+  readonly ifAbsent?: boolean | undefined;
+  /** Only if this is the current value. */
+  readonly ifValue?: string | undefined;
+}
+
+/** A reply of the Redis protocol. Bytes that are not UTF-8 are `{ base64: '…' }`, errors in a list `{ error: '…' }`. */
+export type Reply = string | number | boolean | null | readonly Reply[] | { readonly [name: string]: Reply };
+
+/**
+ * A running cluster. Its nodes are processes on this machine; they and their files are gone after `stop`, and also if this process
+ * ends in any other way. Every method rejects with a `UserError`.
+ */
+export interface TestCluster {
+  readonly nodes: readonly TestNode[];
+  /** Of the endpoint or else the first node, for any Redis client. Every node accepts every command. */
+  readonly url: string;
+  /** `REDIS_URL` and more, for programs that the test starts: the variables of `conclave run`. */
+  readonly environment: Readonly<Record<string, string>>;
+
+  /** Returns false if the condition in `options` does not hold, and nothing was written. */
+  put(key: string, value: string, options?: PutOptions): Promise<boolean>;
+  /** The latest value, or null if the key does not exist. */
+  get(key: string): Promise<string | null>;
+  /** Sends any Redis command, such as `exec('INCR', 'visits')`. Transactions need a Redis client. */
+  exec(...command: string[]): Promise<Reply>;
+
+  /** The name of the leader. Waits until a majority confirms one. */
+  leader(): Promise<string>;
+  waitFor(condition: WaitCondition): Promise<void>;
+
+  /** Ends processes without warning, as a crash or power failure would. Returns the names of the nodes, like the next five. */
+  kill(nodes: Selector): Promise<readonly string[]>;
+  /** Suspends processes: they keep their connections, but neither send nor answer. */
+  pause(nodes: Selector): Promise<readonly string[]>;
+  resume(nodes: Selector): Promise<readonly string[]>;
+  /** Starts nodes that are down, with the data that they had. */
+  start(nodes: Selector): Promise<readonly string[]>;
+  /** Stops nodes in an orderly way, then starts them again. */
+  restart(nodes: Selector): Promise<readonly string[]>;
+  /** Without an argument, ends the cluster and deletes its data. Otherwise, stops these nodes in an orderly way. */
+  stop(): Promise<void>;
+  stop(nodes: Selector): Promise<readonly string[]>;
+
+  /** Splits the network. Nodes of different groups cannot reach each other; all that are not named form one more group. */
+  partition(...groups: Selector[]): Promise<string>;
+  /** Cuts nodes off from all others. Clients still reach them. */
+  isolate(nodes: Selector): Promise<string>;
+  /** Delays every message between nodes, for example by `100ms`. */
+  delay(time: string): Promise<string>;
+  /**
+   * Begins any fault of `conclave fault`, in the same words: `fault('drop', '--probability', '0.1', '--for', '10s')`. Like the
+   * three above, it resolves once the fault is in force, with the name to `heal` it by.
+   */
+  fault(...words: string[]): Promise<string>;
+  /** Ends these faults; without an argument, all of them. */
+  heal(...faults: string[]): Promise<void>;
+
+  /** The same as `stop()`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}

@@ -1,0 +1,37 @@
+/** What a test and the thread of its cluster send each other. Answers are JSON, so that the test gets objects of its own realm. */
+import type { MessagePort } from 'node:worker_threads';
+import type { ErrorKind } from '../../base/errors/user-error.js';
+
+/** `name`: `startCluster` in the first call, then any method of the cluster. */
+export interface Call {
+  readonly id: number;
+  readonly name: string;
+  readonly values: readonly unknown[];
+}
+
+/** Without a `kind`, it is a bug and not a `UserError`. */
+export interface Failure {
+  readonly message: string;
+  readonly code?: string;
+  readonly hint?: string | null;
+  readonly kind?: ErrorKind;
+}
+
+export interface Answer {
+  readonly id: number;
+  readonly value?: unknown;
+  readonly failure?: Failure;
+}
+
+/** For properties, which cannot be awaited: the thread answers each message on `port`, and then sets `isAnswered` to 1. */
+export interface PropertyChannel {
+  readonly port: MessagePort;
+  readonly isAnswered: Int32Array;
+}
+
+export const STOPPED = {
+  code: 'CLUSTER_STOPPED',
+  message: 'This cluster was stopped.',
+  hint: 'Start another one.',
+  kind: 'refused',
+} as const;

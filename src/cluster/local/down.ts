@@ -1,0 +1,60 @@
+/** Takes a cluster down: stops all its processes, in whatever state they are. */
+
+import { UserError } from '../../base/errors/user-error.js';
+import type { DownResult } from '../api/control.js';
+import { ENDPOINT } from './endpoint/endpoint-file.js';
+import { type LockWait, withOperationLock } from './processes/operation-lock.js';
+import { findNodeProcesses } from './processes/process-table.js';
+import { stopGraceMs, stopNodes } from './processes/stop-nodes.js';
+import { type ClusterRecord, requireClusterRecord } from './registry/cluster-record.js';
+import type { Home } from './registry/home.js';
+import { removeCluster, setClusterAside } from './registry/registry.js';
+import { probeNode } from './state/node-probe.js';
+
+const ANSWER_MS_MAX = 500;
+
+/**
+ * A node that answers is running, even if this user cannot see its process, so its data must not be deleted.
+ */
+async function requireNoAnswers(record: ClusterRecord): Promise<void> {
+  const answers = await Promise.all(record.members.map((member) => probeNode(record, member, ANSWER_MS_MAX)));
+  const alive = record.members.filter((_, position) => answers[position] !== null).map(({ id }) => id);
+  if (alive.length === 0) return;
+  throw new UserError(
+    'NODE_RUNS',
+    `Nothing was deleted: ${alive.join(', ')} of "${record.name}" ${alive.length === 1 ? 'is' : 'are'} still running in a process that you cannot see.`,
+    'Run the command as the user who started the cluster, or with sudo.',
+  );
+}
+
+/**
+ * Keeps the data unless `wipe` is true or the cluster is ephemeral. `graceMs`: how long the nodes may take to stop before they
+ * are force-killed; undefined: as long as an orderly stop needs.
+ */
+export function takeDown(
+  home: Home,
+  name: string,
+  wipe: boolean | 'keep files',
+  wait: LockWait,
+  graceMs?: number,
+): Promise<DownResult> {
+  requireClusterRecord(home, name);
+  return withOperationLock(home, name, 'down', { ...wait, isOptional: true }, async () => {
+    const record = requireClusterRecord(home, name);
+    const strays = findNodeProcesses(home).filter((found) => found.cluster === name);
+    const ids = new Set([
+      ENDPOINT,
+      ...record.members.map((member) => member.id),
+      ...strays.map((found) => found.node),
+    ]);
+    const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record));
+    const wiped = wipe !== false || record.ephemeral;
+    const nodes = [...outcomes].filter(([id]) => id !== ENDPOINT).map(([id, outcome]) => ({ id, outcome }));
+    const result = { cluster: name, nodes, wiped };
+    if (!wiped) return result;
+    await requireNoAnswers(record);
+    if (wipe === 'keep files') return { ...result, setAside: setClusterAside(home, name) };
+    removeCluster(home, name);
+    return result;
+  });
+}

@@ -1,0 +1,26 @@
+/** The state of the endpoint of a cluster. */
+import type { ClusterStatus, EndpointStatus } from '../../api/status.js';
+import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
+import type { Home } from '../registry/home.js';
+import { LOOPBACK } from '../registry/ports.js';
+import { nodeProcessStateNow } from '../state/status.js';
+import { ENDPOINT, knownEndpointPort } from './endpoint-file.js';
+
+/** Null if the cluster has no endpoint. */
+export function endpointStatus(home: Home, cluster: string): EndpointStatus | null {
+  const port = knownEndpointPort(home, cluster);
+  if (port === null) return null;
+  const alive = processesOf(home, cluster, [ENDPOINT]).get(ENDPOINT)?.[0];
+  const process = nodeProcessStateNow(
+    home,
+    cluster,
+    ENDPOINT,
+    alive ?? readIfAllowed(home, cluster, ENDPOINT),
+  );
+  return { host: LOOPBACK, port, process, pid: alive?.pid ?? null };
+}
+
+export function withEndpoint(home: Home, status: ClusterStatus): ClusterStatus {
+  const endpoint = endpointStatus(home, status.cluster);
+  return endpoint === null ? status : { ...status, endpoint };
+}

@@ -1,0 +1,49 @@
+/**
+ * Removes a temporary cluster whose owner has ended without doing so, for example by SIGKILL. A small shell reads from a
+ * pipe that only the owner holds open. It does not depend on the nodes, so it also ends paused nodes, and those that
+ * another command has started.
+ */
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import type { Writable } from 'node:stream';
+import { builtFile } from '../../../base/system/built-file.js';
+import { ownEnvironment } from '../processes/own-environment.js';
+import { identityOf, type ProcessIdentity } from '../processes/process-identity.js';
+import type { Home } from '../registry/home.js';
+
+/**
+ * The first line is the name of the cluster, the second says that the owner has removed it. If there is no second line, the shell
+ * becomes the program that removes it. A signal to all children of the owner must not end the shell first.
+ */
+const SCRIPT = 'trap "" HUP INT TERM; read -r cluster && { read -r line || exec "$@" "$cluster"; }';
+
+export class OwnerWatch {
+  /** Runs for as long as the cluster may exist. Null if the shell did not start: then only the owner removes the cluster. */
+  readonly process: ProcessIdentity | null;
+  private readonly shell: ChildProcessByStdio<Writable, null, null>;
+
+  constructor(home: Home) {
+    const removal = [process.execPath, builtFile('cli', 'remove-ephemeral.js'), home.folder];
+    this.shell = spawn('/bin/sh', ['-c', SCRIPT, 'conclave', ...removal], {
+      detached: true,
+      stdio: ['pipe', 'ignore', 'ignore'],
+      // Not the user's working directory, which must stay removable.
+      cwd: '/',
+      env: ownEnvironment(),
+    });
+    this.shell.unref();
+    for (const part of [this.shell, this.shell.stdin]) part.on('error', () => undefined);
+    this.process = this.shell.pid === undefined ? null : identityOf(this.shell.pid);
+  }
+
+  /** Call it before the cluster exists. */
+  begin(cluster: string): void {
+    this.shell.stdin.write(`${cluster}\n`);
+  }
+
+  /** Call it once the cluster is removed. */
+  end(): void {
+    // A thread that ended before the shell would leave it behind as a zombie.
+    this.shell.ref();
+    this.shell.stdin.end('removed\n');
+  }
+}

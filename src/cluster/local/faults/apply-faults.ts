@@ -1,0 +1,59 @@
+/** Makes running nodes read their faults again, and waits until they have. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { explainReadError, UserError } from '../../../base/errors/user-error.js';
+import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../contracts/configuration/configuration.js';
+import { clusterOption } from '../../api/clusters.js';
+import { type ProcessIdentity, signalProcess, stateOf } from '../processes/process-identity.js';
+import { processesOf } from '../processes/stop-nodes.js';
+import type { Home } from '../registry/home.js';
+import { isAbsence } from '../registry/presence.js';
+import { readFaults } from './fault-files.js';
+
+const POLL_MS = 2;
+/** A node reads its faults within milliseconds, unless it is very busy. */
+const APPLIED_MS_MAX = 5000;
+
+/**
+ * Resolves once every running node of `nodes` has its faults in force. Does not wait for a paused node, which applies
+ * them as soon as it continues.
+ */
+export async function applyFaults(home: Home, cluster: string, nodes: readonly string[]): Promise<void> {
+  const processes = processesOf(home, cluster, nodes);
+  const applied = nodes.map(async (node) => {
+    for (const identity of processes.get(node) ?? []) await applyAt(home, cluster, node, identity);
+  });
+  await Promise.all(applied);
+}
+
+async function applyAt(home: Home, cluster: string, node: string, identity: ProcessIdentity): Promise<void> {
+  const deadlineMs = performance.now() + APPLIED_MS_MAX;
+  signalProcess(identity, FAULTS_SIGNAL);
+  while (stateOf(identity) === 'running' && !isUpToDate(home, cluster, node)) {
+    if (performance.now() > deadlineMs) {
+      throw new UserError(
+        'NODE_SILENT',
+        `${node} did not apply its faults within ${APPLIED_MS_MAX / 1000} s.`,
+        `It applies them once it is less busy. To see whether it has: conclave status${clusterOption(cluster)}`,
+      );
+    }
+    await sleep(POLL_MS);
+  }
+}
+
+function isUpToDate(home: Home, cluster: string, node: string): boolean {
+  const ids = readFaults(home, cluster, node).map(({ id }) => id);
+  return activeIds(home, cluster, node).join() === ids.sort().join();
+}
+
+/** The ids of the faults that the running node has in force. */
+function activeIds(home: Home, cluster: string, node: string): readonly string[] {
+  const file = join(home.nodeFaultsFolder(cluster, node), FAULTS_ACTIVE_FILE);
+  try {
+    return readFileSync(file, 'utf8').split('\n').filter(Boolean);
+  } catch (error) {
+    if (isAbsence(error)) return [];
+    throw explainReadError(error, file);
+  }
+}

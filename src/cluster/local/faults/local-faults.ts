@@ -1,0 +1,94 @@
+/** The faults of a cluster on this machine. */
+import { needsOwnData } from '../../../contracts/faults/node-fault.js';
+import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
+import type { ClusterFault, FaultControl, FaultPlan, HealChoice } from '../../api/faults/fault-control.js';
+import { withOperationLock } from '../processes/operation-lock.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { applyFaults } from './apply-faults.js';
+import { readFaults, removeFault, writeFault } from './fault-files.js';
+import { requireOwnData } from './require-own-data.js';
+
+/** Changing the faults takes a moment, so the wait for another command is short as well. */
+const LOCK_MS_MAX = 10_000;
+
+interface FaultAtNode extends SavedFault {
+  readonly node: string;
+}
+
+export class LocalFaults implements FaultControl {
+  constructor(
+    private readonly home: Home,
+    private readonly record: ClusterRecord,
+  ) {}
+
+  async begin({ forMs, parts, slot, text }: FaultPlan): Promise<ClusterFault> {
+    if ([...parts.values()].flat().some(needsOwnData)) requireOwnData(this.record);
+    return this.change('fault', async () => {
+      const before = this.read();
+      const replaced = before.filter((fault) => fault.slot === slot);
+      const id = newId(before.map((fault) => fault.id));
+      const sinceMs = Date.now();
+      const untilMs = forMs === null ? null : sinceMs + forMs;
+      const ids = this.record.members.map((member) => member.id);
+      const nodes = ids.filter((node) => (parts.get(node) ?? []).length > 0);
+      for (const node of nodes) {
+        const saved = { id, text, slot, sinceMs, untilMs, parts: parts.get(node) ?? [] };
+        writeFault(this.home, this.record.name, node, saved);
+      }
+      this.remove(replaced);
+      await this.apply([...nodes, ...replaced.map(({ node }) => node)]);
+      return { id, text, nodes, sinceMs, untilMs };
+    });
+  }
+
+  async list(): Promise<readonly ClusterFault[]> {
+    return grouped(this.read());
+  }
+
+  heal({ ids, nodes }: HealChoice): Promise<readonly ClusterFault[]> {
+    return this.change('fault heal', async () => {
+      const all = this.read();
+      const concerned = all.filter(({ node }) => nodes?.includes(node) ?? true).map(({ id }) => id);
+      const healed = all.filter(({ id }) => concerned.includes(id) && (ids?.includes(id) ?? true));
+      this.remove(healed);
+      await this.apply(healed.map(({ node }) => node));
+      return grouped(healed);
+    });
+  }
+
+  private read(): readonly FaultAtNode[] {
+    const { home, record } = this;
+    return record.members.flatMap(({ id: node }) =>
+      readFaults(home, record.name, node).map((fault) => ({ ...fault, node })),
+    );
+  }
+
+  private remove(faults: readonly FaultAtNode[]): void {
+    for (const { id, node } of faults) removeFault(this.home, this.record.name, node, id);
+  }
+
+  private apply(nodes: readonly string[]): Promise<void> {
+    return applyFaults(this.home, this.record.name, [...new Set(nodes)]);
+  }
+
+  /** A lock of its own, so that faults can begin and end while nodes are being added or started. */
+  private change<T>(operation: string, work: () => Promise<T>): Promise<T> {
+    const name = `.faults-${this.record.name}`;
+    return withOperationLock(this.home, name, operation, { timeoutMs: LOCK_MS_MAX }, work);
+  }
+}
+
+function newId(taken: readonly string[]): string {
+  for (let number = 1; ; number += 1) if (!taken.includes(`f${number}`)) return `f${number}`;
+}
+
+/** One entry for each fault, in the order in which they began. */
+function grouped(faults: readonly FaultAtNode[]): readonly ClusterFault[] {
+  const byId = new Map<string, ClusterFault>();
+  for (const { id, node, sinceMs, text, untilMs } of faults) {
+    const nodes = [...(byId.get(id)?.nodes ?? []), node];
+    byId.set(id, { id, text, nodes, sinceMs, untilMs });
+  }
+  return [...byId.values()].sort((one, other) => one.sinceMs - other.sinceMs);
+}

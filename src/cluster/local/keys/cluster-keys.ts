@@ -1,0 +1,120 @@
+/** Reads and writes the keys of a cluster over the Redis protocol. Keys and values are binary strings. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import { describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import type { EngineTraits } from '../../../contracts/report/engines.js';
+import type { CallManner, CallWatcher, Keys, PutOptions, ReadKey } from '../../api/keys.js';
+import { ClusterClient, type ClusterClientOptions } from '../../client/cluster-client.js';
+
+/** Keys per round trip. */
+const KEYS_AT_ONCE = 1000;
+
+export class ClusterKeys implements Keys {
+  private readonly client: ClusterClient;
+
+  constructor(
+    options: ClusterClientOptions,
+    private readonly traits: EngineTraits,
+  ) {
+    this.client = new ClusterClient(options);
+  }
+
+  set watcher(watcher: CallWatcher | null) {
+    this.client.watcher = watcher;
+  }
+
+  get watcher(): CallWatcher | null {
+    return this.client.watcher;
+  }
+
+  get connectedTo(): string | null {
+    return this.client.connectedTo?.id ?? null;
+  }
+
+  async get(key: BinaryString): Promise<BinaryString | null> {
+    const reply = await this.send(['GET', key]);
+    return typeof reply === 'string' ? reply : null;
+  }
+
+  async put(key: BinaryString, value: BinaryString, options: PutOptions = {}): Promise<boolean> {
+    const { ifAbsent = false, ifValue, ttlMs } = options;
+    const condition = ifAbsent ? ['NX'] : ifValue === undefined ? [] : ['IFEQ', ifValue];
+    const expiry = ttlMs === undefined ? [] : ['PX', String(ttlMs)];
+    return (await this.send(['SET', key, value, ...condition, ...expiry])) !== null;
+  }
+
+  async delete(keys: readonly BinaryString[]): Promise<number> {
+    if (this.traits.hasTransactions) return Number(await this.send(['DEL', ...keys]));
+    const replies = await this.sendForEach('DEL', keys);
+    return replies.reduce<number>((total, reply) => total + Number(reply), 0);
+  }
+
+  async increment(key: BinaryString, by: string): Promise<string> {
+    return String(await this.send(['INCRBY', key, by]));
+  }
+
+  async scan(prefix: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]> {
+    const keys = new Set<BinaryString>();
+    const pattern = `${escapeGlob(prefix)}*`;
+    let cursor = '0';
+    do {
+      const reply = await this.send(['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(KEYS_AT_ONCE)]);
+      const [next, batch] = Array.isArray(reply) ? reply : [];
+      if (typeof next !== 'string' || !Array.isArray(batch)) {
+        throw new UserError('PROTOCOL', 'The cluster sent an invalid reply to SCAN.');
+      }
+      for (const key of batch) if (typeof key === 'string') keys.add(key);
+      cursor = next;
+    } while (cursor !== '0' && keys.size < limit && signal?.aborted !== true);
+    return [...keys].slice(0, limit).sort();
+  }
+
+  async read(keys: readonly BinaryString[]): Promise<readonly ReadKey[]> {
+    const found: ReadKey[] = [];
+    for (let start = 0; start < keys.length; start += KEYS_AT_ONCE) {
+      const batch = keys.slice(start, start + KEYS_AT_ONCE);
+      const values = await this.valuesOf(batch);
+      for (const [position, key] of batch.entries()) {
+        const value = values[position];
+        found.push({ key, value: typeof value === 'string' ? value : null });
+      }
+    }
+    return found;
+  }
+
+  async send(command: readonly BinaryString[], manner?: CallManner): Promise<Reply> {
+    const reply = await this.client.call(command, manner);
+    if (reply instanceof ErrorReply) throw refusedBy(reply, command[0] ?? '');
+    return reply;
+  }
+
+  close(): void {
+    this.client.close();
+  }
+
+  private async valuesOf(keys: readonly BinaryString[]): Promise<readonly Reply[]> {
+    if (!this.traits.hasTransactions) return this.sendForEach('GET', keys);
+    const reply = await this.send(['MGET', ...keys]);
+    return Array.isArray(reply) ? reply : [];
+  }
+
+  private sendForEach(command: string, keys: readonly BinaryString[]): Promise<readonly Reply[]> {
+    return Promise.all(keys.map((key) => this.send([command, key])));
+  }
+}
+
+/** Escapes the characters that have a meaning in SCAN patterns, so that the prefix matches literally. */
+function escapeGlob(prefix: BinaryString): BinaryString {
+  return prefix.replaceAll(/[*?[\]\\^]/g, (char) => `\\${char}`);
+}
+
+/** An error reply of the cluster as a `UserError`, with the first word of the reply as its code. */
+function refusedBy({ code, detail }: ErrorReply, name: string): UserError {
+  const isTooNew = detail.startsWith('unknown command') && describedCommand(name) !== undefined;
+  return new UserError(
+    code === null || code === 'ERR' ? 'REFUSED' : code,
+    `The cluster rejected the command: ${detail}`,
+    isTooNew ? 'Its nodes run an earlier version of conclave. See: conclave upgrade --help' : null,
+  );
+}

@@ -1,0 +1,63 @@
+/** Finds out why a cluster did not carry out an operation, by looking at all its nodes. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import { durationText } from '../../../base/text/duration.js';
+import { ClientError } from '../../api/client-error.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { type ObservedNode, observeNodes } from '../state/status.js';
+import { describeProblem, diagnose, groupTroubles } from '../state/trouble.js';
+
+const ANSWER_MS_MAX = 500;
+/** Errors that an unavailable node may have caused. All but the last guarantee that nothing was done. */
+const EXPLAINABLE: readonly string[] = [
+  'TIMEOUT',
+  'UNREACHABLE',
+  'NO_QUORUM',
+  'WRONG_PASSWORD',
+  'UNKNOWN_OUTCOME',
+];
+
+/**
+ * `asked`: the nodes that the operation could use; null: any. `waitedMs`: null if earlier parts of the operation have
+ * succeeded. Returns errors whose cause is clear unchanged.
+ */
+export async function explainRefusal(
+  error: unknown,
+  home: Home,
+  record: ClusterRecord,
+  asked: readonly string[] | null,
+  waitedMs: number | null,
+): Promise<unknown> {
+  if (!(error instanceof ClientError) || !EXPLAINABLE.includes(error.code)) return error;
+  const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  if (error.code === 'UNKNOWN_OUTCOME') return explainUnknownOutcome(error, home, record, nodes);
+  const diagnosis = diagnose(home, record, nodes);
+  if (diagnosis !== null) {
+    const isDown = nodes.every(({ process }) => process === 'stopped' || process === 'crashed');
+    const effect = waitedMs === null ? '' : ` Nothing was done; gave up after ${durationText(waitedMs)}.`;
+    const message = `"${record.name}" has no quorum: ${diagnosis.problem}.${effect}`;
+    const code = error.code === 'WRONG_PASSWORD' ? error.code : isDown ? 'UNREACHABLE' : 'NO_QUORUM';
+    return new UserError(code, message, diagnosis.hint);
+  }
+  const groups = groupTroubles(
+    nodes,
+    nodes.filter(({ member }) => asked?.includes(member.id) === true),
+  );
+  if (groups.length === 0) return error;
+  const { problem, hint } = describeProblem(home, record, groups);
+  return new UserError(error.code, `${problem}: ${error.message}.`, hint);
+}
+
+/** Checking whether the write happened takes a read, so the cluster has to be repaired first. */
+function explainUnknownOutcome(
+  error: ClientError,
+  home: Home,
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+): ClientError {
+  const groups = groupTroubles(nodes);
+  if (groups.length === 0) return error;
+  const { problem, hint } = describeProblem(home, record, groups);
+  return new ClientError(error.code, `${error.message}. ${problem}`, `${hint} ; then ${error.hint}`);
+}

@@ -1,0 +1,148 @@
+/**
+ * A cluster whose nodes are processes on this machine. Modules that only some commands need are loaded on
+ * demand, since every command pays for the imports of this file.
+ */
+
+import { ENGINES, type EngineName, type EngineTraits } from '../../contracts/report/engines.js';
+import type { Backend, NodeAddress } from '../api/backend.js';
+import { ClientError, withClusterOption } from '../api/client-error.js';
+import { clusterOption } from '../api/clusters.js';
+import type { Condition } from '../api/condition.js';
+import type { Control, Patience } from '../api/control.js';
+import type { Keys, KeysOptions } from '../api/keys.js';
+import type { Operation, OperationState } from '../api/operation.js';
+import type { ClusterStatus } from '../api/status.js';
+import type { Watch } from '../api/watch.js';
+import { readEndpointPort } from './endpoint/endpoint-file.js';
+import { LocalControl } from './local-control.js';
+import {
+  type ClusterRecord,
+  connectionKeyOf,
+  readClusterRecord,
+  removalCommand,
+  settledMembersOf,
+} from './registry/cluster-record.js';
+import type { Home } from './registry/home.js';
+import { nodeLimits } from './registry/node-limits.js';
+import { clientPassword } from './registry/password.js';
+import { presentRecord } from './registry/present-record.js';
+import { LocalWatch } from './watch/local-watch.js';
+
+export class LocalBackend implements Backend {
+  readonly name: string;
+  readonly engine: EngineName;
+  readonly traits: EngineTraits;
+  readonly watch: Watch;
+  readonly control: Control;
+
+  constructor(
+    private readonly home: Home,
+    private readonly opened: ClusterRecord,
+  ) {
+    this.name = opened.name;
+    this.engine = opened.engine;
+    this.traits = ENGINES[opened.engine];
+    this.watch = new LocalWatch(home, opened);
+    this.control = new LocalControl(home, this);
+  }
+
+  get nodes(): readonly NodeAddress[] {
+    return settledMembersOf(this.record);
+  }
+
+  get endpointPort(): number | null {
+    return readEndpointPort(this.home, this.name);
+  }
+
+  get clusterId(): string {
+    return this.record.clusterId;
+  }
+
+  get connectionKey(): string {
+    return connectionKeyOf(this.opened);
+  }
+
+  get password(): string | null {
+    return clientPassword(this.record);
+  }
+
+  /**
+   * Reads the record again: the cluster may have been recreated or moved to other ports since it was opened.
+   */
+  async describe(timeoutMs: number): Promise<ClusterStatus> {
+    const { clusterStatus } = await import('./state/status.js');
+    const { withEndpoint } = await import('./endpoint/endpoint-status.js');
+    const record = readClusterRecord(this.home, this.name) ?? this.record;
+    return withEndpoint(this.home, await clusterStatus(this.home, record, timeoutMs));
+  }
+
+  async waitFor(condition: Condition, { timeoutMs, signal }: Patience): Promise<ClusterStatus> {
+    const { requirementOf, waitFor } = await import('./state/wait-for.js');
+    const requirement = requirementOf(condition, this.engine);
+    return waitFor(this.home, this.record, requirement, timeoutMs, signal);
+  }
+
+  async leader(timeoutMs: number): Promise<{ readonly leader: string; readonly term: number }> {
+    const [{ confirmedLeader }, { leaderlessError }] = await Promise.all([
+      import('./state/confirm.js'),
+      import('./nodes/selectors.js'),
+    ]);
+    if (!this.traits.hasLeader) throw leaderlessError();
+    return confirmedLeader(this.home, this.record, timeoutMs);
+  }
+
+  async resolve(selectors: readonly string[], timeoutMs: number): Promise<readonly string[]> {
+    const { record } = this;
+    const names = record.members.map(({ id }) => id);
+    const isPlain = selectors.every((selector) => names.includes(selector));
+    if (isPlain) return names.filter((name) => selectors.includes(name));
+    const { resolveSelectors } = await import('./nodes/resolve-selectors.js');
+    return resolveSelectors(this.home, record, selectors, timeoutMs);
+  }
+
+  get patienceMs(): number {
+    return nodeLimits(this.record.electionTimeoutMs).requestTimeoutMs;
+  }
+
+  async keys({ nodes, consistency, timeoutMs }: KeysOptions): Promise<Keys> {
+    const { ClusterKeys } = await import('./keys/cluster-keys.js');
+    const members = (): readonly NodeAddress[] =>
+      nodes === null ? this.nodes : this.record.members.filter(({ id }) => nodes.includes(id));
+    const cluster = (): ClusterRecord => this.record;
+    const { password, patienceMs } = this;
+    return new ClusterKeys({ members, password, cluster, consistency, timeoutMs, patienceMs }, this.traits);
+  }
+
+  get removalCommand(): string {
+    return removalCommand(this.opened);
+  }
+
+  get stopsWhenIdle(): boolean {
+    return this.opened.attached?.isGatewayKept === false;
+  }
+
+  get operations(): readonly Operation[] {
+    return this.record.operations ?? [];
+  }
+
+  async markOperation(operation: Operation, state: OperationState, patience: Patience): Promise<void> {
+    const { markOperation } = await import('./registry/operations.js');
+    await markOperation(this.home, this.opened, operation, state, patience);
+  }
+
+  get moveJournalFile(): string {
+    return this.home.moveJournalFile(this.name);
+  }
+
+  async explain(error: unknown, nodes: readonly string[] | null, waitedMs: number | null): Promise<unknown> {
+    // Other errors have nothing to do with the state of the nodes.
+    if (!(error instanceof ClientError)) return error;
+    const { explainRefusal } = await import('./keys/explain-refusal.js');
+    const cause = await explainRefusal(error, this.home, this.record, nodes, waitedMs);
+    return cause instanceof ClientError ? withClusterOption(cause, clusterOption(this.name)) : cause;
+  }
+
+  private get record(): ClusterRecord {
+    return presentRecord(this.home, this.opened);
+  }
+}

@@ -1,0 +1,131 @@
+/** Watches how new nodes receive the data of their cluster. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UserError } from '../../../base/errors/user-error.js';
+import { durationText } from '../../../base/text/duration.js';
+import type { NodeReport } from '../../../contracts/report/node-report.js';
+import { clusterOption } from '../../api/clusters.js';
+import type { CatchingUp, OnCatchingUp } from '../../api/control.js';
+import type { NodeProcessState } from '../../api/status.js';
+import { joiningOf } from '../registry/cluster-record.js';
+import { lastFatalLine } from '../state/can-start.js';
+import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
+import { type RequestScene, stalledHint } from './request-change.js';
+
+const POLL_MS = 200;
+const ANSWER_MS_MAX = 500;
+
+/**
+ * Runs `work`, and reports meanwhile how far `ids` have come. Progress extends the deadline of `scene`. Throws `NODE_ENDED` as soon
+ * as one of them has exited: no command can start it again until the change is over.
+ */
+export async function whileCatchingUp<T>(
+  scene: RequestScene,
+  ids: readonly string[],
+  onProgress: OnCatchingUp,
+  work: (scene: RequestScene) => Promise<T>,
+): Promise<T> {
+  const done = new AbortController();
+  const lost = new AbortController();
+  const signal = AbortSignal.any([lost.signal, ...(scene.signal === undefined ? [] : [scene.signal])]);
+  const look = (nodes: readonly ObservedNode[]): void => {
+    const ended = nodes.find(({ member, process }) => ids.includes(member.id) && hasEnded(process));
+    if (ended !== undefined) lost.abort(endedError(scene, ended));
+  };
+  // The cluster notices only after a while that a node has exited, and may give it a vote until then.
+  look(await observeNodes(scene.home, scene.record, ANSWER_MS_MAX));
+  lost.signal.throwIfAborted();
+  const watching = watch(scene, ids, onProgress, look, done.signal);
+  try {
+    return await work({ ...scene, signal });
+  } catch (error) {
+    lost.signal.throwIfAborted();
+    throw error;
+  } finally {
+    done.abort();
+    await watching;
+  }
+}
+
+function hasEnded(process: NodeProcessState): boolean {
+  return process === 'crashed' || process === 'stopped';
+}
+
+function endedError({ home, record }: RequestScene, { member: { id }, process }: ObservedNode): UserError {
+  const fatal = lastFatalLine(home, record, id);
+  const what = process === 'crashed' ? 'crashed' : 'was stopped';
+  const isNew = joiningOf(record).includes(id);
+  return new UserError(
+    'NODE_ENDED',
+    `${id} ${what}, so it cannot catch up with the others${fatal === null ? '' : `: ${fatal.message}`}.`,
+    isNew
+      ? 'Run the command again to try it with another node.'
+      : `Start it first: conclave node start ${id}${clusterOption(record.name)}`,
+  );
+}
+
+/** Resolves once `ids` have everything that the leader had at some moment since. Throws `TIMEOUT`. */
+export async function awaitCaughtUp(
+  scene: RequestScene,
+  ids: readonly string[],
+  onProgress: OnCatchingUp,
+): Promise<void> {
+  const behind = new Set(ids);
+  const look: OnCatchingUp = (progress) => {
+    for (const { id, done, all, unit } of progress) if (unit !== 'bytes' && done >= all) behind.delete(id);
+    onProgress(progress);
+  };
+  await whileCatchingUp(scene, ids, look, async ({ signal }) => {
+    while (behind.size > 0) {
+      signal?.throwIfAborted();
+      if (scene.deadline.isOver) {
+        const names = [...behind].join(', ');
+        const waited = durationText(scene.deadline.timeoutMs);
+        throw new UserError(
+          'TIMEOUT',
+          `${names} received nothing for ${waited}.`,
+          stalledHint(scene, await observeNodes(scene.home, scene.record, ANSWER_MS_MAX)),
+        );
+      }
+      await sleep(POLL_MS, undefined, { signal });
+    }
+  });
+}
+
+async function watch(
+  { home, record, deadline }: RequestScene,
+  ids: readonly string[],
+  onProgress: OnCatchingUp,
+  look: (nodes: readonly ObservedNode[]) => void,
+  done: AbortSignal,
+): Promise<void> {
+  while (!done.aborted) {
+    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+    look(nodes);
+    const reports = reportsOf(nodes);
+    const progress = ids.flatMap((id) => progressOf(id, reports) ?? []);
+    for (const one of progress) deadline.advance(`${one.id} ${one.unit}`, one.done);
+    if (!done.aborted) onProgress(progress);
+    await sleep(POLL_MS, undefined, { signal: done }).catch(() => undefined);
+  }
+}
+
+/** Null if no node knows. Only the leader knows what the others have. */
+function progressOf(id: string, reports: readonly NodeReport[]): CatchingUp | null {
+  for (const report of reports) {
+    if (report.engine === 'paxos') {
+      if (report.toScan > 0) return { id, done: report.scanned, all: report.toScan, unit: 'keys' };
+      continue;
+    }
+    if (report.engine === 'etcd') continue;
+    const snapshot = report.snapshotsSent.find(({ to }) => to === id);
+    if (snapshot !== undefined) {
+      return { id, done: snapshot.sentBytes, all: snapshot.totalBytes, unit: 'bytes' };
+    }
+    const follower = report.followers.find((one) => one.id === id);
+    if (follower !== undefined) {
+      return { id, done: follower.matchIndex, all: report.lastLogIndex, unit: 'entries' };
+    }
+  }
+  return null;
+}

@@ -1,0 +1,128 @@
+/** Removes, promotes and demotes members of a running cluster. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import type { MemberReport } from '../../../contracts/report/member-report.js';
+import { clusterOption } from '../../api/clusters.js';
+import type { MemberAction, NodeActionResult } from '../../api/control.js';
+import type { MemberChange } from '../../api/operation.js';
+import { resolveSelectors } from '../nodes/resolve-selectors.js';
+import type { ClusterContext } from '../processes/launch.js';
+import { withOperationLock } from '../processes/operation-lock.js';
+import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { endOperation, saveOperation } from '../registry/operations.js';
+import { whileCatchingUp } from './catching-up.js';
+import { areRemoved, areVoters } from './join-nodes.js';
+import type { MemberOptions } from './member-options.js';
+import { askForMembers, leftUnfinished, requestChange, requestScene } from './request-change.js';
+import { earlierChange, forgetMembers, registerVoters } from './save-members.js';
+
+interface Procedure {
+  readonly outcome: string;
+  /** The outcome for a node that needed no change. */
+  readonly already: string;
+  /** Whether the change shows in the members. */
+  isDone(members: readonly MemberReport[], ids: readonly string[]): boolean;
+  /** What follows on this machine. */
+  finish(context: ClusterContext, record: ClusterRecord, ids: readonly string[]): Promise<void> | void;
+}
+
+const PROCEDURES: Readonly<Record<MemberAction, Procedure>> = {
+  remove: {
+    outcome: 'removed',
+    already: 'removed',
+    isDone: areRemoved,
+    finish: async ({ home }, record, ids) => {
+      // They learn of their removal and stop on their own; this waits for that.
+      await stopNodes(home, record.name, ids, stopGraceMs(record));
+      forgetMembers(home, record, ids);
+    },
+  },
+  promote: {
+    outcome: 'promoted',
+    already: 'was already a voter',
+    isDone: areVoters,
+    finish: ({ home }, record, ids) => void registerVoters(home, record, ids, true),
+  },
+  demote: {
+    outcome: 'demoted',
+    already: 'was already a learner',
+    isDone: (members, ids) =>
+      ids.every((id) => members.some((one) => one.id === id && one.role === 'learner')),
+    finish: ({ home }, record, ids) => void registerVoters(home, record, ids, false),
+  },
+};
+
+/** Throws a `UserError` if the cluster refuses, or if no majority answers in time. */
+export function changeNodes(
+  context: ClusterContext,
+  cluster: string,
+  action: MemberAction,
+  selector: string,
+  options: MemberOptions,
+): Promise<readonly NodeActionResult[]> {
+  const { home } = context;
+  return withOperationLock(home, cluster, `node ${action}`, options, async () => {
+    const record = requireClusterRecord(home, cluster);
+    const scene = requestScene(home, record, options);
+    const known = await askForMembers(scene);
+    const kind = `node ${action}` as const;
+    const earlier = earlierChange(
+      record,
+      (one) => one.kind === kind && [one.selector, one.nodes.join()].includes(selector),
+    );
+    const ids =
+      earlier?.nodes ??
+      (await resolveSelectors(home, withForeignMembers(record, known), [selector], options.timeoutMs));
+    const command = `conclave ${kind} ${ids.join()}${clusterOption(cluster)}`;
+    const change: MemberChange = { kind, command, joining: [], nodes: ids, selector };
+    const { already, finish, isDone, outcome } = PROCEDURES[action];
+    const due = ids.filter((id) => !isDone(known, [id]));
+    saveOperation(home, record, change);
+    try {
+      if (action !== 'promote') requireVoterLeft(record, known, due);
+      if (due.length > 0) {
+        await whileCatchingUp(scene, action === 'promote' ? due : [], options.onProgress, (watched) =>
+          requestChange(watched, [action.toUpperCase(), ...due], (members) => isDone(members, due)),
+        );
+      }
+    } catch (error) {
+      const isRefused = error instanceof UserError && error.code === 'CHANGE_REFUSED';
+      if (scene.sent.size > 0 || (earlier !== undefined && !isRefused)) throw leftUnfinished(error, change);
+      endOperation(home, record, change);
+      throw error;
+    }
+    await finish(context, record, ids);
+    endOperation(home, record, change);
+    return ids.map((id) => ({ id, outcome: due.includes(id) ? outcome : already, pid: null }));
+  });
+}
+
+/** A client may have added members that have no process here. They can be changed like all others. */
+function withForeignMembers(record: ClusterRecord, known: readonly MemberReport[]): ClusterRecord {
+  const foreign = known
+    .filter(({ id, role }) => role !== 'removed' && record.members.every((member) => member.id !== id))
+    .map(({ host, id, peerPort, port }) => ({
+      id,
+      host: host ?? '',
+      clientPort: port ?? 0,
+      peerPort: peerPort ?? 0,
+    }));
+  return { ...record, members: [...record.members, ...foreign] };
+}
+
+/** `leaving`: the nodes that lose their vote. */
+function requireVoterLeft(
+  { name }: ClusterRecord,
+  known: readonly MemberReport[],
+  leaving: readonly string[],
+): void {
+  const voters = known.filter(({ role }) => role === 'voter').map(({ id }) => id);
+  if (leaving.length === 0 || voters.some((id) => !leaving.includes(id))) return;
+  const option = clusterOption(name);
+  throw new UserError(
+    'CHANGE_REFUSED',
+    `"${name}" needs at least one voter, and would have none without ${voters.join(', ')}.`,
+    `To delete the whole cluster: conclave down --wipe${option} ; to keep it, add a node first: conclave node add${option}`,
+  );
+}

@@ -1,0 +1,70 @@
+/**
+ * Changes the members of etcd in a local cluster, by the JSON interface of etcd itself. Its members have no password, and listen on
+ * the loopback interface.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UserError } from '../../../base/errors/user-error.js';
+import { clusterOption } from '../../api/clusters.js';
+import type { Patience } from '../../api/control.js';
+import { clientUrl, peerUrl } from '../processes/etcd-settings.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+
+const ANSWER_MS_MAX = 5000;
+const POLL_MS = 100;
+
+interface EtcdMember {
+  readonly ID: string;
+  readonly peerURLs: readonly string[];
+}
+
+/**
+ * Removes the node's member and adds a new one at the same address: etcd must not mistake a member without data for one that
+ * still has what it acknowledged. The others need a majority. Repeats what etcd refuses for the moment.
+ */
+export async function renewEtcdMember(record: ClusterRecord, id: string, patience: Patience): Promise<void> {
+  const peerURLs = record.members.filter((member) => member.id === id).map(peerUrl);
+  const deadline = performance.now() + patience.timeoutMs;
+  for (;;) {
+    const failure = await renew(record, id, peerURLs);
+    if (failure === null) return;
+    if (performance.now() >= deadline) {
+      throw new UserError(
+        'CHANGE_REFUSED',
+        `etcd refused to replace the member of ${id}: ${failure}.`,
+        `See: conclave status${clusterOption(record.name)}`,
+      );
+    }
+    await sleep(POLL_MS, undefined, { signal: patience.signal });
+  }
+}
+
+/** Null if it is done, else why not. */
+async function renew(record: ClusterRecord, id: string, peerURLs: readonly string[]): Promise<string | null> {
+  const others = record.members.filter((member) => member.id !== id).map(clientUrl);
+  let failure = 'no other member answers';
+  for (const url of others) {
+    try {
+      const { members = [] } = (await call(url, 'list', {})) as { readonly members?: readonly EtcdMember[] };
+      for (const { ID } of members.filter((member) => member.peerURLs.join() === peerURLs.join())) {
+        await call(url, 'remove', { ID });
+      }
+      await call(url, 'add', { peerURLs });
+      return null;
+    } catch (error) {
+      failure = error instanceof Error ? error.message : String(error);
+    }
+  }
+  return failure;
+}
+
+/** Rejects with the error of etcd, or because it does not answer. */
+async function call(url: string, action: string, request: object): Promise<unknown> {
+  const response = await fetch(`${url}/v3/cluster/member/${action}`, {
+    method: 'POST',
+    body: JSON.stringify(request),
+    signal: AbortSignal.timeout(ANSWER_MS_MAX),
+  });
+  const answer = (await response.json()) as { readonly error?: string };
+  if (response.ok) return answer;
+  throw new Error(answer.error ?? `status ${response.status}`);
+}

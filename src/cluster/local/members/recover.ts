@@ -1,0 +1,210 @@
+/** Continues with the data of one node after a majority of the voters was lost for good. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { MapReply, type Reply } from '../../../base/resp/reply.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { hasToStayDown, repairOf } from '../../../server/wal/damage-remedy.js';
+import { DamagedLogError, DamagedSnapshotError } from '../../../server/wal/errors.js';
+import { examineData } from '../../../server/wal/examine-data.js';
+import { ClientError } from '../../api/client-error.js';
+import { clusterChanged, clusterOption } from '../../api/clusters.js';
+import type { Patience, Survivor } from '../../api/control.js';
+import { operationOf } from '../../api/operation.js';
+import type { ClusterStatus } from '../../api/status.js';
+import { connectToNode } from '../../client/connect-to-node.js';
+import { start } from '../nodes/start-actions.js';
+import type { ClusterContext } from '../processes/launch.js';
+import { nodeDataFolder } from '../processes/node-files.js';
+import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
+import { processesBeforeStart, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import {
+  type ClusterRecord,
+  neededMembersOf,
+  requireClusterRecord,
+  settledMembersOf,
+  votingMembersOf,
+} from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { clientPassword } from '../registry/password.js';
+import { recoveredFrom } from '../registry/recovered-cluster.js';
+import { saveClusterRecord } from '../registry/registry.js';
+import { compareCopies, rankCopies } from '../state/best-copy.js';
+import { withoutRemovedVoters } from '../state/can-start.js';
+import { intactMembers, isIntactMajority, lossHint } from '../state/intact-data.js';
+import { observeNodes } from '../state/status.js';
+import { canServe } from '../state/trouble.js';
+import { restartCluster } from '../up.js';
+
+const ANSWER_MS_MAX = 1000;
+
+/**
+ * What the node still has; `id` null: the node with the newest data. Starts it if it is down. Throws if the cluster has a majority,
+ * or could have one: then nothing has to be lost.
+ */
+export function examineSurvivor(
+  context: ClusterContext,
+  cluster: string,
+  id: string | null,
+  patience: Patience,
+): Promise<Survivor> {
+  const { home } = context;
+  return withOperationLock(home, cluster, 'recover', patience, async () => {
+    const record = requireClusterRecord(home, cluster);
+    const survivor = await chooseSurvivor(home, record, id);
+    if (survivor.isConfirmed) return survivor;
+    const processes = await processesBeforeStart(
+      home,
+      record,
+      record.members.map((member) => member.id),
+    );
+    await start({ context, record, processes, wait: patience }, [survivor.id]);
+    const { hasOwnData, hasSharedLog } = ENGINES[record.engine];
+    return {
+      ...survivor,
+      lastWriteMs: hasOwnData && hasSharedLog ? await timeOfLastWrite(record, survivor.id) : null,
+    };
+  });
+}
+
+/** Examines the cluster again, since anything may have happened while the user was reading about `confirmed`. */
+export function recover(
+  context: ClusterContext,
+  cluster: string,
+  confirmed: Survivor,
+  wait: LockWait,
+): Promise<ClusterStatus> {
+  const { home } = context;
+  return withOperationLock(home, cluster, 'recover', wait, async () => {
+    let record = requireClusterRecord(home, cluster);
+    const { better, id, isConfirmed, merged, others } = await chooseSurvivor(home, record, confirmed.id);
+    if (!isConfirmed) {
+      const isAsConfirmed = isDeepStrictEqual(
+        [better, merged, others],
+        [confirmed.better, confirmed.merged, confirmed.others],
+      );
+      if (!isAsConfirmed) throw clusterChanged(cluster);
+      await stopNodes(
+        home,
+        cluster,
+        record.members.map((member) => member.id),
+        stopGraceMs(record),
+      );
+      record = recoveredFrom(record, id, { others, intact: merged });
+      saveClusterRecord(home, record);
+    }
+    const defaults = { nodes: 1, engine: record.engine, tempo: 'normal' } as const;
+    const request = { name: cluster, defaults, wait: true, rollback: false };
+    return (await restartCluster(context, record, request, { ...wait, isPatient: true })).status;
+  });
+}
+
+async function chooseSurvivor(home: Home, record: ClusterRecord, wanted: string | null): Promise<Survivor> {
+  const ids = neededMembersOf(record);
+  if (wanted !== null && !ids.includes(wanted)) {
+    throw usageError(
+      'UNKNOWN_NODE',
+      `There is no node "${wanted}" to continue with.`,
+      `Nodes: ${ids.join(', ')}.`,
+    );
+  }
+  const begun = operationOf(record, 'recover');
+  const [only = ''] = ids;
+  if (begun !== undefined && ids.length === 1) {
+    return {
+      id: only,
+      others: begun.others,
+      merged: begun.intact,
+      last: null,
+      lastWriteMs: null,
+      better: null,
+      isConfirmed: true,
+    };
+  }
+  const intact = await readIntact(home, record);
+  const copies = await rankCopies(home, record, intact);
+  const [best] = copies;
+  const own = wanted === null ? best : copies.find(({ id }) => id === wanted);
+  if (own === undefined || best === undefined) {
+    throw new UserError(
+      'DATA_LOST',
+      `The data of ${wanted ?? 'the last node'} is lost, too, so "${record.name}" cannot continue with it.`,
+      lossHint(home, record, intact) ?? `The other nodes are a majority. Run: conclave doctor`,
+    );
+  }
+  await requireLostMajority(home, record, intact);
+  const isOther = (id: string): boolean => id !== own.id;
+  // A node without a vote may still have keys that were deleted long ago.
+  const voters = votingMembersOf(withoutRemovedVoters(home, record)).filter((id) => intact.includes(id));
+  return {
+    ...own,
+    others: settledMembersOf(record)
+      .map(({ id }) => id)
+      .filter(isOther),
+    merged: ENGINES[record.engine].hasSharedLog ? [] : voters.filter(isOther),
+    lastWriteMs: null,
+    better: compareCopies(record, best, own) > 0 ? best.id : null,
+    isConfirmed: false,
+  };
+}
+
+/** Reads the data of nodes that are down: it may be damaged without anyone knowing. */
+async function readIntact(home: Home, record: ClusterRecord): Promise<readonly string[]> {
+  const intact: string[] = [];
+  for (const id of intactMembers(home, record)) {
+    const fault = await examineData(nodeDataFolder(home, record, id));
+    const isDamaged = fault instanceof DamagedLogError || fault instanceof DamagedSnapshotError;
+    const isLost =
+      fault !== null && 'of' in fault && hasToStayDown(record.engine, votingMembersOf(record).length, fault);
+    if (!isDamaged && !isLost) intact.push(id);
+  }
+  return intact;
+}
+
+async function requireLostMajority(
+  home: Home,
+  record: ClusterRecord,
+  intact: readonly string[],
+): Promise<void> {
+  const option = clusterOption(record.name);
+  if (canServe(await observeNodes(home, record, ANSWER_MS_MAX))) {
+    const repair = repairOf(record.engine, votingMembersOf(record).length) ?? 'replace';
+    throw new UserError(
+      'HAS_MAJORITY',
+      `"${record.name}" has a majority, so it needs no recovery.`,
+      `To restore a lost node: conclave node ${repair} NODE${option}`,
+    );
+  }
+  if (!isIntactMajority(home, record, intact)) return;
+  throw new UserError(
+    'HAS_MAJORITY',
+    `The data of ${intact.join(', ')} is intact, which is a majority: nothing has to be lost.`,
+    `Run: conclave up${option} ; if that does not help: conclave doctor`,
+  );
+}
+
+/** Milliseconds since the epoch, from the newest entries of the node's log; null if they hold no time or it does not answer. */
+async function timeOfLastWrite(record: ClusterRecord, id: string): Promise<number | null> {
+  const member = record.members.find((one) => one.id === id);
+  if (member === undefined) return null;
+  try {
+    const options = { password: clientPassword(record), timeoutMs: ANSWER_MS_MAX };
+    const connection = await connectToNode(member, options);
+    try {
+      const entries = await connection.call(['RAFT', 'LOG'], ANSWER_MS_MAX);
+      const times = (Array.isArray(entries) ? entries : []).map(timeOf);
+      return Math.max(...times, 0) || null;
+    } finally {
+      connection.close();
+    }
+  } catch (error) {
+    if (error instanceof ClientError) return null;
+    throw error;
+  }
+}
+
+function timeOf(entry: Reply): number {
+  if (!(entry instanceof MapReply)) return 0;
+  const time = entry.entries.find(([name]) => name === 'time')?.[1];
+  return typeof time === 'number' ? time : 0;
+}

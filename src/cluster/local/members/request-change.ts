@@ -1,0 +1,204 @@
+/**
+ * Requests a change of the members from the cluster, until it is done. The cluster itself decides whether a change is
+ * possible: a leader may be lost at any moment, and a change may be complete although no one could report that.
+ */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UserError } from '../../../base/errors/user-error.js';
+import { ErrorReply } from '../../../base/resp/reply.js';
+import { durationText } from '../../../base/text/duration.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { type MemberReport, parseMembers } from '../../../contracts/report/member-report.js';
+import { electoratesOf } from '../../../contracts/report/membership.js';
+import { ClientError } from '../../api/client-error.js';
+import { clusterOption } from '../../api/clusters.js';
+import type { Patience } from '../../api/control.js';
+import type { MemberChange } from '../../api/operation.js';
+import { connectToNode } from '../../client/connect-to-node.js';
+import type { NodeConnection } from '../../client/node-connection.js';
+import { type ClusterRecord, isMajority, type MemberAddress } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { clientPassword } from '../registry/password.js';
+import { withoutRemovedVoters } from '../state/can-start.js';
+import { findLeader, type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
+import {
+  type Diagnosis,
+  describeProblem,
+  diagnose,
+  groupTroubles,
+  type Trouble,
+  troubleOf,
+} from '../state/trouble.js';
+import { ProgressDeadline } from './progress-deadline.js';
+
+const POLL_MS = 50;
+const ANSWER_MS_MAX = 1000;
+/** These answers say that nothing is wrong with the request. It may succeed a little later, or has already. */
+const TEMPORARY: readonly (string | null)[] = ['TRYAGAIN', 'CLUSTERDOWN', 'UNKNOWNOUTCOME'];
+
+const MAY_ANSWER: readonly (Trouble | null)[] = [null, 'silent', 'recovering'];
+
+export interface RequestScene {
+  readonly home: Home;
+  readonly record: ClusterRecord;
+  readonly deadline: ProgressDeadline;
+  readonly signal?: AbortSignal | undefined;
+  /** The subcommands that were sent and not refused. They have taken effect, or may do so later. */
+  readonly sent: Set<string>;
+}
+
+export function requestScene(home: Home, record: ClusterRecord, patience: Patience): RequestScene {
+  return {
+    home,
+    record,
+    deadline: new ProgressDeadline(patience.timeoutMs),
+    signal: patience.signal,
+    sent: new Set(),
+  };
+}
+
+/**
+ * The present and former members, as the cluster knows them. Throws if it has no majority: then nothing can change, and
+ * nothing should be started for a change.
+ */
+export async function askForMembers(scene: RequestScene): Promise<readonly MemberReport[]> {
+  await requireMajority(scene);
+  let members: readonly MemberReport[] | null = null;
+  await repeat(scene, async (connection) => {
+    members = await membersFrom(scene.record, connection);
+    return members === null ? 'a node sent an invalid list of members' : null;
+  });
+  return members ?? [];
+}
+
+/**
+ * `words`: the subcommand with its arguments, such as `REMOVE n2`. `isDone`: whether the change shows in the members.
+ * Throws `CHANGE_REFUSED` with the reason of the cluster, and `TIMEOUT`.
+ */
+export function requestChange(
+  scene: RequestScene,
+  words: readonly string[],
+  isDone: (members: readonly MemberReport[]) => boolean,
+): Promise<void> {
+  const { record, sent } = scene;
+  const [subcommand = ''] = words;
+  return repeat(scene, async (connection) => {
+    const wasSent = sent.has(subcommand);
+    sent.add(subcommand);
+    const reply = await connection.call([record.engine.toUpperCase(), ...words], scene.deadline.timeoutMs);
+    if (!(reply instanceof ErrorReply)) return null;
+    if (TEMPORARY.includes(reply.code)) {
+      if (!wasSent && reply.code !== 'UNKNOWNOUTCOME') sent.delete(subcommand);
+      return reply.detail;
+    }
+    const members = await membersFrom(record, connection);
+    if (members !== null && isDone(members)) return null;
+    sent.delete(subcommand);
+    throw new UserError(
+      reply.code === 'NOTSUPPORTED' ? 'NOT_SUPPORTED' : 'CHANGE_REFUSED',
+      `The cluster "${record.name}" refused the change: ${reply.detail}.`,
+      `See: conclave status${clusterOption(record.name)}`,
+    );
+  });
+}
+
+/** Waits only for nodes that run, since they may answer a little later. */
+async function requireMajority({ deadline, home, record, signal }: RequestScene): Promise<void> {
+  for (;;) {
+    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+    const diagnosis = diagnose(home, record, nodes);
+    if (diagnosis === null) return;
+    const starting = nodes.filter((node) => MAY_ANSWER.includes(troubleOf(node, nodes)));
+    const ids = starting.map(({ member }) => member.id);
+    if (!isMajority(withoutRemovedVoters(home, record), ids) || deadline.isOver)
+      throw noMajorityError(record, diagnosis);
+    await sleep(POLL_MS, undefined, { signal });
+  }
+}
+
+/** Calls `attempt` until it returns null. Otherwise it returns why it has to be repeated. */
+async function repeat(
+  scene: RequestScene,
+  attempt: (connection: NodeConnection) => Promise<string | null>,
+): Promise<void> {
+  const { deadline, signal } = scene;
+  for (;;) {
+    signal?.throwIfAborted();
+    const reason = await withRecipient(scene, attempt);
+    if (reason === null) return;
+    if (deadline.isOver) throw await timeoutError(scene, reason);
+    await sleep(POLL_MS, undefined, { signal });
+  }
+}
+
+async function withRecipient(
+  { home, record, signal }: RequestScene,
+  attempt: (connection: NodeConnection) => Promise<string | null>,
+): Promise<string | null> {
+  const recipient = await findRecipient(home, record);
+  if (recipient === null) return 'no node could take the request';
+  try {
+    const options = { password: clientPassword(record), timeoutMs: ANSWER_MS_MAX, signal };
+    const connection = await connectToNode(recipient, options);
+    const abort = (): void => connection.close();
+    signal?.addEventListener('abort', abort, { once: true });
+    try {
+      return await attempt(connection);
+    } finally {
+      signal?.removeEventListener('abort', abort);
+      connection.close();
+    }
+  } catch (error) {
+    signal?.throwIfAborted();
+    if (error instanceof ClientError) return error.message;
+    throw error;
+  }
+}
+
+/** The leader; without leaders, any voter that has lost nothing. */
+async function findRecipient(home: Home, record: ClusterRecord): Promise<MemberAddress | null> {
+  const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  if (ENGINES[record.engine].hasLeader) return findLeader(nodes)?.member ?? null;
+  const able = nodes.find(
+    ({ member, report }) =>
+      report !== null && report.recovering === null && electoratesOf(report).flat().includes(member.id),
+  );
+  return able?.member ?? null;
+}
+
+async function membersFrom(
+  { engine }: ClusterRecord,
+  connection: NodeConnection,
+): Promise<readonly MemberReport[] | null> {
+  return parseMembers(await connection.call([engine.toUpperCase(), 'MEMBERS'], ANSWER_MS_MAX));
+}
+
+async function timeoutError(scene: RequestScene, reason: string): Promise<UserError> {
+  const { home, record, deadline } = scene;
+  const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  const diagnosis = diagnose(home, record, nodes);
+  if (diagnosis !== null) return noMajorityError(record, diagnosis);
+  const message = `No progress for ${durationText(deadline.timeoutMs)}: ${reason}.`;
+  return new UserError('TIMEOUT', message, stalledHint(scene, nodes));
+}
+
+/** A change may need a node or a link that the present majority can do without. */
+export function stalledHint({ home, record }: RequestScene, nodes: readonly ObservedNode[]): string {
+  const groups = groupTroubles(nodes);
+  if (groups.length > 0) return describeProblem(home, record, groups).hint;
+  return reportsOf(nodes).some(({ faults }) => faults.length > 0)
+    ? `Injected faults are in effect. Run: conclave fault heal${clusterOption(record.name)}`
+    : 'Allow more time with --timeout.';
+}
+
+/** The error of a change that stays on record, because the cluster may have begun it. */
+export function leftUnfinished(error: unknown, { command }: MemberChange): unknown {
+  if (!(error instanceof UserError)) return error;
+  const message = `${error.message} The change may still take effect; "${command}" finishes it.`;
+  return new UserError('UNKNOWN_OUTCOME', message, error.hint);
+}
+
+function noMajorityError({ name }: ClusterRecord, { hint, problem }: Diagnosis): UserError {
+  const message = `The members of "${name}" cannot change without a majority: ${problem}.`;
+  return new UserError('NO_QUORUM', message, hint);
+}

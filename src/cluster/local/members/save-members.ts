@@ -1,0 +1,112 @@
+/**
+ * Keeps the files of a cluster in step with its members. Each function changes the newest record: since the caller read its own,
+ * nodes may have started, and their runs must not be forgotten (see `data-folders.ts`).
+ */
+
+import type { MemberChange } from '../../api/operation.js';
+import { nodeDataFolder, writeNodeConfiguration } from '../processes/node-files.js';
+import {
+  type ClusterRecord,
+  foundersOf,
+  type MemberAddress,
+  type SavedOperation,
+} from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { withOperation } from '../registry/operations.js';
+import { presentRecord } from '../registry/present-record.js';
+import { saveClusterRecord, setAside } from '../registry/registry.js';
+import { remove } from '../registry/remove.js';
+
+/** Registers new members with the change that adds them, before they start, so that `down` and `doctor` find them. */
+export function registerMembers(
+  home: Home,
+  known: ClusterRecord,
+  added: readonly MemberAddress[],
+  change: MemberChange,
+): ClusterRecord {
+  const record = presentRecord(home, known);
+  const joining = added.map(({ id }) => id);
+  // A node that was given up in a recovery may have had the name, without the survivor knowing it.
+  for (const id of joining) setNodeAside(home, record, id);
+  // A cluster that can grow has recovered, whichever command started its node.
+  const operations = (record.operations ?? []).filter(({ kind }) => kind !== 'recover');
+  return saveMembers(home, {
+    ...withOperation({ ...record, operations }, { ...change, joining }),
+    founders: foundersOf(record),
+    members: [...record.members, ...added],
+    learners: [...(record.learners ?? []), ...joining],
+  });
+}
+
+/** Records that nodes are members now, and whether they vote. */
+export function registerVoters(
+  home: Home,
+  known: ClusterRecord,
+  ids: readonly string[],
+  isVoting: boolean,
+): ClusterRecord {
+  const record = presentRecord(home, known);
+  const others = without(record.learners, ids);
+  const own = ids.filter((id) => record.members.some((member) => member.id === id));
+  const learners = isVoting ? others : [...others, ...own];
+  return saveMembers(home, { ...record, learners, operations: withoutJoining(record, ids, ['node add']) });
+}
+
+/** Removes nodes that are no members any more, with their data. Their processes must have ended. */
+export function forgetMembers(home: Home, known: ClusterRecord, ids: readonly string[]): ClusterRecord {
+  const record = presentRecord(home, known);
+  const stays = ({ id }: { readonly id: string }): boolean => !ids.includes(id);
+  const runs = Object.entries(record.runs ?? {}).filter(([id]) => stays({ id }));
+  const left = saveMembers(home, {
+    ...record,
+    founders: foundersOf(record),
+    members: record.members.filter(stays),
+    learners: without(record.learners, ids),
+    operations: withoutJoining(record, ids, ['node add', 'node replace']),
+    runs: Object.fromEntries(runs),
+  });
+  for (const id of ids) {
+    remove(nodeDataFolder(home, record, id));
+    remove(home.nodeFolder(record.name, id));
+  }
+  return left;
+}
+
+/** Returns where the data of the node is now; null if it has none. */
+export function setNodeAside(home: Home, record: ClusterRecord, id: string): string | null {
+  const place = setAside(home, record.name, nodeDataFolder(home, record, id), id);
+  remove(home.nodeFolder(record.name, id));
+  return place;
+}
+
+/** A change ends with its last new node. */
+function withoutJoining(
+  { operations = [] }: ClusterRecord,
+  ids: readonly string[],
+  kinds: readonly MemberChange['kind'][],
+): readonly SavedOperation[] {
+  return operations.flatMap((one): readonly SavedOperation[] => {
+    if (!('joining' in one) || !kinds.includes(one.kind)) return [one];
+    const joining = without(one.joining, ids);
+    return joining.length === 0 ? [] : [{ ...one, joining }];
+  });
+}
+
+/** The change that an earlier command left unfinished. */
+export function earlierChange(
+  { operations = [] }: ClusterRecord,
+  matches: (change: MemberChange) => boolean,
+): MemberChange | undefined {
+  return operations.find((one): one is MemberChange => 'joining' in one && matches(one));
+}
+
+function without(names: readonly string[] = [], ids: readonly string[]): readonly string[] {
+  return names.filter((id) => !ids.includes(id));
+}
+
+/** Each node's own file lists the members, too: the record can be restored from it. */
+function saveMembers(home: Home, record: ClusterRecord): ClusterRecord {
+  saveClusterRecord(home, record);
+  for (const { id } of record.members) writeNodeConfiguration(home, record, id);
+  return record;
+}

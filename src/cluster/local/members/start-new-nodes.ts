@@ -1,0 +1,68 @@
+/** Registers new nodes and starts their processes. They are no members of the cluster yet. */
+
+import { type NodeActionResult, NodesFailedError } from '../../api/control.js';
+import type { MemberChange } from '../../api/operation.js';
+import { start } from '../nodes/start-actions.js';
+import type { ClusterContext } from '../processes/launch.js';
+import { processesBeforeStart, stopNodes } from '../processes/stop-nodes.js';
+import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+import { portsOf } from '../registry/ports.js';
+import { addressesFor } from './new-members.js';
+import type { RequestScene } from './request-change.js';
+import { forgetMembers, registerMembers } from './save-members.js';
+
+/** New nodes that are rolled back have nothing to lose. */
+export const ROLLBACK_GRACE_MS = 1000;
+const PORT_ATTEMPTS_MAX = 5;
+
+export interface NewNodes {
+  readonly record: ClusterRecord;
+  readonly addresses: readonly MemberAddress[];
+  readonly started: readonly NodeActionResult[];
+}
+
+/**
+ * Chooses other ports if a program takes one before the node opens it. All nodes run, or none is left: then it throws why.
+ */
+export async function startNewNodes(
+  context: ClusterContext,
+  scene: RequestScene,
+  change: MemberChange,
+): Promise<NewNodes> {
+  const { home, record: known } = scene;
+  const names = change.joining;
+  const avoid = new Set<number>();
+  for (let attempt = 1; ; attempt += 1) {
+    const addresses = await addressesFor(home, known, names, avoid);
+    const record = registerMembers(home, known, addresses, change);
+    try {
+      return { record, addresses, started: await startJoining(context, { ...scene, record }, names) };
+    } catch (error) {
+      await stopNodes(home, known.name, names, ROLLBACK_GRACE_MS);
+      forgetMembers(home, record, names);
+      if (!isPortTaken(error) || attempt === PORT_ATTEMPTS_MAX) throw error;
+      for (const port of addresses.flatMap(portsOf)) avoid.add(port);
+    }
+  }
+}
+
+/** Starts those of the registered nodes that are down. Throws unless all of them run. */
+export async function startJoining(
+  context: ClusterContext,
+  { deadline, home, record, signal }: RequestScene,
+  names: readonly string[],
+): Promise<readonly NodeActionResult[]> {
+  const processes = await processesBeforeStart(home, record, names);
+  const started = await start(
+    { context, record, processes, wait: { timeoutMs: deadline.timeoutMs, signal } },
+    names,
+  );
+  const failed = started.flatMap(({ failure }) => failure ?? []);
+  const [first] = failed;
+  if (first === undefined) return started;
+  throw new NodesFailedError(first.code, first.message, first.hint, failed);
+}
+
+function isPortTaken(error: unknown): boolean {
+  return error instanceof NodesFailedError && error.failed.some(({ code }) => code === 'PORT_TAKEN');
+}

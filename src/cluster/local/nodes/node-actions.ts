@@ -1,0 +1,144 @@
+/** Starts, stops, restarts, kills, pauses and resumes single nodes. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { needsLeader } from '../../../contracts/report/node-names.js';
+import type { NodeAction, NodeActionResult } from '../../api/control.js';
+import type { ClusterContext } from '../processes/launch.js';
+import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
+import { requirePermission } from '../processes/permission.js';
+import { type ProcessIdentity, signalProcess, stateOf } from '../processes/process-identity.js';
+import {
+  hasEnded,
+  processesBeforeStart,
+  settledProcessesOf,
+  stopGraceMs,
+  stopNodes,
+} from '../processes/stop-nodes.js';
+import {
+  neededMembersOf,
+  requireClusterRecord,
+  settledMembersOf,
+  votingMembersOf,
+} from '../registry/cluster-record.js';
+import { findLeader, observeNodes } from '../state/status.js';
+import type { NodeScene } from './node-action.js';
+import { resolveSelector } from './selectors.js';
+import { restart, start } from './start-actions.js';
+
+export type { NodeAction, NodeActionResult } from '../../api/control.js';
+
+const POLL_MS = 20;
+const ANSWER_MS_MAX = 500;
+const SIGNAL_MS_MAX = 2000;
+const STARTING: readonly NodeAction[] = ['start', 'restart'];
+
+/** Throws a `UserError` for an unknown cluster, node or selector, and if too few nodes start. */
+export function actOnNodes(
+  context: ClusterContext,
+  cluster: string,
+  action: NodeAction,
+  selector: string,
+  wait: LockWait,
+): Promise<readonly NodeActionResult[]> {
+  const { home } = context;
+  requireClusterRecord(home, cluster);
+  // Actions that only send signals must work on a full disk, too.
+  const isOptional = !STARTING.includes(action);
+  return withOperationLock(home, cluster, `node ${action}`, { ...wait, isOptional }, async () => {
+    const record = requireClusterRecord(home, cluster);
+    const members = record.members.map((member) => member.id);
+    const processes = STARTING.includes(action)
+      ? await processesBeforeStart(home, record, members)
+      : await settledProcessesOf(home, cluster, members);
+    const scene: NodeScene = { context, record, processes, wait };
+    const settled = settledMembersOf(record).map(({ id }) => id);
+    const eligible = (STARTING.includes(action) ? neededMembersOf(record) : members).filter((id) =>
+      isEligible(action, scene.processes.get(id) ?? []),
+    );
+    const chosen = resolveSelector(selector, {
+      cluster,
+      members,
+      voters: votingMembersOf(record),
+      // If nothing is left to do, the result says so for every node, as it does for nodes that are named.
+      eligible: selector === 'all' && eligible.length === 0 ? settled : eligible,
+      leader: needsLeader(selector)
+        ? (findLeader(await observeNodes(home, record, ANSWER_MS_MAX))?.member.id ?? null)
+        : null,
+      engine: record.engine,
+      random: Math.random,
+    });
+    return carryOut(action, scene, chosen);
+  });
+}
+
+/** Selectors such as `random` choose among the nodes on which the action has an effect. */
+function isEligible(action: NodeAction, processes: readonly ProcessIdentity[]): boolean {
+  const states = processes.map(stateOf);
+  switch (action) {
+    case 'start':
+      return states.length === 0;
+    case 'restart':
+      return true;
+    case 'stop':
+    case 'kill':
+      return states.length > 0;
+    case 'pause':
+      return states.includes('running');
+    case 'resume':
+      return states.includes('paused');
+  }
+}
+
+async function carryOut(
+  action: NodeAction,
+  scene: NodeScene,
+  ids: readonly string[],
+): Promise<readonly NodeActionResult[]> {
+  switch (action) {
+    case 'start':
+      return start(scene, ids);
+    case 'restart':
+      return restart(scene, ids);
+    case 'stop': {
+      const outcomes = await stopNodes(scene.context.home, scene.record.name, ids, stopGraceMs(scene.record));
+      return ids.map((id) => ({ id, outcome: outcomes.get(id) ?? 'was not running', pid: null }));
+    }
+    case 'kill':
+      return signalAll(scene, ids, 'SIGKILL', ['killed', 'was not running'], 'ended');
+    case 'pause':
+      return signalAll(scene, ids, 'SIGSTOP', ['paused', 'was already paused'], 'paused');
+    case 'resume':
+      return signalAll(scene, ids, 'SIGCONT', ['resumed', 'was not paused'], 'running');
+  }
+}
+
+/** Resolves once the processes are in the state that the signal causes. */
+async function signalAll(
+  scene: NodeScene,
+  ids: readonly string[],
+  signal: NodeJS.Signals,
+  [done, unchanged]: readonly [done: string, unchanged: string],
+  expected: ReturnType<typeof stateOf>,
+): Promise<readonly NodeActionResult[]> {
+  requirePermission(scene.processes, ids);
+  return Promise.all(
+    ids.map(async (id) => {
+      const processes = scene.processes.get(id) ?? [];
+      const before = processes.map(stateOf);
+      const sent = processes.filter((identity) => signalProcess(identity, signal));
+      await Promise.all(sent.map((identity) => isInState(identity, expected)));
+      const pid = expected === 'ended' ? null : (sent[0]?.pid ?? null);
+      if (sent.length === 0) return { id, outcome: 'was not running', pid: null };
+      return { id, outcome: before.every((state) => state === expected) ? unchanged : done, pid };
+    }),
+  );
+}
+
+async function isInState(identity: ProcessIdentity, expected: ReturnType<typeof stateOf>): Promise<boolean> {
+  if (expected === 'ended') return hasEnded(identity, SIGNAL_MS_MAX);
+  const deadline = performance.now() + SIGNAL_MS_MAX;
+  while (stateOf(identity) !== expected) {
+    if (performance.now() >= deadline) return false;
+    await sleep(POLL_MS);
+  }
+  return true;
+}

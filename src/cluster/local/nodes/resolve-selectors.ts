@@ -1,0 +1,75 @@
+/**
+ * Resolves selectors for commands that only query nodes; `node-actions.ts` does it for commands that change
+ * them.
+ */
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { needsLeader } from '../../../contracts/report/node-names.js';
+import type { ClusterStatus } from '../../api/status.js';
+import { readNodeProcess } from '../processes/node-files.js';
+import { type ClusterRecord, settledMembersOf, votingMembersOf } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { findLeader, nodeProcessStateNow, observeNodes } from '../state/status.js';
+import { noLeaderError } from '../state/trouble.js';
+import { checkSelector, normalSelector, resolveSelector, type SelectorScene } from './selectors.js';
+
+const ANSWER_MS_MAX = 1000;
+
+/**
+ * Returns each node once, in the order of the members. Queries the cluster only if a selector needs its
+ * leader.
+ */
+export async function resolveSelectors(
+  home: Home,
+  record: ClusterRecord,
+  typed: readonly string[],
+  timeoutMs: number,
+): Promise<readonly string[]> {
+  const members = record.members.map((member) => member.id);
+  const selectors = typed.map((selector) => normalSelector(selector, members));
+  const settled = settledMembersOf(record).map(({ id }) => id);
+  for (const selector of selectors) checkSelector(selector, members);
+  const leader = selectors.some(needsLeader) ? await queryLeader(home, record, timeoutMs) : null;
+  const scene: SelectorScene = {
+    cluster: record.name,
+    members,
+    voters: votingMembersOf(record),
+    eligible: settled,
+    leader,
+    engine: record.engine,
+    random: Math.random,
+  };
+  const chosen = new Set(
+    selectors.flatMap((selector) => {
+      const eligible = selector === 'random' ? runningOr(settled, home, record) : settled;
+      return resolveSelector(selector, { ...scene, eligible });
+    }),
+  );
+  return members.filter((member) => chosen.has(member));
+}
+
+/** The members that run; all of them if none does. A random node that is down could not answer. */
+function runningOr(members: readonly string[], home: Home, { name }: ClusterRecord): readonly string[] {
+  const running = members.filter(
+    (id) => nodeProcessStateNow(home, name, id, readNodeProcess(home, name, id)) === 'running',
+  );
+  return running.length === 0 ? members : running;
+}
+
+async function queryLeader(home: Home, record: ClusterRecord, timeoutMs: number): Promise<string | null> {
+  const nodes = await observeNodes(home, record, Math.min(timeoutMs, ANSWER_MS_MAX));
+  const leader = findLeader(nodes);
+  if (leader === null && ENGINES[record.engine].hasLeader) throw noLeaderError(home, record, nodes);
+  return leader?.member.id ?? null;
+}
+
+/** For a cluster that is described by its status alone. */
+export function resolveAmong(status: ClusterStatus, selectors: readonly string[]): readonly string[] {
+  const members = status.nodes.map(({ id }) => id);
+  const voters = status.nodes.filter(({ role }) => role !== 'learner').map(({ id }) => id);
+  const { cluster, engine, leader } = status;
+  const scene = { cluster, members, voters, eligible: members, leader, engine, random: Math.random };
+  const chosen = new Set(
+    selectors.flatMap((selector) => resolveSelector(normalSelector(selector, members), scene)),
+  );
+  return members.filter((member) => chosen.has(member));
+}

@@ -1,0 +1,123 @@
+/** Node selectors: `n1`, `n1,n3`, `leader`, `followers`, `random`, `minority`, `majority`, `all`. */
+
+import { closest, findChoice } from '../../../base/errors/did-you-mean.js';
+import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { splitList } from '../../../base/text/list.js';
+import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
+import {
+  isSelectorWord,
+  needsLeader,
+  SELECTOR_WORDS,
+  type SelectorWord,
+} from '../../../contracts/report/node-names.js';
+import { clusterOption } from '../../api/clusters.js';
+
+/** What a selector is resolved against. */
+export interface SelectorScene {
+  /** The name of the cluster. */
+  readonly cluster: string;
+  /** All members, in order. */
+  readonly members: readonly string[];
+  /** The members that vote: only they can be a minority or a majority. */
+  readonly voters: readonly string[];
+  /** The members that the action can apply to; random choices are among these. */
+  readonly eligible: readonly string[];
+  readonly leader: string | null;
+  readonly engine: EngineName;
+  /** In [0,1). */
+  readonly random: () => number;
+}
+
+/** For a Paxos cluster. `hint`: what to do without a leader. */
+export function leaderlessError(
+  hint = 'There is nothing to hand over: any node takes any command.',
+): UserError {
+  const message = 'A Paxos cluster has no leader and no followers: all nodes are equal.';
+  return usageError('NO_LEADER', message, hint);
+}
+
+/** The form that the other functions expect: `N1, n2` becomes `n1,n2`, and `Leader` becomes `leader`. */
+export function normalSelector(typed: string, members: readonly string[]): string {
+  const known = [...members, ...SELECTOR_WORDS];
+  return splitList(typed)
+    .map((name) => findChoice(name, known) ?? name)
+    .join();
+}
+
+/** Checks names without querying the cluster, so that typos are reported at once. */
+export function checkSelector(selector: string, members: readonly string[]): void {
+  if (isSelectorWord(selector)) return;
+  for (const name of selector.split(',')) {
+    if (members.includes(name)) continue;
+    if (isSelectorWord(name)) {
+      const message = `"${name}" cannot be combined with other nodes.`;
+      throw usageError('BAD_SELECTOR', message, `Name the nodes, or use ${name} alone.`);
+    }
+    const meant = closest(name, [...members, ...SELECTOR_WORDS]);
+    throw usageError(
+      'UNKNOWN_NODE',
+      `There is no node "${name}".`,
+      `${meant === null ? '' : `Did you mean ${meant}? `}Known nodes: ${members.join(', ')}. Or: ${SELECTOR_WORDS.join(', ')}.`,
+    );
+  }
+}
+
+/** The matching nodes, each once, in the order of the members. Throws if no node matches. */
+export function resolveSelector(selector: string, scene: SelectorScene): readonly string[] {
+  checkSelector(selector, scene.members);
+  if (!ENGINES[scene.engine].hasLeader && needsLeader(selector)) {
+    throw leaderlessError('Name nodes, or use random, minority, majority or all.');
+  }
+  const chosen = new Set(isSelectorWord(selector) ? resolveWord(selector, scene) : selector.split(','));
+  if (chosen.size > 0) return scene.members.filter((member) => chosen.has(member));
+  throw new UserError(
+    'NO_NODE_MATCHES',
+    `No node matches "${selector}" for this action right now.`,
+    `See: conclave status${clusterOption(scene.cluster)}`,
+  );
+}
+
+function resolveWord(word: SelectorWord, scene: SelectorScene): readonly string[] {
+  const { eligible, voters } = scene;
+  const drawVoters = (count: number): readonly string[] =>
+    draw(
+      eligible.filter((id) => voters.includes(id)),
+      count,
+      scene.random,
+    );
+  switch (word) {
+    case 'all':
+      return eligible;
+    case 'leader':
+      return [requireLeader(scene)];
+    case 'followers': {
+      const leader = requireLeader(scene);
+      return eligible.filter((member) => member !== leader);
+    }
+    case 'random':
+      return draw(eligible, 1, scene.random);
+    case 'minority':
+      return drawVoters(Math.floor((voters.length - 1) / 2));
+    case 'majority':
+      return drawVoters(Math.floor(voters.length / 2) + 1);
+  }
+}
+
+function requireLeader(scene: SelectorScene): string {
+  if (scene.leader !== null) return scene.leader;
+  throw new UserError(
+    'NO_LEADER',
+    'The cluster has no leader right now.',
+    `Wait for one with: conclave wait --for leader${clusterOption(scene.cluster)}`,
+  );
+}
+
+/** `count` random candidates with equal probability; all of them if there are fewer. */
+function draw(candidates: readonly string[], count: number, random: () => number): readonly string[] {
+  const pool = [...candidates];
+  const drawn: string[] = [];
+  while (drawn.length < count && pool.length > 0) {
+    drawn.push(...pool.splice(Math.floor(random() * pool.length), 1));
+  }
+  return drawn;
+}

@@ -1,0 +1,123 @@
+/**
+ * Starts and restarts nodes. If some cannot start, the others do, and the result says why each of them
+ * failed.
+ */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UserError } from '../../../base/errors/user-error.js';
+import type { NodeActionResult } from '../../api/control.js';
+import { tryStartEndpoint } from '../endpoint/endpoint-process.js';
+import { firstReleaseNodes, requireCompatiblePeers } from '../processes/first-release.js';
+import { isFull } from '../processes/node-exit.js';
+import {
+  describeFailures,
+  type FailedNode,
+  failedNode,
+  nodesFailedError,
+  requireQuorum,
+} from '../processes/node-failure.js';
+import { nodeDataFolder } from '../processes/node-files.js';
+import { requirePermission } from '../processes/permission.js';
+import { type StartedNodes, startEachNode } from '../processes/start-nodes.js';
+import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import { checkDataFolders } from '../registry/data-folders.js';
+import { findEnded, silentNode } from '../state/await-cluster.js';
+import { hasStarted, observeLocalNodes } from '../state/status.js';
+import type { NodeScene } from './node-action.js';
+
+const POLL_MS = 20;
+const ANSWER_MS_MAX = 500;
+
+/**
+ * Resolves once every started node has answered or exited. Throws if none could be started, or too few for a
+ * quorum.
+ */
+export function start(scene: NodeScene, ids: readonly string[]): Promise<readonly NodeActionResult[]> {
+  return startAll(scene, ids, [], 'started');
+}
+
+/** Like `start`, but does not stop a running node that could not start again. */
+export async function restart(
+  scene: NodeScene,
+  ids: readonly string[],
+): Promise<readonly NodeActionResult[]> {
+  const { context, record, processes } = scene;
+  requirePermission(processes, ids);
+  const failed = ids.flatMap((id) => [...lostData(scene, id), ...lacksRoom(scene, id)].slice(0, 1));
+  const sound = ids.filter((id) => !failed.some((one) => one.id === id));
+  // It would keep running, and the others could not connect to it.
+  const stuck = failed.find(({ id }) => firstReleaseNodes(context.home, record).includes(id));
+  if (stuck !== undefined) throw stuck.error;
+  requireCompatiblePeers(context.home, record, sound);
+  await stopNodes(context.home, record.name, sound, stopGraceMs(record));
+  const left = new Map([...processes].filter(([id]) => !sound.includes(id)));
+  return startAll({ ...scene, processes: left }, ids, failed, 'restarted');
+}
+
+function lostData({ context, record }: NodeScene, id: string): readonly FailedNode[] {
+  try {
+    checkDataFolders(context.home, record, [id]);
+    return [];
+  } catch (error) {
+    return [failedNode(id, error)];
+  }
+}
+
+function lacksRoom({ context, record, processes }: NodeScene, id: string): readonly FailedNode[] {
+  const folder = nodeDataFolder(context.home, record, id);
+  if ((processes.get(id) ?? []).length === 0 || !isFull(folder)) return [];
+  const message = `${id} was not restarted and is still running: the disk that holds ${folder} is full, so it might not start again.`;
+  return [failedNode(id, new UserError('DISK_FULL', message, 'Free some space first.'))];
+}
+
+async function startAll(
+  scene: NodeScene,
+  ids: readonly string[],
+  failedBefore: readonly FailedNode[],
+  word: string,
+): Promise<readonly NodeActionResult[]> {
+  const { context, record, processes } = scene;
+  const isDown = (id: string): boolean => (processes.get(id) ?? []).length === 0;
+  const isFailed = (failed: readonly FailedNode[], id: string): boolean =>
+    failed.some((one) => one.id === id);
+  const down = ids.filter((id) => isDown(id) && !isFailed(failedBefore, id));
+  const started = startEachNode(context, record, down);
+  const failed = [...failedBefore, ...(await awaitAnswers(scene, started))];
+  const able = record.members
+    .map(({ id }) => id)
+    .filter((id) => !isDown(id) || (down.includes(id) && !isFailed(failed, id)));
+  if (failed.length === ids.length) throw nodesFailedError(context.home, record, failed, able);
+  await tryStartEndpoint(context.home, record.name);
+  requireQuorum(context.home, record, failed, able);
+  return ids.map((id) => {
+    const [failure] = describeFailures(failed.filter((one) => one.id === id));
+    if (failure !== undefined) return { id, outcome: 'did not start', pid: null, failure };
+    const fresh = started.launched.find((node) => node.id === id);
+    if (fresh !== undefined) return { id, outcome: word, pid: fresh.identity?.pid ?? null };
+    return { id, outcome: 'already running', pid: processes.get(id)?.[0]?.pid ?? null };
+  });
+}
+
+/** Resolves with the nodes that failed once each of the others has answered. */
+async function awaitAnswers(
+  { context, record, wait }: NodeScene,
+  { launched, failed }: StartedNodes,
+): Promise<readonly FailedNode[]> {
+  const deadline = performance.now() + wait.timeoutMs;
+  const answered = new Set<string>();
+  for (;;) {
+    const ended = findEnded(context.home, record, launched);
+    const silent = record.members.filter(
+      ({ id }) =>
+        launched.some((node) => node.id === id) && !ended.some((node) => node.id === id) && !answered.has(id),
+    );
+    if (silent.length === 0) return [...failed, ...ended];
+    const nodes = await observeLocalNodes(context.home, record, ANSWER_MS_MAX);
+    for (const node of nodes) if (hasStarted(node, nodes)) answered.add(node.member.id);
+    if (performance.now() >= deadline) {
+      const late = silent.filter(({ id }) => !answered.has(id));
+      return [...failed, ...ended, ...late.map(({ id }) => silentNode(record, id, wait.timeoutMs))];
+    }
+    await sleep(POLL_MS, undefined, { signal: wait.signal });
+  }
+}

@@ -1,0 +1,96 @@
+/** How the nodes of a local cluster reach and run etcd: each has a member of its own beside it. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
+import { type NodeConfiguration, SURVIVOR_FILE } from '../../../contracts/configuration/configuration.js';
+import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+
+/** As with `etcdctl`, so that other data in the same etcd stays apart. */
+export const PREFIX = 'conclave/';
+/** etcd starts only if a follower can miss this many heartbeats. */
+const HEARTBEATS_MIN = 5;
+/** The most that etcd recommends. */
+const QUOTA_BYTES = 8 * 1024 ** 3;
+/** So that values may be as long as in other clusters. The rest is for the key, and for others in the same request. */
+const REQUEST_BYTES_MAX = VALUE_BYTES_MAX + 2 * 1024 ** 2;
+/** How long etcd keeps former values. It would keep all of them otherwise, and refuse writes once its quota is used up. */
+const HISTORY_KEPT = '5m';
+
+/** Long enough for someone who types commands one after the other. */
+const IDLE_MS_MAX = 60_000;
+
+/** The part of a node's configuration that concerns etcd; empty if the cluster does not use it. */
+export function etcdPart(
+  { attached, etcdProgram, members }: ClusterRecord,
+  node: string,
+): Pick<NodeConfiguration, 'etcd' | 'etcdProgram' | 'idleMsMax'> {
+  if (attached !== undefined) {
+    const idleMsMax = attached.isGatewayKept ? null : IDLE_MS_MAX;
+    return { etcd: attached.access, etcdProgram: null, idleMsMax };
+  }
+  if (etcdProgram === undefined) return {};
+  const own = members.filter(({ id }) => id === node);
+  const others = members.filter(({ id }) => id !== node);
+  const etcd = {
+    endpoints: [...own, ...others].map(clientUrl),
+    prefix: PREFIX,
+    caFile: null,
+    certificateFile: null,
+    keyFile: null,
+    user: null,
+    passwordFile: null,
+  };
+  return { etcd, etcdProgram, idleMsMax: null };
+}
+
+/** The settings of the node's member, as etcd reads them from a file. It ignores its environment then. */
+export function etcdSettings(
+  record: ClusterRecord,
+  node: string,
+  dataFolder: string,
+): Readonly<Record<string, string | number | boolean | readonly string[]>> {
+  const { clusterId, electionTimeoutMs, heartbeatMs, members } = record;
+  const own = members.filter(({ id }) => id === node);
+  const isSoleSurvivor = existsSync(join(dataFolder, SURVIVOR_FILE));
+  const [clientUrls, peerUrls] = [own.map(clientUrl).join(), own.map(peerUrl).join()];
+  return {
+    name: node,
+    'data-dir': etcdFolder(dataFolder),
+    'listen-client-urls': clientUrls,
+    'advertise-client-urls': clientUrls,
+    'listen-peer-urls': peerUrls,
+    'initial-advertise-peer-urls': peerUrls,
+    'initial-cluster': members.map((member) => `${member.id}=${peerUrl(member)}`).join(),
+    'initial-cluster-token': clusterId,
+    // Counts only while the member has no data: then it must join the others, unless all of them are new.
+    'initial-cluster-state': record.formed ? 'existing' : 'new',
+    // Removes all other members. etcd also gives up entries that it does not know to be committed, so never without need.
+    ...(isSoleSurvivor ? { 'force-new-cluster': true } : {}),
+    // A member that comes back does not disturb the leader.
+    'pre-vote': true,
+    'heartbeat-interval': Math.min(heartbeatMs, Math.floor(electionTimeoutMs / HEARTBEATS_MIN)),
+    'election-timeout': electionTimeoutMs,
+    'quota-backend-bytes': QUOTA_BYTES,
+    'max-request-bytes': REQUEST_BYTES_MAX,
+    // conclave changes the members by it (see members/etcd-members.ts).
+    'enable-grpc-gateway': true,
+    'auto-compaction-mode': 'periodic',
+    'auto-compaction-retention': HISTORY_KEPT,
+    logger: 'zap',
+    'log-outputs': ['stderr'],
+    'log-level': 'info',
+  };
+}
+
+/** The manager makes sure that the folder around it is not lost or an older copy (see data-folders.ts). */
+export function etcdFolder(dataFolder: string): string {
+  return join(dataFolder, 'log', 'etcd');
+}
+
+export function clientUrl({ etcdPort, host }: MemberAddress): string {
+  return `http://${host}:${etcdPort}`;
+}
+
+export function peerUrl({ host, peerPort }: MemberAddress): string {
+  return `http://${host}:${peerPort}`;
+}

@@ -1,0 +1,123 @@
+/** Starts node processes that outlive the command that started them. */
+import { createWriteStream, fstatSync, openSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { execa } from 'execa';
+import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { builtFile } from '../../../base/system/built-file.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { countMemoryKills } from './memory-kills.js';
+import { type FailedNode, failedNode } from './node-failure.js';
+import { writeNodeConfiguration, writeNodeProcess } from './node-files.js';
+import { ownEnvironment } from './own-environment.js';
+import { identityOf, type ProcessIdentity } from './process-identity.js';
+
+/**
+ * In MiB. Most of what a node allocates for a request is garbage a moment later, so a larger young generation saves
+ * collections. The keys are not on the JavaScript heap, so the old generation has little but garbage: collecting it
+ * early saves memory and costs next to nothing.
+ */
+const MEMORY_FLAGS = ['--min-semi-space-size=8', '--max-semi-space-size=8', '--initial-old-space-size=32'];
+/** Warnings about the libraries of a node are of no interest to those who read its log. */
+const NODE_FLAGS = [...MEMORY_FLAGS, '--no-deprecation'];
+/**
+ * Only glibc reads these settings. Keys, logs and messages are outside the JavaScript heap. With huge pages they cause
+ * fewer page faults, which are slow on virtual machines. Large buffers go back to the system when they are freed, while
+ * up to 32 MiB of small ones are kept for the next.
+ */
+const ALLOCATOR_SETTINGS = [
+  'glibc.malloc.hugetlb=1',
+  `glibc.malloc.mmap_threshold=${256 * 1024}`,
+  `glibc.malloc.trim_threshold=${32 * 1024 * 1024}`,
+].join(':');
+
+/** What every operation on a cluster needs. */
+export interface ClusterContext {
+  readonly home: Home;
+  /** The script that a node process runs. */
+  readonly entryFile: string;
+}
+
+export const nodeEntryFile = (): string => builtFile('node', 'main.js');
+
+export interface LaunchedNode {
+  readonly id: string;
+  /** Null if the process ended before it could be identified. */
+  readonly identity: ProcessIdentity | null;
+  /** Size of the log file before this run, in bytes. */
+  readonly logOffset: number;
+  /** Null while the process runs, then its exit code or signal. */
+  ended(): string | null;
+}
+
+/** Returns before the nodes have opened their ports. */
+export function launchNodes(
+  context: ClusterContext,
+  record: ClusterRecord,
+  ids: readonly string[],
+): { readonly launched: readonly LaunchedNode[]; readonly failed: readonly FailedNode[] } {
+  const launched: LaunchedNode[] = [];
+  const failed: FailedNode[] = [];
+  for (const id of ids) {
+    try {
+      launched.push(launchNode(context, record, id));
+    } catch (error) {
+      failed.push(failedNode(id, error));
+    }
+  }
+  return { launched, failed };
+}
+
+/** Writes the node's configuration and starts its process. */
+function launchNode(context: ClusterContext, record: ClusterRecord, id: string): LaunchedNode {
+  const { home } = context;
+  writeNodeConfiguration(home, record, id);
+  const logFile = home.nodeLogFile(record.name, id);
+  // The child inherits it, so that its output does not pass through this process.
+  const descriptor = withFileErrors(logFile, () => openSync(logFile, 'a', 0o600));
+  const log = createWriteStream(logFile, { fd: descriptor });
+  try {
+    const logOffset = fstatSync(descriptor).size;
+    const child = execa(
+      process.execPath,
+      [...NODE_FLAGS, context.entryFile, home.nodeConfigurationFile(record.name, id)],
+      {
+        detached: true,
+        cleanup: false,
+        reject: false,
+        buffer: false,
+        stdio: ['ignore', log, log],
+        // Not the user's working directory, which must stay removable.
+        cwd: dirname(logFile),
+        env: {
+          ...ownEnvironment(),
+          GLIBC_TUNABLES: process.env.GLIBC_TUNABLES ?? ALLOCATOR_SETTINGS,
+          // Only gateways to etcd elsewhere use TLS. Reading certificates takes longer than all else at the start of a node.
+          ...(record.attached === undefined ? { NODE_EXTRA_CA_CERTS: undefined } : {}),
+        },
+      },
+    );
+    child.unref();
+    let end: string | null = null;
+    void child.then(({ exitCode, shortMessage, signal }) => {
+      end = signal ?? (exitCode === undefined ? (shortMessage ?? 'not started') : `exit code ${exitCode}`);
+    });
+    const identity = child.pid === undefined ? null : identityOf(child.pid);
+    if (identity !== null) recordProcess(home, record.name, id, identity);
+    return { id, identity, logOffset, ended: () => end };
+  } finally {
+    log.destroy();
+  }
+}
+
+/**
+ * Records the process of a node. On a full disk the node runs without a record, and is found in the process
+ * table.
+ */
+export function recordProcess(home: Home, cluster: string, id: string, identity: ProcessIdentity): void {
+  try {
+    writeNodeProcess(home, cluster, id, { ...identity, memoryKills: countMemoryKills() });
+  } catch (error) {
+    if (!(error instanceof UserError) || error.code !== 'DISK_FULL') throw error;
+  }
+}

@@ -1,0 +1,93 @@
+/** The files of one node: its configuration, its data folder and its recorded process. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { explainReadError, withFileErrors } from '../../../base/errors/user-error.js';
+import { makeFolder } from '../../../base/system/make-folder.js';
+import { ETCD_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
+import { type ClusterRecord, foundersOf } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { nodeLimits } from '../registry/node-limits.js';
+import { isAbsence } from '../registry/presence.js';
+import { remove } from '../registry/remove.js';
+import { writeJson, writeWhole } from '../registry/write-whole.js';
+import { etcdFolder, etcdPart, etcdSettings } from './etcd-settings.js';
+import { isProcessIdentity, type ProcessIdentity } from './process-identity.js';
+
+/** An absolute path. Ephemeral clusters keep their data in a separate place. */
+export function nodeDataFolder(home: Home, record: ClusterRecord, node: string): string {
+  return record.ephemeral
+    ? join(home.ephemeralFolder(record.name), node)
+    : join(home.nodeFolder(record.name, node), 'data');
+}
+
+/** Writes `node.json`, readable by its owner only, since it holds the cluster's secret and password. */
+export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: string): void {
+  const configuration: NodeConfiguration = {
+    version: FORMATS.node.version,
+    clusterName: record.name,
+    clusterId: record.clusterId,
+    clusterSecret: record.clusterSecret,
+    nodeId: node,
+    engine: record.engine,
+    members: record.members,
+    founders: foundersOf(record),
+    dataFolder: nodeDataFolder(home, record, node),
+    heartbeatMs: record.heartbeatMs,
+    electionTimeoutMs: record.electionTimeoutMs,
+    messageDelayMs: record.messageDelayMs ?? 0,
+    password: record.password ?? null,
+    dataBytesMax: record.dataBytesMax,
+    limits: nodeLimits(record.electionTimeoutMs),
+    ...etcdPart(record, node),
+  };
+  withFileErrors(home.folder, () => {
+    makeFolder(home.nodeFolder(record.name, node));
+    makeFolder(configuration.dataFolder);
+    writeWhole(home.nodeConfigurationFile(record.name, node), JSON.stringify(configuration, null, 2));
+    if (record.etcdProgram !== undefined) {
+      const settings = etcdSettings(record, node, configuration.dataFolder);
+      writeJson(join(home.nodeFolder(record.name, node), ETCD_FILE), settings);
+    }
+  });
+}
+
+/** Before a new cluster moves to other ports: the members have saved each other's addresses when they started. */
+export function forgetEtcdData(home: Home, record: ClusterRecord, node: string): void {
+  if (record.etcdProgram !== undefined) remove(etcdFolder(nodeDataFolder(home, record, node)));
+}
+
+/** The process of a node as recorded in its file. */
+export interface RecordedProcess extends ProcessIdentity {
+  /** It is being stopped on purpose, so its end is not a crash. */
+  readonly isStopping?: boolean;
+  /** `countMemoryKills` when it started. */
+  readonly memoryKills?: number | undefined;
+}
+
+/**
+ * The last process that was started for this node and not stopped since; it may have crashed. Null if the
+ * file is missing or damaged. Throws `HOME_NOT_READABLE` if this user may not read it.
+ */
+export function readNodeProcess(home: Home, cluster: string, node: string): RecordedProcess | null {
+  const file = home.nodeProcessFile(cluster, node);
+  try {
+    const parsed: unknown = JSON.parse(readFileSync(file, 'utf8'));
+    return isProcessIdentity(parsed) ? parsed : null;
+  } catch (error) {
+    if (isAbsence(error) || error instanceof SyntaxError) return null;
+    throw explainReadError(error, file);
+  }
+}
+
+export function writeNodeProcess(home: Home, cluster: string, node: string, identity: RecordedProcess): void {
+  withFileErrors(home.folder, () =>
+    // Not a secret: other users who may enter the folder need to see whose process it is.
+    writeWhole(home.nodeProcessFile(cluster, node), JSON.stringify(identity), 0o644),
+  );
+}
+
+/** From now on the node counts as stopped on purpose. */
+export function forgetNodeProcess(home: Home, cluster: string, node: string): void {
+  withFileErrors(home.folder, () => remove(home.nodeProcessFile(cluster, node)));
+}

@@ -1,0 +1,221 @@
+/**
+ * Allows one operation at a time on a cluster, with a lock file that names its owner. A lock is broken only
+ * if its owner no longer runs; otherwise others wait for it.
+ */
+import { randomBytes } from 'node:crypto';
+import { linkSync, readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  explainFileError,
+  explainReadError,
+  systemErrorCode,
+  UserError,
+  withFileErrors,
+} from '../../../base/errors/user-error.js';
+import { makeFolder } from '../../../base/system/make-folder.js';
+import type { Home } from '../registry/home.js';
+import { isAbsence } from '../registry/presence.js';
+import { removeIfEmpty } from '../registry/registry.js';
+import { remove } from '../registry/remove.js';
+import { identityOf, isProcessIdentity, type ProcessIdentity, stateOf } from './process-identity.js';
+
+const POLL_MS = 25;
+const BRIEF_POLL_MS = 2;
+const BRIEF_WAIT_MS_MAX = 5000;
+/** Breaking a lock takes microseconds, so the owner of an older breaker file must have died. */
+const BREAKER_AGE_MS_MAX = 5000;
+
+export interface LockOwner {
+  readonly process: ProcessIdentity;
+  /** The operation, such as `up`. */
+  readonly operation: string;
+}
+
+export interface LockWait {
+  /** How long to wait for another owner. */
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+  /** Continue without a lock if the disk is full or read-only: stopping a cluster must always work. */
+  readonly isOptional?: boolean | undefined;
+  /** Throws if what the user has confirmed no longer holds. Called once the lock is held. */
+  readonly recheck?: () => void;
+  /** Called once, when another operation holds the lock. */
+  readonly onWait?: ((operation: string, pid: number) => void) | undefined;
+}
+
+/**
+ * Runs `work` while no other operation runs on the cluster. Throws `CLUSTER_BUSY` if the wait takes too long.
+ */
+export async function withOperationLock<T>(
+  home: Home,
+  cluster: string,
+  operation: string,
+  wait: LockWait,
+  work: () => Promise<T>,
+): Promise<T> {
+  const release = await takeLock(home, cluster, operation, wait);
+  try {
+    wait.recheck?.();
+    return await work();
+  } finally {
+    release();
+  }
+}
+
+/**
+ * Null if the lock is free; `owner` is null if the file is not a valid lock. A lock that this user may not
+ * read belongs to another user and counts as held.
+ */
+export function readLock(home: Home, cluster: string): { owner: LockOwner | null; stale: boolean } | null {
+  const file = home.lockFile(cluster);
+  try {
+    const owner = parseOwner(readFileSync(file, 'utf8'));
+    return { owner, stale: owner === null || stateOf(owner.process) === 'ended' };
+  } catch (error) {
+    if (isAbsence(error)) return null;
+    if (isForbidden(error)) return { owner: null, stale: false };
+    throw explainReadError(error, file);
+  }
+}
+
+/** Removes the lock if its owner no longer runs. Returns whether the lock is free now. */
+export function breakStaleLock(home: Home, cluster: string): boolean {
+  const file = home.lockFile(cluster);
+  const breaker = `${file}.breaking`;
+  try {
+    writeFileSync(breaker, '', { flag: 'wx' });
+  } catch (error) {
+    if (systemErrorCode(error) !== 'EEXIST') throw explainFileError(error, breaker);
+    removeOldBreaker(breaker);
+    return false;
+  }
+  try {
+    // Read it again now that no one else can break it: the lock may have a new owner.
+    const lock = readLock(home, cluster);
+    if (lock?.stale !== true) return lock === null;
+    withFileErrors(file, () => unlinkSync(file));
+    return true;
+  } finally {
+    remove(breaker);
+  }
+}
+
+/** Like `withOperationLock`, for short synchronous work. */
+export function withBriefLock<T>(home: Home, name: string, operation: string, work: () => T): T {
+  const deadline = performance.now() + BRIEF_WAIT_MS_MAX;
+  while (tryLock(home, name, { process: ownIdentity(), operation }, false) !== 'taken') {
+    const lock = readLock(home, name);
+    if (lock === null || (lock.stale && breakStaleLock(home, name))) continue;
+    if (performance.now() >= deadline) throw busyError(name, lock.owner);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BRIEF_POLL_MS);
+  }
+  try {
+    return work();
+  } finally {
+    releaseLock(home, name);
+  }
+}
+
+/** Takes the lock for `owner` without waiting. Returns false if another process holds it. */
+export function takeFreeLock(home: Home, name: string, owner: LockOwner): boolean {
+  while (tryLock(home, name, owner, false) !== 'taken') {
+    const lock = readLock(home, name);
+    if (lock !== null && !(lock.stale && breakStaleLock(home, name))) return false;
+  }
+  return true;
+}
+
+async function takeLock(home: Home, cluster: string, operation: string, wait: LockWait): Promise<() => void> {
+  const deadline = performance.now() + wait.timeoutMs;
+  let hasReported = false;
+  for (;;) {
+    const owner = { process: ownIdentity(), operation };
+    const outcome = tryLock(home, cluster, owner, wait.isOptional === true);
+    if (outcome === 'disk not writable') return () => undefined;
+    if (outcome === 'taken') return () => releaseLock(home, cluster);
+    const lock = readLock(home, cluster);
+    if (lock === null) continue;
+    if (lock.stale && breakStaleLock(home, cluster)) continue;
+    if (lock.owner !== null && !hasReported) {
+      hasReported = true;
+      wait.onWait?.(lock.owner.operation, lock.owner.process.pid);
+    }
+    if (performance.now() >= deadline) throw busyError(cluster, lock.owner);
+    await sleep(POLL_MS, undefined, { signal: wait.signal });
+  }
+}
+
+export function busyError(cluster: string, owner: LockOwner | null): UserError {
+  const who =
+    owner === null ? 'a command of another user' : `"${owner.operation}" (process ${owner.process.pid})`;
+  return new UserError(
+    'CLUSTER_BUSY',
+    `The cluster "${cluster}" is busy: ${who} is working on it.`,
+    'Wait until it is done, then try again.',
+  );
+}
+
+/** Creates the file with its content in one step, so that no process reads half a lock. */
+function tryLock(
+  home: Home,
+  cluster: string,
+  owner: LockOwner,
+  isOptional: boolean,
+): 'taken' | 'held by another' | 'disk not writable' {
+  const file = home.lockFile(cluster);
+  return withFileErrors(home.folder, () => {
+    const draft = `${file}.${process.pid}-${randomBytes(4).toString('hex')}`;
+    try {
+      makeFolder(home.locksFolder);
+      // Not a secret: other users who may enter the folder need to see what they are waiting for.
+      writeFileSync(draft, JSON.stringify(owner), { mode: 0o644 });
+      linkSync(draft, file);
+      return 'taken';
+    } catch (error) {
+      const code = systemErrorCode(error);
+      // ENOENT: another command removed the empty folder between the two steps.
+      if (code === 'EEXIST' || code === 'ENOENT') return 'held by another';
+      if (isOptional && (code === 'ENOSPC' || code === 'EROFS')) return 'disk not writable';
+      throw error;
+    } finally {
+      remove(draft);
+      removeIfEmpty(home.locksFolder);
+    }
+  });
+}
+
+/** Only for the owner of the lock. */
+export function releaseLock(home: Home, cluster: string): void {
+  const file = home.lockFile(cluster);
+  withFileErrors(file, () => remove(file));
+  removeIfEmpty(home.locksFolder);
+}
+
+export function ownIdentity(): ProcessIdentity {
+  const identity = identityOf(process.pid);
+  if (identity !== null) return identity;
+  throw new Error('this process cannot find itself in the process table');
+}
+
+function removeOldBreaker(breaker: string): void {
+  try {
+    if (Date.now() - statSync(breaker).mtimeMs > BREAKER_AGE_MS_MAX) unlinkSync(breaker);
+  } catch {
+    // Its owner has just removed it.
+  }
+}
+
+function parseOwner(text: string): LockOwner | null {
+  try {
+    const parsed = JSON.parse(text) as Partial<Record<keyof LockOwner, unknown>>;
+    if (!isProcessIdentity(parsed.process) || typeof parsed.operation !== 'string') return null;
+    return { process: parsed.process, operation: parsed.operation };
+  } catch {
+    return null;
+  }
+}
+
+function isForbidden(error: unknown): boolean {
+  const code = systemErrorCode(error);
+  return code === 'EACCES' || code === 'EPERM';
+}

@@ -1,0 +1,194 @@
+/**
+ * Identifies a process. A pid alone is not enough, since the system reuses the pids of dead processes. So a
+ * pid is trusted only together with the start time of its process.
+ */
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { systemErrorCode, UserError } from '../../../base/errors/user-error.js';
+
+export interface ProcessIdentity {
+  readonly pid: number;
+  /** Opaque: ticks since boot on Linux, the `lstart` of `ps` in UTC elsewhere. */
+  readonly startTime: string;
+  /** Different after each boot, so that ticks of two boots are never compared. */
+  readonly bootId: string;
+}
+
+/** `ended` includes zombies: dead processes that their parent has not yet reaped. */
+export type ProcessState = 'running' | 'paused' | 'ended';
+
+interface Observation {
+  readonly state: ProcessState;
+  /** It has been terminated, but the kernel is still closing its files and sockets. */
+  readonly isEnding: boolean;
+  readonly startTime: string;
+}
+
+/** One of the process flags of Linux (`PF_EXITING` in `sched.h`). */
+const EXITING_FLAG = 0x4;
+
+const UTC = ' UTC';
+const ZONE_STEP_MS = 15 * 60_000;
+const ZONE_OFFSET_MS_MAX = 14 * 3_600_000;
+
+/** Null if the process does not exist, or if this user may not see it. */
+export function identityOf(pid: number): ProcessIdentity | null {
+  const observed = observe(pid);
+  return observed === null || observed === 'hidden' || observed.state === 'ended'
+    ? null
+    : { pid, startTime: observed.startTime, bootId: bootId() };
+}
+
+/**
+ * Also `ended` if the pid now belongs to another process. A process that this user may not see counts as
+ * running, since it could be the right one.
+ */
+export function stateOf(identity: ProcessIdentity): ProcessState {
+  if (identity.bootId !== bootId()) return 'ended';
+  const observed = observe(identity.pid);
+  if (observed === 'hidden') return 'running';
+  return observed !== null && isSameStart(observed.startTime, identity.startTime) ? observed.state : 'ended';
+}
+
+/** Whether the process is exiting: it still exists, but only until its files and sockets are closed. */
+export function isEnding(identity: ProcessIdentity): boolean {
+  const observed = observe(identity.pid);
+  return observed !== null && observed !== 'hidden' && observed.isEnding && stateOf(identity) !== 'ended';
+}
+
+/** These are meant for all that runs for a node. Only the node itself handles the others. */
+const GROUP_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(['SIGKILL', 'SIGSTOP', 'SIGCONT']);
+
+/**
+ * Sends a signal, but never to another process that has been given the same pid. Processes that it has started in its own
+ * process group are killed, paused and resumed with it. Returns false if the process no longer exists. Throws `NOT_PERMITTED` if it belongs to another user.
+ */
+export function signalProcess(identity: ProcessIdentity, signal: NodeJS.Signals): boolean {
+  if (stateOf(identity) === 'ended') return false;
+  const reaction = GROUP_SIGNALS.has(signal)
+    ? signalGroup(identity.pid, signal)
+    : trySignal(identity.pid, signal);
+  if (reaction === 'not permitted') throw notPermitted(`Process ${identity.pid}`);
+  return reaction === 'sent';
+}
+
+/** Whether this user may send signals to the process; also true if it has ended. */
+export function maySignal(identity: ProcessIdentity): boolean {
+  return stateOf(identity) === 'ended' || trySignal(identity.pid, 0) !== 'not permitted';
+}
+
+/** `subject`: what belongs to another user, as the start of a sentence. */
+export function notPermitted(subject: string): UserError {
+  return new UserError(
+    'NOT_PERMITTED',
+    `${subject} belongs to another user, so you may not stop or pause it.`,
+    'Run the command as that user, or with sudo. To list the processes and files of other users: conclave doctor',
+  );
+}
+
+export function sameProcess(one: ProcessIdentity, other: ProcessIdentity): boolean {
+  return one.pid === other.pid && isSameStart(one.startTime, other.startTime) && one.bootId === other.bootId;
+}
+
+/** Version 0.1 saved the time of `ps` in a zone that it did not name, so any offset of a zone matches. */
+function isSameStart(one: string, other: string): boolean {
+  if (one.endsWith(UTC) === other.endsWith(UTC)) return one === other;
+  const msOf = (time: string): number => Date.parse(time.replace(UTC, '') + UTC);
+  const offsetMs = Math.abs(msOf(one) - msOf(other));
+  return offsetMs <= ZONE_OFFSET_MS_MAX && offsetMs % ZONE_STEP_MS === 0;
+}
+
+/** Checks a value that was read from a file. */
+export function isProcessIdentity(value: unknown): value is ProcessIdentity {
+  if (typeof value !== 'object' || value === null) return false;
+  const { pid, startTime, bootId: boot } = value as Partial<Record<keyof ProcessIdentity, unknown>>;
+  const isPid = typeof pid === 'number' && Number.isSafeInteger(pid) && pid > 0;
+  return isPid && typeof startTime === 'string' && typeof boot === 'string';
+}
+
+/** `hidden`: the process exists, but this user may not see it, as with `hidepid` of proc(5). */
+function observe(pid: number): Observation | 'hidden' | null {
+  const observed = process.platform === 'linux' ? observeByProc(pid) : observeByPs(pid);
+  if (observed !== null) return observed;
+  return trySignal(pid, 0) === 'no such process' ? null : 'hidden';
+}
+
+/** A process that does not lead a group gets the signal alone. */
+function signalGroup(pid: number, signal: NodeJS.Signals): ReturnType<typeof trySignal> {
+  const reaction = trySignal(-pid, signal);
+  return reaction === 'no such process' ? trySignal(pid, signal) : reaction;
+}
+
+/** Signal 0 is never delivered; it only checks whether a signal could be. */
+function trySignal(pid: number, signal: NodeJS.Signals | 0): 'sent' | 'not permitted' | 'no such process' {
+  try {
+    process.kill(pid, signal);
+    return 'sent';
+  } catch (error) {
+    return systemErrorCode(error) === 'EPERM' ? 'not permitted' : 'no such process';
+  }
+}
+
+function observeByProc(pid: number): Observation | null {
+  try {
+    return parseStat(readFileSync(`/proc/${pid}/stat`, 'latin1'));
+  } catch {
+    // It has ended or is hidden; a signal shows which.
+    return null;
+  }
+}
+
+/** Reads `/proc/PID/stat` (see proc_pid_stat(5)). */
+export function parseStat(text: string): Observation {
+  // The second field is the name in parentheses and may contain anything: start after the last one.
+  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  const state = stateOfLetter(fields[0] ?? '');
+  const startTime = fields[19] ?? '';
+  const isExiting = (Number(fields[6]) & EXITING_FLAG) !== 0;
+  // The main thread may exit before the others, which keep the files and sockets of the process open.
+  const threads = Number(fields[17]);
+  if (state === 'ended' && threads > 1) return { state: 'running', isEnding: true, startTime };
+  return { state, isEnding: isExiting, startTime };
+}
+
+function observeByPs(pid: number): Observation | null {
+  try {
+    const text = execFileSync('ps', ['-o', 'state=,lstart=', '-p', String(pid)], {
+      encoding: 'utf8',
+      env: { ...process.env, LC_ALL: 'C', TZ: 'UTC0' },
+      stdio: ['ignore', 'pipe', 'ignore'],
+    }).trim();
+    const space = text.search(/\s/);
+    if (space < 0) return null;
+    const letters = text.slice(0, space);
+    // The first letter is the state; an E among the others means that it is trying to exit.
+    return {
+      state: stateOfLetter(letters.slice(0, 1)),
+      isEnding: letters.includes('E', 1),
+      startTime: text.slice(space).trim() + UTC,
+    };
+  } catch {
+    return null;
+  }
+}
+
+function stateOfLetter(letter: string): ProcessState {
+  if (letter === 'Z' || letter === 'X') return 'ended';
+  return letter === 'T' || letter === 't' ? 'paused' : 'running';
+}
+
+let knownBootId: string | null = null;
+
+/** Empty where the system has no boot ID; there `startTime` is a date, which already distinguishes boots. */
+function bootId(): string {
+  knownBootId ??= readBootId();
+  return knownBootId;
+}
+
+function readBootId(): string {
+  try {
+    return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,270 @@
+/**
+ * The file that describes a cluster: its members, their addresses and their timing. It is read as plain JSON,
+ * since every command pays for that; `registry.ts` writes it.
+ */
+
+import { readdirSync } from 'node:fs';
+import * as v from 'valibot';
+import { closest } from '../../../base/errors/did-you-mean.js';
+import { explainReadError, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
+import { parseJson } from '../../../base/input/json-file.js';
+import { readBounded } from '../../../base/input/read-failure.js';
+import { decodeText } from '../../../base/input/text-encoding.js';
+import type { MemberAddress as Address, EtcdAccess } from '../../../contracts/configuration/configuration.js';
+import { ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
+import { checkFormat } from '../../../contracts/versions/file-format.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
+import { checkClusterName, clusterOption } from '../../api/clusters.js';
+import type { Operation } from '../../api/operation.js';
+import type { ProcessIdentity } from '../processes/process-identity.js';
+import { withoutMarks } from './former-marks.js';
+import type { Home } from './home.js';
+import type { NodePorts } from './ports.js';
+import { isThere, listFolder } from './presence.js';
+
+/** Where a node listens. */
+export interface MemberAddress extends Address, NodePorts {}
+
+/** See `restore-record.ts`. */
+const RESTORE = 'Run: conclave doctor --fix';
+
+/** An etcd cluster that is operated by others. */
+interface AttachedEtcd {
+  readonly access: EtcdAccess;
+  /** The gateway also serves applications, so it does not stop when no one is connected. */
+  readonly isGatewayKept: boolean;
+}
+
+/** `worker`: the process of an operation that does not hold the operation lock all the time. */
+export type SavedOperation = Operation & { readonly worker?: ProcessIdentity };
+
+export interface ClusterRecord {
+  readonly version: 1 | typeof FORMATS.cluster.version;
+  readonly name: string;
+  readonly clusterId: string;
+  /** 64 hexadecimal digits. Only the owner may read the file. */
+  readonly clusterSecret: string;
+  readonly engine: EngineName;
+  readonly members: readonly MemberAddress[];
+  /** The names of the members when the cluster was created; left out until they change. */
+  readonly founders?: readonly string[];
+  /** Members that do not vote. */
+  readonly learners?: readonly string[];
+  readonly heartbeatMs: number;
+  readonly electionTimeoutMs: number;
+  /** Delays every message between nodes by this much. Missing: no delay. */
+  readonly messageDelayMs?: number;
+  /** The memory that the data of each node may take; undefined: a share of the machine's. */
+  readonly dataBytesMax?: number | undefined;
+  /** The password of clients; left out if they need none. */
+  readonly password?: string;
+  /** The program that each node runs beside itself; only under `etcd`. An absolute path. */
+  readonly etcdProgram?: string;
+  /** Only for a cluster that conclave did not start: its single member here is a gateway to that. */
+  readonly attached?: AttachedEtcd;
+  /** `down` removes the cluster with its data. */
+  readonly ephemeral: boolean;
+  /** The user chose the ports, so they never change. */
+  readonly portsFixed: boolean;
+  /** It has been ready once; from then on it keeps its ports. */
+  readonly formed: boolean;
+  /** Operations that have begun and not ended, oldest first. */
+  readonly operations?: readonly SavedOperation[];
+  /** How often each node was started. A node that was started has data that it must not lose. */
+  readonly runs?: Readonly<Record<string, number>>;
+  readonly createdMs: number;
+}
+
+/** The etcd cluster behind an attached one stays as it is. */
+export function removalCommand({ attached, name }: ClusterRecord): string {
+  return `conclave ${attached === undefined ? 'down --wipe' : 'detach'}${clusterOption(name)}`;
+}
+
+/** Nodes that are being added. */
+export function joiningOf({ operations = [] }: ClusterRecord): readonly string[] {
+  return operations.flatMap((one) => ('joining' in one ? one.joining : []));
+}
+
+/** Whether an unfinished operation adds the node or takes it out. */
+export function isBeingChanged({ operations = [] }: ClusterRecord, id: string): boolean {
+  return operations.some(
+    (one) =>
+      'joining' in one &&
+      one.kind !== 'node promote' &&
+      one.kind !== 'node demote' &&
+      [...one.joining, ...one.nodes].includes(id),
+  );
+}
+
+/** Without nodes that are being added: those may not be members, and no one should use them. */
+export function settledMembersOf(record: ClusterRecord): readonly MemberAddress[] {
+  return record.members.filter(({ id }) => !joiningOf(record).includes(id));
+}
+
+/**
+ * The nodes that the cluster may need for a majority. A node that is being added can have its vote before the command that adds
+ * it records that, but not before its first start.
+ */
+export function neededMembersOf(record: ClusterRecord): readonly string[] {
+  const { members, runs = {} } = record;
+  const joining = joiningOf(record);
+  return members.map(({ id }) => id).filter((id) => !joining.includes(id) || (runs[id] ?? 0) > 0);
+}
+
+/** The members that vote. */
+export function votingMembersOf({ learners = [], members }: ClusterRecord): readonly string[] {
+  return members.map(({ id }) => id).filter((id) => !learners.includes(id));
+}
+
+/** Whether a majority of the voters is among `ids`. */
+export function isMajority(record: ClusterRecord, ids: readonly string[]): boolean {
+  const voters = votingMembersOf(record);
+  return voters.filter((id) => ids.includes(id)).length > voters.length / 2;
+}
+
+/** The members of the cluster when it was created, which its nodes need to read their oldest data. */
+export function foundersOf({ founders, members }: ClusterRecord): readonly string[] {
+  return founders ?? members.map(({ id }) => id);
+}
+
+/** Changes when connections to the cluster have to be opened again. */
+export function connectionKeyOf({ clusterId, engine, members, password }: ClusterRecord): string {
+  return JSON.stringify([clusterId, engine, members, password ?? null]);
+}
+
+/**
+ * Null if the cluster does not exist. Throws a `UserError` if the file is lost, damaged or from a newer
+ * version.
+ */
+export function readClusterRecord(home: Home, name: string): ClusterRecord | null {
+  checkClusterName(name);
+  const file = home.recordFile(name);
+  const parsed = readJsonFile(file);
+  if (parsed === null) {
+    if (!hasNodes(home, name)) return null;
+    throw new UserError(
+      'DAMAGED_REGISTRY',
+      `${file} is missing, although the nodes of "${name}" exist.`,
+      RESTORE,
+    );
+  }
+  checkFormat('cluster', file, parsed);
+  if (isRecord(parsed) && parsed.name === name) return withoutMarks(parsed, (id) => nameOfCluster(home, id));
+  throw new UserError(
+    'DAMAGED_REGISTRY',
+    `${file} is damaged: it does not describe the cluster "${name}".`,
+    RESTORE,
+  );
+}
+
+function nameOfCluster(home: Home, clusterId: string): string | undefined {
+  return listClusterNames(home).find((name) => {
+    try {
+      return Object(readJsonFile(home.recordFile(name))).clusterId === clusterId;
+    } catch {
+      return false;
+    }
+  });
+}
+
+/**
+ * Whether a node has its configuration. It gets one only after the cluster has a record, and the record is
+ * deleted last.
+ */
+function hasNodes(home: Home, name: string): boolean {
+  return listFolder(home.clusterFolder(name)).some((node) => isThere(home.nodeConfigurationFile(name, node)));
+}
+
+/** Like `readClusterRecord`, but throws if the cluster does not exist, and lists those that do. */
+export function requireClusterRecord(home: Home, name: string): ClusterRecord {
+  const record = readClusterRecord(home, name);
+  if (record !== null) return record;
+  const known = listClusterNames(home);
+  const meant = closest(name, known);
+  const start =
+    meant === null ? `Start it with: conclave up${clusterOption(name)}` : `Did you mean --cluster ${meant}?`;
+  throw new UserError(
+    'UNKNOWN_CLUSTER',
+    known.length === 0
+      ? `There is no cluster "${name}". No clusters exist yet.`
+      : `There is no cluster "${name}". Known: ${known.join(', ')}.`,
+    start,
+    'usage',
+  );
+}
+
+/** Names of all clusters, sorted. Includes those whose file is lost or not readable. */
+export function listClusterNames(home: Home): readonly string[] {
+  try {
+    const entries = readdirSync(home.clustersFolder, { withFileTypes: true });
+    return entries
+      .filter((entry) => entry.isDirectory())
+      .map((entry) => entry.name)
+      .filter((name) => isThere(home.recordFile(name)) || hasNodes(home, name))
+      .sort();
+  } catch (error) {
+    if (systemErrorCode(error) === 'ENOENT') return [];
+    throw explainReadError(error, home.clustersFolder);
+  }
+}
+
+/** Null if the file does not exist. Throws a `UserError` if it is not JSON. */
+export function readJsonFile(file: string): unknown {
+  const source = { name: file, code: 'DAMAGED_FILE', hint: RESTORE };
+  try {
+    return parseJson(decodeText(readBounded(file, source.code), file), source);
+  } catch (error) {
+    if (systemErrorCode(error) === 'ENOENT') return null;
+    if (!(error instanceof UserError)) throw explainReadError(error, file);
+    throw new UserError(source.code, `${file} is damaged: ${error.message.replace(file, 'it')}`, RESTORE);
+  }
+}
+
+export function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+const texts = v.array(v.string());
+const move = v.object({ from: v.string(), prefix: v.string() });
+const operation = v.intersect([
+  v.object({ command: v.string() }),
+  v.variant('kind', [
+    v.object({ kind: v.literal('move'), ...move.entries }),
+    v.object({ kind: v.literal('recover'), others: texts, intact: texts }),
+    v.object({ kind: v.pipe(v.string(), v.startsWith('node ')), joining: texts, nodes: texts }),
+    v.object({ kind: v.pipe(v.string(), v.regex(/^(?!move$|recover$|node )/)) }),
+  ]),
+]);
+const member = v.object({
+  id: v.string(),
+  host: v.string(),
+  clientPort: v.number(),
+  peerPort: v.number(),
+  etcdPort: v.optional(v.number()),
+});
+const RECORD = v.object({
+  version: v.picklist([1, FORMATS.cluster.version]),
+  engine: v.picklist(ENGINE_NAMES),
+  ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
+  ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),
+  ...v.entriesFromList(['ephemeral', 'portsFixed', 'formed'], v.boolean()),
+  ...v.entriesFromList(['founders', 'learners', 'joining'], v.optional(texts)),
+  ...v.entriesFromList(['password', 'etcdProgram'], v.optional(v.string())),
+  ...v.entriesFromList(['dataBytesMax', 'messageDelayMs'], v.optional(v.number())),
+  members: v.pipe(v.array(member), v.nonEmpty()),
+  operations: v.optional(v.array(operation)),
+  runs: v.optional(
+    v.pipe(
+      v.custom<Record<string, number>>(isObject),
+      v.record(v.string(), v.pipe(v.number(), v.safeInteger())),
+    ),
+  ),
+  unfinishedMove: v.optional(move),
+  // The gateway checks the rest when it starts.
+  attached: v.optional(v.object({ access: v.object({ endpoints: texts }) })),
+});
+
+/** Whether all required fields exist and have the right type. */
+export function isRecord(value: unknown): value is ClusterRecord {
+  return v.is(RECORD, value);
+}

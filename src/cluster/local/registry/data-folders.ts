@@ -1,0 +1,170 @@
+import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { explainReadError, UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { makeFolder } from '../../../base/system/make-folder.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { BEGUN_FILE } from '../../../server/wal/begun.js';
+import { damageRemedy, repairOf } from '../../../server/wal/damage-remedy.js';
+import { clusterOption } from '../../api/clusters.js';
+import { operationOf } from '../../api/operation.js';
+import { nodeDataFolder } from '../processes/node-files.js';
+import { type ClusterRecord, votingMembersOf } from './cluster-record.js';
+import { forgetFalseLoss, hasFirstReleaseLog, hasUncountedRuns } from './first-release.js';
+import type { Home } from './home.js';
+import { refuseNewerNode } from './newer-node.js';
+import { isAbsence, isThere } from './presence.js';
+
+/** In the data folder and in the log folder. */
+const OWNER_FILE = 'owner';
+
+/** The last run that used a data folder, or why it is not usable. */
+type Owner = number | 'missing' | 'another' | 'damaged';
+
+/** The gateway to an attached cluster has none. */
+function mustKeepData({ attached, ephemeral }: ClusterRecord): boolean {
+  return !ephemeral && attached === undefined;
+}
+
+/**
+ * Throws `DATA_LOST` if one of `ids` has run before and its data is missing or older than its last run.
+ * Ephemeral clusters are not checked, since their data does not have to survive. Also throws like `refuseNewerNode`.
+ */
+export function checkDataFolders(home: Home, record: ClusterRecord, ids: readonly string[]): void {
+  for (const id of ids) refuseNewerNode(home, record, id);
+  if (!mustKeepData(record)) return;
+  for (const id of ids) {
+    const known = record.runs?.[id];
+    if (known === undefined && !hasUncountedRuns(record, id)) continue;
+    const folder = nodeDataFolder(home, record, id);
+    const found = readOwner(folder, record, id);
+    if (typeof found === 'string' || found < (known ?? 0)) throw dataLost(folder, record, id, found);
+    if (known === undefined) continue;
+    const logFound = readOwner(logFolderOf(folder), record, id);
+    if (typeof logFound === 'number' && logFound >= known) continue;
+    // The node itself reports a lost log, as long as its note that there was one still exists.
+    if (logFound === 'missing' && isThere(join(folder, BEGUN_FILE))) continue;
+    throw dataLost(logFolderOf(folder), record, id, logFound);
+  }
+}
+
+/**
+ * Counts a new run of each of `ids` and returns the new record. The caller saves it before it starts them.
+ * Throws like `checkDataFolders`.
+ */
+export function claimDataFolders(home: Home, record: ClusterRecord, ids: readonly string[]): ClusterRecord {
+  checkDataFolders(home, record, ids);
+  for (const id of ids) forgetFalseLoss(home, record, id);
+  if (!mustKeepData(record)) return record;
+  const runs = new Map(
+    ids.map((id) => [id, nextRun(readOwner(nodeDataFolder(home, record, id), record, id))]),
+  );
+  // Write the folders before the registry, so that the node can still start after a crash in between.
+  withFileErrors(home.folder, () => {
+    for (const [id, run] of runs) writeOwner(home, record, id, run);
+  });
+  return { ...record, runs: { ...record.runs, ...Object.fromEntries(runs) } };
+}
+
+/**
+ * The runs of all members according to their folders, for a registry that lost them. A member whose folder
+ * has no valid owner file counts as having run, so its data counts as lost.
+ */
+export function runsOnDisk(home: Home, record: ClusterRecord): Readonly<Record<string, number>> {
+  const runs = record.members.map(({ id }) => {
+    const owner = readOwner(nodeDataFolder(home, record, id), record, id);
+    return [id, typeof owner === 'number' ? owner : 1] as const;
+  });
+  return Object.fromEntries(runs.filter(([, run]) => run > 0));
+}
+
+/** Marks a new folder as that of the last run, for a node whose data is known to be lost. */
+export function adoptDataFolder(home: Home, record: ClusterRecord, id: string): void {
+  withFileErrors(home.folder, () => writeOwner(home, record, id, record.runs?.[id] ?? 0));
+}
+
+function dataLost(folder: string, record: ClusterRecord, id: string, found: Owner): UserError {
+  const what = describeOwner(folder, id, found, record.runs?.[id] ?? 0);
+  return new UserError(
+    'DATA_LOST',
+    `${what} A node that forgets what it ${ENGINES[record.engine].hasLeader ? 'voted and acknowledged' : 'promised'} can undo decisions of the cluster, so it was not started.`,
+    remedy(record, id),
+  );
+}
+
+function describeOwner(folder: string, id: string, found: Owner, runs: number): string {
+  switch (found) {
+    case 'missing':
+      return `The data of ${id} is missing: ${folder} is not as the node left it.`;
+    case 'another':
+      return `The data of ${id} is missing: ${folder} belongs to another node.`;
+    case 'damaged':
+      return `${join(folder, OWNER_FILE)} is damaged, so it is unclear whether ${folder} has the data of ${id}.`;
+    default:
+      return `The data of ${id} is an old copy: ${folder} is from run ${found} of the node, but its last run was ${runs}.`;
+  }
+}
+
+function remedy(record: ClusterRecord, id: string): string {
+  const { engine, name } = record;
+  const voterCount = votingMembersOf(record).length;
+  const repair = repairOf(engine, voterCount);
+  if (repair === null) return damageRemedy(engine, voterCount);
+  return `Restore the folder as the node left it. If it is lost: conclave node ${repair} ${id}${clusterOption(name)}`;
+}
+
+function nextRun(owner: Owner): number {
+  return typeof owner === 'number' ? owner + 1 : 1;
+}
+
+function logFolderOf(dataFolder: string): string {
+  return join(dataFolder, 'log');
+}
+
+/** The first release wrote the file only under Paxos, and without a run. Its data counts as that of run 0. */
+function readOwner(folder: string, record: ClusterRecord, id: string): Owner {
+  const file = join(folder, OWNER_FILE);
+  const uncounted = (): Owner => (hasFirstReleaseLog(folder) ? 0 : 'missing');
+  try {
+    const match = /^(\S+) (\S+)(?: (\d+))?\n$/.exec(readFileSync(file, 'utf8'));
+    if (match === null) return 'damaged';
+    // Until a recovery has prepared the folder, it names the former cluster.
+    const isOfCluster = match[1] === record.clusterId || operationOf(record, 'recover')?.isPrepared === false;
+    if (!isOfCluster || match[2] !== id) return 'another';
+    return match[3] === undefined ? uncounted() : Number(match[3]);
+  } catch (error) {
+    if (isAbsence(error)) return uncounted();
+    throw explainReadError(error, file);
+  }
+}
+
+function writeOwner(home: Home, record: ClusterRecord, id: string, run: number): void {
+  const folder = nodeDataFolder(home, record, id);
+  makeFolder(home.nodeFolder(record.name, id));
+  for (const owned of [folder, logFolderOf(folder)]) {
+    makeFolder(owned);
+    writeOwnerFile(owned, `${record.clusterId} ${id} ${run}\n`);
+  }
+}
+
+/** Writes the file atomically and durably. */
+function writeOwnerFile(folder: string, text: string): void {
+  const path = join(folder, OWNER_FILE);
+  const file = openSync(`${path}.tmp`, 'w', 0o600);
+  try {
+    writeSync(file, text);
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+  renameSync(`${path}.tmp`, path);
+  for (const changed of [folder, dirname(folder)]) syncFolder(changed);
+}
+
+function syncFolder(folder: string): void {
+  const opened = openSync(folder, 'r');
+  try {
+    fsyncSync(opened);
+  } finally {
+    closeSync(opened);
+  }
+}

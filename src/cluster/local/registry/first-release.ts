@@ -1,0 +1,61 @@
+/**
+ * Recognizes what release 2cb29b9 left in a node's folder. The next release, 7a08f8db, mistook its durable marks for damage:
+ * it replaced them and noted a loss, although nothing was lost. The data no longer shows that, but the node's log file does.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { withFileErrors } from '../../../base/errors/user-error.js';
+import { BEGUN_FILE } from '../../../server/wal/begun.js';
+import { SEGMENT_SUFFIX } from '../../../server/wal/log/segment-header.js';
+import { LOSS_FILE } from '../../../server/wal/loss.js';
+import { LogFileReader } from '../logs/node-log.js';
+import { nodeDataFolder } from '../processes/node-files.js';
+import { type ClusterRecord, foundersOf } from './cluster-record.js';
+import type { Home } from './home.js';
+import { isThere, listFolder } from './presence.js';
+import { remove } from './remove.js';
+
+const LOG_BYTES_MAX = 64 * 1024 * 1024;
+const DAMAGED_MARK = /the durable mark of .* is damaged/;
+/** No later release words the start of a node like this. */
+const FIRST_RELEASE_START = 'with its log up to entry';
+
+/** That release did not count runs, and its records are the only ones without a message delay. */
+export function hasUncountedRuns(record: ClusterRecord, id: string): boolean {
+  const hasRun = record.formed || 'started' in record;
+  return hasRun && record.messageDelayMs === undefined && foundersOf(record).includes(id);
+}
+
+/** Whether the folder has a log that no later release has opened. */
+export function hasFirstReleaseLog(dataFolder: string): boolean {
+  const hasLog = listFolder(join(dataFolder, 'log')).some((name) => name.endsWith(SEGMENT_SUFFIX));
+  return hasLog && !isThere(join(dataFolder, BEGUN_FILE));
+}
+
+/**
+ * Whether `report`, a note of a loss or a node's last message, is that mistake. It is only if the node has not counted toward a
+ * quorum since it ran that release: after that, a damaged mark is real.
+ */
+export function isFalseLoss(home: Home, record: ClusterRecord, id: string, report: string): boolean {
+  if (!DAMAGED_MARK.test(report)) return false;
+  const lines = new LogFileReader(home.nodeLogFile(record.name, id), null, LOG_BYTES_MAX).next();
+  let wasRecovering = false;
+  for (const { fields, message } of lines.toReversed()) {
+    if (fields.event === 'recoveryEnded') return false;
+    if (fields.event === 'recoveryStarted') wasRecovering = true;
+    if (fields.event !== 'nodeStarted') continue;
+    if (message.includes(FIRST_RELEASE_START)) return true;
+    if (!wasRecovering) return false;
+    wasRecovering = false;
+  }
+  // The log file was deleted. A mark that the first counted run found is from before the counting.
+  return hasUncountedRuns(record, id) && record.runs?.[id] === 1;
+}
+
+/** Call it before the node's next run is counted, which syncs the folder. */
+export function forgetFalseLoss(home: Home, record: ClusterRecord, id: string): void {
+  const file = join(nodeDataFolder(home, record, id), LOSS_FILE);
+  withFileErrors(file, () => {
+    if (isThere(file) && isFalseLoss(home, record, id, readFileSync(file, 'utf8'))) remove(file);
+  });
+}

@@ -1,0 +1,111 @@
+/** The home folder of conclave and the paths inside it. */
+
+import { realpathSync } from 'node:fs';
+import { homedir, userInfo } from 'node:os';
+import { isAbsolute, join, resolve } from 'node:path';
+import { UserError } from '../../../base/errors/user-error.js';
+import { FAULTS_FOLDER, PROCESS_FILE } from '../../../contracts/configuration/configuration.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
+
+/** Only computes paths, all absolute; reads and creates nothing. */
+export class Home {
+  constructor(readonly folder: string) {}
+
+  get clustersFolder(): string {
+    return join(this.folder, 'clusters');
+  }
+
+  get locksFolder(): string {
+    return join(this.folder, 'locks');
+  }
+
+  /** Data of ephemeral clusters, one folder per cluster. */
+  get temporaryFolder(): string {
+    return join(this.folder, 'temporary');
+  }
+
+  get settingsFile(): string {
+    return join(this.folder, 'settings.json');
+  }
+
+  /** The history of the REPL. */
+  get historyFile(): string {
+    return join(this.folder, 'repl-history');
+  }
+
+  clusterFolder(cluster: string): string {
+    return join(this.clustersFolder, cluster);
+  }
+
+  recordFile(cluster: string): string {
+    return join(this.clusterFolder(cluster), 'cluster.json');
+  }
+
+  moveJournalFile(cluster: string): string {
+    return join(this.clusterFolder(cluster), `move-journal.${FORMATS.moveJournal.version}`);
+  }
+
+  /** What repairs have discarded of a cluster, under a name that no node can have; null: whole clusters. */
+  asideFolder(cluster: string | null): string {
+    return join(cluster === null ? this.folder : this.clusterFolder(cluster), '_set-aside');
+  }
+
+  nodeFolder(cluster: string, node: string): string {
+    return join(this.clusterFolder(cluster), node);
+  }
+
+  nodeConfigurationFile(cluster: string, node: string): string {
+    return join(this.nodeFolder(cluster, node), 'node.json');
+  }
+
+  nodeProcessFile(cluster: string, node: string): string {
+    return join(this.nodeFolder(cluster, node), PROCESS_FILE);
+  }
+
+  nodeFaultsFolder(cluster: string, node: string): string {
+    return join(this.nodeFolder(cluster, node), FAULTS_FOLDER);
+  }
+
+  nodeLogFile(cluster: string, node: string): string {
+    return join(this.nodeFolder(cluster, node), 'node.log');
+  }
+
+  ephemeralFolder(cluster: string): string {
+    return join(this.temporaryFolder, cluster);
+  }
+
+  lockFile(cluster: string): string {
+    return join(this.locksFolder, `${cluster}.lock`);
+  }
+}
+
+/**
+ * `CONCLAVE_HOME`, or else `conclave` in the XDG data folder. As the XDG specification requires, a relative
+ * `XDG_DATA_HOME` is ignored: each working directory would get its own home. Symbolic links are resolved, so
+ * that all processes of a cluster have the same path on their command line.
+ */
+export function resolveHome(environment: NodeJS.ProcessEnv): Home {
+  const given = environment.XDG_DATA_HOME ?? '';
+  const dataFolder = (): string => (isAbsolute(given) ? given : join(userFolder(), '.local', 'share'));
+  const folder = resolve(environment.CONCLAVE_HOME || join(dataFolder(), 'conclave'));
+  try {
+    return new Home(realpathSync(folder));
+  } catch {
+    // It does not exist yet; the first write creates it.
+    return new Home(folder);
+  }
+}
+
+/** Services and containers may have an empty or relative `HOME`; then the user database has the folder. */
+function userFolder(): string {
+  try {
+    const folder = homedir();
+    return isAbsolute(folder) ? folder : userInfo().homedir;
+  } catch {
+    throw new UserError(
+      'NO_HOME',
+      'This user has no home folder.',
+      'Set CONCLAVE_HOME to a folder for the files of conclave.',
+    );
+  }
+}

@@ -1,0 +1,33 @@
+/** Lists all clusters of a home folder. */
+import type { ListedCluster } from '../../api/clusters.js';
+import { stateOf } from '../processes/process-identity.js';
+import { processesOf } from '../processes/stop-nodes.js';
+import { listClusterNames, requireClusterRecord } from './cluster-record.js';
+import type { Home } from './home.js';
+
+export function listClusters(home: Home): readonly ListedCluster[] {
+  return listClusterNames(home).map((name) => {
+    try {
+      return describe(home, name);
+    } catch (error) {
+      const problem = error instanceof Error ? error.message : String(error);
+      return { name, engine: null, nodes: 0, running: 0, paused: 0, ephemeral: false, ports: [], problem };
+    }
+  });
+}
+
+function describe(home: Home, name: string): ListedCluster {
+  const record = requireClusterRecord(home, name);
+  const ids = record.members.map((member) => member.id);
+  const states = [...processesOf(home, name, ids).values()].map((processes) => processes.map(stateOf));
+  return {
+    name,
+    engine: record.engine,
+    nodes: ids.length,
+    running: states.filter((ofNode) => ofNode.includes('running')).length,
+    paused: states.filter((ofNode) => ofNode.includes('paused') && !ofNode.includes('running')).length,
+    ephemeral: record.ephemeral,
+    ports: record.members.map((member) => member.clientPort),
+    problem: null,
+  };
+}

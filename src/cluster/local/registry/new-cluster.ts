@@ -1,0 +1,87 @@
+/** Plans a new cluster: its ID, its secret and its ports. */
+
+import { randomBytes, randomUUID } from 'node:crypto';
+import type { EngineName } from '../../../contracts/report/engines.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
+import type { Timing } from '../election-timing.js';
+import { knownEndpointPort } from '../endpoint/endpoint-file.js';
+import { findBasePort } from '../settings/settings-sources.js';
+import { type ClusterRecord, listClusterNames, readClusterRecord } from './cluster-record.js';
+import type { Home } from './home.js';
+import { chooseFreePorts, LOOPBACK, portsOf, requirePorts } from './ports.js';
+
+export interface ClusterPlan extends Timing {
+  readonly name: string;
+  readonly nodes: number;
+  readonly engine: EngineName;
+  readonly ephemeral: boolean;
+  /** Undefined: no password. */
+  readonly password?: string | undefined;
+  /** Undefined: the nodes keep their data themselves. */
+  readonly etcdProgram?: string | undefined;
+  /** Undefined: the next free ports, starting at `firstPort`. */
+  readonly basePort?: number | undefined;
+  /** Undefined: the `base-port` setting. */
+  readonly firstPort?: number | undefined;
+}
+
+/** Writes nothing. Throws `PORT_TAKEN` if the user chose the ports and one is not free. */
+export async function planCluster(home: Home, plan: ClusterPlan): Promise<ClusterRecord> {
+  const reserved = portsOfOthers(home, plan.name);
+  const needs = { forEtcd: plan.etcdProgram !== undefined };
+  const ports =
+    plan.basePort === undefined
+      ? await chooseFreePorts(plan.nodes, plan.firstPort ?? findBasePort(home, process.env), reserved, needs)
+      : await requirePorts(plan.nodes, plan.basePort, reserved, needs);
+  return {
+    version: FORMATS.cluster.version,
+    name: plan.name,
+    clusterId: randomUUID(),
+    clusterSecret: randomBytes(32).toString('hex'),
+    engine: plan.engine,
+    members: ports.map((pair, position) => ({ id: `n${position + 1}`, host: LOOPBACK, ...pair })),
+    heartbeatMs: plan.heartbeatMs,
+    electionTimeoutMs: plan.electionTimeoutMs,
+    messageDelayMs: plan.messageDelayMs,
+    ephemeral: plan.ephemeral,
+    ...(plan.password === undefined ? {} : { password: plan.password }),
+    ...(plan.etcdProgram === undefined ? {} : { etcdProgram: plan.etcdProgram }),
+    portsFixed: plan.basePort !== undefined,
+    formed: false,
+    createdMs: Date.now(),
+  };
+}
+
+/** The same cluster on the next free ports that are not in `avoid`. */
+export async function moveToFreePorts(
+  home: Home,
+  record: ClusterRecord,
+  avoid: ReadonlySet<number>,
+): Promise<ClusterRecord> {
+  const reserved = new Set([...portsOfOthers(home, record.name), ...avoid]);
+  const first = Math.min(...record.members.map(({ clientPort }) => clientPort));
+  const needs = { forEtcd: record.etcdProgram !== undefined };
+  const ports = await chooseFreePorts(record.members.length, first, reserved, needs);
+  return {
+    ...record,
+    members: record.members.map((member, position) => ({ ...member, ...ports[position] })),
+  };
+}
+
+/** Clusters keep their ports, so those of stopped clusters are not free either. Nor is that of any endpoint. */
+export function portsOfOthers(home: Home, name: string): Set<number> {
+  const ports = new Set(listClusterNames(home).flatMap((one) => knownEndpointPort(home, one) ?? []));
+  for (const other of listClusterNames(home).filter((one) => one !== name)) {
+    for (const port of membersOf(home, other).flatMap(portsOf)) ports.add(port);
+  }
+  return ports;
+}
+
+/** A damaged cluster must not keep a new one from starting; `doctor` reports it. */
+function membersOf(home: Home, name: string): ClusterRecord['members'] {
+  try {
+    return readClusterRecord(home, name)?.members ?? [];
+  } catch {
+    return [];
+  }
+}

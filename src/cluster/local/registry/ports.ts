@@ -1,0 +1,113 @@
+/** Chooses ports on the loopback interface. Another program may still take one before the node binds it. */
+import { createServer } from 'node:net';
+import { systemErrorCode, UserError, usageError } from '../../../base/errors/user-error.js';
+import { PORT_MAX, PORT_MIN } from '../../api/clusters.js';
+
+export const LOOPBACK = '127.0.0.1';
+/** How far the ports of one purpose are above those of the previous one. */
+export const PORT_DISTANCE = 100;
+/** What the nodes of some clusters listen on: for clients, for peers, and for clients of their etcd process. */
+export const PORTS_OF_NODE_MAX = 3;
+
+export interface NodePorts {
+  readonly clientPort: number;
+  readonly peerPort: number;
+  /** Where the etcd process of the node listens for clients; left out if it has none. */
+  readonly etcdPort?: number;
+}
+
+export function portsOf({ clientPort, etcdPort, peerPort }: NodePorts): readonly number[] {
+  return etcdPort === undefined ? [clientPort, peerPort] : [clientPort, peerPort, etcdPort];
+}
+
+/** Whether the nodes need a port for etcd. */
+export interface PortNeeds {
+  readonly forEtcd: boolean;
+}
+
+/**
+ * Whether no program listens on the port right now. Throws `PORT_FORBIDDEN` if this user may not listen
+ * there.
+ */
+export function isPortFree(port: number): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const server = createServer();
+    server.once('error', (error) => {
+      if (systemErrorCode(error) === 'EACCES') reject(portForbiddenError(port));
+      else resolve(false);
+    });
+    server.listen({ port, host: LOOPBACK, exclusive: true }, () => server.close(() => resolve(true)));
+  });
+}
+
+/** The next free ports, starting at `first`. `reserved`: ports of other clusters, running or not. */
+export async function chooseFreePorts(
+  count: number,
+  first: number,
+  reserved: ReadonlySet<number>,
+  { forEtcd }: PortNeeds,
+): Promise<NodePorts[]> {
+  const taken = new Set(reserved);
+  const clientPorts = await nextFreePorts(first, count, taken);
+  const peerPorts = await nextFreePorts(first + PORT_DISTANCE, count, taken);
+  const etcdPorts = forEtcd ? await nextFreePorts(first + 2 * PORT_DISTANCE, count, taken) : [];
+  return clientPorts.map((clientPort, position) => {
+    const etcdPort = etcdPorts[position];
+    const peerPort = peerPorts[position] ?? 0;
+    return { clientPort, peerPort, ...(etcdPort === undefined ? {} : { etcdPort }) };
+  });
+}
+
+/** Exactly the ports that start at `basePort`; throws if one of them is taken. */
+export async function requirePorts(
+  count: number,
+  basePort: number,
+  reserved: ReadonlySet<number>,
+  { forEtcd }: PortNeeds,
+): Promise<NodePorts[]> {
+  const most = PORT_MAX - (forEtcd ? 2 : 1) * PORT_DISTANCE - count + 1;
+  if (basePort < PORT_MIN || basePort > most) {
+    throw usageError(
+      'BAD_PORT',
+      `--base-port must be between ${PORT_MIN} and ${most} for ${count} nodes, not ${basePort}.`,
+    );
+  }
+  const ofNodes = Array.from({ length: count }, (_, position) => ({
+    clientPort: basePort + position,
+    peerPort: basePort + PORT_DISTANCE + position,
+    ...(forEtcd ? { etcdPort: basePort + 2 * PORT_DISTANCE + position } : {}),
+  }));
+  for (const port of ofNodes.flatMap(portsOf)) {
+    if (reserved.has(port)) throw portTakenError(port, 'it belongs to another of your clusters');
+    if (!(await isPortFree(port))) throw portTakenError(port, 'another program is listening there');
+  }
+  return ofNodes;
+}
+
+function portForbiddenError(port: number): UserError {
+  return new UserError(
+    'PORT_FORBIDDEN',
+    `You may not listen on port ${port}.`,
+    'Choose a higher port with --base-port.',
+  );
+}
+
+function portTakenError(port: number, reason: string): UserError {
+  return new UserError(
+    'PORT_TAKEN',
+    `Port ${port} is taken: ${reason}.`,
+    'Choose another --base-port, or leave it out to use the next free ports.',
+  );
+}
+
+/** Adds them to `taken`. */
+export async function nextFreePorts(first: number, count: number, taken: Set<number>): Promise<number[]> {
+  const found: number[] = [];
+  for (let port = first; found.length < count; port += 1) {
+    if (port > PORT_MAX) throw new UserError('NO_FREE_PORT', `No free port at or above ${first}.`);
+    if (taken.has(port) || !(await isPortFree(port))) continue;
+    taken.add(port);
+    found.push(port);
+  }
+  return found;
+}

@@ -1,0 +1,79 @@
+/**
+ * Restores a lost or damaged cluster record from the configuration of a node, which holds nearly all of it.
+ */
+import { lstatSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { UserError } from '../../../base/errors/user-error.js';
+import { checkFormat } from '../../../contracts/versions/file-format.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
+import { type ClusterRecord, isObject, isRecord, readJsonFile } from './cluster-record.js';
+import { runsOnDisk } from './data-folders.js';
+import type { Home } from './home.js';
+import { isThere, listFolder } from './presence.js';
+
+/** Null if no node has a valid configuration. Writes nothing. */
+export function recordFromNodes(home: Home, name: string): ClusterRecord | null {
+  const files = listFolder(home.clusterFolder(name))
+    .map((node) => home.nodeConfigurationFile(name, node))
+    .filter(isThere)
+    .sort((one, other) => lstatSync(other).mtimeMs - lstatSync(one).mtimeMs);
+  for (const file of files) {
+    // Use the newest one: the cluster may have moved to other ports since the others were written.
+    const record = parseConfiguration(home, name, file);
+    if (record !== null) return { ...record, runs: runsOnDisk(home, record) };
+  }
+  return null;
+}
+
+function parseConfiguration(home: Home, name: string, file: string): ClusterRecord | null {
+  const configuration = readIfSound(file);
+  checkFormat('node', file, configuration);
+  if (
+    !isObject(configuration) ||
+    configuration.clusterName !== name ||
+    typeof configuration.dataFolder !== 'string'
+  )
+    return null;
+  const { clusterId, clusterSecret, engine, members, heartbeatMs, electionTimeoutMs, password } =
+    configuration;
+  const { etcd, etcdProgram, founders, idleMsMax, messageDelayMs } = configuration;
+  const record = {
+    version: FORMATS.cluster.version,
+    name,
+    clusterId,
+    clusterSecret,
+    engine,
+    members,
+    heartbeatMs,
+    electionTimeoutMs,
+    messageDelayMs,
+    dataBytesMax: configuration.dataBytesMax,
+    ...(isSameList(founders, members) ? {} : { founders }),
+    ...(password === null ? {} : { password }),
+    ...(typeof etcdProgram === 'string' ? { etcdProgram } : {}),
+    // An etcd without a program is one that others operate.
+    ...(isObject(etcd) && etcdProgram === null
+      ? { attached: { access: etcd, isGatewayKept: idleMsMax === null } }
+      : {}),
+    ephemeral: dirname(configuration.dataFolder) === home.ephemeralFolder(name),
+    portsFixed: false,
+    formed: true,
+    createdMs: Date.now(),
+  };
+  return isRecord(record) ? record : null;
+}
+
+/** Whether the members are still those that the cluster was created with. */
+function isSameList(founders: unknown, members: unknown): boolean {
+  const names = Array.isArray(members) ? members.map((member) => isObject(member) && member.id) : [];
+  return JSON.stringify(names) === JSON.stringify(founders);
+}
+
+function readIfSound(file: string): unknown {
+  try {
+    return readJsonFile(file);
+  } catch (error) {
+    if (error instanceof UserError && error.code === 'DAMAGED_FILE') return null;
+    throw error;
+  }
+}

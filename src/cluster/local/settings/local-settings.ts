@@ -1,0 +1,33 @@
+/** The settings of a home folder. */
+import type { SettingName, SettingState, Settings, SettingValue, SettingValues } from '../../api/settings.js';
+import type { Home } from '../registry/home.js';
+import { readSettings, SETTINGS } from './settings.js';
+import { findSetting, listSettings } from './settings-sources.js';
+
+export class LocalSettings implements Settings {
+  constructor(private readonly home: Home) {}
+
+  value<Name extends SettingName>(name: Name): SettingValues[Name] {
+    const stored: Partial<SettingValues> = readSettings(this.home);
+    return stored[name] ?? SETTINGS[name].builtIn;
+  }
+
+  list(): readonly SettingState[] {
+    return listSettings(this.home, process.env);
+  }
+
+  find(name: string): SettingState {
+    return findSetting(this.home, process.env, name);
+  }
+
+  async set(name: string, text: string): Promise<SettingValue> {
+    const { writeSetting } = await import('./settings-file.js');
+    return writeSetting(this.home, name, text);
+  }
+
+  async reset(name: string | null): Promise<void> {
+    const { resetAllSettings, resetSetting } = await import('./settings-file.js');
+    if (name === null) resetAllSettings(this.home);
+    else await resetSetting(this.home, name);
+  }
+}

@@ -1,0 +1,114 @@
+/** Writes the settings with `conf`. */
+
+import { copyFileSync, existsSync } from 'node:fs';
+import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { readBounded } from '../../../base/input/read-failure.js';
+import { decodeText } from '../../../base/input/text-encoding.js';
+import { makeFolder } from '../../../base/system/make-folder.js';
+import { checkFormat } from '../../../contracts/versions/file-format.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
+import type { SettingValue } from '../../api/settings.js';
+import { withBriefLock } from '../processes/operation-lock.js';
+import type { Home } from '../registry/home.js';
+import { remove } from '../registry/remove.js';
+import { loadConf } from './load-conf.js';
+import {
+  checkSettingName,
+  parseSetting,
+  readStored,
+  type StoredSettings,
+  validSettings,
+} from './settings.js';
+
+/** Returns the parsed value. Throws a `UserError` for an unknown name or a wrong value. */
+export async function writeSetting(home: Home, name: string, text: string): Promise<SettingValue> {
+  const setting = checkSettingName(name);
+  const value = parseSetting(setting, text);
+  await change(home, () => ({ ...readStored(home), [setting]: value }));
+  return value;
+}
+
+/** Resets one setting to its default. */
+export async function resetSetting(home: Home, name: string): Promise<void> {
+  const setting = checkSettingName(name);
+  await change(home, () =>
+    Object.fromEntries(Object.entries(readStored(home)).filter(([key]) => key !== setting)),
+  );
+}
+
+/** Resets all settings to their defaults; works even if the file is damaged. */
+export function resetAllSettings(home: Home): void {
+  withFileErrors(home.folder, () => remove(home.settingsFile));
+}
+
+/** Where `repairSettings` keeps the damaged file. It never replaces an earlier one. */
+export function settingsAside({ settingsFile }: Home): string {
+  let count = 1;
+  while (existsSync(`${settingsFile}.damaged-${count}`)) count += 1;
+  return `${settingsFile}.damaged-${count}`;
+}
+
+/** Keeps every valid value of a damaged file, and a copy of the file. */
+export function repairSettings(home: Home): Promise<void> {
+  return change(home, () => {
+    const stored = salvage(home);
+    checkFormat('settings', home.settingsFile, stored);
+    withFileErrors(home.folder, () => copyFileSync(home.settingsFile, settingsAside(home)));
+    return validSettings(stored);
+  });
+}
+
+/** A field with its complete value, or a comment, which may contain one. */
+const FIELD_OR_COMMENT =
+  /["'“]?([\w-]{1,30})["'”]?\s*:\s*(?:["'“]([^"”\\\n]*?)["'”]|([\w.]+))(?=[\s,}])|(?:\/\/|#).*|\/\*[\s\S]*?\*\//g;
+const SALVAGED_LENGTH_MAX = 10_000;
+
+/** Also finds the fields of a file that is not JSON, such as one with a comma too many. */
+function salvage(home: Home): StoredSettings {
+  try {
+    return readStored(home);
+  } catch (error) {
+    if (!(error instanceof UserError) || error.code !== 'DAMAGED_FILE') throw error;
+  }
+  const found = [...damagedText(home.settingsFile).slice(0, SALVAGED_LENGTH_MAX).matchAll(FIELD_OR_COMMENT)];
+  return Object.fromEntries(
+    found.flatMap(([all, field, text, word]) =>
+      field === undefined || word === 'null' || all.includes('\ufffd')
+        ? []
+        : [[field, text ?? (Number(word) || word)]],
+    ),
+  );
+}
+
+function damagedText(file: string): string {
+  let bytes: Buffer = Buffer.alloc(0);
+  try {
+    bytes = readBounded(file, 'DAMAGED_FILE');
+    return decodeText(bytes, file);
+  } catch {
+    return bytes.toString();
+  }
+}
+
+/** No cluster can have this name. */
+const LOCK_NAME = '.settings';
+
+/** Takes a lock, so that commands that run at the same time do not undo each other's changes. */
+async function change(home: Home, next: () => StoredSettings): Promise<void> {
+  const Conf = await loadConf();
+  const save = (): void => {
+    const { version: _, ...settings } = next();
+    withFileErrors(home.folder, () => {
+      makeFolder(home.folder);
+      // The old content is replaced as a whole, and may be in an encoding that conf cannot read.
+      const file = new Conf<Record<string, unknown>>({
+        deserialize: () => ({}),
+        cwd: home.folder,
+        configName: 'settings',
+        configFileMode: 0o600,
+      });
+      file.store = { version: FORMATS.settings.version, ...settings };
+    });
+  };
+  withBriefLock(home, LOCK_NAME, 'config', save);
+}

@@ -1,0 +1,148 @@
+/** Waits until a cluster that was just started is ready. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UserError } from '../../../base/errors/user-error.js';
+import { durationText } from '../../../base/text/duration.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { clusterOption } from '../../api/clusters.js';
+import { type ClusterStatus, settledNodesOf } from '../../api/status.js';
+import type { ClusterContext, LaunchedNode } from '../processes/launch.js';
+import { explainEnd } from '../processes/node-exit.js';
+import type { FailedNode } from '../processes/node-failure.js';
+import type { StartedNodes } from '../processes/start-nodes.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { nodesCutOff } from './reachability.js';
+import {
+  findLeader,
+  hasStarted,
+  isIsolated,
+  ledReportOf,
+  type ObservedNode,
+  observeNodes,
+  settledAmong,
+  summarize,
+} from './status.js';
+
+const POLL_MS = 20;
+const ANSWER_MS_MAX = 500;
+
+export interface AwaitOptions {
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((status: ClusterStatus) => void) | undefined;
+}
+
+/** Throws if too many nodes have failed. `isSettled`: all the others have answered, so no more will fail. */
+export type Judge = (failed: readonly FailedNode[], isSettled: boolean) => void;
+
+/**
+ * Resolves once every launched node has answered or exited and the cluster can serve: a leader has committed
+ * an entry of its own term (Raft, section 8), or every node that answers reaches a majority (Paxos). If the
+ * cluster can serve when the time is up, nodes that have not answered count as failed. Throws on timeout,
+ * when `signal` is aborted, and whatever `judge` throws.
+ */
+export async function awaitUsable(
+  context: ClusterContext,
+  { record, launched, failed }: StartedNodes,
+  judge: Judge,
+  options: AwaitOptions,
+): Promise<{ readonly status: ClusterStatus; readonly failed: readonly FailedNode[] }> {
+  const deadline = performance.now() + options.timeoutMs;
+  const isUsable = usabilityOf(record);
+  let silent = launched.map(({ id }) => id);
+  let wasReady = false;
+  for (;;) {
+    options.signal?.throwIfAborted();
+    const ended = findEnded(context.home, record, launched);
+    const allFailed = [...failed, ...ended];
+    const hasEnded = (id: string): boolean => ended.some((one) => one.id === id);
+    judge(allFailed, silent.every(hasEnded));
+    const nodes = await observeNodes(context.home, record, ANSWER_MS_MAX);
+    const status = summarize(record, nodes);
+    const started = nodes.filter((node) => hasStarted(node, nodes)).map(({ member }) => member.id);
+    silent = launched.map(({ id }) => id).filter((id) => !hasEnded(id) && !started.includes(id));
+    const usable = status.quorum && isUsable(nodes);
+    const isReady = usable && silent.length === 0;
+    // Check twice: a node may exit right after it has started, as on a full disk.
+    if (isReady && wasReady) return { status, failed: allFailed };
+    wasReady = isReady;
+    options.onProgress?.(status);
+    if (performance.now() >= deadline) {
+      if (!usable) {
+        judge(allFailed, true);
+        throw timeoutError(record, status, options.timeoutMs);
+      }
+      const withSilent = [...allFailed, ...silent.map((id) => silentNode(record, id, options.timeoutMs))];
+      judge(withSilent, true);
+      return { status, failed: withSilent };
+    }
+    await sleep(POLL_MS, undefined, { signal: options.signal });
+  }
+}
+
+/** The node is running and may still become ready. */
+export function silentNode({ name }: ClusterRecord, id: string, waitedMs: number): FailedNode {
+  const message = `Node ${id} was started, but did not answer within ${durationText(waitedMs)}.`;
+  return { id, error: new UserError('TIMEOUT', message, `See: conclave logs ${id}${clusterOption(name)}`) };
+}
+
+function usabilityOf(record: ClusterRecord): (nodes: readonly ObservedNode[]) => boolean {
+  if (!ENGINES[record.engine].hasLeader) return (nodes) => nodesCutOff(settledAmong(nodes)).length === 0;
+  const commits = new CommitWatch();
+  return (nodes) => {
+    const leader = findLeader(nodes);
+    return leader !== null && !isIsolated(leader, nodes) && commits.hasLeaderCommitted(nodes);
+  };
+}
+
+/** The launched nodes whose processes have exited, each with the reason. */
+export function findEnded(
+  home: Home,
+  record: ClusterRecord,
+  launched: readonly LaunchedNode[],
+): readonly FailedNode[] {
+  return launched.flatMap((node) => {
+    const error = explainEnd(home, record, node);
+    return error === null ? [] : [{ id: node.id, error }];
+  });
+}
+
+/**
+ * Detects when the leader has committed an entry of its own term. A status shows only the term of the last
+ * entry, so this remembers the last entry of that term until the commit index reaches it.
+ */
+export class CommitWatch {
+  private seen: { readonly leader: string; readonly term: number; readonly index: number } | null = null;
+
+  hasLeaderCommitted(nodes: readonly ObservedNode[]): boolean {
+    const leader = findLeader(nodes);
+    const report = ledReportOf(leader?.report ?? null);
+    if (leader === null || report === null) return false;
+    // A gateway answers commands only once the leader of etcd has committed an entry.
+    if (report.engine === 'etcd') return true;
+    const { member } = leader;
+    const known = this.seen?.leader === member.id && this.seen.term === report.term;
+    if (!known) {
+      if (report.lastLogTerm !== report.term) return false;
+      this.seen = { leader: member.id, term: report.term, index: report.lastLogIndex };
+    }
+    return this.seen !== null && report.commitIndex >= this.seen.index;
+  }
+}
+
+function timeoutError(record: ClusterRecord, status: ClusterStatus, timeoutMs: number): UserError {
+  const members = settledNodesOf(status);
+  const answering = members.filter((node) => node.reachable).length;
+  const isLeaderless = ENGINES[record.engine].hasLeader && status.leader === null;
+  return new UserError(
+    isLeaderless ? 'NO_LEADER' : 'TIMEOUT',
+    `The cluster "${record.name}" was not ready within ${durationText(timeoutMs)}: ` +
+      `${answering} of ${members.length} nodes answer, and ${whatIsMissing(record, status)}.`,
+    `Nodes with millions of keys take longer to start: allow more time with --timeout. Or see: conclave logs${clusterOption(record.name)}`,
+  );
+}
+
+function whatIsMissing(record: ClusterRecord, { leader }: ClusterStatus): string {
+  if (!ENGINES[record.engine].hasLeader) return 'some cannot reach a majority';
+  return leader === null ? 'there is no leader' : `the leader ${leader} has not committed anything yet`;
+}

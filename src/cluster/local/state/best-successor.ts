@@ -1,0 +1,93 @@
+/** Chooses the node that should lead next. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
+import type { RaftReport } from '../../../contracts/report/raft-report.js';
+import { clusterOption } from '../../api/clusters.js';
+import { leaderlessError } from '../nodes/selectors.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { findLeader, ledReportOf, type ObservedNode, observeNodes } from './status.js';
+import { describeProblem, groupTroubles, noLeaderError, type Trouble } from './trouble.js';
+
+const ANSWER_MS_MAX = 1000;
+/** They keep clients out, not the other nodes. */
+const ONLY_FOR_CLIENTS: ReadonlySet<Trouble> = new Set(['locked', 'refusing']);
+
+/** The follower with the longest log, among those that answer the leader and have a vote. Throws if no one can lead. */
+export async function bestSuccessor(home: Home, record: ClusterRecord): Promise<string> {
+  const [best] = await successors(home, record);
+  return best;
+}
+
+/** Any follower that could take over. Throws if no one can lead. */
+export async function randomSuccessor(home: Home, record: ClusterRecord): Promise<string> {
+  const able = await successors(home, record);
+  return able[Math.floor(Math.random() * able.length)] ?? able[0];
+}
+
+/** Throws if `id` cannot lead now: it has no vote, or it is paused, for example. */
+export async function requireAbleToLead(home: Home, record: ClusterRecord, id: string): Promise<void> {
+  const { nodes, report } = await observeLeader(home, record);
+  if (!report.voters.includes(id)) {
+    throw new UserError(
+      'NO_VOTE',
+      `${id} cannot lead, because it has no vote.`,
+      `Give it one first: conclave node promote ${id}${clusterOption(record.name)}`,
+    );
+  }
+  const chosen = nodes.filter(({ member }) => member.id === id);
+  const groups = groupTroubles(nodes, chosen).filter(({ trouble }) => !ONLY_FOR_CLIENTS.has(trouble));
+  if (groups.length === 0) return;
+  const { hint, problem } = describeProblem(home, record, groups);
+  throw new UserError('NO_SUCCESSOR', `${problem}, so it cannot lead.`, hint);
+}
+
+/** Those with the longest log first. */
+async function successors(home: Home, record: ClusterRecord): Promise<readonly [string, ...string[]]> {
+  const { report } = await observeLeader(home, record);
+  const [best, ...others] = followersOf(report)
+    .filter(({ id, isActive }) => isActive && report.voters.includes(id))
+    .sort((one, other) => other.lastIndex - one.lastIndex)
+    .map(({ id }) => id);
+  if (best !== undefined) return [best, ...others];
+  throw new UserError(
+    'NO_SUCCESSOR',
+    `${report.id} cannot step down: no other voter answers it.`,
+    `See: conclave status${clusterOption(record.name)}`,
+  );
+}
+
+interface Follower {
+  readonly id: string;
+  readonly isActive: boolean;
+  readonly lastIndex: number;
+}
+
+function followersOf(report: RaftReport | EtcdReport): Follower[] {
+  if (report.engine === 'raft') {
+    return report.followers.map(({ id, matchIndex, recentlyActive }) => ({
+      id,
+      isActive: recentlyActive,
+      lastIndex: matchIndex,
+    }));
+  }
+  return report.etcdMembers
+    .filter(({ name }) => name !== report.leader)
+    .map(({ name, raftIndex, reachable }) => ({ id: name, isActive: reachable, lastIndex: raftIndex }));
+}
+
+interface ObservedLeader {
+  readonly report: RaftReport | EtcdReport;
+  /** All nodes at the same time. */
+  readonly nodes: readonly ObservedNode[];
+}
+
+async function observeLeader(home: Home, record: ClusterRecord): Promise<ObservedLeader> {
+  if (!ENGINES[record.engine].hasLeader) throw leaderlessError();
+  const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  const report = ledReportOf(findLeader(nodes)?.report ?? null);
+  if (report === null) throw noLeaderError(home, record, nodes);
+  return { report, nodes };
+}

@@ -1,0 +1,83 @@
+/** Confirms that nodes can serve right now, with a read that needs a majority. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ErrorReply } from '../../../base/resp/reply.js';
+import type { NodeReport } from '../../../contracts/report/node-report.js';
+import { connectToNode } from '../../client/connect-to-node.js';
+import { nodeReport } from '../../client/node-report.js';
+import { quorumRead } from '../../client/quorum-read.js';
+import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { clientPassword } from '../registry/password.js';
+import { findLeader, ledReportOf, type ObservedNode, observeNodes } from './status.js';
+import { noLeaderError } from './trouble.js';
+
+const POLL_MS = 20;
+const ANSWER_MS_MAX = 500;
+/**
+ * Messages in a row until a follower has an answer: to the leader and back, and two rounds of the leader, if the first
+ * one had already begun.
+ */
+const MESSAGES_MAX = 6;
+
+/** What to confirm: that the leader still leads, or that every node can serve. */
+export type RoundScope = 'leader' | 'every node';
+
+/** Null if it is confirmed, else what is missing. */
+export async function missingRound(
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+  scope: RoundScope,
+): Promise<string | null> {
+  const leader = findLeader(nodes);
+  const asked = scope === 'leader' ? nodes.filter((node) => node === leader) : nodes;
+  const rounds = await Promise.all(asked.map((node) => isConfirmed(record, node)));
+  const cutOff = asked.filter((_, position) => rounds[position] === false).map(({ member }) => member.id);
+  if (cutOff.length === 0) return null;
+  return `${cutOff.join(', ')} ${cutOff.length === 1 ? 'does' : 'do'} not reach a majority`;
+}
+
+/**
+ * The leader with its term, confirmed by a round. Throws `NO_LEADER` if there is no leader, or if none could
+ * be confirmed within the time that an election takes.
+ */
+export async function confirmedLeader(
+  home: Home,
+  record: ClusterRecord,
+  timeoutMs: number,
+): Promise<{ readonly leader: string; readonly term: number }> {
+  const deadline = performance.now() + Math.min(timeoutMs, 2 * ANSWER_MS_MAX + 4 * record.electionTimeoutMs);
+  for (let isFirst = true; ; isFirst = false) {
+    const nodes = await observeNodes(home, record, Math.min(2 * ANSWER_MS_MAX, timeoutMs));
+    const node = findLeader(nodes);
+    const term = ledReportOf(node?.report ?? null)?.term;
+    if (node !== null && term !== undefined && (await isConfirmed(record, node))) {
+      return { leader: node.member.id, term };
+    }
+    const isOver = performance.now() >= deadline || (node === null && isFirst);
+    if (isOver) throw noLeaderError(home, record, nodes);
+    await sleep(POLL_MS);
+  }
+}
+
+/** A leader with the same term before and after the round has led during the whole round. */
+async function isConfirmed(record: ClusterRecord, { member, report }: ObservedNode): Promise<boolean> {
+  const later = await reportAfterRound(record, member).catch(() => null);
+  if (later === null || report === null) return false;
+  const [before, after] = [ledReportOf(report), ledReportOf(later)];
+  return before?.role !== 'leader' || (after?.leader === before.leader && after.term === before.term);
+}
+
+/** Null if the node answers with an error. Rejects with `ClientError` if it does not answer in time. */
+async function reportAfterRound(record: ClusterRecord, member: MemberAddress): Promise<NodeReport | null> {
+  const options = { password: clientPassword(record), timeoutMs: ANSWER_MS_MAX };
+  const connection = await connectToNode(member, options);
+  try {
+    const delayMs = MESSAGES_MAX * (record.messageDelayMs ?? 0);
+    const reply = await connection.call(quorumRead(record.engine), ANSWER_MS_MAX + delayMs);
+    if (reply instanceof ErrorReply) return null;
+    const report = await nodeReport(connection, record.engine, ANSWER_MS_MAX);
+    return report.clusterId === record.clusterId ? report : null;
+  } finally {
+    connection.close();
+  }
+}

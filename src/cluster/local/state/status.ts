@@ -1,0 +1,328 @@
+/** The current status of a cluster. Always queried live; nothing is cached. */
+
+import { describeNodeFault } from '../../../contracts/faults/node-fault.js';
+import type { EngineName } from '../../../contracts/report/engines.js';
+import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
+import { isCutOff, reachMajority } from '../../../contracts/report/links.js';
+import {
+  bestInformed,
+  type Electorates,
+  electoratesOf,
+  membersOf,
+} from '../../../contracts/report/membership.js';
+import type { NodeReport } from '../../../contracts/report/node-report.js';
+import { figuresOf, sumOfFigures } from '../../../contracts/report/paxos-report.js';
+import type { RaftReport } from '../../../contracts/report/raft-report.js';
+import type { ClusterStatus, NodeProcessState, NodeStatus, PartialMembership } from '../../api/status.js';
+import type { ReportDetail } from '../../client/node-report.js';
+import { faultNames } from '../faults/fault-files.js';
+import { type ProcessIdentity, stateOf } from '../processes/process-identity.js';
+import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
+import { type ClusterRecord, joiningOf, type MemberAddress } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { unfinishedOf } from '../registry/operations.js';
+import { membersBehind } from './member-reports.js';
+import { queryNode } from './node-probe.js';
+import { otherVersionsOf } from './other-versions.js';
+
+/** One node with its full report. */
+export interface ObservedNode {
+  readonly member: MemberAddress;
+  readonly process: NodeProcessState;
+  readonly identity: ProcessIdentity | null;
+  readonly report: NodeReport | null;
+  /** Its faults according to its files, if it did not answer. */
+  readonly savedFaults?: readonly string[];
+  /** It was started with a different password than the record has now, or etcd rejects the user of the record. */
+  readonly wantsPassword?: true;
+  /** Left out for members. */
+  readonly membership?: PartialMembership;
+  /** Where a node listens that conclave did not start. Its `member` has the address of the gateway to it. */
+  readonly place?: { readonly host: string; readonly port: number };
+  /** A member of etcd that may be running, but that the gateway has no address for. */
+  readonly isHidden?: boolean;
+  /** Those of the gateway to it. */
+  readonly warnings?: readonly string[];
+}
+
+/** Null if the node did not answer, or if its engine has no leader. */
+export function ledReportOf(report: NodeReport | null): RaftReport | EtcdReport | null {
+  return report === null || report.engine === 'paxos' ? null : report;
+}
+
+/**
+ * Queries all nodes in parallel; one that does not answer within `deadlineMs` counts as unreachable. The nodes of an attached cluster
+ * are the members of etcd.
+ */
+export async function observeNodes(
+  home: Home,
+  record: ClusterRecord,
+  deadlineMs: number,
+  detail?: ReportDetail,
+): Promise<readonly ObservedNode[]> {
+  const nodes = await observeLocalNodes(home, record, deadlineMs, detail);
+  return withMembership(record, record.attached === undefined ? nodes : nodes.flatMap(nodesBehind(record)));
+}
+
+/** Like `observeNodes`, but only what runs on this machine: of an attached cluster, the gateway to it. */
+export function observeLocalNodes(
+  home: Home,
+  record: ClusterRecord,
+  deadlineMs: number,
+  detail?: ReportDetail,
+): Promise<readonly ObservedNode[]> {
+  const identities = identitiesOf(home, record);
+  return Promise.all(
+    record.members.map((member) =>
+      observeNode(home, record, member, identities.get(member.id) ?? null, deadlineMs, detail),
+    ),
+  );
+}
+
+/** The members of an attached cluster, in place of the gateway to them. */
+function nodesBehind({ attached }: ClusterRecord): (gateway: ObservedNode) => readonly ObservedNode[] {
+  return ({ member, report }) => {
+    const gateway = report?.engine === 'etcd' ? report : null;
+    return membersBehind(gateway, attached?.access.endpoints ?? []).map(
+      ({ host, id, isHidden = false, port, report: own }) => ({
+        member: { ...member, id },
+        process: 'running',
+        identity: null,
+        report: own,
+        ...(gateway?.rejected ? { wantsPassword: true } : {}),
+        place: { host, port },
+        isHidden,
+        warnings: gateway?.warnings ?? [],
+      }),
+    );
+  };
+}
+
+/** Marks the nodes that the cluster does not know, or not for certain. One that has a vote counts, whatever the record says. */
+function withMembership(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly ObservedNode[] {
+  const members = membersAmong(nodes);
+  const voters = electoratesAmong(nodes).flat();
+  return nodes.map((node) => {
+    const { id } = node.member;
+    if (members?.includes(id) === false) return { ...node, membership: 'none' };
+    return joiningOf(record).includes(id) && !voters.includes(id) ? { ...node, membership: 'joining' } : node;
+  });
+}
+
+/** Without those that do not count. */
+export function settledAmong(nodes: readonly ObservedNode[]): readonly ObservedNode[] {
+  return nodes.filter(({ membership }) => membership === undefined);
+}
+
+export async function clusterStatus(
+  home: Home,
+  record: ClusterRecord,
+  deadlineMs: number,
+): Promise<ClusterStatus> {
+  return withUnfinished(home, record, summarize(record, await observeNodes(home, record, deadlineMs)));
+}
+
+export function withUnfinished(home: Home, record: ClusterRecord, status: ClusterStatus): ClusterStatus {
+  const unfinished = unfinishedOf(home, record);
+  return unfinished.length === 0 ? status : { ...status, unfinished };
+}
+
+/** Checks only the process; does not use the network. */
+export function nodeProcessState(identity: ProcessIdentity | null): NodeProcessState {
+  if (identity === null) return 'stopped';
+  const state = stateOf(identity);
+  return state === 'ended' ? 'crashed' : state;
+}
+
+/**
+ * Like `nodeProcessState`, but reliable about crashes. A stop is recorded before it happens, so this reads
+ * the file again after the process has ended.
+ */
+export function nodeProcessStateNow(
+  home: Home,
+  cluster: string,
+  node: string,
+  identity: ProcessIdentity | null,
+): NodeProcessState {
+  const state = nodeProcessState(identity);
+  if (state !== 'crashed') return state;
+  const onFile = readIfAllowed(home, cluster, node);
+  const stateOnFile = nodeProcessState(onFile);
+  return stateOnFile === 'crashed' && onFile?.isStopping === true ? 'stopped' : stateOnFile;
+}
+
+/**
+ * The node that reports to be leader in the newest term. A replaced leader may still believe that it leads. A node that refuses
+ * clients cannot say so, but its followers can.
+ */
+export function findLeader(nodes: readonly ObservedNode[]): ObservedNode | null {
+  const newest = ledReports(nodes).filter(({ term }) => term === newestTerm(nodes));
+  const isFollowed = ({ id }: MemberAddress): boolean => newest.some(({ leader }) => leader === id);
+  const leads = (node: ObservedNode): boolean => {
+    const report = ledReportOf(node.report);
+    return report === null
+      ? (refusesClients(node) || node.isHidden === true) && isFollowed(node.member)
+      : report.role === 'leader' && newest.includes(report);
+  };
+  return nodes.find(leads) ?? null;
+}
+
+/**
+ * Whether the node answers, but injected faults keep it out of every majority. `nodes`: all nodes of the
+ * cluster.
+ */
+export function isIsolated({ report }: ObservedNode, nodes: readonly ObservedNode[]): boolean {
+  return report !== null && isCutOff(report, reportsOf(nodes), electoratesAmong(nodes));
+}
+
+const REFUSES_CLIENTS = describeNodeFault({ of: 'clients', rule: { type: 'refuse' } });
+
+/** Whether an injected fault closes the node's port for clients, and so for conclave as well. */
+export function refusesClients({ process, savedFaults }: ObservedNode): boolean {
+  return process === 'running' && savedFaults?.includes(REFUSES_CLIENTS) === true;
+}
+
+/** Whether the node has started: it answers, or it refuses clients and another node is connected to it. */
+export function hasStarted(node: ObservedNode, nodes: readonly ObservedNode[]): boolean {
+  const { id } = node.member;
+  const isConnected = (): boolean =>
+    reportsOf(nodes).some(({ peers }) => peers.some((peer) => peer.id === id && peer.connected));
+  return node.report !== null || (refusesClients(node) && isConnected());
+}
+
+/**
+ * Whether `able` has a majority of the voters that are not recovering and can exchange messages. Nodes that refuse clients
+ * can count.
+ */
+export function hasQuorum(nodes: readonly ObservedNode[], able: readonly ObservedNode[]): boolean {
+  // A leader of etcd steps down without a majority.
+  if (nodes.some(({ isHidden }) => isHidden) && findLeader(nodes) !== null) return true;
+  const counting = able
+    .filter((node) => hasStarted(node, able) && !node.report?.recovering)
+    .map(({ member, report }) => report ?? { id: member.id, peers: [] });
+  return reachMajority(counting, electoratesAmong(nodes));
+}
+
+export function electoratesAmong(nodes: readonly ObservedNode[]): Electorates {
+  const report = bestInformed(reportsOf(nodes));
+  return report === null ? [[]] : electoratesOf(report);
+}
+
+/** All members, as a node that is one of them knows them; null if no such node answers. */
+export function membersAmong(nodes: readonly ObservedNode[]): readonly string[] | null {
+  const report = bestInformed(reportsOf(nodes));
+  return report === null ? null : membersOf(report);
+}
+
+export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[]): ClusterStatus {
+  const commitIndex = highest(ledReports(nodes).map((one) => one.commitIndex));
+  const described = nodes.map((node) => describeNode(record.engine, node, commitIndex));
+  const otherVersions = otherVersionsOf(record, reportsOf(nodes));
+  const warnings = nodes[0]?.warnings ?? [];
+  const figures = described.flatMap(({ paxos }) => paxos ?? []);
+  return {
+    cluster: record.name,
+    engine: record.engine,
+    leader: findLeader(nodes)?.member.id ?? null,
+    term: newestTerm(nodes),
+    commitIndex,
+    ...(record.engine === 'paxos' ? { paxos: sumOfFigures(figures) } : {}),
+    quorum: hasQuorum(nodes, nodes),
+    ...(warnings.length === 0 ? {} : { warnings }),
+    electionTimeoutMs: record.electionTimeoutMs,
+    ...(record.password === undefined ? {} : { password: true as const }),
+    ...(otherVersions.length === 0 ? {} : { otherVersions }),
+    nodes: described,
+  };
+}
+
+/**
+ * The process of each node: the recorded one if it runs, else any other that was started for the node.
+ * Searches the process table only if a recorded process does not run.
+ */
+function identitiesOf(home: Home, record: ClusterRecord): ReadonlyMap<string, ProcessIdentity | null> {
+  const ids = record.members.map((member) => member.id);
+  const onFile = new Map(ids.map((id) => [id, readIfAllowed(home, record.name, id)]));
+  const allRun = [...onFile.values()].every((identity) => identity !== null && stateOf(identity) !== 'ended');
+  if (allRun) return onFile;
+  const found = processesOf(home, record.name, ids);
+  return new Map(ids.map((id) => [id, found.get(id)?.[0] ?? onFile.get(id) ?? null]));
+}
+
+async function observeNode(
+  home: Home,
+  record: ClusterRecord,
+  member: MemberAddress,
+  identity: ProcessIdentity | null,
+  deadlineMs: number,
+  detail: ReportDetail | undefined,
+): Promise<ObservedNode> {
+  const readState = (): NodeProcessState => nodeProcessStateNow(home, record.name, member.id, identity);
+  const process = readState();
+  // The kernel still accepts connections for a paused process, but it never answers: do not wait for it.
+  const answer = process === 'running' ? await queryNode(record, member, deadlineMs, detail) : null;
+  if (answer === 'wrong password') return { member, process, identity, report: null, wantsPassword: true };
+  if (answer !== null) return { member, process, identity, report: answer };
+  const savedFaults = faultNames(home, record.name, member.id);
+  return { member, process: readState(), identity, report: null, savedFaults };
+}
+
+function describeNode(
+  engine: EngineName,
+  { member, process, identity, report, savedFaults, wantsPassword, membership, place }: ObservedNode,
+  commitIndex: number | null,
+): NodeStatus {
+  const isAlive = process === 'running' || process === 'paused';
+  const led = ledReportOf(report);
+  // The process of a gateway says nothing about a node elsewhere.
+  const ofProcess = place === undefined ? report : null;
+  return {
+    id: member.id,
+    process,
+    reachable: report !== null,
+    role: led?.role ?? null,
+    term: led?.term ?? null,
+    leader: led?.leader ?? null,
+    commitIndex: led?.commitIndex ?? null,
+    lastApplied: led?.lastApplied ?? null,
+    lastLogIndex: report?.lastLogIndex ?? null,
+    lag: led === null ? null : Math.max(0, (commitIndex ?? 0) - led.lastApplied),
+    ...(engine === 'paxos' ? { paxos: report?.engine === 'paxos' ? figuresOf(report) : null } : {}),
+    pid: isAlive ? (identity?.pid ?? null) : null,
+    host: place?.host ?? member.host,
+    port: place?.port ?? member.clientPort,
+    peerPort: place === undefined ? member.peerPort : null,
+    ...(report?.engine === 'etcd' ? { etcd: storageOf(report) } : {}),
+    uptimeMs: ofProcess?.uptimeMs ?? null,
+    rssBytes: ofProcess?.rssBytes ?? null,
+    longestPauseMs: ofProcess?.longestPauseMs ?? null,
+    faults: report?.faults ?? savedFaults ?? [],
+    ...(ofProcess && {
+      versions: { conclave: ofProcess.conclaveVersion, cluster: ofProcess.clusterVersion },
+    }),
+    ...(wantsPassword ? { wantsPassword } : {}),
+    ...(report?.recovering ? { recovering: report.recovering } : {}),
+    ...(membership === undefined ? {} : { membership }),
+  };
+}
+
+function storageOf({ alarms, dbSizeBytes, version }: EtcdReport): NonNullable<NodeStatus['etcd']> {
+  return { version, dbSizeBytes, alarms };
+}
+
+/** The reports of the nodes that answered. */
+export function reportsOf(nodes: readonly ObservedNode[]): readonly NodeReport[] {
+  return nodes.flatMap(({ report }) => report ?? []);
+}
+
+function newestTerm(nodes: readonly ObservedNode[]): number | null {
+  return highest(ledReports(nodes).map((one) => one.term));
+}
+
+function highest(numbers: readonly number[]): number | null {
+  return numbers.length === 0 ? null : Math.max(...numbers);
+}
+
+function ledReports(nodes: readonly ObservedNode[]): readonly (RaftReport | EtcdReport)[] {
+  return nodes.flatMap(({ report }) => ledReportOf(report) ?? []);
+}

@@ -1,0 +1,216 @@
+/** What keeps nodes from taking part in their cluster, and the commands that help. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import { cuttersOf } from '../../../contracts/report/links.js';
+import type { NodeReport } from '../../../contracts/report/node-report.js';
+import { clusterOption } from '../../api/clusters.js';
+import { attachCommand } from '../registry/attach-command.js';
+import {
+  type ClusterRecord,
+  isMajority,
+  removalCommand,
+  settledMembersOf,
+} from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { canStart, withoutRemovedVoters } from './can-start.js';
+import { lossHint } from './intact-data.js';
+import {
+  electoratesAmong,
+  hasQuorum,
+  isIsolated,
+  type ObservedNode,
+  refusesClients,
+  reportsOf,
+  settledAmong,
+} from './status.js';
+
+/**
+ * `locked`: it needs a different password than the record of the cluster has. `refusing`: an injected fault keeps all clients
+ * out. `silent`: it runs but does not answer. `isolated`: it answers, but injected faults keep it out of every majority.
+ * `recovering`: it may have lost acknowledged writes, and does not count toward a quorum until the others have restored them.
+ */
+export type Trouble = (typeof TROUBLES)[number];
+
+export interface TroubledNodes {
+  readonly trouble: Trouble;
+  /** At least one. */
+  readonly ids: readonly string[];
+  /** The nodes to act on. For isolated nodes, these are the nodes with the faults. */
+  readonly causes: readonly string[];
+}
+
+const TROUBLES = [
+  'stopped',
+  'crashed',
+  'paused',
+  'locked',
+  'refusing',
+  'silent',
+  'isolated',
+  'recovering',
+] as const;
+
+const DESCRIPTIONS: Readonly<Record<Trouble, readonly [one: string, several: string]>> = {
+  stopped: ['is stopped', 'are stopped'],
+  crashed: ['crashed', 'crashed'],
+  paused: ['is paused', 'are paused'],
+  locked: [
+    'uses a different password than the one on record',
+    'use a different password than the one on record',
+  ],
+  refusing: ['refuses clients', 'refuse clients'],
+  silent: ['does not answer', 'do not answer'],
+  isolated: ['is isolated', 'are isolated'],
+  recovering: ['is recovering', 'are recovering'],
+};
+
+/** Null if the node can take part. */
+export function troubleOf(node: ObservedNode, nodes: readonly ObservedNode[]): Trouble | null {
+  if (node.process !== 'running') return node.process;
+  if (node.wantsPassword) return 'locked';
+  if (refusesClients(node)) return 'refusing';
+  if (node.report === null) return 'silent';
+  if (isIsolated(node, nodes)) return 'isolated';
+  return node.report.recovering === null ? null : 'recovering';
+}
+
+/** The nodes of `chosen`, by default all members, that cannot take part, grouped by reason. `nodes`: all nodes. */
+export function groupTroubles(
+  nodes: readonly ObservedNode[],
+  chosen: readonly ObservedNode[] = settledAmong(nodes),
+): readonly TroubledNodes[] {
+  return TROUBLES.map((trouble) => {
+    const ids = chosen.filter((node) => troubleOf(node, nodes) === trouble).map(({ member }) => member.id);
+    if (trouble === 'recovering') return { trouble, ids, causes: fewestForMajority(nodes, ids) };
+    return { trouble, ids, causes: trouble === 'isolated' ? cuttersOf(ids, reportsOf(nodes)) : ids };
+  }).filter(({ ids }) => ids.length > 0);
+}
+
+/**
+ * The recovering nodes with the newest logs that a majority needs. If more of them accepted their loss, they could outvote a
+ * node that has lost nothing.
+ */
+function fewestForMajority(nodes: readonly ObservedNode[], ids: readonly string[]): readonly string[] {
+  const voters = new Set(electoratesAmong(nodes).flat());
+  const termOf = (report: NodeReport): number => (report.engine === 'raft' ? report.lastLogTerm : 0);
+  const recovering = reportsOf(nodes)
+    .filter(({ id }) => ids.includes(id) && voters.has(id))
+    .sort((one, other) => termOf(other) - termOf(one) || other.lastLogIndex - one.lastLogIndex);
+  const needed = recovering.length - Math.floor((voters.size - 1) / 2);
+  return needed > 0 ? recovering.slice(0, needed).map(({ id }) => id) : ids;
+}
+
+/** For example `n1, n2 are paused; n3 crashed`. */
+export function describeTroubles(groups: readonly TroubledNodes[]): string {
+  return groups
+    .map(({ trouble, ids }) => `${ids.join(', ')} ${DESCRIPTIONS[trouble][ids.length === 1 ? 0 : 1]}`)
+    .join('; ');
+}
+
+/** The commands, in order, that make the nodes take part again. */
+export function remediesFor(record: ClusterRecord, groups: readonly TroubledNodes[]): readonly string[] {
+  const of = (...troubles: readonly Trouble[]): readonly string[] =>
+    groups.filter(({ trouble }) => troubles.includes(trouble)).flatMap(({ causes }) => causes);
+  const cluster = clusterOption(record.name);
+  const command = (action: string, ids: readonly string[]): readonly string[] =>
+    ids.length === 0 ? [] : [`conclave ${action} ${ids.length === 1 ? ids[0] : ids.join(',')}${cluster}`];
+  const down = of('stopped', 'crashed');
+  return [
+    ...(down.length === settledMembersOf(record).length
+      ? [`conclave up${cluster}`]
+      : command('node start', down)),
+    ...command('node resume', of('paused')),
+    ...unlockingCommands(record, of('locked')),
+    ...command('fault heal', of('refusing', 'isolated')),
+    ...(record.attached === undefined ? of('silent').map((id) => `conclave logs ${id}${cluster}`) : []),
+  ];
+}
+
+function unlockingCommands(record: ClusterRecord, ids: readonly string[]): readonly string[] {
+  if (ids.length === 0) return [];
+  const attaching = attachCommand(record);
+  return attaching === null
+    ? [`conclave node restart ${ids.join()}${clusterOption(record.name)}`]
+    : [removalCommand(record), attaching];
+}
+
+/** The command that ends all faults that a node takes part in. */
+export function healCommand({ name }: ClusterRecord, id: string): string {
+  return `conclave fault heal ${id}${clusterOption(name)}`;
+}
+
+export interface Diagnosis {
+  readonly problem: string;
+  readonly hint: string;
+}
+
+/** Whether the nodes that can take part are a quorum. Those that refuse clients can. */
+export function canServe(nodes: readonly ObservedNode[]): boolean {
+  return hasQuorum(
+    nodes,
+    nodes.filter((node) => refusesClients(node) || troubleOf(node, nodes) === null),
+  );
+}
+
+/** Why a cluster has no quorum, and what to do about it; null if it has one. */
+export function diagnose(
+  home: Home,
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+): Diagnosis | null {
+  return canServe(nodes) ? null : describeProblem(home, record, groupTroubles(nodes));
+}
+
+/** Describes the groups and the commands for all of them. `groups` must not be empty. */
+export function describeProblem(
+  home: Home,
+  record: ClusterRecord,
+  groups: readonly TroubledNodes[],
+): Diagnosis {
+  return { problem: describeTroubles(groups), hint: adviseFor(home, record, groups) };
+}
+
+/** Does not suggest to start nodes that would fail again; `doctor` says what each of them needs. */
+function adviseFor(home: Home, record: ClusterRecord, groups: readonly TroubledNodes[]): string {
+  const failed = groups
+    .filter(({ trouble }) => trouble === 'stopped' || trouble === 'crashed')
+    .flatMap(({ ids }) => ids.filter((id) => !canStart(home, record, id)));
+  const others = groups.map((group) => ({
+    ...group,
+    causes: group.causes.filter((id) => !failed.includes(id)),
+  }));
+  const remedies = remediesFor(record, others);
+  const intact = record.members.map(({ id }) => id).filter((id) => !failed.includes(id));
+  const isQuorumLost = !isMajority(withoutRemovedVoters(home, record), intact);
+  if (failed.length > 0 && (isQuorumLost || remedies.length === 0)) {
+    return lossHint(home, record) ?? 'Run: conclave doctor';
+  }
+  if (remedies.length > 0) return `Run: ${remedies.join(' ; ')}`;
+  const recovering = groups.find(({ trouble }) => trouble === 'recovering');
+  return recovering === undefined
+    ? `Run: conclave status${clusterOption(record.name)}`
+    : adviseRecovery(record, recovering.causes.join(','));
+}
+
+/**
+ * For when all nodes run, but too many are recovering. If they really lost writes, only the user can decide
+ * what to do.
+ */
+function adviseRecovery({ name }: ClusterRecord, ids: string): string {
+  const option = clusterOption(name);
+  return (
+    `Try again in a moment. If they are still recovering then, a majority may have lost acknowledged writes: restore ` +
+    `their data from good copies, or continue without those writes: conclave node stop ${ids}${option} ; conclave node start ${ids} --accept-loss${option}`
+  );
+}
+
+/** The error for a cluster without a leader; `nodes` show the reason. */
+export function noLeaderError(home: Home, record: ClusterRecord, nodes: readonly ObservedNode[]): UserError {
+  const diagnosis = diagnose(home, record, nodes);
+  const reason = diagnosis === null ? '' : `: ${diagnosis.problem}`;
+  return new UserError(
+    'NO_LEADER',
+    `The cluster "${record.name}" has no leader right now${reason}.`,
+    diagnosis?.hint ?? `Wait for one with: conclave wait --for leader${clusterOption(record.name)}`,
+  );
+}

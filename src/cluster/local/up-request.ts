@@ -1,0 +1,96 @@
+/** Checks a request of `up` against a cluster that already exists. */
+
+import { usageError } from '../../base/errors/user-error.js';
+import { ENGINES } from '../../contracts/report/engines.js';
+import { clusterOption, resizeCommands, type UpRequest } from '../api/clusters.js';
+import { chooseTiming } from './election-timing.js';
+import { findEtcd } from './processes/find-etcd.js';
+import { type ClusterRecord, removalCommand, settledMembersOf } from './registry/cluster-record.js';
+
+/** The size, engine and ports of a cluster, and whether it is ephemeral, cannot change after its creation. */
+export function checkSameShape(record: ClusterRecord, request: UpRequest): void {
+  const members = settledMembersOf(record);
+  const first = members[0];
+  const differences = [
+    request.nodes !== undefined && request.nodes !== members.length
+      ? `it has ${members.length} nodes, not ${request.nodes}`
+      : null,
+    request.engine !== undefined && request.engine !== record.engine
+      ? `it runs ${record.engine}, not ${request.engine}`
+      : null,
+    request.basePort !== undefined && request.basePort !== first?.clientPort
+      ? `its ports start at ${first?.clientPort}, not ${request.basePort}`
+      : null,
+    request.ephemeral === true && !record.ephemeral ? 'it is not ephemeral' : null,
+  ].filter((difference) => difference !== null);
+  if (differences.length === 0) return;
+  throw usageError(
+    'CLUSTER_DIFFERS',
+    `The cluster "${record.name}" already exists, and ${differences.join(', and ')}.`,
+    differences.length === 1 && request.nodes !== undefined && request.nodes !== members.length
+      ? resizeHint(record, request.nodes)
+      : `Delete it first (${removalCommand(record)}), or create another one with --cluster NAME.`,
+  );
+}
+
+/** The size of a running cluster can change. */
+function resizeHint(record: ClusterRecord, nodes: number): string {
+  if (!ENGINES[record.engine].hasOwnData) {
+    return `To change its size, copy the data to another cluster: ${resizeCommands(record)}`;
+  }
+  const members = settledMembersOf(record);
+  const option = clusterOption(record.name);
+  const surplus = members.slice(nodes).map(({ id }) => id);
+  const change = nodes > members.length ? `add ${nodes - members.length}` : `remove ${surplus.join(',')}`;
+  return `To change its size while it runs: conclave node ${change}${option}`;
+}
+
+/** The timing can change only while no node runs, since all nodes must use the same. */
+export function withTiming(record: ClusterRecord, request: UpRequest, allDown: boolean): ClusterRecord {
+  const { tempo, heartbeatMs, electionTimeoutMs } = request;
+  if (tempo === undefined && heartbeatMs === undefined && electionTimeoutMs === undefined) return record;
+  const timing = chooseTiming(tempo ?? 'normal', heartbeatMs, electionTimeoutMs);
+  const same =
+    timing.heartbeatMs === record.heartbeatMs &&
+    timing.electionTimeoutMs === record.electionTimeoutMs &&
+    timing.messageDelayMs === (record.messageDelayMs ?? 0);
+  if (same || allDown) return { ...record, ...timing };
+  throw usageError(
+    'CLUSTER_DIFFERS',
+    `The cluster "${record.name}" is running with a heartbeat of ${record.heartbeatMs} ms and an election timeout of ${record.electionTimeoutMs} ms.`,
+    `Take it down first (conclave down${clusterOption(record.name)}), then bring it up with the new timing.`,
+  );
+}
+
+/** Each node uses another program from its next start. */
+export function withEtcdProgram(record: ClusterRecord, { etcdProgram }: UpRequest): ClusterRecord {
+  if (etcdProgram === undefined) return record;
+  if (record.etcdProgram !== undefined) return { ...record, etcdProgram: findEtcd(etcdProgram, process.env) };
+  throw usageError(
+    'CLUSTER_DIFFERS',
+    `The cluster "${record.name}" does not run etcd, so it needs no etcd program.`,
+    'Leave out --etcd-binary, or create another cluster: conclave up --engine etcd --cluster NAME',
+  );
+}
+
+/** Nodes read their limit when they start. */
+export function withMemoryLimit(
+  record: ClusterRecord,
+  { dataBytesMax }: UpRequest,
+  allDown: boolean,
+): ClusterRecord {
+  if (dataBytesMax === undefined || dataBytesMax === record.dataBytesMax) return record;
+  if (!ENGINES[record.engine].hasOwnData) {
+    throw usageError(
+      'USAGE',
+      'A memory limit does not apply to etcd, which has a quota of its own.',
+      'Leave out --max-memory.',
+    );
+  }
+  if (allDown) return { ...record, dataBytesMax };
+  throw usageError(
+    'CLUSTER_DIFFERS',
+    `The cluster "${record.name}" is running with another memory limit.`,
+    `Stop its nodes first (conclave node stop all${clusterOption(record.name)}), then bring it up with the new limit.`,
+  );
+}

@@ -1,0 +1,264 @@
+/** Brings a cluster up: creates it, or starts the nodes that are down. Rolls back on failure. */
+
+import { UserError } from '../../base/errors/user-error.js';
+import { readPasswordFile } from '../../base/input/password-file.js';
+import { ENGINES } from '../../contracts/report/engines.js';
+import type { UpOptions, UpRequest, UpResult } from '../api/clusters.js';
+import { checkClusterName, clusterExists, notStartedHere } from '../api/clusters.js';
+import { NodesFailedError } from '../api/control.js';
+import { operationOf } from '../api/operation.js';
+import type { ClusterStatus } from '../api/status.js';
+import { chooseTiming } from './election-timing.js';
+import { arrangeEndpoint } from './endpoint/endpoint-process.js';
+import { withEndpoint } from './endpoint/endpoint-status.js';
+import { findEtcd } from './processes/find-etcd.js';
+import type { ClusterContext } from './processes/launch.js';
+import { NodeEndedError } from './processes/node-exit.js';
+import { describeFailures, type FailedNode, requireQuorum } from './processes/node-failure.js';
+import { forgetEtcdData } from './processes/node-files.js';
+import { ownIdentity, withOperationLock } from './processes/operation-lock.js';
+import { type StartedNodes, startEachNode } from './processes/start-nodes.js';
+import { processesBeforeStart, stopNodes } from './processes/stop-nodes.js';
+import {
+  type ClusterRecord,
+  isMajority,
+  neededMembersOf,
+  readClusterRecord,
+  removalCommand,
+  settledMembersOf,
+} from './registry/cluster-record.js';
+import type { Home } from './registry/home.js';
+import { type ClusterPlan, moveToFreePorts, planCluster } from './registry/new-cluster.js';
+import { endOperation, withOperation } from './registry/operations.js';
+import { withPassword } from './registry/password.js';
+import { portsOf } from './registry/ports.js';
+import { removeCluster, saveClusterRecord } from './registry/registry.js';
+import { awaitUsable, findEnded, type Judge } from './state/await-cluster.js';
+import { withoutRemovedVoters } from './state/can-start.js';
+import { clusterStatus, observeNodes, withUnfinished } from './state/status.js';
+import { describeProblem, groupTroubles } from './state/trouble.js';
+import { checkSameShape, withEtcdProgram, withMemoryLimit, withTiming } from './up-request.js';
+
+const PORT_ATTEMPTS_MAX = 5;
+/** A few split votes in a row are bad luck; more are a fault. */
+const ELECTIONS_MAX = 4;
+const ANSWER_MS_MAX = 500;
+/** Nodes that are rolled back have nothing to lose, so they get little time to exit. */
+const ROLLBACK_GRACE_MS = 1000;
+
+export interface StartedCluster extends Omit<UpResult, 'ephemeral'> {
+  readonly record: ClusterRecord;
+}
+
+/**
+ * Creates the cluster, or starts those nodes of an existing one that are down. Throws a `UserError` after
+ * rolling back allIds that this call started. The exception: if nodes fail and too few are left for a quorum,
+ * those that started keep running.
+ */
+export function bringUp(
+  context: ClusterContext,
+  request: UpRequest,
+  options: UpOptions,
+): Promise<StartedCluster> {
+  checkClusterName(request.name);
+  const { home } = context;
+  return withOperationLock(home, request.name, 'up', options, async () => {
+    const existing = readClusterRecord(home, request.name);
+    if (existing === null) return createCluster(context, request, options);
+    if (existing.attached !== undefined) throw notStartedHere(existing.name);
+    if (request.isNew === true) throw clusterExists(request.name, removalCommand(existing));
+    return restartCluster(context, existing, request, options);
+  });
+}
+
+/** The endpoint comes last, since the nodes of a new cluster may still move to other ports. */
+async function completeStart(
+  home: Home,
+  started: StartedCluster,
+  request: UpRequest,
+): Promise<StartedCluster> {
+  await arrangeEndpoint(home, started.record, request.endpoint);
+  return { ...started, status: withEndpoint(home, started.status) };
+}
+
+async function createCluster(
+  context: ClusterContext,
+  request: UpRequest,
+  options: UpOptions,
+): Promise<StartedCluster> {
+  const timing = chooseTiming(
+    request.tempo ?? request.defaults.tempo,
+    request.heartbeatMs,
+    request.electionTimeoutMs,
+  );
+  const { firstPort, passwordFile } = request.defaults;
+  const engine = request.engine ?? request.defaults.engine;
+  const plan: ClusterPlan = {
+    ...timing,
+    name: request.name,
+    nodes: request.nodes ?? request.defaults.nodes,
+    engine,
+    ephemeral: request.ephemeral ?? false,
+    basePort: request.basePort,
+    firstPort,
+    password: request.password ?? (passwordFile === undefined ? undefined : readPasswordFile(passwordFile)),
+    etcdProgram: ENGINES[engine].hasOwnData ? undefined : findEtcd(request.etcdProgram, process.env),
+  };
+  const planned = withMemoryLimit(await planCluster(context.home, plan), request, true);
+  const { operation } = request;
+  const record =
+    operation === undefined ? planned : withOperation(planned, { ...operation, worker: ownIdentity() });
+  const allIds = record.members.map((member) => member.id);
+  try {
+    const ready = await startNodes(context, record, allIds, request.wait, options, throwFirst);
+    return await completeStart(context.home, { outcome: 'created', ...ready }, request);
+  } catch (error) {
+    if (!request.rollback) throw error;
+    await stopNodes(context.home, record.name, allIds, ROLLBACK_GRACE_MS);
+    removeCluster(context.home, record.name);
+    throw error instanceof NodeEndedError ? error.afterRollback() : error;
+  }
+}
+
+/** Starts the nodes that are down, which is also the last step of a recovery. The caller holds the operation lock. */
+export async function restartCluster(
+  context: ClusterContext,
+  existing: ClusterRecord,
+  request: UpRequest,
+  options: UpOptions,
+): Promise<StartedCluster> {
+  const { home } = context;
+  const started = await completeStart(home, await startMissing(context, existing, request, options), request);
+  const recovery = request.wait ? operationOf(existing, 'recover') : undefined;
+  const record = recovery === undefined ? started.record : endOperation(home, started.record, recovery);
+  return { ...started, record, status: withUnfinished(home, record, started.status) };
+}
+
+async function startMissing(
+  context: ClusterContext,
+  existing: ClusterRecord,
+  request: UpRequest,
+  options: UpOptions,
+): Promise<StartedCluster> {
+  const { home } = context;
+  checkSameShape(existing, request);
+  const ids = neededMembersOf(existing);
+  const processes = await processesBeforeStart(home, existing, ids);
+  const down = ids.filter((id) => (processes.get(id) ?? []).length === 0);
+  const allDown = down.length === ids.length;
+  const shaped = withEtcdProgram(withTiming(existing, request, allDown), request);
+  const record = withPassword(withMemoryLimit(shaped, request, allDown), request.password, allDown);
+  if (request.wait) await requireAble(home, record);
+  if (down.length === 0) {
+    const untouched = { record, launched: [], failed: [] };
+    const { status } = await awaitStart(context, untouched, request.wait, options, () => undefined);
+    return { outcome: 'already running', started: [], failed: [], record, status };
+  }
+  // Wait until all nodes have settled, so that the error names every node that cannot start.
+  const judge: Judge = (failed, isSettled) => {
+    if (!isSettled) return;
+    const able = ids.filter((id) => !failed.some((one) => one.id === id));
+    requireQuorum(home, record, failed, able);
+  };
+  try {
+    const ready = await startNodes(context, record, down, request.wait, options, judge);
+    return { outcome: allDown ? 'restarted' : 'completed', ...ready };
+  } catch (error) {
+    // The nodes that failed have exited on their own, and the others are sound: nothing to roll back.
+    const isPartial = error instanceof NodesFailedError;
+    if (request.rollback && !isPartial) await stopNodes(home, record.name, down, ROLLBACK_GRACE_MS);
+    throw error;
+  }
+}
+
+/**
+ * Throws if so many nodes are paused or isolated that there can be no quorum. Someone did that on purpose, so
+ * `up` does not undo it.
+ */
+async function requireAble(home: Home, record: ClusterRecord): Promise<void> {
+  const groups = groupTroubles(await observeNodes(home, record, ANSWER_MS_MAX)).filter(
+    ({ trouble }) => trouble === 'paused' || trouble === 'isolated',
+  );
+  const stuck = groups.flatMap(({ ids }) => ids);
+  const able = settledMembersOf(record)
+    .map(({ id }) => id)
+    .filter((id) => !stuck.includes(id));
+  if (isMajority(withoutRemovedVoters(home, record), able)) return;
+  const { problem, hint } = describeProblem(home, record, groups);
+  throw new UserError('NO_QUORUM', `The cluster "${record.name}" cannot serve: ${problem}.`, hint);
+}
+
+/** A new cluster starts completely or not at all. */
+function throwFirst(failed: readonly FailedNode[]): void {
+  const [first] = failed;
+  if (first !== undefined) throw first.error;
+}
+
+/**
+ * Starts nodes in parallel. A cluster that was never ready moves to other ports if some turn out to be taken.
+ */
+async function startNodes(
+  context: ClusterContext,
+  planned: ClusterRecord,
+  ids: readonly string[],
+  wait: boolean,
+  options: UpOptions,
+  judge: Judge,
+): Promise<Omit<StartedCluster, 'outcome'>> {
+  const { home } = context;
+  const avoid = new Set<number>();
+  let record = planned;
+  for (let attempt = 1; ; attempt += 1) {
+    options.signal?.throwIfAborted();
+    const started = startEachNode(context, record, ids);
+    record = started.record;
+    const mayMove = canChangePorts(record, ids);
+    try {
+      const ready = await awaitStart(context, started, wait, options, (failed, isSettled) => {
+        if (mayMove) throwFirst(failed.filter(({ error }) => isPortTaken(error)));
+        judge(failed, isSettled);
+      });
+      if (wait && !record.formed) saveClusterRecord(home, { ...record, formed: true });
+      const failed = describeFailures(ready.failed);
+      const running = ids.filter((id) => !failed.some((one) => one.id === id));
+      return { record, status: ready.status, started: running, failed };
+    } catch (error) {
+      if (!mayMove || !isPortTaken(error) || attempt === PORT_ATTEMPTS_MAX) throw error;
+      await stopNodes(home, record.name, ids, ROLLBACK_GRACE_MS);
+      for (const id of ids) forgetEtcdData(home, record, id);
+      addPortsOf(avoid, record, error.node);
+      record = await moveToFreePorts(home, record, avoid);
+    }
+  }
+}
+
+async function awaitStart(
+  context: ClusterContext,
+  started: StartedNodes,
+  wait: boolean,
+  options: UpOptions,
+  judge: Judge,
+): Promise<{ readonly status: ClusterStatus; readonly failed: readonly FailedNode[] }> {
+  const { record, launched } = started;
+  if (wait) {
+    const electionsMs = options.isPatient ? ELECTIONS_MAX * 2 * record.electionTimeoutMs : 0;
+    const timeoutMs = Math.max(options.timeoutMs, electionsMs);
+    return awaitUsable(context, started, judge, { ...options, timeoutMs });
+  }
+  const failed = [...started.failed, ...findEnded(context.home, record, launched)];
+  judge(failed, true);
+  return { status: await clusterStatus(context.home, record, ANSWER_MS_MAX), failed };
+}
+
+/** Ports can change only if the user did not choose them and the cluster was never ready. */
+function canChangePorts(record: ClusterRecord, ids: readonly string[]): boolean {
+  return !record.formed && !record.portsFixed && ids.length === record.members.length;
+}
+
+function isPortTaken(error: unknown): error is NodeEndedError {
+  return error instanceof NodeEndedError && error.fatalCode === 'PORT_TAKEN';
+}
+
+function addPortsOf(ports: Set<number>, record: ClusterRecord, node: string): void {
+  for (const port of record.members.filter(({ id }) => id === node).flatMap(portsOf)) ports.add(port);
+}

@@ -1,0 +1,119 @@
+/**
+ * Watches the cluster with a given name, even if its members change, or if it is deleted, created again, moved to other
+ * ports, or given another password.
+ */
+import type { Membership, Observation } from '../../api/observation.js';
+import type { Observing } from '../../api/watch.js';
+import { type ClusterRecord, connectionKeyOf, readClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { isSameCluster } from '../registry/present-record.js';
+import { ClusterWatch } from './cluster-watch.js';
+
+/** How often the registry is checked. */
+const CHECK_MS = 200;
+
+export class ClusterFollower implements Observing {
+  private watch: ClusterWatch;
+  private readonly timer: NodeJS.Timeout;
+  /** Why the cluster does not exist right now; null if it does. */
+  private problem: string | null = null;
+  private showsMessages = false;
+  /** How many watches were started; only the last one counts. */
+  private watches = 0;
+  /** The ID of the cluster when it was first seen: a recovered cluster has another one, but is the same to a viewer. */
+  private identity: string;
+  /** The time of each node's newest event. */
+  private readonly newestEventMs = new Map<string, number>();
+
+  constructor(
+    private readonly home: Home,
+    private record: ClusterRecord,
+    private readonly observe: (observation: Observation) => void,
+  ) {
+    this.identity = record.clusterId;
+    this.watch = this.watchNow();
+    this.timer = setInterval(() => this.check(), CHECK_MS);
+  }
+
+  showMessages(isShown: boolean): void {
+    this.showsMessages = isShown;
+    this.watch.showMessages(isShown);
+  }
+
+  close(): void {
+    clearInterval(this.timer);
+    this.watch.close();
+  }
+
+  private watchNow(): ClusterWatch {
+    // Nodes that only moved to other ports send their past events again.
+    const known = new Map(this.newestEventMs);
+    this.watches += 1;
+    const number = this.watches;
+    return new ClusterWatch(this.home, this.record, (observation) => {
+      // Ignore late answers to an earlier watch.
+      if (number !== this.watches) return;
+      if (observation.type === 'event') {
+        const { node, time } = observation.event;
+        if (time <= (known.get(node) ?? Number.NEGATIVE_INFINITY)) return;
+        this.newestEventMs.set(node, time);
+      }
+      this.observe(observation);
+    });
+  }
+
+  private check(): void {
+    const found = this.read();
+    if (typeof found === 'string') {
+      if (found !== this.problem) this.observe({ type: 'absent', timeMs: Date.now(), text: found });
+      this.problem = found;
+      return;
+    }
+    const { record } = this;
+    const isSame = connectionKeyOf(found) === connectionKeyOf(record);
+    if (isSame && this.problem === null) return;
+    if (!isSameCluster(found, record)) {
+      this.identity = found.clusterId;
+      this.newestEventMs.clear();
+    }
+    this.problem = null;
+    this.record = found;
+    this.observe({ type: 'membership', timeMs: Date.now(), membership: this.membershipOf(found) });
+    if (isSame) return;
+    if (canKeepConnections(record, found)) {
+      this.watch.follow(found);
+      return;
+    }
+    this.watch.close();
+    this.watch = this.watchNow();
+    this.watch.showMessages(this.showsMessages);
+  }
+
+  /** The record of the cluster, or the reason why it cannot be read. */
+  private read(): ClusterRecord | string {
+    const { name } = this.record;
+    try {
+      return readClusterRecord(this.home, name) ?? `The cluster "${name}" was deleted.`;
+    } catch (error) {
+      return error instanceof Error ? error.message : String(error);
+    }
+  }
+
+  private membershipOf({ engine, members, name }: ClusterRecord): Membership {
+    return {
+      cluster: name,
+      identity: this.identity,
+      engine,
+      nodes: members.map(({ id, clientPort }) => ({ id, port: clientPort })),
+    };
+  }
+}
+
+/** Whether only members have joined or left. */
+function canKeepConnections(before: ClusterRecord, after: ClusterRecord): boolean {
+  const shared = (one: ClusterRecord, other: ClusterRecord): string => {
+    const members = one.members.filter(({ id }) => other.members.some((member) => member.id === id));
+    return connectionKeyOf({ ...one, members });
+  };
+  return shared(before, after) === shared(after, before);
+}

@@ -1,0 +1,123 @@
+/** Watches the nodes of a cluster: receives their events and polls their reports. */
+
+import type { ClusterEvent } from '../../../contracts/trace/events.js';
+import type { Observation } from '../../api/observation.js';
+import { followMessages } from '../../client/follow-messages.js';
+import { NodeEvents } from '../../client/node-events.js';
+import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { clientPassword } from '../registry/password.js';
+import { NodeWatch } from './node-watch.js';
+
+/** How many past events each node sends at first. */
+const RECENT_EVENTS = 300;
+/** How often processes are checked, which sends nothing to the nodes. */
+const CHECK_MS = 100;
+/** How often nodes are polled: rarely while nothing happens, since nodes push their events. */
+const IDLE_POLL_MS = 1000;
+const BUSY_POLL_MS = 100;
+/** How long a cluster counts as busy after an event. */
+const BUSY_MS = 2000;
+
+interface WatchedNode {
+  readonly watch: NodeWatch;
+  readonly events: NodeEvents;
+}
+
+/** Polls all nodes at the same time, so that one frame shows all answers. */
+export class ClusterWatch {
+  private readonly nodes = new Map<string, WatchedNode>();
+  private readonly timer: NodeJS.Timeout;
+  private polledMs = Number.NEGATIVE_INFINITY;
+  private busyUntilMs = 0;
+  /** Null while messages are not shown. */
+  private stopMessages: (() => void) | null = null;
+
+  constructor(
+    private readonly home: Home,
+    private record: ClusterRecord,
+    private readonly observe: (observation: Observation) => void,
+  ) {
+    this.timer = setInterval(() => this.check(), CHECK_MS);
+    this.follow(record);
+  }
+
+  /** Watches the members of `record` from now on. Those that stay must have the same addresses as before. */
+  follow(record: ClusterRecord): void {
+    this.record = record;
+    for (const [id, node] of this.nodes) {
+      if (record.members.some((member) => member.id === id)) continue;
+      closeNode(node);
+      this.nodes.delete(id);
+    }
+    for (const member of record.members) {
+      if (this.nodes.has(member.id)) continue;
+      const watch = new NodeWatch(this.home, record, member, this.observe, () => this.pollSoon());
+      this.nodes.set(member.id, { watch, events: this.followEvents(record, member) });
+    }
+    if (this.stopMessages !== null) this.showMessages(true);
+    this.poll();
+    // New nodes are about to start.
+    this.pollSoon();
+  }
+
+  showMessages(isShown: boolean): void {
+    this.stopMessages?.();
+    this.stopMessages = null;
+    if (!isShown) return;
+    this.stopMessages = followMessages({ ...this.record, password: clientPassword(this.record) }, (message) =>
+      this.observe({ type: 'message', ...message }),
+    );
+  }
+
+  close(): void {
+    this.stopMessages?.();
+    clearInterval(this.timer);
+    for (const node of this.nodes.values()) closeNode(node);
+  }
+
+  private followEvents(record: ClusterRecord, member: MemberAddress): NodeEvents {
+    const options = {
+      password: clientPassword(record),
+      cluster: record,
+      recentCount: RECENT_EVENTS,
+      recentWithoutSamples: true,
+      isPatient: true,
+    };
+    const report = (event: ClusterEvent): void => {
+      this.observe({ type: 'event', event });
+      this.pollSoon();
+    };
+    const events = new NodeEvents(member, options, {
+      recent: (recent) => recent.forEach(report),
+      event: report,
+      failed: ({ message }) =>
+        this.observe({ type: 'action', timeMs: Date.now(), text: message, failed: true }),
+    });
+    void events.run();
+    return events;
+  }
+
+  /** Polls more often for a while, to show the consequences of what has just happened. */
+  private pollSoon(): void {
+    this.busyUntilMs = performance.now() + BUSY_MS;
+  }
+
+  private check(): void {
+    const now = performance.now();
+    const pauseMs = now < this.busyUntilMs ? BUSY_POLL_MS : IDLE_POLL_MS;
+    const hasChanged = [...this.nodes.values()].some(({ watch }) => watch.hasProcessChanged());
+    // Timers are not exact, so half an interval early is fine.
+    if (hasChanged || now - this.polledMs >= pauseMs - CHECK_MS / 2) this.poll();
+  }
+
+  private poll(): void {
+    this.polledMs = performance.now();
+    for (const { watch } of this.nodes.values()) void watch.poll();
+  }
+}
+
+function closeNode({ events, watch }: WatchedNode): void {
+  events.close();
+  watch.close();
+}

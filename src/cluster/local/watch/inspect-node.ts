@@ -1,0 +1,54 @@
+/** The newest entries of the log of one node, and the last lines of its log file. */
+
+import { MapReply, type Reply } from '../../../base/resp/reply.js';
+import { toPrintable } from '../../../base/text/printable.js';
+import type { Inspection } from '../../api/observation.js';
+import { connectToNode } from '../../client/connect-to-node.js';
+import { LogFileReader } from '../logs/node-log.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { clientPassword } from '../registry/password.js';
+
+const ANSWER_MS_MAX = 1000;
+const LOG_FILE_BYTES_MAX = 16 * 1024;
+const LINES_MAX = 50;
+
+/** Leaves out what is not available, for example because the node is down. */
+export async function inspectNode(home: Home, record: ClusterRecord, node: string): Promise<Inspection> {
+  // Paxos nodes have no shared log.
+  const entries = record.engine === 'raft' ? await newestEntries(record, node).catch(() => []) : [];
+  return { entries, lines: lastLines(home, record, node) };
+}
+
+async function newestEntries(record: ClusterRecord, node: string): Promise<Inspection['entries']> {
+  const member = record.members.find(({ id }) => id === node);
+  if (member === undefined) return [];
+  const connection = await connectToNode(member, {
+    password: clientPassword(record),
+    timeoutMs: ANSWER_MS_MAX,
+  });
+  try {
+    const reply = await connection.call(['RAFT', 'LOG'], ANSWER_MS_MAX);
+    return Array.isArray(reply) ? reply.flatMap(parseEntry) : [];
+  } finally {
+    connection.close();
+  }
+}
+
+function parseEntry(reply: Reply): Inspection['entries'] {
+  if (!(reply instanceof MapReply)) return [];
+  const fields = new Map(reply.entries);
+  const [index, term, kind, command] = ['index', 'term', 'kind', 'command'].map((name) => fields.get(name));
+  if (typeof index !== 'number' || typeof term !== 'number') return [];
+  const text = typeof command === 'string' && command !== '' ? toPrintable(command) : `(${String(kind)})`;
+  return [{ index, term, text }];
+}
+
+function lastLines(home: Home, record: ClusterRecord, node: string): Inspection['lines'] {
+  const reader = new LogFileReader(home.nodeLogFile(record.name, node), null, LOG_FILE_BYTES_MAX);
+  return [...reader.next(), ...reader.rest()].slice(-LINES_MAX).map((line) => ({
+    timeMs: line.time ?? 0,
+    text: line.message,
+    isBad: line.level === 'warn' || line.level === 'error' || line.level === 'fatal',
+  }));
+}

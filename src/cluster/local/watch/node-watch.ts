@@ -1,0 +1,84 @@
+/** Checks the process of one node and polls its report over a persistent connection. */
+
+import type { NodeReport } from '../../../contracts/report/node-report.js';
+import type { Observation } from '../../api/observation.js';
+import type { NodeProcessState } from '../../api/status.js';
+import { connectToNode } from '../../client/connect-to-node.js';
+import type { NodeConnection } from '../../client/node-connection.js';
+import { memberReport } from '../../client/node-report.js';
+import { faultNames } from '../faults/fault-files.js';
+import { readNodeProcess } from '../processes/node-files.js';
+import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { clientPassword } from '../registry/password.js';
+import { nodeProcessStateNow } from '../state/status.js';
+
+const ANSWER_MS_MAX = 1000;
+
+export class NodeWatch {
+  private connection: NodeConnection | null = null;
+  private isPolling = false;
+  private isClosed = false;
+  private lastProcess: NodeProcessState | null = null;
+
+  constructor(
+    private readonly home: Home,
+    private readonly record: ClusterRecord,
+    private readonly member: MemberAddress,
+    private readonly observe: (observation: Observation) => void,
+    /** Called when the connection breaks, since something has happened to the node. */
+    private readonly lost: () => void,
+  ) {}
+
+  hasProcessChanged(): boolean {
+    return this.processNow().process !== this.lastProcess;
+  }
+
+  /** Observes one report. Does nothing while an earlier poll is pending. */
+  async poll(): Promise<void> {
+    if (this.isPolling || this.isClosed) return;
+    this.isPolling = true;
+    const polledMs = Date.now();
+    // The kernel still accepts connections for a paused process, but it never answers.
+    const report = this.processNow().process === 'running' ? await this.status().catch(() => null) : null;
+    this.isPolling = false;
+    if (this.isClosed) return;
+    const { process, pid } = this.processNow();
+    this.lastProcess = process;
+    const { id } = this.member;
+    // The report may lack events that happened after the poll was sent, so it must not count as newer than
+    // they are.
+    const timeMs = report === null ? Date.now() : polledMs;
+    const savedFaults = report === null ? faultNames(this.home, this.record.name, id) : [];
+    this.observe({ type: 'report', node: id, timeMs, process, pid, report, savedFaults });
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.connection?.close();
+  }
+
+  private processNow(): { process: NodeProcessState; pid: number | null } {
+    const { home, member, record } = this;
+    const identity = readNodeProcess(home, record.name, member.id);
+    const process = nodeProcessStateNow(home, record.name, member.id, identity);
+    const isAlive = process === 'running' || process === 'paused';
+    return { process, pid: isAlive ? (identity?.pid ?? null) : null };
+  }
+
+  /** Rejects if another node or program answers. */
+  private async status(): Promise<NodeReport> {
+    if (this.connection?.isOpen !== true) {
+      const closed = (): void => {
+        if (!this.isClosed) setImmediate(this.lost);
+      };
+      const options = { password: clientPassword(this.record), timeoutMs: ANSWER_MS_MAX };
+      this.connection = await connectToNode(this.member, options, { closed });
+      // `close` found no connection yet, and an open one would keep the process alive.
+      if (this.isClosed) this.connection.close();
+    }
+    const report = await memberReport(this.connection, this.record, ANSWER_MS_MAX);
+    if (report === null) throw new Error('another node answered');
+    return report;
+  }
+}

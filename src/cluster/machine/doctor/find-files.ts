@@ -1,0 +1,137 @@
+/** Finds stale locks, damaged files, and data that belongs to no cluster. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import { shellWord } from '../../../base/text/shell-word.js';
+import { clusterOption } from '../../api/clusters.js';
+import { folderAside } from '../../local/nodes/rebuild-node.js';
+import { nodeDataFolder, readNodeProcess } from '../../local/processes/node-files.js';
+import { breakStaleLock, readLock } from '../../local/processes/operation-lock.js';
+import { stateOf } from '../../local/processes/process-identity.js';
+import { findNodeProcesses } from '../../local/processes/process-table.js';
+import { listClusterNames, readClusterRecord } from '../../local/registry/cluster-record.js';
+import type { Home } from '../../local/registry/home.js';
+import { isThere, listFolder } from '../../local/registry/presence.js';
+import { saveClusterRecord, setAside, setClusterAside } from '../../local/registry/registry.js';
+import { recordFromNodes } from '../../local/registry/restore-record.js';
+import { readSettings } from '../../local/settings/settings.js';
+import { repairSettings, settingsAside } from '../../local/settings/settings-file.js';
+import { type Problem, problemOfError, readableRecords, underLock } from './findings.js';
+
+export function findStaleLocks(home: Home): readonly Problem[] {
+  return listFolder(home.locksFolder)
+    .filter((file) => file.endsWith('.lock'))
+    .map((file) => file.slice(0, -'.lock'.length))
+    .filter((cluster) => readLock(home, cluster)?.stale === true)
+    .map((cluster) => ({
+      finding: {
+        kind: 'stale lock',
+        cluster,
+        message: `"${cluster}" is still locked by a command that no longer runs.`,
+        remedy: 'remove the lock',
+      },
+      repair: async () => {
+        breakStaleLock(home, cluster);
+      },
+    }));
+}
+
+export function findDamage(home: Home): readonly Problem[] {
+  const settings = examineFile(
+    null,
+    () => readSettings(home),
+    () => ({
+      remedy: `keep the valid settings, and save the original as ${settingsAside(home)}`,
+      repair: () => repairSettings(home),
+    }),
+  );
+  const clusters = listClusterNames(home).map((cluster) =>
+    examineFile(
+      cluster,
+      () => readClusterRecord(home, cluster),
+      () => restoring(home, cluster),
+    ),
+  );
+  return [settings, ...clusters].flat();
+}
+
+/** How a damaged file is repaired. */
+type Cure = Pick<Problem, 'repair'> & Pick<Problem['finding'], 'remedy' | 'command'>;
+
+/** A file from a newer version, or of another user, is reported but not repaired. */
+function examineFile(cluster: string | null, read: () => unknown, cure: () => Cure): readonly Problem[] {
+  try {
+    read();
+    return [];
+  } catch (error) {
+    const isDamage = error instanceof UserError && (/^DAMAGED_/.test(error.code) || error.kind === 'usage');
+    if (!isDamage) return [problemOfError(error, cluster)];
+    const { repair, ...rest } = cure();
+    return [{ finding: { kind: 'damaged file', cluster, message: error.message, ...rest }, repair }];
+  }
+}
+
+function restoring(home: Home, cluster: string): Cure {
+  const restored = recordFromNodes(home, cluster);
+  if (restored === null)
+    return {
+      remedy: null,
+      command: `mv ${shellWord(home.clusterFolder(cluster))} ${shellWord(`${home.asideFolder(null)}-${cluster}`)}`,
+      repair: null,
+    };
+  return {
+    remedy: 'restore it from the configuration of its nodes',
+    repair: underLock(home, cluster, async () => {
+      if (readableRecords(home).some(({ name }) => name === cluster)) return;
+      setAside(home, cluster, home.recordFile(cluster), 'cluster.json');
+      saveClusterRecord(home, restored);
+    }),
+  };
+}
+
+export function findLeftovers(home: Home): readonly Problem[] {
+  const names = new Set([...listFolder(home.clustersFolder), ...listFolder(home.temporaryFolder)]);
+  const registered = listClusterNames(home);
+  const running = new Set(findNodeProcesses(home).map((found) => found.cluster));
+  return [...names]
+    .filter((name) => !registered.includes(name) && !running.has(name) && !hasLivingNode(home, name))
+    .map((cluster) => ({
+      finding: {
+        kind: 'leftover data',
+        cluster,
+        message: `Files of an unregistered cluster "${cluster}" are left over.`,
+        remedy: `move them to ${home.asideFolder(null)}`,
+      },
+      repair: underLock(home, cluster, async () => {
+        // The cluster may have been created while this waited for the lock.
+        if (!listClusterNames(home).includes(cluster)) setClusterAside(home, cluster);
+      }),
+    }));
+}
+
+/** Old data of nodes whose rebuild was interrupted before they had recovered. */
+export function findUnfinishedRebuilds(home: Home): readonly Problem[] {
+  return readableRecords(home)
+    .filter(({ name }) => readLock(home, name)?.stale !== false)
+    .flatMap((record) =>
+      record.members.flatMap(({ id }) => {
+        const aside = folderAside(nodeDataFolder(home, record, id));
+        if (!isThere(aside)) return [];
+        const finding = {
+          kind: 'leftover data',
+          cluster: record.name,
+          message: `The rebuild of ${id} was interrupted; its old data is still in ${aside}.`,
+          remedy: null,
+          command: `conclave node rebuild ${id}${clusterOption(record.name)}`,
+        } as const;
+        return [{ finding, repair: null }];
+      }),
+    );
+}
+
+/** The process table may hide the processes of other users, but their files show them. */
+function hasLivingNode(home: Home, cluster: string): boolean {
+  return listFolder(home.clusterFolder(cluster)).some((node) => {
+    const identity = readNodeProcess(home, cluster, node);
+    return identity !== null && stateOf(identity) !== 'ended';
+  });
+}

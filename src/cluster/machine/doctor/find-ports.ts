@@ -1,0 +1,58 @@
+/** Finds ports of stopped nodes that another program uses. */
+import { clusterOption } from '../../api/clusters.js';
+import { processesOf } from '../../local/processes/stop-nodes.js';
+import type { ClusterRecord } from '../../local/registry/cluster-record.js';
+import type { Home } from '../../local/registry/home.js';
+import { moveToFreePorts } from '../../local/registry/new-cluster.js';
+import { isPortFree, portsOf } from '../../local/registry/ports.js';
+import { saveClusterRecord } from '../../local/registry/registry.js';
+import { type Problem, readableRecords, underLock } from './findings.js';
+
+export async function findTakenPorts(home: Home): Promise<readonly Problem[]> {
+  const problems: Problem[] = [];
+  for (const record of readableRecords(home)) {
+    const ids = record.members.map((member) => member.id);
+    const processes = processesOf(home, record.name, ids);
+    const down = record.members.filter((member) => (processes.get(member.id) ?? []).length === 0);
+    const taken: number[] = [];
+    const failedNodes: string[] = [];
+    for (const member of down) {
+      const { id } = member;
+      const ofNode: number[] = [];
+      for (const port of portsOf(member)) if (!(await isPortFree(port))) ofNode.push(port);
+      taken.push(...ofNode);
+      if (ofNode.length > 0) failedNodes.push(id);
+    }
+    if (taken.length === 0) continue;
+    problems.push({ ...describe(home, record, taken, down.length === ids.length), failedNodes });
+  }
+  return problems;
+}
+
+/**
+ * Nodes learn each other's ports at startup, so ports can change only while all nodes are down. The members of etcd keep theirs in
+ * their data.
+ */
+function describe(home: Home, record: ClusterRecord, taken: readonly number[], allDown: boolean): Problem {
+  const which = taken.length === 1 ? `port ${taken[0]}` : `ports ${taken.join(', ')}`;
+  const message = `"${record.name}" needs ${which}, but another program is listening there.`;
+  const finding = { kind: 'taken port', cluster: record.name, message } as const;
+  if (record.etcdProgram !== undefined) {
+    return { finding: { ...finding, message: `${message} Stop that program.`, remedy: null }, repair: null };
+  }
+  if (!allDown) {
+    const advice = 'Stop that program, or move the cluster to free ports.';
+    const command = `conclave down${clusterOption(record.name)} ; conclave doctor --fix`;
+    return {
+      finding: { ...finding, message: `${message} ${advice}`, remedy: null, command },
+      repair: null,
+    };
+  }
+  return {
+    finding: { ...finding, remedy: 'move the cluster to free ports' },
+    repair: underLock(home, record.name, async () => {
+      const moved = await moveToFreePorts(home, record, new Set(taken));
+      saveClusterRecord(home, { ...moved, portsFixed: false });
+    }),
+  };
+}

@@ -1,0 +1,27 @@
+/** Finds operations of several steps that were interrupted or have failed. */
+import { clusterOption } from '../../api/clusters.js';
+import { copiesKeys, describeUnfinished } from '../../api/operation.js';
+import type { Home } from '../../local/registry/home.js';
+import { unfinishedOf } from '../../local/registry/operations.js';
+import { type Problem, readableRecords } from './findings.js';
+
+export function findUnfinished(home: Home): readonly Problem[] {
+  return readableRecords(home).flatMap((record) =>
+    unfinishedOf(home, record)
+      .filter(({ pid }) => pid === null)
+      .map((operation) => ({
+        finding: {
+          kind: 'unfinished operation',
+          cluster: record.name,
+          message:
+            describeUnfinished(record.name, operation) +
+            (copiesKeys(operation)
+              ? ` Finish it, or keep the keys as they are with "doctor --abandon${clusterOption(record.name)}".`
+              : ''),
+          remedy: null,
+          command: operation.command,
+        },
+        repair: null,
+      })),
+  );
+}

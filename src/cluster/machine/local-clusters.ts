@@ -1,0 +1,98 @@
+/**
+ * The clusters on this machine, kept in one home folder. Modules that only some commands need are loaded on
+ * demand.
+ */
+import type { Backend } from '../api/backend.js';
+import type {
+  AttachRequest,
+  AttachResult,
+  Clusters,
+  Finding,
+  ListedCluster,
+  StartCluster,
+  UpOptions,
+  UpRequest,
+  UpResult,
+} from '../api/clusters.js';
+import type { Patience } from '../api/control.js';
+import type { Settings } from '../api/settings.js';
+import { AttachedBackend } from '../attached/attached-backend.js';
+import { LocalBackend } from '../local/local-backend.js';
+import {
+  type ClusterRecord,
+  listClusterNames,
+  readClusterRecord,
+  requireClusterRecord,
+} from '../local/registry/cluster-record.js';
+import { type Home, resolveHome } from '../local/registry/home.js';
+import { LocalSettings } from '../local/settings/local-settings.js';
+
+export class LocalClusters implements Clusters {
+  readonly files: Clusters['files'];
+  readonly settings: Settings;
+
+  constructor(private readonly home: Home) {
+    const { folder, historyFile, settingsFile } = home;
+    this.files = { folder, settings: settingsFile, history: historyFile };
+    this.settings = new LocalSettings(home);
+  }
+
+  /** The clusters in the home folder that the environment sets. */
+  static of(environment: NodeJS.ProcessEnv): LocalClusters {
+    return new LocalClusters(resolveHome(environment));
+  }
+
+  names(): readonly string[] {
+    return listClusterNames(this.home);
+  }
+
+  async list(): Promise<readonly ListedCluster[]> {
+    const { listClusters } = await import('../local/registry/list-clusters.js');
+    return listClusters(this.home);
+  }
+
+  open(name: string): Backend {
+    return this.backendOf(requireClusterRecord(this.home, name));
+  }
+
+  find(name: string): Backend | null {
+    const record = readClusterRecord(this.home, name);
+    return record === null ? null : this.backendOf(record);
+  }
+
+  async up(request: UpRequest, options: UpOptions): Promise<UpResult> {
+    const [{ bringUp }, { nodeEntryFile }] = await Promise.all([
+      import('../local/up.js'),
+      import('../local/processes/launch.js'),
+    ]);
+    const context = { home: this.home, entryFile: nodeEntryFile() };
+    const { record, ...result } = await bringUp(context, request, options);
+    return { ...result, ephemeral: record.ephemeral };
+  }
+
+  async attach(request: AttachRequest, patience: Patience): Promise<AttachResult> {
+    const { attach } = await import('../attached/attach.js');
+    return attach(this.home, request, patience);
+  }
+
+  async detach(name: string, patience: Patience): Promise<void> {
+    const { detach } = await import('../attached/attach.js');
+    await detach(this.home, name, patience);
+  }
+
+  async withEphemeral<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T> {
+    const { withEphemeralCluster } = await import('../local/ephemeral-cluster.js');
+    return withEphemeralCluster(this.home, purpose, work);
+  }
+
+  async examine(fix: boolean, onProgress: (text: string) => void): Promise<readonly Finding[]> {
+    const { examine } = await import('./doctor/doctor.js');
+    return examine(this.home, fix, onProgress);
+  }
+
+  private backendOf(record: ClusterRecord): Backend {
+    return record.attached === undefined
+      ? new LocalBackend(this.home, record)
+      : new AttachedBackend(this.home, record);
+  }
+}

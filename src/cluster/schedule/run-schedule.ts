@@ -1,0 +1,107 @@
+/** Carries out a schedule on a running cluster. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UserError } from '../../base/errors/user-error.js';
+import type { Backend } from '../api/backend.js';
+import { type BegunAction, beginAction } from './action.js';
+import type { FaultPeriod, ScheduledStep } from './schedule.js';
+
+/** A node that starts again may have a long log to read. */
+const ACTION_MS_MAX = 30_000;
+
+export interface ScheduleRun {
+  readonly backend: Backend;
+  readonly steps: readonly ScheduledStep[];
+  /** Aborting it ends all faults that have begun. */
+  readonly signal: AbortSignal;
+  /** Aborting only prevents further steps, for a cluster that is about to be deleted. */
+  readonly leavesFaults?: boolean;
+  /** Called just before a step begins, which is late if earlier ones took long. */
+  readonly reached?: (step: ScheduledStep) => void;
+  /** Called when a step has taken effect, with the nodes that it struck. */
+  readonly began?: (text: string, nodes: readonly string[]) => void;
+  /**
+   * Called when a fault with a duration is over. Times are in milliseconds since the start of the schedule.
+   */
+  readonly ended?: (period: FaultPeriod) => void;
+  /** Called when a step was not possible, such as `kill leader` without a leader. The schedule continues. */
+  readonly skipped?: (text: string, error: UserError) => void;
+}
+
+/**
+ * Resolves once every step has begun and every fault with a duration is over. Faults without a duration stay. Rejects with
+ * AbortError if aborted, after ending everything.
+ */
+export async function runSchedule(run: ScheduleRun): Promise<void> {
+  const startedMs = performance.now();
+  const { signal } = run;
+  const ongoing = new Set<Promise<void>>();
+  const unlimited: BegunAction[] = [];
+  try {
+    for (const step of run.steps) {
+      await sleep(Math.max(0, step.atMs - (performance.now() - startedMs)), undefined, { signal });
+      run.reached?.(step);
+      const begun = await begin(run, step);
+      if (begun === null) continue;
+      if (begun.forMs === null) unlimited.push(begun);
+      else {
+        const end = endInTime(run, step, begun, startedMs).finally(() => ongoing.delete(end));
+        ongoing.add(end);
+        // Awaited below; until then a failure must not count as unhandled.
+        end.catch(() => undefined);
+      }
+    }
+    await Promise.all(ongoing);
+    signal.throwIfAborted();
+  } catch (error) {
+    await Promise.allSettled(ongoing);
+    if (!run.leavesFaults) await Promise.allSettled(unlimited.map(({ end }) => end()));
+    throw error;
+  }
+}
+
+/** Null if the step was not possible. */
+async function begin(
+  { backend, began, leavesFaults, signal, skipped }: ScheduleRun,
+  { words }: ScheduledStep,
+): Promise<BegunAction | null> {
+  const text = textOf(words);
+  try {
+    const begun = await beginAction(backend, words, {
+      timeoutMs: ACTION_MS_MAX,
+      signal: leavesFaults ? undefined : signal,
+    });
+    began?.(text, begun.nodes);
+    return begun;
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof UserError)) throw error;
+    skipped?.(text, error);
+    return null;
+  }
+}
+
+/** Ends the fault once its time is over, or at once if the schedule is aborted. */
+async function endInTime(
+  { ended, leavesFaults, signal, skipped }: ScheduleRun,
+  { words }: ScheduledStep,
+  { end, forMs, nodes }: BegunAction,
+  startedMs: number,
+): Promise<void> {
+  const text = textOf(words);
+  const fromMs = performance.now() - startedMs;
+  await sleep(forMs ?? 0, undefined, { signal }).catch(() => undefined);
+  if (signal.aborted && leavesFaults) return;
+  try {
+    await end();
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    skipped?.(`end of ${text}`, error);
+  }
+  ended?.({ text, nodes, fromMs, untilMs: performance.now() - startedMs });
+}
+
+/** Without the duration, which the period shows. */
+function textOf(words: readonly string[]): string {
+  return words.join(' ').replace(/ --for[ =]\S+/, '');
+}

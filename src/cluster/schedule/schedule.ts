@@ -1,0 +1,84 @@
+/**
+ * A schedule of faults, as text: one step per line, with its time and then the fault as typed after `conclave fault`, or an
+ * action on nodes. `#` begins a comment.
+ *
+ *     0s  partition n1,n2 --for 5s
+ *     8s  kill leader --for 2s
+ */
+
+import { usageError } from '../../base/errors/user-error.js';
+import { withSource } from '../../base/errors/wrong-value.js';
+import { durationOf, parseWait } from '../../base/text/duration.js';
+import { isSelectorWord, needsLeader } from '../../contracts/report/node-names.js';
+import type { Backend } from '../api/backend.js';
+import type { FaultScene } from '../api/faults/fault-kind.js';
+import { faultWordsOf } from '../api/faults/fault-words.js';
+import { planAction } from './action.js';
+
+const LINES_MAX = 200_000;
+
+export interface ScheduledStep {
+  /** Since the start of the schedule. */
+  readonly atMs: number;
+  /** Such as `['kill', 'leader', '--for', '2s']`. */
+  readonly words: readonly string[];
+}
+
+/** Throws a usage error that names the line. Returns the steps in order of time. */
+export async function parseSchedule(text: string, backend: Backend): Promise<readonly ScheduledStep[]> {
+  const scene = sceneOfNames(backend);
+  const steps: ScheduledStep[] = [];
+  const lines = text.split('\n', LINES_MAX + 1);
+  if (lines.length > LINES_MAX)
+    throw usageError('SCHEDULE_TOO_LONG', `The schedule has more than ${LINES_MAX} lines.`, 'Split it up.');
+  for (const [place, line] of lines.entries()) {
+    try {
+      const [time, ...words] = faultWordsOf(line.replace(/#.*/s, ''));
+      if (time === undefined) continue;
+      if (words.length === 0)
+        throw usageError('NO_FAULT', 'The fault is missing.', 'For example: 5s kill leader');
+      const action = await planAction(words, scene);
+      // A timer ends the fault of a step.
+      if (action.type === 'fault' && action.plan.forMs !== null) parseWait(formatSeconds(action.plan.forMs));
+      steps.push({ atMs: parseTime(time), words });
+    } catch (error) {
+      throw withSource(`Line ${place + 1}`, error);
+    }
+  }
+  return steps.sort((one, other) => one.atMs - other.atMs);
+}
+
+export function formatSchedule(steps: readonly ScheduledStep[]): string {
+  const times = steps.map(({ atMs }) => formatSeconds(atMs));
+  const width = Math.max(0, ...times.map((time) => time.length));
+  return steps.map(({ words }, place) => `${times[place]?.padStart(width)}  ${words.join(' ')}\n`).join('');
+}
+
+/** Shorter than `formatDuration` where it is not a whole number: `7.5s`. */
+export function formatSeconds(ms: number): string {
+  return `${ms / 1000}s`;
+}
+
+/** Checks names now. Who leads is only known when the step begins, but not every engine has a leader. */
+function sceneOfNames(backend: Backend): FaultScene {
+  const isFound = (selector: string): boolean =>
+    isSelectorWord(selector) && (backend.traits.hasLeader || !needsLeader(selector));
+  return {
+    members: backend.nodes.map(({ id }) => id),
+    resolve: async (selector) =>
+      isFound(selector.toLowerCase()) ? [`(${selector.toLowerCase()})`] : backend.resolve([selector], 0),
+  };
+}
+
+function parseTime(text: string): number {
+  return durationOf(text) === 0 ? 0 : parseWait(text);
+}
+
+export interface FaultPeriod {
+  /** As in a schedule: `partition n1,n2`, `kill leader`. */
+  readonly text: string;
+  /** The nodes that it struck. */
+  readonly nodes: readonly string[];
+  readonly fromMs: number;
+  readonly untilMs: number;
+}

@@ -1,0 +1,116 @@
+/** A backup on disk: checked as a whole before anything is restored from it. */
+
+import { randomUUID } from 'node:crypto';
+import { type FileHandle, open, unlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { readFailure } from '../../../base/input/read-failure.js';
+import { writeFailure } from '../../../base/input/user-file.js';
+import { ArchiveError } from '../../../contracts/archive/archive-error.js';
+import { ArchiveReader } from '../../../contracts/archive/archive-reader.js';
+import type { ArchiveDescription } from '../../../contracts/archive/description.js';
+import type { ArchivedKey } from '../../../contracts/archive/record.js';
+
+/** What a file that passed the check contains. */
+export interface CheckedArchive extends ArchiveDescription {
+  readonly keys: number;
+}
+
+/** The errors by what is wrong with the file. */
+const FAULTS = {
+  empty: ['BACKUP_DAMAGED', 'Use another copy of the backup.'],
+  'cut short': ['BACKUP_DAMAGED', 'Copy the file again, or use another backup.'],
+  damaged: ['BACKUP_DAMAGED', 'Copy the file again, or use another backup.'],
+  foreign: ['NOT_A_BACKUP', 'Create a backup with: conclave backup FILE'],
+  newer: ['BACKUP_TOO_NEW', 'Restore it with the version of conclave that wrote it, or a newer one.'],
+} as const;
+
+export class ArchiveFile {
+  private constructor(
+    private readonly name: string,
+    private readonly file: FileHandle,
+    /** The size of the file, in bytes. */
+    readonly length: number,
+  ) {}
+
+  /** Throws a usage error if the file cannot be read. */
+  static async open(name: string): Promise<ArchiveFile> {
+    const file = await open(name, 'r').catch((error: unknown) => {
+      throw readFailure(error, name, 'FILE_FAILED');
+    });
+    const stats = await file.stat();
+    if (stats.isFile()) return new ArchiveFile(name, file, stats.size);
+    await file.close();
+    // It is read twice, which a pipe does not allow.
+    throw usageError(
+      'FILE_FAILED',
+      `${name} is not a regular file.`,
+      'Save the backup to a file first, or pipe it to: conclave restore -',
+    );
+  }
+
+  /** Copies a stream to a temporary file. That has no name, so it disappears however the process ends. */
+  static async receive(name: string, stream: AsyncIterable<Buffer>): Promise<ArchiveFile> {
+    const path = join(tmpdir(), `conclave-restore-${randomUUID()}`);
+    let file: FileHandle | undefined;
+    try {
+      file = await open(path, 'wx+', 0o600);
+      await unlink(path);
+      for await (const chunk of stream) {
+        await file.writeFile(chunk);
+      }
+      return new ArchiveFile(name, file, (await file.stat()).size);
+    } catch (error) {
+      await file?.close();
+      throw error instanceof UserError ? error : writeFailure(error, path);
+    }
+  }
+
+  /** Reads the whole file. Throws a usage error with what is wrong and where. */
+  async check(signal: AbortSignal, onProgress: (bytes: number) => void): Promise<CheckedArchive> {
+    return this.explained(async () => {
+      const reader = this.reader();
+      const description = await reader.open();
+      while ((await reader.next()) !== null) {
+        signal.throwIfAborted();
+        onProgress(reader.position);
+      }
+      return { ...description, keys: reader.keyCount };
+    });
+  }
+
+  /** Passes all keys to `take`, part by part, and waits for it. Every byte is checked again. */
+  async read(take: (keys: readonly ArchivedKey[]) => Promise<void>): Promise<void> {
+    const reader = this.reader();
+    const next = (): Promise<readonly ArchivedKey[] | null> => this.explained(() => reader.next());
+    await this.explained(() => reader.open());
+    for (let keys = await next(); keys !== null; keys = await next()) await take(keys);
+  }
+
+  async close(): Promise<void> {
+    await this.file.close();
+  }
+
+  private reader(): ArchiveReader {
+    let position = 0;
+    const read = async (length: number): Promise<Buffer> => {
+      const target = Buffer.allocUnsafe(Math.min(length, Math.max(this.length - position, 0)));
+      const { bytesRead } = await this.file.read(target, 0, target.length, position);
+      position += bytesRead;
+      return target.subarray(0, bytesRead);
+    };
+    return new ArchiveReader(read, crc32);
+  }
+
+  private async explained<T>(operation: () => Promise<T>): Promise<T> {
+    try {
+      return await operation();
+    } catch (error) {
+      if (!(error instanceof ArchiveError)) throw readFailure(error, this.name, 'FILE_FAILED');
+      const [code, hint] = FAULTS[error.fault];
+      throw usageError(code, `${this.name} cannot be restored: ${error.reason}.`, hint);
+    }
+  }
+}

@@ -1,0 +1,75 @@
+/** A file that gets its name only once it is complete and on disk, so a half-written one is never mistaken for it. */
+import { realpathSync, statSync } from 'node:fs';
+import { type FileHandle, open, rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { usageError } from '../../../base/errors/user-error.js';
+import { writeFailure } from '../../../base/input/user-file.js';
+
+/** Only the owner may read the data, as in the folder of the cluster. */
+const MODE = 0o600;
+
+export class NewFile {
+  private bytes = 0;
+
+  private constructor(
+    private readonly name: string,
+    /** What `name` refers to, if it is a link. */
+    private readonly target: string,
+    private readonly draft: string,
+    private readonly file: FileHandle,
+  ) {}
+
+  /** Bytes written so far. */
+  get length(): number {
+    return this.bytes;
+  }
+
+  /** An existing file of this name is kept until `finish`. */
+  static async create(name: string): Promise<NewFile> {
+    const existing = statSync(name, { throwIfNoEntry: false });
+    if (existing !== undefined && !existing.isFile()) {
+      throw usageError('FILE_FAILED', `${name} is not a regular file.`, 'Give the name of a new file.');
+    }
+    const target = existing === undefined ? name : realpathSync(name);
+    const draft = `${target}.${process.pid}.part`;
+    try {
+      return new NewFile(name, target, draft, await open(draft, 'w', MODE));
+    } catch (error) {
+      throw writeFailure(error, name);
+    }
+  }
+
+  async write(pieces: readonly Buffer[]): Promise<void> {
+    await this.attempt(async () => {
+      for (const piece of pieces) {
+        await this.file.writeFile(piece);
+        this.bytes += piece.length;
+      }
+    });
+  }
+
+  /** The file is complete: makes it durable and gives it its name. */
+  async finish(): Promise<void> {
+    await this.attempt(async () => {
+      await this.file.sync();
+      await this.file.close();
+      await rename(this.draft, this.target);
+      const folder = await open(dirname(this.target), 'r');
+      await folder.sync().finally(() => folder.close());
+    });
+  }
+
+  /** Deletes the unfinished file. Does nothing after `finish`. */
+  async discard(): Promise<void> {
+    await this.file.close();
+    await rm(this.draft, { force: true });
+  }
+
+  private async attempt(operation: () => Promise<void>): Promise<void> {
+    try {
+      await operation();
+    } catch (error) {
+      throw writeFailure(error, this.name);
+    }
+  }
+}

@@ -1,0 +1,25 @@
+/** Gives a long copy a connection of its own, which ends with it. */
+import type { Backend } from '../../api/backend.js';
+import type { Keys, KeysOptions } from '../../api/keys.js';
+
+/** Errors of the cluster are explained by the state of its nodes. Aborting `signal` ends all operations. */
+export async function withOwnKeys<T>(
+  backend: Backend,
+  options: Pick<KeysOptions, 'nodes' | 'timeoutMs'>,
+  signal: AbortSignal,
+  work: (keys: Keys) => Promise<T>,
+): Promise<T> {
+  const keys = await backend.keys({ ...options, consistency: 'linearizable' });
+  const abort = (): void => keys.close();
+  signal.addEventListener('abort', abort, { once: true });
+  try {
+    signal.throwIfAborted();
+    return await work(keys);
+  } catch (error) {
+    signal.throwIfAborted();
+    throw await backend.explain(error, options.nodes, null);
+  } finally {
+    signal.removeEventListener('abort', abort);
+    keys.close();
+  }
+}

@@ -1,0 +1,39 @@
+/** Runs `conclave backup`. */
+
+import type { Progress } from '../../../base/system/progress.js';
+import type { Backend } from '../../api/backend.js';
+import { requireRestored } from '../../api/operation.js';
+import { counted } from './figures.js';
+import { NewFile } from './new-file.js';
+import { withOwnKeys } from './own-keys.js';
+import { type BackupSink, type SavedKeys, saveKeys } from './save-keys.js';
+
+export interface BackupRequest {
+  readonly backend: Backend;
+  readonly file: string | BackupSink;
+  /** Read from this node only; null: any. */
+  readonly node: string | null;
+  /** How long to wait for each answer of the cluster. */
+  readonly timeoutMs: number;
+}
+
+/** If this fails or is interrupted, there is no new file, and an older one of the same name is unchanged. */
+export async function runBackup(
+  { backend, file: name, node, timeoutMs }: BackupRequest,
+  signal: AbortSignal,
+  progress: Progress,
+): Promise<SavedKeys> {
+  requireRestored(backend);
+  const file = typeof name === 'string' ? await NewFile.create(name) : name;
+  const nodes = node === null ? null : [node];
+  try {
+    return await withOwnKeys(backend, { nodes, timeoutMs }, signal, (keys) =>
+      saveKeys(backend, keys, file, (saved, about) =>
+        progress.update(`Saved ${counted(saved)} of about ${counted(Math.max(saved, about))} keys`),
+      ),
+    );
+  } finally {
+    progress.clear();
+    await file.discard();
+  }
+}

@@ -1,0 +1,51 @@
+/** Copies all keys of a running cluster to a file. */
+import { crc32 } from 'node:zlib';
+import { ArchiveWriter } from '../../../contracts/archive/archive-writer.js';
+import type { Backend } from '../../api/backend.js';
+import type { Keys } from '../../api/keys.js';
+import { copyKeys } from './copied-keys.js';
+import type { NewFile } from './new-file.js';
+
+/** A new file, or a stream. */
+export type BackupSink = Pick<NewFile, 'discard' | 'finish' | 'length' | 'write'>;
+
+/** What was saved, as `--json` prints it. */
+export interface SavedKeys {
+  readonly keys: number;
+  /** The size of the file. */
+  readonly bytes: number;
+  /** The log entry up to which every write is included, and its term; null if the engine has no common log. */
+  readonly index: number | null;
+  readonly term: number | null;
+  readonly savedAt: string;
+}
+
+/** `onProgress` gets the number of keys so far and the approximate total. */
+export async function saveKeys(
+  { engine, name, password }: Backend,
+  keys: Keys,
+  file: BackupSink,
+  onProgress: (saved: number, about: number) => void,
+): Promise<SavedKeys> {
+  const savedAt = new Date().toISOString();
+  const copy = await copyKeys(keys);
+  const { index, keyCount, term } = copy.report;
+  const writer = new ArchiveWriter(crc32);
+  await file.write(
+    writer.begin({
+      cluster: name,
+      engine,
+      savedAt,
+      index,
+      term,
+      ...(password === null ? {} : { hadPassword: true }),
+    }),
+  );
+  for await (const piece of copy.pieces) {
+    await file.write(writer.add(piece));
+    onProgress(writer.keyCount, keyCount);
+  }
+  await file.write(writer.end());
+  await file.finish();
+  return { keys: writer.keyCount, bytes: file.length, index, term, savedAt };
+}

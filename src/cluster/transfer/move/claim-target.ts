@@ -1,0 +1,52 @@
+/** Decides whether a move may change the target: it is empty, belongs to this move already, or may lose keys. */
+
+import { UserError, usageError } from '../../../base/errors/user-error.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { toPrintable } from '../../../base/text/printable.js';
+import type { Backend } from '../../api/backend.js';
+import { requireRestored } from '../../api/operation.js';
+import { keysText } from '../backup/figures.js';
+import { withOwnKeys } from '../backup/own-keys.js';
+import { readLiveKeys } from './live-keys.js';
+import { addToJournal } from './move-journal.js';
+
+export interface MoveRequest {
+  readonly from: Backend;
+  readonly to: Backend;
+  readonly prefix: BinaryString;
+  /** The target may lose keys. */
+  readonly wipe: boolean;
+  /** How long to wait for each answer of a cluster. */
+  readonly timeoutMs: number;
+}
+
+/** Throws `TARGET_NOT_EMPTY`. A move that continues checks in each pass whose keys the target has. */
+export async function claimTarget(request: MoveRequest, signal: AbortSignal): Promise<void> {
+  const { from, prefix, to, wipe } = request;
+  if (from.clusterId === to.clusterId) {
+    throw usageError('SAME_CLUSTER', `"${from.name}" cannot be moved to itself.`, 'Name two clusters.');
+  }
+  for (const cluster of [from, to]) requireRestored(cluster);
+  const isContinued = to.operations.some(
+    (one) => one.kind === 'move' && one.from === from.clusterId && one.prefix === prefix,
+  );
+  if (isContinued && !wipe) return;
+  let count = 0;
+  await withOwnKeys(to, { nodes: null, timeoutMs: request.timeoutMs }, signal, async (keys) => {
+    for await (const part of readLiveKeys(keys, prefix, () => undefined)) {
+      if (wipe) addToJournal(to.moveJournalFile, part);
+      else count += part.length;
+    }
+  });
+  if (count > 0) throw targetNotEmpty(request, count, '. Nothing was done.');
+}
+
+/** `rest` continues the sentence. */
+export function targetNotEmpty({ from, prefix, to }: MoveRequest, count: number, rest: string): UserError {
+  const which = prefix === '' ? '' : ` with the prefix ${toPrintable(prefix)}`;
+  return new UserError(
+    'TARGET_NOT_EMPTY',
+    `"${to.name}" already has ${keysText(count)}${which}${rest}`,
+    `To overwrite them, and delete those that "${from.name}" does not have, add --wipe.`,
+  );
+}

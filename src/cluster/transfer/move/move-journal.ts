@@ -1,0 +1,31 @@
+/**
+ * The fingerprints of the keys that a move may overwrite or delete in its target: those that it wrote, and those that `--wipe` gave
+ * up. The file is not synced, since a missing entry can only make a move refuse.
+ */
+import { appendFileSync, createReadStream, existsSync, statSync } from 'node:fs';
+import { withFileErrors } from '../../../base/errors/user-error.js';
+import type { ArchivedKey } from '../../../contracts/archive/record.js';
+import { type Fingerprint, fingerprintOf } from './fingerprint.js';
+
+const ENTRY_BYTES = 8;
+
+export function addToJournal(file: string, keys: readonly ArchivedKey[]): void {
+  if (keys.length === 0) return;
+  withFileErrors(file, () => {
+    // Fills up an entry that a killed command left incomplete.
+    let at = -(statSync(file, { throwIfNoEntry: false })?.size ?? 0) & (ENTRY_BYTES - 1);
+    const entries = Buffer.alloc(at + keys.length * ENTRY_BYTES);
+    for (const { high, low } of keys.map(fingerprintOf))
+      at = entries.writeUInt32LE(high, entries.writeUInt32LE(low, at));
+    appendFileSync(file, entries, { mode: 0o600 });
+  });
+}
+
+export async function readJournal(file: string, use: (fingerprint: Fingerprint) => void): Promise<void> {
+  if (!existsSync(file)) return;
+  for await (const entries of createReadStream(file) as AsyncIterable<Buffer>) {
+    for (let at = 0; at + ENTRY_BYTES <= entries.length; at += ENTRY_BYTES) {
+      use({ low: entries.readUInt32LE(at), high: entries.readUInt32LE(at + 4) });
+    }
+  }
+}

@@ -1,0 +1,116 @@
+/** The configuration of a node at startup: the format of the file that the cluster manager writes for it. */
+import type { MemberAddress, NodeId } from '../../protocols/consensus/types.js';
+import type { EngineName } from '../report/engines.js';
+
+/**
+ * Next to the configuration of a node: which process runs as the node. Without this file, no process is
+ * expected.
+ */
+export const PROCESS_FILE = 'process.json';
+
+/** Next to the configuration of a node that runs an etcd process: the settings of that, in the format of etcd. */
+export const ETCD_FILE = 'etcd.json';
+
+/** In the data folder of a gateway to an attached etcd: the id of that cluster, in hexadecimal. */
+export const ETCD_CLUSTER_FILE = 'etcd-cluster-id';
+
+/**
+ * Next to the configuration of a node: its injected faults, as described in `contracts/faults/saved-fault.ts`. The node reads the
+ * folder when it starts and whenever it gets `FAULTS_SIGNAL`, then writes the ids of the faults in force to `FAULTS_ACTIVE_FILE`
+ * in the same folder, one per line, in alphabetical order.
+ */
+export const FAULTS_FOLDER = 'faults';
+export const FAULTS_ACTIVE_FILE = 'active';
+
+/** Ignored by default, so a node of an older version survives it. */
+export const FAULTS_SIGNAL = 'SIGWINCH';
+
+/** The code in the last line that a node logs if it was removed from its cluster. */
+export const REMOVED_CODE = 'NODE_REMOVED';
+
+/**
+ * In the data folder of a node that is to continue alone, because the other voters are lost for good. The node acts on it
+ * once, and removes it before it does anything else.
+ */
+export const SURVIVOR_FILE = 'sole-survivor';
+
+export type { MemberAddress };
+
+/** One node's own view of its cluster. Ports and folders are fixed: a node never chooses them itself. */
+export interface NodeConfiguration {
+  /** Format of this file. A node rejects versions that it does not know. */
+  readonly version: 1;
+  readonly clusterName: string;
+  /** Random, created once per cluster: keeps nodes of different clusters apart. */
+  readonly clusterId: string;
+  /** Hexadecimal, 32 bytes. Peers prove to each other that they know it. */
+  readonly clusterSecret: string;
+  readonly nodeId: NodeId;
+  readonly engine: EngineName;
+  /** Every member, including this node. */
+  readonly members: readonly MemberAddress[];
+  /** The voters of the cluster when it was created. All later members are in the data. */
+  readonly founders: readonly NodeId[];
+  /** Absolute; holds the log, the snapshots and the lock. */
+  readonly dataFolder: string;
+  readonly heartbeatMs: number;
+  /** The shortest election timeout. Each timeout is drawn between this and twice this. */
+  readonly electionTimeoutMs: number;
+  /** How long each message to a peer takes on purpose, so that people can follow it; 0: as fast as it goes. */
+  readonly messageDelayMs: number;
+  /** Clients must AUTH with it; null: no password, loopback only. */
+  readonly password: string | null;
+  readonly limits: NodeLimits;
+  /** The memory that the data of each node may take; undefined: a share of the machine's. */
+  readonly dataBytesMax?: number | undefined;
+  /** Only for the engine `etcd`: how to reach the cluster that has the data. */
+  readonly etcd?: EtcdAccess;
+  /**
+   * The etcd program, for a node that runs a member of etcd as a second process: the one at the first endpoint, which
+   * uses the node's peer port. Its settings are in `ETCD_FILE`. Null or left out if etcd runs elsewhere.
+   */
+  readonly etcdProgram?: string | null;
+  /** Stop once no client was connected for this long; null or left out: keep running. */
+  readonly idleMsMax?: number | null;
+}
+
+/** All files are absolute paths. */
+export interface EtcdAccess {
+  /**
+   * The client URLs of the members, such as `https://10.0.0.1:2379`. The node prefers the first one, and uses the others
+   * while that does not answer.
+   */
+  readonly endpoints: readonly string[];
+  /** Keys of this cluster start with it. Other keys are neither seen nor changed. */
+  readonly prefix: string;
+  /** The certificate that signed those of the members; null: the usual authorities. */
+  readonly caFile: string | null;
+  /** The certificate and the key with which the node identifies itself; null if etcd does not ask for one. */
+  readonly certificateFile: string | null;
+  readonly keyFile: string | null;
+  /** Null: without authentication, or by certificate. */
+  readonly user: string | null;
+  /** Contains the password of `user`. Only its owner may read it (mode 600). */
+  readonly passwordFile: string | null;
+}
+
+/** Limits on what clients may request from a node. */
+export interface NodeLimits {
+  readonly connectionsMax: number;
+  /** One whole RESP request. */
+  readonly requestBytesMax: number;
+  /** Unanswered requests of one connection. */
+  readonly pipelineDepthMax: number;
+  /** Replies built for one connection that have to wait, and out-of-band data that it has not read. */
+  readonly outputBytesMax: number;
+  /** Requests of all connections together: incomplete, queued by MULTI, or not answered yet. */
+  readonly inputBytesTotalMax: number;
+  /** Unread replies of all connections together. */
+  readonly outputBytesTotalMax: number;
+  /** How long a request may stay incomplete before the connection is closed. */
+  readonly halfRequestMs: number;
+  /** How long a client waits for the cluster before it gets CLUSTERDOWN or UNKNOWNOUTCOME. */
+  readonly requestTimeoutMs: number;
+  /** A new snapshot is taken after this many bytes of log. */
+  readonly snapshotLogBytes: number;
+}

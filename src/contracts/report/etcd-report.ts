@@ -1,0 +1,91 @@
+/**
+ * The status of a gateway to etcd: `ETCD STATUS`, in the order of the reply. The gateway has no log of its own: roles, terms
+ * and indexes are those of the etcd member it prefers, as that member reported them last. All members are in
+ * `etcdMembers`.
+ */
+import { ROLES } from '../../protocols/consensus/events.js';
+import {
+  type Described,
+  flag,
+  inInfo,
+  listOf,
+  mapOf,
+  number,
+  oneOf,
+  optionalList,
+  orElse,
+  text,
+  textOrNull,
+} from './fields.js';
+import { PROCESS_FIELDS, type ProcessReport } from './process-report.js';
+
+/** A member of etcd. The figures of one that does not answer are those of its last answer, or 0. */
+const ETCD_MEMBER_FIELDS = {
+  /** Hexadecimal, as `etcdctl` shows it. */
+  id: text,
+  /** Empty until the member has started for the first time. */
+  name: text,
+  /** The URL at which the gateway calls it; empty if it has none. */
+  endpoint: text,
+  reachable: flag,
+  /** The name of the leader, as this member knows it. */
+  leader: textOrNull,
+  term: number,
+  /** The commit index of its log. */
+  raftIndex: number,
+  raftAppliedIndex: number,
+  dbSizeBytes: number,
+  isLearner: flag,
+  version: text,
+  /** `NOSPACE` or `CORRUPT`. */
+  alarms: listOf(text),
+};
+
+export type EtcdMemberReport = Described<typeof ETCD_MEMBER_FIELDS>;
+
+export const ETCD_FIELDS = {
+  id: inInfo(text),
+  engine: oneOf(['etcd']),
+  role: inInfo(oneOf(ROLES)),
+  term: inInfo(number),
+  /** The name of the member that leads. */
+  leader: inInfo(textOrNull),
+  commitIndex: inInfo(number),
+  lastApplied: inInfo(number),
+  /** The same as `commitIndex`, because etcd does not report entries that are not committed. */
+  lastLogIndex: number,
+  /** Names of members. */
+  voters: inInfo(listOf(text)),
+  learners: inInfo(listOf(text)),
+  /** Always empty: etcd changes one voter at a time. */
+  votersOutgoing: optionalList(text),
+  /** Always null: a gateway has no data to recover. */
+  recovering: textOrNull,
+  /** Keys of the gateway start with it. */
+  prefix: inInfo(text),
+  /** The URL of the member that the gateway currently calls; null if none answers. */
+  endpoint: inInfo(textOrNull),
+  /** Whether etcd rejected the user of the gateway, or its password. */
+  rejected: inInfo(flag),
+  /** Whether the gateway has just started, and still waits for the first answer of some members. */
+  connecting: orElse(flag, false),
+  /** Endpoints at which a different etcd cluster answers. They are not used. */
+  unrelated: optionalList(text),
+  /** Whole sentences on what the operator should fix. */
+  warnings: inInfo(optionalList(text)),
+  dbSizeBytes: inInfo(number),
+  version: inInfo(text),
+  alarms: inInfo(listOf(text)),
+  /** Since the gateway started: calls to etcd for commands of clients, and the commands in them. */
+  calls: inInfo(number),
+  commands: inInfo(number),
+  /** Commands that ran again because another client had changed their keys first. */
+  conflicts: inInfo(number),
+  etcdMembers: listOf(mapOf(ETCD_MEMBER_FIELDS)),
+  ...PROCESS_FIELDS,
+};
+
+export type EtcdReport = Described<typeof ETCD_FIELDS>;
+
+/** The part that the engine provides. */
+export type EtcdStatus = Omit<EtcdReport, keyof ProcessReport>;

@@ -1,0 +1,120 @@
+/**
+ * The trace of one command: selects the steps that it caused from everything the nodes reported, sorted by
+ * time.
+ */
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { PlacedStep } from '../steps.js';
+import { type Arrow, inOrder, pairMessages } from './arrows.js';
+import { type ChosenArrow, chooseMessages } from './choose-messages.js';
+import { chooseNotes } from './choose-notes.js';
+import { type Arrival, CLIENT, type MessageItem, type NoteItem, startOf, type TraceItem } from './items.js';
+import { type AskedRequest, Scope } from './scope.js';
+
+/** `down`: nothing listens on the node's port. `silent`: the node does not answer. */
+export type NodePresence = 'followed' | 'down' | 'silent';
+
+export interface TracedNode {
+  readonly id: NodeId;
+  readonly presence: NodePresence;
+}
+
+export interface CommandTrace {
+  readonly nodes: readonly TracedNode[];
+  /** When the client sent its first request, on the machine's monotonic clock. */
+  readonly startMs: number;
+  /** Sorted by time. */
+  readonly items: readonly TraceItem[];
+}
+
+/** Null if the client sent no request. */
+export function traceCommand(
+  asked: readonly AskedRequest[],
+  reported: readonly PlacedStep[],
+  nodes: readonly TracedNode[],
+): CommandTrace | null {
+  const [first] = asked;
+  if (first === undefined) return null;
+  const steps = inOrder(reported);
+  const scope = new Scope(asked, steps, nodes.length === 1);
+  const followed = new Set(nodes.filter(({ presence }) => presence === 'followed').map(({ id }) => id));
+  const chosen = chooseMessages(pairMessages(steps), scope);
+  const items: TraceItem[] = [
+    // Among items of the same time, causes come before their effects.
+    ...preparedNotes(chosen),
+    ...asked.flatMap((request) => clientItems(request, scope, followed)),
+    ...chosen.map((each) => messageItem(each, followed)),
+    ...chooseNotes(steps, scope),
+  ];
+  return {
+    nodes,
+    startMs: first.askedMs,
+    items: items.sort((left, right) => startOf(left) - startOf(right)),
+  };
+}
+
+function messageItem({ about, arrow }: ChosenArrow, followed: ReadonlySet<NodeId>): MessageItem {
+  const { from, message, receivedMs, sentMs, to } = arrow;
+  return {
+    type: 'message',
+    from,
+    to,
+    message,
+    about,
+    sentMs,
+    receivedMs,
+    arrival: arrivalOf(arrow, followed),
+  };
+}
+
+function arrivalOf({ left, receivedMs, to }: Arrow, followed: ReadonlySet<NodeId>): Arrival {
+  if (receivedMs !== null) return 'received';
+  if (!left) return 'notSent';
+  return followed.has(to) ? 'lost' : 'unknown';
+}
+
+function clientItems(request: AskedRequest, scope: Scope, followed: ReadonlySet<NodeId>): MessageItem[] {
+  const { answer, answeredMs, askedMs, command, node } = request;
+  const window = scope.received.get(request);
+  const isReporting = followed.has(node);
+  const about = { type: 'itself' } as const;
+  const asking: MessageItem = {
+    type: 'message',
+    from: CLIENT,
+    to: node,
+    message: { type: 'request', command },
+    about,
+    sentMs: askedMs,
+    receivedMs: window?.fromMs ?? null,
+    arrival: window !== undefined ? 'received' : isReporting && answeredMs === null ? 'lost' : 'unknown',
+  };
+  if (answeredMs === null) return [asking];
+  const repliedMs = window === undefined ? Number.POSITIVE_INFINITY : window.untilMs;
+  const answering: MessageItem = {
+    type: 'message',
+    from: node,
+    to: CLIENT,
+    message: { type: 'reply', reply: answer ?? '' },
+    about,
+    sentMs: Number.isFinite(repliedMs) ? repliedMs : null,
+    receivedMs: answeredMs,
+    arrival: 'received',
+  };
+  return [asking, answering];
+}
+
+/** Ballots that needed no prepare: the acceptors had promised them along with the previous accept. */
+function preparedNotes(chosen: readonly ChosenArrow[]): NoteItem[] {
+  const prepared = new Set<string>();
+  const notes: NoteItem[] = [];
+  for (const { arrow } of chosen) {
+    const { from, message, sentMs } = arrow;
+    if (message.type !== 'prepare' && message.type !== 'accept') continue;
+    const isNew = !prepared.has(message.ballot);
+    prepared.add(message.ballot);
+    if (message.type === 'prepare' || !isNew || sentMs === null) continue;
+    const { ballot } = message;
+    const about = { index: null, ballot, majoritiesOf: null };
+    notes.push({ type: 'note', node: from, kind: 'prepared', ...about, atMs: sentMs });
+  }
+  return notes;
+}

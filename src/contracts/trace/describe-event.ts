@@ -1,0 +1,156 @@
+/** Describes an event in one sentence, in the standard terms of Raft and Paxos. */
+import type { Configuration } from '../../protocols/consensus/types.js';
+import type { ClusterEvent } from './events.js';
+import { registerText } from './register-text.js';
+
+/** Starts with the node and has no full stop: `n3 started an election for term 4`. */
+export function describeEvent(event: ClusterEvent): string {
+  return `${event.node} ${predicate(event)}`;
+}
+
+function predicate(event: ClusterEvent): string {
+  switch (event.type) {
+    case 'roleChanged':
+      return `became ${event.to} in term ${event.term}: ${event.reason}`;
+    case 'termAdvanced':
+      return `advanced from term ${event.from} to term ${event.term}`;
+    case 'leaderChanged':
+      return describeLeader(event);
+    case 'electionStarted':
+      return event.preVote
+        ? `started a pre-vote for term ${event.term + 1}`
+        : `started an election for term ${event.term}`;
+    case 'voteAnswered':
+      return describeVoteAnswered(event);
+    case 'voteReceived':
+      return describeVoteReceived(event);
+    case 'entriesDiscarded':
+      return describeDiscarded(event);
+    case 'configurationChanged':
+    case 'configurationCommitted':
+      return describeMembers(event);
+    case 'snapshotSendStarted':
+      return `started sending ${event.to} a snapshot through entry ${event.index}`;
+    case 'snapshotInstalled':
+      return `installed a snapshot through entry ${event.index}`;
+    case 'transferStarted':
+      return `started transferring leadership to ${event.target} in term ${event.term}`;
+    case 'transferEnded':
+      return event.succeeded
+        ? `transferred leadership to ${event.target}`
+        : `failed to transfer leadership to ${event.target}`;
+    case 'nodeStarted':
+      return describeStart(event);
+    case 'operationsChosen':
+      return describeChosen(event);
+    case 'ballotConflict':
+      return describeConflict(event);
+    case 'collectionStarted':
+    case 'collectionEnded':
+      return describeCollection(event);
+    case 'recoveryStarted':
+    case 'recoveryEnded':
+      return describeRecovery(event);
+    case 'nodeStopping':
+      return 'is stopping';
+    case 'commitAdvanced':
+      return `committed through entry ${event.commitIndex}`;
+    case 'snapshotTaken':
+      return `took a snapshot through entry ${event.index} (${event.bytes} bytes)`;
+    case 'peerUp':
+      return `connected to ${event.peer}`;
+    case 'peerDown':
+      return `lost its connection to ${event.peer}`;
+    case 'faultsChanged':
+      return `has ${describeFaults(event.faults)}`;
+    default:
+      return describeUnknown(event);
+  }
+}
+
+/** As in `an injected fault: isolated`. */
+export function describeFaults(faults: readonly string[]): string {
+  if (faults.length === 0) return 'no injected faults';
+  return `${faults.length === 1 ? 'an injected fault' : 'injected faults'}: ${faults.join(', ')}`;
+}
+
+type EventOf<Type extends ClusterEvent['type']> = Extract<ClusterEvent, { readonly type: Type }>;
+
+function describeRecovery(event: EventOf<'recoveryStarted' | 'recoveryEnded'>): string {
+  return event.type === 'recoveryEnded'
+    ? 'recovered: it has all acknowledged data and counts toward quorums again'
+    : `may have lost acknowledged data and counts toward no quorum until it recovers: ${event.reason}`;
+}
+
+function describeCollection(event: EventOf<'collectionStarted' | 'collectionEnded'>): string {
+  const tombstones = count(event.tombstones, 'tombstone');
+  if (event.type === 'collectionStarted') return `started removing ${tombstones}`;
+  return event.succeeded
+    ? `removed ${tombstones} from every node`
+    : 'could not remove tombstones: not every node answered';
+}
+
+function describeLeader({ node, leader, term }: EventOf<'leaderChanged'>): string {
+  if (leader === null) return `has no leader in term ${term}`;
+  return leader === node ? `leads in term ${term}` : `follows ${leader} in term ${term}`;
+}
+
+function describeStart({ term, lastLogIndex }: EventOf<'nodeStarted'>): string {
+  if (lastLogIndex === null) return 'started';
+  const log = lastLogIndex === 0 ? 'its log is empty' : `its log ends at entry ${lastLogIndex}`;
+  return term === null ? `started; ${log}` : `started in term ${term}; ${log}`;
+}
+
+function describeChosen({ chosen, rounds }: EventOf<'operationsChosen'>): string {
+  return `completed ${count(chosen, 'operation')} in ${count(rounds, 'round')}`;
+}
+
+function describeConflict({ counter, key, phase, winner }: EventOf<'ballotConflict'>): string {
+  const rejected = `had its ${phase} for ${registerText(key)} rejected (ballot ${counter})`;
+  return winner === null ? rejected : `${rejected}: ${winner.nodeId} has ballot ${winner.counter}`;
+}
+
+function count(amount: number, noun: string): string {
+  return `${amount} ${noun}${amount === 1 ? '' : 's'}`;
+}
+
+function describeVoteAnswered(event: EventOf<'voteAnswered'>): string {
+  const { candidate, granted, preVote, reason, term } = event;
+  if (preVote) return `${granted ? 'granted' : 'refused'} ${candidate} a pre-vote: ${reason}`;
+  return granted
+    ? `voted for ${candidate} in term ${term}`
+    : `refused to vote for ${candidate} in term ${term}: ${reason}`;
+}
+
+function describeVoteReceived({ granted, node, preVote, term, voter }: EventOf<'voteReceived'>): string {
+  const kind = preVote ? 'pre-vote' : 'vote';
+  const place = preVote ? '' : ` in term ${term}`;
+  if (voter === node) return `voted for itself${preVote ? ' (pre-vote)' : place}`;
+  return granted ? `received a ${kind} from ${voter}${place}` : `was refused a ${kind} by ${voter}${place}`;
+}
+
+function describeDiscarded({ count: discarded, fromIndex, term }: EventOf<'entriesDiscarded'>): string {
+  const entries =
+    discarded === 1 ? `entry ${fromIndex}` : `entries ${fromIndex} to ${fromIndex + discarded - 1}`;
+  return `discarded uncommitted ${entries}, which conflicted with the leader's log in term ${term}`;
+}
+
+function describeMembers(event: EventOf<'configurationChanged' | 'configurationCommitted'>): string {
+  const members = describeConfiguration(event.configuration);
+  if (event.type === 'configurationCommitted') return `committed a configuration: ${members}`;
+  const place =
+    event.term === null ? `configuration ${event.index}` : `the configuration in entry ${event.index}`;
+  return `switched to ${place}: ${members}`;
+}
+
+export function describeConfiguration({ learners, voters, votersOutgoing }: Configuration): string {
+  const parts = [`voters ${voters.join(', ')}`];
+  if (votersOutgoing.length > 0) parts.push(`outgoing voters ${votersOutgoing.join(', ')}`);
+  if (learners.length > 0) parts.push(`learners ${learners.join(', ')}`);
+  return parts.join('; ');
+}
+
+/** The switch above is exhaustive, but a node of a later version may send a new type of event. */
+function describeUnknown(event: never): string {
+  return `sent an unknown type of event: ${(event as ClusterEvent).type}`;
+}

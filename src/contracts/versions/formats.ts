@@ -1,0 +1,49 @@
+/**
+ * The version of everything that conclave stores or sends to its peers. Each version listed here is the one that is written;
+ * every earlier one is still read. Raise it if the previous release would misread the new data, and keep data of the old
+ * version in `test/compatibility`. An optional field that the previous release can safely ignore needs no new version.
+ */
+
+interface Format {
+  readonly version: number;
+  /** The name in messages and in docs/UPGRADING.md. */
+  readonly title: string;
+  /** The error code for data of a newer version. */
+  readonly code: string;
+  /** The first bytes of a binary format. Its version follows as one digit. */
+  readonly magic?: string;
+}
+
+export const FORMATS = {
+  log: { version: 1, title: 'log segment', code: 'DATA_TOO_NEW', magic: 'CONCLOG' },
+  durableMark: { version: 2, title: 'durable mark', code: 'DATA_TOO_NEW', magic: 'DRB' },
+  snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW', magic: 'CONCSNP' },
+  store: { version: 1, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
+  registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
+  /** A record without unfinished operations is still written as version 1. */
+  cluster: { version: 2, title: 'cluster record', code: 'HOME_TOO_NEW' },
+  /** The version is in the name of the file. Without its journal, a move only refuses more. */
+  moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
+  node: { version: 1, title: 'node configuration', code: 'HOME_TOO_NEW' },
+  endpoint: { version: 1, title: 'endpoint', code: 'HOME_TOO_NEW' },
+  fault: { version: 1, title: 'fault', code: 'HOME_TOO_NEW' },
+  settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
+  backup: { version: 1, title: 'backup', code: 'BACKUP_TOO_NEW' },
+  etcdKeys: { version: 1, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
+  // A lease of a later format counts as that of another program: see `server/etcd/keys/lease-ids.ts`.
+  etcdLease: { version: 2, title: 'lease id in etcd', code: 'DATA_TOO_NEW' },
+  ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
+  plan: { version: 1, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
+  run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
+  // Raise it for every new kind of entry or register state: see `server/node/peers/cluster-version.ts`.
+  clusterVersion: { version: 2, title: 'cluster version', code: 'DATA_TOO_NEW' },
+  peerProtocol: { version: 3, title: 'peer protocol', code: 'PEER_TOO_NEW' },
+} as const satisfies Record<string, Format>;
+
+export type FormatName = keyof typeof FORMATS;
+export type BinaryFormat = 'log' | 'durableMark' | 'snapshot' | 'store' | 'registers';
+
+/** The magic with the current version. */
+export function magicOf(format: BinaryFormat): string {
+  return `${FORMATS[format].magic}${FORMATS[format].version}`;
+}

@@ -1,0 +1,143 @@
+/**
+ * What an error of etcd means: whether anything was done, and what to answer. The texts are those of etcd, because its codes do
+ * not distinguish the cases.
+ */
+import type { ErrorText } from '../../../base/resp/error-code.js';
+import { ErrorReply } from '../../../base/resp/reply.js';
+
+export interface CallError {
+  /** A status code of gRPC. */
+  readonly status: number;
+  readonly text: string;
+  /** Whether the member has certainly not seen the call. */
+  readonly isUnsent: boolean;
+}
+
+/** Nothing was done. Another member, or the same one a little later, may carry the call out. */
+interface NotDone {
+  readonly type: 'notDone';
+  readonly reason: 'unreachable' | 'noLeader' | 'token' | 'lease' | 'leaseExists' | 'learner' | 'revision';
+}
+
+/** etcd carried nothing out and never will. */
+interface Refused {
+  readonly type: 'refused';
+  readonly reply: ErrorReply;
+  /** Whether the reason is a single key or value, so that other commands of the same call may succeed. */
+  readonly isAboutOne: boolean;
+  /**
+   * Whether the database of etcd is full. Unless an alarm already said so when the call was sent, etcd may have carried it out:
+   * it stores the write that reaches the quota, and reports this error all the same.
+   */
+  readonly isFull: boolean;
+}
+
+/** The call may have been carried out, or may still be. */
+interface Unknown {
+  readonly type: 'unknown';
+  readonly text: string;
+}
+
+export type CallFailure = NotDone | Refused | Unknown;
+
+const RETRIED: readonly (readonly [text: string, reason: NotDone['reason']])[] = [
+  ['etcdserver: no leader', 'noLeader'],
+  ['raft proposal dropped', 'noLeader'],
+  ['rpc not supported for learner', 'learner'],
+  ['required revision has been compacted', 'revision'],
+  ['required revision is a future revision', 'revision'],
+  ['invalid auth token', 'token'],
+  ['revision of auth store is old', 'token'],
+  ['requested lease not found', 'lease'],
+  ['lease already exists', 'leaseExists'],
+];
+
+const REFUSED: readonly (readonly [text: string, refusal: Omit<Refused, 'type'>])[] = [
+  [
+    'too many requests',
+    refusal('TRYAGAIN etcd has too many requests waiting; nothing was done. Try again later'),
+  ],
+  [
+    'database space exceeded',
+    {
+      ...refusal(
+        'MISCONF the database of etcd has reached its quota; nothing was done. Delete keys, compact and defragment etcd, then run "etcdctl alarm disarm"',
+      ),
+      isFull: true,
+    },
+  ],
+  [
+    'corrupt cluster',
+    refusal(
+      'MISCONF etcd has found that its members differ, and accepts no writes; nothing was done. Replace the member that "etcdctl alarm list" names',
+    ),
+  ],
+  [
+    'user name is empty',
+    refusal(
+      'NOPERM etcd requires a user; nothing was done. Use "conclave attach" with a user and its password',
+    ),
+  ],
+  [
+    'authentication failed',
+    refusal(
+      'NOPERM etcd rejected the user or the password of this node; nothing was done. Detach the cluster, then attach it with the right ones',
+    ),
+  ],
+  [
+    'permission denied',
+    refusal(
+      'NOPERM the etcd user of this node may not do this; nothing was done. Grant it the keys under its prefix: "etcdctl role grant-permission"',
+      true,
+    ),
+  ],
+  [
+    'request is too large',
+    refusal(
+      'ERR the value is too large for etcd; nothing was done. The limit is --max-request-bytes of etcd, by default 1.5 MiB',
+      true,
+    ),
+  ],
+  [
+    'received message larger than max',
+    refusal(
+      'ERR the value is too large for etcd; nothing was done. The limit is --max-request-bytes of etcd, by default 1.5 MiB',
+      true,
+    ),
+  ],
+  [
+    'too many operations in txn',
+    refusal(
+      'NOTSUPPORTED etcd is configured to change fewer keys at once; nothing was done. The limit is its --max-txn-ops',
+      true,
+    ),
+  ],
+];
+
+export function failureOf({ isUnsent, status, text }: CallError): CallFailure {
+  if (isUnsent) return { type: 'notDone', reason: 'unreachable' };
+  const retried = RETRIED.find(([part]) => text.includes(part));
+  if (retried !== undefined) return { type: 'notDone', reason: retried[1] };
+  const refused = REFUSED.find(([part]) => text.includes(part));
+  if (refused !== undefined) return { type: 'refused', ...refused[1] };
+  return { type: 'unknown', text: `${text} (code ${status})` };
+}
+
+/** Whether a transaction was longer than etcd's --max-txn-ops. */
+export function isTooLong(failure: CallFailure): boolean {
+  return failure.type === 'refused' && failure.reply.code === 'NOTSUPPORTED';
+}
+
+/** Not about what the user may do, but about who it is. */
+export function isAboutUser(failure: CallFailure): boolean {
+  return failure.type === 'refused' && failure.reply.code === 'NOPERM' && !failure.isAboutOne;
+}
+
+/** For calls that fail until the cluster is attached in another way. */
+export function misattached(problem: string, advice: string): CallFailure {
+  return { type: 'refused', ...refusal(`MISCONF ${problem}; nothing was done. ${advice}`) };
+}
+
+function refusal(text: ErrorText, isAboutOne = false): Omit<Refused, 'type'> {
+  return { reply: new ErrorReply(text), isAboutOne, isFull: false };
+}

@@ -1,0 +1,76 @@
+/** What a gateway reports about itself and about etcd. */
+import type { EtcdStatus } from '../../contracts/report/etcd-report.js';
+import type { EtcdClient } from './client/etcd-client.js';
+import type { Members } from './members.js';
+import type { EtcdSettings } from './settings.js';
+
+/** Counted since the gateway started. */
+type WriteStatistics = Pick<EtcdStatus, 'calls' | 'commands' | 'conflicts'>;
+
+export function describeGateway(
+  { access, configuration, id }: EtcdSettings,
+  { isConnecting, preferred, reports }: Members,
+  client: Pick<EtcdClient, 'endpoint' | 'endpoints' | 'isRejected'>,
+  statistics: WriteStatistics,
+  skewMs: number,
+): EtcdStatus {
+  const leader = leaderAmong(reports);
+  const isLeader = preferred?.reachable === true && preferred.name === leader;
+  return {
+    id,
+    engine: 'etcd',
+    role: preferred?.isLearner ? 'learner' : isLeader ? 'leader' : 'follower',
+    // That of the leader. The preferred member may have ended in an earlier one.
+    term: newestTerm(reports),
+    leader,
+    commitIndex: preferred?.raftIndex ?? 0,
+    lastApplied: preferred?.raftAppliedIndex ?? 0,
+    lastLogIndex: preferred?.raftIndex ?? 0,
+    voters: configuration.voters,
+    learners: configuration.learners,
+    votersOutgoing: [],
+    recovering: null,
+    prefix: access.prefix,
+    endpoint: client.endpoint,
+    rejected: client.isRejected,
+    connecting: isConnecting,
+    unrelated: client.endpoints.unrelated,
+    warnings: warningsOf(client, skewMs),
+    dbSizeBytes: preferred?.dbSizeBytes ?? 0,
+    version: preferred?.version ?? '',
+    alarms: preferred?.alarms ?? [],
+    ...statistics,
+    etcdMembers: reports,
+  };
+}
+
+function warningsOf(
+  { endpoints: { refusal, unrelated } }: Pick<EtcdClient, 'endpoints'>,
+  skewMs: number,
+): readonly string[] {
+  const warnings =
+    refusal?.type === 'refused' && refusal.reply.code === 'MISCONF'
+      ? [`The gateway refuses commands: ${refusal.reply.message}.`]
+      : unrelated.map((url) => `${url} belongs to a different etcd cluster, so the gateway does not use it.`);
+  if (skewMs === 0) return warnings;
+  const skew = `${Math.round(Math.abs(skewMs) / 1000)} s ${skewMs > 0 ? 'ahead of' : 'behind'}`;
+  return [
+    ...warnings,
+    `The clock of the gateway is about ${skew} that of etcd. Gateways whose clocks differ disagree on when a key expires, and may grant a lock twice. Synchronize the clocks, for example with NTP.`,
+  ];
+}
+
+/** As the members in the newest term know it: others may still follow a former leader. */
+export function leaderAmong(reports: Members['reports']): string | null {
+  const newest = newestTerm(reports);
+  return (
+    reports.find(({ leader, reachable, term }) => reachable && leader !== null && term === newest)?.leader ??
+    null
+  );
+}
+
+/** Of the members that answer; the last known one while none does. */
+function newestTerm(reports: Members['reports']): number {
+  const answering = reports.filter(({ reachable }) => reachable);
+  return Math.max(0, ...(answering.length > 0 ? answering : reports).map(({ term }) => term));
+}

@@ -1,0 +1,105 @@
+/**
+ * A copy of all keys for a backup: etcd keeps old revisions, so every piece is read at the same one.
+ *
+ * Whatever the limit, etcd counts all keys of a range, so many short pages of a long range would take quadratic time. The
+ * copy therefore reads long pages of names first, and then the values in ranges that end after some of those names.
+ */
+
+import { OutputBuffer } from '../../base/bytes/output-buffer.js';
+import type { ErrorReply } from '../../base/resp/reply.js';
+import type { ArchivedPiece } from '../../contracts/archive/record.js';
+import { beginRecord } from '../../contracts/archive/record.js';
+import type { KeyCopy } from '../replica/key-copy.js';
+import type { ExpiryClock } from './keys/expiry-clock.js';
+import { heldKeyOf, type States } from './keys/held-key.js';
+import type { KeyNames, NameRange } from './keys/key-names.js';
+import type { ForeignLeases } from './reads/foreign-leases.js';
+import { piecesOf, type RangePages, resultOf } from './reads/range-pages.js';
+
+const consistency = 'linearizable';
+
+export interface CopyParts {
+  readonly pages: RangePages;
+  readonly names: KeyNames;
+  readonly foreign: ForeignLeases;
+  readonly clock: ExpiryClock;
+}
+
+/** Keys that are still to be copied. */
+interface Part {
+  readonly database: number;
+  readonly range: NameRange;
+  /** Whether it is known to be short enough for one piece. */
+  readonly isPiece: boolean;
+}
+
+export class EtcdCopy implements KeyCopy {
+  private constructor(
+    private readonly parts: CopyParts,
+    private readonly nowMs: number,
+    private readonly revision: number,
+    private readonly left: Part[],
+    readonly report: KeyCopy['report'],
+  ) {}
+
+  /** The copy as of now. */
+  static open(parts: CopyParts): Promise<KeyCopy | ErrorReply> {
+    const { clock, names, pages } = parts;
+    const options = { consistency, keysOnly: true, limit: 1 } as const;
+    return resultOf(async () => {
+      const nowMs = clock.nowMs();
+      const { revision } = await pages.read(names.rangeOf(0), options);
+      const firsts = await Promise.all(
+        names.databases.map((range) => pages.read(range, { ...options, revision })),
+      );
+      const left = firsts.flatMap(({ count }, database) =>
+        count === 0 ? [] : { database, range: names.rangeOf(database), isPiece: false },
+      );
+      const keyCount = firsts.reduce((sum, { count }) => sum + count, 0);
+      return new EtcdCopy(parts, nowMs, revision, left, { index: null, term: null, keyCount });
+    });
+  }
+
+  read(answer: (piece: ArchivedPiece | ErrorReply | null) => void): void {
+    void resultOf(() => this.nextPiece(), 0).then(answer);
+  }
+
+  /** etcd holds nothing for the copy. */
+  end(): void {}
+
+  private async nextPiece(): Promise<ArchivedPiece | null> {
+    const { foreign, pages } = this.parts;
+    const [part] = this.left;
+    if (part === undefined) return null;
+    const { database, isPiece, range } = part;
+    const { keyValues, more } = await pages.read(range, {
+      consistency,
+      revision: this.revision,
+      keysOnly: !isPiece,
+    });
+    if (!isPiece) {
+      const pieces = piecesOf(keyValues).map((piece) => ({ database, range: piece, isPiece: true }));
+      const rest = more ? [{ ...part, range: { ...range, key: `${keyValues.at(-1)?.key}\0` } }] : [];
+      this.left.splice(0, 1, ...pieces, ...rest);
+      return this.nextPiece();
+    }
+    const found = new Map(keyValues.map((one) => [one.key, heldKeyOf(one)]));
+    const states = await pages.retry<States>((done, failed) => foreign.resolve(found, done, failed));
+    this.left.shift();
+    return this.pieceOf(database, states);
+  }
+
+  private pieceOf(database: number, states: States): ArchivedPiece {
+    const { clock, names } = this.parts;
+    const output = new OutputBuffer();
+    let keyCount = 0;
+    for (const [name, held] of states) {
+      if (held.record === null || clock.hasExpired(name, held, this.nowMs)) continue;
+      beginRecord(output, database, held.record.expiresAtMs);
+      output.writeString(names.keyIn(database, name));
+      output.writeString(held.record.value);
+      keyCount += 1;
+    }
+    return { keyCount, bytes: Buffer.concat(output.take()) };
+  }
+}

@@ -1,0 +1,298 @@
+/**
+ * Serves Redis commands from an etcd cluster. This node keeps no data: every answer rests on what etcd has decided or read
+ * after the command arrived.
+ */
+
+import { ErrorReply, OK, type Reply } from '../../base/resp/reply.js';
+import type { Consistency } from '../../contracts/report/engines.js';
+import type { EtcdStatus } from '../../contracts/report/etcd-report.js';
+import type { SnapshotReport } from '../../contracts/report/snapshot-report.js';
+import type { MemberChange } from '../../protocols/consensus/member-change.js';
+import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
+import type { Answer, EtcdNodeEngine } from '../replica/engine.js';
+import { asReadReply, stopping } from '../replica/error-replies.js';
+import type { Host } from '../replica/host.js';
+import type { KeyCopy } from '../replica/key-copy.js';
+import { RequestGathering } from '../replica/request-gathering.js';
+import { Turns } from '../replica/turns.js';
+import type { ReadCommand, SingleCommand, WriteCommand } from '../store/command.js';
+import { FetchedKeysMachine, isAboutDatabases } from '../store/fetched-keys.js';
+import { EtcdClient } from './client/etcd-client.js';
+import { ClockSkew } from './clock-skew.js';
+import { describeGateway } from './describe-gateway.js';
+import { noMajority, notSupported, transferFailed } from './error-replies.js';
+import { type CopyParts, EtcdCopy } from './etcd-copy.js';
+import { ExpiryClock } from './keys/expiry-clock.js';
+import { ExpiryLeases } from './keys/expiry-leases.js';
+import type { States } from './keys/held-key.js';
+import { KeyCache } from './keys/key-cache.js';
+import { KeyNames, type NameRange } from './keys/key-names.js';
+import { type KeyCommand, Trial } from './keys/trial.js';
+import { LeaderWatch } from './leader-watch.js';
+import { ANSWER_MS_MAX } from './member-status.js';
+import { Members } from './members.js';
+import { METHODS } from './protocol/messages.js';
+import { ForeignLeases } from './reads/foreign-leases.js';
+import { KeyListing } from './reads/key-listing.js';
+import { KeyReader } from './reads/key-reader.js';
+import { RangePages } from './reads/range-pages.js';
+import type { EtcdSettings } from './settings.js';
+import { LeaseCollector } from './writes/lease-collector.js';
+import { WriteQueue } from './writes/write-queue.js';
+
+const NO_KEYS: States = new Map();
+/** Just long enough to find out that a member nearby hangs. */
+const PROBE_MS_MAX = ANSWER_MS_MAX + 50;
+
+export class EtcdEngine implements EtcdNodeEngine {
+  readonly kind = 'etcd';
+  /** Writes of a key always keep their order. */
+  readonly orderedTerm = 0;
+  private readonly client: EtcdClient;
+  private readonly clock: ExpiryClock;
+  private readonly skew: ClockSkew;
+  private readonly collector: LeaseCollector;
+  private readonly names: KeyNames;
+  private readonly machine: FetchedKeysMachine;
+  private readonly readers: Readonly<Record<Consistency, KeyReader>>;
+  private readonly copyParts: CopyParts;
+  private readonly listing: KeyListing;
+  private readonly writes: WriteQueue;
+  private readonly members: Members;
+  private readonly gathering: RequestGathering;
+  private readonly turns: Turns;
+  private unanswered = 0;
+  private isStopping = false;
+
+  constructor(
+    private readonly settings: EtcdSettings,
+    private readonly host: Host,
+  ) {
+    const { access, requestTimeoutMs: timeoutMs } = settings;
+    this.names = new KeyNames(access.prefix);
+    this.machine = new FetchedKeysMachine(host.random);
+    this.client = new EtcdClient(access, settings.pin, host);
+    this.skew = new ClockSkew(access.certificates, host);
+    const leases = new ExpiryLeases(this.client, host, timeoutMs, (lease) => this.collector.add(lease));
+    this.clock = new ExpiryClock(this.client, host, () => {
+      leases.forget();
+      this.skew.measureSoon();
+    });
+    const turns = new Turns(host);
+    const { wake } = turns;
+    turns.carryOut = () => this.startDue();
+    this.turns = turns;
+    this.gathering = new RequestGathering(host, wake);
+    const { client, clock, machine, names } = this;
+    const cache = new KeyCache();
+    const foreign = new ForeignLeases(client, host);
+    this.readers = {
+      linearizable: new KeyReader(client, foreign, cache, host, { timeoutMs, wake, mayBeStale: false }),
+      stale: new KeyReader(client, foreign, cache, host, { timeoutMs, wake, mayBeStale: true }),
+    };
+    this.collector = new LeaseCollector(client, this.readers.linearizable, host, (lease) =>
+      leases.retire(lease),
+    );
+    const pages = new RangePages(client, host, timeoutMs);
+    this.copyParts = { pages, names, foreign, clock };
+    this.listing = new KeyListing(pages, names, clock, host);
+    this.members = new Members(client, access, () => host.nowMs());
+    this.writes = new WriteQueue({
+      client,
+      host,
+      machine,
+      names,
+      timeoutMs,
+      wake,
+      cache,
+      leader: new LeaderWatch(this.members, client, host, wake),
+      leases,
+      clock,
+      collector: this.collector,
+      reader: this.readers.linearizable,
+    });
+  }
+
+  get configuration(): Configuration {
+    return this.settings.configuration;
+  }
+
+  get unansweredWrites(): number {
+    return this.unanswered;
+  }
+
+  write(command: WriteCommand, answer: Answer): void {
+    if (this.isStopping) answer(stopping());
+    else if (command.kind === 'clock') answer(null);
+    else {
+      const deletes = this.deletedBy(command);
+      if (deletes instanceof ErrorReply) answer(deletes);
+      else this.enqueue(command, deletes, answer);
+    }
+  }
+
+  readInOrder(command: ReadCommand, answer: Answer): void {
+    const startedMs = this.host.nowMs();
+    this.enqueue(command, null, (reply) => answer(asReadReply(reply, this.host.nowMs() - startedMs)));
+  }
+
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+    if (isAboutDatabases(command)) {
+      this.listing.read(command, consistency, answer);
+      return;
+    }
+    const nowMs = this.clock.nowMs();
+    const { machine, names } = this;
+    const reply = this.gathered(answer);
+    const readWith = (known: States): void => {
+      const trial = new Trial(command, nowMs, machine, names, (name) =>
+        this.clock.view(name, known.get(name), nowMs),
+      );
+      if (trial.missing.size === 0) reply(trial.reply);
+      else {
+        this.readers[consistency].read(trial.used, readWith, (refusal, waitedMs) =>
+          reply(refusal ?? noMajority(waitedMs)),
+        );
+      }
+    };
+    this.start(() => readWith(NO_KEYS));
+  }
+
+  status(): EtcdStatus {
+    return describeGateway(
+      this.settings,
+      this.members,
+      this.client,
+      this.writes.statistics,
+      this.skew.aheadMs,
+    );
+  }
+
+  /** The tools do not wait long, so members that are far away are reported by their last answers. */
+  probe(answer: (status: EtcdStatus) => void): void {
+    void new Promise<void>((resolve) => {
+      this.host.after(PROBE_MS_MAX, resolve);
+      this.members.ask(resolve);
+    }).then(() => answer(this.status()));
+  }
+
+  /** Only the leader can move the leadership. */
+  transferLeadership(target: NodeId, answer: Answer): void {
+    this.members.ask(() => {
+      const id = this.members.idOf(target);
+      const { leader } = this.status();
+      const endpoint = this.members.reports.find(({ name }) => name === leader)?.endpoint;
+      if (id === null) answer(new ErrorReply(`ERR ${target} is not a member of etcd`));
+      else if (leader === target) answer(OK);
+      else if (endpoint === undefined) {
+        answer(new ErrorReply('CLUSTERDOWN etcd has no leader that this node can reach; nothing was done'));
+      } else {
+        const { requestTimeoutMs } = this.settings;
+        this.client.callAt(
+          endpoint,
+          METHODS.moveLeader,
+          { target: id },
+          requestTimeoutMs,
+          () => answer(OK),
+          (failure) => answer(transferFailed(target, failure)),
+        );
+      }
+    });
+  }
+
+  changeMembers(_change: MemberChange, answer: Answer): void {
+    answer(
+      notSupported(
+        'the nodes of this cluster are gateways. Change the members of etcd with "etcdctl member"',
+      ),
+    );
+  }
+
+  copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
+    void EtcdCopy.open(this.copyParts).then(answer);
+  }
+
+  takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
+    answer(notSupported('etcd takes its snapshots itself. "etcdctl snapshot save" copies one to a file'));
+  }
+
+  stopTakingWork(): void {
+    this.isStopping = true;
+  }
+
+  /** Call it regularly: it ends writes that have waited too long. */
+  tick(): void {
+    const { endpoint } = this.client;
+    // etcd may come back from a snapshot, with other keys at the same revisions.
+    if (endpoint === null) this.listing.scan.forget();
+    void this.skew.measureIfDue(endpoint);
+    this.clock.tick();
+    this.collector.tick();
+    this.listing.tick();
+    this.turns.wake();
+  }
+
+  close(): void {
+    this.turns.stop();
+    this.client.close();
+  }
+
+  private startDue(): void {
+    this.gathering.startDue();
+    this.writes.startDue();
+    this.readers.linearizable.startDue();
+    this.readers.stale.startDue();
+  }
+
+  /** Writes that start together run at the same time, so keys with the same time to live share a lease. */
+  private enqueue(command: KeyCommand, deletes: readonly NameRange[] | null, answer: Answer): void {
+    const write = {
+      command,
+      deletes,
+      answer: this.gathered(answer),
+      startedMs: this.host.nowMs(),
+      names: [],
+      known: NO_KEYS,
+      conflicts: 0,
+      isAlone: false,
+    };
+    this.start(() => this.writes.add({ ...write, nowMs: this.clock.nowMs() }));
+  }
+
+  /** Starts a request together with others. */
+  private start(action: () => void): void {
+    this.gathering.add(action);
+    this.turns.wake();
+  }
+
+  private gathered(answer: Answer): Answer {
+    this.unanswered += 1;
+    return (reply) => {
+      this.unanswered -= 1;
+      this.gathering.answered();
+      answer(reply);
+    };
+  }
+
+  /** The keys that a command deletes whatever they are; null if it is about certain keys. */
+  private deletedBy(command: KeyCommand): readonly NameRange[] | ErrorReply | null {
+    if (command.kind === 'transaction') {
+      if (!command.commands.some(isAboutDatabases)) return null;
+      return notSupported(
+        'etcd cannot combine commands on whole databases with others. Use them without MULTI',
+      );
+    }
+    return isAboutDatabases(command) ? this.flushedBy(command) : null;
+  }
+
+  private flushedBy(command: SingleCommand): readonly NameRange[] | ErrorReply {
+    const [name = ''] = command.arguments;
+    // Without keys, this only checks the arguments.
+    const reply: Reply = this.machine.run(command, NOTHING_FETCHED, 0);
+    if (reply instanceof ErrorReply) return reply;
+    if (name === 'SWAPDB') return notSupported('etcd cannot exchange all keys of two databases at once');
+    return name === 'FLUSHALL' ? this.names.databases : [this.names.rangeOf(command.database)];
+  }
+}
+
+const NOTHING_FETCHED = { find: () => null, put: () => undefined, version: () => 0 };

@@ -1,0 +1,129 @@
+/**
+ * Creates the leases by which etcd deletes keys a few seconds after they expire. Keys of this gateway that expire in the same
+ * millisecond share one. A lease that exists already is avoided: it may belong to another user, or end by another clock.
+ */
+
+import type { ErrorReply } from '../../../base/resp/reply.js';
+import type { Host } from '../../replica/host.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import { METHODS } from '../protocol/messages.js';
+import { expiryOf, privateLease, sharedLease } from './lease-ids.js';
+
+/** A lease that ends this soon is not worth revoking, so it can have the format that every release reads exactly. */
+const SHORT_MS_MAX = 60_000;
+/** If all these ids are taken, the shared lease is used after all. */
+const ATTEMPTS_MAX = 6;
+/** etcd deletes a key at least this long after its expiry time, so no gateway misses it too early. */
+const MARGIN_SECONDS = 2;
+/** The most that etcd accepts. */
+const TTL_SECONDS_MAX = 9_000_000_000;
+const GRANTED_MAX = 50_000;
+/** etcd decides on each lease by itself. With more at once, other calls would wait too long behind them. */
+const CALLS_MAX = 64;
+
+/** Gets the error if etcd refuses. Otherwise the lease exists, or the call may be repeated. */
+type LeaseDone = (refusal: ErrorReply | null) => void;
+
+interface Grant {
+  readonly expiresAtMs: number;
+  readonly leftMs: number;
+  readonly startedMs: number;
+  readonly attempts: number;
+}
+
+export class ExpiryLeases {
+  /** By expiry time. */
+  private readonly granted = new Map<number, bigint>();
+  /** What to call once a lease is created. */
+  private readonly requested = new Map<number, LeaseDone[]>();
+  /** Requested, but not sent yet. */
+  private readonly waiting: Grant[] = [];
+  private calls = 0;
+
+  constructor(
+    private readonly client: EtcdClient,
+    private readonly host: Pick<Host, 'nowMs' | 'random'>,
+    private readonly timeoutMs: number,
+    /** Called with each private lease that was created. */
+    private readonly created: (lease: bigint) => void,
+  ) {}
+
+  /** Undefined if it has to be created first. */
+  find(expiresAtMs: number): bigint | undefined {
+    return this.granted.get(expiresAtMs);
+  }
+
+  /** Creates a lease, once for all that ask for it meanwhile. `nowMs` is the time at which the command runs. */
+  grant(expiresAtMs: number, nowMs: number, done: LeaseDone): void {
+    const others = this.requested.get(expiresAtMs);
+    if (others !== undefined) {
+      others.push(done);
+      return;
+    }
+    this.requested.set(expiresAtMs, [done]);
+    this.waiting.push({
+      expiresAtMs,
+      leftMs: expiresAtMs - nowMs,
+      startedMs: this.host.nowMs(),
+      attempts: 0,
+    });
+    this.callNext();
+  }
+
+  /** No more keys are attached to it. */
+  retire(lease: bigint): void {
+    const expiresAtMs = expiryOf(lease) ?? 0;
+    if (this.granted.get(expiresAtMs) === lease) this.granted.delete(expiresAtMs);
+  }
+
+  /** After etcd has reported that a lease does not exist, or the clock has stepped. */
+  forget(): void {
+    this.granted.clear();
+  }
+
+  private callNext(): void {
+    while (this.calls < CALLS_MAX) {
+      const next = this.waiting.shift();
+      if (next === undefined) return;
+      if (this.host.nowMs() - next.startedMs < this.timeoutMs) this.call(next);
+      else this.end(next, null, null);
+    }
+  }
+
+  private call(grant: Grant): void {
+    const { attempts, expiresAtMs, leftMs } = grant;
+    const isFirstOfShort = attempts === 0 && leftMs <= SHORT_MS_MAX;
+    const own =
+      isFirstOfShort || attempts === ATTEMPTS_MAX ? null : privateLease(expiresAtMs, this.host.random());
+    const id = own ?? sharedLease(expiresAtMs);
+    const ttlSeconds = Math.min(TTL_SECONDS_MAX, Math.ceil(leftMs / 1000) + MARGIN_SECONDS);
+    this.calls += 1;
+    this.client.call(
+      METHODS.leaseGrant,
+      { ttlSeconds, id },
+      { timeoutMs: this.timeoutMs },
+      () => {
+        this.calls -= 1;
+        if (own !== null) this.created(own);
+        this.end(grant, id, null);
+        this.callNext();
+      },
+      (failure) => {
+        this.calls -= 1;
+        const exists = failure.type === 'notDone' && failure.reason === 'leaseExists';
+        if (exists && (own !== null || isFirstOfShort))
+          this.waiting.unshift({ ...grant, attempts: attempts + 1 });
+        else this.end(grant, exists ? id : null, failure.type === 'refused' ? failure.reply : null);
+        this.callNext();
+      },
+    );
+  }
+
+  private end({ expiresAtMs }: Grant, lease: bigint | null, refusal: ErrorReply | null): void {
+    const waiting = this.requested.get(expiresAtMs) ?? [];
+    this.requested.delete(expiresAtMs);
+    if (this.granted.size >= GRANTED_MAX) this.granted.clear();
+    if (lease !== null) this.granted.set(expiresAtMs, lease);
+    for (const done of waiting) done(refusal);
+  }
+}

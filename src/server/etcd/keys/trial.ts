@@ -1,0 +1,87 @@
+/**
+ * A command or transaction that runs on keys as this gateway knows them. It shows which keys are needed and how they change;
+ * etcd decides later whether that happens.
+ */
+import { createHash } from 'node:crypto';
+import { NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
+import type { SingleCommand, TransactionCommand } from '../../store/command.js';
+import type { FetchedKeys, FetchedKeysMachine } from '../../store/fetched-keys.js';
+import { isDue } from '../../store/keyspace/key-record.js';
+import type { SingleRecord } from '../../store/single-key.js';
+import { ABSENT, type HeldKey } from './held-key.js';
+import type { KeyNames } from './key-names.js';
+
+export type KeyCommand = SingleCommand | TransactionCommand;
+
+/** The revision of a key that another command of the same call has changed. */
+export const TO_BE_DECIDED = -1;
+
+export class Trial implements FetchedKeys {
+  /** Keys whose state made a difference. */
+  readonly looked = new Map<string, HeldKey>();
+  /** What keys hold afterwards; null if they do not exist. */
+  readonly changes = new Map<string, SingleRecord | null>();
+  /** Keys that are needed but not known. If there are any, everything else is void. */
+  readonly missing = new Set<string>();
+  readonly reply: Reply;
+
+  /** `find` returns undefined for a key that is not known. */
+  constructor(
+    command: KeyCommand,
+    private readonly nowMs: number,
+    machine: FetchedKeysMachine,
+    private readonly names: KeyNames,
+    private readonly findHeld: (name: string) => HeldKey | undefined,
+  ) {
+    if (command.kind === 'single') this.reply = machine.run(command, this, nowMs);
+    else if (this.isWatchBroken(command)) this.reply = NULL_ARRAY;
+    else this.reply = machine.runAll(command.commands, this, nowMs);
+  }
+
+  /** Every key that was used. */
+  get used(): readonly string[] {
+    if (this.changes.size === 0 && this.missing.size === 0) return [...this.looked.keys()];
+    return [...new Set([...this.looked.keys(), ...this.changes.keys(), ...this.missing])];
+  }
+
+  find(database: number, key: string): SingleRecord | null {
+    const name = this.names.nameOf(database, key);
+    const changed = this.changes.get(name);
+    return changed === undefined ? (this.look(name)?.record ?? null) : changed;
+  }
+
+  put(database: number, key: string, record: SingleRecord | null): void {
+    this.changes.set(this.names.nameOf(database, key), record);
+  }
+
+  /**
+   * A hash of its revision and content, since a restored etcd uses revisions again.
+   * Every key that does not exist has 0: if one is created and deleted again, a transaction
+   * that watches it is carried out, because the key is as it was.
+   */
+  version(database: number, key: string): number {
+    const held = this.look(this.names.nameOf(database, key)) ?? ABSENT;
+    if (held.modRevision === TO_BE_DECIDED) return TO_BE_DECIDED;
+    const { lease, modRevision, record } = held;
+    if (record === null || isDue(record.expiresAtMs, this.nowMs)) return 0;
+    return createHash('sha256')
+      .update(`${modRevision} ${lease} `)
+      .update(record.value, 'latin1')
+      .digest()
+      .readUIntBE(0, 6);
+  }
+
+  private isWatchBroken({ watched }: TransactionCommand): boolean {
+    // All of them are looked at, so that they are fetched together.
+    return watched.filter(({ database, key, version }) => this.version(database, key) !== version).length > 0;
+  }
+
+  private look(name: string): HeldKey | null {
+    const known = this.looked.get(name);
+    if (known !== undefined) return known;
+    const held = this.findHeld(name);
+    if (held === undefined) this.missing.add(name);
+    else this.looked.set(name, held);
+    return held ?? null;
+  }
+}

@@ -1,0 +1,154 @@
+/**
+ * Commands on all keys of a database: KEYS, DBSIZE, RANDOMKEY and internal counts. The names are read page by page at one revision.
+ * Then the commands run as in any other engine.
+ */
+
+import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import type { Consistency } from '../../../contracts/report/engines.js';
+import type { Answer } from '../../replica/engine.js';
+import type { Host } from '../../replica/host.js';
+import { LongTasks } from '../../replica/long-tasks.js';
+import type { ReadCommand } from '../../store/command.js';
+import { commandTable } from '../../store/commands/command-table.js';
+import { Execution } from '../../store/commands/execution.js';
+import { internalReads, KEYSPACE_READ } from '../../store/commands/internal-reads.js';
+import { longReads } from '../../store/commands/long-handlers.js';
+import { parseScan } from '../../store/commands/scan.js';
+import { DATABASE_OUT_OF_RANGE } from '../../store/errors.js';
+import { KeyBytes } from '../../store/keyspace/key-bytes.js';
+import { Encoding } from '../../store/keyspace/key-record.js';
+import { DATABASE_COUNT, Keyspace } from '../../store/keyspace/keyspace.js';
+import type { LongTask } from '../../store/long-task.js';
+import type { ExpiryClock } from '../keys/expiry-clock.js';
+import type { KeyNames } from '../keys/key-names.js';
+import { expiryOf } from '../keys/lease-ids.js';
+import { isNameCursor, KeyScan } from './key-scan.js';
+import { PAGE_KEYS_MAX, type Page, type RangePages, resultOf } from './range-pages.js';
+
+/** RANDOMKEY lists a large database only this often. */
+const KEPT_MS = 30_000;
+/** Handled between two pauses. */
+const SLICE_KEYS = 256;
+
+interface KeptList {
+  readonly keyspace: Keyspace;
+  readonly listedMs: number;
+}
+
+export class KeyListing {
+  readonly scan: KeyScan;
+  /** By database. */
+  private readonly kept = new Map<number, KeptList>();
+  private readonly longTasks: LongTasks;
+
+  constructor(
+    private readonly pages: RangePages,
+    private readonly names: KeyNames,
+    private readonly clock: ExpiryClock,
+    private readonly host: Pick<Host, 'defer' | 'nowMs' | 'random'>,
+  ) {
+    this.longTasks = new LongTasks(host, () => true);
+    this.scan = new KeyScan(pages, names, clock, host);
+  }
+
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+    if (command.database >= DATABASE_COUNT) answer(DATABASE_OUT_OF_RANGE);
+    else void resultOf(() => this.replyTo(command, consistency)).then(answer);
+  }
+
+  /** Frees lists that are not used any more. */
+  tick(): void {
+    this.scan.tick();
+    for (const [database, { listedMs }] of this.kept) {
+      if (this.host.nowMs() - listedMs > KEPT_MS) this.kept.delete(database);
+    }
+  }
+
+  private async replyTo(command: ReadCommand, consistency: Consistency): Promise<Reply> {
+    const { arguments: words, database } = command;
+    const [name = ''] = words;
+    if (name === 'DBSIZE' || name === KEYSPACE_READ) return this.count(command, consistency);
+    if (name === 'RANDOMKEY') return this.chooseKey(command, consistency);
+    if (name === 'SCAN') {
+      const options = parseScan(words);
+      if (options instanceof ErrorReply) return options;
+      const cursor = Number(words[1]);
+      if (isNameCursor(cursor)) return this.scan.next({ ...options, cursor, database, consistency });
+    }
+    const keyspace = await this.list(database, consistency);
+    const read = longReads.get(name);
+    if (read === undefined) return this.run(command, keyspace);
+    return this.inSlices(() => read(this.executionOn(keyspace, database), words));
+  }
+
+  /** A key that exists now. In a large database, the next one from a place that is chosen among the names of a moment ago. */
+  private async chooseKey(command: ReadCommand, consistency: Consistency): Promise<Reply> {
+    const { database } = command;
+    const kept = this.kept.get(database);
+    const place = kept && this.run(command, kept.keyspace);
+    if (typeof place === 'string') {
+      const range = { ...this.names.rangeOf(database), key: this.names.nameOf(database, place) };
+      const [found] = (await this.pages.read(range, { consistency, limit: 1 })).keyValues;
+      if (found && !this.clock.hasExpired(found.key, found, this.clock.nowMs()))
+        return this.names.keyIn(database, found.key);
+    }
+    const keyspace = await this.list(database, consistency);
+    if (keyspace.database(database).keys.size <= PAGE_KEYS_MAX) this.kept.delete(database);
+    else this.kept.set(database, { keyspace, listedMs: this.host.nowMs() });
+    return this.run(command, keyspace);
+  }
+
+  private async list(database: number, consistency: Consistency): Promise<Keyspace> {
+    const keyspace = new Keyspace();
+    for await (const page of this.pages.list(this.names.rangeOf(database), { consistency })) {
+      await this.inSlices(() => this.addTo(keyspace, database, page));
+    }
+    return keyspace;
+  }
+
+  /**
+   * Reads one page. In a database of more keys than that, those that have expired count until etcd deletes them, which takes a few
+   * seconds.
+   */
+  private async count(command: ReadCommand, consistency: Consistency): Promise<Reply> {
+    const page = await this.pages.readNames(this.names.rangeOf(command.database), { consistency });
+    const keyspace = new Keyspace();
+    await this.inSlices(() => this.addTo(keyspace, command.database, page));
+    const reply = this.run(command, keyspace);
+    if (!page.more) return reply;
+    return Array.isArray(reply) ? [page.count, ...reply.slice(1)] : page.count;
+  }
+
+  private *addTo(keyspace: Keyspace, database: number, { keyValues }: Page): LongTask<void> {
+    const { keys } = keyspace.database(database);
+    const nowMs = this.clock.nowMs();
+    for (const [position, found] of keyValues.entries()) {
+      if (position % SLICE_KEYS === 0) yield;
+      if (this.clock.hasExpired(found.key, found, nowMs)) continue;
+      keys.put(KeyBytes.of(this.names.keyIn(database, found.key)), {
+        value: '',
+        encoding: Encoding.Automatic,
+        expiresAtMs: expiryOf(found.lease),
+        version: 0,
+      });
+    }
+  }
+
+  private inSlices<Result>(begin: () => LongTask<Result>): Promise<Result> {
+    return new Promise((resolve) => this.longTasks.add(begin, resolve));
+  }
+
+  private run({ arguments: words, database }: ReadCommand, keyspace: Keyspace): Reply {
+    const [name = ''] = words;
+    const run = commandTable.get(name)?.run ?? internalReads.get(name);
+    return run?.(this.executionOn(keyspace, database), words) ?? null;
+  }
+
+  private executionOn(keyspace: Keyspace, database: number): Execution {
+    const execution = new Execution(keyspace);
+    execution.nowMs = this.clock.nowMs();
+    execution.random = this.host.random;
+    execution.select(database);
+    return execution;
+  }
+}

@@ -1,0 +1,133 @@
+/** Reads ranges of keys page by page. A read that fails is rejected with the `ErrorReply` for the client. */
+
+import { ErrorReply } from '../../../base/resp/reply.js';
+import type { Consistency } from '../../../contracts/report/engines.js';
+import type { Host } from '../../replica/host.js';
+import type { CallFailure } from '../client/call-failure.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import { noMajority, REVISION_GONE, replyTo } from '../error-replies.js';
+import type { NameRange } from '../keys/key-names.js';
+import { type KeyValue, LEASE, METHODS, type RangeAnswer } from '../protocol/messages.js';
+
+/** Names are short. */
+export const PAGE_KEYS_MAX = 10_000;
+/** A page with values is shorter, because each may have more than a megabyte. */
+const PAGE_VALUES_MAX = 100;
+const RETRY_MS = 50;
+const RESTARTS_MAX = 3;
+
+interface PageOptions {
+  readonly consistency: Consistency;
+  readonly keysOnly?: boolean;
+  /** Left out or 0: the current one. */
+  readonly revision?: number;
+  readonly limit?: number;
+}
+
+export interface Page extends Omit<RangeAnswer, 'header'> {
+  /** At which it was read. */
+  readonly revision: number;
+}
+
+export class RangePages {
+  constructor(
+    private readonly client: EtcdClient,
+    private readonly host: Pick<Host, 'after' | 'nowMs'>,
+    private readonly timeoutMs: number,
+  ) {}
+
+  /** The first page of the range. */
+  async read(
+    range: NameRange,
+    { consistency, keysOnly = false, limit = PAGE_KEYS_MAX, revision = 0 }: PageOptions,
+  ): Promise<Page> {
+    const mayBeStale = consistency === 'stale';
+    const request = { ...range, revision, limit, keysOnly, serializable: mayBeStale };
+    const page = await this.retry<RangeAnswer>((done, failed) =>
+      this.client.call(METHODS.range, request, { timeoutMs: this.timeoutMs, mayBeStale }, done, failed),
+    );
+    return { ...page, revision: revision || (page.header?.revision ?? 0) };
+  }
+
+  /** The first page of names with their leases. From 3.7 on, etcd sends leases only together with values. */
+  async readNames(range: NameRange, options: PageOptions): Promise<Page> {
+    const page = await this.read(range, { ...options, keysOnly: true });
+    const { keyValues: found, revision } = page;
+    if (found.length === 0 || found.some(({ lease }) => lease !== 0n)) return page;
+    if (await this.hasNoLeases(spanOf(found))) return page;
+    const keyValues: KeyValue[] = [];
+    for (const piece of piecesOf(found)) {
+      const whole = await this.read(piece, { consistency: options.consistency, revision });
+      keyValues.push(...whole.keyValues.map((one) => ({ ...one, value: '' })));
+    }
+    return { ...page, keyValues };
+  }
+
+  /** All pages of the range, as `readNames` reads them, at the revision of the first. */
+  async *list(range: NameRange, options: PageOptions): AsyncGenerator<Page, void> {
+    let { key } = range;
+    let { revision = 0 } = options;
+    for (;;) {
+      const page = await this.readNames({ ...range, key }, { ...options, revision });
+      yield page;
+      if (!page.more) return;
+      key = spanOf(page.keyValues).rangeEnd;
+      revision = page.revision;
+    }
+  }
+
+  /** Repeats a harmless call until a member answers it. */
+  retry<Answer>(
+    call: (done: (answer: Answer) => void, failed: (failure: CallFailure) => void) => void,
+  ): Promise<Answer> {
+    const startedMs = this.host.nowMs();
+    return new Promise((resolve, reject) => {
+      const failed = (failure: CallFailure): void => {
+        const waitedMs = this.host.nowMs() - startedMs;
+        const reply = replyTo(failure);
+        if (reply !== null || waitedMs >= this.timeoutMs) reject(reply ?? noMajority(waitedMs));
+        else this.host.after(RETRY_MS, () => call(resolve, failed));
+      };
+      call(resolve, failed);
+    });
+  }
+
+  /** False also if etcd does not say. */
+  private hasNoLeases(range: NameRange): Promise<boolean> {
+    const request = { compare: [{ ...range, target: LEASE, lease: 0n }] };
+    const options = { timeoutMs: this.timeoutMs, mayBeStale: true };
+    return new Promise((resolve) => {
+      this.client.call(
+        METHODS.transaction,
+        request,
+        options,
+        ({ succeeded }) => resolve(succeeded),
+        () => resolve(false),
+      );
+    });
+  }
+}
+
+/** Ranges in which the values of these keys can be read. They are narrow, because etcd counts a whole range whatever the limit. */
+export function piecesOf(keyValues: readonly KeyValue[]): NameRange[] {
+  return Array.from({ length: Math.ceil(keyValues.length / PAGE_VALUES_MAX) }, (_, piece) =>
+    spanOf(keyValues.slice(piece * PAGE_VALUES_MAX, (piece + 1) * PAGE_VALUES_MAX)),
+  );
+}
+
+/** The result of `read`, or its error. It starts again if etcd compacts the revision that it has chosen. */
+export async function resultOf<Result>(
+  read: () => Promise<Result>,
+  restarts = RESTARTS_MAX,
+): Promise<Result | ErrorReply> {
+  try {
+    return await read();
+  } catch (error) {
+    if (!(error instanceof ErrorReply)) throw error;
+    return error === REVISION_GONE && restarts > 0 ? resultOf(read, restarts - 1) : error;
+  }
+}
+
+function spanOf(keyValues: readonly KeyValue[]): NameRange {
+  return { key: keyValues[0]?.key ?? '', rangeEnd: `${keyValues.at(-1)?.key}\0` };
+}

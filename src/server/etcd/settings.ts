@@ -1,0 +1,32 @@
+/** What a gateway is started with. */
+import type { SecureContextOptions } from 'node:tls';
+import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
+
+export interface EtcdSettings {
+  readonly id: NodeId;
+  /** The gateways of the cluster. */
+  readonly configuration: Configuration;
+  readonly requestTimeoutMs: number;
+  readonly access: EtcdAccess;
+  readonly pin: ClusterPin;
+}
+
+/** The only etcd cluster that a gateway may use. Ids are hexadecimal, as in the log of etcd. */
+export interface ClusterPin {
+  /** Null until the gateway has reached etcd for the first time. */
+  readonly id: string | null;
+  save(id: string): void;
+}
+
+/** What secure connections need besides the defaults of Node.js: authorities to trust, and a certificate of the node with its key. */
+export type Certificates = Pick<SecureContextOptions, 'ca' | 'cert' | 'key'>;
+
+export interface EtcdAccess {
+  /** Client URLs of the members, the preferred one first. */
+  readonly endpoints: readonly string[];
+  readonly prefix: string;
+  readonly user: string | null;
+  /** The contents of files, because the node reads them. */
+  readonly password: string | null;
+  readonly certificates: Certificates;
+}

@@ -1,0 +1,271 @@
+/**
+ * The writes of one call. Those that share keys form a unit: they run here one after the other, and etcd stores their result
+ * if their keys are still as this gateway believes. Each unit is a transaction of its own within that of the call, so one
+ * that fails does not affect the others.
+ */
+import type { Reply } from '../../../base/resp/reply.js';
+import type { SingleRecord } from '../../store/single-key.js';
+import { ABSENT, type HeldKey, heldKeyOf, isSame } from '../keys/held-key.js';
+import { TO_BE_DECIDED, type Trial } from '../keys/trial.js';
+import {
+  LEASE,
+  MOD_REVISION,
+  type OperationAnswer,
+  type SentCompare,
+  type SentOperation,
+  type SentTransaction,
+  type TransactionAnswer,
+  VALUE,
+} from '../protocol/messages.js';
+import type { Write } from './write.js';
+
+/** etcd accepts 1.5 MiB in one request by default. A single write may be longer, if etcd is configured to accept it. */
+const BYTES_MAX = 1024 * 1024;
+/** They run without a pause, even if all are for the same key. */
+const WRITES_MAX = 2000;
+/** The approximate size of a key in a call besides its name and value. */
+const KEY_BYTES = 64;
+/** Reading a longer value again is cheaper than sending it through the log of etcd to compare it. */
+const COMPARED_BYTES_MAX = 4096;
+/** Its revision, value and lease. */
+const COMPARES_PER_KEY = 3;
+
+interface UnitKey {
+  /** What must still be so; null if the result does not depend on it. */
+  readonly expected: HeldKey | null;
+  readonly compare: readonly SentCompare[];
+  lease: bigint;
+  /** What the key holds afterwards; undefined if it does not change. */
+  after: SingleRecord | null | undefined;
+}
+
+interface RunWrite {
+  readonly write: Write;
+  readonly reply: Reply;
+}
+
+interface Unit {
+  readonly keys: Map<string, UnitKey>;
+  readonly writes: RunWrite[];
+  /** As etcd counts them, at most. */
+  operations: number;
+}
+
+/** The outcome of a unit. */
+export interface Outcome {
+  readonly writes: readonly RunWrite[];
+  /** Whether its changes were stored. If not, another client has changed one of its keys. */
+  readonly isDone: boolean;
+  /** What etcd now has. */
+  readonly states: readonly (readonly [name: string, held: HeldKey])[];
+}
+
+export class WriteBatch {
+  private readonly units: Unit[] = [];
+  private readonly unitOf = new Map<string, Unit>();
+  /** No write that uses other keys can be added. */
+  isFull = false;
+  private longest = 0;
+  private bytes = 0;
+  private writeCount = 0;
+
+  /** When its oldest write arrived. */
+  startedMs = Number.POSITIVE_INFINITY;
+
+  constructor(readonly operationsMax: number) {}
+
+  get operations(): number {
+    return operationsOf(this.units.length, this.longest);
+  }
+
+  /** The keys that it stores with a lease. */
+  *leased(): Iterable<readonly [name: string, lease: bigint]> {
+    for (const { keys } of this.units) {
+      for (const [name, { lease }] of keys) if (lease !== 0n) yield [name, lease];
+    }
+  }
+
+  get isEmpty(): boolean {
+    return this.units.length === 0;
+  }
+
+  get names(): Iterable<string> {
+    return this.unitOf.keys();
+  }
+
+  get writes(): readonly Write[] {
+    return this.units.flatMap(({ writes }) => writes.map(({ write }) => write));
+  }
+
+  /** What a key holds after the writes that are already in the batch; undefined if it is in none of them. */
+  find(name: string): HeldKey | undefined {
+    const key = this.unitOf.get(name)?.keys.get(name);
+    if (key === undefined) return undefined;
+    if (key.after === undefined) return key.expected ?? undefined;
+    return { record: key.after, modRevision: TO_BE_DECIDED, lease: key.lease };
+  }
+
+  /** Whether the batch already decides what all these keys hold. */
+  decides(names: readonly string[]): boolean {
+    const [first = ''] = names;
+    const unit = this.unitOf.get(first);
+    return unit !== undefined && names.every((name) => this.unitOf.get(name) === unit);
+  }
+
+  /**
+   * Whether etcd can check what the trial assumed. A restored etcd uses revisions again, so a revision is enough only for a key
+   * that was read for this write. One from the cache needs its content compared.
+   */
+  canCheck({ known, names }: Write, { looked }: Trial): boolean {
+    for (const [name, held] of looked) {
+      if (held.record === null || this.unitOf.has(name) || this.comparesContent(held, names.length)) continue;
+      if (!isSame(held, known.get(name))) return false;
+    }
+    return true;
+  }
+
+  /** Adds a write that was tried on the keys of this batch. Returns false if it has to wait for the next one. */
+  add(write: Write, trial: Trial, leaseFor: (name: string) => bigint | undefined): boolean {
+    const names = trial.used;
+    const units = new Set(names.flatMap((name) => this.unitOf.get(name) ?? []));
+    if (units.size > 1) return false;
+    const [unit = newUnit()] = units;
+    const added = names
+      .filter((name) => !unit.keys.has(name))
+      .map((name) => [name, this.newKey(name, trial.looked.get(name) ?? null, names.length)] as const);
+    const operations = added.reduce(
+      (sum, [, { compare }]) => sum + Math.max(1, compare.length),
+      unit.operations,
+    );
+    const longest = Math.max(this.longest, operations);
+    const isTooMuch = operationsOf(this.units.length + 1 - units.size, longest) > this.operationsMax;
+    const bytes = this.bytes + bytesOf(names, trial);
+    if (!this.isEmpty && (isTooMuch || bytes > BYTES_MAX || this.writeCount === WRITES_MAX)) {
+      this.isFull = true;
+      return false;
+    }
+    if (units.size === 0) this.units.push(unit);
+    unit.operations = operations;
+    this.longest = longest;
+    this.bytes = bytes;
+    this.writeCount += 1;
+    this.startedMs = Math.min(this.startedMs, write.startedMs);
+    for (const [name, key] of added) {
+      unit.keys.set(name, key);
+      this.unitOf.set(name, unit);
+    }
+    for (const [name, record] of trial.changes) {
+      const key = unit.keys.get(name);
+      if (key === undefined) continue;
+      key.after = record;
+      key.lease = leaseFor(name) ?? 0n;
+    }
+    unit.writes.push({ write, reply: trial.reply });
+    return true;
+  }
+
+  toTransaction(): SentTransaction {
+    const [first] = this.units;
+    if (first !== undefined && this.units.length === 1) return transactionOf(first);
+    return { success: this.units.map(operationOf) };
+  }
+
+  /** What became of each unit. */
+  outcomes(answer: TransactionAnswer): readonly Outcome[] {
+    const revision = answer.header?.revision ?? 0;
+    if (this.units.length === 1) {
+      return this.units.map((unit) => outcomeOf(unit, answer.succeeded, answer.answers, revision));
+    }
+    return this.units.map((unit, position) => {
+      const inner = answer.answers[position]?.transaction ?? null;
+      return outcomeOf(unit, inner?.succeeded ?? true, inner?.answers ?? [], revision);
+    });
+  }
+
+  private comparesContent({ record }: HeldKey, keyCount: number): boolean {
+    return (
+      record !== null &&
+      record.value.length <= COMPARED_BYTES_MAX &&
+      COMPARES_PER_KEY * keyCount <= this.operationsMax
+    );
+  }
+
+  private newKey(key: string, expected: HeldKey | null, keyCount: number): UnitKey {
+    const compare: SentCompare[] = expected
+      ? [{ target: MOD_REVISION, key, modRevision: expected.modRevision }]
+      : [];
+    if (expected?.record && this.comparesContent(expected, keyCount)) {
+      compare.push(
+        { target: VALUE, key, value: expected.record.value },
+        { target: LEASE, key, lease: expected.lease },
+      );
+    }
+    return { expected, compare, lease: 0n, after: undefined };
+  }
+}
+
+/** etcd subtracts the number of outer operations from what it allows within each. */
+function operationsOf(unitCount: number, longest: number): number {
+  return unitCount > 1 ? unitCount + longest : longest;
+}
+
+function newUnit(): Unit {
+  return { keys: new Map(), writes: [], operations: 0 };
+}
+
+function bytesOf(names: readonly string[], { changes, looked }: Trial): number {
+  let bytes = 0;
+  for (const name of names) bytes += KEY_BYTES + name.length + (changes.get(name)?.value.length ?? 0);
+  for (const { record } of looked.values()) bytes += Math.min(COMPARED_BYTES_MAX, record?.value.length ?? 0);
+  return bytes;
+}
+
+/** A single change without conditions needs no transaction of its own. */
+function operationOf(unit: Unit): SentOperation {
+  const transaction = transactionOf(unit);
+  const [only, ...others] = transaction.success ?? [];
+  const isPlain = only !== undefined && others.length === 0 && transaction.compare?.length === 0;
+  return isPlain ? only : { transaction };
+}
+
+/** If a condition fails, the answer has the current state of all keys that are compared. */
+function transactionOf({ keys }: Unit): SentTransaction {
+  const compare: SentCompare[] = [];
+  const success: SentOperation[] = [];
+  const failure: SentOperation[] = [];
+  for (const [name, key] of keys) {
+    if (key.expected !== null) {
+      compare.push(...key.compare);
+      failure.push({ range: { key: name } });
+    }
+    if (key.after === null) success.push({ deleteRange: { key: name } });
+    else if (key.after !== undefined) {
+      success.push({ put: { key: name, value: key.after.value, lease: key.lease } });
+    }
+  }
+  return { compare, success, failure };
+}
+
+function outcomeOf(
+  { keys, writes }: Unit,
+  isDone: boolean,
+  answers: readonly OperationAnswer[],
+  revision: number,
+): Outcome {
+  const states: [string, HeldKey][] = [];
+  if (isDone) {
+    for (const [name, key] of keys) {
+      if (key.after === null) states.push([name, ABSENT]);
+      else if (key.after) {
+        states.push([name, { record: key.after, modRevision: revision, lease: key.lease }]);
+      }
+    }
+  } else {
+    const compared = [...keys].filter(([, { expected }]) => expected !== null);
+    for (const [position, [name]] of compared.entries()) {
+      const found = answers[position]?.range?.keyValues[0];
+      states.push([name, found === undefined ? ABSENT : heldKeyOf(found)]);
+    }
+  }
+  return { writes, isDone, states };
+}

@@ -1,0 +1,317 @@
+/**
+ * Sends writes to etcd. All that are due in one turn share a call, so a gateway under load makes few large calls. Writes of
+ * the same key keep their order: a key is in one call at a time.
+ *
+ * A write that depends on a key which this gateway has not seen reads it first. So does one that would change nothing: its
+ * answer must not rest on a guess.
+ */
+
+import { type ErrorReply, OK } from '../../../base/resp/reply.js';
+import { tooManyWaiting } from '../../replica/error-replies.js';
+import type { Host } from '../../replica/host.js';
+import { type CallFailure, isTooLong } from '../client/call-failure.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import { noMajority, outcomeUnknown, tooBusy, tooManyKeys, writtenByOthers } from '../error-replies.js';
+import { isForeign } from '../keys/lease-ids.js';
+import type { LeaderWatch } from '../leader-watch.js';
+import { METHODS, OPERATIONS_MAX } from '../protocol/messages.js';
+import { deleteRanges } from './delete-ranges.js';
+import type { LeaseCollector } from './lease-collector.js';
+import { QuotaAlarm } from './quota-alarm.js';
+import type { Write } from './write.js';
+import { type Outcome, WriteBatch } from './write-batch.js';
+import { type PreparationParts, WritePreparation } from './write-preparation.js';
+
+/** Further writes wait, and share the next call. */
+const CALLS_MAX = 8;
+/** Even if the writes have waited long before, because a call that is given up has an unknown outcome. */
+const CALL_MS_MIN = 1000;
+const WAITING_MAX = 100_000;
+const RETRY_MS = 20;
+/** After this many lost races, a write waits a moment so that others can finish. */
+const CONFLICTS_WITHOUT_WAIT = 2;
+const CONFLICTS_MAX = 1000;
+const BACKOFF_MS_MAX = 50;
+
+export interface WriteParts extends PreparationParts {
+  readonly client: EtcdClient;
+  readonly collector: LeaseCollector;
+  readonly host: Pick<Host, 'after' | 'nowMs' | 'random'>;
+  readonly leader: Pick<LeaderWatch, 'isLost'>;
+  readonly timeoutMs: number;
+  /** Called when there may be something to send. */
+  readonly wake: () => void;
+}
+
+export class WriteQueue {
+  readonly statistics = { calls: 0, commands: 0, conflicts: 0 };
+  private waiting: Write[] = [];
+  /** Keys in a call, and keys of writes that wait for an answer before they can be sent. */
+  private readonly busy = new Set<string>();
+  /** Calls in progress. */
+  private calls = 0;
+  /** Writes that are neither waiting nor in a call. */
+  private preparing = 0;
+  /** Nothing is sent before this time, or while a range is deleted. */
+  private resumeMs = 0;
+  private isDeleting = false;
+
+  private readonly preparation: WritePreparation;
+  private readonly alarm: QuotaAlarm;
+
+  constructor(private readonly parts: WriteParts) {
+    this.alarm = new QuotaAlarm(parts.client);
+    this.preparation = new WritePreparation(parts, {
+      hold: (write) => this.hold(write),
+      resume: (writes) => this.resume(writes),
+      pause: () => this.pause(),
+    });
+  }
+
+  add(write: Write): void {
+    if (this.waiting.length >= WAITING_MAX) {
+      write.answer(tooManyWaiting());
+      return;
+    }
+    this.statistics.commands += 1;
+    this.waiting.push(write);
+    this.parts.wake();
+  }
+
+  /** Sends what can be sent. Call it once everything that has arrived is handled, and from time to time. */
+  startDue(): void {
+    this.endOverdue();
+    while (this.waiting.length > 0 && this.mayStart) {
+      const batch = this.compose();
+      if (batch.isEmpty) return;
+      this.send(batch);
+    }
+  }
+
+  private get mayStart(): boolean {
+    if (this.parts.leader.isLost) return false;
+    return !this.isDeleting && this.parts.host.nowMs() >= this.resumeMs && this.calls < CALLS_MAX;
+  }
+
+  /** Runs the writes whose keys are free. The others stay, in their order. */
+  private compose(): WriteBatch {
+    const batch = new WriteBatch(this.parts.client.operationsMax);
+    const blocked = new Set<string>();
+    const isBlocked = (name: string): boolean => this.busy.has(name) || blocked.has(name);
+    const { waiting } = this;
+    const left: Write[] = [];
+    this.waiting = left;
+    for (const [position, write] of waiting.entries()) {
+      if (batch.isFull || write.deletes !== null) {
+        this.waiting = [...left, ...waiting.slice(position)];
+        if (position === 0) this.deleteRange(write);
+        break;
+      }
+      if (!write.names.some(isBlocked) && this.place(write, batch, isBlocked)) continue;
+      for (const name of write.names) blocked.add(name);
+      left.push(write);
+    }
+    return batch;
+  }
+
+  /** Returns false if the write has to wait. */
+  private place(write: Write, batch: WriteBatch, isBlocked: (name: string) => boolean): boolean {
+    const { cache } = this.parts;
+    const trial = this.preparation.try(write, (name) => cache.find(name) ?? write.known.get(name), batch);
+    write.names = trial.used;
+    if (write.names.length === 0) {
+      write.answer(trial.reply);
+      return true;
+    }
+    const leases = this.preparation.missingLeases(trial);
+    if (write.names.some(isBlocked)) return false;
+    // A write that follows others in this batch keeps its place.
+    const isNext = (): boolean => write.names.every((name) => batch.find(name) === undefined);
+    if (leases.length > 0) {
+      if (!isNext()) return false;
+      this.preparation.createLeases(write, leases);
+      return true;
+    }
+    if (write.isAlone) {
+      if (!batch.isEmpty) return false;
+      batch.isFull = true;
+    }
+    const isKnown = trial.missing.size === 0 && batch.canCheck(write, trial);
+    if (isKnown && (trial.changes.size > 0 || batch.decides(write.names))) {
+      if (write.names.length <= OPERATIONS_MAX) {
+        return batch.add(write, trial, (name) => this.preparation.leaseFor(trial, name));
+      }
+      write.answer(tooManyKeys(write.names.length));
+      return true;
+    }
+    if (!isNext()) return false;
+    this.preparation.readKeys(write);
+    return true;
+  }
+
+  /** Deletes all keys in a range, once every write before it is done. Later ones wait for it. */
+  private deleteRange(write: Write): void {
+    const { cache, client, collector } = this.parts;
+    const { deletes } = write;
+    if (deletes === null || this.calls > 0 || this.preparing > 0) return;
+    this.waiting.shift();
+    this.isDeleting = true;
+    const end = (): void => {
+      cache.clear();
+      this.isDeleting = false;
+      this.parts.wake();
+    };
+    const wasFull = this.alarm.isRaised;
+    deleteRanges(
+      client,
+      deletes,
+      () => {
+        end();
+        collector.noteDeleted(deletes);
+        write.answer(OK);
+      },
+      (failure) => {
+        end();
+        this.handle([write], failure, wasFull);
+      },
+    );
+  }
+
+  /** Holds back other writes of the same keys until the returned function is called. */
+  private hold({ names }: Pick<Write, 'names'>): () => void {
+    const held = names.filter((name) => !this.busy.has(name));
+    for (const name of held) this.busy.add(name);
+    this.preparing += 1;
+    return () => {
+      for (const name of held) this.busy.delete(name);
+      this.preparing -= 1;
+      this.parts.wake();
+    };
+  }
+
+  /** These go first, since later writes of their keys may already wait. */
+  private resume(writes: readonly Write[]): void {
+    this.waiting = [...writes, ...this.waiting];
+    this.parts.wake();
+  }
+
+  private pause(): void {
+    this.resumeMs = this.parts.host.nowMs() + RETRY_MS;
+    this.parts.host.after(RETRY_MS, () => this.parts.wake());
+  }
+
+  private send(batch: WriteBatch): void {
+    const { client, host, timeoutMs } = this.parts;
+    const waitedMs = host.nowMs() - batch.startedMs;
+    this.calls += 1;
+    this.statistics.calls += 1;
+    for (const name of batch.names) this.busy.add(name);
+    const end = (): void => {
+      this.calls -= 1;
+      for (const name of batch.names) this.busy.delete(name);
+      this.parts.wake();
+    };
+    const wasFull = this.alarm.isRaised;
+    const settled = this.parts.collector.sending(batch.leased());
+    client.call(
+      METHODS.transaction,
+      batch.toTransaction(),
+      { timeoutMs: Math.max(CALL_MS_MIN, timeoutMs - waitedMs) },
+      (answer) => {
+        end();
+        for (const outcome of batch.outcomes(answer)) this.finish(outcome);
+        settled();
+      },
+      (failure) => {
+        end();
+        for (const name of batch.names) this.parts.cache.remove(name);
+        if (failure.type !== 'unknown') settled();
+        // A batch above its own limit is a single write that cannot be shortened.
+        if (isTooLong(failure) && batch.operations > 1 && batch.operations <= batch.operationsMax) {
+          client.shortenBelow(batch.operations);
+          this.resume(batch.writes);
+        } else this.handle(batch.writes, failure, wasFull);
+      },
+    );
+  }
+
+  private finish({ isDone, states, writes }: Outcome): void {
+    for (const [name, held] of states) {
+      this.parts.cache.put(name, held);
+      this.parts.collector.note(name, held.lease);
+    }
+    if (isDone) {
+      if (states.some(([, { record }]) => record !== null)) this.alarm.isRaised = false;
+      for (const { reply, write } of writes) write.answer(reply);
+      return;
+    }
+    // The end of another program's lease is not in the answer, so such a key is read again.
+    const known = new Map(states.filter(([, { lease }]) => !isForeign(lease)));
+    for (const { write } of writes) write.known = known;
+    this.runAgain(writes.map(({ write }) => write));
+  }
+
+  /** Another client was faster. What it wrote is already known. */
+  private runAgain(writes: readonly Write[]): void {
+    this.statistics.conflicts += writes.length;
+    for (const write of writes) write.conflicts += 1;
+    const most = writes.reduce((highest, { conflicts }) => Math.max(highest, conflicts), 0);
+    const left = writes.filter((write) => {
+      if (write.conflicts < CONFLICTS_MAX) return true;
+      write.answer(writtenByOthers());
+      return false;
+    });
+    if (left.length === 0) return;
+    if (most <= CONFLICTS_WITHOUT_WAIT) this.resume(left);
+    else {
+      const names = left.flatMap((write) => write.names);
+      const release = this.hold({ names });
+      const delayMs = this.parts.host.random() * Math.min(BACKOFF_MS_MAX, 2 ** most);
+      this.parts.host.after(delayMs, () => {
+        release();
+        this.resume(left);
+      });
+    }
+  }
+
+  /** `wasFull`: whether etcd had raised the alarm of its quota before the call was sent. */
+  private handle(writes: readonly Write[], failure: CallFailure, wasFull: boolean): void {
+    if (failure.type === 'notDone') {
+      if (failure.reason === 'lease') this.parts.leases.forget();
+      // etcd may come back from a snapshot.
+      for (const write of writes) write.known = new Map();
+      this.pause();
+      this.resume(writes);
+    } else if (failure.type === 'refused' && (!failure.isFull || wasFull)) {
+      this.refuse(writes, failure.reply, failure.isAboutOne);
+    } else {
+      if (failure.type === 'refused') this.alarm.check();
+      const reason = failure.type === 'refused' ? 'its database has just reached the quota' : failure.text;
+      const nowMs = this.parts.host.nowMs();
+      for (const { answer, startedMs } of writes) answer(outcomeUnknown(reason, nowMs - startedMs));
+    }
+  }
+
+  /** If only one of several writes is the reason, each is sent by itself. */
+  private refuse(writes: readonly Write[], reply: ErrorReply, isAboutOne: boolean): void {
+    if (isAboutOne && writes.length > 1) {
+      for (const write of writes) write.isAlone = true;
+      this.resume(writes);
+    } else for (const { answer } of writes) answer(reply);
+  }
+
+  /** Nothing was done for a write that still waits. */
+  private endOverdue(): void {
+    const { client, host, timeoutMs } = this.parts;
+    const nowMs = host.nowMs();
+    const oldest = this.waiting[0];
+    if (this.isDeleting || oldest === undefined || nowMs - oldest.startedMs < timeoutMs) return;
+    const isOverdue = ({ startedMs }: Write): boolean => nowMs - startedMs >= timeoutMs;
+    const overdue = this.waiting.filter(isOverdue);
+    this.waiting = this.waiting.filter((write) => !isOverdue(write));
+    for (const { answer, startedMs } of overdue) {
+      const refusal = client.decidedMs > startedMs ? tooBusy : noMajority;
+      answer(refusal(nowMs - startedMs));
+    }
+  }
+}

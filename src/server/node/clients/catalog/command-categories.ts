@@ -1,0 +1,38 @@
+/** The ACL categories of a command, as Redis derives them from its flags and its group. */
+import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
+
+const BY_GROUP: Readonly<Record<string, string>> = {
+  string: 'string',
+  bitmap: 'bitmap',
+  generic: 'keyspace',
+  connection: 'connection',
+  transactions: 'transaction',
+  scripting: 'scripting',
+};
+
+/** In the order of Redis, without the categories that no command here has. */
+const ORDER: readonly string[] = [
+  'keyspace',
+  'read',
+  'write',
+  'string',
+  'bitmap',
+  'admin',
+  'fast',
+  'slow',
+  'dangerous',
+  'connection',
+  'transaction',
+  'scripting',
+];
+
+/** Without the `@`, in the order of Redis. */
+export function categoriesOf({ description, flags }: CommandSpecification): readonly string[] {
+  const group = BY_GROUP[description.group];
+  const found = new Set(description.categories ?? (group === undefined ? [] : [group]));
+  if (flags.includes('write')) found.add('write');
+  if (flags.includes('readonly')) found.add('read');
+  if (flags.includes('admin')) found.add('admin').add('dangerous');
+  found.add(flags.includes('fast') ? 'fast' : 'slow');
+  return ORDER.filter((category) => found.has(category));
+}

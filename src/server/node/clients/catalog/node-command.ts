@@ -1,0 +1,48 @@
+/** Commands that a node answers itself, without the replicated machine. */
+
+import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
+import { type BinaryString, type Reply, SimpleString } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import type { Answer } from '../../../replica/engine.js';
+import type { Client } from '../server-context.js';
+
+/** How a node answers one of its own commands. */
+export interface NodeBehaviour {
+  /** Whether it is answered before the client has authenticated. */
+  readonly beforeAuthentication?: boolean;
+  /** Whether MULTI may queue it. While `isExecuting`, such a command must not wait for others. */
+  readonly inTransaction?: boolean;
+  /** Whether all earlier requests of this connection must be answered first. */
+  readonly waitsForEarlier?: boolean;
+  run(client: Client, commandArguments: readonly BinaryString[], answer: Answer): void;
+}
+
+export interface NodeCommand extends NodeBehaviour {
+  readonly specification: CommandSpecification;
+}
+
+/** Adds the subcommand HELP to a command that has subcommands. */
+export function withHelp(command: NodeCommand): NodeCommand {
+  const { name, subcommands } = command.specification;
+  if (subcommands === null || subcommands.has('HELP')) return command;
+  const lines = [
+    `${name} <subcommand> [<arg> [value] [opt] ...]. Subcommands are:`,
+    ...subcommands.keys(),
+    'HELP',
+  ].map((line) => new SimpleString(line));
+  return {
+    ...command,
+    specification: { ...command.specification, subcommands: new Map([...subcommands, ['HELP', 2]]) },
+    run: (client, commandArguments, answer) => {
+      if (upperCase(commandArguments[1] ?? '') === 'HELP') answer(lines);
+      else command.run(client, commandArguments, answer);
+    },
+  };
+}
+
+/** For commands that answer at once. */
+export function immediately(
+  reply: (client: Client, commandArguments: readonly BinaryString[]) => Reply,
+): NodeBehaviour['run'] {
+  return (client, commandArguments, answer) => answer(reply(client, commandArguments));
+}

@@ -1,0 +1,79 @@
+/** All commands that a node answers itself, by upper-case name. */
+import { connectionCommands } from '../../../../base/resp/catalog/connections.js';
+import type { NameIn } from '../../../../base/resp/catalog/description.js';
+import { serverCommands } from '../../../../base/resp/catalog/server.js';
+import { specify } from '../../../../base/resp/catalog/specification.js';
+import { acl } from '../node-commands/acl.js';
+import { authenticate } from '../node-commands/auth.js';
+import { backup } from '../node-commands/backup.js';
+import { clientCommand } from '../node-commands/client.js';
+import { clusterCommand } from '../node-commands/cluster.js';
+import { commandCommand } from '../node-commands/command.js';
+import { configCommand } from '../node-commands/config.js';
+import { echo } from '../node-commands/echo.js';
+import { etcd } from '../node-commands/etcd.js';
+import { events } from '../node-commands/events.js';
+import { fault } from '../node-commands/fault.js';
+import { hello } from '../node-commands/hello.js';
+import { info } from '../node-commands/info.js';
+import { latency } from '../node-commands/latency.js';
+import { paxos } from '../node-commands/paxos.js';
+import { ping } from '../node-commands/ping.js';
+import { quit } from '../node-commands/quit.js';
+import { raft } from '../node-commands/raft.js';
+import { readOnly, readWrite } from '../node-commands/readonly.js';
+import { reset } from '../node-commands/reset.js';
+import { role } from '../node-commands/role.js';
+import { save, shutdown } from '../node-commands/save.js';
+import { select } from '../node-commands/select.js';
+import { slowlog } from '../node-commands/slowlog.js';
+import { snapshot } from '../node-commands/snapshot.js';
+import { time } from '../node-commands/time.js';
+import { trace } from '../node-commands/trace.js';
+import { unwatch } from '../node-commands/unwatch.js';
+import { wait } from '../node-commands/wait.js';
+import { type NodeBehaviour, type NodeCommand, withHelp } from './node-command.js';
+
+const DESCRIPTIONS = [...connectionCommands, ...serverCommands];
+
+/** One entry for each described command; the compiler checks that none is missing. */
+const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = {
+  ACL: acl,
+  AUTH: authenticate,
+  BACKUP: backup,
+  CLIENT: clientCommand,
+  CLUSTER: clusterCommand,
+  COMMAND: commandCommand,
+  CONFIG: configCommand,
+  ECHO: echo,
+  ETCD: etcd,
+  EVENTS: events,
+  FAULT: fault,
+  HELLO: hello,
+  INFO: info,
+  LATENCY: latency,
+  PAXOS: paxos,
+  PING: ping,
+  QUIT: quit,
+  RAFT: raft,
+  READONLY: readOnly,
+  READWRITE: readWrite,
+  RESET: reset,
+  ROLE: role,
+  SAVE: save,
+  SELECT: select,
+  SHUTDOWN: shutdown,
+  SLOWLOG: slowlog,
+  SNAPSHOT: snapshot,
+  TIME: time,
+  TRACE: trace,
+  UNWATCH: unwatch,
+  WAIT: wait,
+};
+
+export const nodeCommands: ReadonlyMap<string, NodeCommand> = new Map(
+  DESCRIPTIONS.map((description) => {
+    const command = { ...BEHAVIOUR[description.name], specification: specify(description) };
+    return [description.name, withHelp(command)] as const;
+  }).sort(([one], [other]) => (one < other ? -1 : 1)),
+);

@@ -1,0 +1,109 @@
+/**
+ * Limits the memory that all connections of a node hold together. If unfinished requests take too much, the
+ * largest is rejected with an error. If replies take too much, large ones wait unencoded until others were
+ * read, and of the clients that do not read, the one with the most unread bytes is disconnected.
+ */
+import type { NodeLimits } from '../../../../contracts/configuration/configuration.js';
+
+/** While others wait for room, a client that reads nothing for this long is disconnected. In milliseconds. */
+const UNREAD_MS_MAX = 3000;
+
+/** The memory that a connection holds for requests. */
+export interface InputHolder {
+  /** Incomplete requests and commands queued by MULTI: the bytes that closing would free. */
+  readonly unfinishedBytes: number;
+  /** Ends the connection with an error. Must set `unfinishedBytes` to 0 at once. */
+  giveUpInput(): void;
+}
+
+/** The memory that a connection holds for replies. */
+export interface OutputHolder {
+  /** Encoded replies that the client has not read, and replies that were built for it. */
+  readonly bytes: number;
+  /** `hurry` was called, and the client has not read everything since. */
+  readonly isHurried: boolean;
+  /** Ends the connection unless the client reads something every `unreadMs`, until it has read everything. */
+  hurry(unreadMs: number): void;
+  /** There is room for the next reply. */
+  flushSoon(): void;
+}
+
+/** The part of a connection that matters here. */
+interface MemoryHolder extends InputHolder {
+  readonly output: OutputHolder;
+}
+
+export class ClientMemory {
+  /** Connections that were closed to make room. */
+  evictions = 0;
+  private input = 0;
+  private output = 0;
+  private readonly waiting = new Set<OutputHolder>();
+
+  constructor(
+    private readonly limits: Pick<NodeLimits, 'inputBytesTotalMax' | 'outputBytesTotalMax'>,
+    private readonly holders: () => Iterable<MemoryHolder>,
+  ) {}
+
+  /** Requests that are incomplete, queued by MULTI, or not answered yet. */
+  get inputBytes(): number {
+    return this.input;
+  }
+
+  get outputBytes(): number {
+    return this.output;
+  }
+
+  /** Records that a connection holds `bytes` more for its requests, or less if negative. */
+  changeInput(bytes: number): void {
+    this.input += bytes;
+    if (bytes <= 0) return;
+    while (this.input > this.limits.inputBytesTotalMax) {
+      const largest = this.largest((holder) => holder.unfinishedBytes);
+      if (largest === null) return;
+      this.evictions += 1;
+      largest.giveUpInput();
+    }
+  }
+
+  /** Records that a connection holds `bytes` more for its replies, or less if negative. */
+  changeOutput(bytes: number): void {
+    this.output += bytes;
+    if (bytes >= 0 || this.waiting.size === 0) return;
+    const waiting = [...this.waiting];
+    this.waiting.clear();
+    for (const holder of waiting) holder.flushSoon();
+  }
+
+  /**
+   * Whether `holder` may take `bytes` more now; if not, its `flushSoon` is called when it should try again.
+   */
+  hasRoom(holder: OutputHolder, bytes: number): boolean {
+    if (this.output === 0 || this.output + bytes <= this.limits.outputBytesTotalMax) return true;
+    this.waiting.add(holder);
+    return false;
+  }
+
+  /** Call this regularly: clients that do not read must not block those that do. */
+  sweep(): void {
+    if (this.waiting.size === 0) return;
+    this.largest(({ output }) => (output.isHurried ? 0 : output.bytes))?.output.hurry(UNREAD_MS_MAX);
+  }
+
+  /** Call this when the connection has ended. */
+  forget(holder: OutputHolder): void {
+    this.waiting.delete(holder);
+  }
+
+  private largest(bytesOf: (holder: MemoryHolder) => number): MemoryHolder | null {
+    let largest: MemoryHolder | null = null;
+    let most = 0;
+    for (const holder of this.holders()) {
+      const bytes = bytesOf(holder);
+      if (bytes <= most) continue;
+      largest = holder;
+      most = bytes;
+    }
+    return largest;
+  }
+}

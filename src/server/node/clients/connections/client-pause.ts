@@ -1,0 +1,69 @@
+/**
+ * CLIENT PAUSE: for some time this node takes no requests, or no writes, from its clients; they wait.
+ * Commands that conclave itself uses are still answered, and so is CLIENT, so a pause can be ended.
+ */
+import { commandTable } from '../../../store/commands/command-table.js';
+import { TOOL_COMMANDS } from '../catalog/tool-commands.js';
+
+export type PauseMode = 'WRITE' | 'ALL';
+
+/** With those that a client needs to end the pause, or to leave. */
+const NEVER_PAUSED: ReadonlySet<string> = new Set([
+  ...TOOL_COMMANDS,
+  'AUTH',
+  'CLIENT',
+  'CLUSTER',
+  'HELLO',
+  'INFO',
+  'QUIT',
+  'RESET',
+]);
+/** The longest delay of a timer, in milliseconds. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+export class ClientPause {
+  private mode: PauseMode | null = null;
+  private untilMs = 0;
+  private timer: NodeJS.Timeout | null = null;
+
+  /** `ended` is called when requests may be taken again. */
+  constructor(private readonly ended: () => void) {}
+
+  /** If pauses overlap, the later end and the stricter mode apply. */
+  begin(mode: PauseMode, durationMs: number): void {
+    this.mode = this.mode === 'ALL' ? 'ALL' : mode;
+    this.untilMs = Math.max(this.untilMs, performance.now() + durationMs);
+    this.wait();
+  }
+
+  end(): void {
+    if (this.timer !== null) clearTimeout(this.timer);
+    this.timer = null;
+    this.untilMs = 0;
+    if (this.mode === null) return;
+    this.mode = null;
+    this.ended();
+  }
+
+  get isActive(): boolean {
+    return this.mode !== null;
+  }
+
+  /**
+   * Whether a command must wait. `name` is in upper case; `writes`: for EXEC, whether the transaction changes keys.
+   */
+  holds(name: string, writes: boolean): boolean {
+    if (this.mode === null || NEVER_PAUSED.has(name)) return false;
+    return (
+      this.mode === 'ALL' || writes || commandTable.get(name)?.specification.flags.includes('write') === true
+    );
+  }
+
+  private wait(): void {
+    if (this.timer !== null) clearTimeout(this.timer);
+    const leftMs = this.untilMs - performance.now();
+    const isOver = leftMs <= 0;
+    if (isOver) this.end();
+    else this.timer = setTimeout(() => this.wait(), Math.min(Math.ceil(leftMs), TIMER_MS_MAX));
+  }
+}

@@ -1,0 +1,131 @@
+/** Serves clients: accepts connections up to a limit, and closes those that send half a request and stop. */
+import type { Socket } from 'node:net';
+import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
+import { ErrorReply } from '../../../../base/resp/reply.js';
+import { commandCatalog } from '../catalog/command-catalog.js';
+import { TurnShare } from '../requests/turn-share.js';
+import type { ServerContext, ServerStatistics } from '../server-context.js';
+import { ClientMemory } from './client-memory.js';
+import { ClientPause } from './client-pause.js';
+import { ClientPort } from './client-port.js';
+import { Session } from './session.js';
+
+const SWEEP_MS = 250;
+/** How long a stopping node waits for clients to read their replies. */
+const CLOSE_MS = 500;
+const POLL_MS = 5;
+/** How long a rejected client may take to read the error. */
+const REFUSAL_MS = 1000;
+const REJECTION = `-${TOO_MANY_CLIENTS}\r\n`;
+
+export type ClientServerOptions = Omit<
+  ServerContext,
+  'statistics' | 'clients' | 'catalog' | 'pause' | 'memory' | 'turnShare'
+>;
+
+export class ClientServer {
+  /** Null before `listen` and after `stopListening`. */
+  private port: ClientPort | null = null;
+  private readonly sessions = new Set<Session>();
+  private readonly context: ServerContext;
+  private sweepTimer: NodeJS.Timeout | null = null;
+  private lastId = 0;
+
+  constructor(options: ClientServerOptions) {
+    const statistics: ServerStatistics = {
+      connectionsReceived: 0,
+      connectionsRejected: 0,
+      commandsProcessed: 0,
+      bytesReceived: 0,
+      bytesSent: 0,
+      writes: 0,
+    };
+    this.context = {
+      ...options,
+      statistics,
+      catalog: commandCatalog,
+      pause: new ClientPause(() => {
+        for (const session of this.sessions) session.resume();
+      }),
+      memory: new ClientMemory(options.configuration.limits, () => this.sessions),
+      turnShare: new TurnShare(),
+      clients: () => this.sessions,
+    };
+    options.clientFaults.changed = () => this.faultsChanged();
+  }
+
+  /**
+   * Opens the port, unless an injected fault keeps it closed. Rejects with the error of `listen`, such as EADDRINUSE.
+   */
+  async listen(host: string, port: number): Promise<void> {
+    const { clientFaults, configuration, log } = this.context;
+    this.port = new ClientPort({ host, port }, (socket) => this.accept(socket), log);
+    if (!clientFaults.refuses) await this.port.open();
+    this.sweepTimer = setInterval(() => this.sweep(), Math.min(SWEEP_MS, configuration.limits.halfRequestMs));
+  }
+
+  get connections(): number {
+    return this.sessions.size;
+  }
+
+  /** Since the start. */
+  get connectionsReceived(): number {
+    return this.context.statistics.connectionsReceived;
+  }
+
+  /** Accepts no more connections; open ones are still served. */
+  stopListening(): void {
+    this.port?.close();
+    this.port = null;
+    if (this.sweepTimer !== null) clearInterval(this.sweepTimer);
+  }
+
+  /** Ends every connection once its replies are written, and resolves when all are closed. */
+  async close(): Promise<void> {
+    this.stopListening();
+    this.context.pause.end();
+    const patience = setTimeout(() => {
+      for (const session of this.sessions) session.destroy();
+    }, CLOSE_MS);
+    for (const session of this.sessions) session.closeWhenAnswered();
+    while (this.sessions.size > 0) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    clearTimeout(patience);
+  }
+
+  private faultsChanged(): void {
+    if (this.context.clientFaults.refuses) this.port?.close();
+    else this.port?.reopen();
+    for (const session of this.sessions) session.faultsChanged();
+  }
+
+  private accept(socket: Socket): void {
+    const { statistics, configuration } = this.context;
+    statistics.connectionsReceived += 1;
+    if (this.sessions.size >= configuration.limits.connectionsMax) {
+      statistics.connectionsRejected += 1;
+      socket.on('error', () => socket.destroy());
+      socket.resume();
+      socket.end(REJECTION);
+      socket.setTimeout(REFUSAL_MS, () => socket.destroy());
+      return;
+    }
+    this.lastId += 1;
+    const session: Session = new Session(this.lastId, this.context, socket, () => {
+      this.sessions.delete(session);
+    });
+    this.sessions.add(session);
+  }
+
+  /** Incomplete requests and unread replies hold memory and connections that others may need. */
+  private sweep(): void {
+    const { halfRequestMs } = this.context.configuration.limits;
+    this.context.memory.sweep();
+    const sinceMs = performance.now() - halfRequestMs;
+    for (const session of this.sessions) {
+      if (!session.hasHalfRequestSince(sinceMs)) continue;
+      session.endWith(
+        new ErrorReply(`ERR the rest of the request did not arrive within ${halfRequestMs} ms`),
+      );
+    }
+  }
+}

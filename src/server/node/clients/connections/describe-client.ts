@@ -1,0 +1,49 @@
+/** One line of CLIENT LIST, with the fields of Redis 7. */
+import type { Client } from '../server-context.js';
+
+/** Without a line break. `fd` is -1, since the runtime does not expose the descriptors of sockets. */
+export function describeClient(client: Client): string {
+  const { inputBytes, outputBytes, queuedBytes } = client;
+  const freeBytes = Math.max(0, client.inputRoomBytes - inputBytes);
+  const nowMs = performance.now();
+  const seconds = (sinceMs: number): number => Math.floor((nowMs - sinceMs) / 1000);
+  const fields: readonly (readonly [string, string | number])[] = [
+    ['id', client.id],
+    ['addr', client.address],
+    ['laddr', client.localAddress],
+    ['fd', -1],
+    ['name', client.name],
+    ['age', seconds(client.connectedMs)],
+    ['idle', seconds(client.lastRequestMs)],
+    ['flags', flagsOf(client)],
+    ['db', client.database],
+    ...(['sub', 'psub', 'ssub'] as const).map((name) => [name, 0] as const),
+    ['multi', client.queuedCommands],
+    ['qbuf', inputBytes],
+    ['qbuf-free', freeBytes],
+    ['argv-mem', 0],
+    ['multi-mem', queuedBytes],
+    // Replies have no buffer of their own besides the bytes waiting to be sent.
+    ['rbs', 0],
+    ['rbp', 0],
+    ['obl', 0],
+    ['oll', outputBytes > 0 ? 1 : 0],
+    ['omem', outputBytes],
+    ['tot-mem', inputBytes + freeBytes + queuedBytes + outputBytes],
+    ['events', outputBytes > 0 ? 'rw' : 'r'],
+    ['cmd', client.lastCommand.toLowerCase().replace(/[^!-~]/g, '?')],
+    ['user', 'default'],
+    ['redir', -1],
+    ['resp', client.protocol],
+  ];
+  return fields.map(([name, value]) => `${name}=${value}`).join(' ');
+}
+
+function flagsOf(client: Client): string {
+  const flags = [
+    client.blocked === null ? '' : 'b',
+    client.stale ? 'r' : '',
+    client.queuedCommands >= 0 ? 'x' : '',
+  ].join('');
+  return flags === '' ? 'N' : flags;
+}

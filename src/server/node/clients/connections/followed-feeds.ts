@@ -1,0 +1,47 @@
+/** The feeds that a client follows: events of its node, steps of commands, messages to peers. */
+
+import type { Reply } from '../../../../base/resp/reply.js';
+import type { StepFeed } from '../../../replica/step-feed.js';
+import type { EventFeed } from '../../event-feed.js';
+import type { MessageFeed } from '../../message-feed.js';
+
+export class FollowedFeeds {
+  private leaveEvents: (() => void) | null = null;
+  private leaveSteps: (() => void) | null = null;
+  private leaveMessages: (() => void) | null = null;
+
+  constructor(
+    private readonly server: {
+      readonly events: EventFeed;
+      readonly steps: StepFeed;
+      readonly messages: MessageFeed;
+    },
+    /** Sends out-of-band data. */
+    private readonly push: (items: readonly Reply[]) => void,
+  ) {}
+
+  followEvents(): void {
+    this.leaveEvents ??= this.server.events.subscribe((event) => this.send('events', event));
+  }
+
+  followSteps(): void {
+    this.leaveSteps ??= this.server.steps.subscribe((step) => this.send('steps', step));
+  }
+
+  followMessages(): void {
+    this.leaveMessages ??= this.server.messages.subscribe((message) => this.send('messages', message));
+  }
+
+  stop(): void {
+    this.leaveEvents?.();
+    this.leaveEvents = null;
+    this.leaveSteps?.();
+    this.leaveSteps = null;
+    this.leaveMessages?.();
+    this.leaveMessages = null;
+  }
+
+  private send(kind: string, value: object): void {
+    this.push([kind, Buffer.from(JSON.stringify(value), 'utf8').toString('latin1')]);
+  }
+}

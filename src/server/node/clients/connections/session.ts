@@ -1,0 +1,317 @@
+/**
+ * One client connection: reads requests and starts them (`request-runner.ts`) as soon as they may run, and as fast as the client
+ * reads the replies (`client-output.ts`).
+ */
+import type { Socket } from 'node:net';
+import { ProtocolError } from '../../../../base/resp/protocol-error.js';
+import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
+import { isForApplications, isToolCommand } from '../catalog/tool-commands.js';
+import { ClientOutput } from '../replies/client-output.js';
+import type { ReplyMode } from '../replies/reply-mode.js';
+import { ClientInput } from '../requests/client-input.js';
+import type { Request } from '../requests/request.js';
+import { RequestInterpreter } from '../requests/request-interpreter.js';
+import { nameIn, RequestRunner } from '../requests/request-runner.js';
+import type { Client, ServerContext } from '../server-context.js';
+import type { InputHolder } from './client-memory.js';
+import { FollowedFeeds } from './followed-feeds.js';
+import { HeldCopy } from './held-copy.js';
+
+/** If a request has to wait and more than this many bytes follow it, reading stops. */
+const WAITING_BYTES_PAUSE = 64 * 1024;
+
+/** No command has a longer name. */
+const NAME_LENGTH_MAX = 64;
+const TOO_MUCH_UNFINISHED = new ErrorReply(
+  'ERR unfinished requests and transactions take too much memory on this node, and this connection holds the most; send less at a time',
+);
+
+export class Session implements Client, InputHolder {
+  name: BinaryString = '';
+  protocol: ProtocolVersion = 2;
+  database = 0;
+  stale = false;
+  readonly address: string;
+  readonly localAddress: string;
+  readonly connectedMs = performance.now();
+  lastCommand: BinaryString = 'NULL';
+
+  private readonly input: ClientInput;
+  private readonly interpreter: RequestInterpreter;
+  readonly output: ClientOutput;
+  readonly feeds: FollowedFeeds;
+  readonly heldCopy = new HeldCopy();
+  /** Interpreted, but waiting for the running requests. */
+  private held: Request | null = null;
+  private readonly runner: RequestRunner;
+  isExecuting = false;
+  blocked: Client['blocked'] = null;
+  /** There is no time left for its requests in this turn. */
+  private awaitsTurn = false;
+  /** The bytes of this connection that are counted in the memory of all connections. */
+  private notedInputBytes = 0;
+  private isPumping = false;
+  /** The client has closed its side. */
+  private inputEnded = false;
+  /** No more requests are taken. */
+  private closing = false;
+  private closed = false;
+
+  constructor(
+    readonly id: number,
+    readonly server: ServerContext,
+    private readonly socket: Socket,
+    private readonly ended: () => void,
+  ) {
+    const { limits, password } = server.configuration;
+    this.input = new ClientInput(limits, { authenticated: password === null });
+    this.interpreter = new RequestInterpreter(this);
+    this.output = new ClientOutput(
+      socket,
+      server,
+      () => this.afterFlush(),
+      (reason) => this.drop(reason),
+    );
+    this.runner = new RequestRunner(this, this.output, () => this.note());
+    this.feeds = new FollowedFeeds(server, (items) => {
+      this.output.replies.push(items, this.protocol);
+      this.output.flushSoon();
+    });
+    this.address = `${socket.remoteAddress}:${socket.remotePort}`;
+    this.localAddress = `${socket.localAddress}:${socket.localPort}`;
+    socket.on('data', (chunk: Buffer) => this.receive(chunk));
+    socket.on('end', () => {
+      this.inputEnded = true;
+      if (server.clientFaults.isCut && this.isHolding) {
+        // The client has given up, so its request must not run once the fault ends.
+        this.destroy();
+        return;
+      }
+      // Only the client could end the wait, and usually it can no longer read the answer.
+      this.blocked?.('TIMEOUT');
+      this.output.flushSoon();
+    });
+    socket.on('error', () => socket.destroy());
+    socket.on('close', () => this.cleanUp());
+  }
+
+  get authenticated(): boolean {
+    return this.input.authenticated;
+  }
+
+  set authenticated(value: boolean) {
+    this.input.authenticated = value;
+  }
+
+  get replyMode(): ReplyMode {
+    return this.runner.replyMode;
+  }
+
+  get queuedCommands(): number {
+    return this.interpreter.queuedCommands;
+  }
+
+  get queuedBytes(): number {
+    return this.interpreter.queuedBytes;
+  }
+
+  get lastRequestMs(): number {
+    return this.input.receivedMs;
+  }
+
+  get inputBytes(): number {
+    return this.isPumping ? this.input.receivedBytes : this.input.pendingBytes;
+  }
+
+  get inputRoomBytes(): number {
+    return this.input.roomBytes;
+  }
+
+  /** Call this when a pause is over, or the next turn has come. */
+  resume(): void {
+    this.pump();
+  }
+
+  /** Call this when the injected faults of clients have changed. */
+  faultsChanged(): void {
+    if (this.server.clientFaults.resets && !isToolCommand(nameIn(this.lastCommand))) this.reset();
+    this.runner.faultsChanged();
+    this.pump();
+  }
+
+  get unfinishedBytes(): number {
+    if (this.closing) return 0;
+    return this.input.heldBytes + this.interpreter.heldBytes;
+  }
+
+  get outputBytes(): number {
+    return this.output.bytes;
+  }
+
+  giveUpInput(): void {
+    this.endWith(TOO_MUCH_UNFINISHED);
+    this.input.close();
+    this.discardTransaction();
+    this.note();
+  }
+
+  /** Whether an incomplete request has waited since `sinceMs` or longer. */
+  hasHalfRequestSince(sinceMs: number): boolean {
+    return !this.closing && this.input.hasHalfRequestSince(sinceMs);
+  }
+
+  /** Answers the running requests, then sends the error and ends the connection. */
+  endWith(error: ErrorReply): void {
+    if (this.closing) return;
+    this.runner.sendError(error);
+    this.closeWhenAnswered();
+  }
+
+  discardTransaction(): void {
+    this.interpreter.discardTransaction();
+  }
+
+  closeWhenAnswered(): void {
+    this.closing = true;
+    this.held = null;
+    this.socket.pause();
+    this.output.flushSoon();
+  }
+
+  destroy(): void {
+    this.socket.destroy();
+  }
+
+  private receive(chunk: Buffer): void {
+    this.server.statistics.bytesReceived += chunk.length;
+    if (this.closing) return;
+    this.input.push(chunk);
+    if (this.input.hasLongRequest) this.server.expectLongWork();
+    this.pump();
+    this.note();
+  }
+
+  /** Updates the memory count of all connections. */
+  private note(): void {
+    const inputBytes = this.unfinishedBytes + this.runner.runningBytes;
+    const change = inputBytes - this.notedInputBytes;
+    this.notedInputBytes = inputBytes;
+    if (change !== 0) this.server.memory.changeInput(change);
+    this.output.note();
+  }
+
+  /** Takes requests as long as they may start. */
+  private pump(): void {
+    if (this.isPumping || this.closed) return;
+    this.isPumping = true;
+    this.awaitsTurn = false;
+    while (!this.closing && !this.isFull && !this.runner.isBlocked) {
+      this.awaitsTurn = !this.server.turnShare.allows(this);
+      if (this.awaitsTurn) break;
+      const request = this.held ?? this.nextRequest();
+      this.held = null;
+      if (request === null) break;
+      if (this.runner.mayStart(request)) this.runner.start(request, this.input.givenBytes);
+      else {
+        this.held = request;
+        break;
+      }
+    }
+    this.isPumping = false;
+    if (!this.closing) this.regulateInput();
+  }
+
+  /**
+   * Unread bytes stay in the buffers of the operating system, which slows the client down. While a fault cuts the
+   * connection, everything is read, to notice when the client gives up.
+   */
+  private regulateInput(): void {
+    const isBusy = this.isHolding || this.awaitsTurn || this.isFull || this.runner.isBlocked;
+    const isBlocked = isBusy && !this.server.clientFaults.isCut;
+    if (isBlocked && (this.input.pendingBytes > WAITING_BYTES_PAUSE || this.output.isUnread))
+      this.socket.pause();
+    else if (this.socket.isPaused()) this.socket.resume();
+  }
+
+  /** Whether a request was taken but not started. */
+  private get isHolding(): boolean {
+    return this.held !== null || this.input.isPostponed;
+  }
+
+  /** Whether too many requests are unanswered, or too many replies unread. */
+  private get isFull(): boolean {
+    return (
+      this.output.replies.waiting >= this.server.configuration.limits.pipelineDepthMax || this.output.isUnread
+    );
+  }
+
+  private nextRequest(): Request | null {
+    try {
+      const commandArguments = this.input.next();
+      if (commandArguments === null) return null;
+      const { clientFaults, pause } = this.server;
+      const isDisturbed = clientFaults.isActive && isForApplications(commandArguments[0] ?? '');
+      if (isDisturbed && clientFaults.resets) {
+        this.reset();
+        return null;
+      }
+      const isPaused = pause.isActive && this.interpreter.isPaused(commandArguments);
+      if (isPaused || (isDisturbed && clientFaults.isCut)) {
+        this.input.postpone(commandArguments);
+        return null;
+      }
+      this.lastCommand = shortName(commandArguments[0] ?? '');
+      return this.interpreter.interpret(commandArguments, this.input.refusalOfGiven);
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      this.endWith(error.reply);
+      return null;
+    }
+  }
+
+  /**
+   * Continues with requests that waited for room, and ends the connection once there is nothing left to do.
+   */
+  private afterFlush(): void {
+    if (this.isHolding || !this.input.needsMore) this.pump();
+    const hasAllInput = this.closing || (this.inputEnded && this.input.needsMore && !this.isHolding);
+    if (hasAllInput && this.output.isDone) {
+      this.closing = true;
+      this.output.end();
+    } else if (!this.closing && this.socket.isPaused()) this.regulateInput();
+    this.note();
+  }
+
+  private drop(reason: string): void {
+    this.server.log.warn({ client: this.address, reason }, 'closed a client that does not read its replies');
+    this.reset();
+  }
+
+  /** Replies that are already on their way are dropped too. */
+  private reset(): void {
+    this.socket.resetAndDestroy();
+    this.cleanUp();
+  }
+
+  private cleanUp(): void {
+    if (this.closed) return;
+    this.closed = true;
+    this.closing = true;
+    this.held = null;
+    this.blocked?.('TIMEOUT');
+    this.runner.close();
+    this.input.close();
+    this.discardTransaction();
+    this.note();
+    this.output.close();
+    this.feeds.stop();
+    this.heldCopy.close();
+    this.ended();
+  }
+}
+
+/** A longer name cannot be a command, and may be the largest part of a request. */
+function shortName(name: BinaryString): BinaryString {
+  return name.length <= NAME_LENGTH_MAX ? name : 'NULL';
+}

@@ -1,0 +1,57 @@
+/**
+ * BACKUP BEGIN | NEXT | END: a copy of all keys, sent in pieces that the client requests one by one, so neither side
+ * holds much of it. The copy belongs to the connection and ends with it.
+ */
+
+import { BytesReply, ErrorReply, OK } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { BACKUP_FIELDS } from '../../../../contracts/report/backup-report.js';
+import { writeFields } from '../../../../contracts/report/fields.js';
+import type { Answer } from '../../../replica/engine.js';
+import type { NodeBehaviour } from '../catalog/node-command.js';
+import type { Client } from '../server-context.js';
+
+const NOT_BEGUN = new ErrorReply('ERR BACKUP NEXT without BACKUP BEGIN on this connection');
+
+export const backup: NodeBehaviour = {
+  // A piece is read only after the one before it.
+  waitsForEarlier: true,
+  run: (client, [, subcommand = ''], answer) => {
+    switch (upperCase(subcommand)) {
+      case 'BEGIN':
+        begin(client, answer);
+        return;
+      case 'NEXT':
+        next(client, answer);
+        return;
+      default:
+        client.heldCopy.end();
+        answer(OK);
+    }
+  },
+};
+
+function begin(client: Client, answer: Answer): void {
+  client.server.engine.copyKeys((copy) => {
+    if (copy instanceof ErrorReply) {
+      answer(copy);
+      return;
+    }
+    client.heldCopy.hold(copy);
+    answer(writeFields(BACKUP_FIELDS, copy.report));
+  });
+}
+
+/** The number of keys and their records; null after the last ones. */
+function next({ heldCopy }: Client, answer: Answer): void {
+  const { copy } = heldCopy;
+  if (copy === null) {
+    answer(NOT_BEGUN);
+    return;
+  }
+  copy.read((piece) => {
+    if (piece === null) heldCopy.end();
+    if (piece === null || piece instanceof ErrorReply) answer(piece);
+    else answer([piece.keyCount, new BytesReply(piece.bytes)]);
+  });
+}

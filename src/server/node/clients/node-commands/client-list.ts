@@ -1,0 +1,38 @@
+/** CLIENT LIST [TYPE type | ID id…] and CLIENT INFO. */
+import { type BinaryString, ErrorReply, type Reply, VerbatimReply } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { parseInteger } from '../../../store/commands/integers.js';
+import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
+import { describeClient } from '../connections/describe-client.js';
+import type { Client } from '../server-context.js';
+
+/** Types that Redis knows. All clients here are normal. */
+const CLIENT_TYPES: ReadonlySet<string> = new Set(['normal', 'master', 'replica', 'slave', 'pubsub']);
+
+export function clientInformation(client: Client): Reply {
+  return listed([client]);
+}
+
+export function clientList(client: Client, [option, ...values]: readonly BinaryString[]): Reply {
+  const all = [...client.server.clients()];
+  if (option === undefined) return listed(all);
+  const name = upperCase(option);
+  if (name === 'TYPE' && values.length === 1) {
+    const type = clientType(values[0] ?? '');
+    return type instanceof ErrorReply ? type : listed(type === 'normal' ? all : []);
+  }
+  if (name !== 'ID' || values.length === 0) return SYNTAX_ERROR;
+  const ids = values.map(parseInteger);
+  if (ids.includes(null)) return new ErrorReply('ERR Invalid client ID');
+  return listed(ids.flatMap((id) => all.filter((each) => each.id === id)));
+}
+
+/** In lower case, or the error if the type is unknown. */
+export function clientType(text: BinaryString): string | ErrorReply {
+  const type = text.toLowerCase();
+  return CLIENT_TYPES.has(type) ? type : new ErrorReply(`ERR Unknown client type '${upToZero(text)}'`);
+}
+
+function listed(clients: readonly Client[]): Reply {
+  return new VerbatimReply(clients.map((client) => `${describeClient(client)}\n`).join(''));
+}

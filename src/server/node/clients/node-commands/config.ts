@@ -1,0 +1,111 @@
+/**
+ * CONFIG GET pattern…, with the names of Redis, for monitoring tools. The settings of a node are those of its
+ * cluster and cannot be changed: CONFIG SET accepts only values that already apply.
+ */
+import { VALUE_BYTES_MAX } from '../../../../base/resp/limits.js';
+import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { matchesGlob } from '../../../store/commands/glob.js';
+import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
+import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import type { Client } from '../server-context.js';
+
+const IMMUTABLE = "can't set immutable config";
+/** Redis rejects these before it checks the other arguments. */
+const FIXED_IN_REDIS: ReadonlySet<string> = new Set(['cluster-enabled', 'daemonize', 'databases']);
+const NO_FILE = new ErrorReply('ERR The server is running without a config file');
+
+export const configCommand: NodeBehaviour = {
+  inTransaction: true,
+  run: immediately((client, [, subcommand = '', ...rest]) => {
+    switch (upperCase(subcommand)) {
+      case 'GET':
+        return get(client, rest);
+      case 'SET':
+        return set(client, rest);
+      case 'REWRITE':
+        return NO_FILE;
+      default:
+        resetStatistics(client);
+        return OK;
+    }
+  }),
+};
+
+function settings(client: Client): readonly (readonly [string, string])[] {
+  const { configuration, engine, information } = client.server;
+  return [
+    ['appendfsync', 'always'],
+    ['appendonly', 'yes'],
+    ['bind', information.address.host],
+    ['cluster-enabled', 'yes'],
+    ['daemonize', 'no'],
+    ['databases', '16'],
+    ['dir', configuration.dataFolder],
+    ['latency-monitor-threshold', '0'],
+    ['latency-tracking', 'no'],
+    ['maxclients', String(configuration.limits.connectionsMax)],
+    ['maxmemory', String(engine.memory?.dataBytesMax ?? 0)],
+    ['maxmemory-policy', 'noeviction'],
+    ['notify-keyspace-events', ''],
+    ['port', String(information.address.clientPort)],
+    ['proto-max-bulk-len', String(VALUE_BYTES_MAX)],
+    ['requirepass', configuration.password === null ? '' : '(set)'],
+    ['save', ''],
+    ['slowlog-log-slower-than', '-1'],
+    ['slowlog-max-len', '128'],
+    ['timeout', '0'],
+  ];
+}
+
+/** As in Redis, a name without wildcards is returned exactly as it was first requested. */
+function get(client: Client, patterns: readonly BinaryString[]): Reply {
+  const found = new Map<string, readonly [string, string]>();
+  for (const pattern of patterns) {
+    const isPattern = /[[*?]/.test(pattern);
+    for (const [name, value] of settings(client)) {
+      if (found.has(name) || !matchesGlob(pattern.toLowerCase(), name)) continue;
+      found.set(name, [isPattern ? name : pattern, value]);
+    }
+  }
+  return new MapReply([...found.values()]);
+}
+
+function set(client: Client, pairs: readonly BinaryString[]): Reply {
+  if (pairs.length % 2 !== 0) return SYNTAX_ERROR;
+  const known = new Map(settings(client));
+  const given = pairs.filter((_, at) => at % 2 === 0);
+  const names = given.map((name) => name.toLowerCase());
+  // Programs reset the limit with 0, which holds as long as the user has chosen none.
+  const chosenLimit = String(client.server.configuration.dataBytesMax ?? 0);
+  const isChanged = (name: string, at: number): boolean => {
+    const value = pairs[2 * at + 1];
+    return value !== known.get(name) && !(name === 'maxmemory' && value === chosenLimit);
+  };
+  for (const [at, name] of names.entries()) {
+    const shown = given[at] ?? '';
+    if (!known.has(name)) {
+      return new ErrorReply(
+        `ERR Unknown option or number of arguments for CONFIG SET - '${upToZero(shown)}'`,
+      );
+    }
+    if (FIXED_IN_REDIS.has(name) && isChanged(name, at)) return refused(shown, IMMUTABLE);
+    if (names.indexOf(name) < at) return refused(shown, 'duplicate parameter');
+  }
+  const changed = given.find((_, at) => isChanged(names[at] ?? '', at));
+  return changed === undefined ? OK : refused(changed, IMMUTABLE);
+}
+
+function refused(name: string, reason: string): ErrorReply {
+  return new ErrorReply(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${reason}`);
+}
+
+function resetStatistics(client: Client): void {
+  const { statistics } = client.server;
+  statistics.commandsProcessed = 0;
+  statistics.connectionsReceived = 0;
+  statistics.connectionsRejected = 0;
+  statistics.bytesReceived = 0;
+  statistics.bytesSent = 0;
+  statistics.writes = 0;
+}

@@ -1,0 +1,7 @@
+/** ECHO message. */
+import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+
+export const echo: NodeBehaviour = {
+  inTransaction: true,
+  run: immediately((_, commandArguments) => commandArguments[1] ?? ''),
+};

@@ -1,0 +1,51 @@
+/** ETCD STATUS | LEADER | TRANSFER node | MEMBERS | HELP. */
+
+import { ErrorReply, MapReply, SimpleString } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { ETCD_FIELDS } from '../../../../contracts/report/etcd-report.js';
+import { writeFields } from '../../../../contracts/report/fields.js';
+import type { NodeBehaviour } from '../catalog/node-command.js';
+import { answerAboutMembers, MEMBER_HELP } from './members.js';
+import { processReport } from './process-report.js';
+
+const HELP: readonly string[] = [
+  'ETCD STATUS: the state of this gateway, and of every member of etcd.',
+  'ETCD LEADER: the leader of etcd and its term.',
+  'ETCD TRANSFER member: hand the leadership of etcd to another member.',
+  ...MEMBER_HELP.etcd,
+];
+
+const NO_ETCD = new ErrorReply(
+  'NOTSUPPORTED this cluster keeps its data itself, not in etcd. See RAFT HELP or PAXOS HELP',
+);
+
+export const etcd: NodeBehaviour = {
+  run: (client, [, subcommand = '', ...rest], answer) => {
+    const { engine } = client.server;
+    if (engine.kind !== 'etcd') {
+      answer(NO_ETCD);
+      return;
+    }
+    if (answerAboutMembers(engine, upperCase(subcommand), rest, answer)) return;
+    switch (upperCase(subcommand)) {
+      case 'STATUS':
+        engine.probe((status) => answer(writeFields(ETCD_FIELDS, { ...status, ...processReport(client) })));
+        return;
+      case 'LEADER': {
+        const { leader, term } = engine.status();
+        answer(
+          new MapReply([
+            ['leader', leader],
+            ['term', term],
+          ]),
+        );
+        return;
+      }
+      case 'TRANSFER':
+        engine.transferLeadership(rest[0] ?? '', answer);
+        return;
+      default:
+        answer(HELP.map((line) => new SimpleString(line)));
+    }
+  },
+};

@@ -1,0 +1,223 @@
+/**
+ * INFO [section…]: the fields that monitoring tools read, and a section for the engine, `# Raft`, `# Paxos`
+ * or `# Etcd`.
+ */
+import { totalmem } from 'node:os';
+import { VerbatimReply } from '../../../../base/resp/reply.js';
+import { ETCD_FIELDS } from '../../../../contracts/report/etcd-report.js';
+import { infoFields } from '../../../../contracts/report/fields.js';
+import { PAXOS_FIELDS, roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
+import { RAFT_FIELDS } from '../../../../contracts/report/raft-report.js';
+import type { NodeBehaviour } from '../catalog/node-command.js';
+import { connectedMembers } from '../connected-members.js';
+import type { Client } from '../server-context.js';
+import { REDIS_VERSION } from './hello.js';
+import { keyspaceFields } from './info-keyspace.js';
+import { wallMicroseconds } from './time.js';
+
+const KIBIBYTE = 1024;
+const EVERYTHING = new Set(['all', 'default', 'everything']);
+
+type Field = readonly [name: string, value: string | number];
+
+interface Section {
+  readonly title: string;
+  fields(client: Client): readonly Field[];
+}
+
+export const info: NodeBehaviour = {
+  inTransaction: true,
+  run: (client, [, ...names], answer) => {
+    const wanted = new Set(names.map((name) => name.toLowerCase()));
+    const isWanted = (title: string): boolean =>
+      wanted.size === 0 ||
+      wanted.has(title.toLowerCase()) ||
+      names.some((name) => EVERYTHING.has(name.toLowerCase()));
+    const sections = [...SECTIONS, engineSection(client)];
+    const text = sections.filter(({ title }) => isWanted(title)).map((section) => render(section, client));
+    if (!isWanted('Keyspace')) answer(new VerbatimReply(text.join('\r\n')));
+    else {
+      keyspaceFields(client, (fields) => {
+        answer(new VerbatimReply([...text, renderFields('Keyspace', fields)].join('\r\n')));
+      });
+    }
+  },
+};
+
+const SECTIONS: readonly Section[] = [
+  { title: 'Server', fields: serverFields },
+  { title: 'Clients', fields: clientFields },
+  { title: 'Memory', fields: memoryFields },
+  {
+    title: 'Persistence',
+    fields: ({ server }) => [
+      ['loading', 0],
+      ['aof_enabled', 1],
+      ['async_loading', 0],
+      ['aof_rewrite_in_progress', 0],
+      ['rdb_bgsave_in_progress', 0],
+      ['fsyncs', server.information.disk.syncs],
+    ],
+  },
+  { title: 'Stats', fields: statisticsFields },
+  { title: 'Replication', fields: replicationFields },
+  { title: 'Peers', fields: peerFields },
+  { title: 'CPU', fields: processorFields },
+  { title: 'Cluster', fields: () => [['cluster_enabled', 1]] },
+];
+
+function engineSection({ server }: Client): Section {
+  const status = server.engine.status();
+  switch (status.engine) {
+    case 'raft':
+      return { title: 'Raft', fields: () => infoFields(RAFT_FIELDS, status) };
+    case 'etcd':
+      return { title: 'Etcd', fields: () => infoFields(ETCD_FIELDS, status) };
+    case 'paxos':
+      return {
+        title: 'Paxos',
+        fields: () => [
+          ...infoFields(PAXOS_FIELDS, status),
+          ['paxos_rounds_per_operation', roundsPerOperation(status) ?? 0],
+        ],
+      };
+  }
+}
+
+function render({ title, fields }: Section, client: Client): string {
+  return renderFields(title, fields(client));
+}
+
+function renderFields(title: string, fields: readonly Field[]): string {
+  return `# ${title}\r\n${fields.map(([name, value]) => `${name}:${value}\r\n`).join('')}`;
+}
+
+function serverFields({ server }: Client): readonly Field[] {
+  const { information } = server;
+  const uptimeSeconds = Math.floor((performance.now() - information.startedMs) / 1000);
+  return [
+    ['redis_version', REDIS_VERSION],
+    ['redis_mode', 'cluster'],
+    ['conclave_version', information.version],
+    ['os', `${process.platform} ${process.arch}`],
+    ['arch_bits', 64],
+    ['process_id', process.pid],
+    ['run_id', information.runId],
+    ['process_supervised', 'no'],
+    ['tcp_port', information.address.clientPort],
+    ['server_time_usec', wallMicroseconds(information)],
+    ['uptime_in_seconds', uptimeSeconds],
+    ['uptime_in_days', Math.floor(uptimeSeconds / 86_400)],
+    ['config_file', ''],
+    ['injected_faults', server.faults.names.join('; ')],
+  ];
+}
+
+function clientFields({ server }: Client): readonly Field[] {
+  const clients = [...server.clients()];
+  return [
+    ['connected_clients', clients.length],
+    ['cluster_connections', server.information.peers().filter((peer) => peer.connected).length],
+    ['maxclients', server.configuration.limits.connectionsMax],
+    ['client_recent_max_input_buffer', Math.max(...clients.map((client) => client.inputBytes))],
+    ['client_recent_max_output_buffer', Math.max(...clients.map((client) => client.outputBytes))],
+    ['blocked_clients', clients.filter((client) => client.blocked !== null).length],
+    ['tracking_clients', 0],
+  ];
+}
+
+function memoryFields({ server }: Client): readonly Field[] {
+  const usage = process.memoryUsage();
+  const used = usage.heapUsed + usage.arrayBuffers;
+  const { dataBytes = 0, dataBytesMax = 0 } = server.engine.memory ?? {};
+  return [
+    ['used_memory', used],
+    ['used_memory_human', mebibytes(used)],
+    ['used_memory_rss', usage.rss],
+    ['used_memory_rss_human', mebibytes(usage.rss)],
+    ['used_memory_peak', process.resourceUsage().maxRSS * KIBIBYTE],
+    ['total_system_memory', totalmem()],
+    ['mem_fragmentation_ratio', (usage.rss / used).toFixed(2)],
+    ['client_input_bytes', server.memory.inputBytes],
+    ['client_input_bytes_max', server.configuration.limits.inputBytesTotalMax],
+    ['client_output_bytes', server.memory.outputBytes],
+    ['client_output_bytes_max', server.configuration.limits.outputBytesTotalMax],
+    ['used_memory_dataset', dataBytes],
+    ['maxmemory', dataBytesMax],
+    ['maxmemory_human', dataBytesMax === 0 ? '0B' : mebibytes(dataBytesMax)],
+    ['maxmemory_policy', 'noeviction'],
+  ];
+}
+
+function statisticsFields({ server }: Client): readonly Field[] {
+  const { statistics } = server;
+  return [
+    ['total_connections_received', statistics.connectionsReceived],
+    ['rejected_connections', statistics.connectionsRejected],
+    ['total_commands_processed', statistics.commandsProcessed],
+    ['total_net_input_bytes', statistics.bytesReceived],
+    ['total_net_output_bytes', statistics.bytesSent],
+    ['total_writes_processed', statistics.writes],
+    ['evicted_keys', 0],
+    ['pubsub_channels', 0],
+    ['pubsub_patterns', 0],
+    ['evicted_clients', server.memory.evictions],
+    ['eventloop_longest_pause_ms', server.information.longestPauseMs()],
+  ];
+}
+
+function mebibytes(bytes: number): string {
+  return `${(bytes / (KIBIBYTE * KIBIBYTE)).toFixed(2)}M`;
+}
+
+/** Under Paxos, every node accepts every write, and no node is a replica of another. */
+const LEADERLESS_REPLICATION: readonly Field[] = [
+  ['role', 'master'],
+  ['connected_slaves', 0],
+];
+
+function replicationFields({ server }: Client): readonly Field[] {
+  const { engine, information } = server;
+  const status = engine.status();
+  if (status.engine === 'paxos') return LEADERLESS_REPLICATION;
+  if (status.role === 'leader') {
+    return [
+      ['role', 'master'],
+      ['connected_slaves', connectedMembers(information).length],
+      ['master_repl_offset', status.commitIndex],
+    ];
+  }
+  const leader = information.members().find((member) => member.id === status.leader);
+  return [
+    ['role', 'slave'],
+    ['master_host', leader?.host ?? ''],
+    ['master_port', leader?.clientPort ?? 0],
+    ['master_link_status', leader === undefined ? 'down' : 'up'],
+    ['slave_repl_offset', status.lastApplied],
+    ['connected_slaves', 0],
+  ];
+}
+
+/**
+ * Counted since the node started, like `fsyncs`: subtract two readings to get the cost of replication between
+ * them.
+ */
+function peerFields({ server }: Client): readonly Field[] {
+  const { peers, traffic } = server.information;
+  return [
+    ['peers_connected', peers().filter((peer) => peer.connected).length],
+    ['peer_messages_sent', traffic.messagesSent],
+    ['peer_messages_received', traffic.messagesReceived],
+    ['peer_bytes_sent', traffic.bytesSent],
+    ['peer_writes', traffic.writes],
+    ['peer_bytes_received', traffic.bytesReceived],
+  ];
+}
+
+function processorFields(): readonly Field[] {
+  const { user, system } = process.cpuUsage();
+  return [
+    ['used_cpu_sys', (system / 1_000_000).toFixed(6)],
+    ['used_cpu_user', (user / 1_000_000).toFixed(6)],
+  ];
+}

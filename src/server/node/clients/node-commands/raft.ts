@@ -1,0 +1,151 @@
+/** RAFT STATUS [NODIGEST] | LEADER | LOG [from [count]] | TRANSFER node | HELP. */
+
+import {
+  type BinaryString,
+  ErrorReply,
+  MapReply,
+  type Reply,
+  SimpleString,
+} from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { writeFields } from '../../../../contracts/report/fields.js';
+import { RAFT_FIELDS, type RaftStatus } from '../../../../contracts/report/raft-report.js';
+import { EntryKind, type LogEntry } from '../../../../protocols/consensus/types.js';
+import type { Answer, RaftNodeEngine } from '../../../replica/engine.js';
+import { decodeCommand } from '../../../store/codec/command-codec.js';
+import type { WriteCommand } from '../../../store/command.js';
+import type { NodeBehaviour } from '../catalog/node-command.js';
+import type { Client } from '../server-context.js';
+import { answerAboutMembers, MEMBER_HELP } from './members.js';
+import { processReport } from './process-report.js';
+
+const LOG_COUNT = 10;
+const LOG_COUNT_MAX = 10_000;
+const SHOWN_ARGUMENT_LENGTH_MAX = 128;
+/**
+ * The shown part of a longer argument. It ends at a UTF-8 character boundary; a character has at most three
+ * continuation bytes.
+ */
+const SHOWN_TEXT = /^.{125,128}(?![\x80-\xbf])/s;
+const ELLIPSIS: BinaryString = Buffer.from('…').toString('latin1');
+
+const HELP: readonly string[] = [
+  'RAFT STATUS [NODIGEST]: the state of this node and its cluster. NODIGEST skips the digest, which reads all keys.',
+  'RAFT LEADER: the leader and its term.',
+  'RAFT LOG [from [count]]: entries of the log of this node; without an index, the newest ones.',
+  'RAFT TRANSFER node: hand leadership to another node.',
+  ...MEMBER_HELP.raft,
+];
+
+const NO_RAFT = {
+  paxos: new ErrorReply(
+    'NOTSUPPORTED this cluster runs Paxos: it has no leader, no terms and no shared log. See PAXOS HELP',
+  ),
+  etcd: new ErrorReply('NOTSUPPORTED this cluster keeps its data in etcd, which has the log. See ETCD HELP'),
+};
+
+export const raft: NodeBehaviour = {
+  run: (client, [, subcommand = '', ...rest], answer) => {
+    const [first, second] = rest;
+    const { engine } = client.server;
+    if (engine.kind !== 'raft') {
+      answer(NO_RAFT[engine.kind]);
+      return;
+    }
+    if (answerAboutMembers(engine, upperCase(subcommand), rest, answer)) return;
+    switch (upperCase(subcommand)) {
+      case 'STATUS':
+        status(client, engine, first, answer);
+        return;
+      case 'LEADER':
+        answer(leader(engine));
+        return;
+      case 'LOG':
+        answer(log(engine, first, second));
+        return;
+      case 'TRANSFER':
+        engine.transferLeadership(first ?? '', answer);
+        return;
+      default:
+        answer(HELP.map((line) => new SimpleString(line)));
+    }
+  },
+};
+
+function leader(engine: RaftNodeEngine): Reply {
+  const { leader: id, term } = engine.status();
+  return new MapReply([
+    ['leader', id],
+    ['term', term],
+  ]);
+}
+
+function status(
+  client: Client,
+  engine: RaftNodeEngine,
+  option: BinaryString | undefined,
+  answer: Answer,
+): void {
+  const report = (digest: string | null, state: RaftStatus): void =>
+    answer(writeFields(RAFT_FIELDS, { ...state, ...processReport(client), digest }));
+  if (option === undefined) engine.digest(report);
+  else if (upperCase(option) === 'NODIGEST') report(null, engine.status());
+  else answer(new ErrorReply('ERR syntax error'));
+}
+
+function log(engine: RaftNodeEngine, from: BinaryString | undefined, count: BinaryString | undefined): Reply {
+  const limit = count === undefined ? LOG_COUNT : wholeNumber(count);
+  const newest = Math.max(1, engine.status().lastLogIndex - LOG_COUNT + 1);
+  const first = from === undefined ? newest : wholeNumber(from);
+  if (first === null || limit === null) return new ErrorReply('ERR value is not an integer or out of range');
+  return engine.log(first, Math.min(limit, LOG_COUNT_MAX)).map(describeEntry);
+}
+
+function describeEntry(entry: LogEntry): Reply {
+  const { text, timeMs } = describePayload(entry);
+  return new MapReply([
+    ['index', entry.index],
+    ['term', entry.term],
+    ['kind', KIND_NAMES[entry.kind]],
+    ['command', text],
+    ['time', timeMs],
+  ]);
+}
+
+const KIND_NAMES = {
+  [EntryKind.Noop]: 'noop',
+  [EntryKind.Command]: 'command',
+  [EntryKind.Configuration]: 'configuration',
+  [EntryKind.Registers]: 'registers',
+} as const;
+
+function describePayload(entry: LogEntry): { text: string; timeMs: number } {
+  if (entry.kind === EntryKind.Command) {
+    const { command, timeMs } = decodeCommand(entry.data);
+    return { text: describeCommand(command), timeMs };
+  }
+  const text = entry.kind === EntryKind.Configuration ? Buffer.from(entry.data).toString('latin1') : '';
+  return { text, timeMs: 0 };
+}
+
+/** For people to read: long arguments are shortened. */
+function describeCommand(command: WriteCommand): string {
+  if (command.kind === 'clock') return 'CLOCK';
+  if (command.kind === 'transaction') {
+    return ['MULTI', ...command.commands.map(describeCommand), 'EXEC'].join('; ');
+  }
+  return command.arguments
+    .map(shortened)
+    .map((argument) => (/^[!#-~]+$/.test(argument) ? argument : JSON.stringify(argument)))
+    .join(' ');
+}
+
+function shortened(argument: BinaryString): BinaryString {
+  if (argument.length <= SHOWN_ARGUMENT_LENGTH_MAX) return argument;
+  const [beginning] = SHOWN_TEXT.exec(argument) ?? [argument.slice(0, SHOWN_ARGUMENT_LENGTH_MAX)];
+  return `${beginning}${ELLIPSIS} (${argument.length} bytes)`;
+}
+
+function wholeNumber(text: BinaryString): number | null {
+  return /^\d{1,15}$/.test(text) ? Number(text) : null;
+}

@@ -1,0 +1,22 @@
+/** RESET: returns the connection to its initial state. */
+import { SimpleString } from '../../../../base/resp/reply.js';
+import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+
+const RESET = new SimpleString('RESET');
+
+export const reset: NodeBehaviour = {
+  beforeAuthentication: true,
+  waitsForEarlier: true,
+  run: immediately((client) => {
+    client.discardTransaction();
+    client.feeds.stop();
+    client.heldCopy.end();
+    client.replyMode.turnOn();
+    client.database = 0;
+    client.name = '';
+    client.stale = false;
+    client.protocol = 2;
+    client.authenticated = client.server.configuration.password === null;
+    return RESET;
+  }),
+};

@@ -1,0 +1,80 @@
+/** WAIT replicas timeout: how many followers of the leader have every write that was answered before. */
+
+import { ErrorReply } from '../../../../base/resp/reply.js';
+import { majorityOf } from '../../../../protocols/consensus/quorum.js';
+import type { Configuration } from '../../../../protocols/consensus/types.js';
+import type { Answer, RaftNodeEngine } from '../../../replica/engine.js';
+import { type Integer, parseInteger } from '../../../store/commands/integers.js';
+import { NOT_AN_INTEGER } from '../../../store/errors.js';
+import type { NodeBehaviour } from '../catalog/node-command.js';
+import type { Client } from '../server-context.js';
+import { timeoutOf } from './timeout-argument.js';
+
+const POLL_MS = 5;
+const UNBLOCKED = new ErrorReply('UNBLOCKED client unblocked via CLIENT UNBLOCK');
+
+export const wait: NodeBehaviour = {
+  waitsForEarlier: true,
+  inTransaction: true,
+  run: (client, [, replicas = '', timeout = ''], answer) => {
+    const wanted = parseInteger(replicas);
+    const timeoutMs = timeoutOf(timeout);
+    const { engine } = client.server;
+    if (wanted === null) answer(NOT_AN_INTEGER);
+    else if (timeoutMs instanceof ErrorReply) answer(timeoutMs);
+    else if (engine.kind !== 'raft') answer(otherVoters(engine.configuration));
+    else answerByRaft(client, engine, wanted, timeoutMs, answer);
+  },
+};
+
+/**
+ * Under Paxos, a majority has accepted every answered write, and nothing copies it to further nodes. While the voters
+ * change, that may be the smaller one of two majorities. A gateway to etcd knows no more than that a majority has it.
+ */
+function otherVoters({ voters, votersOutgoing }: Configuration): number {
+  const sets = [voters, votersOutgoing].filter((set) => set.length > 0);
+  return Math.min(...sets.map((set) => majorityOf(set.length))) - 1;
+}
+
+function answerByRaft(
+  client: Client,
+  engine: RaftNodeEngine,
+  wanted: Integer,
+  timeoutMs: number,
+  answer: Answer,
+): void {
+  const known = engine.replicaCounts.known();
+  const { id, leader } = engine.status();
+  const canAsk = leader !== null && leader !== id;
+  if (client.isExecuting || (known >= wanted && !canAsk)) answer(known);
+  // With a timeout of 0, it waits until the client disconnects.
+  else poll(client, engine, wanted, timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs, answer);
+}
+
+function poll(
+  client: Client,
+  engine: RaftNodeEngine,
+  wanted: Integer,
+  timeoutMs: number,
+  answer: Answer,
+): void {
+  const replicas = engine.replicaCounts.follow();
+  const deadlineMs = performance.now() + timeoutMs;
+  // A lost leader must not block a client that already has enough replicas.
+  const askedUntilMs = performance.now() + client.server.configuration.electionTimeoutMs;
+  let timer: NodeJS.Timeout | null = null;
+  const end = (reason: 'TIMEOUT' | 'ERROR'): void => {
+    if (timer !== null) clearTimeout(timer);
+    client.blocked = null;
+    replicas.end();
+    answer(reason === 'ERROR' ? UNBLOCKED : replicas.now());
+  };
+  const look = (): void => {
+    const nowMs = performance.now();
+    const isAsking = !replicas.isFromLeader() && nowMs < askedUntilMs;
+    if (nowMs >= deadlineMs || (replicas.now() >= wanted && !isAsking)) end('TIMEOUT');
+    else timer = setTimeout(look, isAsking ? 1 : POLL_MS);
+  };
+  client.blocked = end;
+  look();
+}

@@ -1,0 +1,157 @@
+/**
+ * Sends replies to a client in the order of its requests: one write for all replies of a turn, in pieces that
+ * show whether a slow client still reads. A client that reads nothing is disconnected.
+ */
+import type { Socket } from 'node:net';
+import type { OutputHolder } from '../connections/client-memory.js';
+import type { ServerContext } from '../server-context.js';
+import { ReplyQueue } from './reply-queue.js';
+
+/** Above this many unread bytes, no more requests are taken from the client and no more replies encoded. */
+const UNREAD_BYTES_PAUSE = 1024 * 1024;
+/** Smaller replies are always encoded, however much all connections hold. */
+const LARGE_REPLY_BYTES_MIN = 64 * 1024;
+/** The most that is passed to the socket at once. */
+const PIECE_BYTES_MAX = 256 * 1024;
+/** How long a client may take to close its side after the last reply. */
+const LINGER_MS = 1000;
+
+export class ClientOutput implements OutputHolder {
+  readonly replies: ReplyQueue;
+  isHurried = false;
+  /** The bytes of this connection that are counted in the memory of all connections. */
+  private notedBytes = 0;
+  /**
+   * Taken from the reply queue but not yet written to the socket, and the size of the buffer that it is part
+   * of.
+   */
+  private unsent: Buffer | null = null;
+  private unsentBytes = 0;
+  private flushIsDue = false;
+  private lingerTimer: NodeJS.Timeout | null = null;
+  private closed = false;
+
+  /**
+   * `flushed` is called whenever everything was sent that may be sent now, `dropped` when the client must be
+   * disconnected.
+   */
+  constructor(
+    private readonly socket: Socket,
+    private readonly server: ServerContext,
+    private readonly flushed: () => void,
+    private readonly dropped: (reason: string) => void,
+  ) {
+    const { outputBytesMax } = server.configuration.limits;
+    this.replies = new ReplyQueue(outputBytesMax, Math.min(outputBytesMax, UNREAD_BYTES_PAUSE), (bytes) =>
+      this.hasRoom(bytes),
+    );
+    socket.on('drain', () => {
+      socket.setTimeout(0);
+      this.isHurried = false;
+      this.flush();
+    });
+    socket.on('timeout', () => this.readsNothing());
+  }
+
+  get bytes(): number {
+    return this.closed ? 0 : this.replies.bytes + this.unsentBytes + this.socket.writableLength;
+  }
+
+  get isUnread(): boolean {
+    return this.bytes > UNREAD_BYTES_PAUSE;
+  }
+
+  /** Whether every request that was taken is answered, and every answer was passed to the socket. */
+  get isDone(): boolean {
+    return this.replies.waiting === 0 && this.replies.encodedBytes === 0 && this.unsent === null;
+  }
+
+  hurry(unreadMs: number): void {
+    if (this.socket.writableLength === 0) return;
+    this.isHurried = true;
+    this.socket.setTimeout(unreadMs);
+  }
+
+  /** Flushes at the end of this turn, with all replies that are ready by then. */
+  flushSoon(): void {
+    if (this.flushIsDue || this.closed) return;
+    this.flushIsDue = true;
+    process.nextTick(this.flushNow);
+  }
+
+  /** Updates the memory count of all connections. */
+  note(): void {
+    const change = this.bytes - this.notedBytes;
+    this.notedBytes += change;
+    if (change !== 0) this.server.memory.changeOutput(change);
+  }
+
+  end(): void {
+    if (this.lingerTimer !== null) return;
+    this.socket.end();
+    // Further input is read and dropped: closing with unread bytes would reset the connection, and the client
+    // might never see its last reply.
+    this.socket.resume();
+    this.lingerTimer = setTimeout(() => this.socket.destroy(), LINGER_MS);
+  }
+
+  close(): void {
+    this.closed = true;
+    this.replies.clear();
+    this.unsent = null;
+    this.unsentBytes = 0;
+    this.note();
+    this.server.memory.forget(this);
+    if (this.lingerTimer !== null) clearTimeout(this.lingerTimer);
+  }
+
+  private readonly flushNow = (): void => {
+    this.flushIsDue = false;
+    if (!this.closed) this.flush();
+  };
+
+  private flush(): void {
+    while (this.socket.writableLength <= UNREAD_BYTES_PAUSE) {
+      const bytes = this.nextPiece();
+      if (bytes.length === 0) break;
+      this.server.statistics.bytesSent += bytes.length;
+      this.server.statistics.writes += 1;
+      // From here on the client must keep reading.
+      if (!this.socket.write(bytes)) this.waitForReader();
+    }
+    if (this.replies.hasOverflowed) this.dropped('has too many unread replies');
+    else this.flushed();
+  }
+
+  private nextPiece(): Buffer {
+    const whole = this.unsent ?? this.replies.take();
+    if (this.unsent === null) this.unsentBytes = whole.length;
+    this.unsent = whole.length > PIECE_BYTES_MAX ? whole.subarray(PIECE_BYTES_MAX) : null;
+    if (this.unsent === null) this.unsentBytes = 0;
+    return this.unsent === null ? whole : whole.subarray(0, PIECE_BYTES_MAX);
+  }
+
+  /** Whether `bytes` more of replies may be encoded; if so, they are counted at once. */
+  private hasRoom(bytes: number): boolean {
+    if (bytes < LARGE_REPLY_BYTES_MIN) return true;
+    const { memory } = this.server;
+    if (!memory.hasRoom(this, bytes)) return false;
+    this.notedBytes += bytes;
+    memory.changeOutput(bytes);
+    return true;
+  }
+
+  private waitForReader(): void {
+    if (!this.isHurried) this.socket.setTimeout(this.server.configuration.limits.halfRequestMs);
+  }
+
+  private readsNothing(): void {
+    if (this.isHurried) this.server.memory.evictions += 1;
+    const { halfRequestMs } = this.server.configuration.limits;
+    this.dropped(
+      this.isHurried
+        ? 'read nothing while other clients waited for memory'
+        : `read nothing for ${halfRequestMs} ms`,
+    );
+  }
+}

@@ -1,0 +1,156 @@
+/**
+ * The replies of one connection. They are sent in the order of the requests, whenever they become known. The
+ * memory for unread replies is bounded. A long value of the store is copied only once there is room for it.
+ */
+
+import { BytesReply, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';
+import { replyBytesMax } from '../../../../base/resp/reply-size.js';
+import { type ProtocolVersion, ReplyWriter } from '../../../../base/resp/reply-writer.js';
+import { Queue } from '../../../replica/queue.js';
+
+const TOO_MUCH_WAITS = new ErrorReply(
+  'TRYAGAIN too many earlier replies are unread; read them first. Nothing was changed',
+);
+
+/** The place of one reply, filled once the reply is known. */
+export class ReplySlot {
+  reply: Reply | undefined = undefined;
+  /** The protocol version in force when the reply became known. */
+  protocol: ProtocolVersion = 2;
+  /** Whether the client wants no reply; null until the request has started, since it may change this itself. */
+  isSilent: boolean | null = null;
+  /** The request is done and gets no reply. */
+  isLeftOut = false;
+  /** An injected fault holds the reply back, and with it all later ones. */
+  isWithheld = false;
+  /** The size of the encoded reply; never too low, and little too high. */
+  encodedBytesMax = 0;
+  /** The memory of the reply without the long values that it refers to. */
+  builtBytes = 0;
+}
+
+export class ReplyQueue {
+  private readonly writer = new ReplyWriter();
+  private readonly slots = new Queue<ReplySlot>();
+  /** Of replies that are known but not encoded, without the values that they refer to. */
+  private heldBytes = 0;
+  private overflowed = false;
+
+  /**
+   * `bytesMax` limits replies that are built but not encoded, and out-of-band data. If more than
+   * `bytesAhead` are encoded, nothing else is encoded before `take`. `hasRoom` returns whether that many more
+   * bytes may be encoded now.
+   */
+  constructor(
+    private readonly bytesMax: number,
+    private readonly bytesAhead: number,
+    private readonly hasRoom: (bytes: number) => boolean = () => true,
+  ) {}
+
+  /** How many requests are not answered yet, or have an answer that is not encoded yet. */
+  get waiting(): number {
+    return this.slots.size;
+  }
+
+  /** Encoded and not yet taken, in bytes. */
+  get encodedBytes(): number {
+    return this.writer.length;
+  }
+
+  /**
+   * The memory of replies that are known and not yet taken. Strings that belong to the store are not counted.
+   */
+  get bytes(): number {
+    return this.writer.length + this.heldBytes;
+  }
+
+  /** Whether out-of-band data exceeded the limit. Some of it was dropped, so the connection must end. */
+  get hasOverflowed(): boolean {
+    return this.overflowed;
+  }
+
+  /** Reserves the place after all others. */
+  reserve(): ReplySlot {
+    const slot = new ReplySlot();
+    this.slots.push(slot);
+    return slot;
+  }
+
+  /** `mayRefuse`: the request only read, so an error may replace its reply. */
+  fill(slot: ReplySlot, reply: Reply, protocol: ProtocolVersion, mayRefuse = false): void {
+    slot.protocol = protocol;
+    keep(slot, reply);
+    // Plain strings are short, and their number is limited.
+    const mayBeLong = mayRefuse && typeof reply === 'object' && this.heldBytes > 0;
+    if (mayBeLong && this.heldBytes + slot.builtBytes > this.bytesMax) keep(slot, TOO_MUCH_WAITS);
+    this.heldBytes += slot.builtBytes;
+    if (this.slots.first === slot) this.encode();
+  }
+
+  /** The request is done and gets no reply. */
+  leaveOut(slot: ReplySlot): void {
+    slot.isLeftOut = true;
+    if (this.slots.first === slot) this.encode();
+  }
+
+  /** Adds a reply that is known at once. */
+  add(reply: Reply, protocol: ProtocolVersion): void {
+    this.fill(this.reserve(), reply, protocol);
+  }
+
+  /** Out-of-band data. It may be sent before the replies to earlier requests. */
+  push(items: readonly Reply[], protocol: ProtocolVersion): void {
+    const reply = new PushReply(items);
+    if (this.writer.length + replyBytesMax(reply) > this.bytesMax) this.overflowed = true;
+    else this.writer.write(reply, protocol);
+  }
+
+  /** The next bytes that may be sent now; then encodes waiting replies. Empty if there is nothing to send. */
+  take(): Buffer {
+    const taken = this.writer.take();
+    return taken.length > 0 || this.waiting === 0 ? taken : this.encodeAndTake();
+  }
+
+  clear(): void {
+    this.slots.clear();
+    this.heldBytes = 0;
+    this.writer.clear();
+  }
+
+  private encodeAndTake(): Buffer {
+    this.encode();
+    return this.writer.take();
+  }
+
+  private encode(): void {
+    while (this.writer.length <= this.bytesAhead) {
+      const slot = this.slots.first;
+      if (slot === undefined) break;
+      if (slot.isLeftOut) {
+        this.slots.shift();
+        continue;
+      }
+      const { builtBytes, encodedBytesMax, protocol, reply } = slot;
+      if (reply === undefined || slot.isWithheld || !this.hasRoom(encodedBytesMax)) break;
+      this.heldBytes -= builtBytes;
+      this.writer.write(reply, protocol);
+      this.slots.shift();
+    }
+  }
+}
+
+/** A reply may have a million items, so its size is determined only once. */
+function keep(slot: ReplySlot, reply: Reply): void {
+  slot.reply = reply;
+  slot.encodedBytesMax = replyBytesMax(reply);
+  slot.builtBytes = builtBytes(reply, slot.encodedBytesMax);
+}
+
+function builtBytes(reply: Reply, encodedBytesMax: number): number {
+  if (typeof reply === 'string') return reply.length;
+  if (typeof reply !== 'object' || reply === null || reply instanceof BytesReply) return 0;
+  if (!Array.isArray(reply)) return encodedBytesMax;
+  let bytes = encodedBytesMax;
+  for (const item of reply) if (item instanceof BytesReply) bytes -= item.bytes.length;
+  return bytes;
+}

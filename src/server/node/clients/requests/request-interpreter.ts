@@ -1,0 +1,223 @@
+/** Interprets a request in the context of earlier ones on the same connection: MULTI, WATCH, READONLY. */
+
+import { type BinaryString, ErrorReply, isError, OK, type Reply } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { ENGINES } from '../../../../contracts/report/engines.js';
+import type { Answer } from '../../../replica/engine.js';
+import type { WatchedKey } from '../../../store/command.js';
+import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
+import { commandTable } from '../../../store/commands/command-table.js';
+import { VERSION_READ } from '../../../store/commands/internal-reads.js';
+import { isAboutDatabases } from '../../../store/fetched-keys.js';
+import type { NodeCommand } from '../catalog/node-command.js';
+import { nodeCommands } from '../catalog/node-commands.js';
+import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
+import type { Client } from '../server-context.js';
+import { answered, type Request } from './request.js';
+import { checkSizes, checkVersion, NO_AUTHENTICATION } from './request-checks.js';
+import { Transaction } from './transaction.js';
+
+/** Limited, because all watched keys are written to the log with the transaction. */
+const WATCHED_KEYS_MAX = 1024;
+const WATCHED_BYTES_MAX = 1024 * 1024;
+const TOO_MANY_WATCHED = new ErrorReply(
+  `ERR a connection may watch at most ${WATCHED_KEYS_MAX} keys, with ${WATCHED_BYTES_MAX} bytes in total`,
+);
+
+/** Under Paxos each register is decided separately, so several cannot change together. */
+function noTransactions(name: string): ErrorReply {
+  return new ErrorReply(
+    `NOTSUPPORTED ${name} needs transactions: Paxos decides each key separately and cannot change several as one`,
+  );
+}
+
+function discarded(refusal: ErrorReply): ErrorReply {
+  const reason = isError(refusal, 'ERR') ? refusal.detail : refusal.message;
+  return new ErrorReply(`EXECABORT Transaction discarded because of: ${reason}`);
+}
+
+export class RequestInterpreter {
+  private transaction: Transaction | null = null;
+  private watched: WatchedKey[] = [];
+  private watchedBytes = 0;
+
+  constructor(private readonly client: Client) {}
+
+  /** The approximate size of queued commands and watched keys, in bytes. */
+  get heldBytes(): number {
+    return (this.transaction?.bytes ?? 0) + this.watchedBytes;
+  }
+
+  get queuedCommands(): number {
+    return this.transaction?.size ?? -1;
+  }
+
+  /** The approximate size of the queued commands, in bytes. */
+  get queuedBytes(): number {
+    return this.transaction?.sizeBytes ?? 0;
+  }
+
+  /** Whether a command must wait for the end of a pause. `raw` is as the client sent it. */
+  isPaused(raw: readonly BinaryString[]): boolean {
+    const name = upperCase(raw[0] ?? '');
+    return this.client.server.pause.holds(name, name === 'EXEC' && this.transaction?.writes === true);
+  }
+
+  /** Leaves MULTI and forgets the watched keys. */
+  discardTransaction(): void {
+    this.transaction = null;
+    this.unwatch();
+  }
+
+  private unwatch(): void {
+    this.watched = [];
+    this.watchedBytes = 0;
+  }
+
+  /**
+   * `raw` is as the client sent it, never empty. `unfit`: the error if the decoder did not keep all of it.
+   */
+  interpret(raw: readonly BinaryString[], unfit: ErrorReply | null): Request {
+    const name = upperCase(raw[0] ?? '');
+    const command = nodeCommands.get(name) ?? null;
+    const refusal = this.refusalOf(name, raw, command) ?? unfit;
+    if (refusal !== null) return answered(this.refuse(name, refusal));
+    const commandArguments = name === raw[0] ? raw : [name, ...raw.slice(1)];
+    if (this.transaction !== null && !CONTROL_COMMANDS.has(name)) {
+      return answered(this.transaction.enqueue(command, commandArguments));
+    }
+    if (command !== null) return this.nodeRequest(command, commandArguments);
+    if (transactionCommands.has(name)) return this.transactionRequest(name, commandArguments);
+    return this.machineRequest(name, commandArguments);
+  }
+
+  /**
+   * If a command is rejected while MULTI queues, EXEC will fail. If EXEC itself is rejected, the transaction
+   * ends at once.
+   */
+  private refuse(name: string, refusal: ErrorReply): ErrorReply {
+    if (name === 'EXEC' && ENGINES[this.client.server.engine.kind].hasTransactions) {
+      this.discardTransaction();
+      return discarded(refusal);
+    }
+    if (this.transaction !== null) this.transaction.isAborted = true;
+    return refusal;
+  }
+
+  private refusalOf(
+    name: string,
+    raw: readonly BinaryString[],
+    command: NodeCommand | null,
+  ): ErrorReply | null {
+    const { authenticated, server } = this.client;
+    const specification =
+      command?.specification ?? transactionCommands.get(name) ?? commandTable.get(name)?.specification;
+    if (specification === undefined) return authenticated ? unknownCommand(raw) : NO_AUTHENTICATION;
+    const refusal = checkArity(specification, raw);
+    if (refusal !== null) return refusal;
+    if (!authenticated && command?.beforeAuthentication !== true) return NO_AUTHENTICATION;
+    if (!ENGINES[server.engine.kind].hasTransactions && isAboutTransactions(name))
+      return noTransactions(name);
+    return checkVersion(specification, server.information.clusterVersion()) ?? checkSizes(specification, raw);
+  }
+
+  private nodeRequest(command: NodeCommand, commandArguments: readonly BinaryString[]): Request {
+    const { specification } = command;
+    if (specification.subcommands !== null && commandArguments.length > 1) {
+      this.client.lastCommand = `${specification.name}|${commandArguments[1]}`;
+    }
+    return {
+      type: command.waitsForEarlier === true ? 'alone' : 'free',
+      run: (answer) => command.run(this.client, commandArguments, answer),
+    };
+  }
+
+  private machineRequest(name: string, commandArguments: readonly BinaryString[]): Request {
+    const { database, stale } = this.client;
+    const command = { kind: 'single', database, arguments: commandArguments } as const;
+    const known = commandTable.get(name);
+    if (known?.kind === 'write') return { type: 'write', command };
+    const isFast = known?.specification.flags.includes('fast') === true;
+    // A gateway lists the keys of a database only on request, so such a read cannot take its place between writes.
+    const hasKeys = ENGINES[this.client.server.engine.kind].hasOwnData || !isAboutDatabases(command);
+    const mayBeLogged = !stale && isFast && hasKeys;
+    return { type: 'read', command, consistency: stale ? 'stale' : 'linearizable', mayBeLogged };
+  }
+
+  private transactionRequest(name: string, commandArguments: readonly BinaryString[]): Request {
+    switch (name) {
+      case 'MULTI':
+        return answered(this.begin());
+      case 'EXEC':
+        return this.execute();
+      case 'DISCARD':
+        return answered(this.discard());
+      default:
+        return this.watch(commandArguments.slice(1));
+    }
+  }
+
+  private begin(): Reply {
+    if (this.transaction !== null) return new ErrorReply('ERR MULTI calls can not be nested');
+    this.transaction = new Transaction(this.client.server.configuration.limits.requestBytesMax);
+    return OK;
+  }
+
+  private discard(): Reply {
+    if (this.transaction === null) return new ErrorReply('ERR DISCARD without MULTI');
+    this.discardTransaction();
+    return OK;
+  }
+
+  private execute(): Request {
+    const { client, transaction, watched } = this;
+    if (transaction === null) return answered(new ErrorReply('ERR EXEC without MULTI'));
+    this.discardTransaction();
+    if (transaction.isAborted) {
+      return answered(new ErrorReply('EXECABORT Transaction discarded because of previous errors.'));
+    }
+    const command = transaction.toCommand(client, watched);
+    const needsMachine = command.commands.length > 0 || watched.length > 0;
+    return {
+      type: 'alone',
+      run: (answer) => {
+        if (!needsMachine) transaction.merge(client, [], answer);
+        else {
+          client.server.engine.write(command, (reply) => {
+            if (Array.isArray(reply)) transaction.merge(client, reply, answer);
+            else answer(reply instanceof ErrorReply && reply.code === 'OOM' ? discarded(reply) : reply);
+          });
+        }
+      },
+    };
+  }
+
+  /** Records the current version of each key. EXEC does nothing if one of them has changed by then. */
+  private watch(keys: readonly BinaryString[]): Request {
+    if (this.transaction !== null) return answered(new ErrorReply('ERR WATCH inside MULTI is not allowed'));
+    const { watched } = this;
+    const bytes = keys.reduce((total, key) => total + key.length, this.watchedBytes);
+    const isTooMuch = watched.length + keys.length > WATCHED_KEYS_MAX || bytes > WATCHED_BYTES_MAX;
+    if (isTooMuch) return answered(TOO_MANY_WATCHED);
+    this.watchedBytes = bytes;
+    const { database, server } = this.client;
+    const run = (answer: Answer): void => {
+      let left = keys.length;
+      let failure: Reply | null = null;
+      for (const key of keys) {
+        const command = { kind: 'single', database, arguments: [VERSION_READ, key] } as const;
+        server.engine.read(command, 'linearizable', (version) => {
+          if (typeof version === 'number') watched.push({ database, key, version });
+          else failure = version;
+          left -= 1;
+          if (left === 0) answer(failure ?? OK);
+        });
+      }
+    };
+    return { type: 'alone', run };
+  }
+}
+
+function isAboutTransactions(name: string): boolean {
+  return transactionCommands.has(name) || name === 'UNWATCH';
+}

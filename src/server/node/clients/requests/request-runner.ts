@@ -1,0 +1,131 @@
+/** Runs the requests of one client, and puts their replies into its output in the order of the requests. */
+
+import type { BinaryString, ErrorReply, Reply } from '../../../../base/resp/reply.js';
+import type { Answer } from '../../../replica/engine.js';
+import { isForApplications } from '../catalog/tool-commands.js';
+import type { ClientOutput } from '../replies/client-output.js';
+import { ReplyMode } from '../replies/reply-mode.js';
+import type { ReplySlot } from '../replies/reply-queue.js';
+import { WithheldReplies } from '../replies/withheld-replies.js';
+import type { Client } from '../server-context.js';
+import type { Request } from './request.js';
+import { RunningRequests } from './running-requests.js';
+
+/** Requests that are not answered at once. */
+type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
+
+export class RequestRunner {
+  readonly replyMode = new ReplyMode();
+  /** The size of all requests that are not answered yet, in bytes. */
+  runningBytes = 0;
+  private readonly running: RunningRequests;
+  private readonly withheld: WithheldReplies;
+  private isClosed = false;
+
+  /** `answeredLate` is called for each request that is answered after `close`. */
+  constructor(
+    private readonly client: Client,
+    private readonly output: ClientOutput,
+    private readonly answeredLate: () => void,
+  ) {
+    const { clientFaults, engine } = client.server;
+    this.running = new RunningRequests(engine);
+    this.withheld = new WithheldReplies(clientFaults, Date.now(), () => output.flushSoon());
+  }
+
+  /** Nothing may start until the running request is answered. */
+  get isBlocked(): boolean {
+    return this.running.isAlone;
+  }
+
+  mayStart(request: Request): boolean {
+    return this.running.mayStart(request);
+  }
+
+  start(request: Request, requestBytes: number): void {
+    const { server } = this.client;
+    server.statistics.commandsProcessed += 1;
+    this.replyMode.next();
+    if (request.type === 'answered') {
+      if (!this.replyMode.isSilent) this.answerNow(request.reply);
+      return;
+    }
+    const slot = this.output.replies.reserve();
+    this.runningBytes += requestBytes;
+    const followsWrites = this.running.start(request);
+    const answer = this.answerTo(request.type, requestBytes, slot);
+    const command = 'command' in request ? request.command.arguments : this.tracedName;
+    server.steps.request(this.client.address, command, answer, (recordedAnswer) =>
+      this.carryOut(request, recordedAnswer, followsWrites),
+    );
+    slot.isSilent = this.replyMode.isSilent;
+  }
+
+  /** Sends an error that does not answer a command, after the replies to the running requests. */
+  sendError(error: ErrorReply): void {
+    if (!this.replyMode.isSilent) this.fill(this.output.replies.reserve(), error, '');
+  }
+
+  /** Call this when the injected faults of clients have changed. */
+  faultsChanged(): void {
+    this.withheld.update();
+  }
+
+  /** The client is gone: requests still run, but their replies are dropped. */
+  close(): void {
+    this.isClosed = true;
+  }
+
+  /**
+   * What to call with the reply to a request. Does not refer to the request, whose key and value would otherwise stay
+   * in memory until the cluster has decided it.
+   */
+  private answerTo(type: RunningRequest['type'], requestBytes: number, slot: ReplySlot): Answer {
+    const { lastCommand } = this.client;
+    return (reply) => {
+      this.running.end(type);
+      this.runningBytes -= requestBytes;
+      if (this.isClosed) {
+        this.answeredLate();
+        return;
+      }
+      if (slot.isSilent ?? this.replyMode.isSilent) this.output.replies.leaveOut(slot);
+      else this.fill(slot, reply, lastCommand, type === 'read');
+      this.output.flushSoon();
+    };
+  }
+
+  /** Answers a request that does not need to run. */
+  private answerNow(reply: Reply): void {
+    const { address, lastCommand, server } = this.client;
+    server.steps.requestAnswered(address, this.tracedName, reply);
+    this.fill(this.output.replies.reserve(), reply, lastCommand);
+    this.output.flushSoon();
+  }
+
+  /** Injected faults may hold the reply back. `command`: the name of the command that it answers, if any. */
+  private fill(slot: ReplySlot, reply: Reply, command: BinaryString, mayRefuse = false): void {
+    const { protocol, server } = this.client;
+    const isDisturbed = server.clientFaults.isActive && isForApplications(nameIn(command));
+    if (isDisturbed) this.withheld.add(slot);
+    this.output.replies.fill(slot, reply, protocol, mayRefuse);
+  }
+
+  private carryOut(request: RunningRequest, answer: Answer, followsWrites: boolean): void {
+    const { engine } = this.client.server;
+    if (request.type === 'write') engine.write(request.command, answer);
+    else if (request.type !== 'read') request.run(answer);
+    else if (followsWrites && 'readInOrder' in engine) engine.readInOrder(request.command, answer);
+    else engine.read(request.command, request.consistency, answer);
+  }
+
+  /** The name of the last command as the client sent it, without the subcommand that `CLIENT LIST` adds. */
+  private get tracedName(): readonly BinaryString[] {
+    return [nameIn(this.client.lastCommand)];
+  }
+}
+
+/** The name of a command without its subcommand. */
+export function nameIn(lastCommand: BinaryString): BinaryString {
+  return lastCommand.split('|', 1)[0] ?? '';
+}

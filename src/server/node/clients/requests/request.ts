@@ -1,0 +1,48 @@
+/** The kinds of requests. The kind determines what may run at the same time on one connection. */
+
+import type { Reply } from '../../../../base/resp/reply.js';
+import type { Consistency } from '../../../../contracts/report/engines.js';
+import type { Answer } from '../../../replica/engine.js';
+import type { SingleCommand } from '../../../store/command.js';
+
+/** The answer is already known. */
+interface AnsweredRequest {
+  readonly type: 'answered';
+  readonly reply: Reply;
+}
+
+/** For the replicated machine. Reads run in parallel with other reads. */
+export interface ReadRequest {
+  readonly type: 'read';
+  readonly command: SingleCommand;
+  readonly consistency: Consistency;
+  /**
+   * Whether it is fast and deterministic, so it may go through the log, after the writes that are running.
+   */
+  readonly mayBeLogged: boolean;
+}
+
+/** For the replicated machine. Writes run in parallel with other writes. */
+interface WriteRequest {
+  readonly type: 'write';
+  readonly command: SingleCommand;
+}
+
+/** Runs at any time, in parallel with anything. */
+interface FreeTask {
+  readonly type: 'free';
+  /** `answer` is called exactly once. */
+  run(answer: Answer): void;
+}
+
+/** Runs once all earlier requests are answered; later ones wait until it is answered. */
+interface LoneTask {
+  readonly type: 'alone';
+  run(answer: Answer): void;
+}
+
+export type Request = AnsweredRequest | ReadRequest | WriteRequest | FreeTask | LoneTask;
+
+export function answered(reply: Reply): Request {
+  return { type: 'answered', reply };
+}

@@ -1,0 +1,74 @@
+/**
+ * Tracks the running requests of a connection, and decides what may start next to them. Reads run in parallel with
+ * reads, and writes with writes. Switching from one to the other waits, so that a client sees its own writes, and a
+ * read never sees a later write.
+ *
+ * On a Raft leader and on a gateway to etcd, most reads need not wait for earlier writes: they follow them in order.
+ */
+import type { Term } from '../../../../protocols/consensus/types.js';
+import type { Engine } from '../../../replica/engine.js';
+import type { ReadRequest, Request } from './request.js';
+
+/**
+ * With this many running, a read waits for the writes after all. In a longer batch, each read would wait for
+ * the whole batch, which on a busy machine can exceed the request timeout.
+ */
+const FOLLOWED_MAX = 1000;
+
+export class RunningRequests {
+  private count = 0;
+  /**
+   * The type of the running requests: reads, writes (including reads that follow them), or one that runs
+   * alone.
+   */
+  private type: Request['type'] = 'read';
+  /** The term in which the log keeps the order of all running writes; null if there is no such term. */
+  private orderedTerm: Term | null = null;
+
+  constructor(private readonly engine: Engine) {}
+
+  /** Nothing may start until the running request is answered. */
+  get isAlone(): boolean {
+    return this.count > 0 && this.type === 'alone';
+  }
+
+  mayStart(request: Request): boolean {
+    const { type } = request;
+    if (this.count === 0 || type === 'answered' || type === 'free') return true;
+    return type === this.type || (type === 'read' && this.mayFollowWrites(request));
+  }
+
+  /**
+   * Counts a request that may start. Returns true for a read that follows writes and must go through the log.
+   */
+  start(request: Request): boolean {
+    if (request.type === 'free' || request.type === 'answered') return false;
+    if (request.type === 'write') this.noteOrder();
+    const followsWrites = request.type === 'read' && this.count > 0 && this.type === 'write';
+    if (!followsWrites) this.type = request.type;
+    this.count += 1;
+    return followsWrites;
+  }
+
+  /** Call this once the request is answered. */
+  end(type: Request['type']): void {
+    if (type !== 'free') this.count -= 1;
+  }
+
+  private mayFollowWrites(request: ReadRequest): boolean {
+    if (this.type !== 'write' || !request.mayBeLogged || this.count >= FOLLOWED_MAX) return false;
+    return this.orderedTerm !== null && this.orderedTerm === this.currentTerm;
+  }
+
+  /**
+   * Writes that were forwarded, or proposed in another term, may be ordered after what is proposed here now.
+   */
+  private noteOrder(): void {
+    if (this.count === 0) this.orderedTerm = this.currentTerm;
+    else if (this.orderedTerm !== this.currentTerm) this.orderedTerm = null;
+  }
+
+  private get currentTerm(): Term | null {
+    return 'orderedTerm' in this.engine ? this.engine.orderedTerm : null;
+  }
+}

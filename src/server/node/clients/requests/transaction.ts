@@ -1,0 +1,124 @@
+/** MULTI … EXEC on one connection: the queued commands, and the single command that they become. */
+
+import { REPLY_BYTES_MAX } from '../../../../base/resp/limits.js';
+import { type BinaryString, ErrorReply, QUEUED, type Reply } from '../../../../base/resp/reply.js';
+import { replyBytesMax } from '../../../../base/resp/reply-size.js';
+import type { Answer } from '../../../replica/engine.js';
+import type { SingleCommand, TransactionCommand, WatchedKey } from '../../../store/command.js';
+import { commandTable } from '../../../store/commands/command-table.js';
+import { databaseNumberOf } from '../../../store/commands/databases.js';
+import { REPLY_TOO_LONG } from '../../../store/errors.js';
+import type { NodeCommand } from '../catalog/node-command.js';
+import type { Client } from '../server-context.js';
+
+const NOT_IN_TRANSACTION = new ErrorReply('ERR Command not allowed inside a transaction');
+/** The approximate memory of a queued command besides the bytes of its arguments. */
+const COMMAND_BYTES = 128;
+const ARGUMENT_BYTES = 16;
+
+/** `command` is null for commands of the replicated machine, which are identified by their name. */
+interface QueuedCommand {
+  readonly command: NodeCommand | null;
+  readonly arguments: readonly BinaryString[];
+}
+
+export class Transaction {
+  private readonly queued: QueuedCommand[] = [];
+  private takenBytes = 0;
+  /** A command was rejected while it was queued, so EXEC will do nothing. */
+  isAborted = false;
+
+  /** `bytesMax` limits the whole transaction, which becomes one log entry. */
+  constructor(private readonly bytesMax: number) {}
+
+  /** The approximate size of the queue, in bytes. */
+  get bytes(): number {
+    return this.takenBytes;
+  }
+
+  get size(): number {
+    return this.queued.length;
+  }
+
+  /** The approximate size of the queued commands, in bytes. */
+  get sizeBytes(): number {
+    return this.bytes;
+  }
+
+  /** Whether any of the queued commands changes a key. */
+  get writes(): boolean {
+    return this.queued.some(({ arguments: [name = ''] }) => commandTable.get(name)?.kind === 'write');
+  }
+
+  /** Queues a command. If the command is rejected, the whole transaction is. */
+  enqueue(command: NodeCommand | null, commandArguments: readonly BinaryString[]): Reply {
+    const refusal = this.refusalOf(command, commandArguments);
+    if (refusal !== null) {
+      this.isAborted = true;
+      return refusal;
+    }
+    if (!this.isAborted) this.queued.push({ command, arguments: commandArguments });
+    return QUEUED;
+  }
+
+  /** The commands for the replicated machine, each with the database that the last SELECT before it chose. */
+  toCommand(client: Client, watched: readonly WatchedKey[]): TransactionCommand {
+    const commands: SingleCommand[] = [];
+    let database = client.database;
+    for (const { command, arguments: commandArguments } of this.queued) {
+      if (command === null) commands.push({ kind: 'single', database, arguments: commandArguments });
+      else if (command.specification.name === 'SELECT') database = chosen(commandArguments[1], database);
+    }
+    return { kind: 'transaction', watched, commands };
+  }
+
+  /**
+   * Merges the replies of the replicated machine with those of the node's own commands, which run now, one
+   * after the other.
+   */
+  merge(client: Client, machineReplies: readonly Reply[], answer: Answer): void {
+    const left = machineReplies[Symbol.iterator]();
+    const replies: Reply[] = [];
+    let bytesLeft = REPLY_BYTES_MAX;
+    client.isExecuting = true;
+    const run = (): void => {
+      // Commands that answer at once run in this loop. With recursion, a long transaction would overflow the
+      // stack.
+      for (let next = this.queued[replies.length]; next !== undefined; next = this.queued[replies.length]) {
+        if (next.command === null || bytesLeft < 0) {
+          replies.push(next.command === null ? (left.next().value ?? null) : REPLY_TOO_LONG);
+          continue;
+        }
+        let isAtOnce = true;
+        const place = replies.length;
+        next.command.run(client, next.arguments, (reply) => {
+          bytesLeft -= replyBytesMax(reply);
+          replies.push(reply);
+          if (!isAtOnce) run();
+        });
+        isAtOnce = false;
+        if (replies.length === place) return;
+      }
+      client.isExecuting = false;
+      answer(replies);
+    };
+    run();
+  }
+
+  private refusalOf(
+    command: NodeCommand | null,
+    commandArguments: readonly BinaryString[],
+  ): ErrorReply | null {
+    if (command !== null && command.inTransaction !== true) return NOT_IN_TRANSACTION;
+    this.takenBytes += COMMAND_BYTES;
+    for (const argument of commandArguments) this.takenBytes += ARGUMENT_BYTES + argument.length;
+    if (this.takenBytes <= this.bytesMax) return null;
+    return new ErrorReply(`ERR a transaction may have at most ${this.bytesMax} bytes`);
+  }
+}
+
+/** An invalid SELECT answers its error later, with the other replies. The database then stays the same. */
+function chosen(argument: BinaryString | undefined, current: number): number {
+  const database = databaseNumberOf(argument ?? '');
+  return typeof database === 'number' ? database : current;
+}

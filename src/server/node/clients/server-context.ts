@@ -1,0 +1,129 @@
+/** What commands can access: the node, its engine and its clients. */
+
+import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { ProtocolVersion } from '../../../base/resp/reply-writer.js';
+import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
+import type { ProcessReport } from '../../../contracts/report/process-report.js';
+import type { MemberAddress } from '../../../protocols/consensus/types.js';
+import type { Engine } from '../../replica/engine.js';
+import type { StepFeed } from '../../replica/step-feed.js';
+import type { SyncCount } from '../../wal/files/counted-syncs.js';
+import type { EventFeed } from '../event-feed.js';
+import type { ClientFaults } from '../faults/client-faults.js';
+import type { NodeFaults } from '../faults/node-faults.js';
+import type { MessageFeed } from '../message-feed.js';
+import type { NodeLog } from '../node-log.js';
+import type { PeerTraffic } from '../peers/peer-traffic.js';
+import type { ClientMemory } from './connections/client-memory.js';
+import type { ClientPause } from './connections/client-pause.js';
+import type { FollowedFeeds } from './connections/followed-feeds.js';
+import type { HeldCopy } from './connections/held-copy.js';
+import type { ReplyMode } from './replies/reply-mode.js';
+import type { TurnShare } from './requests/turn-share.js';
+
+export interface NodeInformation {
+  /** Forty hexadecimal digits, new at each start. */
+  readonly runId: string;
+  /** Monotonic milliseconds (`performance.now()`) when the process started. */
+  readonly startedMs: number;
+  /** Version of conclave. */
+  readonly version: string;
+  /** See `Host.clusterVersion`. */
+  clusterVersion(): number;
+  /** Where this node listens. */
+  readonly address: MemberAddress;
+  /** According to the configuration in force, including this node. */
+  members(): readonly MemberAddress[];
+  /** The other members, and nodes that are connected without being members. */
+  peers(): ProcessReport['peers'];
+  readonly traffic: Readonly<PeerTraffic>;
+  readonly disk: Readonly<SyncCount>;
+  /** How far the wall clock of this node is ahead of that of the machine, by injected faults. */
+  clockAheadMs(): number;
+  /** See `LoopPauses`. */
+  longestPauseMs(): number;
+}
+
+export interface ServerStatistics {
+  connectionsReceived: number;
+  connectionsRejected: number;
+  commandsProcessed: number;
+  /** Client traffic, in bytes. */
+  bytesReceived: number;
+  bytesSent: number;
+  /** Writes to the sockets of clients. */
+  writes: number;
+}
+
+/** The commands that a server supports. */
+export interface CommandCatalog {
+  all(): readonly CommandSpecification[];
+  /** The case of `name` does not matter. */
+  find(name: BinaryString): CommandSpecification | undefined;
+}
+
+export interface ServerContext {
+  readonly configuration: NodeConfiguration;
+  readonly engine: Engine;
+  readonly events: EventFeed;
+  readonly steps: StepFeed;
+  readonly messages: MessageFeed;
+  readonly information: NodeInformation;
+  readonly faults: NodeFaults;
+  readonly clientFaults: ClientFaults;
+  readonly statistics: ServerStatistics;
+  readonly log: NodeLog;
+  readonly catalog: CommandCatalog;
+  readonly pause: ClientPause;
+  /** The memory that all connections hold together. */
+  readonly memory: ClientMemory;
+  readonly turnShare: TurnShare;
+  clients(): Iterable<Client>;
+  /** Call this when a long request is arriving: the node may be busy with it for a while. */
+  expectLongWork(): void;
+}
+
+/** One connected client, as commands see it. */
+export interface Client {
+  readonly id: number;
+  readonly server: ServerContext;
+  /** `host:port` of the client, and of this node's end. */
+  readonly address: string;
+  readonly localAddress: string;
+  readonly connectedMs: number;
+  readonly lastRequestMs: number;
+  /** Name of the last command that was taken, and of its subcommand. */
+  lastCommand: BinaryString;
+  /** Bytes of requests that are not finished, including the running one, as Redis counts them. */
+  readonly inputBytes: number;
+  /** Memory that recent input has taken, in bytes; 0 if the connection is idle. */
+  readonly inputRoomBytes: number;
+  /** Bytes of replies that are not sent yet. */
+  readonly outputBytes: number;
+  /** Bytes of the commands that MULTI has queued. */
+  readonly queuedBytes: number;
+  /** How many commands MULTI has queued; -1 outside MULTI. */
+  readonly queuedCommands: number;
+  /** The feeds that the client follows. */
+  readonly feeds: FollowedFeeds;
+  readonly heldCopy: HeldCopy;
+  readonly replyMode: ReplyMode;
+  /** EXEC is running its commands: none of them may wait for others. */
+  isExecuting: boolean;
+  /** Ends the command that is blocking; null if nothing is blocking. */
+  blocked: ((reason: 'TIMEOUT' | 'ERROR') => void) | null;
+  name: BinaryString;
+  protocol: ProtocolVersion;
+  /** 0 to 15. */
+  database: number;
+  authenticated: boolean;
+  /** This node answers reads from its own state (READONLY). */
+  stale: boolean;
+  /** Leaves MULTI and forgets the watched keys. */
+  discardTransaction(): void;
+  /** Ends the connection once everything received so far is answered. */
+  closeWhenAnswered(): void;
+  /** Ends the connection at once. */
+  destroy(): void;
+}

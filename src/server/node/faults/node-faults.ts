@@ -1,0 +1,122 @@
+/**
+ * The injected faults of this node. They are kept in files, so that they survive a restart, and so that the tools can
+ * begin and end them whether the node runs, is down, or refuses clients.
+ */
+
+import { describeNodeFault, isEffective, type NodeFault } from '../../../contracts/faults/node-fault.js';
+import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { NodeLog } from '../node-log.js';
+import { FaultFolder } from './fault-folder.js';
+
+/** The longest wait for the end of a fault: the clock of the machine may be set in the meantime. */
+const CHECK_MS = 1000;
+
+/** A fault that a client of this node begins. */
+export type NewFault = Pick<SavedFault, 'parts' | 'slot' | 'text'>;
+
+/** One part of a fault, and when that fault began, in milliseconds since the epoch. */
+export type FaultInForce = NodeFault & { readonly sinceMs: number };
+
+export interface NodeFaultsOptions {
+  readonly node: NodeId;
+  readonly folder: string;
+  readonly log: NodeLog;
+  /** Puts exactly these faults in force. */
+  readonly apply: (faults: readonly FaultInForce[]) => void;
+  /** Called with the new `names` when they change. */
+  readonly changed: (names: readonly string[]) => void;
+}
+
+export class NodeFaults {
+  private readonly folder: FaultFolder;
+  /** Distinguishes the ids of faults that begin here from those of other nodes and of the tools. */
+  private readonly prefix: string;
+  private faults: readonly SavedFault[] = [];
+  private timer: NodeJS.Timeout | null = null;
+
+  /** No fault is in force before the first `update`. */
+  constructor(private readonly options: NodeFaultsOptions) {
+    this.folder = new FaultFolder(options.folder);
+    this.prefix = `${options.node}.`;
+  }
+
+  /** In the order in which they began. */
+  get inForce(): readonly SavedFault[] {
+    return this.faults;
+  }
+
+  /** As shown in the status of the node, each once. */
+  get names(): readonly string[] {
+    return [...new Set(partsOf(this.faults).map(describeNodeFault))];
+  }
+
+  /** Puts the saved faults in force. If they cannot be read, the current ones continue until their time is over. */
+  update(): void {
+    const nowMs = Date.now();
+    try {
+      this.use(this.folder.read(nowMs));
+      this.folder.confirm(this.faults);
+    } catch (error) {
+      this.options.log.warn({ err: error }, 'could not read or confirm the injected faults');
+      this.use(this.faults.filter(({ untilMs }) => untilMs === null || untilMs > nowMs));
+    }
+  }
+
+  /**
+   * Begins faults, and ends earlier ones with the same slots. `forMs`: null if they do not end by themselves. Throws the
+   * errors of the file system.
+   */
+  begin(faults: readonly NewFault[], forMs: number | null): void {
+    const sinceMs = Date.now();
+    const untilMs = forMs === null ? null : sinceMs + forMs;
+    const first = this.newestNumber() + 1;
+    for (const [place, fault] of faults.entries()) {
+      this.folder.save({ id: `${this.prefix}${first + place}`, ...fault, sinceMs, untilMs });
+    }
+    const slots = faults.map(({ slot }) => slot);
+    this.end(({ slot }) => slots.includes(slot));
+  }
+
+  /** Ends the faults in force that are `chosen`. Throws the errors of the file system. */
+  end(chosen: (fault: SavedFault) => boolean): void {
+    for (const { id } of this.faults.filter(chosen)) this.folder.remove(id);
+    this.update();
+  }
+
+  /** For the end of the process. The faults continue when the node starts again. */
+  close(): void {
+    if (this.timer !== null) clearTimeout(this.timer);
+  }
+
+  private use(faults: readonly SavedFault[]): void {
+    const before = this.names;
+    this.faults = faults;
+    this.options.apply(partsOf(faults));
+    const { names } = this;
+    if (names.join() !== before.join()) this.options.changed(names);
+    this.awaitEnd();
+  }
+
+  /** The number of the newest fault that a client of this node began; 0 without one. */
+  private newestNumber(): number {
+    const numbers = this.faults.map(({ id }) =>
+      id.startsWith(this.prefix) ? id.slice(this.prefix.length) : 0,
+    );
+    return Math.max(0, ...numbers.map(Number));
+  }
+
+  private awaitEnd(): void {
+    this.close();
+    const untilMs = Math.min(...this.faults.map((fault) => fault.untilMs ?? Number.POSITIVE_INFINITY));
+    if (untilMs === Number.POSITIVE_INFINITY) return;
+    const delayMs = Math.min(untilMs - Date.now(), CHECK_MS);
+    this.timer = setTimeout(() => (Date.now() < untilMs ? this.awaitEnd() : this.update()), delayMs).unref();
+  }
+}
+
+function partsOf(faults: readonly SavedFault[]): readonly FaultInForce[] {
+  return faults.flatMap(({ parts, sinceMs }) => {
+    return parts.filter(isEffective).map((part) => ({ ...part, sinceMs }));
+  });
+}

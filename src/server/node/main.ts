@@ -1,0 +1,69 @@
+/**
+ * The program of one node: `main.js <configuration file>`. Exits with code 0 after SIGTERM or when the node
+ * was removed from its cluster, otherwise with 1.
+ */
+import { dirname } from 'node:path';
+import {
+  FAULTS_SIGNAL,
+  type NodeConfiguration,
+  REMOVED_CODE,
+} from '../../contracts/configuration/configuration.js';
+import { asFatal, FatalError } from './fatal-error.js';
+import { ClusterNode } from './node.js';
+import { type NodeLog, openLog } from './node-log.js';
+import { markAsStopping } from './process-file.js';
+import { readConfiguration } from './read-configuration.js';
+
+function end(log: NodeLog, error: unknown): never {
+  const fatal = asFatal(error);
+  try {
+    log.fatal(
+      { code: fatal.code, ...(fatal.cause === undefined ? {} : { err: fatal.cause }) },
+      fatal.message,
+    );
+  } catch {
+    // The log may be on the disk that is full. The manager detects the exit by itself.
+  }
+  process.exit(1);
+}
+
+function readConfigurationOrEnd(): NodeConfiguration {
+  const file = process.argv[2];
+  try {
+    if (file === undefined) throw new FatalError('BAD_CONFIGURATION', 'usage: main.js CONFIGURATION_FILE');
+    return readConfiguration(file);
+  } catch (error) {
+    return end(openLog('unknown'), error);
+  }
+}
+
+async function run(): Promise<void> {
+  const configuration = readConfigurationOrEnd();
+  const log = openLog(configuration.nodeId);
+  process.on('uncaughtException', (error) => end(log, error));
+  process.on('unhandledRejection', (error) => end(log, error));
+  let stopping = false;
+  const stop = (cause: string): void => {
+    if (stopping) return;
+    stopping = true;
+    markAsStopping(process.argv[2] ?? '', process.pid);
+    log.info({ cause }, 'stopping');
+    node.stop().then(
+      () => {
+        // The last line of a log says why the node will not start again.
+        if (node.isRemoved)
+          log.fatal({ code: REMOVED_CODE }, `${configuration.nodeId} was removed from the cluster`);
+        process.exit(0);
+      },
+      (error) => end(log, error),
+    );
+  };
+  const failed = (error: unknown): void => end(log, error);
+  const node = new ClusterNode(configuration, dirname(process.argv[2] ?? ''), log, failed, stop);
+  process.on(FAULTS_SIGNAL, () => node.updateFaults());
+  process.on('SIGTERM', stop);
+  process.on('SIGINT', stop);
+  await node.start();
+}
+
+await run();

@@ -1,0 +1,346 @@
+/** One node of a cluster: starts and stops its replica, its peer connections and its client port. */
+
+import { randomBytes } from 'node:crypto';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { packageVersion } from '../../base/system/package-version.js';
+import {
+  ETCD_FILE,
+  FAULTS_FOLDER,
+  type MemberAddress,
+  type NodeConfiguration,
+} from '../../contracts/configuration/configuration.js';
+import { ENGINES } from '../../contracts/report/engines.js';
+import type { ProcessReport } from '../../contracts/report/process-report.js';
+import { millisecondsOf } from '../../contracts/trace/steps.js';
+import type { NodeId } from '../../protocols/consensus/types.js';
+import type { Engine } from '../replica/engine.js';
+import type { Host } from '../replica/host.js';
+import type { NodeReplica } from '../replica/node-replica.js';
+import type { ReplicaMessage } from '../replica/replica-message.js';
+import { StepFeed } from '../replica/step-feed.js';
+import { countSyncs } from '../wal/files/counted-syncs.js';
+import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
+import { nodeFileSystem } from '../wal/files/node-file-system.js';
+import { ClientServer } from './clients/connections/client-server.js';
+import { MemberNames } from './etcd-process/election-events.js';
+import { EtcdProcess } from './etcd-process/etcd-process.js';
+import { EventFeed } from './event-feed.js';
+import { FatalError, openPort } from './fatal-error.js';
+import { ClientFaults } from './faults/client-faults.js';
+import { ClockFaults } from './faults/clock-faults.js';
+import { DiskFaults } from './faults/disk-faults.js';
+import { type FaultInForce, NodeFaults } from './faults/node-faults.js';
+import { watchFolder } from './folder-watch.js';
+import { Idleness } from './idleness.js';
+import { logEvents } from './log-events.js';
+import { LoopPauses } from './loop-pauses.js';
+import { MessageFeed } from './message-feed.js';
+import type { NodeLog } from './node-log.js';
+import { openReplica } from './open-replica.js';
+import { ClusterVersion } from './peers/cluster-version.js';
+import { OWN_OFFER } from './peers/handshake/offer.js';
+import { PeerTransport } from './peers/peer-transport.js';
+import { DEFAULT_TRANSPORT_LIMITS } from './peers/transport-options.js';
+
+const RUN_ID_BYTES = 20;
+
+/** After these, other nodes may be members, or this one may not be a member any more. */
+const MEMBER_EVENTS: ReadonlySet<string> = new Set([
+  'configurationChanged',
+  'configurationCommitted',
+  'recoveryEnded',
+]);
+
+const REMOVED = 'removed from the cluster';
+const IDLE_CHECK_MS = 1000;
+
+/** Everything that runs between start and stop. */
+interface RunningParts {
+  readonly replica: NodeReplica;
+  readonly clients: ClientServer;
+}
+
+export class ClusterNode {
+  private readonly events: EventFeed;
+  private readonly steps: StepFeed;
+  private readonly messages: MessageFeed;
+  private readonly self: MemberAddress;
+  private readonly startedMs = performance.now();
+  private readonly transport: PeerTransport;
+  private readonly clusterVersion: ClusterVersion;
+  private readonly faults: NodeFaults;
+  private readonly clientFaults = new ClientFaults();
+  private readonly clock = new ClockFaults();
+  private readonly diskFaults = new DiskFaults();
+  private readonly disk = { syncs: 0 };
+  private readonly pauses = new LoopPauses(this.clock.nowMs);
+  private lock: FolderLock | null = null;
+  private etcd: EtcdProcess | null = null;
+  private parts: RunningParts | null = null;
+  private stopWatching = (): void => undefined;
+  private idleTimer: NodeJS.Timeout | undefined;
+  private isStarted = false;
+  private wasRemoved = false;
+
+  /**
+   * `folder` has the other files of the node, see `FAULTS_FOLDER` and `ETCD_FILE`. `failed` is called when the node cannot
+   * continue; the process must then end. `finished` is called when the node has nothing left to do, for example because it
+   * was removed from its cluster; the process must then stop it and end normally.
+   */
+  constructor(
+    private readonly configuration: NodeConfiguration,
+    private readonly folder: string,
+    private readonly log: NodeLog,
+    private readonly failed: (error: unknown) => void,
+    private readonly finished: (cause: string) => void,
+  ) {
+    const self = configuration.members.find((member) => member.id === configuration.nodeId);
+    if (self === undefined) throw new FatalError('BAD_CONFIGURATION', 'the node is not listed in "members"');
+    this.self = self;
+    this.events = new EventFeed(configuration.nodeId, Date.now);
+    this.steps = new StepFeed(configuration.nodeId, machineMs);
+    this.messages = new MessageFeed(configuration.nodeId, Date.now);
+    logEvents(this.events, log);
+    this.clusterVersion = new ClusterVersion(configuration.dataFolder, log);
+    this.transport = this.createTransport();
+    this.faults = new NodeFaults({
+      node: configuration.nodeId,
+      folder: join(folder, FAULTS_FOLDER),
+      log,
+      apply: (faults) => this.applyFaults(faults),
+      changed: (faults) => this.events.record({ type: 'faultsChanged', term: null, faults }),
+    });
+  }
+
+  /** Whether this node has learned that it is no member any more. */
+  get isRemoved(): boolean {
+    return this.wasRemoved;
+  }
+
+  /** Reads the injected faults again. */
+  updateFaults(): void {
+    this.faults.update();
+  }
+
+  /** Resolves once both ports are open. Throws `FatalError` and the errors of the disk. */
+  async start(): Promise<void> {
+    const { configuration, self, transport } = this;
+    this.updateFaults();
+    await mkdir(configuration.dataFolder, { recursive: true });
+    this.lock = await lockFolder(configuration.dataFolder);
+    this.clusterVersion.load();
+    this.etcd = await this.startEtcd();
+    const replica = await openReplica(configuration, this.host());
+    const clients = this.createClients(replica);
+    this.parts = { replica, clients };
+    this.connectMembers();
+    if (this.hasPeers) await openPort(self.peerPort, () => transport.listen());
+    await openPort(self.clientPort, () => clients.listen(self.host, self.clientPort));
+    this.stopWatching = await watchFolder(configuration.dataFolder, this.failed);
+    replica.checkDisk();
+    replica.start();
+    this.isStarted = true;
+    this.startFirstElection();
+    if (this.wasRemoved) this.finished(REMOVED);
+    this.watchIdleness();
+  }
+
+  /**
+   * Hands over leadership, answers running requests, makes everything durable and closes all ports and files.
+   */
+  async stop(): Promise<void> {
+    const { configuration, lock, parts, transport } = this;
+    this.stopWatching();
+    clearInterval(this.idleTimer);
+    if (parts !== null) {
+      const { clients, replica } = parts;
+      this.events.record({ type: 'nodeStopping', term: replica.term });
+      clients.stopListening();
+      replica.engine.stopTakingWork();
+      await replica.handOver((peer) => transport.connected(peer), configuration.electionTimeoutMs);
+      await clients.close();
+      replica.stop();
+      await transport.close();
+      await replica.close();
+    }
+    await this.etcd?.stop(configuration.electionTimeoutMs);
+    this.faults.close();
+    await lock?.release();
+  }
+
+  private host(): Host {
+    const { clock, disk, diskFaults, events, failed, log, messages, pauses, steps, transport } = this;
+    return {
+      fileSystem: countSyncs(diskFaults.wrap(nodeFileSystem), disk),
+      log,
+      nowMs: clock.nowMs,
+      wallMs: clock.wallMs,
+      clusterVersion: () => this.clusterVersion.inForce,
+      random: Math.random,
+      randomBytes,
+      defer: setImmediate,
+      // Work that must be done before the process ends does not rely on timers.
+      after: (delayMs, action) => clock.after(delayMs, action),
+      every: (intervalMs, action) =>
+        clock.every(intervalMs, () => {
+          pauses.ticked(intervalMs);
+          action();
+        }),
+      send: (to, message) => {
+        const left = transport.send(to, message);
+        steps.messageSent(to, message, left);
+        messages.sent(to, message, () => (left ? transport.faults.travelMsTo(to) : null));
+        return left;
+      },
+      flush: () => transport.flush(),
+      record: (event) => {
+        events.record(event);
+        if (MEMBER_EVENTS.has(event.type)) this.connectMembers();
+      },
+      steps,
+      failed,
+    };
+  }
+
+  private applyFaults(faults: readonly FaultInForce[]): void {
+    this.transport.faults.set(faults.filter((fault) => fault.of === 'links'));
+    this.clock.set(faults.flatMap((fault) => (fault.of === 'clock' ? fault.rule : [])));
+    this.diskFaults.set(faults.flatMap((fault) => (fault.of === 'disk' ? fault.rule : [])));
+    this.clientFaults.set(faults.filter((fault) => fault.of === 'clients'));
+    this.parts?.replica.checkDisk();
+  }
+
+  private createTransport(): PeerTransport {
+    const { configuration, log, self } = this;
+    return new PeerTransport({
+      self,
+      clusterId: configuration.clusterId,
+      secret: configuration.clusterSecret,
+      messageDelayMs: configuration.messageDelayMs,
+      log,
+      offer: OWN_OFFER,
+      clusterVersion: this.clusterVersion,
+      limits: DEFAULT_TRANSPORT_LIMITS,
+      handlers: {
+        frame: (from, message) => this.receive(from, message),
+        partialFrame: (from) => this.parts?.replica.noteActivity(from),
+        peerUp: (peer) => {
+          this.parts?.replica.peerUp(peer);
+          this.startFirstElection();
+        },
+        peerConnected: () => this.startFirstElection(),
+        peerDown: (peer) => this.parts?.replica.peerDown(peer),
+        removed: () => this.leaveCluster(),
+      },
+    });
+  }
+
+  /** Where messages are slow on purpose, people want to see the election timers run out. */
+  private startFirstElection(): void {
+    const { configuration, isStarted, parts, transport } = this;
+    if (!isStarted || configuration.messageDelayMs > 0) return;
+    parts?.replica.startFirstElection((peer) => transport.isLinked(peer));
+  }
+
+  /** The member of etcd that belongs to this node; null if etcd runs elsewhere. */
+  private async startEtcd(): Promise<EtcdProcess | null> {
+    const { clusterId, etcd, etcdProgram = null, members } = this.configuration;
+    const [own] = etcd?.endpoints ?? [];
+    if (etcdProgram === null || own === undefined) return null;
+    return EtcdProcess.start({
+      program: etcdProgram,
+      settingsFile: join(this.folder, ETCD_FILE),
+      ports: [Number(new URL(own).port), this.self.peerPort],
+      names: new MemberNames(members, clusterId),
+      log: this.log,
+      record: (event) => this.events.record(event),
+      failed: this.failed,
+    });
+  }
+
+  /** Gateways do not talk to each other. */
+  private get hasPeers(): boolean {
+    return ENGINES[this.configuration.engine].hasOwnData;
+  }
+
+  /** The tools start the gateway to an attached cluster when they need it, and no one has to stop it. */
+  private watchIdleness(): void {
+    const { idleMsMax = null } = this.configuration;
+    if (idleMsMax === null) return;
+    const idleness = new Idleness(performance.now());
+    const check = (): void => {
+      const clients = this.parts?.clients;
+      if (clients && idleness.measure(clients, performance.now()) >= idleMsMax) {
+        this.finished('no client is connected');
+      }
+    };
+    this.idleTimer = setInterval(check, Math.min(IDLE_CHECK_MS, idleMsMax));
+  }
+
+  private connectMembers(): void {
+    if (this.parts === null || !this.hasPeers) return;
+    const { configuration, engine, formerMembers } = this.parts.replica;
+    this.transport.setMembers(configuration.addresses, formerMembers, engine.status().recovering !== null);
+    if (formerMembers.includes(this.self.id)) this.leaveCluster();
+  }
+
+  /**
+   * This node was removed from the cluster, and its name will never be used again: it stops for good. A node that is
+   * still starting stops once that is done.
+   */
+  private leaveCluster(): void {
+    if (this.wasRemoved) return;
+    this.wasRemoved = true;
+    this.log.warn({}, `${this.self.id} was removed from the cluster, so it stops`);
+    // Not at once: the replica may be in the middle of a turn.
+    if (this.isStarted) setImmediate(() => this.finished(REMOVED));
+  }
+
+  private receive(from: NodeId, message: ReplicaMessage): void {
+    if (this.parts !== null) this.steps.receive(from, message, this.parts.replica);
+  }
+
+  private createClients(replica: NodeReplica): ClientServer {
+    const { clientFaults, clock, configuration, disk, events, faults, log, messages } = this;
+    const { pauses, self, startedMs, steps, transport } = this;
+    return new ClientServer({
+      configuration,
+      engine: replica.engine,
+      events,
+      steps,
+      messages,
+      log,
+      expectLongWork: () => this.parts?.replica.noteActivity(configuration.nodeId),
+      faults,
+      clientFaults,
+      information: {
+        runId: randomBytes(RUN_ID_BYTES).toString('hex'),
+        startedMs,
+        version: packageVersion(),
+        clusterVersion: () => (this.hasPeers ? this.clusterVersion.inForce : OWN_OFFER.clusterVersion),
+        address: self,
+        members: () => replica.configuration.addresses,
+        peers: () => reachedMembers(replica.engine) ?? transport.peers,
+        traffic: transport.traffic,
+        disk,
+        clockAheadMs: clock.aheadMs,
+        longestPauseMs: () => pauses.longestMs(),
+      },
+    });
+  }
+}
+
+/** The other members of etcd, as a gateway reaches them; null for a node with peers of its own. */
+function reachedMembers(engine: Engine): ProcessReport['peers'] | null {
+  if (engine.kind !== 'etcd') return null;
+  const { etcdMembers, id } = engine.status();
+  return etcdMembers
+    .filter(({ name }) => name !== id)
+    .map(({ name, reachable }) => ({ id: name, connected: reachable, sending: 'ok', receiving: 'ok' }));
+}
+
+/** A clock that all nodes of this machine share. `performance.now()` starts with its process. */
+function machineMs(): number {
+  return millisecondsOf(process.hrtime.bigint());
+}

@@ -1,0 +1,144 @@
+/** Opens this node's replica, with settings derived from the configuration of the node. */
+
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type NodeConfiguration, SURVIVOR_FILE } from '../../contracts/configuration/configuration.js';
+import { newConfiguration } from '../../protocols/consensus/configuration.js';
+import type { Configuration } from '../../protocols/consensus/types.js';
+import type { Host } from '../replica/host.js';
+import type { NodeReplica } from '../replica/node-replica.js';
+import { PaxosReplica } from '../replica/paxos/paxos-replica.js';
+import type { PaxosReplicaSettings } from '../replica/paxos/paxos-settings.js';
+import { RaftReplica } from '../replica/raft/raft-replica.js';
+import type { RaftReplicaSettings } from '../replica/raft/raft-settings.js';
+import { nodeFileSystem } from '../wal/files/node-file-system.js';
+import { refuseNewerData } from '../wal/newer-data.js';
+import { etcdSettings } from './etcd-settings.js';
+import { memoryShare } from './memory-share.js';
+
+/** Fine enough to separate candidates, coarse enough to cost nothing. */
+const TICKS_PER_HEARTBEAT = 5;
+/** A message is lost only with its connection, or if the peer cannot keep up. */
+const RESEND_MS = 100;
+const BACKOFF_MS_MAX = 150;
+const COLLECT_AFTER_MS = 1000;
+const KIBIBYTE = 1024;
+const MEBIBYTE = 1024 * KIBIBYTE;
+
+/** Throws the errors of the `wal` room, and `WrongEngineError`. */
+export async function openReplica(configuration: NodeConfiguration, host: Host): Promise<NodeReplica> {
+  const { dataFolder, engine } = configuration;
+  refuseNewerData(dataFolder);
+  const note = join(dataFolder, SURVIVOR_FILE);
+  const isSoleSurvivor = existsSync(note);
+  const replica = await openers[engine](configuration, isSoleSurvivor, host);
+  if (isSoleSurvivor) {
+    rmSync(note);
+    await nodeFileSystem.syncFolder(dataFolder);
+  }
+  return replica;
+}
+
+const openers = {
+  raft: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) =>
+    RaftReplica.open({ ...raftSettings(configuration), isSoleSurvivor }, host),
+  paxos: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) =>
+    PaxosReplica.open(
+      {
+        ...paxosSettings(configuration),
+        isSoleSurvivor,
+        intactFolders: isSoleSurvivor ? intactFolders(configuration) : [],
+      },
+      host,
+    ),
+  // Its client for gRPC is large, and no other engine needs it.
+  etcd: async (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) => {
+    const { EtcdReplica } = await import('../etcd/etcd-replica.js');
+    const replica = new EtcdReplica(await etcdSettings(configuration), host);
+    // etcd was started to continue alone (see `force-new-cluster`). Once it answers, it has saved that.
+    if (isSoleSurvivor) await replica.untilEtcdAnswers();
+    return replica;
+  },
+};
+
+/** The note of a survivor lists the data folders of the other intact voters, relative to its own. */
+function intactFolders({ dataFolder }: NodeConfiguration): readonly string[] {
+  const lines = readFileSync(join(dataFolder, SURVIVOR_FILE), 'utf8').split('\n');
+  return lines
+    .filter((line) => line !== '')
+    .map((line) => join(dataFolder, line))
+    .filter(existsSync);
+}
+
+function tickMsOf(heartbeatMs: number): number {
+  return Math.max(1, Math.round(heartbeatMs / TICKS_PER_HEARTBEAT));
+}
+
+export function raftSettings(configuration: NodeConfiguration): RaftReplicaSettings {
+  const { heartbeatMs, electionTimeoutMs, limits } = configuration;
+  const tickMs = tickMsOf(heartbeatMs);
+  const electionTimeoutTicksMin = Math.ceil(electionTimeoutMs / tickMs);
+  return {
+    id: configuration.nodeId,
+    bootstrap: configurationAtStart(configuration),
+    dataFolder: configuration.dataFolder,
+    tickMs,
+    requestTimeoutMs: limits.requestTimeoutMs,
+    snapshotLogBytes: snapshotLogBytes(configuration),
+    dataBytesMax: configuration.dataBytesMax ?? memoryShare(configuration.members.length),
+    raft: {
+      electionTimeoutTicksMin,
+      electionTimeoutTicksMax: 2 * electionTimeoutTicksMin,
+      heartbeatTicks: Math.max(1, Math.round(heartbeatMs / tickMs)),
+      messageBytesMax: MEBIBYTE,
+      inflightMessagesMax: 2,
+      inflightBytesMax: 8 * MEBIBYTE,
+      uncommittedBytesMax: 64 * MEBIBYTE,
+      snapshotChunkBytesMax: 256 * KIBIBYTE,
+      logMemoryBytesMax: 4 * MEBIBYTE,
+    },
+  };
+}
+
+/** A node that joined later is not among the voters until its data says so. */
+function configurationAtStart({ founders, members }: NodeConfiguration): Configuration {
+  return newConfiguration(founders, members);
+}
+
+/**
+ * All nodes write the same log, often to the same disk. If they all took snapshots at once, all of them would
+ * slow down, so each node waits a little longer than the one before it.
+ */
+function snapshotLogBytes({ nodeId, members, limits }: NodeConfiguration): number {
+  const rank = members.findIndex((member) => member.id === nodeId);
+  return Math.round(limits.snapshotLogBytes * (1 + rank / (2 * members.length)));
+}
+
+/** Short, so that a proposer that lost does not wait long. An idle tick costs almost nothing. */
+const PAXOS_TICK_MS = 5;
+
+export function paxosSettings(configuration: NodeConfiguration): PaxosReplicaSettings {
+  const { limits } = configuration;
+  const ticksOf = (ms: number): number => Math.max(1, Math.ceil(ms / PAXOS_TICK_MS));
+  return {
+    id: configuration.nodeId,
+    configuration: configurationAtStart(configuration),
+    dataFolder: configuration.dataFolder,
+    tickMs: PAXOS_TICK_MS,
+    requestTimeoutMs: limits.requestTimeoutMs,
+    snapshotLogBytes: snapshotLogBytes(configuration),
+    dataBytesMax: configuration.dataBytesMax ?? memoryShare(configuration.members.length),
+    paxos: {
+      requestTicks: ticksOf(limits.requestTimeoutMs),
+      resendTicks: ticksOf(RESEND_MS),
+      roundsMax: 1000,
+      backoffTicksMax: ticksOf(BACKOFF_MS_MAX),
+      waitingPerKeyMax: 10_000,
+      requestsMax: 100_000,
+      preparesAhead: true,
+      countersReserved: 100_000,
+      collectAfterTicks: ticksOf(COLLECT_AFTER_MS),
+      collectedAtOnceMax: 1000,
+    },
+  };
+}

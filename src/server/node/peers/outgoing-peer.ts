@@ -1,0 +1,218 @@
+/** The connection on which this node sends to one peer: dialled, proven, and dialled again when lost. */
+
+import { createConnection, type Socket } from 'node:net';
+import type { MemberAddress } from '../../../contracts/configuration/configuration.js';
+import type { ReplicaMessage } from '../../replica/replica-message.js';
+import { ANNOUNCING_PROTOCOL, type Announcement } from './cluster-version.js';
+import type { ConnectionLog } from './connection-log.js';
+import { encodeAnnouncement, type encodeFrame } from './frames/frame-codec.js';
+import type { PartialFrame } from './frames/partial-frame.js';
+import { DialerHandshake } from './handshake/dialer-handshake.js';
+import { HandshakeError } from './handshake/handshake.js';
+import { NO_OFFER, type Offer, refusalOf } from './handshake/offer.js';
+import type { PeerTraffic } from './peer-traffic.js';
+import { SendQueue } from './send-queue.js';
+import type { TransportOptions } from './transport-options.js';
+
+/** When closing, the last messages are still written, unless the peer reads nothing for this long. */
+const LINGER_MS = 1000;
+
+export class OutgoingPeer {
+  private readonly queue: SendQueue;
+  private socket: Socket | null = null;
+  /** Was begun and must be completed before the next frame. */
+  private partial: PartialFrame | null = null;
+  /** When the connection was proven, in monotonic milliseconds; null until then. */
+  private provenAtMs: number | null = null;
+  private agreed: Offer = NO_OFFER;
+  private closed = false;
+  private retryTimer: NodeJS.Timeout | null = null;
+  private failures = 0;
+  /** The last reason that was logged, so that an unreachable peer does not fill the log. */
+  private loggedReason = '';
+
+  constructor(
+    private readonly peer: MemberAddress,
+    private readonly options: TransportOptions,
+    private readonly traffic: PeerTraffic,
+    private readonly log: ConnectionLog,
+    private announcement: Announcement,
+  ) {
+    this.queue = new SendQueue(options.limits);
+  }
+
+  get connected(): boolean {
+    return this.provenAtMs !== null;
+  }
+
+  /** Whether the connection goes to this node at this address. */
+  leadsTo({ host, id, peerPort }: MemberAddress): boolean {
+    const { peer } = this;
+    return id === peer.id && host === peer.host && peerPort === peer.peerPort;
+  }
+
+  /** Connects now, unless a connection is open or being opened. */
+  dial(): void {
+    if (this.closed || this.socket !== null) return;
+    if (this.retryTimer !== null) clearTimeout(this.retryTimer);
+    this.retryTimer = null;
+    const { self, clusterId, secret, limits, offer } = this.options;
+    const handshake = new DialerHandshake(secret, offer, { clusterId, from: self, to: this.peer.id });
+    const socket = createConnection({ host: this.peer.host, port: this.peer.peerPort, noDelay: true });
+    this.socket = socket;
+    const deadline = setTimeout(
+      () => this.giveUp(socket, 'did not finish the handshake in time'),
+      limits.handshakeMs,
+    );
+    socket.on('connect', () => socket.write(handshake.opening));
+    socket.on('data', (chunk) => {
+      if (this.receive(socket, handshake, chunk)) clearTimeout(deadline);
+    });
+    socket.on('error', (error) => this.note(error.message));
+    socket.on('close', () => {
+      clearTimeout(deadline);
+      this.lost();
+    });
+  }
+
+  /**
+   * Returns false and drops the frame if the peer is not connected, cannot keep up, or would reject the
+   * frame. Pass `encode` for a frame that is already encoded.
+   */
+  send(frame: ReplicaMessage, encode?: typeof encodeFrame): boolean {
+    const { socket } = this;
+    if (this.provenAtMs === null || socket === null || this.closed) return false;
+    if (this.partial !== null) this.sendPart(this.partial, 1);
+    const sent = this.queue.add(frame, socket, encode);
+    if (sent === 'tooLarge') this.note(`dropped a frame of type ${frame.type} that exceeds the size limit`);
+    if (sent !== 'queued') return false;
+    this.traffic.messagesSent += 1;
+    return true;
+  }
+
+  /**
+   * Sends a frame up to the given share of its bytes; 1 completes it. Does nothing if it is complete already, because
+   * another frame followed it, or if it was lost with its connection, or if the peer would reject it.
+   */
+  sendPart(frame: PartialFrame, share: number): void {
+    const isTooLarge = frame.bytes.length > this.options.limits.frameBytesMax;
+    if (this.provenAtMs === null || this.closed || isTooLarge) return;
+    if (frame !== this.partial) {
+      if (frame.hasBegun) return;
+      if (this.partial !== null) this.sendPart(this.partial, 1);
+      this.partial = frame;
+    }
+    this.queue.addPiece(frame.next(share));
+    if (share < 1) return;
+    this.partial = null;
+    this.traffic.messagesSent += 1;
+  }
+
+  /** Sends it now, and first on every later connection. No injected fault or full queue may drop it. */
+  announce(announcement: Announcement): void {
+    this.announcement = announcement;
+    const { agreed, socket } = this;
+    if (this.provenAtMs === null || socket === null || this.closed) return;
+    const refusal = refusalOf(agreed, announcement.inForce);
+    if (refusal !== null) this.giveUp(socket, refusal.reason);
+    else if (agreed.protocol >= ANNOUNCING_PROTOCOL) {
+      if (this.partial !== null) this.sendPart(this.partial, 1);
+      this.flush();
+      socket.write(encodeAnnouncement(announcement));
+    }
+  }
+
+  flush(): void {
+    if (this.provenAtMs === null || this.socket === null) return;
+    const bytes = this.queue.flush(this.socket);
+    if (bytes === 0) return;
+    this.traffic.bytesSent += bytes;
+    this.traffic.writes += 1;
+  }
+
+  /** Resolves when everything is closed. Sent frames are still written, as long as the peer reads. */
+  close(): Promise<void> {
+    this.flush();
+    this.closed = true;
+    if (this.retryTimer !== null) clearTimeout(this.retryTimer);
+    const { socket } = this;
+    if (socket === null) return Promise.resolve();
+    socket.setTimeout(LINGER_MS, () => socket.destroy());
+    if (this.provenAtMs === null) socket.destroy();
+    else socket.destroySoon();
+    return new Promise((resolve) => void socket.once('close', () => resolve()));
+  }
+
+  /** True once the handshake is done. After it, the peer must not send anything on this connection. */
+  private receive(socket: Socket, handshake: DialerHandshake, chunk: Buffer): boolean {
+    if (this.provenAtMs !== null) {
+      this.giveUp(socket, 'peer sent data on a send-only connection');
+      return false;
+    }
+    try {
+      const step = handshake.take(chunk);
+      if (step === null) return false;
+      if (step === 'removed') {
+        this.giveUp(socket, 'refused the connection: this node was removed from the cluster');
+        this.options.handlers.removed(this.peer.id);
+        return false;
+      }
+      if (step !== 'welcome') {
+        socket.write(step);
+        return false;
+      }
+      this.agreed = handshake.agreed;
+      const refusal = refusalOf(this.agreed, this.announcement.inForce);
+      if (refusal !== null) throw refusal;
+    } catch (error) {
+      if (!(error instanceof HandshakeError)) throw error;
+      this.giveUp(socket, error.reason);
+      return false;
+    }
+    this.established();
+    return true;
+  }
+
+  private established(): void {
+    if (this.closed) return;
+    this.provenAtMs = performance.now();
+    this.loggedReason = '';
+    this.announce(this.announcement);
+    this.options.handlers.peerUp(this.peer.id);
+  }
+
+  private lost(): void {
+    const { provenAtMs } = this;
+    this.socket = null;
+    this.provenAtMs = null;
+    this.queue.clear();
+    this.partial = null;
+    if (this.closed) return;
+    this.dialLater(provenAtMs);
+    if (provenAtMs !== null) this.options.handlers.peerDown(this.peer.id);
+  }
+
+  /**
+   * Waits longer each time, unless the last connection held. Connections that break at once must not cause a
+   * rush of new ones.
+   */
+  private dialLater(provenAtMs: number | null): void {
+    const { reconnectMsMin, reconnectMsMax } = this.options.limits;
+    const held = provenAtMs !== null && performance.now() - provenAtMs >= reconnectMsMax;
+    if (held) this.failures = 0;
+    const delayMs = Math.min(reconnectMsMax, reconnectMsMin * 2 ** this.failures);
+    this.failures += 1;
+    // Random, so that nodes that lost each other do not keep dialling at the same moment.
+    this.retryTimer = setTimeout(() => this.dial(), delayMs * (0.5 + Math.random() / 2));
+  }
+
+  private giveUp(socket: Socket, reason: string): void {
+    this.note(reason);
+    socket.destroy();
+  }
+
+  private note(reason: string): void {
+    if (reason === this.loggedReason || this.closed) return;
+    if (this.log.dialled(this.peer.id, reason)) this.loggedReason = reason;
+  }
+}

@@ -1,0 +1,318 @@
+/**
+ * Carries frames between the nodes of a cluster: one connection per direction, proven before any frame is
+ * parsed, and written once per turn. Delivery is not guaranteed, on purpose: a frame may be lost, but is
+ * never changed, and never duplicated unless a fault is injected. The protocols above recover from lost
+ * frames.
+ *
+ * This node connects to the other members. It also accepts _guests_: nodes of the cluster that are not members, as far
+ * as it knows. While members change, a node that was away may have a leader that it has never heard of, and has to
+ * answer it. So this node connects to a guest for as long as the guest is connected.
+ */
+
+import { createServer, type Server, type Socket } from 'node:net';
+import type { CarriedMessage } from '../../../contracts/faults/faulty-link.js';
+import type { ProcessReport } from '../../../contracts/report/process-report.js';
+import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
+import { mayRepeat, type ReplicaMessage } from '../../replica/replica-message.js';
+import { FatalError } from '../fatal-error.js';
+import { LateMessages } from '../faults/late-messages.js';
+import { type LinkDirection, LinkFaults } from '../faults/link-faults.js';
+import { ConnectionLog } from './connection-log.js';
+import { encodedFrame } from './frames/frame-codec.js';
+import { NAME_BYTES_MAX } from './frames/names.js';
+import { PartialFrame } from './frames/partial-frame.js';
+import { HandshakeError, REFUSALS } from './handshake/handshake.js';
+import { refusalOf } from './handshake/offer.js';
+import { type IncomingHandlers, IncomingPeer } from './incoming-peer.js';
+import { OutgoingPeers } from './outgoing-peers.js';
+import { newTraffic } from './peer-traffic.js';
+import type { TransportOptions } from './transport-options.js';
+
+/** How often the receiver sees that a long message is arriving on a throttled link; less than an election timeout. */
+const PART_MS = 50;
+
+/** Delivers a message up to this share of its bytes; 1 for all of it. */
+type Delivery = (share: number) => void;
+
+export class PeerTransport {
+  /** Injected faults. */
+  readonly faults: LinkFaults;
+  readonly traffic = newTraffic();
+  private readonly server: Server;
+  /** The other members, at the addresses of their configuration. */
+  private members: ReadonlyMap<NodeId, MemberAddress> = new Map();
+  private formerMembers: readonly NodeId[] = [];
+  /** Connections to the other members and to guests. */
+  private readonly outgoing: OutgoingPeers;
+  /** The proven connection from each member and guest. */
+  private readonly incoming = new Map<NodeId, IncomingPeer>();
+  /** Accepted but not yet proven, oldest first. */
+  private readonly unproven = new Set<IncomingPeer>();
+  private readonly log: ConnectionLog;
+  private readonly late: LateMessages;
+  private isRecovering = false;
+  private closed = false;
+  private opening: Promise<void> | null = null;
+
+  /** Has no peers until `setMembers`. Throws FatalError if a name is too long to be sent. */
+  constructor(private readonly options: TransportOptions) {
+    this.faults = new LinkFaults(options.messageDelayMs, () => this.late.deliverHealed());
+    this.log = new ConnectionLog(options.log);
+    this.outgoing = new OutgoingPeers(options, this.traffic, this.log);
+    this.late = new LateMessages(options.limits.queueBytesMax, () => this.flush());
+    checkName(options.clusterId);
+    checkName(options.self.id);
+    checkName(options.self.host);
+    this.server = createServer((socket) => this.accept(socket));
+  }
+
+  /**
+   * Sets the members of the cluster, which may or may not include this node, and the names of all former members. A
+   * former member is refused, and learns why. A node that is recovering may know too few members to raise the cluster
+   * version. Throws FatalError if a name is too long to be sent.
+   */
+  setMembers(
+    members: readonly MemberAddress[],
+    formerMembers: readonly NodeId[],
+    isRecovering = false,
+  ): void {
+    this.isRecovering = isRecovering;
+    const others = members.filter(({ id }) => id !== this.options.self.id);
+    for (const member of others) checkName(member.id);
+    this.members = new Map(others.map((member) => [member.id, member]));
+    this.formerMembers = formerMembers;
+    for (const id of formerMembers) {
+      const connection = this.incoming.get(id);
+      this.incoming.delete(id);
+      // It will dial again, and be notified.
+      connection?.refuse('removed', `${id} was removed from the cluster`);
+    }
+    this.updateOutgoing();
+  }
+
+  /** Opens the peer port and starts dialling. Rejects with the error of `listen`, such as EADDRINUSE. */
+  async listen(): Promise<void> {
+    this.opening = this.open();
+    await this.opening;
+    // The process may be out of file descriptors for a while; peers will dial again.
+    this.server.on('error', (error) => {
+      this.log.refused({ who: 'unknown', kind: 'accept', reason: error.message });
+    });
+    this.outgoing.startDialling();
+  }
+
+  /** The other members and the guests, and the current state of the links to them. */
+  get peers(): ProcessReport['peers'] {
+    return this.outgoing.ids.map((id) => ({
+      id,
+      connected: this.connected(id),
+      sending: this.faults.conditionOf('out', id),
+      receiving: this.faults.conditionOf('in', id),
+    }));
+  }
+
+  /** Whether this node can send to `peer` now. */
+  connected(peer: NodeId): boolean {
+    return this.outgoing.get(peer)?.connected === true && this.faults.on('out', peer)?.isCut !== true;
+  }
+
+  /** Whether this node and `peer` can send to each other now. */
+  isLinked(peer: NodeId): boolean {
+    return this.connected(peer) && this.incoming.has(peer);
+  }
+
+  /**
+   * Queues a frame for the next `flush`. False: it was dropped, because `peer` is not connected or cannot
+   * keep up.
+   */
+  send(peer: NodeId, frame: ReplicaMessage): boolean {
+    const connection = this.outgoing.get(peer);
+    const link = this.faults.on('out', peer);
+    if (link === null) return connection?.send(frame) === true;
+    // As in a network that loses the message: the sender is not notified.
+    if (link.isCut) return true;
+    if (connection?.connected !== true) return false;
+    const bytes = encodedFrame(frame);
+    this.carry('out', peer, { bytes: bytes.length, mayRepeat: mayRepeat(frame) }, () => {
+      const partial = new PartialFrame(bytes);
+      return (share) => {
+        if (share < 1 || partial.hasBegun) connection.sendPart(partial, share);
+        else connection.send(frame, (output) => output.writeLastingBytes(bytes));
+      };
+    });
+    return true;
+  }
+
+  /** Writes everything sent since the last flush, with one write per peer. */
+  flush(): void {
+    this.outgoing.flush();
+  }
+
+  /** Closes every socket and timer without calling a handler again. Resolves when the port is free. */
+  async close(): Promise<void> {
+    this.closed = true;
+    this.late.close();
+    for (const connection of [...this.unproven, ...this.incoming.values()]) connection.close();
+    const outgoing = this.outgoing.close();
+    // A port cannot be closed while it is being opened.
+    await this.opening?.catch(() => {});
+    const portIsFree = new Promise<void>((resolve) => this.server.close(() => resolve()));
+    await Promise.all([portIsFree, outgoing]);
+  }
+
+  /** The address that a peer has proved is at least as new as the one in the configuration. */
+  private updateOutgoing(): void {
+    if (this.closed) return;
+    const addresses = new Map(this.members);
+    for (const { peer } of this.incoming.values()) if (peer !== null) addresses.set(peer.id, peer);
+    this.outgoing.connectTo(addresses);
+    this.agreeOnVersion();
+  }
+
+  /** The steps of `cluster-version.ts`. Guests count, because they may be members by now. */
+  private agreeOnVersion(): void {
+    const { clusterVersion, offer } = this.options;
+    const peers = this.outgoing.ids.map((id) => this.incoming.get(id));
+    const ready = Math.min(offer.clusterVersion, ...peers.map((peer) => peer?.agreed.clusterVersion ?? 1));
+    if (!this.isRecovering) clusterVersion.raise(Math.min(ready, ...peers.map((peer) => peer?.ready ?? 1)));
+    const { inForce } = clusterVersion;
+    for (const connection of this.incoming.values()) {
+      const refusal = refusalOf(connection.agreed, inForce);
+      if (refusal !== null) connection.refuse('version', refusal.reason);
+    }
+    this.outgoing.announce({ ready, inForce });
+  }
+
+  private open(): Promise<void> {
+    const { host, peerPort } = this.options.self;
+    return new Promise((resolve, reject) => {
+      this.server.once('error', reject);
+      this.server.listen({ host, port: peerPort }, () => {
+        this.server.off('error', reject);
+        resolve();
+      });
+    });
+  }
+
+  private accept(socket: Socket): void {
+    if (this.closed) {
+      socket.destroy();
+      return;
+    }
+    this.makeRoom();
+    const handlers: IncomingHandlers = {
+      admit: (peer) => this.admit(peer),
+      proven: (peer) => this.proven(peer, connection),
+      announced: () => this.agreeOnVersion(),
+      frame: (from, frame, bytes) => this.receive(from, frame, bytes),
+      partialFrame: (from) => this.receivePart(from),
+      refused: (problem) => this.log.refused(problem),
+      closed: () => this.disconnected(connection),
+    };
+    const connection = new IncomingPeer(socket, this.options, handlers, this.traffic);
+    this.unproven.add(connection);
+  }
+
+  private receive(from: NodeId, frame: ReplicaMessage, bytes: number): void {
+    const { handlers } = this.options;
+    if (this.faults.on('in', from) === null) handlers.frame(from, frame);
+    else {
+      this.carry('in', from, { bytes, mayRepeat: mayRepeat(frame) }, () => (share) => {
+        if (share < 1) handlers.partialFrame(from);
+        else handlers.frame(from, frame);
+      });
+    }
+  }
+
+  /** An incomplete frame shows that the peer is alive, if the faults of the link let it through. */
+  private receivePart(from: NodeId): void {
+    const { handlers } = this.options;
+    if (this.faults.on('in', from) === null) handlers.partialFrame(from);
+    else this.carry('in', from, { bytes: 0, mayRepeat: false }, () => () => handlers.partialFrame(from));
+  }
+
+  /** Delivers the message as often, and as late, as the faults of the link require. */
+  private carry(
+    direction: LinkDirection,
+    peer: NodeId,
+    message: CarriedMessage,
+    newDelivery: () => Delivery,
+  ): void {
+    const nowMs = performance.now();
+    const link = this.faults.on(direction, peer);
+    const isHealed = (): boolean => link !== null && this.faults.isHealed(direction, peer, link);
+    for (const arrivalMs of link?.arrivalsOf(message, nowMs) ?? [nowMs]) {
+      const delivery = newDelivery();
+      // A cut also drops messages that are on their way.
+      const deliver: Delivery = (share) => {
+        if (this.faults.on(direction, peer)?.isCut !== true) delivery(share);
+      };
+      if (arrivalMs === nowMs) deliver(1);
+      else if (this.late.add(arrivalMs, message.bytes, () => deliver(1), isHealed)) {
+        this.deliverParts(arrivalMs - (link?.busyMs(message.bytes) ?? 0), arrivalMs, deliver, isHealed);
+      }
+    }
+  }
+
+  /** While a throttled link carries a long message, the receiver sees that it is arriving. */
+  private deliverParts(beginMs: number, endMs: number, deliver: Delivery, isHealed: () => boolean): void {
+    const deliverNext = (atMs: number): void => {
+      if (atMs >= endMs) return;
+      this.late.add(atMs, 0, () => {
+        if (isHealed()) return;
+        deliver((atMs - beginMs) / (endMs - beginMs));
+        deliverNext(atMs + PART_MS);
+      });
+    };
+    deliverNext(beginMs + PART_MS);
+  }
+
+  /**
+   * Closes the oldest unproven connection, not the newest. A peer proves itself within milliseconds, so it
+   * gets through even while others occupy the port.
+   */
+  private makeRoom(): void {
+    if (this.unproven.size < this.options.limits.unprovenConnectionsMax) return;
+    const [oldest] = this.unproven;
+    if (oldest === undefined) return;
+    oldest.refuse('crowd', 'too many connections had not proved their identity');
+    this.unproven.delete(oldest);
+  }
+
+  /** Throws HandshakeError if `peer` may not connect, although it knows the secret. */
+  private admit(peer: NodeId): void {
+    if (this.formerMembers.includes(peer)) {
+      throw new HandshakeError(`${peer} was removed from the cluster`, REFUSALS.removed);
+    }
+    if (this.members.has(peer) || this.incoming.has(peer)) return;
+    const guests = [...this.incoming.keys()].filter((id) => !this.members.has(id));
+    if (guests.length < this.options.limits.guestsMax) return;
+    const reason = `${peer} is not a member, and too many such nodes are connected`;
+    throw new HandshakeError(reason, REFUSALS.tooManyGuests);
+  }
+
+  /** A peer that connects again has lost its old connection, even if this side has not detected it. */
+  private proven(peer: MemberAddress, connection: IncomingPeer): void {
+    this.unproven.delete(connection);
+    const former = this.incoming.get(peer.id);
+    this.incoming.set(peer.id, connection);
+    former?.refuse('doubled', `${peer.id} has connected again; its old connection was closed`);
+    this.updateOutgoing();
+    // The peer is running, so there is no reason to wait before dialling it.
+    this.outgoing.get(peer.id)?.dial();
+    this.options.handlers.peerConnected(peer.id);
+  }
+
+  private disconnected(connection: IncomingPeer): void {
+    this.unproven.delete(connection);
+    const id = connection.peer?.id;
+    if (id === undefined || this.incoming.get(id) !== connection) return;
+    this.incoming.delete(id);
+    this.updateOutgoing();
+  }
+}
+
+function checkName(name: string): void {
+  if (Buffer.byteLength(name) <= NAME_BYTES_MAX) return;
+  throw new FatalError('BAD_CONFIGURATION', `the name ${name} is longer than ${NAME_BYTES_MAX} bytes`);
+}

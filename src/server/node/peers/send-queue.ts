@@ -1,0 +1,63 @@
+/**
+ * Frames waiting to be written to one peer. Bounded: frames that do not fit are dropped whole, and Raft sends
+ * them again.
+ */
+import type { Socket } from 'node:net';
+import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
+import type { ReplicaMessage } from '../../replica/replica-message.js';
+import { encodeFrame, FRAME_LENGTH_BYTES } from './frames/frame-codec.js';
+
+export interface SendLimits {
+  readonly frameBytesMax: number;
+  readonly queueBytesMax: number;
+}
+
+/** `tooLarge`: the peer would always reject it. */
+export type Sent = 'queued' | 'full' | 'tooLarge';
+
+export class SendQueue {
+  private readonly output = new OutputBuffer();
+
+  constructor(private readonly limits: SendLimits) {}
+
+  /**
+   * Adds a frame, unless the queue and what `socket` still holds would exceed the limit. An empty queue
+   * accepts any frame, so that a large one is not rejected forever.
+   */
+  add(frame: ReplicaMessage, socket: Socket, encode = encodeFrame): Sent {
+    const { output, limits } = this;
+    const queued = output.length;
+    const waiting = queued + socket.writableLength;
+    if (waiting >= limits.queueBytesMax) return 'full';
+    encode(output, frame);
+    const frameBytes = output.length - queued;
+    const tooLarge = frameBytes - FRAME_LENGTH_BYTES > limits.frameBytesMax;
+    const full = waiting > 0 && waiting + frameBytes > limits.queueBytesMax;
+    if (!tooLarge && !full) return 'queued';
+    output.truncate(queued);
+    return tooLarge ? 'tooLarge' : 'full';
+  }
+
+  /** Adds a piece of a frame, whatever the limit: without it, the peer could not read what follows. */
+  addPiece(piece: Buffer): void {
+    this.output.writeLastingBytes(piece);
+  }
+
+  /** Passes everything to the socket in a single system write. Returns the number of bytes. */
+  flush(socket: Socket): number {
+    const { output } = this;
+    const { length } = output;
+    if (length === 0) return 0;
+    const pieces = output.take();
+    if (pieces.length > 1) socket.cork();
+    for (const piece of pieces) socket.write(piece);
+    if (pieces.length > 1) socket.uncork();
+    // Usually the operating system has accepted all of it at once.
+    if (socket.writableLength === 0) output.reuse();
+    return length;
+  }
+
+  clear(): void {
+    this.output.clear();
+  }
+}

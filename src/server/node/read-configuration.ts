@@ -1,0 +1,107 @@
+/** Reads and checks the configuration file of a node. */
+
+import { readFileSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import * as v from 'valibot';
+import type { NodeConfiguration } from '../../contracts/configuration/configuration.js';
+import { ENGINE_NAMES } from '../../contracts/report/engines.js';
+import { FORMATS } from '../../contracts/versions/formats.js';
+import { FatalError } from './fatal-error.js';
+import { isLoopback } from './loopback.js';
+
+/** Each message completes "… must be". */
+const text = v.message(v.pipe(v.string(), v.nonEmpty()), 'a non-empty string');
+const whole = (least: number): v.GenericSchema<number> =>
+  v.message(v.pipe(v.number(), v.safeInteger(), v.minValue(least)), `a whole number of at least ${least}`);
+
+const NODE = v.object({
+  version: v.literal(FORMATS.node.version),
+  ...v.entriesFromList(['clusterName', 'clusterId', 'nodeId', 'dataFolder'], text),
+  clusterSecret: v.pipe(text, v.regex(/^[0-9a-f]{64}$/, '64 hexadecimal digits')),
+  engine: v.picklist(ENGINE_NAMES, ENGINE_NAMES.map((name) => `"${name}"`).join(' or ')),
+  members: v.array(v.object({ id: text, host: text, clientPort: whole(0), peerPort: whole(0) })),
+  founders: v.array(v.string()),
+  heartbeatMs: whole(1),
+  electionTimeoutMs: whole(1),
+  messageDelayMs: whole(0),
+  password: v.nullable(text),
+  dataBytesMax: v.optional(whole(1)),
+  limits: v.object(
+    v.entriesFromList(
+      [
+        'connectionsMax',
+        'requestBytesMax',
+        'pipelineDepthMax',
+        'outputBytesMax',
+        'inputBytesTotalMax',
+        'outputBytesTotalMax',
+        'halfRequestMs',
+        'requestTimeoutMs',
+        'snapshotLogBytes',
+      ],
+      whole(1),
+    ),
+  ),
+});
+
+const endpoint = v.pipe(text, v.regex(/^https?:\/\/[^/]+\/?$/, 'a URL such as http://127.0.0.1:2379'));
+const GATEWAY = v.object({
+  ...NODE.entries,
+  etcd: v.object({
+    endpoints: v.pipe(v.array(endpoint), v.nonEmpty('a list of URLs')),
+    prefix: text,
+    ...v.entriesFromList(['caFile', 'certificateFile', 'keyFile', 'user', 'passwordFile'], v.nullable(text)),
+  }),
+  etcdProgram: v.nullish(text, null),
+  idleMsMax: v.nullish(whole(1), null),
+});
+
+/** Throws a `FatalError` that names the file and the invalid field. */
+export function readConfiguration(file: string): NodeConfiguration {
+  const refuse = (problem: string): FatalError =>
+    new FatalError('BAD_CONFIGURATION', `Cannot use the node configuration ${file}: ${problem}.`);
+  const fields = parseFile(file, refuse);
+  const { version } = fields;
+  if (typeof version === 'number' && version !== FORMATS.node.version) {
+    throw refuse(
+      `it has format ${version}, but this version of conclave only supports format ${FORMATS.node.version}`,
+    );
+  }
+  const result = v.safeParse(fields.engine === 'etcd' ? GATEWAY : NODE, fields, {
+    message: ({ expected }) => String(expected),
+  });
+  if (!result.success) {
+    const [issue] = result.issues;
+    throw refuse(
+      `"${v.getDotPath(issue)}" ${issue.input === undefined ? 'is missing' : `must be ${issue.message}`}`,
+    );
+  }
+  const configuration = result.output;
+  const names = configuration.members.map((member) => member.id);
+  if (new Set(names).size !== names.length) throw refuse('a member is listed twice');
+  if (!names.includes(configuration.nodeId)) {
+    throw refuse(`the node "${configuration.nodeId}" is not listed in "members"`);
+  }
+  const { host } = configuration.members.find(({ id }) => id === configuration.nodeId) ?? {};
+  if (configuration.password === null && host !== undefined && !isLoopback(host)) {
+    throw refuse(
+      `the node would listen on ${host}, which other machines can reach, without a password; ` +
+        'set one (conclave up --password-file FILE), or use 127.0.0.1',
+    );
+  }
+  if (!isAbsolute(configuration.dataFolder)) throw refuse('"dataFolder" must be an absolute path');
+  if (configuration.electionTimeoutMs < 2 * configuration.heartbeatMs) {
+    throw refuse('"electionTimeoutMs" must be at least twice "heartbeatMs"');
+  }
+  return configuration;
+}
+
+function parseFile(file: string, refuse: (problem: string) => FatalError): Record<string, unknown> {
+  try {
+    const parsed: unknown = JSON.parse(readFileSync(file, 'utf8'));
+    if (typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)) return { ...parsed };
+  } catch (error) {
+    throw refuse(error instanceof Error ? error.message : String(error));
+  }
+  throw refuse('it is not a JSON object');
+}

@@ -1,0 +1,138 @@
+/**
+ * The interface between the client server and the replication engines: what all engines do, and what only one
+ * does.
+ */
+
+import type { BinaryString, ErrorReply, Reply } from '../../base/resp/reply.js';
+import type { Consistency } from '../../contracts/report/engines.js';
+import type { EtcdStatus } from '../../contracts/report/etcd-report.js';
+import type { PaxosStatus } from '../../contracts/report/paxos-report.js';
+import type { RaftStatus } from '../../contracts/report/raft-report.js';
+import type { SnapshotReport } from '../../contracts/report/snapshot-report.js';
+import type { MemberChange } from '../../protocols/consensus/member-change.js';
+import type { Configuration, LogEntry, LogIndex, NodeId, Term } from '../../protocols/consensus/types.js';
+import type { Ballot } from '../../protocols/paxos/ballot.js';
+import type { Acceptance } from '../../protocols/paxos/register.js';
+import type { ReadCommand, WriteCommand } from '../store/command.js';
+import type { KeyCopy } from './key-copy.js';
+
+/** Called exactly once, in the turn in which the reply is known. */
+export type Answer = (reply: Reply) => void;
+
+/** Gets a fingerprint of the machine, and the status at that moment. */
+export type DigestAnswer = (digest: string, status: RaftStatus) => void;
+
+/** The memory that the keys and values of a node take, and how much they may. */
+export interface DataMemory {
+  readonly dataBytes: number;
+  readonly dataBytesMax: number;
+}
+
+/** What every engine does for clients: it provides one replicated machine. */
+interface ReplicatedMachine {
+  /**
+   * Replicates a command and answers with the machine's reply, or with `CLUSTERDOWN`, `TRYAGAIN`,
+   * `UNKNOWNOUTCOME` or `NOTSUPPORTED`.
+   */
+  write(command: WriteCommand, answer: Answer): void;
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
+  /** Left out by an engine without data of its own. */
+  readonly memory?: DataMemory;
+  /** The members in force. */
+  readonly configuration: Configuration;
+  /**
+   * Changes the members, and answers `OK` once the change is complete. Otherwise the error says why nothing changed, or
+   * `UNKNOWNOUTCOME`.
+   */
+  changeMembers(change: MemberChange, answer: Answer): void;
+  /** Opens a copy of all keys, for a backup. It contains every write that was answered before. */
+  copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void;
+  /** Writes a snapshot of this node's data now, and deletes the log that it covers. */
+  takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void;
+  /** Accepts no new work; requests in progress are still answered. */
+  stopTakingWork(): void;
+  /** Number of client writes that this node has yet to answer. */
+  readonly unansweredWrites: number;
+}
+
+/** What engines do whose reads can follow writes without waiting for their answers. */
+interface OrderedReads {
+  /**
+   * While this term lasts, writes take effect in the order in which they were submitted. Null if there is
+   * no such order, because this node is not the leader or has writes waiting to be sent.
+   */
+  readonly orderedTerm: Term | null;
+  /**
+   * A read that takes effect after all writes of its keys that were submitted before it, and before those that follow.
+   * Under Raft, it goes through the log (dissertation, section 6.4). Only for commands that every machine answers alike,
+   * and only while `orderedTerm` is the term in which all these writes were submitted. If that term ends too early, the
+   * answer is an error.
+   */
+  readInOrder(command: ReadCommand, answer: Answer): void;
+}
+
+export interface RaftNodeEngine extends ReplicatedMachine, OrderedReads {
+  readonly kind: 'raft';
+  status(): RaftStatus;
+  /**
+   * Answers with a fingerprint of the machine and the status at that moment. All replicas have the same
+   * fingerprint at the same `lastApplied`.
+   */
+  digest(answer: DigestAnswer): void;
+  /** At most `count` entries from `from` on, for display. Entries covered by a snapshot are left out. */
+  log(from: LogIndex, count: number): readonly LogEntry[];
+  /** Transfers leadership to `target`, then answers `OK` or an error. */
+  transferLeadership(target: NodeId, answer: Answer): void;
+  /** How many of the leader's followers have every write that was answered here. */
+  readonly replicaCounts: {
+    /** As far as this node knows now. */
+    known(): number;
+    /** Starts counting for the writes answered so far. */
+    follow(): ReplicaCount;
+  };
+}
+
+/** A count that grows as followers catch up; no more requests are sent for it after it is ended. */
+export interface ReplicaCount {
+  now(): number;
+  /** False while `now` is only what a majority implies, because the leader has not answered. */
+  isFromLeader(): boolean;
+  end(): void;
+}
+
+export interface PaxosNodeEngine extends ReplicatedMachine {
+  readonly kind: 'paxos';
+  status(): PaxosStatus;
+  /** Asks every node for its acceptor's state of a key; answers once all have replied or time is up. */
+  inspect(
+    database: number,
+    key: BinaryString,
+    answer: (acceptors: readonly InspectedAcceptor[]) => void,
+  ): void;
+}
+
+/** One acceptor's state of one key. */
+export interface InspectedAcceptor {
+  readonly node: NodeId;
+  /** Null if it did not answer. */
+  readonly said: { readonly register: InspectedRegister | null } | null;
+}
+
+export interface InspectedRegister {
+  readonly promised: Ballot;
+  readonly accepted: Acceptance | null;
+  /** The acceptor knows that the value it accepted is chosen. */
+  readonly isChosen: boolean;
+}
+
+export interface EtcdNodeEngine extends ReplicatedMachine, OrderedReads {
+  readonly kind: 'etcd';
+  /** As the members reported it last, at most a second or so ago. */
+  status(): EtcdStatus;
+  /** Asks every member first. Those that do not answer soon are reported as not reachable. */
+  probe(answer: (status: EtcdStatus) => void): void;
+  /** Transfers the leadership of etcd to the member named `target`, then answers `OK` or an error. */
+  transferLeadership(target: NodeId, answer: Answer): void;
+}
+
+export type Engine = RaftNodeEngine | PaxosNodeEngine | EtcdNodeEngine;

@@ -1,0 +1,70 @@
+/**
+ * Applies committed entries in slices. A node that restarts with a long log commits all of it at once, and a single
+ * entry may change very many keys. Applied in one go, they would delay heartbeats until the other nodes elect a new
+ * leader.
+ */
+import type { LogEntry } from '../../../protocols/consensus/types.js';
+import type { Host } from '../host.js';
+
+const TURN_MS = 10;
+/** Reading the clock costs about as much as applying a small entry. */
+const ENTRIES_PER_CLOCK_CHECK = 64;
+const BYTES_PER_CLOCK_CHECK = 64 * 1024;
+
+export class Applier {
+  private entries: readonly LogEntry[] = [];
+  private position = 0;
+  /** When to stop in this turn; null if nothing was applied in it. */
+  private deadlineMs: number | null = null;
+
+  constructor(
+    private readonly host: Pick<Host, 'nowMs'>,
+    /** `apply` returns false if it must be called again to continue with the same entry. */
+    private readonly machine: { apply(entry: LogEntry): boolean },
+  ) {}
+
+  get isDone(): boolean {
+    return this.position === this.entries.length;
+  }
+
+  add(entries: readonly LogEntry[]): void {
+    this.entries = this.isDone ? entries : [...this.entries.slice(this.position), ...entries];
+    this.position = 0;
+  }
+
+  /** A turn begins: there is time to apply entries. */
+  beginTurn(): void {
+    this.deadlineMs = null;
+  }
+
+  /** Applies pending entries for as long as this turn may take, and returns them. */
+  applySlice(): readonly LogEntry[] {
+    const from = this.position;
+    const nowMs = this.host.nowMs();
+    const deadlineMs = this.deadlineMs ?? nowMs + TURN_MS;
+    this.deadlineMs = deadlineMs;
+    if (nowMs >= deadlineMs) return [];
+    let entries = 0;
+    let bytes = 0;
+    for (let entry = this.entries[from]; entry !== undefined; entry = this.entries[this.position]) {
+      if (!this.machine.apply(entry)) {
+        if (this.host.nowMs() >= deadlineMs) break;
+        continue;
+      }
+      this.position += 1;
+      entries += 1;
+      bytes += entry.dataBytes;
+      if (entries < ENTRIES_PER_CLOCK_CHECK && bytes < BYTES_PER_CLOCK_CHECK) continue;
+      if (this.host.nowMs() >= deadlineMs) break;
+      entries = 0;
+      bytes = 0;
+    }
+    return from === 0 && this.isDone ? this.entries : this.entries.slice(from, this.position);
+  }
+
+  /** Drops pending entries, because a snapshot that includes them has replaced the machine. */
+  clear(): void {
+    this.entries = [];
+    this.position = 0;
+  }
+}

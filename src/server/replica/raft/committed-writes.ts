@@ -1,0 +1,47 @@
+/**
+ * Finds out from the committed log what happened to writes that were forwarded to a lost leader.
+ *
+ * A forwarded write names the term T in which its sender considered the receiver the leader, and a node
+ * proposes it only while it leads T. So if it ever gets an entry, that entry has term T, no matter when the
+ * message is read. Now let an entry of a later term be committed at index i. Terms never decrease along a
+ * log, so a log with this entry has entries of T only before i; the log of every later leader has it (Leader
+ * Completeness, dissertation section 3.6.3); and all logs agree on the entries before it (Log Matching,
+ * section 3.5). An entry of T that is not among the first i entries can therefore never be committed. So a
+ * write that is not found there was not done, will not be done, and may be sent to another leader.
+ *
+ * A write that is found may be this one or the same command from another client. Entries do not name their
+ * request, which would make each of them larger, so the outcome of such a write stays unknown.
+ */
+import { EntryKind, type LogEntry, type LogIndex } from '../../../protocols/consensus/types.js';
+import { commandText } from '../../store/codec/command-codec.js';
+import type { Destination, ForwardedWrite } from './forwarded-writes.js';
+
+/** The part of a log to search, for example that of a `RaftCore`. */
+export interface CommittedLog {
+  /** Earlier entries are no longer in the log. */
+  readonly firstLogIndex: LogIndex;
+  committedEntries(from: LogIndex): readonly LogEntry[];
+}
+
+export class CommittedWrites {
+  /** The newest index of each command, by term and text. */
+  private readonly newest = new Map<string, LogIndex>();
+
+  /** `log` must have a committed entry of a later term than any of `writes`. */
+  constructor(
+    private readonly log: CommittedLog,
+    writes: readonly Destination[],
+  ) {
+    const from = Math.min(...writes.map(({ afterIndex }) => afterIndex)) + 1;
+    for (const entry of log.committedEntries(from)) {
+      if (entry.kind !== EntryKind.Command) continue;
+      this.newest.set(`${entry.term} ${commandText(entry.data)}`, entry.index);
+    }
+  }
+
+  /** False if the write is not committed and never will be. */
+  mayHold({ afterIndex, term, write }: ForwardedWrite): boolean {
+    if (afterIndex + 1 < this.log.firstLogIndex) return true;
+    return (this.newest.get(`${term} ${commandText(write.payload)}`) ?? 0) > afterIndex;
+  }
+}

@@ -1,0 +1,343 @@
+/**
+ * The Raft engine: accepts writes and reads from clients, passes them to the leader, and answers them once
+ * the machine has applied the entries they wait for.
+ */
+
+import { ErrorReply, OK } from '../../../base/resp/reply.js';
+import type { Consistency } from '../../../contracts/report/engines.js';
+import type { RaftStatus } from '../../../contracts/report/raft-report.js';
+import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
+import type { ReadReady, ReadRefused } from '../../../protocols/consensus/effects.js';
+import type { RaftEvent } from '../../../protocols/consensus/events.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
+import type { MemberChange } from '../../../protocols/consensus/member-change.js';
+import {
+  type Configuration,
+  EntryKind,
+  type LogEntry,
+  type LogIndex,
+  type NodeId,
+  type SnapshotMetadata,
+  type Term,
+} from '../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../protocols/raft/core.js';
+import { encodeCommand } from '../../store/codec/command-codec.js';
+import type { ReadCommand, WriteCommand } from '../../store/command.js';
+import { VERSION_READ } from '../../store/commands/internal-reads.js';
+import { isLongRead } from '../../store/commands/long-handlers.js';
+import type { LongTask } from '../../store/long-task.js';
+import type { Store } from '../../store/store.js';
+import type { Answer, DataMemory, DigestAnswer, RaftNodeEngine } from '../engine.js';
+import type { KeyCopy } from '../key-copy.js';
+import { ClockEntries } from './clock-entries.js';
+import { LinearizableReads } from './linearizable-reads.js';
+import { machineCopy } from './machine-copy.js';
+import { MemberChanges, notLeader } from './member-changes.js';
+import { PendingWrites } from './pending-writes.js';
+import type { RaftParts } from './raft-parts.js';
+import { ReplicaCounts } from './replica-counts.js';
+import { SharedMachine } from './shared-machine.js';
+import type { SnapshotKeeper } from './snapshot-keeper.js';
+import { WriteRouting } from './write-routing.js';
+
+/** More terms than fit on a screen of entries. */
+const TERM_RUNS_MAX = 64;
+
+export interface EngineSettings {
+  readonly tickMs: number;
+  readonly heartbeatMs: number;
+  readonly requestMs: number;
+  readonly electionMs: number;
+  /** What this node may have lost before it started (see `server/wal/loss.ts`); null if nothing. */
+  readonly lossReason: string | null;
+}
+
+/** A leadership transfer that is waiting for its answer. */
+interface PendingTransfer {
+  readonly target: NodeId;
+  readonly answer: Answer;
+}
+
+export class RaftEngine implements RaftNodeEngine {
+  readonly kind = 'raft';
+  readonly writes: WriteRouting;
+  readonly replicaCounts: ReplicaCounts;
+  private readonly core: RaftCore;
+  private readonly store: Store;
+  private readonly pending: PendingWrites;
+  private readonly reads: LinearizableReads;
+  readonly machine: SharedMachine;
+  /** Set by the replica, because snapshots need the engine first. */
+  snapshots: Pick<SnapshotKeeper, 'take'> | null = null;
+  private transfer: PendingTransfer | null = null;
+  private readonly awaitingDigest: DigestAnswer[] = [];
+  private readonly memberChanges: MemberChanges;
+  private readonly clockEntries: ClockEntries;
+
+  constructor(
+    private readonly parts: RaftParts,
+    private readonly settings: EngineSettings,
+  ) {
+    const { core, host, store, turns } = parts;
+    this.core = core;
+    this.store = store;
+    this.machine = new SharedMachine(store, host);
+    this.clockEntries = new ClockEntries(parts);
+    this.pending = new PendingWrites(settings.requestMs);
+    this.writes = new WriteRouting(parts, this.pending, settings.requestMs);
+    this.replicaCounts = new ReplicaCounts(core, host, turns);
+    this.memberChanges = new MemberChanges(core, host, settings.requestMs);
+    this.reads = new LinearizableReads(
+      host,
+      {
+        requestRead: (context, reads) => {
+          host.steps.readAsked(reads, context, core.readRound);
+          core.requestRead(context);
+          turns.wake();
+        },
+        expireDueKeys: () => this.clockEntries.proposeDue(),
+        appliedIndex: () => store.lastApplied,
+        answer: (command, answer) => this.answerNow(command, answer),
+      },
+      settings.requestMs,
+      settings.electionMs,
+    );
+  }
+
+  write(command: WriteCommand, answer: Answer): void {
+    const canRenew = command.kind === 'transaction' && this.machine.isWhole;
+    const renewed = canRenew
+      ? { ...command, watched: command.watched.map((key) => this.store.renew(key)) }
+      : command;
+    this.writes.write(encodeCommand(renewed, 0), answer);
+  }
+
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+    if (consistency === 'stale') {
+      this.answerNow(command, answer);
+      return;
+    }
+    this.reads.add(command, answer, this.parts.host.steps.origin);
+    this.parts.turns.wake();
+  }
+
+  get orderedTerm(): Term | null {
+    return this.writes.isOrdered ? this.core.term : null;
+  }
+
+  readInOrder(command: ReadCommand, answer: Answer): void {
+    this.writes.readInOrder(encodeCommand(command, 0), answer);
+  }
+
+  get memory(): DataMemory {
+    return { dataBytes: this.store.dataBytes, dataBytesMax: this.parts.dataBytesMax };
+  }
+
+  get configuration(): Configuration {
+    return this.core.configuration;
+  }
+
+  changeMembers(change: MemberChange, answer: Answer): void {
+    this.memberChanges.begin(change, answer);
+    this.parts.turns.wake();
+  }
+
+  status(): RaftStatus {
+    const { core } = this;
+    const { heartbeatMs, lossReason, tickMs } = this.settings;
+    const votersWho = (granted: boolean): readonly NodeId[] =>
+      core.votes().flatMap((vote) => (vote.granted === granted ? vote.voter : []));
+    return {
+      engine: 'raft',
+      id: core.id,
+      role: core.role,
+      term: core.term,
+      votedFor: core.votedFor,
+      leader: core.leader,
+      commitIndex: core.commitIndex,
+      lastApplied: this.store.lastApplied,
+      lastLogIndex: core.lastLogIndex,
+      lastLogTerm: core.lastLogTerm,
+      snapshotIndex: core.snapshotIndex,
+      voters: core.configuration.voters,
+      learners: core.configuration.learners,
+      votersOutgoing: core.configuration.votersOutgoing,
+      recovering: core.lost === null ? null : lossReason,
+      uncommittedBytes: core.uncommittedBytes,
+      firstLogIndex: core.firstLogIndex,
+      termRuns: core.termRuns(TERM_RUNS_MAX),
+      heartbeatMs,
+      electionElapsedMs: core.electionElapsedTicks * tickMs,
+      electionTimeoutMs: core.electionTimeoutTicks * tickMs,
+      votesGranted: votersWho(true),
+      votesRefused: votersWho(false),
+      followers: core.followers(),
+      snapshotsSent: core.snapshotsSent(),
+    };
+  }
+
+  digest(answer: DigestAnswer): void {
+    // Those that wait for the same turn share one digest, so that impatient clients do not pile up work.
+    if (this.awaitingDigest.push(answer) > 1) return;
+    let status = this.status();
+    let answers: DigestAnswer[] = [];
+    const begin = (): LongTask<string> => {
+      answers = this.awaitingDigest.splice(0);
+      status = this.status();
+      return this.store.digest();
+    };
+    this.machine.run(begin, (digest) => {
+      for (const each of answers) each(digest, status);
+    });
+  }
+
+  log(from: LogIndex, count: number): readonly LogEntry[] {
+    return this.core.entries(from, from + count - 1);
+  }
+
+  transferLeadership(target: NodeId, answer: Answer): void {
+    if (this.core.role !== 'leader') {
+      answer(notLeader(this.core));
+      return;
+    }
+    if (target === this.core.id) {
+      answer(OK);
+      return;
+    }
+    const refusal = this.core.transferLeadership(target);
+    if (refusal !== null) {
+      answer(new ErrorReply(`ERR ${refusal}`));
+      return;
+    }
+    this.transfer = { target, answer };
+    this.parts.turns.wake();
+  }
+
+  /**
+   * Confirmed like any read. When a read is answered, the machine has applied every write that was answered before the
+   * read began, and is frozen in the same moment.
+   */
+  copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
+    const { core, store } = this;
+    const anyRead = { kind: 'single', database: 0, arguments: [VERSION_READ, ''] } as const;
+    this.read(anyRead, 'linearizable', (reply) => {
+      if (reply instanceof ErrorReply) answer(reply);
+      else answer(machineCopy(store.keys(), core.termAt(store.lastApplied)));
+    });
+  }
+
+  takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
+    invariant(this.snapshots !== null, 'the replica has no snapshots');
+    this.snapshots.take(answer);
+  }
+
+  /** Accepts no new work; requests in progress are still answered. */
+  stopTakingWork(): void {
+    this.writes.stop();
+  }
+
+  /** Number of unanswered writes that were proposed here. */
+  get unansweredWrites(): number {
+    return this.pending.size;
+  }
+
+  /**
+   * Requests confirmation for the reads of this turn and proposes due writes; called before taking the core's
+   * effects.
+   */
+  beforeEffects(): void {
+    this.reads.requestConfirmation();
+    this.writes.proposeDue();
+  }
+
+  /**
+   * Applies a committed entry and answers its write. Returns false if it takes long: call it again to continue.
+   */
+  apply(entry: LogEntry): boolean {
+    if (entry.kind !== EntryKind.Command) {
+      this.store.advance(entry.index);
+      if (entry.kind === EntryKind.Noop) this.termBegan(entry.index, entry.term);
+      if (entry.kind === EntryKind.Configuration) this.memberChanges.applied(entry);
+      // Answers a write that this node had proposed in the place of the entry, in another term.
+      this.pending.applied(entry.index, entry.term, OK);
+      return true;
+    }
+    const reply = this.machine.apply(entry);
+    if (reply === undefined) return false;
+    this.pending.applied(entry.index, entry.term, reply);
+    return true;
+  }
+
+  /** The machine has applied entries up to `index`, which reads may be waiting for. */
+  applied(index: LogIndex): void {
+    this.reads.applied(index);
+    this.writes.applied();
+    // Each entry removes only some of the keys that are due.
+    if (this.store.nextExpiryMs <= this.store.timeMs) this.clockEntries.proposeDue();
+  }
+
+  /** A snapshot replaced the machine. */
+  restored(metadata: SnapshotMetadata): void {
+    this.machine.replaced();
+    this.pending.covered(metadata.index);
+    this.memberChanges.covered(metadata.index);
+    this.termBegan(metadata.index, metadata.term);
+    this.reads.applied(this.store.lastApplied);
+  }
+
+  answerRead(read: ReadReady): void {
+    this.parts.host.steps.readConfirmed(read.context, read.index);
+    this.reads.ready(read.context, read.index);
+  }
+
+  refuseRead(read: ReadRefused): void {
+    this.reads.refused(read.context);
+  }
+
+  /** Handles core events that decide the outcome of requests. */
+  observe(event: RaftEvent): void {
+    if (event.type === 'leaderChanged') this.writes.retryWaiting();
+    if (event.type === 'configurationChanged') this.memberChanges.trace(event);
+    if (event.type === 'transferEnded') this.transferEnded(event.target, event.succeeded);
+  }
+
+  tick(): void {
+    this.pending.expire(this.parts.host.nowMs());
+    this.writes.tick();
+    this.reads.tick();
+    this.replicaCounts.tick();
+    this.memberChanges.tick();
+    this.clockEntries.proposeDue();
+  }
+
+  private termBegan(index: LogIndex, term: Term): void {
+    this.pending.termBegan(index, term);
+    this.memberChanges.termBegan(term);
+    this.writes.termBegan(term);
+  }
+
+  private answerNow(command: ReadCommand, answer: Answer): void {
+    const { machine, parts, store } = this;
+    if (isLongRead(command)) machine.run(() => store.readLong(command, this.shownMs), answer);
+    else machine.use(() => answer(store.read(command, this.shownMs, parts.host.random)));
+  }
+
+  /**
+   * The clock affects the reply to TTL, but never which keys exist. That depends on the log alone, so a key
+   * that is due but not yet expired in the log is still visible.
+   */
+  private get shownMs(): number {
+    const { clock, host } = this.parts;
+    const nowMs = this.core.role === 'leader' ? clock.nowMs() : host.wallMs();
+    return Math.min(nowMs, this.store.nextExpiryMs - 1);
+  }
+
+  private transferEnded(target: NodeId, succeeded: boolean): void {
+    const transfer = this.transfer;
+    if (transfer === null || transfer.target !== target) return;
+    this.transfer = null;
+    transfer.answer(
+      succeeded ? OK : new ErrorReply(`ERR ${target} did not take over within an election timeout`),
+    );
+  }
+}

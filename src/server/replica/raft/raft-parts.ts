@@ -1,0 +1,20 @@
+/** Dependencies shared by the parts of a Raft replica. */
+import type { RaftCore } from '../../../protocols/raft/core.js';
+import type { Store } from '../../store/store.js';
+import type { WriteAheadLog } from '../../wal/log/write-ahead-log.js';
+import type { Host } from '../host.js';
+import type { Turns } from '../turns.js';
+import type { LogClock } from './log-clock.js';
+
+export interface RaftParts {
+  readonly core: RaftCore;
+  /** The machine that log entries are applied to. */
+  readonly store: Store;
+  /** While the disk is short of room, new writes are rejected; accepted ones still fit. */
+  readonly wal: Pick<WriteAheadLog, 'isShortOfRoom'>;
+  readonly clock: LogClock;
+  /** Infinity if the data may take any amount of memory. */
+  readonly dataBytesMax: number;
+  readonly host: Pick<Host, 'after' | 'defer' | 'nowMs' | 'random' | 'steps' | 'wallMs'>;
+  readonly turns: Pick<Turns, 'send' | 'wake'>;
+}

@@ -1,0 +1,230 @@
+/**
+ * One Raft replica: disk, core, machine and engine. A node runs it in a process with real sockets; the
+ * simulator runs the same code with virtual time, network and disk.
+ *
+ * Connections and clients are deliberately left out.
+ */
+import { isQuorum, votersOf } from '../../../protocols/consensus/quorum.js';
+import { type Configuration, GROUP_ID, type NodeId, type Term } from '../../../protocols/consensus/types.js';
+import { RaftCore } from '../../../protocols/raft/core.js';
+import type { RaftOptions, RecoveredState } from '../../../protocols/raft/options.js';
+import { LostWritesError } from '../../wal/errors.js';
+import { forgetLoss, type Loss } from '../../wal/loss.js';
+import type { Host } from '../host.js';
+import { type NodeReplica, waitUntil } from '../node-replica.js';
+import type { ReplicaMessage } from '../replica-message.js';
+import { Turns } from '../turns.js';
+import { handOverLeadership } from './hand-over.js';
+import { LogClock } from './log-clock.js';
+import { RaftDriver } from './raft-driver.js';
+import { RaftEngine } from './raft-engine.js';
+import type { RaftReplicaSettings } from './raft-settings.js';
+import { type RecoveredMachine, recoverMachine } from './recover-machine.js';
+import { SnapshotKeeper } from './snapshot-keeper.js';
+import { becomeSoleVoter } from './sole-voter.js';
+
+/** Contexts of forwarded reads must differ between two runs of a node. */
+const INCARNATIONS = 2 ** 47;
+
+/** Creates the core of a replica; the simulator passes one with a planted bug. */
+export type MakeRaftCore = (options: RaftOptions, recovered: RecoveredState) => RaftCore;
+
+export class RaftReplica implements NodeReplica {
+  readonly core: RaftCore;
+  readonly engine: RaftEngine;
+  private readonly turns: Turns;
+  private readonly driver: RaftDriver;
+
+  private constructor(
+    private readonly settings: RaftReplicaSettings,
+    private readonly host: Host,
+    private readonly machine: RecoveredMachine,
+    makeCore: MakeRaftCore,
+  ) {
+    const { store, wal, state } = machine;
+    wal.onFailure = (error) => host.failed(error);
+    this.core = makeCore(this.coreOptions(), state);
+    this.turns = new Turns(host);
+    const { core, turns } = this;
+    const electionTimeoutMs = settings.raft.electionTimeoutTicksMin * settings.tickMs;
+    const clock = new LogClock(host, store);
+    const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
+    this.engine = new RaftEngine(
+      { core, store, wal, clock, dataBytesMax, host, turns },
+      {
+        tickMs: settings.tickMs,
+        heartbeatMs: settings.raft.heartbeatTicks * settings.tickMs,
+        requestMs: settings.requestTimeoutMs,
+        electionMs: electionTimeoutMs,
+        lossReason: machine.loss?.reason ?? null,
+      },
+    );
+    const { engine } = this;
+    const keeper = this.createKeeper();
+    engine.snapshots = keeper;
+    const recoveryEnded = (): void => this.forgetLoss();
+    this.driver = new RaftDriver(
+      { core, wal, engine, keeper, host, turns, recoveryEnded },
+      { tickMs: settings.tickMs, electionTimeoutMs },
+    );
+  }
+
+  /**
+   * Recovers the state on disk. The replica does nothing before `start`. Throws the errors of the `wal` room.
+   */
+  static async open(
+    settings: RaftReplicaSettings,
+    host: Host,
+    makeCore: MakeRaftCore = (options, recovered) => new RaftCore(options, recovered),
+  ): Promise<RaftReplica> {
+    if (settings.isSoleSurvivor === true) await becomeSoleVoter(settings, host);
+    const machine = await recoverMachine(settings, host);
+    const replica = new RaftReplica(settings, host, machine, makeCore);
+    const { loss } = machine;
+    if (loss !== null && isAlone(replica.core, loss)) throw new LostWritesError(loss.reason);
+    return replica;
+  }
+
+  get configuration(): Configuration {
+    return this.core.configuration;
+  }
+
+  get formerMembers(): readonly NodeId[] {
+    return this.core.committedConfiguration.removed;
+  }
+
+  get term(): Term {
+    return this.core.term;
+  }
+
+  start(): void {
+    const { core, machine, host } = this;
+    const { term } = core;
+    host.record({ type: 'nodeStarted', term, lastLogIndex: core.lastLogIndex });
+    if (machine.loss !== null) {
+      const { reason } = machine.loss;
+      host.record({ type: 'recoveryStarted', term, reason });
+      host.log.warn({ reason }, 'lost data: not voting until recovered from the cluster');
+    }
+    this.driver.start();
+  }
+
+  /** The first of the voters does it, so that no votes are split. If it is down, the others elect a leader as usual. */
+  startFirstElection(isLinked: (peer: NodeId) => boolean): void {
+    const { configuration, id, lastLogIndex, term } = this.core;
+    const isNew = term === 0 && lastLogIndex === 0;
+    if (!isNew || configuration.voters[0] !== id) return;
+    if (!isQuorum(configuration, (voter) => voter === id || isLinked(voter))) return;
+    this.core.startElection('the cluster is new');
+    this.turns.wake();
+  }
+
+  receive(from: NodeId, message: ReplicaMessage): void {
+    const { replicaCounts, writes } = this.engine;
+    switch (message.type) {
+      case 'raft':
+        this.driver.step(message.message);
+        return;
+      case 'forward':
+        writes.writeForwarded(from, message.term, message.requestId, message.payload);
+        return;
+      case 'forwardReply':
+        writes.forwardAnswered(from, message.requestId, message.reply);
+        return;
+      case 'progressQuestion':
+        replicaCounts.asked(from, message.term, message.requestId);
+        return;
+      case 'progressAnswer':
+        replicaCounts.answered(message.term, message.requestId, message);
+        return;
+    }
+  }
+
+  noteActivity(peer: NodeId): void {
+    this.core.noteActivity(peer);
+    this.turns.wake();
+  }
+
+  peerUp(peer: NodeId): void {
+    this.host.record({ type: 'peerUp', term: this.core.term, peer });
+    this.engine.writes.peerBack(peer);
+  }
+
+  peerDown(peer: NodeId): void {
+    this.host.record({ type: 'peerDown', term: this.core.term, peer });
+    this.engine.writes.peerLost(peer);
+    this.core.peerUnreachable(peer);
+    this.turns.wake();
+  }
+
+  checkDisk(): void {
+    this.machine.wal.checkDisk();
+  }
+
+  async handOver(isConnected: (peer: NodeId) => boolean, patienceMs: number): Promise<void> {
+    const { core, engine, host } = this;
+    await waitUntil(() => engine.unansweredWrites === 0, patienceMs, host);
+    await handOverLeadership(core, engine, host, isConnected, patienceMs);
+  }
+
+  stop(): void {
+    this.driver.stop();
+  }
+
+  async close(): Promise<void> {
+    await this.machine.wal.close();
+    await this.machine.snapshots.close();
+  }
+
+  /** The recovered data was passed to the disk before this, so it is durable once this is. */
+  private forgetLoss(): void {
+    const { machine, settings, host } = this;
+    machine.wal.append({ sequence: 0, hardState: null, entries: [] }, () => {
+      forgetLoss(host.fileSystem, settings.dataFolder).then(
+        () => host.log.info({}, 'recovered the lost data'),
+        (error: unknown) => host.failed(error),
+      );
+    });
+  }
+
+  private coreOptions(): RaftOptions {
+    const { settings, host, machine } = this;
+    return {
+      ...settings.raft,
+      id: settings.id,
+      groupId: GROUP_ID,
+      incarnation: 1 + Math.floor(host.random() * INCARNATIONS),
+      random: host.random,
+      readEntries: (from, to) => machine.wal.read(from, to),
+      readSnapshotChunk: (index, offset, bytesMax) => machine.snapshots.readChunk(index, offset, bytesMax),
+    };
+  }
+
+  private createKeeper(): SnapshotKeeper {
+    const { core, engine, machine, settings, host } = this;
+    return new SnapshotKeeper(
+      {
+        core,
+        store: machine.store,
+        machine: engine.machine,
+        wal: machine.wal,
+        files: machine.snapshots,
+        host,
+        restored: (metadata) => {
+          this.driver.machineReplaced();
+          engine.restored(metadata);
+        },
+        turns: this.turns,
+      },
+      settings.snapshotLogBytes,
+    );
+  }
+}
+
+/**
+ * No other node can vote or has the data that this node lost. A node without any data cannot judge that: it knows only
+ * the founders, and others may have joined since. Its data is only given up if others have it.
+ */
+function isAlone({ configuration, id }: RaftCore, { of }: Loss): boolean {
+  return of !== 'disk' && votersOf(configuration).every((voter) => voter === id);
+}

@@ -1,0 +1,118 @@
+/**
+ * Counts the followers that have the writes, for WAIT. Only the leader knows each follower's progress. Other
+ * nodes ask the leader when a client starts to wait, unless a request is open, and then once per tick. A lost
+ * request or answer is replaced by the next one.
+ */
+import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../protocols/raft/core.js';
+import type { ReplicaCount } from '../engine.js';
+import type { Host } from '../host.js';
+import type { FollowersProgress } from '../replica-message.js';
+import type { Turns } from '../turns.js';
+
+/** Leaves room to count up within the range of exact integers in a double. */
+const FIRST_QUESTION_MAX = 2 ** 52;
+
+interface Followed {
+  /** Earlier requests may have been answered before the last write. */
+  readonly firstQuestion: number;
+  /** Includes all writes from before the count started; null until a leader has answered. */
+  index: LogIndex | null;
+  reached: number;
+}
+
+export class ReplicaCounts {
+  private readonly followed = new Set<Followed>();
+  private lastQuestion: number | null = null;
+  private hasAskedInTick = false;
+
+  constructor(
+    private readonly core: RaftCore,
+    private readonly host: Pick<Host, 'random'>,
+    private readonly turns: Pick<Turns, 'send'>,
+  ) {}
+
+  /** How many followers are already known to have every write answered here. */
+  known(): number {
+    const progress = this.ownProgress();
+    return progress === null ? this.leastFollowers() : countAt(progress, progress.commitIndex);
+  }
+
+  /** Counts the followers that have every write answered here so far, until the count is ended. */
+  follow(): ReplicaCount {
+    const firstQuestion = this.questionsAsked() + 1;
+    const followed: Followed = { firstQuestion, index: null, reached: this.leastFollowers() };
+    this.followed.add(followed);
+    this.ask();
+    return {
+      now: () => {
+        const progress = this.ownProgress();
+        if (progress !== null) take(followed, progress);
+        return followed.reached;
+      },
+      isFromLeader: () => followed.index !== null,
+      end: () => this.followed.delete(followed),
+    };
+  }
+
+  /**
+   * `node` considers this node the leader of `term`. If it is not, it does not answer: uncommitted entries of
+   * two terms may differ, so progress on one log says nothing about the other.
+   */
+  asked(node: NodeId, term: Term, question: number): void {
+    const progress = term === this.core.term ? this.ownProgress() : null;
+    if (progress !== null)
+      this.turns.send(node, { type: 'progressAnswer', requestId: question, term, ...progress });
+  }
+
+  /** The answer of the leader of `term`. */
+  answered(term: Term, question: number, progress: FollowersProgress): void {
+    if (term !== this.core.term) return;
+    if (question === this.lastQuestion) this.hasAskedInTick = false;
+    for (const followed of this.followed) if (question >= followed.firstQuestion) take(followed, progress);
+  }
+
+  tick(): void {
+    this.hasAskedInTick = false;
+    if (this.followed.size > 0) this.ask();
+  }
+
+  private ask(): void {
+    const { leader, term } = this.core;
+    if (this.hasAskedInTick || leader === null || leader === this.core.id) return;
+    this.hasAskedInTick = true;
+    this.lastQuestion = this.questionsAsked() + 1;
+    this.turns.send(leader, { type: 'progressQuestion', requestId: this.lastQuestion, term });
+  }
+
+  /**
+   * Numbers start at a random value, so an answer to an earlier run of this node is not mistaken for a
+   * current one.
+   */
+  private questionsAsked(): number {
+    this.lastQuestion ??= Math.floor(this.host.random() * FIRST_QUESTION_MAX);
+    return this.lastQuestion;
+  }
+
+  /** Null if this node is not the leader, or does not know yet how far earlier leaders had committed. */
+  private ownProgress(): FollowersProgress | null {
+    const { commitIndex, role, term } = this.core;
+    if (role !== 'leader' || this.core.termAt(commitIndex) !== term) return null;
+    return { commitIndex, matchIndexes: this.core.followers().map(({ matchIndex }) => matchIndex) };
+  }
+
+  /** An answered write is on a majority of the voters, of which only one is the leader. */
+  private leastFollowers(): number {
+    return Math.floor(this.core.committedConfiguration.voters.length / 2);
+  }
+}
+
+/** A follower never loses committed entries, so the count never decreases. */
+function take(followed: Followed, progress: FollowersProgress): void {
+  followed.index ??= progress.commitIndex;
+  followed.reached = Math.max(followed.reached, countAt(progress, followed.index));
+}
+
+function countAt({ matchIndexes }: FollowersProgress, index: LogIndex): number {
+  return matchIndexes.filter((matchIndex) => matchIndex >= index).length;
+}

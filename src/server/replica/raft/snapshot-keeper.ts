@@ -1,0 +1,202 @@
+/**
+ * Keeps the log short: writes a snapshot of the machine when the log has grown, and installs snapshots from
+ * the leader.
+ */
+
+import type { ErrorReply } from '../../../base/resp/reply.js';
+import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
+import type { SnapshotPiece } from '../../../protocols/consensus/effects.js';
+import type { LogEntry, SnapshotMetadata } from '../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../protocols/raft/core.js';
+import { SnapshotLoader } from '../../store/codec/snapshot-loader.js';
+import type { Store } from '../../store/store.js';
+import { DamagedSnapshotError, isOutOfRoom } from '../../wal/errors.js';
+import type { WriteAheadLog } from '../../wal/log/write-ahead-log.js';
+import type { SnapshotFiles } from '../../wal/snapshots/snapshot-files.js';
+import { inSlices } from '../data-folder.js';
+import { snapshotFailed, snapshotIsBusy } from '../error-replies.js';
+import type { Host } from '../host.js';
+import { waitUntil } from '../node-replica.js';
+import type { Turns } from '../turns.js';
+import type { SharedMachine } from './shared-machine.js';
+
+const ROOM_RETRY_MS = 1000;
+/** How long a requested snapshot waits for entries to be applied, and for a snapshot that is being written. */
+const READY_MS_MAX = 2000;
+
+export interface SnapshotKeeperParts {
+  readonly core: RaftCore;
+  readonly store: Store;
+  /** No snapshot begins while an entry is partly applied. */
+  readonly machine: Pick<SharedMachine, 'isWhole'>;
+  readonly wal: WriteAheadLog;
+  readonly files: SnapshotFiles;
+  readonly host: Host;
+  /** The machine was replaced; answer the requests that waited for this. */
+  restored(metadata: SnapshotMetadata): void;
+  readonly turns: Pick<Turns, 'wake'>;
+}
+
+export class SnapshotKeeper {
+  private bytesSinceSnapshot = 0;
+  private lastSnapshotBytes = 0;
+  private writing = false;
+  private installing = false;
+  private replacing = false;
+  private loggedDamage: DamagedSnapshotError | null = null;
+  /** Durable, but the log is kept for a while, for followers that are only slightly behind. */
+  private uncompacted: SnapshotMetadata | null = null;
+
+  constructor(
+    private readonly parts: SnapshotKeeperParts,
+    private readonly snapshotLogBytes: number,
+  ) {
+    parts.files.onDamage((error) => {
+      this.replaceDamaged(error).catch((failure: unknown) => parts.host.failed(failure));
+    });
+  }
+
+  /** Counts applied entries and starts a snapshot when one is due. */
+  applied(entries: readonly LogEntry[]): void {
+    for (const entry of entries) this.bytesSinceSnapshot += entry.dataBytes;
+    if (this.bytesSinceSnapshot >= this.thresholdBytes / 2) this.compact();
+    if (this.bytesSinceSnapshot < this.thresholdBytes || !this.mayWrite) return;
+    this.write().catch((error: unknown) => this.parts.host.failed(error));
+  }
+
+  /** Takes a snapshot now, and deletes the log that it covers, even if a follower still needs some of it. */
+  take(answer: (taken: SnapshotReport | ErrorReply) => void): void {
+    this.takeNow().then(answer, (error: unknown) => this.parts.host.failed(error));
+  }
+
+  /** Adds a piece of a snapshot from the leader; the last piece replaces the machine. */
+  receive(piece: SnapshotPiece): void {
+    const { receiver } = this.parts.files;
+    if (piece.offset === 0) receiver.begin(piece.metadata);
+    receiver.append(piece.offset, piece.data);
+    if (!piece.done) return;
+    this.install(piece.metadata).catch((error: unknown) => this.parts.host.failed(error));
+  }
+
+  private async takeNow(): Promise<SnapshotReport | ErrorReply> {
+    const { core, files, host, store, wal } = this.parts;
+    const logBytesBefore = wal.bytes;
+    const { lastLogIndex } = core;
+    await new Promise<void>((resolve) => wal.beginSegment(resolve));
+    // Older segments can be deleted once a snapshot covers all of their entries.
+    const isReady = (): boolean => this.mayWrite && store.lastApplied >= lastLogIndex;
+    await waitUntil(isReady, READY_MS_MAX, host);
+    if (!this.mayWrite) return snapshotIsBusy();
+    if (core.snapshotIndex >= store.lastApplied) this.uncompacted = files.latest();
+    else if (!(await this.write())) return snapshotFailed();
+    this.compact();
+    return { index: core.snapshotIndex, logBytesBefore, logBytesAfter: wal.bytes };
+  }
+
+  private get mayWrite(): boolean {
+    return this.parts.machine.isWhole && !this.writing && !this.installing;
+  }
+
+  /** Grows with the machine, so a large one is not rewritten after little new log. */
+  private get thresholdBytes(): number {
+    return Math.max(this.snapshotLogBytes, this.lastSnapshotBytes);
+  }
+
+  /** Returns false if the disk was full or no snapshot was needed. */
+  private async write(): Promise<boolean> {
+    const { core, store, files, host } = this.parts;
+    this.writing = true;
+    this.bytesSinceSnapshot = 0;
+    const metadata = core.snapshotMetadataAt(store.lastApplied);
+    let bytes = 0;
+    const chunks = inSlices(store.snapshot(), host, (chunkBytes) => {
+      bytes += chunkBytes;
+    });
+    const written = await this.writeIfRoom(() => files.write(metadata, chunks));
+    this.writing = false;
+    if (!written) return false;
+    this.lastSnapshotBytes = bytes;
+    this.uncompacted = metadata;
+    core.snapshotTaken(metadata);
+    host.record({ type: 'snapshotTaken', term: core.term, index: metadata.index, bytes });
+    host.log.info({ index: metadata.index, bytes }, 'took a snapshot');
+    return true;
+  }
+
+  /** If the disk is full, only the snapshot fails; the log is kept and no data is lost. */
+  private async writeIfRoom(write: () => Promise<boolean>): Promise<boolean> {
+    try {
+      return await write();
+    } catch (error) {
+      if (!isOutOfRoom(error)) throw error;
+      this.parts.host.log.warn({}, 'disk full: could not take a snapshot');
+      return false;
+    }
+  }
+
+  /** The machine in memory is intact, so a new snapshot for followers is written from it. */
+  private async replaceDamaged(error: DamagedSnapshotError): Promise<void> {
+    const { host } = this.parts;
+    if (this.loggedDamage !== error) {
+      const { file, reason } = error;
+      host.log.warn({ file, reason }, 'the snapshot on disk is damaged: taking a new one');
+    }
+    this.loggedDamage = error;
+    if (!this.mayWrite || this.replacing) return;
+    this.replacing = true;
+    if (!(await this.write())) {
+      await new Promise<void>((resolve) => host.after(ROOM_RETRY_MS, resolve));
+    }
+    this.replacing = false;
+  }
+
+  private compact(): void {
+    const metadata = this.uncompacted;
+    if (metadata === null) return;
+    this.uncompacted = null;
+    this.parts.core.compact(metadata);
+    this.parts.wal.truncatePrefix(metadata.index);
+  }
+
+  private async install(metadata: SnapshotMetadata): Promise<void> {
+    const { core, store, files } = this.parts;
+    this.installing = true;
+    try {
+      if (await files.receiver.finish()) {
+        const loader = new SnapshotLoader();
+        this.lastSnapshotBytes = await files.read((piece) => loader.add(piece));
+        store.replace(loader.finish());
+        this.replaceLog(metadata);
+      } else core.snapshotRejected(metadata);
+    } catch (error) {
+      await this.refuse(metadata, error);
+    } finally {
+      this.installing = false;
+    }
+    this.parts.turns.wake();
+  }
+
+  /** The leader sends the snapshot again: at once if it was damaged, after a while if the disk was full. */
+  private async refuse(metadata: SnapshotMetadata, error: unknown): Promise<void> {
+    const { core, host } = this.parts;
+    if (error instanceof DamagedSnapshotError) {
+      host.log.warn({ reason: error.reason }, 'rejected a damaged snapshot from the leader');
+    } else if (isOutOfRoom(error)) {
+      host.log.warn({}, 'disk full: could not save a snapshot from the leader');
+      await new Promise<void>((resolve) => host.after(ROOM_RETRY_MS, resolve));
+    } else throw error;
+    core.snapshotRejected(metadata);
+  }
+
+  /** The core and the disk change in the same turn, because the core's next writes belong to the new log. */
+  private replaceLog(metadata: SnapshotMetadata): void {
+    const { core, wal, host } = this.parts;
+    core.snapshotInstalled(metadata);
+    if (core.lastLogIndex === metadata.index) wal.reset(metadata, () => {});
+    else wal.truncatePrefix(metadata.index);
+    this.uncompacted = null;
+    this.bytesSinceSnapshot = 0;
+    host.log.info({ index: metadata.index }, 'caught up from a snapshot sent by the leader');
+    this.parts.restored(metadata);
+  }
+}

@@ -1,0 +1,277 @@
+/**
+ * Routes each write to the leader's log: proposes it here if this node leads, forwards it to another leader,
+ * or keeps it for a while if no leader is known. A write is never executed twice: it is sent again only if
+ * the previous attempt certainly did nothing and never will. Either the node that received it reports this,
+ * or the log of a later term shows it (`committed-writes.ts`). Until then, later writes wait, to preserve the
+ * order.
+ */
+import { EntryKind, type NodeId, type Term } from '../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../protocols/raft/core.js';
+import { setCommandTime } from '../../store/codec/command-codec.js';
+import type { Answer } from '../engine.js';
+import {
+  asReadReply,
+  diskIsFull,
+  leaderChanged,
+  leaderLost,
+  OUT_OF_MEMORY,
+  stopping,
+  tooManyWaiting,
+} from '../error-replies.js';
+import type { ForwardOutcome } from '../replica-message.js';
+import { CommittedWrites } from './committed-writes.js';
+import { ForwardedWrites } from './forwarded-writes.js';
+import { MemoryGate } from './memory-gate.js';
+import type { PendingWrites } from './pending-writes.js';
+import type { RaftParts } from './raft-parts.js';
+import { type RoutedWrite, WaitingWrites } from './waiting-writes.js';
+import { WriteGathering } from './write-gathering.js';
+
+export class WriteRouting {
+  private readonly core: RaftCore;
+  private readonly forwarded: ForwardedWrites;
+  private readonly waiting: WaitingWrites;
+  private readonly gathering: WriteGathering;
+  private readonly memory: MemoryGate;
+  /** Writes that wait at the memory gate, and those behind them. */
+  private held: readonly RoutedWrite[] = [];
+  private arrivals = 0;
+  /** A tick has passed since the last turn. */
+  private hasTicked = false;
+  private stopped = false;
+
+  constructor(
+    private readonly parts: RaftParts,
+    /** Takes over the proposed writes. */
+    private readonly pending: PendingWrites,
+    private readonly requestTimeoutMs: number,
+  ) {
+    const { core, host, turns } = parts;
+    this.core = core;
+    this.forwarded = new ForwardedWrites(requestTimeoutMs, host);
+    this.waiting = new WaitingWrites(requestTimeoutMs);
+    this.gathering = new WriteGathering(host, turns.wake);
+    this.memory = new MemoryGate(parts);
+  }
+
+  /** Routes a write from a client of this node. */
+  write(payload: Uint8Array, answer: Answer): void {
+    if (this.stopped) answer(stopping());
+    else this.send(this.arrive(payload, answer));
+  }
+
+  /**
+   * Whether writes from this node's clients enter the log in order of arrival, for as long as the term lasts.
+   */
+  get isOrdered(): boolean {
+    return !this.stopped && this.core.role === 'leader' && !this.mustWait && !this.parts.wal.isShortOfRoom;
+  }
+
+  /**
+   * A read in order with the writes, allowed only while `isOrdered`. It is never sent elsewhere, where it
+   * might overtake them.
+   */
+  readInOrder(payload: Uint8Array, answer: Answer): void {
+    const arrived = this.arrive(payload, answer);
+    this.gather({
+      ...arrived,
+      answer: (reply) => answer(asReadReply(reply, this.parts.host.nowMs() - arrived.startedMs)),
+      refuse: () => answer(leaderChanged()),
+    });
+  }
+
+  /**
+   * A write that `follower` forwards to the leader of `term`. If this node is not that leader, it rejects the
+   * write and does not forward it.
+   */
+  writeForwarded(follower: NodeId, term: Term, request: number, payload: Uint8Array): void {
+    const reply = (outcome: ForwardOutcome): void => {
+      this.parts.turns.send(follower, { type: 'forwardReply', requestId: request, reply: outcome });
+      this.announceCommit();
+    };
+    const answer: Answer = (value) => reply({ value });
+    const refuse = (): void => reply(null);
+    if (this.stopped || this.core.role !== 'leader') refuse();
+    else this.gather({ ...this.arrive(payload, answer), refuse, onlyInTerm: term });
+  }
+
+  /** The leader's answer to a forwarded write. */
+  forwardAnswered(leader: NodeId, request: number, outcome: ForwardOutcome): void {
+    const write = this.forwarded.take(leader, request);
+    if (write === null) return;
+    if (outcome === null) this.waiting.add(write);
+    else write.answer(outcome.value);
+  }
+
+  /**
+   * Proposes the writes that are due; called before taking the core's effects. Followers learn of a commit with the
+   * next entries, or else at the next tick: a message for each commit would cost a busy client as much as its writes.
+   */
+  proposeDue(): void {
+    this.propose(this.gathering.takeDue(this.core.commitIndex));
+    this.core.expectProposals(this.gathering.isWaiting || !this.hasTicked);
+    this.hasTicked = false;
+  }
+
+  /** Entries were applied, so more is known about the size of the data. */
+  applied(): void {
+    if (this.held.length > 0) this.parts.turns.wake();
+  }
+
+  /** Called when a new leader may be known. */
+  retryWaiting(): void {
+    if (this.waiting.isEmpty || this.isInDoubt) return;
+    for (const write of this.waiting.takeAll()) this.send(write);
+  }
+
+  /** The connection to `peer` broke. */
+  peerLost(peer: NodeId): void {
+    this.forwarded.peerLost(peer);
+  }
+
+  /** The connection to `peer` is up again. */
+  peerBack(peer: NodeId): void {
+    if (peer === this.core.leader) this.forwarded.leaderBack(this.core.term);
+  }
+
+  /**
+   * An entry of `term` is committed: writes forwarded in earlier terms are in the log before it, or never
+   * will be.
+   */
+  termBegan(term: Term): void {
+    this.announceCommit();
+    const forwarded = this.forwarded.takeBefore(term);
+    if (forwarded.length === 0) return;
+    const committed = new CommittedWrites(this.core, forwarded);
+    for (const each of forwarded) {
+      if (committed.mayHold(each)) each.write.answer(leaderLost(each.leader));
+      else this.waiting.add(each.write);
+    }
+    this.retryWaiting();
+  }
+
+  tick(): void {
+    this.hasTicked = true;
+    const nowMs = this.parts.host.nowMs();
+    this.forwarded.expire(nowMs);
+    this.waiting.expire(nowMs);
+    this.retryWaiting();
+  }
+
+  /** Accepts no new work. */
+  stop(): void {
+    this.propose(this.gathering.takeAll());
+    this.parts.turns.wake();
+    this.stopped = true;
+    for (const write of [...this.held, ...this.waiting.takeAll()]) write.answer(stopping());
+    this.held = [];
+  }
+
+  private arrive(payload: Uint8Array, answer: Answer): RoutedWrite {
+    this.arrivals += 1;
+    const { origin } = this.parts.host.steps;
+    const startedMs = this.parts.host.nowMs();
+    return { payload, answer, refuse: null, onlyInTerm: null, startedMs, arrival: this.arrivals, origin };
+  }
+
+  /**
+   * Announces the newest commit in this turn, unless a batch is about to follow. Other nodes need it to find out what
+   * happened to the writes that they forwarded to a lost leader.
+   */
+  private announceCommit(): void {
+    this.core.expectProposals(this.gathering.isWaiting);
+  }
+
+  private get isInDoubt(): boolean {
+    return this.forwarded.hasDoubtful(this.core.term);
+  }
+
+  /** Whether earlier writes are still waiting to be sent, perhaps again. */
+  private get mustWait(): boolean {
+    return !this.waiting.isEmpty || this.isInDoubt;
+  }
+
+  private send(write: RoutedWrite): void {
+    const isLeader = this.core.role === 'leader';
+    // Writes that this node collected while it was leader arrived earlier.
+    if (!isLeader) this.propose(this.gathering.takeAll());
+    if (isLeader && !this.mustWait) this.gather(write);
+    else this.forward(write);
+  }
+
+  private gather(write: RoutedWrite): void {
+    this.gathering.add(write);
+    this.parts.turns.wake();
+  }
+
+  private propose(due: readonly RoutedWrite[]): void {
+    const { core, held, memory } = this;
+    const writes = held.length === 0 ? due : held.concat(due);
+    if (writes.length === 0) return;
+    this.held = [];
+    const timeMs = this.parts.clock.stamp(core.term);
+    memory.measure();
+    let count = 0;
+    for (const write of writes) {
+      if (!this.pass(write, timeMs)) break;
+      count += 1;
+    }
+    if (count < writes.length) this.held = writes.slice(count);
+    if (count > 0) this.gathering.proposed(core.lastLogIndex, count);
+  }
+
+  /** Proposes, rejects or redirects a write. Returns false if it has to wait at the memory gate. */
+  private pass(write: RoutedWrite, timeMs: number): boolean {
+    const decision = this.mayPropose(write) ? this.memory.decide(write.payload) : 'redirect';
+    if (decision === 'admit' && this.proposeHere(write, timeMs)) return true;
+    if (decision === 'wait') {
+      if (this.parts.host.nowMs() - write.startedMs < this.requestTimeoutMs) return false;
+      write.answer(tooManyWaiting());
+    } else if (decision === 'reject') write.answer(OUT_OF_MEMORY);
+    else if (write.refuse === null) this.forward(write);
+    else write.refuse();
+    return true;
+  }
+
+  /** Returns false if this node cannot accept the write now; nothing was done. */
+  private proposeHere(write: RoutedWrite, timeMs: number): boolean {
+    if (this.parts.wal.isShortOfRoom) {
+      write.answer(diskIsFull(this.core.id));
+      return true;
+    }
+    setCommandTime(write.payload, timeMs);
+    const proposed = this.core.propose(EntryKind.Command, write.payload);
+    if ('index' in proposed) {
+      this.parts.clock.appended(timeMs, proposed.term);
+      this.memory.appended(write.payload, proposed.index);
+      this.pending.add(proposed.index, proposed.term, write.startedMs, write.answer);
+      this.parts.host.steps.proposed(write.origin, proposed);
+      return true;
+    }
+    if (proposed.refused !== 'overloaded') return false;
+    write.answer(tooManyWaiting());
+    return true;
+  }
+
+  private mayPropose({ onlyInTerm }: RoutedWrite): boolean {
+    const { role, term } = this.core;
+    return role === 'leader' && (onlyInTerm === null || onlyInTerm === term);
+  }
+
+  /**
+   * Keeps the write instead if there is no other node to send it to, or if earlier writes must be sent first.
+   */
+  private forward(write: RoutedWrite): void {
+    const { leader, term, commitIndex } = this.core;
+    if (leader === null || leader === this.core.id || this.mustWait) {
+      this.waiting.add(write);
+      return;
+    }
+    const { origin, payload } = write;
+    const requestId = this.forwarded.add({ leader, term, afterIndex: commitIndex }, write);
+    this.parts.host.steps.forwarded(origin, requestId);
+    if (this.parts.turns.send(leader, { type: 'forward', requestId, term, payload })) return;
+    this.forwarded.take(leader, requestId);
+    this.waiting.add(write);
+  }
+}

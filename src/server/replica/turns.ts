@@ -1,0 +1,46 @@
+/**
+ * The turns of a replica: everything that arrives within one turn of the event loop is handled together, and
+ * its effects are carried out once. A turn is therefore a batch: one disk write, one fsync, one socket write
+ * per peer.
+ */
+import type { NodeId } from '../../protocols/consensus/types.js';
+import type { Host } from './host.js';
+import type { ReplicaMessage } from './replica-message.js';
+
+export class Turns {
+  /** The work of a turn; set by the engine's driver. */
+  carryOut: () => void = () => {};
+  private isDue = false;
+  private stopped = false;
+
+  constructor(private readonly host: Pick<Host, 'defer' | 'flush' | 'send'>) {}
+
+  get isStopped(): boolean {
+    return this.stopped;
+  }
+
+  /** Schedules a turn, because there is work to do. */
+  readonly wake = (): void => {
+    if (this.isDue) return;
+    this.isDue = true;
+    this.host.defer(this.run);
+  };
+
+  /** Sends a message that does not come from a core. Returns false if it was not sent and never will be. */
+  send(to: NodeId, message: ReplicaMessage): boolean {
+    this.wake();
+    return this.host.send(to, message);
+  }
+
+  /** No more turns run after this. */
+  stop(): void {
+    this.stopped = true;
+  }
+
+  private readonly run = (): void => {
+    this.isDue = false;
+    if (this.stopped) return;
+    this.carryOut();
+    this.host.flush();
+  };
+}

@@ -1,0 +1,188 @@
+/**
+ * The encoding of commands in the log: 8 bytes of time (milliseconds since the epoch, float64, big-endian),
+ * one byte for the kind, then the body. Lengths and counts are base-128 varints, low part first. The leader
+ * writes the time last, in place, so a forwarded command does not have to be encoded again.
+ *
+ * From cluster version 2, a time may be negated: it then sets the machine's clock even if that is later.
+ */
+
+import { PayloadReader } from '../../../base/bytes/payload-reader.js';
+import { PayloadWriter } from '../../../base/bytes/payload-writer.js';
+import { UnknownEntryError } from '../../../contracts/versions/unknown-entry.js';
+import type { SingleCommand, TransactionCommand, WatchedKey, WriteCommand } from '../command.js';
+import { nameAt } from './command-names.js';
+
+const TIME_BYTES = 8;
+/** The sign of a time, and the mark of a count that has more bytes. */
+const HIGH_BIT = 0x80;
+/** Stored on disk and sent to peers: never renumber. */
+const KIND_SINGLE = 0;
+const KIND_TRANSACTION = 1;
+const KIND_CLOCK = 2;
+const LONGEST_NAME_BYTES = 16;
+const TEXT_PART_BYTES = 256;
+
+const scratch = new Float64Array(1);
+const scratchBytes = new Uint8Array(scratch.buffer);
+
+/** `timeMs` is milliseconds since the epoch; 0 if the leader will set it. */
+export function encodeCommand(command: WriteCommand, timeMs: number): Uint8Array {
+  const writer = new PayloadWriter(TIME_BYTES + 1 + bodyBytesMax(command));
+  writer.writeFloat64(timeMs);
+  if (command.kind === 'single') {
+    writer.writeByte(KIND_SINGLE);
+    writeSingle(writer, command);
+  } else if (command.kind === 'transaction') {
+    writer.writeByte(KIND_TRANSACTION);
+    writeTransaction(writer, command);
+  } else {
+    writer.writeByte(KIND_CLOCK);
+  }
+  return writer.take();
+}
+
+/** Sets the time of an encoded command, in place. */
+export function setCommandTime(payload: Uint8Array, timeMs: number): void {
+  scratch[0] = timeMs;
+  for (let at = 0; at < TIME_BYTES; at += 1) payload[at] = scratchBytes[TIME_BYTES - 1 - at] ?? 0;
+}
+
+/** Whether the time of the command that starts at `start` is negated. */
+export function setsClock(bytes: Uint8Array, start: number): boolean {
+  return (bytes[start] ?? 0) >= HIGH_BIT;
+}
+
+/** The name of an encoded single command with a few arguments, without decoding it; else null. */
+export function commandName(payload: Uint8Array): string | null {
+  const countAt = TIME_BYTES + 2;
+  if (payload[TIME_BYTES] !== KIND_SINGLE || (payload[countAt] ?? 0) >= HIGH_BIT) return null;
+  return nameAt(payload, countAt + 2, countAt + 2 + (payload[countAt + 1] ?? 0));
+}
+
+/** The time of the command that starts at `start`, in milliseconds since the epoch. */
+export function commandTime(bytes: Uint8Array, start = 0): number {
+  for (let at = 0; at < TIME_BYTES; at += 1) scratchBytes[TIME_BYTES - 1 - at] = bytes[start + at] ?? 0;
+  return scratch[0] ?? 0;
+}
+
+/**
+ * Returns the same text for two encoded commands that differ only in their time. For a long command it
+ * contains only the length, the beginning and the end, so different commands may rarely share a text.
+ */
+export function commandText(payload: Uint8Array): string {
+  const { length } = payload;
+  if (length <= TIME_BYTES + 2 * TEXT_PART_BYTES) return textOf(payload, TIME_BYTES, length);
+  const beginning = textOf(payload, TIME_BYTES, TIME_BYTES + TEXT_PART_BYTES);
+  return `${length} ${beginning}${textOf(payload, length - TEXT_PART_BYTES, length)}`;
+}
+
+function textOf(bytes: Uint8Array, from: number, to: number): string {
+  return String.fromCharCode(...bytes.subarray(from, to));
+}
+
+/**
+ * Decoded while its commands are visited, which is possible once. A long transaction would take long to decode at once,
+ * and much memory.
+ */
+export interface StoredTransaction extends Omit<TransactionCommand, 'commands'> {
+  readonly commands: Iterable<SingleCommand>;
+}
+
+export type StoredCommand = Exclude<WriteCommand, TransactionCommand> | StoredTransaction;
+
+/** Throws `MalformedBytesError` if `payload` is not a command encoded by `encodeCommand`. */
+export function decodeCommand(payload: Uint8Array): { command: WriteCommand; timeMs: number } {
+  const { command, timeMs } = openCommand(payload);
+  if (command.kind !== 'transaction') return { command, timeMs };
+  return { command: { ...command, commands: [...command.commands] }, timeMs };
+}
+
+/** Like `decodeCommand`, but errors in a transaction are thrown when the visit reaches them. */
+export function openCommand(payload: Uint8Array): { command: StoredCommand; timeMs: number } {
+  const reader = new PayloadReader(payload);
+  const timeMs = reader.readFloat64();
+  const command = readCommand(reader);
+  if (command.kind !== 'transaction') reader.expectEnd();
+  return { command, timeMs: Math.abs(timeMs) };
+}
+
+function readCommand(reader: PayloadReader): StoredCommand {
+  const kind = reader.readByte();
+  if (kind === KIND_SINGLE) return readSingle(reader);
+  if (kind === KIND_TRANSACTION) return readTransaction(reader);
+  if (kind === KIND_CLOCK) return { kind: 'clock' };
+  throw new UnknownEntryError(`unknown kind of command ${kind}`);
+}
+
+function bodyBytesMax(command: WriteCommand): number {
+  if (command.kind === 'clock') return 0;
+  if (command.kind === 'single') return singleBytesMax(command);
+  let bytes = 10;
+  for (const { key } of command.watched) bytes += 14 + key.length;
+  for (const each of command.commands) bytes += singleBytesMax(each);
+  return bytes;
+}
+
+function singleBytesMax(command: SingleCommand): number {
+  let bytes = 6;
+  for (const argument of command.arguments) bytes += 5 + argument.length;
+  return bytes;
+}
+
+function writeSingle(writer: PayloadWriter, command: SingleCommand): void {
+  writer.writeByte(command.database);
+  writer.writeCount(command.arguments.length);
+  for (const argument of command.arguments) writer.writeString(argument);
+}
+
+function readSingle(reader: PayloadReader): SingleCommand {
+  const database = reader.readByte();
+  const count = reader.readCount();
+  const commandArguments: string[] = [];
+  for (let at = 0; at < count; at += 1) {
+    commandArguments.push(at === 0 ? readName(reader) : reader.readString());
+  }
+  return { kind: 'single', database, arguments: commandArguments };
+}
+
+function readName(reader: PayloadReader): string {
+  const from = reader.position;
+  const length = reader.readCount();
+  if (length <= LONGEST_NAME_BYTES) {
+    const name = nameAt(reader.bytes, reader.position, reader.position + length);
+    if (name !== null) {
+      reader.position += length;
+      return name;
+    }
+  }
+  reader.position = from;
+  return reader.readString();
+}
+
+function writeTransaction(writer: PayloadWriter, command: TransactionCommand): void {
+  writer.writeCount(command.watched.length);
+  for (const { database, key, version } of command.watched) {
+    writer.writeByte(database);
+    writer.writeFloat64(version);
+    writer.writeString(key);
+  }
+  writer.writeCount(command.commands.length);
+  for (const each of command.commands) writeSingle(writer, each);
+}
+
+function readTransaction(reader: PayloadReader): StoredTransaction {
+  const watched: WatchedKey[] = [];
+  const watchedCount = reader.readCount();
+  for (let at = 0; at < watchedCount; at += 1) {
+    const database = reader.readByte();
+    const version = reader.readFloat64();
+    watched.push({ database, version, key: reader.readString() });
+  }
+  return { kind: 'transaction', watched, commands: commandsIn(reader) };
+}
+
+function* commandsIn(reader: PayloadReader): Generator<SingleCommand, void, undefined> {
+  const count = reader.readCount();
+  for (let at = 0; at < count; at += 1) yield readSingle(reader);
+  reader.expectEnd();
+}

@@ -1,0 +1,127 @@
+/**
+ * Restores a machine from a snapshot that arrives in pieces, so that other work can be done between them.
+ * Rejects bytes that no machine would have written.
+ */
+import {
+  MalformedBytesError,
+  type PayloadReader,
+  TruncatedBytesError,
+} from '../../../base/bytes/payload-reader.js';
+import { PiecewiseReader } from '../../../base/bytes/piecewise-reader.js';
+import { type Database, DELETION_VERSION_COUNT } from '../keyspace/database.js';
+import { KeyBytes } from '../keyspace/key-bytes.js';
+import { Encoding } from '../keyspace/key-record.js';
+import { DATABASE_COUNT, Keyspace } from '../keyspace/keyspace.js';
+import { ENCODING_MASK, END_OF_DATABASES, EXPIRES_FLAG, SNAPSHOT_MARK } from './snapshot-format.js';
+
+const ENCODINGS: readonly Encoding[] = [Encoding.Automatic, Encoding.Plain, Encoding.Raw];
+
+export interface RestoredMachine {
+  readonly keyspace: Keyspace;
+  readonly lastApplied: number;
+  readonly timeMs: number;
+}
+
+export class SnapshotLoader {
+  private readonly pieces = new PiecewiseReader((reader) => this.readNext(reader));
+  private readonly keyspace = new Keyspace();
+  private lastApplied = 0;
+  private timeMs = 0;
+  private number = -1;
+  private recordsLeft = 0;
+  /** Reads the next part of the snapshot, which may not have arrived completely; null after the end. */
+  private readPart: ((reader: PayloadReader) => void) | null = (reader) => this.readBeginning(reader);
+
+  /** The piece may be changed afterwards. Throws `MalformedBytesError`. */
+  add(piece: Uint8Array): void {
+    this.pieces.add(piece);
+  }
+
+  /** The machine, once all pieces were added. Throws `MalformedBytesError`. */
+  finish(): RestoredMachine {
+    const { keyspace, lastApplied, pieces, timeMs } = this;
+    if (this.readPart !== null) throw new TruncatedBytesError(pieces.undecodedBytes);
+    if (pieces.undecodedBytes > 0) throw new MalformedBytesError('unexpected bytes after the end', 0);
+    return { keyspace, lastApplied, timeMs };
+  }
+
+  private readNext(reader: PayloadReader): boolean {
+    this.readPart?.(reader);
+    return this.readPart !== null;
+  }
+
+  private readBeginning(reader: PayloadReader): void {
+    if (reader.readString() !== SNAPSHOT_MARK) reader.fail('it is not a snapshot of this machine');
+    this.lastApplied = readWhole(reader);
+    this.timeMs = readWhole(reader);
+    this.readPart = this.readDatabase;
+  }
+
+  private readonly readDatabase = (reader: PayloadReader): void => {
+    const number = reader.readByte();
+    if (number === END_OF_DATABASES) {
+      this.readPart = null;
+      return;
+    }
+    if (number >= DATABASE_COUNT || number <= this.number) reader.fail(`database ${number} is out of place`);
+    const database = this.keyspace.database(number);
+    database.swappedAtVersion = this.readVersion(reader);
+    this.readDeletionVersions(reader, database);
+    this.recordsLeft = reader.readCount();
+    this.number = number;
+    this.readPart = this.recordsLeft === 0 ? this.readDatabase : this.readRecord;
+  };
+
+  private readDeletionVersions(reader: PayloadReader, database: Database): void {
+    const count = reader.readCount();
+    if (count === 0) return;
+    if (count > DELETION_VERSION_COUNT) reader.fail('there are too many deletion versions');
+    database.deletionVersions = new Float64Array(DELETION_VERSION_COUNT);
+    for (let index = 0; index < count; index += 1) {
+      const at = reader.readCount();
+      if (at >= DELETION_VERSION_COUNT) reader.fail('a deletion version is out of place');
+      const version = reader.readFloat64();
+      // An expired key leaves half a version, so only the double of it is whole.
+      const valid = Number.isSafeInteger(2 * version) && version > 0 && version <= this.lastApplied + 1;
+      if (!valid) reader.fail('a deletion version is invalid');
+      database.deletionVersions[at] = version;
+    }
+  }
+
+  private readonly readRecord = (reader: PayloadReader): void => {
+    const head = reader.readByte();
+    const encoding = ENCODINGS[head & ENCODING_MASK];
+    if (encoding === undefined || head > EXPIRES_FLAG + ENCODING_MASK)
+      throw new MalformedBytesError('a record has an unknown kind', reader.position);
+    const version = this.readVersion(reader);
+    const expiresAtMs = head >= EXPIRES_FLAG ? readTime(reader) : null;
+    const { bytes } = reader;
+    const keyLength = reader.readCount();
+    const key = new KeyBytes(bytes, reader.pass(keyLength), keyLength);
+    const length = reader.readCount();
+    const value = { bytes, start: reader.pass(length), length };
+    const { keys } = this.keyspace.database(this.number);
+    const { size } = keys;
+    keys.put(key, { value, encoding, expiresAtMs, version });
+    if (keys.size === size) reader.fail('a key is duplicated');
+    this.recordsLeft -= 1;
+    if (this.recordsLeft === 0) this.readPart = this.readDatabase;
+  };
+
+  private readVersion(reader: PayloadReader): number {
+    const version = readWhole(reader);
+    return version <= this.lastApplied ? version : reader.fail('a version is later than the snapshot');
+  }
+}
+
+/** Times may exceed 2^53, where doubles are integers but not exact. */
+function readTime(reader: PayloadReader): number {
+  const timeMs = reader.readFloat64();
+  return Number.isInteger(timeMs) && timeMs > 0 ? timeMs : reader.fail('a time is invalid');
+}
+
+function readWhole(reader: PayloadReader): number {
+  const value = reader.readFloat64();
+  const whole = Number.isSafeInteger(value) && value >= 0 && !Object.is(value, -0);
+  return whole ? value : reader.fail('a number is not a safe integer');
+}

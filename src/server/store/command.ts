@@ -1,0 +1,36 @@
+/** The commands that go into the log, and the reads that the machine answers. */
+import type { BinaryString } from '../../base/resp/reply.js';
+
+/** One command of one client; `arguments[0]` is its name in uppercase. */
+export interface SingleCommand {
+  readonly kind: 'single';
+  /** 0 to 15. */
+  readonly database: number;
+  readonly arguments: readonly BinaryString[];
+}
+
+/**
+ * The version of a key when WATCH was called, as returned by the read `#VERSION key`. Any change gives the
+ * key a new version, even if it is created and deleted again. Versions may end in .5.
+ */
+export interface WatchedKey {
+  readonly database: number;
+  readonly key: BinaryString;
+  readonly version: number;
+}
+
+/** MULTI … EXEC: applied as a unit, or not at all if the version of a watched key has changed. */
+export interface TransactionCommand {
+  readonly kind: 'transaction';
+  readonly watched: readonly WatchedKey[];
+  readonly commands: readonly SingleCommand[];
+}
+
+/** Only advances the machine's clock, so that due keys expire. Proposed by the leader. */
+interface ClockCommand {
+  readonly kind: 'clock';
+}
+
+export type WriteCommand = SingleCommand | TransactionCommand | ClockCommand;
+
+export type ReadCommand = SingleCommand;

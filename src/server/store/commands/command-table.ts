@@ -1,0 +1,73 @@
+/**
+ * All commands of the replicated machine, with their descriptions and handlers. The node adds its own
+ * commands.
+ */
+import { bitCommands } from '../../../base/resp/catalog/bits.js';
+import { counterCommands } from '../../../base/resp/catalog/counters.js';
+import { databaseCommands } from '../../../base/resp/catalog/databases.js';
+import type { CommandDescription } from '../../../base/resp/catalog/description.js';
+import { expiryCommands } from '../../../base/resp/catalog/expiry.js';
+import { keyCommands } from '../../../base/resp/catalog/keys.js';
+import { rangeCommands } from '../../../base/resp/catalog/ranges.js';
+import { scanCommands } from '../../../base/resp/catalog/scan.js';
+import { type CommandSpecification, specify } from '../../../base/resp/catalog/specification.js';
+import { stringCommands } from '../../../base/resp/catalog/strings.js';
+import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
+import { upperCase } from '../../../base/resp/upper-case.js';
+import { checkArity, unknownCommand } from './arity.js';
+import { bitHandlers } from './bits.js';
+import { counterHandlers } from './counters.js';
+import { databaseHandlers } from './databases.js';
+import type { Handler } from './execution.js';
+import { expiryHandlers } from './expiry.js';
+import { keyHandlers } from './keys.js';
+import { rangeHandlers } from './ranges.js';
+import { scanHandlers } from './scan.js';
+import { stringHandlers } from './strings.js';
+
+export interface StoreCommand {
+  readonly specification: CommandSpecification;
+  /** A write goes through the log; a read is answered by `Store.read`. */
+  readonly kind: 'read' | 'write';
+  readonly run: Handler;
+}
+
+/** Keys are uppercase names, sorted. */
+export const commandTable: ReadonlyMap<string, StoreCommand> = new Map(
+  [
+    ...define(bitCommands, bitHandlers),
+    ...define(counterCommands, counterHandlers),
+    ...define(databaseCommands, databaseHandlers),
+    ...define(expiryCommands, expiryHandlers),
+    ...define(keyCommands, keyHandlers),
+    ...define(rangeCommands, rangeHandlers),
+    ...define(scanCommands, scanHandlers),
+    ...define(stringCommands, stringHandlers),
+  ]
+    .map((command) => [command.specification.name, command] as const)
+    .sort(([one], [other]) => (one < other ? -1 : 1)),
+);
+
+/** Does not compile if a description has no handler or a handler has no description. */
+function define<Name extends string>(
+  descriptions: readonly (MachineDescription & { readonly name: Name })[],
+  handlers: Readonly<Record<Name, Handler>>,
+): readonly StoreCommand[] {
+  return descriptions.map((description) => ({
+    specification: specify(description),
+    kind: description.kind,
+    run: handlers[description.name],
+  }));
+}
+
+type MachineDescription = Extract<CommandDescription, { readonly kind: 'read' | 'write' }>;
+
+/**
+ * Returns null if `commandArguments`, as sent by the client, are a command of the machine with a valid number
+ * of arguments, or else Redis's error. Redis also checks this when MULTI queues a command.
+ */
+export function check(commandArguments: readonly BinaryString[]): ErrorReply | null {
+  const command = commandTable.get(upperCase(commandArguments[0] ?? ''));
+  if (command === undefined) return unknownCommand(commandArguments);
+  return checkArity(command.specification, commandArguments);
+}

@@ -1,0 +1,140 @@
+/**
+ * Commands on very many keys. They pause now and then, so that a node can do other work meanwhile. Those that read
+ * use a frozen copy of their database.
+ */
+import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
+import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';
+import { replyBytesMax } from '../../../base/resp/reply-size.js';
+import type { ReadCommand } from '../command.js';
+import { REPLY_TOO_LONG } from '../errors.js';
+import { isDue } from '../keyspace/key-record.js';
+import { keySlot } from '../keyspace/key-slot.js';
+import { DATABASE_COUNT } from '../keyspace/keyspace.js';
+import { finish, type LongTask } from '../long-task.js';
+import { wrongArity } from './arity.js';
+import type { Execution, Handler } from './execution.js';
+import { matchesGlob } from './glob.js';
+
+/** Visited between two pauses. */
+const SLICE_BYTES = 64 * 1024;
+/** Arguments handled between two pauses. */
+const SLICE_ARGUMENTS = 256;
+
+/** Used by CLUSTER COUNTKEYSINSLOT. */
+export const COUNT_KEYS_IN_SLOT_READ = '#COUNTKEYSINSLOT';
+
+type LongHandler = (execution: Execution, commandArguments: readonly BinaryString[]) => LongTask<Reply>;
+
+/** Runs a command without pauses. */
+export function atOnce(handler: LongHandler): Handler {
+  return (execution, commandArguments) => finish(handler(execution, commandArguments));
+}
+
+/** DEL and UNLINK. */
+export function* deleteKeys(
+  execution: Execution,
+  commandArguments: readonly BinaryString[],
+): LongTask<Reply> {
+  let removed = 0;
+  for (let at = 1; at < commandArguments.length; at += 1) {
+    if (execution.remove(commandArguments[at] ?? '')) removed += 1;
+    if (at % SLICE_ARGUMENTS === 0) yield;
+  }
+  return removed;
+}
+
+export function* setKeys(execution: Execution, commandArguments: readonly BinaryString[]): LongTask<Reply> {
+  if (commandArguments.length % 2 === 0) return wrongArity('mset');
+  yield* setAll(execution, commandArguments);
+  return OK;
+}
+
+/** MSETNX. */
+export function* createKeys(
+  execution: Execution,
+  commandArguments: readonly BinaryString[],
+): LongTask<Reply> {
+  if (commandArguments.length % 2 === 0) return wrongArity('msetnx');
+  for (let at = 1; at < commandArguments.length; at += 2) {
+    if (execution.find(commandArguments[at] ?? '') !== null) return 0;
+    if (at % SLICE_ARGUMENTS === 1) yield;
+  }
+  yield* setAll(execution, commandArguments);
+  return 1;
+}
+
+function* setAll(execution: Execution, commandArguments: readonly BinaryString[]): LongTask<void> {
+  for (let at = 1; at < commandArguments.length; at += 2) {
+    execution.put(commandArguments[at] ?? '', commandArguments[at + 1] ?? '');
+    if (at % SLICE_ARGUMENTS === 1) yield;
+  }
+}
+
+/** The keys whose name matches a pattern. */
+export const listKeys: LongHandler = (execution, [, pattern = '']) => {
+  const found: BinaryString[] = [];
+  let bytes = 0;
+  return visitKeys(
+    execution,
+    (key) => {
+      if (pattern !== '*' && !matchesGlob(pattern, key)) return;
+      bytes += replyBytesMax(key);
+      if (bytes <= REPLY_BYTES_MAX) found.push(key);
+    },
+    () => (bytes > REPLY_BYTES_MAX ? REPLY_TOO_LONG : found),
+  );
+};
+
+/** The number of keys in a hash slot. */
+export const countKeysInSlot: LongHandler = (execution, [, slot = '']) => {
+  let count = 0;
+  return visitKeys(
+    execution,
+    (key) => {
+      if (keySlot(key) === Number(slot)) count += 1;
+    },
+    () => count,
+  );
+};
+
+/** Whether `readLong` must answer a command. */
+export function isLongRead({ arguments: [name = ''], database }: ReadCommand): boolean {
+  return longReads.has(name) && database < DATABASE_COUNT;
+}
+
+/** By the name of the command. */
+export const longReads: ReadonlyMap<string, LongHandler> = new Map([
+  ['KEYS', listKeys],
+  [COUNT_KEYS_IN_SLOT_READ, countKeysInSlot],
+]);
+
+export const longHandlers: ReadonlyMap<string, LongHandler> = new Map([
+  ...longReads,
+  ['DEL', deleteKeys],
+  ['MSET', setKeys],
+  ['MSETNX', createKeys],
+  ['UNLINK', deleteKeys],
+]);
+
+function visitKeys(
+  { database, nowMs, version }: Execution,
+  visit: (key: BinaryString) => void,
+  reply: () => Reply,
+): LongTask<Reply> {
+  const records = database.keys.freeze(version);
+  function* run(): LongTask<Reply> {
+    try {
+      while (
+        records.read(SLICE_BYTES, (memory, address) => {
+          if (!isDue(memory.expiresAtMs(address), nowMs)) visit(memory.keyText(address));
+        })
+      ) {
+        yield;
+      }
+    } finally {
+      records.end();
+    }
+    return reply();
+  }
+  return run();
+}

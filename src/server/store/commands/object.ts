@@ -1,0 +1,52 @@
+/** OBJECT: how Redis would store a value. */
+import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../base/resp/reply.js';
+import { upperCase } from '../../../base/resp/upper-case.js';
+import { Encoding, type KeyRecord } from '../keyspace/key-record.js';
+import type { Execution } from './execution.js';
+import { parseInteger } from './integers.js';
+
+/** Redis shares the objects of smaller integers and reports an infinite reference count for them. */
+const SHARED_INTEGERS = 10_000;
+const SHARED_REFERENCES = 2 ** 31 - 1;
+/** Redis stores longer values in a separate block of memory. */
+const EMBEDDED_BYTES_MAX = 44;
+
+const FREQUENCY_NOT_TRACKED = new ErrorReply(
+  'ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.',
+);
+
+const HELP: readonly Reply[] = [
+  'OBJECT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+  'ENCODING <key>',
+  '    Return how Redis would store the value of <key>: int, embstr or raw.',
+  'FREQ <key>',
+  '    Access frequency of <key>; not tracked, so always an error.',
+  'IDLETIME <key>',
+  '    Seconds since the last access to <key>; not tracked, so always 0.',
+  'REFCOUNT <key>',
+  '    Return how many references Redis would have to the value of <key>.',
+  'HELP',
+  '    Prints this help.',
+].map((line) => new SimpleString(line));
+
+export function object(execution: Execution, [, subcommand = '', key = '']: readonly BinaryString[]): Reply {
+  const name = upperCase(subcommand);
+  if (name === 'HELP') return HELP;
+  const record = execution.find(key);
+  if (record === null) return null;
+  if (name === 'ENCODING') return encodingName(record);
+  if (name === 'REFCOUNT') return referenceCount(record);
+  return name === 'FREQ' ? FREQUENCY_NOT_TRACKED : 0;
+}
+
+function referenceCount(record: KeyRecord): number {
+  const shared =
+    encodingName(record) === 'int' && Number(record.value) >= 0 && Number(record.value) < SHARED_INTEGERS;
+  return shared ? SHARED_REFERENCES : 1;
+}
+
+function encodingName(record: KeyRecord): 'int' | 'embstr' | 'raw' {
+  if (record.encoding === Encoding.Raw) return 'raw';
+  if (record.valueLength > EMBEDDED_BYTES_MAX) return 'raw';
+  return record.encoding === Encoding.Automatic && parseInteger(record.value) !== null ? 'int' : 'embstr';
+}

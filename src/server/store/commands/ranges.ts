@@ -1,0 +1,74 @@
+/** Commands that read and write parts of values. */
+import type { rangeCommands } from '../../../base/resp/catalog/ranges.js';
+import { STRING_TOO_LONG, VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
+import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { NOT_AN_INTEGER, OFFSET_OUT_OF_RANGE } from '../errors.js';
+import { Encoding } from '../keyspace/key-record.js';
+import type { Execution, Handlers } from './execution.js';
+import { parseInteger } from './integers.js';
+import { lcs } from './lcs.js';
+
+export const rangeHandlers: Handlers<typeof rangeCommands> = {
+  APPEND: append,
+  GETRANGE: getrange,
+  LCS: lcs,
+  SETRANGE: setrange,
+  STRLEN: strlen,
+  SUBSTR: getrange,
+};
+
+function strlen(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
+  return execution.find(key)?.valueLength ?? 0;
+}
+
+function append(execution: Execution, [, key = '', suffix = '']: readonly BinaryString[]): Reply {
+  const record = execution.find(key);
+  if (record === null) {
+    execution.put(key, suffix);
+    return suffix.length;
+  }
+  const length = record.valueLength + suffix.length;
+  if (length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
+  execution.put(key, record.value + suffix, record.expiresAtMs, Encoding.Raw);
+  return length;
+}
+
+function getrange(execution: Execution, [, key = '', from = '', to = '']: readonly BinaryString[]): Reply {
+  const first = parseInteger(from);
+  const last = parseInteger(to);
+  if (first === null || last === null) return NOT_AN_INTEGER;
+  const record = execution.find(key);
+  if (record === null || (first < 0 && last < 0 && first > last)) return '';
+  const { valueLength } = record;
+  // A position above 2^53 is beyond the end of any value, so rounding it is harmless.
+  return record.part(position(Number(first), valueLength), position(Number(last), valueLength) + 1);
+}
+
+/** Negative positions count from the end and are limited to the start. */
+function position(index: number, length: number): number {
+  return Math.max(0, index < 0 ? length + index : index);
+}
+
+function setrange(
+  execution: Execution,
+  [, key = '', at = '', replacement = '']: readonly BinaryString[],
+): Reply {
+  const parsed = parseInteger(at);
+  if (parsed === null) return NOT_AN_INTEGER;
+  if (parsed < 0) return OFFSET_OUT_OF_RANGE;
+  const record = execution.find(key);
+  const value = record?.value ?? '';
+  if (replacement.length === 0) return value.length;
+  const offset = Number(parsed);
+  if (offset + replacement.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
+  const changed = overwrite(value, offset, replacement);
+  execution.put(key, changed, record?.expiresAtMs ?? null, Encoding.Raw);
+  return changed.length;
+}
+
+/** Writes `replacement` into `value` at `offset`; fills any gap after the end with zero bytes. */
+export function overwrite(value: BinaryString, offset: number, replacement: BinaryString): BinaryString {
+  const gap = Math.max(0, offset - value.length);
+  const head = value.slice(0, offset) + '\0'.repeat(gap);
+  return head + replacement + value.slice(offset + replacement.length);
+}

@@ -1,0 +1,228 @@
+/** Commands that read, write and replace whole values. */
+import type { stringCommands } from '../../../base/resp/catalog/strings.js';
+import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
+import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
+import { replyBytesMax } from '../../../base/resp/reply-size.js';
+import { upperCase } from '../../../base/resp/upper-case.js';
+import { REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.js';
+import type { KeyRecord } from '../keyspace/key-record.js';
+import type { Execution, Handlers } from './execution.js';
+import { atOnce, createKeys, setKeys } from './long-handlers.js';
+import { positiveExpiry, TIME_OPTIONS, type TimeUnit } from './time-arguments.js';
+
+export const stringHandlers: Handlers<typeof stringCommands> = {
+  GET: get,
+  GETDEL: getdel,
+  GETEX: getex,
+  GETSET: getset,
+  MGET: mget,
+  MSET: atOnce(setKeys),
+  MSETNX: atOnce(createKeys),
+  PSETEX: psetex,
+  SET: set,
+  SETEX: setex,
+  SETNX: setnx,
+};
+
+const SECONDS_FROM_NOW: TimeUnit = { inSeconds: true, fromNow: true };
+const MILLISECONDS_FROM_NOW: TimeUnit = { inSeconds: false, fromNow: true };
+
+function get(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
+  return execution.find(key)?.reply ?? null;
+}
+
+function set(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+  const [, key = '', value = ''] = commandArguments;
+  if (commandArguments.length > 3) return setWithOptions(execution, commandArguments);
+  execution.put(key, value);
+  return OK;
+}
+
+/** The options that follow the value in SET. */
+interface SetOptions {
+  condition: 'NX' | 'XX' | 'IFEQ' | null;
+  comparison: BinaryString;
+  returnsOld: boolean;
+  keepsExpiry: boolean;
+  timeUnit: TimeUnit | null;
+  time: BinaryString;
+}
+
+function setWithOptions(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+  const [, key = '', value = ''] = commandArguments;
+  const options = parseSetOptions(commandArguments);
+  if (options === null) return SYNTAX_ERROR;
+  let expiresAtMs: number | null = null;
+  if (options.timeUnit !== null) {
+    const parsed = positiveExpiry(options.time, options.timeUnit, execution.nowMs, 'set');
+    if (parsed instanceof ErrorReply) return parsed;
+    expiresAtMs = parsed;
+  }
+  const old = execution.find(key);
+  const allowed = conditionHolds(options, old);
+  const oldValue = options.returnsOld ? (old?.reply ?? null) : null;
+  if (allowed) {
+    if (options.keepsExpiry) expiresAtMs = old?.expiresAtMs ?? null;
+    execution.put(key, value, expiresAtMs);
+  }
+  if (options.returnsOld) return oldValue;
+  return allowed ? OK : null;
+}
+
+function parseSetOptions(commandArguments: readonly BinaryString[]): SetOptions | null {
+  const options: SetOptions = {
+    condition: null,
+    comparison: '',
+    returnsOld: false,
+    keepsExpiry: false,
+    timeUnit: null,
+    time: '',
+  };
+  for (let at = 3; at < commandArguments.length; ) {
+    const taken = takeSetOption(options, commandArguments, at);
+    if (taken === 0) return null;
+    at += taken;
+  }
+  return options;
+}
+
+/** Returns how many arguments the option at `at` takes; 0 if it is not valid there. */
+function takeSetOption(options: SetOptions, commandArguments: readonly BinaryString[], at: number): number {
+  const option = upperCase(commandArguments[at] ?? '');
+  if (option === 'GET') {
+    options.returnsOld = true;
+    return 1;
+  }
+  if (option === 'KEEPTTL') {
+    options.keepsExpiry = true;
+    return options.timeUnit === null ? 1 : 0;
+  }
+  if (option === 'NX' || option === 'XX' || option === 'IFEQ') {
+    return takeCondition(options, option, commandArguments[at + 1]);
+  }
+  const unit = TIME_OPTIONS.get(option);
+  return unit === undefined ? 0 : takeTime(options, unit, commandArguments[at + 1]);
+}
+
+function takeCondition(
+  options: SetOptions,
+  condition: 'NX' | 'XX' | 'IFEQ',
+  next: BinaryString | undefined,
+): number {
+  if (options.condition !== null && options.condition !== condition) return 0;
+  options.condition = condition;
+  if (condition !== 'IFEQ') return 1;
+  if (next === undefined) return 0;
+  options.comparison = next;
+  return 2;
+}
+
+/** As in Redis, the same unit may be repeated, and the last time counts. */
+function takeTime(options: SetOptions, unit: TimeUnit, next: BinaryString | undefined): number {
+  const conflicts = options.keepsExpiry || (options.timeUnit !== null && options.timeUnit !== unit);
+  if (conflicts || next === undefined) return 0;
+  options.timeUnit = unit;
+  options.time = next;
+  return 2;
+}
+
+function conditionHolds(options: SetOptions, old: KeyRecord | null): boolean {
+  if (options.condition === 'NX') return old === null;
+  if (options.condition === 'XX') return old !== null;
+  if (options.condition === 'IFEQ') return old?.value === options.comparison;
+  return true;
+}
+
+function setnx(execution: Execution, [, key = '', value = '']: readonly BinaryString[]): Reply {
+  if (execution.find(key) !== null) return 0;
+  execution.put(key, value);
+  return 1;
+}
+
+function setex(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+  return setWithTime(execution, commandArguments, SECONDS_FROM_NOW, 'setex');
+}
+
+function psetex(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+  return setWithTime(execution, commandArguments, MILLISECONDS_FROM_NOW, 'psetex');
+}
+
+function setWithTime(
+  execution: Execution,
+  [, key = '', time = '', value = '']: readonly BinaryString[],
+  unit: TimeUnit,
+  command: string,
+): Reply {
+  const expiresAtMs = positiveExpiry(time, unit, execution.nowMs, command);
+  if (expiresAtMs instanceof ErrorReply) return expiresAtMs;
+  execution.put(key, value, expiresAtMs);
+  return OK;
+}
+
+function getset(execution: Execution, [, key = '', value = '']: readonly BinaryString[]): Reply {
+  const old = execution.find(key)?.reply ?? null;
+  execution.put(key, value);
+  return old;
+}
+
+function getdel(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
+  const old = execution.find(key)?.reply ?? null;
+  if (old !== null) execution.remove(key);
+  return old;
+}
+
+function getex(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+  const options = parseGetexOptions(commandArguments);
+  if (options === null) return SYNTAX_ERROR;
+  const key = commandArguments[1] ?? '';
+  const record = execution.find(key);
+  if (record === null) return null;
+  const { reply } = record;
+  if (options.timeUnit !== null) {
+    const expiresAtMs = positiveExpiry(options.time, options.timeUnit, execution.nowMs, 'getex');
+    if (expiresAtMs instanceof ErrorReply) return expiresAtMs;
+    execution.expireAt(key, record, expiresAtMs);
+  } else if (options.persists && record.expiresAtMs !== null) {
+    execution.expireAt(key, record, null);
+  }
+  return reply;
+}
+
+interface GetexOptions {
+  persists: boolean;
+  timeUnit: TimeUnit | null;
+  time: BinaryString;
+}
+
+function parseGetexOptions(commandArguments: readonly BinaryString[]): GetexOptions | null {
+  const options: GetexOptions = { persists: false, timeUnit: null, time: '' };
+  for (let at = 2; at < commandArguments.length; at += 1) {
+    const option = upperCase(commandArguments[at] ?? '');
+    const unit = TIME_OPTIONS.get(option);
+    if (option === 'PERSIST' && options.timeUnit === null) {
+      options.persists = true;
+    } else if (unit !== undefined && !options.persists) {
+      const time = commandArguments[at + 1];
+      const conflicts = options.timeUnit !== null && options.timeUnit !== unit;
+      if (conflicts || time === undefined) return null;
+      options.timeUnit = unit;
+      options.time = time;
+      at += 1;
+    } else {
+      return null;
+    }
+  }
+  return options;
+}
+
+function mget(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+  const values: Reply[] = [];
+  let bytes = 0;
+  for (let at = 1; at < commandArguments.length; at += 1) {
+    const value = execution.find(commandArguments[at] ?? '')?.reply ?? null;
+    bytes += replyBytesMax(value);
+    if (bytes > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
+    values.push(value);
+  }
+  return values;
+}

@@ -1,0 +1,37 @@
+/** Keys and values as bytes within a larger buffer, such as a log entry. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { hashBytes } from './key-hash.js';
+
+/** Up to this length, writing characters one by one beats the call into the runtime. */
+const SHORT_KEY_LENGTH_MAX = 24;
+const SCRATCH_BYTES = 1024;
+
+const scratch = Buffer.alloc(SCRATCH_BYTES);
+
+/** `length` bytes of `bytes`, from `start` on. Costs less than a view of them. */
+export interface ByteRange {
+  readonly bytes: Uint8Array;
+  readonly start: number;
+  readonly length: number;
+}
+
+export class KeyBytes implements ByteRange {
+  readonly hash: number;
+
+  constructor(
+    readonly bytes: Uint8Array,
+    readonly start: number,
+    readonly length: number,
+  ) {
+    this.hash = hashBytes(bytes, start, length);
+  }
+
+  /** The key is all of `text` from `start` on. Valid only until the next call: short keys share one buffer. */
+  static of(text: BinaryString, start = 0): KeyBytes {
+    const { length } = text;
+    const bytes = length <= SCRATCH_BYTES ? scratch : Buffer.allocUnsafeSlow(length);
+    if (length > SHORT_KEY_LENGTH_MAX) bytes.latin1Write(text, 0, length);
+    else for (let at = 0; at < length; at += 1) bytes[at] = text.charCodeAt(at);
+    return new KeyBytes(bytes, start, length - start);
+  }
+}

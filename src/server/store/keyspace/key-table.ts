@@ -1,0 +1,139 @@
+/**
+ * The keys of a database: records in memory outside the JavaScript heap, found by hash and by expiry time. No
+ * change visits more than a few records, regardless of their number.
+ */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { ExpiryHeap } from './expiry-heap.js';
+import { FrozenTable } from './frozen-table.js';
+import { HashIndex } from './hash-index.js';
+import type { ByteRange, KeyBytes } from './key-bytes.js';
+import type { Encoding } from './key-record.js';
+import { RecordMemory, type RecordShape } from './record-memory.js';
+import { type Address, NO_RECORD } from './slabs.js';
+
+/**
+ * For each released unit of memory, this many units of a slab with much released space are looked at, and the
+ * other records there move. That is enough to keep up, since at most four fifths of the slab are in use.
+ */
+const EMPTIED_PER_RELEASED_UNIT = 8;
+/** About what a key takes in the index and in the heap. */
+const INDEXED_BYTES = 16;
+
+/** What is stored for a key. */
+export interface NewRecord {
+  readonly value: BinaryString | ByteRange;
+  readonly encoding: Encoding;
+  /** Milliseconds since the epoch; null if the key does not expire. */
+  readonly expiresAtMs: number | null;
+  /** Log index of the entry that stores it. */
+  readonly version: number;
+}
+
+export class KeyTable {
+  readonly memory = new RecordMemory();
+  readonly expiry = new ExpiryHeap(this.memory);
+  private readonly index = new HashIndex(this.memory);
+  /** Frozen copies that are still being read. */
+  private frozen: readonly FrozenTable[] = [];
+
+  get size(): number {
+    return this.index.size;
+  }
+
+  /** The memory that the keys take, without space that is waiting to be used again. */
+  get dataBytes(): number {
+    return this.memory.liveBytes + this.size * INDEXED_BYTES;
+  }
+
+  /** The record of a key, or `NO_RECORD`. */
+  find(key: KeyBytes): Address {
+    const { memory } = this;
+    let address = this.index.first(key.hash);
+    while (address !== NO_RECORD && !memory.hasKey(address, key)) address = memory.next(address);
+    return address;
+  }
+
+  /** Creates or replaces the record of a key. */
+  put(key: KeyBytes, { encoding, expiresAtMs, value, version }: NewRecord): void {
+    const { hash, length: keyLength } = key;
+    const shape = { hash, keyLength, valueLength: value.length, encoding, expiresAtMs, version };
+    const existing = this.find(key);
+    if (existing === NO_RECORD) this.insert(key, value, shape);
+    else this.replace(existing, key, value, shape);
+  }
+
+  remove(address: Address): void {
+    this.keepForFrozen(address);
+    if (this.memory.expiresAtMs(address) !== null) this.expiry.remove(address);
+    this.index.remove(address);
+    this.release(address);
+  }
+
+  /**
+   * The current records, to be read while the table changes. Every later record must have a version above
+   * `version`, and no current one may.
+   */
+  freeze(version: number): FrozenTable {
+    const view: FrozenTable = new FrozenTable(version, this.size, this.memory, this.index, () => {
+      this.frozen = this.frozen.filter((each) => each !== view);
+    });
+    this.frozen = [...this.frozen, view];
+    return view;
+  }
+
+  /** The records whose hash is at least `fromHash`, see `HashIndex`. The table must not change meanwhile. */
+  inOrder(fromHash: number): Iterable<Address> {
+    return this.index.inOrder(fromHash);
+  }
+
+  private insert(key: KeyBytes, value: NewRecord['value'], shape: RecordShape): void {
+    const address = this.add(key, value, shape);
+    this.index.add(address);
+    if (shape.expiresAtMs !== null) this.expiry.add(address);
+  }
+
+  private replace(existing: Address, key: KeyBytes, value: NewRecord['value'], shape: RecordShape): void {
+    const { expiry, memory } = this;
+    this.keepForFrozen(existing);
+    if (memory.fits(existing, shape)) {
+      memory.describe(existing, shape);
+      memory.write(existing, key, value);
+      if (shape.expiresAtMs !== null) expiry.update(existing);
+      return;
+    }
+    if (memory.expiresAtMs(existing) !== null) expiry.remove(existing);
+    const address = this.add(key, value, shape);
+    this.index.replace(existing, address);
+    if (shape.expiresAtMs !== null) expiry.add(address);
+    this.release(existing);
+  }
+
+  private add(key: KeyBytes, value: NewRecord['value'], shape: RecordShape): Address {
+    const address = this.memory.add(shape);
+    this.memory.write(address, key, value);
+    return address;
+  }
+
+  private keepForFrozen(address: Address): void {
+    for (const each of this.frozen) each.keep(address);
+  }
+
+  private release(address: Address): void {
+    const { memory } = this;
+    let budget = EMPTIED_PER_RELEASED_UNIT * memory.units(address);
+    memory.release(address);
+    while (budget > 0 && memory.isWasteful) {
+      const units = memory.emptyNext(this.move);
+      if (units === 0) return;
+      budget -= units;
+    }
+  }
+
+  private readonly move = (address: Address): void => {
+    const { memory } = this;
+    const moved = memory.copy(memory, address);
+    this.index.replace(address, moved);
+    if (memory.expiresAtMs(moved) !== null) this.expiry.update(moved);
+    memory.release(address);
+  };
+}

@@ -1,0 +1,68 @@
+/** All databases and the expiry of their keys. Every change to a key is made here. */
+import { invariant } from '../../../protocols/consensus/invariant.js';
+import { Database } from './database.js';
+import { KeyTable } from './key-table.js';
+import { NO_RECORD } from './slabs.js';
+
+export const DATABASE_COUNT = 16;
+
+export class Keyspace {
+  readonly databases: readonly Database[] = Array.from({ length: DATABASE_COUNT }, () => new Database());
+
+  /** When the next key expires, in milliseconds since the epoch; Infinity if no key does. */
+  get nextExpiryMs(): number {
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const { keys } of this.databases) nextMs = Math.min(nextMs, keys.expiry.nextMs);
+    return nextMs;
+  }
+
+  /** `number` must be below `DATABASE_COUNT`. */
+  database(number: number): Database {
+    const database = this.databases[number];
+    invariant(database !== undefined, () => `database ${number} does not exist`);
+    return database;
+  }
+
+  /**
+   * Removes keys that have expired at `nowMs`, soonest first and at most `countMax`. Returns how many it
+   * removed.
+   */
+  expire(nowMs: number, countMax: number): number {
+    let count = 0;
+    for (const database of this.databases) {
+      const { expiry } = database.keys;
+      for (let due = expiry.firstDue(nowMs); due !== NO_RECORD; due = expiry.firstDue(nowMs)) {
+        if (count === countMax) return count;
+        database.removeExpired(due);
+        count += 1;
+      }
+    }
+    return count;
+  }
+
+  /** Removes all keys of one database. */
+  flush(database: Database, version: number): void {
+    database.markAllDeleted(database.keys, version);
+    database.keys = new KeyTable();
+  }
+
+  /**
+   * Swaps the keys of two databases. Watches stay with their database, so every key in both counts as
+   * changed.
+   */
+  swap(first: Database, second: Database, version: number): void {
+    const { keys } = first;
+    for (const database of [first, second]) {
+      database.markAllDeleted(keys, version);
+      database.markAllDeleted(second.keys, version);
+      database.swappedAtVersion = version;
+    }
+    first.keys = second.keys;
+    second.keys = keys;
+  }
+
+  /** The number of keys of `database` that exist at `nowMs`. */
+  countAt({ keys }: Database, nowMs: number): number {
+    return keys.size - keys.expiry.countDue(nowMs);
+  }
+}

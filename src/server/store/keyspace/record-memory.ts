@@ -1,0 +1,306 @@
+/**
+ * Keys with their values as records of bytes.
+ *
+ * | unit of 8 bytes | content                                                                       |
+ * | --------------- | ----------------------------------------------------------------------------- |
+ * | 0               | the next record in the same bucket, the hash of the key (32 bits each)        |
+ * | 1               | version (float64)                                                             |
+ * | 2               | flags and length of the key, length of the value (32 bits each)               |
+ * | 3 and 4         | only if it expires: the time (float64), its position in the heap (32 bits)    |
+ * | the rest        | the key, then the value; unused bytes at the end are zero                     |
+ *
+ * A long value has a buffer of its own, and its record has the number of that buffer instead (32 bits). The
+ * buffer never changes, so replies and snapshots refer to it without a copy.
+ */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { ByteRange, KeyBytes } from './key-bytes.js';
+import { type Address, NO_RECORD, Slabs, UNIT_BYTES, WITHIN_SLAB } from './slabs.js';
+
+const HEADER_UNITS = 3;
+const EXPIRY_UNITS = 2;
+const KEY_LENGTH_MASK = 0xff_ffff;
+const ENCODING_SHIFT = 24;
+const ENCODING_MASK = 3;
+const EXPIRES = 1 << 26;
+const RELEASED = 1 << 27;
+/** Longer parts are copied by the runtime, shorter ones one by one. */
+const SHORT_WORDS_MAX = 128;
+const SHORT_BYTES_MAX = 128;
+
+/** A record without its content. */
+export interface RecordShape {
+  readonly hash: number;
+  readonly keyLength: number;
+  readonly valueLength: number;
+  /** 0 to 3. */
+  readonly encoding: number;
+  /** Milliseconds since the epoch; null if it does not expire. */
+  readonly expiresAtMs: number | null;
+  readonly version: number;
+}
+
+/** The shortest long value, in bytes. A buffer of its own takes about 200 bytes more. */
+export const LONG_VALUE_BYTES_MIN = 4096;
+const NUMBER_BYTES = 4;
+const EMPTY = Buffer.alloc(0);
+
+export class RecordMemory extends Slabs {
+  /** By number; empty if the number is free. */
+  private readonly longValues: Buffer[] = [];
+  private readonly freeLongNumbers: number[] = [];
+  /** Increases whenever a record may have changed or moved. */
+  changes = 0;
+  private longBytes = 0;
+
+  /** The memory of all records that are not released. */
+  get liveBytes(): number {
+    return this.live * UNIT_BYTES + this.longBytes;
+  }
+
+  /** Adds a record. The caller must write its key and value at once. */
+  add(shape: RecordShape): Address {
+    const address = this.reserve(unitsOf(shape));
+    this.setNext(address, NO_RECORD);
+    this.setWord(address, 1, shape.hash);
+    this.describe(address, shape);
+    return address;
+  }
+
+  /** Whether a record of this shape can take the place of the one at `address`. */
+  fits(address: Address, shape: RecordShape): boolean {
+    if (shape.valueLength >= LONG_VALUE_BYTES_MIN || this.hasLongValue(address)) return false;
+    const expires = (this.word(address, 4) & EXPIRES) !== 0;
+    return expires === (shape.expiresAtMs !== null) && this.units(address) === unitsOf(shape);
+  }
+
+  /** Replaces a record by one of a shape that `fits`. The caller must write its key and value at once. */
+  describe(address: Address, shape: RecordShape): void {
+    this.changes += 1;
+    const { numbers } = this.slabAt(address);
+    const unit = address & WITHIN_SLAB;
+    const { encoding, expiresAtMs, keyLength, valueLength, version } = shape;
+    if (keyLength + valueLength > 0) numbers[unit + unitsOf(shape) - 1] = 0;
+    numbers[unit + 1] = version;
+    if (expiresAtMs !== null) numbers[unit + 3] = expiresAtMs;
+    const flags = (encoding << ENCODING_SHIFT) | (expiresAtMs === null ? 0 : EXPIRES);
+    this.setWord(address, 4, flags | keyLength);
+    this.setWord(address, 5, valueLength);
+  }
+
+  /** Writes the content of a record whose shape it has. */
+  write(address: Address, key: ByteRange, value: BinaryString | ByteRange): void {
+    const bytes = this.bytes(address);
+    const start = this.keyStart(address);
+    copyRange(bytes, start, key);
+    if (value.length >= LONG_VALUE_BYTES_MIN) this.keepLongValue(address, bytesOf(value));
+    else if (typeof value !== 'string') copyRange(bytes, start + key.length, value);
+    else if (value.length > 0) bytes.latin1Write(value, start + key.length, value.length);
+  }
+
+  /** Adds a copy of a record of this or another memory. */
+  copy(source: RecordMemory, address: Address): Address {
+    const units = source.units(address);
+    const copied = this.reserve(units);
+    const from = 2 * (address & WITHIN_SLAB);
+    const to = 2 * (copied & WITHIN_SLAB);
+    const sourceWords = source.slabAt(address).words;
+    const { words } = this.slabAt(copied);
+    if (2 * units > SHORT_WORDS_MAX) words.set(sourceWords.subarray(from, from + 2 * units), to);
+    else for (let at = 0; at < 2 * units; at += 1) words[to + at] = sourceWords[from + at] as number;
+    const long = source.longValue(address);
+    if (long !== null) this.keepLongValue(copied, long);
+    return copied;
+  }
+
+  /** The record is no longer needed. */
+  release(address: Address): void {
+    this.changes += 1;
+    if (this.hasLongValue(address)) {
+      const number = this.longNumber(address);
+      this.longBytes -= this.valueLength(address);
+      this.longValues[number] = EMPTY;
+      this.freeLongNumbers.push(number);
+    }
+    this.setWord(address, 4, this.word(address, 4) | RELEASED);
+    this.giveBack(address, this.units(address));
+  }
+
+  /**
+   * Looks at the next record of the slab that is being emptied. If it is still needed, `move` must copy and
+   * release it. Returns its size in units, or 0 if no slab has released records.
+   */
+  emptyNext(move: (address: Address) => void): number {
+    const address = this.nextToEmpty(this.unitsAt);
+    if (address === NO_RECORD) return 0;
+    const units = this.units(address);
+    if ((this.word(address, 4) & RELEASED) === 0) move(address);
+    return units;
+  }
+
+  /** The size of a record in units. */
+  units(address: Address): number {
+    const flags = this.word(address, 4);
+    const header = (flags & EXPIRES) === 0 ? HEADER_UNITS : HEADER_UNITS + EXPIRY_UNITS;
+    return header + contentUnits(flags & KEY_LENGTH_MASK, this.word(address, 5));
+  }
+
+  /** The next record in the same bucket. */
+  next(address: Address): Address {
+    return this.word(address, 0);
+  }
+
+  setNext(address: Address, next: Address): void {
+    this.setWord(address, 0, next);
+  }
+
+  hash(address: Address): number {
+    return this.word(address, 1);
+  }
+
+  version(address: Address): number {
+    return this.slabAt(address).numbers[(address & WITHIN_SLAB) + 1] as number;
+  }
+
+  keyLength(address: Address): number {
+    return this.word(address, 4) & KEY_LENGTH_MASK;
+  }
+
+  valueLength(address: Address): number {
+    return this.word(address, 5);
+  }
+
+  encoding(address: Address): number {
+    return (this.word(address, 4) >>> ENCODING_SHIFT) & ENCODING_MASK;
+  }
+
+  /** Replaces only the encoding, also in frozen copies of the table. */
+  setEncoding(address: Address, encoding: number): void {
+    const flags = this.word(address, 4) & ~(ENCODING_MASK << ENCODING_SHIFT);
+    this.setWord(address, 4, flags | (encoding << ENCODING_SHIFT));
+  }
+
+  /** Null if the record does not expire. */
+  expiresAtMs(address: Address): number | null {
+    if ((this.word(address, 4) & EXPIRES) === 0) return null;
+    return this.slabAt(address).numbers[(address & WITHIN_SLAB) + 3] as number;
+  }
+
+  /** Only for records that expire. */
+  heapPosition(address: Address): number {
+    return this.word(address, 8);
+  }
+
+  setHeapPosition(address: Address, position: number): void {
+    this.setWord(address, 8, position);
+  }
+
+  /** Whether a record has this key. */
+  hasKey(address: Address, key: KeyBytes): boolean {
+    const { length } = key;
+    if (this.hash(address) !== key.hash || this.keyLength(address) !== length) return false;
+    const bytes = this.bytes(address);
+    const start = this.keyStart(address);
+    for (let at = 0; at < length; at += 1) if (bytes[start + at] !== key.bytes[key.start + at]) return false;
+    return true;
+  }
+
+  /** Orders records by hash, then by key: negative if `one` comes first. */
+  compareKeys(one: Address, other: Address): number {
+    const difference = this.hash(one) - this.hash(other);
+    if (difference !== 0) return difference;
+    const [from, otherFrom] = [this.keyStart(one), this.keyStart(other)];
+    const [to, otherTo] = [from + this.keyLength(one), otherFrom + this.keyLength(other)];
+    return this.bytes(one).compare(this.bytes(other), otherFrom, otherTo, from, to);
+  }
+
+  keyText(address: Address): BinaryString {
+    const start = this.keyStart(address);
+    return this.bytes(address).latin1Slice(start, start + this.keyLength(address));
+  }
+
+  /** The memory of a record and its value, wherever that is. */
+  recordBytes(address: Address): number {
+    const longBytes = this.hasLongValue(address) ? this.valueLength(address) : 0;
+    return this.units(address) * UNIT_BYTES + longBytes;
+  }
+
+  /** The buffer of a long value, which must not be changed; null if the record has its value itself. */
+  longValue(address: Address): Buffer | null {
+    return this.hasLongValue(address) ? (this.longValues[this.longNumber(address)] as Buffer) : null;
+  }
+
+  /** Where the value is; valid until the next change of the memory. It must not be changed. */
+  valueRange(address: Address): ByteRange {
+    const length = this.valueLength(address);
+    const long = this.longValue(address);
+    if (long !== null) return { bytes: long, start: 0, length };
+    return { bytes: this.bytes(address), start: this.keyStart(address) + this.keyLength(address), length };
+  }
+
+  /** Part of the value. Empty unless `start` is below `end`, which must not exceed its length. */
+  valueText(address: Address, start: number, end: number): BinaryString {
+    if (start >= end) return '';
+    const long = this.longValue(address);
+    if (long !== null) return long.latin1Slice(start, end);
+    const valueStart = this.keyStart(address) + this.keyLength(address);
+    return this.bytes(address).latin1Slice(valueStart + start, valueStart + end);
+  }
+
+  /** The memory around the record. */
+  bytes(address: Address): Buffer {
+    return this.slabAt(address).bytes;
+  }
+
+  /** Where the key starts in `bytes`, a multiple of 8. The value follows it. */
+  keyStart(address: Address): number {
+    const header = (this.word(address, 4) & EXPIRES) === 0 ? HEADER_UNITS : HEADER_UNITS + EXPIRY_UNITS;
+    return ((address & WITHIN_SLAB) + header) * UNIT_BYTES;
+  }
+
+  private hasLongValue(address: Address): boolean {
+    return this.valueLength(address) >= LONG_VALUE_BYTES_MIN;
+  }
+
+  private keepLongValue(address: Address, value: Buffer): void {
+    const number = this.freeLongNumbers.pop() ?? this.longValues.length;
+    this.longValues[number] = value;
+    this.longBytes += value.length;
+    this.bytes(address).writeUInt32LE(number, this.keyStart(address) + this.keyLength(address));
+  }
+
+  private longNumber(address: Address): number {
+    return this.bytes(address).readUInt32LE(this.keyStart(address) + this.keyLength(address));
+  }
+
+  private readonly unitsAt = (address: Address): number => this.units(address);
+
+  private word(address: Address, offset: number): number {
+    return this.slabAt(address).words[2 * (address & WITHIN_SLAB) + offset] as number;
+  }
+
+  private setWord(address: Address, offset: number, value: number): void {
+    this.slabAt(address).words[2 * (address & WITHIN_SLAB) + offset] = value;
+  }
+}
+
+function unitsOf({ expiresAtMs, keyLength, valueLength }: RecordShape): number {
+  const header = expiresAtMs === null ? HEADER_UNITS : HEADER_UNITS + EXPIRY_UNITS;
+  return header + contentUnits(keyLength, valueLength);
+}
+
+function contentUnits(keyLength: number, valueLength: number): number {
+  const stored = valueLength < LONG_VALUE_BYTES_MIN ? valueLength : NUMBER_BYTES;
+  return (keyLength + stored + UNIT_BYTES - 1) >>> 3;
+}
+
+function bytesOf(value: BinaryString | ByteRange): Buffer {
+  const bytes = Buffer.allocUnsafeSlow(value.length);
+  if (typeof value === 'string') bytes.latin1Write(value, 0, value.length);
+  else copyRange(bytes, 0, value);
+  return bytes;
+}
+
+function copyRange(target: Buffer, to: number, { bytes, length, start }: ByteRange): void {
+  if (length > SHORT_BYTES_MAX) target.set(bytes.subarray(start, start + length), to);
+  else for (let at = 0; at < length; at += 1) target[to + at] = bytes[start + at] as number;
+}

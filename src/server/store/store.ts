@@ -1,0 +1,260 @@
+/**
+ * The replicated key-value machine: its contents and replies are a function of the log. It uses no clock and
+ * no randomness of its own. The leader adds the time to each entry, and the machine's clock is the latest of
+ * these times, unless an entry sets it back. Keys that are due by that clock are removed before an entry is
+ * applied, so they expire at the same log position on every replica.
+ *
+ * Deliberately left out: data types other than strings, eviction, blocking commands and access control.
+ */
+
+import { REPLY_BYTES_MAX } from '../../base/resp/limits.js';
+import { type BinaryString, type ErrorReply, NULL_ARRAY, OK, type Reply } from '../../base/resp/reply.js';
+import { replyBytesMax } from '../../base/resp/reply-size.js';
+import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
+import { invariant } from '../../protocols/consensus/invariant.js';
+import type { LogIndex } from '../../protocols/consensus/types.js';
+import {
+  commandTime,
+  openCommand,
+  type StoredCommand,
+  type StoredTransaction,
+  setsClock,
+} from './codec/command-codec.js';
+import { digestOf } from './codec/digest.js';
+import { FrozenKeys } from './codec/frozen-keys.js';
+import { freeze } from './codec/frozen-machine.js';
+import { type PlainSet, plainSetIn } from './codec/plain-set.js';
+import type { RestoredMachine } from './codec/snapshot-loader.js';
+import { serialise } from './codec/snapshot-writer.js';
+import type { ReadCommand, SingleCommand, WatchedKey } from './command.js';
+import { checkArity } from './commands/arity.js';
+import { commandTable } from './commands/command-table.js';
+import { Execution, SeededRandom } from './commands/execution.js';
+import { internalReads } from './commands/internal-reads.js';
+import { longHandlers, longReads } from './commands/long-handlers.js';
+import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from './errors.js';
+import { Encoding, type KeyRecord } from './keyspace/key-record.js';
+import { DATABASE_COUNT, Keyspace } from './keyspace/keyspace.js';
+import { finish, type LongTask } from './long-task.js';
+import { isRead, wouldExceed } from './reply-room.js';
+
+/**
+ * How many expired keys are removed before an entry is applied. If more are due, they no longer exist for any
+ * command, but still take memory. An entry that only advances the clock leaves time for more.
+ */
+const EXPIRED_BY_ENTRY_MAX = 32;
+const EXPIRED_BY_CLOCK_ENTRY_MAX = 512;
+const COMMANDS_BETWEEN_PAUSES = 128;
+
+export class Store {
+  private keyspace = new Keyspace();
+  private execution = new Execution(this.keyspace);
+  private readonly random = new SeededRandom();
+  private appliedIndex: LogIndex = 0;
+  private clockMs = 0;
+
+  /** Index of the newest entry that was applied or skipped; initially 0. */
+  get lastApplied(): LogIndex {
+    return this.appliedIndex;
+  }
+
+  /** The machine's clock, in milliseconds since the epoch. */
+  get timeMs(): number {
+    return this.clockMs;
+  }
+
+  /** When the next key expires, in milliseconds since the epoch; Infinity if no key does. */
+  get nextExpiryMs(): number {
+    return this.keyspace.nextExpiryMs;
+  }
+
+  /** The memory that all keys and values take. */
+  get dataBytes(): number {
+    return this.keyspace.databases.reduce((bytes, { keys }) => bytes + keys.dataBytes, 0);
+  }
+
+  /** The same watch, with the current version if only other keys have changed that: see `Database`. */
+  renew(watched: WatchedKey): WatchedKey {
+    return {
+      ...watched,
+      version: this.keyspace.database(watched.database).renew(watched.key, watched.version),
+    };
+  }
+
+  /**
+   * Applies the entry at `index`, which must follow `lastApplied`, and returns its reply. Throws `UnknownEntryError`, or
+   * `MalformedBytesError` if `payload` is not a command, which means that the log is damaged. The payload may be
+   * only a part of its buffer, from `start` to `end`, because a view for each entry is not free.
+   */
+  apply(index: LogIndex, payload: Uint8Array, start = 0, end = payload.length): Reply {
+    if (setsClock(payload, start)) return finish(this.applyLong(index, payload.subarray(start, end)));
+    const set = plainSetIn(payload, start, end);
+    const reply =
+      set === null ? this.run(this.begin(index, payload.subarray(start, end))) : this.applySet(set, index);
+    this.advance(index);
+    return reply;
+  }
+
+  /**
+   * Like `apply`, for an entry that may take long. Until the task is done, the machine is between two entries:
+   * neither read nor freeze it.
+   */
+  *applyLong(index: LogIndex, payload: Uint8Array): LongTask<Reply> {
+    if (setsClock(payload, 0)) yield* this.setClockBack(-commandTime(payload));
+    const reply = yield* this.runLong(this.begin(index, payload));
+    this.advance(index);
+    return reply;
+  }
+
+  /** Moves past the entry at `index`, which must follow `lastApplied`. Enough for an entry without a command. */
+  advance(index: LogIndex): void {
+    invariant(
+      index === this.appliedIndex + 1,
+      () => `entry ${index} cannot follow entry ${this.appliedIndex}`,
+    );
+    this.appliedIndex = index;
+  }
+
+  /** Like `read`, for a command that visits every key. Entries may be applied before it ends. */
+  readLong(command: ReadCommand, nowMs: number): LongTask<Reply> {
+    const read = longReads.get(command.arguments[0] ?? '');
+    invariant(read !== undefined, () => `${command.arguments[0]} is no long read`);
+    this.prepareRead(command, nowMs);
+    return read(this.execution, command.arguments);
+  }
+
+  /**
+   * Answers a read. Keys that are due at `nowMs`, or by the machine's clock if that is later, do not exist.
+   * `random` returns numbers in [0, 1). `#VERSION key` returns the version for WATCH, and `#COUNTKEYSINSLOT
+   * slot` the number of keys in a hash slot.
+   */
+  read(command: ReadCommand, nowMs: number, random: () => number): Reply {
+    const name = command.arguments[0] ?? '';
+    invariant(commandTable.get(name)?.kind !== 'write', () => `${name} is not a read`);
+    this.prepareRead(command, nowMs);
+    this.execution.random = random;
+    return this.run(command);
+  }
+
+  /**
+   * A fingerprint of the whole machine, the same on all replicas at the same index. Reads every
+   * key; entries may be applied before it ends.
+   */
+  digest(): LongTask<string> {
+    return digestOf(freeze(this.keyspace, this.clockMs, this.appliedIndex));
+  }
+
+  /**
+   * The machine at `lastApplied`, frozen before this returns, to be read in slices while entries are applied.
+   * Replaced records stay in memory until it has been read to the end or abandoned.
+   */
+  snapshot(): Iterable<Uint8Array> {
+    return serialise(freeze(this.keyspace, this.clockMs, this.appliedIndex));
+  }
+
+  /** The keys at `lastApplied`, frozen before this returns. The caller reads them to the end, or ends them. */
+  keys(): FrozenKeys {
+    return new FrozenKeys(freeze(this.keyspace, this.clockMs, this.appliedIndex));
+  }
+
+  /** Replaces everything by a machine that was loaded from a snapshot. */
+  replace({ keyspace, lastApplied, timeMs }: RestoredMachine): void {
+    this.keyspace = keyspace;
+    this.execution = new Execution(keyspace);
+    this.appliedIndex = lastApplied;
+    this.clockMs = timeMs;
+  }
+
+  private applySet({ database, key, timeMs, value }: PlainSet, version: LogIndex): Reply {
+    this.passTime(timeMs, EXPIRED_BY_ENTRY_MAX);
+    const record = { value, encoding: Encoding.Automatic, expiresAtMs: null, version };
+    this.keyspace.database(database).keys.put(key, record);
+    return OK;
+  }
+
+  /** Removes keys that are due by now. If there are very many, the others are removed by later entries. */
+  private passTime(timeMs: number, expiredMax: number): void {
+    if (timeMs > this.clockMs) this.clockMs = Math.floor(timeMs);
+    if (this.keyspace.nextExpiryMs <= this.clockMs) this.keyspace.expire(this.clockMs, expiredMax);
+  }
+
+  /** Keys that have expired but still take memory are removed first, or they would exist again. */
+  private *setClockBack(timeMs: number): LongTask<void> {
+    if (timeMs >= this.clockMs) return;
+    while (this.keyspace.expire(this.clockMs, EXPIRED_BY_CLOCK_ENTRY_MAX) === EXPIRED_BY_CLOCK_ENTRY_MAX)
+      yield;
+    this.clockMs = Math.floor(timeMs);
+  }
+
+  private prepareRead({ database }: ReadCommand, nowMs: number): void {
+    this.execution.nowMs = Math.max(this.clockMs, Math.floor(nowMs));
+    this.execution.version = this.appliedIndex;
+    if (database < DATABASE_COUNT) this.execution.select(database);
+  }
+
+  /** Prepares the execution of an entry. */
+  private begin(index: LogIndex, payload: Uint8Array): StoredCommand {
+    const { command, timeMs } = openCommand(payload);
+    this.passTime(timeMs, command.kind === 'clock' ? EXPIRED_BY_CLOCK_ENTRY_MAX : EXPIRED_BY_ENTRY_MAX);
+    const { execution } = this;
+    execution.nowMs = this.clockMs;
+    execution.version = index;
+    execution.random = this.random.next;
+    this.random.restart(index);
+    return command;
+  }
+
+  private run(command: StoredCommand): Reply {
+    if (command.kind === 'clock') return null;
+    if (command.kind === 'transaction') return finish(this.runTransaction(command));
+    const name = command.arguments[0] ?? '';
+    const run = commandTable.get(name)?.run ?? internalReads.get(name);
+    return this.refusalOf(command) ?? run?.(this.execution, command.arguments) ?? null;
+  }
+
+  private *runLong(command: StoredCommand): LongTask<Reply> {
+    if (command.kind === 'transaction') return yield* this.runTransaction(command);
+    const handler = command.kind === 'single' ? longHandlers.get(command.arguments[0] ?? '') : undefined;
+    if (command.kind === 'clock' || handler === undefined) return this.run(command);
+    return this.refusalOf(command) ?? (yield* handler(this.execution, command.arguments));
+  }
+
+  /** Selects the database of a command that may run. */
+  private refusalOf(command: SingleCommand): ErrorReply | null {
+    const name = command.arguments[0] ?? '';
+    const known = commandTable.get(name);
+    if (known === undefined && !internalReads.has(name)) {
+      throw new UnknownEntryError(
+        `unknown command ${JSON.stringify(name)} at index ${this.appliedIndex + 1}`,
+      );
+    }
+    const refusal = known === undefined ? null : checkArity(known.specification, command.arguments);
+    if (refusal !== null) return refusal;
+    if (command.database >= DATABASE_COUNT) return DATABASE_OUT_OF_RANGE;
+    this.execution.select(command.database);
+    return null;
+  }
+
+  private readonly findOld = (database: number, key: BinaryString): KeyRecord | null =>
+    this.keyspace.database(database).recordAt(key, this.clockMs);
+
+  private *runTransaction({ commands, watched }: StoredTransaction): LongTask<Reply> {
+    for (const { database, key, version } of watched) {
+      if (this.keyspace.database(database).versionAt(key, this.clockMs) !== version) return NULL_ARRAY;
+    }
+    let bytesLeft = REPLY_BYTES_MAX;
+    const replies: Reply[] = [];
+    for (const command of commands) {
+      const isLong = longHandlers.has(command.arguments[0] ?? '');
+      let reply: Reply = REPLY_TOO_LONG;
+      // A command whose reply would be too long is rejected and does nothing.
+      if (!wouldExceed(command, bytesLeft, this.findOld))
+        reply = isLong ? yield* this.runLong(command) : this.run(command);
+      if (isRead(command) && replyBytesMax(reply) > bytesLeft) reply = REPLY_TOO_LONG;
+      bytesLeft -= replyBytesMax(reply);
+      replies.push(reply);
+      if (replies.length % COMMANDS_BETWEEN_PAUSES === 0) yield;
+    }
+    return replies;
+  }
+}

@@ -1,0 +1,25 @@
+/** Finds where the data of a stopped node ends. Changes nothing. */
+import { join } from 'node:path';
+import { GROUP_ID } from '../../protocols/consensus/types.js';
+import { readOnlyNodeFileSystem as fileSystem } from './files/node-file-system.js';
+import { EntryTerms } from './log/kept-entries.js';
+import type { LogPosition } from './log/log-checks.js';
+import { connectToSnapshot, recoverSegments } from './log/recovery.js';
+import { peekSnapshot } from './snapshots/open-snapshot.js';
+
+/** The last entry in its log or its snapshot; null if it has no log. Throws the errors of this room. */
+export async function readLogEnd(dataFolder: string): Promise<LogPosition | null> {
+  const snapshot = await peekSnapshot(fileSystem, join(dataFolder, 'snapshots'));
+  await snapshot?.file.close();
+  const folder = join(dataFolder, 'log');
+  const names = await fileSystem.list(folder);
+  const recovered = await recoverSegments({
+    fileSystem,
+    folder,
+    names,
+    groupId: GROUP_ID,
+    entries: new EntryTerms(),
+  });
+  if (recovered === null) return null;
+  return connectToSnapshot(recovered, snapshot?.shape.metadata ?? null) ?? recovered.image.end;
+}

@@ -1,0 +1,171 @@
+/** Opens a log for writing: recovers and checks everything first, and only then repairs it. */
+import { dirname, join } from 'node:path';
+import { EntryList } from '../../../protocols/consensus/entry-list.js';
+import type { GroupId, HardState } from '../../../protocols/consensus/types.js';
+import { checkLogIsNew, logHasExisted, recordLogExists } from '../begun.js';
+import { type Clock, nodeClock } from '../clock.js';
+import { attempt } from '../files/disk-attempt.js';
+import type { FileSystem } from '../files/file-system.js';
+import { nodeFileSystem } from '../files/node-file-system.js';
+import { greaterLoss, type Loss, noteLoss, readLoss } from '../loss.js';
+import { DurableMarkEncoder } from './durable-mark.js';
+import { WholeEntries } from './kept-entries.js';
+import { EMPTY_LOG, INITIAL_HARD_STATE, type LogPosition, type LogState } from './log-checks.js';
+import { connectToSnapshot, type RecoveredSegments, recoverSegments } from './recovery.js';
+import { SegmentCatalog } from './segment-catalog.js';
+import { SEGMENT_SUFFIX, TEMPORARY_SUFFIX } from './segment-header.js';
+import { Segments } from './segments.js';
+import type { SegmentsOptions, WalLog } from './segments-options.js';
+import { judgeTail, repairTail, type TailVerdict } from './tail.js';
+
+const SEGMENT_BYTES = 8 * 1024 * 1024;
+
+export interface WriteAheadLogOptions {
+  readonly groupId: GroupId;
+  /**
+   * The last entry of the newest durable snapshot, which the log has to connect to; null without a snapshot.
+   */
+  readonly snapshot: LogPosition | null;
+  readonly log?: WalLog;
+  readonly fileSystem?: FileSystem;
+  readonly clock?: Clock;
+  /** Default 8 MiB. */
+  readonly segmentBytes?: number;
+}
+
+/** The incomplete write that was cut off at the end of the newest segment. */
+interface TornTail {
+  readonly file: string;
+  readonly offset: number;
+  readonly bytes: number;
+}
+
+export interface RecoveredLog {
+  readonly hardState: HardState;
+  /** Consecutive, starting right after the snapshot. */
+  readonly entries: EntryList;
+  readonly tornTail?: TornTail;
+  /** What this node may have acknowledged and lost, now or since an earlier start; null if nothing. */
+  readonly loss: Loss | null;
+}
+
+export interface OpenedLog {
+  readonly segments: Segments;
+  readonly state: LogState;
+  /** The position to reset the log to before use, because it does not match the snapshot. */
+  readonly resetTo: LogPosition | null;
+  readonly recovered: RecoveredLog;
+}
+
+/** `onFailure` receives later errors of background work. Throws DamagedLogError or DiskFailureError. */
+export async function openLog(
+  folder: string,
+  options: WriteAheadLogOptions,
+  onFailure: (error: unknown) => void,
+): Promise<OpenedLog> {
+  const fileSystem = options.fileSystem ?? nodeFileSystem;
+  const names = await attempt(folder, 'read', () => fileSystem.list(folder));
+  await removeUnfinished(fileSystem, folder, names);
+  const kept = new WholeEntries();
+  const { groupId } = options;
+  const recovered = await recoverSegments({ fileSystem, folder, names, groupId, entries: kept });
+  const segmentsOptions: SegmentsOptions = {
+    fileSystem,
+    folder,
+    clock: options.clock ?? nodeClock,
+    groupId,
+    segmentBytes: options.segmentBytes ?? SEGMENT_BYTES,
+    bootId: await attempt(folder, 'read', () => fileSystem.bootId()),
+    catalog: recovered?.catalog ?? new SegmentCatalog(),
+    log: options.log,
+    onFailure,
+  };
+  return recovered === null
+    ? beginLog(segmentsOptions, options.snapshot)
+    : resumeLog(segmentsOptions, options, recovered, kept.entries);
+}
+
+async function beginLog(options: SegmentsOptions, snapshot: LogPosition | null): Promise<OpenedLog> {
+  const { fileSystem, folder } = options;
+  await checkLogIsNew(fileSystem, folder, snapshot);
+  const parent = dirname(folder);
+  const loss = await readLoss(fileSystem, parent);
+  const state: LogState = { hardState: INITIAL_HARD_STATE, end: EMPTY_LOG, batchSequence: 1 };
+  const segments = await Segments.begin(options, state);
+  await recordLogExists(fileSystem, parent);
+  return {
+    segments,
+    state,
+    resetTo: null,
+    recovered: { hardState: INITIAL_HARD_STATE, entries: new EntryList(), loss },
+  };
+}
+
+/** Removes segments that were still being prepared when the node crashed. */
+async function removeUnfinished(
+  fileSystem: FileSystem,
+  folder: string,
+  names: readonly string[],
+): Promise<void> {
+  for (const name of names) {
+    if (!name.endsWith(SEGMENT_SUFFIX + TEMPORARY_SUFFIX)) continue;
+    const path = join(folder, name);
+    await attempt(path, 'remove', () => fileSystem.remove(path));
+  }
+}
+
+async function resumeLog(
+  segmentsOptions: SegmentsOptions,
+  options: WriteAheadLogOptions,
+  recovered: RecoveredSegments,
+  kept: EntryList,
+): Promise<OpenedLog> {
+  const { image, newest } = recovered;
+  const { fileSystem, folder, bootId } = segmentsOptions;
+  const isBegun = await logHasExisted(fileSystem, dirname(folder));
+  const verdict = judgeTail(newest, bootId, isBegun);
+  const resetTo = connectToSnapshot(recovered, options.snapshot);
+  const first = (options.snapshot ?? EMPTY_LOG).index + 1;
+  if (resetTo === null) kept.dropFirst(Math.min(first - image.firstIndex, kept.length));
+  const entries = resetTo === null ? kept : new EntryList();
+  // Must be on disk before the tail is cut off: the next start could no longer detect the loss.
+  const loss = await lossOf(verdict, fileSystem, dirname(folder));
+  const segments = await resumeSegments(segmentsOptions, recovered, verdict);
+  const tornTail: TornTail = { file: newest.path, offset: newest.end, bytes: verdict.tornBytes };
+  if (tornTail.bytes > 0) {
+    options.log?.('warn', 'cut off an incomplete write at the end of the log', { ...tornTail });
+  }
+  // The log was just migrated, or the node crashed right after creating its first segment.
+  if (!isBegun) await recordLogExists(fileSystem, dirname(folder));
+  return {
+    segments,
+    state: { hardState: image.hardState, end: image.end, batchSequence: image.batchSequence },
+    resetTo,
+    recovered: { hardState: image.hardState, entries, loss, ...(tornTail.bytes > 0 ? { tornTail } : {}) },
+  };
+}
+
+async function lossOf(
+  verdict: TailVerdict,
+  fileSystem: FileSystem,
+  dataFolder: string,
+): Promise<Loss | null> {
+  const known = await readLoss(fileSystem, dataFolder);
+  const loss = greaterLoss(known, verdict.loss);
+  if (loss !== null && loss !== known) await noteLoss(fileSystem, dataFolder, loss);
+  return loss;
+}
+
+async function resumeSegments(
+  options: SegmentsOptions,
+  { newest, older }: RecoveredSegments,
+  verdict: TailVerdict,
+): Promise<Segments> {
+  const { fileSystem, folder, bootId } = options;
+  const { path, header, lastBatchStart: start, end } = newest;
+  const file = await attempt(path, 'open', () => fileSystem.open(path, 'modify'));
+  const marks = new DurableMarkEncoder(header.salt, bootId);
+  await repairTail(newest, verdict, file, marks);
+  await attempt(folder, 'sync', () => fileSystem.syncFolder(folder));
+  return Segments.resume(options, { file, path, header, marks, start, end }, older);
+}

@@ -1,0 +1,119 @@
+/**
+ * The record format of a log entry. Disk and network use the same bytes, so an entry is encoded only once.
+ *
+ * | offset | bytes | field                                   |
+ * |--------|-------|-----------------------------------------|
+ * | 0      | 4     | CRC-32 of everything after it           |
+ * | 4      | 4     | length of the record, header included   |
+ * | 8      | 4     | group id                                |
+ * | 12     | 8     | index                                   |
+ * | 20     | 8     | term                                    |
+ * | 28     | 1     | kind                                    |
+ * | 29     |       | data                                    |
+ */
+import { crc32 } from 'node:zlib';
+import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
+import { EntryKind, type GroupId, LogEntry } from '../../../protocols/consensus/types.js';
+import { DamagedRecordError } from '../errors.js';
+
+const HEADER_BYTES = 29;
+const SLAB_BYTES = 64 * 1024;
+/** Larger records get their own memory. */
+const SHARED_BYTES_MAX = 8 * 1024;
+/** Indexed by their encoded number. */
+const KINDS: readonly EntryKind[] = Object.values(EntryKind);
+
+/** Frames `entry` unless it already is framed. Returns the length of its record in bytes. */
+export function frameEntry(groupId: GroupId, entry: LogEntry): number {
+  const length = HEADER_BYTES + entry.dataBytes;
+  if (entry.isFramed) return length;
+  const { bytes, start } = roomForRecord(length);
+  const end = start + length;
+  bytes.writeUInt32LE(length, start + 4);
+  bytes.writeUInt32LE(groupId, start + 8);
+  writeInteger(bytes, entry.index, start + 12);
+  writeInteger(bytes, entry.term, start + 20);
+  bytes.writeUInt8(entry.kind, start + 28);
+  bytes.set(entry.data, start + HEADER_BYTES);
+  bytes.writeUInt32LE(crc32(bytes.subarray(start + 4, end)), start);
+  entry.frame(bytes, start, end);
+  return length;
+}
+
+/** Passes on the records of `entries` in order, framing them if needed. Adjacent records form one piece. */
+export function forEachPiece(
+  groupId: GroupId,
+  entries: readonly LogEntry[],
+  take: (records: Uint8Array) => void,
+): void {
+  let first: LogEntry | null = null;
+  let last: LogEntry | null = null;
+  for (const entry of entries) {
+    frameEntry(groupId, entry);
+    if (first === null || last === null || !entry.liesBehind(last)) {
+      if (first !== null && last !== null) take(first.recordsTo(last));
+      first = entry;
+    }
+    last = entry;
+  }
+  if (first !== null && last !== null) take(first.recordsTo(last));
+}
+
+/** Records are appended to this buffer in the order they are framed. */
+let slab = Buffer.alloc(0);
+let slabEnd = 0;
+
+/** Small records share memory, so records that were framed together can be copied together. */
+function roomForRecord(length: number): { readonly bytes: Buffer; readonly start: number } {
+  if (length > SHARED_BYTES_MAX) return { bytes: Buffer.allocUnsafeSlow(length), start: 0 };
+  if (slabEnd + length > slab.length) {
+    slab = Buffer.allocUnsafeSlow(SLAB_BYTES);
+    slabEnd = 0;
+  }
+  const start = slabEnd;
+  slabEnd += length;
+  return { bytes: slab, start };
+}
+
+export interface DecodedEntry {
+  readonly groupId: GroupId;
+  readonly entry: LogEntry;
+  /** Start of the next record. */
+  readonly end: number;
+}
+
+/**
+ * Decodes the entry whose record starts at `offset`, without copying it. Throws DamagedRecordError unless the
+ * record is complete and its checksum matches. Pass `isVerified` if a checksum of more than the record was correct.
+ */
+export function decodeEntry(bytes: Uint8Array, offset: number, isVerified = false): DecodedEntry {
+  const buffer = asBuffer(bytes);
+  const available = buffer.length - offset;
+  if (available < HEADER_BYTES) throw new DamagedRecordError(offset, 'it is truncated');
+  const length = buffer.readUInt32LE(offset + 4);
+  if (length < HEADER_BYTES) throw new DamagedRecordError(offset, `its length ${length} is too small`);
+  if (length > available) throw new DamagedRecordError(offset, `its length ${length} exceeds the data`);
+  const end = offset + length;
+  const isCorrect = isVerified || crc32(buffer.subarray(offset + 4, end)) === buffer.readUInt32LE(offset);
+  if (!isCorrect) throw new DamagedRecordError(offset, 'its checksum is wrong');
+  const entry = new LogEntry(
+    readInteger(buffer, offset + 12),
+    readInteger(buffer, offset + 20),
+    entryKind(buffer.readUInt8(offset + 28), offset),
+    buffer,
+    length - HEADER_BYTES,
+    offset,
+    end,
+  );
+  return { groupId: buffer.readUInt32LE(offset + 8), entry, end };
+}
+
+function entryKind(value: number, offset: number): EntryKind {
+  const kind = KINDS[value];
+  if (kind === undefined) throw new DamagedRecordError(offset, `its kind ${value} is unknown`, true);
+  return kind;
+}
+
+function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}

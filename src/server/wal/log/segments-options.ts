@@ -1,0 +1,25 @@
+/** Settings shared by the segments of a log. */
+import type { GroupId } from '../../../protocols/consensus/types.js';
+import type { Clock } from '../clock.js';
+import type { FileSystem } from '../files/file-system.js';
+import type { SegmentCatalog } from './segment-catalog.js';
+
+export type WalLog = (
+  level: 'info' | 'warn' | 'error',
+  message: string,
+  fields: Readonly<Record<string, unknown>>,
+) => void;
+
+export interface SegmentsOptions {
+  readonly fileSystem: FileSystem;
+  readonly clock: Clock;
+  readonly folder: string;
+  readonly groupId: GroupId;
+  readonly segmentBytes: number;
+  /** See `FileSystem.bootId`. */
+  readonly bootId: string | null;
+  readonly catalog: SegmentCatalog;
+  readonly log?: WalLog | undefined;
+  /** Receives errors of background work; may be called more than once. */
+  readonly onFailure: (error: unknown) => void;
+}

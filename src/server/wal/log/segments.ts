@@ -1,0 +1,232 @@
+/**
+ * The log's files: the active segment, the next one, and older ones until they are released. Segments are
+ * filled with zeros before use, so a later fdatasync has no metadata to write. A new file gets the name of a
+ * segment only once its size and header are durable.
+ */
+import { join } from 'node:path';
+import type { LogEntry, LogIndex } from '../../../protocols/consensus/types.js';
+import { attempt, attemptCallback } from '../files/disk-attempt.js';
+import type { DiskFile, Done } from '../files/file-system.js';
+import { type BatchPlace, SALT_BYTES } from './batch.js';
+import { BATCHES_START, DURABLE_MARK_POSITION, DurableMarkEncoder } from './durable-mark.js';
+import type { LogState } from './log-checks.js';
+import type { SegmentPlace } from './segment-catalog.js';
+import { encodeSegmentHeader, type SegmentHeader, segmentName } from './segment-header.js';
+import { type FullSegment, fullSegment, type ReadableSegment, SegmentReader } from './segment-reader.js';
+import type { SegmentsOptions } from './segments-options.js';
+import { type Blank, prepareBlank, SpareSegment } from './spare-segment.js';
+
+const SIZE_STEP_BYTES = 4096;
+
+/** The segment that receives new batches. */
+export interface ActiveSegment {
+  readonly file: DiskFile;
+  readonly path: string;
+  readonly header: SegmentHeader;
+  readonly marks: DurableMarkEncoder;
+  /** Start of the last batch and of the next one; equal if the segment has no batch. */
+  start: number;
+  end: number;
+}
+
+export class Segments {
+  private readonly spare: SpareSegment;
+  private readonly reader = new SegmentReader();
+  /** All but the active segment, by sequence. */
+  private readonly full = new Map<number, ReadableSegment>();
+  private removal: Promise<void> = Promise.resolve();
+
+  private constructor(
+    private readonly options: SegmentsOptions,
+    private active: ActiveSegment,
+  ) {
+    this.spare = new SpareSegment(options);
+  }
+
+  /** Continues in a recovered segment; `older` are those before it. */
+  static async resume(
+    options: SegmentsOptions,
+    active: ActiveSegment,
+    older: readonly FullSegment[],
+  ): Promise<Segments> {
+    const segments = new Segments(options, active);
+    for (const segment of older) {
+      const { path, sequence } = segment;
+      const file = await attempt(path, 'open', () => options.fileSystem.open(path, 'read'));
+      segments.full.set(sequence, { ...segment, file });
+    }
+    return segments;
+  }
+
+  /** Starts a new log. */
+  static async begin(options: SegmentsOptions, state: LogState): Promise<Segments> {
+    const blank = await prepareBlank(options, options.segmentBytes);
+    return new Segments(options, await beginSegment(options, 1, state, blank));
+  }
+
+  get path(): string {
+    return this.active.path;
+  }
+
+  /** Position of the next batch. */
+  get place(): BatchPlace {
+    const { groupId, salt } = this.active.header;
+    return { groupId, salt, position: this.active.end };
+  }
+
+  /** The size of the log on disk, without the room for later batches and without released segments. */
+  get bytes(): number {
+    let bytes = this.active.end;
+    for (const { end, sequence } of this.full.values()) {
+      if (this.options.catalog.keeps(sequence)) bytes += end;
+    }
+    return bytes;
+  }
+
+  fits(batchBytes: number): boolean {
+    return this.active.end + batchBytes <= this.active.header.sizeBytes;
+  }
+
+  /**
+   * Durable entries from `from` on, as far as their segment has them and up to `to`. At least the first must not
+   * be released. Throws DamagedLogError or DiskFailureError.
+   */
+  read(from: LogIndex, to: LogIndex): readonly LogEntry[] {
+    const { active, full, options } = this;
+    const holder = options.catalog.holderOf(from);
+    if (holder === null) throw new Error(`Entry ${from} is not in the log.`);
+    const segment = full.get(holder.sequence) ?? { ...fullSegment(active), file: active.file };
+    return this.reader.read(segment, from, Math.min(to, holder.lastIndex));
+  }
+
+  /** Records a batch that was written to the newest segment. */
+  hold(reset: boolean, entries: readonly LogEntry[]): void {
+    this.options.catalog.hold(reset, entries);
+  }
+
+  /** Writes an encoded batch at `place`, makes it durable, then updates the durable mark. */
+  writeBatch(batch: Buffer, done: Done): void {
+    const { active } = this;
+    active.file.writeDurably(batch, active.end, (error) => {
+      done(error ?? markBatch(active, batch.length));
+    });
+  }
+
+  /**
+   * Continues in a new segment that has room for a batch of `batchBytes`; `state` is the durable state. If
+   * the disk is full (`isOutOfRoom`), nothing has changed and the caller may retry.
+   */
+  async roll(batchBytes: number, state: LogState): Promise<void> {
+    const blank = await this.takeBlank(BATCHES_START + batchBytes);
+    const next = await beginSegment(this.options, this.active.header.sequence + 1, state, blank);
+    await attemptCallback(this.path, 'write to', (done) => this.markContinued(done));
+    const { active } = this;
+    this.full.set(active.header.sequence, { ...fullSegment(active), file: active.file });
+    this.active = next;
+  }
+
+  /** Prepares the next segment once a quarter of this one is used. */
+  prepareAhead(): void {
+    if (this.active.end >= this.active.header.sizeBytes / 4) this.spare.prepare();
+  }
+
+  /** New writes should be rejected: the rest of the segment is reserved for writes already accepted. */
+  get isShortOfRoom(): boolean {
+    return this.spare.isShortOfRoom;
+  }
+
+  /** See `SpareSegment`. */
+  checkRoom(): void {
+    this.spare.check();
+  }
+
+  /** Deletes, in the background, the segments that hold nothing beyond `index`. */
+  release(index: LogIndex): void {
+    const places = this.options.catalog.release(index);
+    if (places.length === 0) return;
+    this.removal = this.removal.then(() => this.removeInOrder(places));
+    this.removal.catch(this.options.onFailure);
+  }
+
+  /** Waits for background work. */
+  async close(): Promise<void> {
+    await Promise.allSettled([this.removal]);
+    await this.spare.close();
+    await attempt(this.path, 'close', () => this.active.file.close());
+    for (const sequence of [...this.full.keys()]) await this.stopReading(sequence);
+  }
+
+  /** One at a time, each removal made durable, so a crash never leaves a gap between segments. */
+  private async removeInOrder(places: readonly SegmentPlace[]): Promise<void> {
+    const { fileSystem, folder } = this.options;
+    for (const { path, sequence } of places) {
+      await this.stopReading(sequence);
+      await attempt(path, 'remove', () => fileSystem.remove(path));
+      await attempt(folder, 'sync', () => fileSystem.syncFolder(folder));
+    }
+  }
+
+  /** Durable, so a missing newest segment is detected. */
+  private markContinued(done: Done): void {
+    const { file, marks, start, end } = this.active;
+    file.writeDurably(marks.encode(start, end, true), DURABLE_MARK_POSITION, done);
+  }
+
+  private takeBlank(neededBytes: number): Promise<Blank> {
+    const { segmentBytes } = this.options;
+    if (neededBytes > segmentBytes) {
+      return prepareBlank(this.options, Math.ceil(neededBytes / SIZE_STEP_BYTES) * SIZE_STEP_BYTES);
+    }
+    return this.spare.take();
+  }
+
+  private async stopReading(sequence: number): Promise<void> {
+    const segment = this.full.get(sequence);
+    if (segment === undefined) return;
+    this.full.delete(sequence);
+    this.reader.forget(sequence);
+    await attempt(segment.path, 'close', () => segment.file.close());
+  }
+}
+
+/** Marks the batch at the end of the segment as durable. Returns the error if the mark cannot be written. */
+function markBatch(active: ActiveSegment, batchBytes: number): Error | null {
+  active.start = active.end;
+  active.end += batchBytes;
+  try {
+    active.file.writeSync(active.marks.encode(active.start, active.end, false), DURABLE_MARK_POSITION);
+    return null;
+  } catch (error) {
+    return error instanceof Error ? error : new Error(String(error));
+  }
+}
+
+async function beginSegment(
+  options: SegmentsOptions,
+  sequence: number,
+  state: LogState,
+  blank: Blank,
+): Promise<ActiveSegment> {
+  const { fileSystem, clock, folder, groupId, catalog, bootId } = options;
+  const { file, sizeBytes } = blank;
+  const header: SegmentHeader = {
+    groupId,
+    sequence,
+    previous: state.end,
+    firstBatchSequence: state.batchSequence,
+    sizeBytes,
+    salt: Buffer.from(clock.randomBytes(SALT_BYTES)),
+    hardState: state.hardState,
+  };
+  const path = join(folder, segmentName(sequence, state.end.index + 1));
+  const marks = new DurableMarkEncoder(header.salt, bootId);
+  const encoded = Buffer.concat([
+    encodeSegmentHeader(header),
+    marks.encode(BATCHES_START, BATCHES_START, false),
+  ]);
+  await attemptCallback(blank.path, 'write to', (done) => file.writeDurably(encoded, 0, done));
+  await attempt(blank.path, 'rename', () => fileSystem.rename(blank.path, path));
+  await attempt(folder, 'sync', () => fileSystem.syncFolder(folder));
+  catalog.begin({ sequence, path });
+  return { file, path, header, marks, start: BATCHES_START, end: BATCHES_START };
+}

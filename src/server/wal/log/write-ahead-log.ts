@@ -1,0 +1,246 @@
+/**
+ * The write-ahead log. It writes one batch at a time; appends that arrive during a write go into the next
+ * batch (group commit). Entries are kept in memory by the core, not here.
+ */
+import type { Persist } from '../../../protocols/consensus/effects.js';
+import type { HardState, LogEntry, LogIndex } from '../../../protocols/consensus/types.js';
+import { type Clock, nodeClock } from '../clock.js';
+import { DiskFailureError, isOutOfRoom } from '../errors.js';
+import { AppendQueue, type MergedAppends } from './append-queue.js';
+import { batchBytes, encodeBatch } from './batch.js';
+import { type LogPosition, type LogState, stateAfter } from './log-checks.js';
+import { type OpenedLog, openLog, type RecoveredLog, type WriteAheadLogOptions } from './open-log.js';
+import { frameEntry } from './record.js';
+import type { Segments } from './segments.js';
+
+/**
+ * Merged batches grow up to this size; a single append may be larger. Each batch takes a turn of the event loop, so
+ * small ones would leave the disk of a busy node behind.
+ */
+const MERGED_BYTES_MAX = 4_194_304;
+const ROOM_RETRY_MS = 500;
+const STAGING_BYTES_MAX = MERGED_BYTES_MAX + 4096;
+
+export type { RecoveredLog, WriteAheadLogOptions } from './open-log.js';
+
+export class WriteAheadLog {
+  /**
+   * Called once if the disk fails; the process must then end. No `done` is called afterwards. Without a
+   * handler, the error is thrown.
+   */
+  onFailure: (error: DiskFailureError) => void = (error) => {
+    throw error;
+  };
+
+  private readonly queue = new AppendQueue();
+  /** Batches are encoded here; grows as needed, up to a limit. */
+  private staging: Buffer = Buffer.alloc(0);
+  private readonly segments: Segments;
+  /** The state of the log once all appends are durable. */
+  private appended: LogState;
+  /** The state of the log on disk. */
+  private durable: LogState;
+  private inFlight: MergedAppends | null = null;
+  /** The next batch begins a new segment. */
+  private segmentIsDue = false;
+  private failed = false;
+  private closing: { readonly whenIdle: () => void } | null = null;
+
+  private constructor(
+    opened: OpenedLog,
+    private readonly clock: Clock,
+  ) {
+    this.segments = opened.segments;
+    this.appended = opened.state;
+    this.durable = opened.state;
+  }
+
+  /**
+   * Recovers the log in `folder`, or starts a new one. Throws DamagedLogError or DiskFailureError. The caller
+   * must hold the folder's lock.
+   */
+  static async open(
+    folder: string,
+    options: WriteAheadLogOptions,
+  ): Promise<{ wal: WriteAheadLog; recovered: RecoveredLog }> {
+    const background: { fail: (error: unknown) => void } = { fail: () => {} };
+    const opened = await openLog(folder, options, (error) => background.fail(error));
+    const wal = new WriteAheadLog(opened, options.clock ?? nodeClock);
+    background.fail = (error) => wal.fail(error);
+    if (opened.resetTo !== null) await wal.resetBeforeUse(opened.resetTo);
+    return { wal, recovered: opened.recovered };
+  }
+
+  /**
+   * Makes hard state and entries durable as one unit, then calls `done`, in the order of the appends. Entries
+   * at or below the last index replace the log from there. Throws if the append would break the log's rules:
+   * this is a bug in the caller, and nothing was written.
+   */
+  append(persist: Persist, done: () => void): void {
+    this.enqueue(null, persist.hardState, persist.entries, done);
+  }
+
+  /**
+   * Drops the whole log and continues after `position`, in order with the appends: for an installed snapshot
+   * that the log does not match. The snapshot must already be durable.
+   */
+  reset(position: LogPosition, done: () => void): void {
+    this.enqueue({ index: position.index, term: position.term }, null, [], done);
+  }
+
+  /**
+   * Deletes the segments needed only for entries up to `index`, which a durable snapshot must hold. The hard
+   * state is kept, because every segment repeats it.
+   */
+  truncatePrefix(index: LogIndex): void {
+    if (!this.failed && this.closing === null) this.segments.release(index);
+  }
+
+  /**
+   * Continues in a new segment, so that the older ones can be deleted once a snapshot covers them. Calls `done` when
+   * everything appended before is durable. On a full disk, the log stays in its segment.
+   */
+  beginSegment(done: () => void): void {
+    this.segmentIsDue = true;
+    this.enqueue(null, null, [], done);
+  }
+
+  /** The size of the log on disk, without the room for later entries. */
+  get bytes(): number {
+    return this.segments.bytes;
+  }
+
+  /** Durable entries that are not released, both inclusive. Throws DamagedLogError or DiskFailureError. */
+  read(from: LogIndex, to: LogIndex): readonly LogEntry[] {
+    const entries = [...this.segments.read(from, to)];
+    while (entries.length < to - from + 1) {
+      for (const entry of this.segments.read(from + entries.length, to)) entries.push(entry);
+    }
+    return entries;
+  }
+
+  /**
+   * The disk has no room for another segment: pending appends are still written, but no new ones should be
+   * added.
+   */
+  get isShortOfRoom(): boolean {
+    return this.segments.isShortOfRoom;
+  }
+
+  /** Updates `isShortOfRoom` now, and detects a disk that fails, without waiting for the next write. */
+  checkDisk(): void {
+    if (!this.failed && this.closing === null) this.segments.checkRoom();
+  }
+
+  /** Resolves once all appends are durable, or the disk failed, and the files are closed. */
+  async close(): Promise<void> {
+    if (this.closing !== null) return;
+    await new Promise<void>((resolve) => {
+      this.closing = { whenIdle: resolve };
+      this.settle();
+    });
+    await this.segments.close();
+  }
+
+  private async resetBeforeUse(position: LogPosition): Promise<void> {
+    const onFailure = this.onFailure;
+    await new Promise<void>((resolve, reject) => {
+      this.onFailure = reject;
+      this.reset(position, resolve);
+    });
+    this.onFailure = onFailure;
+  }
+
+  private enqueue(
+    reset: LogPosition | null,
+    hardState: HardState | null,
+    entries: readonly LogEntry[],
+    done: () => void,
+  ): void {
+    if (this.closing !== null) throw new Error('Cannot append: the log is closed.');
+    if (this.failed) return;
+    this.appended = stateAfter(this.appended, { reset, hardState, entries });
+    let recordsBytes = 0;
+    for (const entry of entries) recordsBytes += frameEntry(this.segments.place.groupId, entry);
+    this.queue.push({ reset, hardState, entries, recordsBytes, done });
+    this.pump();
+  }
+
+  /** Starts the next batch unless one is being written. */
+  private pump(): void {
+    if (this.inFlight !== null || this.failed || this.queue.isEmpty) return;
+    const merged = this.queue.take(MERGED_BYTES_MAX);
+    this.inFlight = merged;
+    const bytes = batchBytes(merged.hardState, merged.recordsBytes);
+    const mayStay = !this.segmentIsDue && this.segments.fits(bytes);
+    this.segmentIsDue = false;
+    if (mayStay) this.write(merged, bytes);
+    else this.roll(merged, bytes);
+  }
+
+  /** If there is no room for a new segment, the whole batch waits; no part of it is written until then. */
+  private roll(merged: MergedAppends, bytes: number): void {
+    this.segments.roll(bytes, this.durable).then(
+      () => this.write(merged, bytes),
+      (error) => {
+        if (isOutOfRoom(error) && this.segments.fits(bytes)) this.write(merged, bytes);
+        else if (isOutOfRoom(error) && this.closing === null) {
+          this.clock.after(ROOM_RETRY_MS, () => this.roll(merged, bytes));
+        } else this.finish(() => this.fail(error));
+      },
+    );
+  }
+
+  private write(merged: MergedAppends, bytesMax: number): void {
+    if (this.failed) {
+      this.finish(() => {});
+      return;
+    }
+    const target = this.stagingFor(bytesMax);
+    const { hardState, reset, entries } = merged;
+    const batch = { sequence: this.durable.batchSequence, hardState, reset, entries };
+    const length = encodeBatch(target, batch, this.segments.place);
+    this.segments.writeBatch(target.subarray(0, length), (error) => {
+      this.finish(() => {
+        if (error !== null) this.fail(new DiskFailureError(this.segments.path, 'write to', error));
+        else if (!this.failed) this.written(merged);
+      });
+    });
+  }
+
+  private stagingFor(bytes: number): Buffer {
+    if (bytes > STAGING_BYTES_MAX) return Buffer.allocUnsafeSlow(bytes);
+    if (bytes > this.staging.length) {
+      this.staging = Buffer.allocUnsafeSlow(Math.min(2 * bytes, STAGING_BYTES_MAX));
+    }
+    return this.staging;
+  }
+
+  /** The disk has finished the batch, successfully or not. */
+  private finish(then: () => void): void {
+    this.inFlight = null;
+    then();
+    this.settle();
+  }
+
+  private written(merged: MergedAppends): void {
+    this.durable = stateAfter(this.durable, merged);
+    this.segments.hold(merged.reset !== null, merged.entries);
+    if (merged.reset !== null) this.segments.release(merged.reset.index);
+    this.segments.prepareAhead();
+    this.pump();
+    for (const append of merged.appends) append.done();
+  }
+
+  private settle(): void {
+    if (this.inFlight === null && this.queue.isEmpty) this.closing?.whenIdle();
+  }
+
+  private fail(error: unknown): void {
+    if (this.failed) return;
+    this.failed = true;
+    this.queue.clear();
+    if (!(error instanceof DiskFailureError)) throw error;
+    this.onFailure(error);
+  }
+}

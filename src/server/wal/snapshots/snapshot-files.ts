@@ -1,0 +1,217 @@
+/**
+ * The newest snapshot on disk, written by this node or received from a leader. A new snapshot is a temporary
+ * file until it is durable. Then it is renamed and the folder synced, and only then the older one is removed.
+ * A newer snapshot is never replaced by an older one.
+ */
+import { join } from 'node:path';
+import type { LogIndex, SnapshotMetadata } from '../../../protocols/consensus/types.js';
+import { DamagedSnapshotError, DiskFailureError } from '../errors.js';
+import { attempt } from '../files/disk-attempt.js';
+import type { DiskFile, FileSystem } from '../files/file-system.js';
+import { nodeFileSystem } from '../files/node-file-system.js';
+import { findSnapshot, type OpenSnapshot, openSnapshot } from './open-snapshot.js';
+import { snapshotName, verifySnapshotContent } from './snapshot-format.js';
+import { SnapshotReceiver } from './snapshot-receiver.js';
+import { SnapshotSendingCheck } from './snapshot-sending-check.js';
+import { SnapshotWriter } from './snapshot-writer.js';
+
+export interface SnapshotChunk {
+  readonly data: Uint8Array;
+  /** Whether this is the last chunk. */
+  readonly done: boolean;
+  /** The size of the whole file in bytes. */
+  readonly totalBytes: number;
+}
+
+export interface SnapshotFilesOptions {
+  readonly fileSystem?: FileSystem;
+}
+
+export class SnapshotFiles {
+  readonly receiver: SnapshotReceiver;
+  private temporaryCount = 0;
+  /** Serializes the operations that replace, read or close the newest file. */
+  private turn: Promise<unknown> = Promise.resolve();
+  /** Settles once no snapshot is being written. */
+  private writing: Promise<unknown> = Promise.resolve();
+  private isClosing = false;
+  private sendingCheck: SnapshotSendingCheck | null = null;
+  private damage: DamagedSnapshotError | null = null;
+  private damageFound: (error: DamagedSnapshotError) => void = () => {};
+
+  private constructor(
+    private readonly fileSystem: FileSystem,
+    private readonly folder: string,
+    private newest: OpenSnapshot | null,
+  ) {
+    this.receiver = new SnapshotReceiver({
+      create: () => this.createTemporary(),
+      install: (file, path, metadata) => this.install(file, path, metadata),
+      discard: (file, path) => this.discard(file, path),
+    });
+  }
+
+  /**
+   * Opens the newest snapshot in `folder`, checks its header and trailer, and removes what a crash left
+   * behind. Throws DamagedSnapshotError or DiskFailureError.
+   */
+  static async open(folder: string, options: SnapshotFilesOptions = {}): Promise<SnapshotFiles> {
+    const fileSystem = options.fileSystem ?? nodeFileSystem;
+    return new SnapshotFiles(fileSystem, folder, await findSnapshot(fileSystem, folder));
+  }
+
+  /** If the newest snapshot is damaged, `listener` is called each time a chunk of it is requested. */
+  onDamage(listener: (error: DamagedSnapshotError) => void): void {
+    this.damageFound = listener;
+  }
+
+  latest(): SnapshotMetadata | null {
+    return this.newest?.shape.metadata ?? null;
+  }
+
+  /**
+   * Makes a snapshot durable. Returns false and changes nothing if one with the same or a later index exists, or if
+   * `close` is called before the end; a damaged one with the same index is replaced. Throws DiskFailureError, or what
+   * `chunks` throws.
+   */
+  write(
+    metadata: SnapshotMetadata,
+    chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  ): Promise<boolean> {
+    const written = this.writeNew(metadata, chunks);
+    this.writing = Promise.allSettled([this.writing, written]);
+    return written;
+  }
+
+  private async writeNew(
+    metadata: SnapshotMetadata,
+    chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  ): Promise<boolean> {
+    const { file, path } = await this.createTemporary();
+    const writer = new SnapshotWriter(file, path, metadata);
+    try {
+      for await (const chunk of chunks) {
+        if (this.isClosing) break;
+        await writer.add(chunk);
+      }
+      if (this.isClosing) {
+        await this.discard(file, path);
+        return false;
+      }
+      await writer.finish();
+    } catch (error) {
+      await this.discard(file, path);
+      throw error;
+    }
+    return this.install(file, path, metadata);
+  }
+
+  /**
+   * Passes the content of the newest snapshot to `take`, piece by piece, and returns its length. Other work is
+   * done between the pieces. Throws DamagedSnapshotError at the end if the checksum is wrong; otherwise the error
+   * of `take`, which gets no more pieces after it has thrown.
+   */
+  read(take: (piece: Uint8Array) => void): Promise<number> {
+    return this.inTurn(async () => {
+      if (this.newest === null) throw new Error('There is no snapshot to read.');
+      const { file, path, shape } = this.newest;
+      let failure: { readonly error: unknown } | null = null;
+      const visit = (piece: Uint8Array): void => {
+        if (failure !== null) return;
+        try {
+          take(piece);
+        } catch (error) {
+          failure = { error };
+        }
+      };
+      await attempt(path, 'read', () => verifySnapshotContent(file, path, shape, visit));
+      const { error } = failure ?? { error: null };
+      if (error !== null) throw error;
+      return shape.contentBytes;
+    });
+  }
+
+  /**
+   * Up to `bytesMax` bytes from `offset` of the newest snapshot file, header and trailer included, to send to
+   * a follower. Null if `index` is not that of the newest snapshot, or if it is damaged: the last chunk is
+   * returned only if the checksum of the content matches. Reads synchronously. Throws DiskFailureError.
+   */
+  readChunk(index: LogIndex, offset: number, bytesMax: number): SnapshotChunk | null {
+    if (this.newest === null || this.newest.shape.metadata.index !== index) return null;
+    const { file, path, shape } = this.newest;
+    const data = Buffer.allocUnsafeSlow(Math.max(Math.min(bytesMax, shape.fileBytes - offset), 0));
+    if (this.damage === null) {
+      const read = readNow(file, path, data, offset);
+      this.sendingCheck ??= new SnapshotSendingCheck(shape);
+      const reason = read === data.length ? this.sendingCheck.pass(data, offset) : 'it is truncated';
+      if (reason === null)
+        return { data, done: offset + data.length >= shape.fileBytes, totalBytes: shape.fileBytes };
+      this.damage = new DamagedSnapshotError(path, reason);
+    }
+    this.damageFound(this.damage);
+    return null;
+  }
+
+  /** Gives up a snapshot that is being written: the next process must find no one else in its folder. */
+  async close(): Promise<void> {
+    this.isClosing = true;
+    await this.writing;
+    await this.receiver.abort();
+    await this.inTurn(async () => {
+      const closing = this.newest;
+      this.newest = null;
+      if (closing !== null) await attempt(closing.path, 'close', () => closing.file.close());
+    });
+  }
+
+  private async createTemporary(): Promise<{ file: DiskFile; path: string }> {
+    this.temporaryCount += 1;
+    const path = join(this.folder, `${this.temporaryCount}.snapshot.tmp`);
+    return { path, file: await attempt(path, 'create', () => this.fileSystem.open(path, 'create')) };
+  }
+
+  private install(file: DiskFile, temporary: string, metadata: SnapshotMetadata): Promise<boolean> {
+    return this.inTurn(async () => {
+      const older = this.newest;
+      if (older !== null && !this.isReplacedBy(older, metadata)) {
+        await this.discard(file, temporary);
+        return false;
+      }
+      const path = join(this.folder, snapshotName(metadata));
+      await attempt(temporary, 'rename', () => this.fileSystem.rename(temporary, path));
+      await attempt(this.folder, 'sync', () => this.fileSystem.syncFolder(this.folder));
+      await attempt(path, 'close', () => file.close());
+      this.newest = await openSnapshot(this.fileSystem, path);
+      this.sendingCheck = null;
+      this.damage = null;
+      // The rename has already overwritten a snapshot of the same position.
+      if (older?.path === path) await attempt(path, 'close', () => older.file.close());
+      else if (older !== null) await this.discard(older.file, older.path);
+      return true;
+    });
+  }
+
+  private isReplacedBy(older: OpenSnapshot, { index }: SnapshotMetadata): boolean {
+    const olderIndex = older.shape.metadata.index;
+    return index > olderIndex || (index === olderIndex && this.damage !== null);
+  }
+
+  private async discard(file: DiskFile, path: string): Promise<void> {
+    await attempt(path, 'close', () => file.close());
+    await attempt(path, 'remove', () => this.fileSystem.remove(path));
+  }
+
+  private inTurn<Result>(action: () => Promise<Result>): Promise<Result> {
+    const result = this.turn.then(action);
+    this.turn = result.catch(() => {});
+    return result;
+  }
+}
+
+function readNow(file: DiskFile, path: string, target: Buffer, offset: number): number {
+  try {
+    return file.readSync(target, offset);
+  } catch (error) {
+    throw new DiskFailureError(path, 'read', error);
+  }
+}

@@ -1,0 +1,57 @@
+/** What `backup`, `restore` and `snapshot` print. */
+
+import { shellWord } from '../../../base/text/shell-word.js';
+import { type Column, formatTable } from '../../../base/text/table.js';
+import type { Backend } from '../../../cluster/api/backend.js';
+import { keysText, sizeText } from '../../../cluster/transfer/backup/figures.js';
+import type { Restored } from '../../../cluster/transfer/backup/run-restore.js';
+import type { SavedKeys } from '../../../cluster/transfer/backup/save-keys.js';
+import type { TakenSnapshots } from '../../../cluster/transfer/backup/take-snapshots.js';
+
+export function formatSaved(
+  { name }: Backend,
+  file: string,
+  { bytes, index, keys, term }: SavedKeys,
+): string {
+  const moment =
+    index === null
+      ? 'Each key is as it was when it was read.'
+      : `It contains every write up to log entry ${index}${term === null ? '' : ` of term ${term}`}.`;
+  return `Saved ${keysText(keys)} of cluster "${name}" to ${file === '-' ? 'standard output' : file} (${sizeText(bytes)}). ${moment}
+Restore it into a new cluster with: conclave restore ${shellWord(file)} --cluster NAME
+`;
+}
+
+export function formatRestored({ archive, expired, keys }: Restored): string {
+  const left = expired === 0 ? '' : ` Left out ${keysText(expired)} that expired since then.`;
+  return `Restored ${keysText(keys)} of cluster "${archive.cluster}", saved at ${archive.savedAt}.${left}\n`;
+}
+
+/** Whole sentences. */
+export function restoreWarnings({ archive, up: { status } }: Restored): readonly string[] {
+  if (!archive.hadPassword || status.password) return [];
+  return [
+    `"${archive.cluster}" had a password, but "${status.cluster}" has none: every program on this machine can read its keys. A backup does not hold the password; give one with --password-file, to "restore", or to "up" while the cluster is stopped.`,
+  ];
+}
+
+const SNAPSHOT_COLUMNS: readonly Column[] = [
+  { title: 'NODE' },
+  { title: 'UP TO ENTRY', alignRight: true },
+  { title: 'LOG BEFORE', alignRight: true },
+  { title: 'LOG AFTER', alignRight: true },
+];
+
+/** Empty if no node has taken a snapshot. */
+export function formatSnapshots(nodes: TakenSnapshots['nodes']): string {
+  if (nodes.length === 0) return '';
+  return formatTable(
+    SNAPSHOT_COLUMNS,
+    nodes.map(({ id, index, logBytesAfter, logBytesBefore }) => [
+      id,
+      String(index),
+      sizeText(logBytesBefore),
+      sizeText(logBytesAfter),
+    ]),
+  );
+}

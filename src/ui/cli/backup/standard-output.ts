@@ -1,0 +1,28 @@
+/** Standard output as the place of a backup. One that is cut short lacks its last part, so `restore` refuses it. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import type { BackupSink } from '../../../cluster/transfer/backup/save-keys.js';
+import { outputEnded, writeOutput } from '../../terminal/standard-streams.js';
+
+export class StandardOutput implements BackupSink {
+  length = 0;
+
+  /** Waits for a slow reader, so memory stays bounded. */
+  async write(pieces: readonly Buffer[]): Promise<void> {
+    for (const piece of pieces) {
+      writeOutput(piece);
+      this.length += piece.length;
+    }
+    const error = await new Promise((resolve) => process.stdout.write('', resolve));
+    if (error || outputEnded.aborted) throw incompleteOutput();
+  }
+
+  async finish(): Promise<void> {}
+
+  async discard(): Promise<void> {}
+}
+
+/** Other commands end quietly when their reader is gone, but no script may take this for a whole backup. */
+export function incompleteOutput(): UserError {
+  return new UserError('FILE_FAILED', 'The backup is incomplete: standard output was closed or failed.');
+}

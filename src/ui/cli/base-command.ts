@@ -1,0 +1,172 @@
+/** The base of all commands: global flags, access to clusters, and error reports. */
+import { Command } from '@oclif/core/command';
+import { boolean, custom } from '@oclif/core/flags';
+import type { Input, ParserOutput } from '@oclif/core/interfaces';
+import { Progress } from '../../base/system/progress.js';
+import { parseDuration, WAIT_MS_MAX } from '../../base/text/duration.js';
+import type { Paint } from '../../base/text/paint.js';
+import type { Backend } from '../../cluster/api/backend.js';
+import { type Clusters, checkClusterName } from '../../cluster/api/clusters.js';
+import { type CommandContext, processContext } from './command-context.js';
+import type { UsageScene } from './flags/usage-errors.js';
+import { longDurationFlag, reading, withLenientOptions } from './flags/value-flags.js';
+
+/** Values of the global flags; undefined if neither the command line nor the environment sets them. */
+export interface GlobalFlags {
+  readonly cluster?: string | undefined;
+  /** In milliseconds. */
+  readonly timeout?: number | undefined;
+}
+
+type Parsed = Record<string, unknown>;
+
+export const clusterFlag = custom<string>({
+  parse: reading((text) => {
+    checkClusterName(text);
+    return text;
+  }),
+});
+
+export abstract class BaseCommand extends Command {
+  static override enableJsonFlag = true;
+
+  /** The command needs the whole screen or process, so the REPL does not offer it. */
+  static needsProcess = false;
+
+  static override baseFlags = {
+    json: boolean({ description: 'Print JSON.', helpGroup: 'GLOBAL' }),
+    cluster: clusterFlag({
+      char: 'c',
+      env: 'CONCLAVE_CLUSTER',
+      description: 'Cluster to use (default: "default").',
+      helpGroup: 'GLOBAL',
+      helpValue: 'NAME',
+    }),
+    timeout: longDurationFlag({
+      env: 'CONCLAVE_TIMEOUT',
+      description: 'How long to wait for the cluster, such as 500ms or 2m (default: 10s).',
+      helpGroup: 'GLOBAL',
+      helpValue: 'TIME',
+    }),
+  };
+
+  /** The process, unless the command runs in the REPL. */
+  protected context: CommandContext = processContext;
+
+  /** Runs the command in another context than its own process. Returns what `--json` would print. */
+  async runWithin(context: CommandContext): Promise<unknown> {
+    this.context = context;
+    try {
+      await this.init();
+      const result = await this.run();
+      if (result && this.jsonEnabled()) this.logJson(result);
+      return result;
+    } catch (error) {
+      return await this.catch(error as Error);
+    }
+  }
+
+  protected get clusters(): Clusters {
+    return this.context.clusters;
+  }
+
+  protected get paint(): Paint {
+    return this.context.paint;
+  }
+
+  /** The name of the chosen cluster: the flag overrides the environment, which overrides the settings. */
+  protected clusterName(flags: GlobalFlags): string {
+    return flags.cluster ?? this.clusters.settings.value('cluster');
+  }
+
+  /** The chosen cluster. Throws if it does not exist, and lists those that do. */
+  protected backend(flags: GlobalFlags): Backend {
+    return this.clusters.open(this.clusterName(flags));
+  }
+
+  /** A timeout of months means no limit, so it becomes the longest that a timer can wait. */
+  protected timeoutMs(flags: GlobalFlags): number {
+    return Math.min(flags.timeout ?? parseDuration(this.clusters.settings.value('timeout')), WAIT_MS_MAX);
+  }
+
+  /** Prints text for people; prints nothing with `--json`. */
+  protected print(text: string): void {
+    if (!this.jsonEnabled()) this.context.write(text);
+  }
+
+  /** Writes a remark to standard error; writes nothing with `--json`. */
+  protected remark(text: string): void {
+    if (!this.jsonEnabled()) this.context.writeMessage(text);
+  }
+
+  /**
+   * A progress line that is updated in place; shows nothing with `--json`. `lineMs`: how often to write a line if there is no
+   * terminal; by default never.
+   */
+  protected progress(lineMs?: number): Progress {
+    return new Progress(this.jsonEnabled() ? null : this.context.progressStream, lineMs);
+  }
+
+  /** Runs endless work, such as following a log. The exit code depends on the signal that ends it. */
+  protected async follow(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    await this.context.interruptible(work);
+    const { interruption } = this.context;
+    if (interruption !== null) this.context.setExitCode(interruption.exitCode);
+  }
+
+  override async init(): Promise<void> {
+    await super.init();
+    if (this.context.ownsTerminal && this.argv.some((word) => word.includes('\uFFFD'))) {
+      const { checkArgumentBytes } = await import('./flags/argument-bytes.js');
+      checkArgumentBytes(this.argv);
+    }
+    if (this.argv.some((word) => word.startsWith('--') && word.includes('='))) {
+      const { checkSwitches } = await import('./flags/usage-errors.js');
+      checkSwitches(this.scene(), this.switches());
+    }
+  }
+
+  protected override parse<F extends Parsed, B extends Parsed, A extends Parsed>(
+    command: Input<F, B, A>,
+    argv?: string[],
+  ): Promise<ParserOutput<F, B, A>> {
+    if (command.flags === undefined) return super.parse(command, argv);
+    // A copy lacks the static fields that the command inherits.
+    const { baseFlags, enableJsonFlag } = command;
+    const lenient = { ...command, baseFlags, enableJsonFlag, flags: withLenientOptions(command.flags) };
+    return super.parse(lenient as Input<F, B, A>, argv);
+  }
+
+  override logJson(json: unknown): void {
+    this.context.writeJson(json);
+  }
+
+  override async catch(error: Error): Promise<void> {
+    // --help and --version end a command by throwing this error.
+    if ('code' in error && error.code === 'EEXIT') throw error;
+    // Loaded only here, because successful commands do not need them.
+    const { describeError, formatReport, reportToJson } = await import('./error-report.js');
+    const { improveUsageError } = await import('./flags/usage-errors.js');
+    const report = describeError(improveUsageError(error, this.scene()));
+    const interruption = report.code === 'INTERRUPTED' ? this.context.interruption : null;
+    this.context.setExitCode(interruption?.exitCode ?? report.exitCode);
+    if (interruption?.isSilent === true) return;
+    if (this.jsonEnabled()) this.logJson(reportToJson(report));
+    else {
+      const { paintMessage } = this.context;
+      this.context.writeMessage(formatReport(report, (text) => paintMessage('red', text)));
+    }
+    if (process.env.DEBUG) this.context.writeMessage(`${error.stack}\n`);
+  }
+
+  /** The names of all boolean flags. */
+  private switches(): readonly string[] {
+    const flags = Object.entries({ ...this.ctor.baseFlags, ...this.ctor.flags });
+    return ['json', 'help', ...flags.filter(([, { type }]) => type === 'boolean').map(([name]) => name)];
+  }
+
+  private scene(): UsageScene {
+    const flags = { ...this.ctor.baseFlags, ...this.ctor.flags, json: {}, help: {} };
+    return { argv: this.argv, flags, arguments: this.ctor.args };
+  }
+}

@@ -1,0 +1,94 @@
+/** A conclave cluster as a system to measure. */
+import type { Backend } from '../../../cluster/api/backend.js';
+import { ClientError } from '../../../cluster/api/client-error.js';
+import { KEYS_TOGETHER_MAX } from '../../../cluster/api/keys.js';
+import type { CountersReader } from '../../../cluster/api/watch.js';
+import type { LoadTarget } from '../../../verify/bench/load/load-task.js';
+import type { System, Usage } from '../../../verify/bench/measurement/system.js';
+import { KEY_PREFIX } from '../../../verify/bench/protocols/request-template.js';
+
+const UNKNOWN: Usage = { nodes: [], replication: null };
+/** Listed at a time, so that memory stays bounded. */
+const LISTED_KEYS_MAX = 100_000;
+
+export interface ClusterSystemOptions {
+  readonly backend: Backend;
+  readonly isSpread: boolean;
+  readonly timeoutMs: number;
+}
+
+/** Runs `work` with the cluster. Its counters stay unknown unless all nodes answer. */
+export async function withClusterSystem<T>(
+  options: ClusterSystemOptions,
+  work: (system: System) => Promise<T>,
+): Promise<T> {
+  const { engine, nodes } = options.backend;
+  const counters = await unlessUnanswered(options.backend.watch.counters(), null);
+  try {
+    return await work({
+      name: 'conclave',
+      description: `${engine}, ${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}`,
+      target: () => targetOf(options),
+      usage: async () =>
+        counters === null ? UNKNOWN : unlessUnanswered(usageOf(counters, options.backend), UNKNOWN),
+    });
+  } finally {
+    counters?.close();
+  }
+}
+
+/** Deletes the keys of all benchmarks, in batches, so that other clients do not have to wait long. */
+export async function removeKeys(
+  { backend, timeoutMs }: ClusterSystemOptions,
+  onProgress: (removed: number) => void,
+): Promise<void> {
+  const keys = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs });
+  try {
+    let removed = 0;
+    for (;;) {
+      const names = await keys.scan(KEY_PREFIX, LISTED_KEYS_MAX);
+      if (names.length === 0) return;
+      for (let from = 0; from < names.length; from += KEYS_TOGETHER_MAX) {
+        removed += await keys.delete(names.slice(from, from + KEYS_TOGETHER_MAX));
+        onProgress(removed);
+      }
+    }
+  } finally {
+    keys.close();
+  }
+}
+
+/** The leader comes first, if there is one. */
+async function targetOf({ backend, isSpread, timeoutMs }: ClusterSystemOptions): Promise<LoadTarget> {
+  const leader = backend.traits.hasLeader ? (await backend.leader(timeoutMs)).leader : null;
+  const ordered = [...backend.nodes].sort(
+    (one, other) => Number(other.id === leader) - Number(one.id === leader),
+  );
+  const servers = ordered.map(({ host, clientPort }) => ({ host, port: clientPort }));
+  return { protocol: 'redis', servers, isSpread: isSpread || leader === null, password: backend.password };
+}
+
+async function usageOf(counters: CountersReader, { traits }: Backend): Promise<Usage> {
+  const nodes = await counters.readEach();
+  if (!traits.hasOwnData) {
+    const gateways = nodes.map((node) => ({ ...node, id: `${node.id} (gateway only)` }));
+    return { nodes: gateways, isPartial: true, replication: null };
+  }
+  const total = (counter: 'fsyncs' | 'messagesSent' | 'bytesSent'): number =>
+    nodes.reduce((sum, node) => sum + node[counter], 0);
+  const replication = {
+    fsyncs: total('fsyncs'),
+    messages: total('messagesSent'),
+    bytes: total('bytesSent'),
+  };
+  return { nodes, replication };
+}
+
+async function unlessUnanswered<T, Other>(reading: Promise<T>, otherwise: Other): Promise<T | Other> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (error instanceof ClientError) return otherwise;
+    throw error;
+  }
+}

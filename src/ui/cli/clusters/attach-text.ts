@@ -1,0 +1,75 @@
+/** What `conclave attach` reads and prints. */
+import { resolve } from 'node:path';
+import { usageError } from '../../../base/errors/user-error.js';
+import { quoted } from '../../../base/errors/wrong-value.js';
+import { splitList } from '../../../base/text/list.js';
+import type { Paint } from '../../../base/text/paint.js';
+import { type AttachRequest, type AttachResult, clusterOption } from '../../../cluster/api/clusters.js';
+import type { CommandContext } from '../command-context.js';
+import { readGivenPassword } from './given-password.js';
+import { formatStatus } from './status-text.js';
+
+interface AttachFlags {
+  readonly etcd: readonly string[];
+  readonly cacert?: string | undefined;
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+  readonly user?: string | undefined;
+  readonly 'password-file'?: string | undefined;
+  readonly prefix?: string | undefined;
+  readonly gateway: boolean;
+}
+
+/** Splits and checks the URLs. Throws a usage error. */
+export function parseEndpoints(text: string): readonly string[] {
+  const endpoints = splitList(text).map((part) => part.replace(/\/$/, ''));
+  const wrong = endpoints.find(
+    (endpoint) => !/^https?:\/\/[^/@]+$/.test(endpoint) || !URL.canParse(endpoint),
+  );
+  if (wrong === undefined) return [...new Set(endpoints)];
+  throw usageError(
+    'BAD_ENDPOINT',
+    `${quoted(wrong)} is not the URL of an etcd member.`,
+    'For example: https://10.0.0.1:2379,https://10.0.0.2:2379',
+  );
+}
+
+/** Reads the password. Relative paths are resolved, since the gateway runs in another folder. */
+export async function attachRequest(
+  name: string,
+  flags: AttachFlags,
+  context: CommandContext,
+): Promise<AttachRequest> {
+  const { cacert, cert, etcd: endpoints, gateway, key, prefix, user } = flags;
+  if (user?.includes(':')) {
+    throw usageError(
+      'PASSWORD_IN_ARGUMENT',
+      'A user name has no colon. Other users of this machine could see a password after it.',
+      'Give the password in a file: --password-file FILE',
+    );
+  }
+  const [caFile, certificateFile, keyFile] = [cacert, cert, key].map((file) =>
+    file === undefined ? undefined : resolve(file),
+  );
+  const passwordFile = flags['password-file'];
+  return {
+    name,
+    etcd: { endpoints, prefix, caFile, certificateFile, keyFile, user },
+    password: passwordFile === undefined ? undefined : await readGivenPassword(passwordFile, context),
+    isGatewayKept: gateway,
+  };
+}
+
+export function formatAttachResult(
+  { isGatewayKept, name }: AttachRequest,
+  { port, problems, status }: AttachResult,
+  paint: Paint,
+): string {
+  const option = clusterOption(name);
+  const warnings = problems.map(({ endpoint, reason }) =>
+    paint('yellow', `${endpoint} cannot be used: ${reason}.\n`),
+  );
+  const commands = [`conclave status${option}`, `conclave dash${option}`, `conclave detach${option}`];
+  const use = isGatewayKept ? `Applications can connect to redis://127.0.0.1:${port}\n` : '';
+  return `Attached "${name}".\n${warnings.join('')}${use}\n${formatStatus(status, paint)}\nTry: ${commands.map((one) => paint('cyan', one)).join('\n     ')}\n`;
+}

@@ -1,0 +1,131 @@
+/** The flags that shape a new cluster, for every command that creates one. */
+import { boolean, custom, option } from '@oclif/core/flags';
+import { durationOf, parseWhole } from '../../../base/text/duration.js';
+import type { UpRequest } from '../../../cluster/api/clusters.js';
+import { NODES_MAX, PORT_MAX, PORT_MIN, TIMING_MS_MAX } from '../../../cluster/api/clusters.js';
+import { isAddressList } from '../../../cluster/api/environment.js';
+import { parseMemoryLimit } from '../../../cluster/api/memory-limit.js';
+import { TEMPOS, type Tempo } from '../../../cluster/api/settings.js';
+import type { EngineName } from '../../../contracts/report/engines.js';
+import type { CommandContext } from '../command-context.js';
+import { flagSource } from '../flags/flag-source.js';
+import { fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
+import { engineFlag } from './engine-flag.js';
+import { readGivenPassword, warnOfSpace } from './given-password.js';
+
+const millisecondsOf = (text: string): number => durationOf(text, 1);
+const readNodes = reading((text) => parseWhole(text, 1, NODES_MAX));
+
+export const nodesFlag = custom<number | undefined>({
+  parse: async (text, context, flag) => {
+    const isFromEnvironment = flagSource(flag, context.argv) === flag.env;
+    return isFromEnvironment && isAddressList(text) ? undefined : readNodes(text, context, flag);
+  },
+})({
+  env: 'CONCLAVE_NODES',
+  description: `Number of nodes in a new cluster, 1 to ${NODES_MAX} (default: 3).`,
+  helpValue: 'COUNT',
+});
+
+export const maxMemoryFlag = custom<number>({ parse: reading(parseMemoryLimit) })({
+  description:
+    'Memory for the keys and values of each node, such as 512mb; beyond it, writes that add data are rejected (default: a share of the memory of this machine or container).',
+  helpValue: 'SIZE',
+});
+
+export const creationFlags = {
+  nodes: nodesFlag,
+  engine: engineFlag(
+    'Consensus engine of a new cluster: raft has a leader and one log; paxos decides each key separately; etcd runs an etcd cluster behind the nodes.',
+  ),
+  endpoint: boolean({
+    allowNo: true,
+    description:
+      'Add one port for the whole cluster, which passes each connection to a node that can serve. It stays until --no-endpoint.',
+  }),
+  ephemeral: boolean({
+    description: 'Delete the cluster and its data at "conclave down"; both survive a reboot.',
+  }),
+  'base-port': wholeFlag(
+    PORT_MIN,
+    PORT_MAX,
+  )({
+    description:
+      'First client port of a new cluster; peer ports start 100 higher, those of etcd 200 (default: the first free ports from the base-port setting, 7401).',
+    helpValue: 'PORT',
+  }),
+  heartbeat: wholeFlag(
+    1,
+    TIMING_MS_MAX,
+    millisecondsOf,
+  )({ description: 'Heartbeat interval in milliseconds, or with a unit.', helpValue: 'MS' }),
+  'election-timeout': wholeFlag(
+    2,
+    TIMING_MS_MAX,
+    millisecondsOf,
+  )({
+    description: 'Minimum election timeout in milliseconds; each timeout is random, up to twice this.',
+    helpValue: 'MS',
+  }),
+  'max-memory': maxMemoryFlag,
+  'etcd-binary': fileFlag({
+    description: 'The etcd program, for --engine etcd (default: the one on the path).',
+    helpValue: 'FILE',
+  }),
+  tempo: option({
+    options: TEMPOS,
+    env: 'CONCLAVE_TEMPO',
+    description: 'Speed of heartbeats and elections; slow makes them easy to follow.',
+  })(),
+  'password-file': fileFlag({
+    env: 'CONCLAVE_PASSWORD_FILE',
+    description:
+      'File with the password that clients must send; "-" reads standard input. Warns if other users can read the file. Replaces the password of a stopped cluster.',
+    helpValue: 'FILE',
+  }),
+};
+
+interface CreationFlags {
+  readonly nodes?: number | undefined;
+  readonly engine?: EngineName | undefined;
+  readonly ephemeral: boolean;
+  readonly endpoint?: boolean | undefined;
+  readonly 'base-port'?: number | undefined;
+  readonly heartbeat?: number | undefined;
+  readonly 'election-timeout'?: number | undefined;
+  readonly 'max-memory'?: number | undefined;
+  readonly tempo?: Tempo | undefined;
+  readonly 'password-file'?: string | undefined;
+  readonly 'etcd-binary'?: string | undefined;
+}
+
+/** `given`: the flags on the command line. Values from the environment or the settings apply only to new clusters. */
+export async function creationRequest(
+  flags: CreationFlags,
+  given: Partial<CreationFlags>,
+  context: CommandContext,
+): Promise<Omit<UpRequest, 'name' | 'wait' | 'rollback'>> {
+  const { settings } = context.clusters;
+  const passwordFile = given['password-file'];
+  const defaultFile = (flags['password-file'] ?? settings.value('password-file')) || undefined;
+  if (passwordFile === undefined && defaultFile !== undefined) await warnOfSpace(defaultFile, context);
+  return {
+    nodes: given.nodes,
+    engine: given.engine,
+    ephemeral: flags.ephemeral,
+    endpoint: flags.endpoint,
+    basePort: flags['base-port'],
+    heartbeatMs: flags.heartbeat,
+    electionTimeoutMs: flags['election-timeout'],
+    dataBytesMax: flags['max-memory'],
+    tempo: given.tempo,
+    etcdProgram: flags['etcd-binary'],
+    password: passwordFile === undefined ? undefined : await readGivenPassword(passwordFile, context),
+    defaults: {
+      nodes: flags.nodes ?? settings.value('nodes'),
+      engine: flags.engine ?? settings.value('engine'),
+      tempo: flags.tempo ?? settings.value('tempo'),
+      passwordFile: defaultFile,
+    },
+  };
+}

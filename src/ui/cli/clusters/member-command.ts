@@ -1,0 +1,39 @@
+/** The base of commands that change the members of a cluster, such as `node add`. */
+import { controlOf } from '../../../cluster/api/backend.js';
+import type { Control, NodeActionResult, OnCatchingUp, Patience } from '../../../cluster/api/control.js';
+import { BaseCommand, type GlobalFlags } from '../base-command.js';
+import { catchingUpText } from './catching-up-text.js';
+import type { NodeActionOutput } from './node-action-command.js';
+
+export abstract class MemberCommand extends BaseCommand {
+  /** Runs `work` with a progress bar, and prints what became of each node. */
+  protected async change(
+    flags: GlobalFlags,
+    work: (
+      control: Control,
+      patience: Patience,
+      onProgress: OnCatchingUp,
+    ) => Promise<readonly NodeActionResult[]>,
+  ): Promise<NodeActionOutput> {
+    const backend = this.backend(flags);
+    const control = controlOf(backend);
+    const timeoutMs = this.timeoutMs(flags);
+    const progress = this.progress();
+    const onProgress: OnCatchingUp = (nodes) => {
+      if (nodes.length > 0) progress.update(catchingUpText(nodes));
+    };
+    try {
+      const nodes = await this.context.interruptible((signal) =>
+        work(control, { timeoutMs, signal }, onProgress),
+      );
+      progress.clear();
+      for (const { id, outcome, pid, setAside } of nodes) {
+        this.print(`${id} ${outcome}${pid === null ? '' : ` (pid ${pid})`}\n`);
+        if (setAside !== undefined) this.remark(`Its data was set aside in ${setAside}\n`);
+      }
+      return { cluster: backend.name, nodes };
+    } finally {
+      progress.clear();
+    }
+  }
+}

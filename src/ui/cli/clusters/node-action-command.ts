@@ -1,0 +1,43 @@
+/** The base of commands that act on nodes, such as `node kill`. */
+import { string } from '@oclif/core/args';
+import { controlOf } from '../../../cluster/api/backend.js';
+import type { NodeAction, NodeActionResult } from '../../../cluster/api/control.js';
+import { SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
+import { BaseCommand, type GlobalFlags } from '../base-command.js';
+import { formatFailures } from './failures-text.js';
+
+const SELECTOR_HELP = `Nodes such as n1 or n1,n3, or one of ${SELECTOR_WORDS.join(', ')}. These words select only nodes on which the command has an effect.`;
+
+export interface NodeActionOutput {
+  readonly cluster: string;
+  readonly nodes: readonly NodeActionResult[];
+}
+
+export abstract class NodeActionCommand extends BaseCommand {
+  static override args = {
+    selector: string({ required: true, ignoreStdin: true, description: SELECTOR_HELP }),
+  };
+
+  protected abstract readonly action: NodeAction;
+
+  async run(): Promise<NodeActionOutput> {
+    // The parser ignores inherited static fields, so they are passed explicitly.
+    const { args, baseFlags, enableJsonFlag } = NodeActionCommand;
+    const parsed = await this.parse({ args, baseFlags, enableJsonFlag, flags: {} });
+    return this.act(parsed.args.selector, parsed.flags);
+  }
+
+  protected async act(selector: string, flags: GlobalFlags): Promise<NodeActionOutput> {
+    const backend = this.backend(flags);
+    const control = controlOf(backend);
+    const timeoutMs = this.timeoutMs(flags);
+    const nodes = await this.context.interruptible((signal) =>
+      control.act(this.action, selector, { timeoutMs, signal }),
+    );
+    for (const node of nodes) {
+      this.print(`${node.id} ${node.outcome}${node.pid === null ? '' : ` (pid ${node.pid})`}\n`);
+    }
+    this.remark(formatFailures(nodes.flatMap(({ failure }) => failure ?? [])));
+    return { cluster: backend.name, nodes };
+  }
+}

@@ -1,0 +1,32 @@
+/** What `conclave recover` says before and after. */
+
+import { durationText } from '../../../base/text/duration.js';
+import type { Backend } from '../../../cluster/api/backend.js';
+import { clusterOption, resizeCommands } from '../../../cluster/api/clusters.js';
+import type { Survivor } from '../../../cluster/api/control.js';
+
+/** What may be lost, as whole sentences without a final line break. */
+export function lossText({ id, others, last, lastWriteMs, better, merged }: Survivor, nowMs: number): string {
+  const age =
+    lastWriteMs === null
+      ? ''
+      : `, written at ${new Date(lastWriteMs).toISOString()} (${durationText(Math.max(0, nowMs - lastWriteMs))} ago)`;
+  const lost = others.filter((other) => !merged.includes(other));
+  const taken = merged.length === 0 ? '' : `, and takes newer ones from ${merged.join(', ')}`;
+  const extent =
+    last === null
+      ? `${id} has its newest copy of each key${taken}; later writes that only ${lost.join(', ')} had are lost.`
+      : `The data of ${id} ends with entry ${last.index} of term ${last.term}${age}. Later writes are lost.`;
+  const advice = better === null ? '' : ` ${better} has newer data: --from ${better} loses less.`;
+  return `${extent}${advice} ${others.join(', ')} can never come back.`;
+}
+
+export function nextStepText(
+  { engine, name, traits }: Pick<Backend, 'engine' | 'name' | 'traits'>,
+  { id, others }: Survivor,
+): string {
+  const next = traits.hasOwnData
+    ? `To add nodes: conclave node add ${others.length}${clusterOption(name)}`
+    : `To copy its data to a cluster with more nodes: ${resizeCommands({ engine, name })}`;
+  return `"${name}" continues with ${id} alone.\n\n${next}\n`;
+}

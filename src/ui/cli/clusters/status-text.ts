@@ -1,0 +1,178 @@
+/** The output of `status`. */
+
+import { formatCount, megabytes } from '../../../base/text/count.js';
+import { durationText, formatUptime } from '../../../base/text/duration.js';
+import type { Paint, Style } from '../../../base/text/paint.js';
+import { type Column, formatTable } from '../../../base/text/table.js';
+import { describeUnfinished } from '../../../cluster/api/operation.js';
+import type {
+  ClusterStatus,
+  NodeProcessState,
+  NodeStatus,
+  PartialMembership,
+} from '../../../cluster/api/status.js';
+import { describeOtherVersion } from '../../../cluster/api/upgrade.js';
+import type { EngineName } from '../../../contracts/report/engines.js';
+import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
+import { isLongPause } from '../../../contracts/report/process-report.js';
+
+/** A column with a value that only one engine has. */
+interface EngineColumn extends Column {
+  readonly text: (node: NodeStatus, paint: Paint) => string;
+}
+
+interface EngineText {
+  readonly columns: readonly EngineColumn[];
+  /** Describes the whole cluster. */
+  readonly describe: (status: ClusterStatus, paint: Paint) => readonly string[];
+}
+
+const LED_COLUMNS: readonly EngineColumn[] = [
+  {
+    title: 'ROLE',
+    text: ({ membership, role }, paint) =>
+      role === 'leader' ? paint('bold', 'leader') : membership === 'none' ? '-' : (role ?? '-'),
+  },
+  number('TERM', (node) => node.term),
+  number('COMMIT', (node) => node.commitIndex),
+  number('APPLIED', (node) => node.lastApplied),
+  number('LAG', (node) => node.lag),
+];
+
+const ETCD_COLUMNS: readonly EngineColumn[] = [
+  ...LED_COLUMNS,
+  number('DATA', ({ etcd }) => (etcd === undefined ? null : megabytes(etcd.dbSizeBytes))),
+  number('VERSION', ({ etcd }) => etcd?.version || null),
+];
+
+const PAXOS_COLUMNS: readonly EngineColumn[] = [
+  number('BALLOT', ({ paxos }) => paxos?.ballotCounter ?? null),
+  number('KEYS', ({ paxos }) => paxos?.keys ?? null),
+  number('CHOSEN', ({ paxos }) => paxos?.chosen ?? null),
+  number('CONFLICTS', ({ paxos }) => paxos?.conflicts ?? null),
+  number('ROUNDS/OP', ({ paxos }) => (paxos ? roundsPerOperation(paxos) : null)),
+  number('PROMISES', ({ paxos }) => paxos?.promises ?? null),
+  number('ACCEPTED', ({ paxos }) => paxos?.acceptances ?? null),
+];
+
+function number(title: string, value: (node: NodeStatus) => number | string | null): EngineColumn {
+  return { title, alignRight: true, text: (node) => String(value(node) ?? '-') };
+}
+
+/** Each engine reports different values. */
+const ENGINE_TEXTS: Readonly<Record<EngineName, EngineText>> = {
+  raft: { columns: LED_COLUMNS, describe: describeLed },
+  paxos: { columns: PAXOS_COLUMNS, describe: describePaxos },
+  etcd: { columns: ETCD_COLUMNS, describe: describeLed },
+};
+
+const FIRST_COLUMNS: readonly Column[] = [{ title: 'NODE' }, { title: 'PROCESS' }];
+
+const LAST_COLUMNS: readonly Column[] = [
+  { title: 'PORT', alignRight: true },
+  { title: 'PEER PORT', alignRight: true },
+  { title: 'PID', alignRight: true },
+  { title: 'UP', alignRight: true },
+];
+
+const PROCESS_COLOURS: Readonly<Record<NodeProcessState, Style>> = {
+  running: 'green',
+  paused: 'yellow',
+  stopped: 'dim',
+  crashed: 'red',
+};
+
+/** One line about the cluster, then a table of its nodes, and what does not fit into it: several faults of one node, and long pauses. */
+export function formatStatus(status: ClusterStatus, paint: Paint): string {
+  const { columns } = ENGINE_TEXTS[status.engine];
+  const table = formatTable(
+    [...FIRST_COLUMNS, ...columns, ...LAST_COLUMNS],
+    status.nodes.map((node) => formatNode(node, columns, paint)),
+  );
+  const notes = status.nodes.flatMap((node) => notesOn(node, status.electionTimeoutMs));
+  for (const operation of status.unfinished ?? []) {
+    const advice = operation.pid === null ? ` To finish it: ${operation.command}` : '';
+    notes.push(describeUnfinished(status.cluster, operation) + advice);
+  }
+  for (const other of status.otherVersions ?? []) {
+    const advice = other.command === null ? '' : ` Run: ${other.command}`;
+    notes.push(`${describeOtherVersion(status.cluster, other)}${advice}`);
+  }
+  notes.push(...(status.warnings ?? []));
+  const paragraph =
+    notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
+  return `${formatHeadline(status, paint)}\n${formatEndpoint(status, paint)}\n${table}${paragraph}`;
+}
+
+function formatEndpoint({ endpoint }: ClusterStatus, paint: Paint): string {
+  if (endpoint === undefined) return '';
+  const { host, pid, port, process } = endpoint;
+  return `endpoint ${host}:${port}   ${paint(PROCESS_COLOURS[process], process)}${pid === null ? '' : `   pid ${pid}`}\n`;
+}
+
+function notesOn({ faults, id, longestPauseMs }: NodeStatus, electionTimeoutMs: number): readonly string[] {
+  return [
+    ...(faults.length > 1 ? faults.map((fault) => `${id}: ${fault}`) : []),
+    ...(isLongPause(longestPauseMs, electionTimeoutMs)
+      ? [`${id} did not respond for ${durationText(longestPauseMs)} within the last minute.`]
+      : []),
+  ];
+}
+
+function formatHeadline(status: ClusterStatus, paint: Paint): string {
+  const parts = [
+    `cluster ${paint('bold', status.cluster)}`,
+    `engine ${status.engine}`,
+    ...ENGINE_TEXTS[status.engine].describe(status, paint),
+    status.quorum ? paint('green', 'quorum') : paint('red', 'no quorum'),
+    ...(status.password ? ['password'] : []),
+  ];
+  return parts.join('   ');
+}
+
+function describeLed({ commitIndex, leader, term }: ClusterStatus, paint: Paint): readonly string[] {
+  return [
+    leader === null ? paint('red', 'no leader') : `leader ${paint('bold', leader)}`,
+    `term ${term ?? '-'}`,
+    `commit ${commitIndex ?? '-'}`,
+  ];
+}
+
+/** Totals of all proposers, because there is no leader. */
+function describePaxos({ paxos }: ClusterStatus): readonly string[] {
+  if (!paxos) return [];
+  return [
+    `chosen ${paxos.chosen}`,
+    `conflicts ${paxos.conflicts}`,
+    `rounds/op ${roundsPerOperation(paxos) ?? '-'}`,
+  ];
+}
+
+function describeProcess({ process, reachable, wantsPassword }: NodeStatus, paint: Paint): string {
+  if (wantsPassword) return paint('yellow', 'wrong password');
+  const isUnresponsive = process === 'running' && !reachable;
+  return isUnresponsive ? paint('yellow', 'no answer') : paint(PROCESS_COLOURS[process], process);
+}
+
+const MEMBERSHIPS: Readonly<Record<PartialMembership, string>> = { joining: 'joining', none: 'not a member' };
+
+function conditionsOf({ etcd, faults, membership, recovering }: NodeStatus): readonly string[] {
+  return [
+    ...(etcd?.alarms ?? []).map((alarm) => `alarm ${alarm}`),
+    ...(faults.length > 1 ? [formatCount(faults.length, 'fault')] : faults),
+    ...(recovering === undefined ? [] : ['recovering']),
+    ...(membership === undefined ? [] : [MEMBERSHIPS[membership]]),
+  ];
+}
+
+function formatNode(node: NodeStatus, columns: readonly EngineColumn[], paint: Paint): readonly string[] {
+  return [
+    node.id,
+    [describeProcess(node, paint), ...conditionsOf(node).map((text) => paint('yellow', text))].join(', '),
+    ...columns.map((column) => column.text(node, paint)),
+    String(node.port),
+    String(node.peerPort ?? '-'),
+    String(node.pid ?? '-'),
+    node.uptimeMs === null ? '-' : formatUptime(node.uptimeMs),
+  ];
+}

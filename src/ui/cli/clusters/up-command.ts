@@ -1,0 +1,92 @@
+/** Runs `up` with a progress line and a clean end on Ctrl-C, and formats its result. */
+
+import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
+import type { Progress } from '../../../base/system/progress.js';
+import type { Paint } from '../../../base/text/paint.js';
+import {
+  type Clusters,
+  clusterOption,
+  type UpRequest,
+  type UpResult,
+} from '../../../cluster/api/clusters.js';
+import { type ClusterStatus, settledNodesOf } from '../../../cluster/api/status.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import type { CommandContext } from '../command-context.js';
+import { formatStatus } from './status-text.js';
+
+export interface UpManner {
+  readonly timeoutMs: number;
+  /** Wait longer than `timeoutMs` if elections in this cluster take longer. */
+  readonly isPatient: boolean;
+  readonly progress: Progress;
+  readonly interruptible: CommandContext['interruptible'];
+}
+
+/** On Ctrl-C, throws `InterruptedError` after the rollback. */
+export async function runUp(clusters: Clusters, request: UpRequest, manner: UpManner): Promise<UpResult> {
+  const { progress } = manner;
+  try {
+    return await manner.interruptible((signal) =>
+      clusters.up(request, {
+        timeoutMs: manner.timeoutMs,
+        isPatient: manner.isPatient,
+        signal,
+        onProgress: (status) => progress.update(describeProgress(status)),
+        onWait: (operation, pid) => progress.update(`Waiting for "${operation}" (process ${pid}) …`),
+      }),
+    );
+  } catch (error) {
+    progress.clear();
+    if (!isAbort(error)) throw error;
+    throw new InterruptedError(
+      request.rollback
+        ? 'Interrupted; all changes were rolled back.'
+        : `Interrupted; nodes that were started keep running. See: conclave status${clusterOption(request.name)}`,
+    );
+  } finally {
+    progress.clear();
+  }
+}
+
+/** The outcome, the status and commands to try next. */
+export function formatUpResult({ outcome, started, ephemeral, status }: UpResult, paint: Paint): string {
+  const { cluster, engine } = status;
+  const { hasLeader } = ENGINES[engine];
+  const option = clusterOption(cluster);
+  const nodes = settledNodesOf(status);
+  // Without --wait, no node may answer yet.
+  const { port } = status.endpoint ?? nodes.find((node) => node.reachable) ?? nodes[0] ?? {};
+  const hints = [
+    `conclave put greeting hello${option}`,
+    `conclave node kill ${hasLeader ? 'leader' : 'random'}${option}`,
+    `redis-cli -c -p ${port}${status.password ? ' --askpass' : ''}`,
+  ];
+  const sentences = {
+    created: `Cluster "${cluster}" is up: ${started.length} new ${plural(started.length)}.`,
+    restarted: `Cluster "${cluster}" is up again, with its data.`,
+    completed:
+      started.length === 0
+        ? `No node could be started; the rest of cluster "${cluster}" is already running.`
+        : `Started ${started.join(', ')}; the rest of cluster "${cluster}" was already running.`,
+    'already running': `Cluster "${cluster}" is already running.`,
+  };
+  const data = ephemeral ? '"conclave down" will delete its data.\n' : '';
+  const hint =
+    hasLeader && status.leader === null
+      ? ''
+      : `\nTry: ${hints.map((one) => paint('cyan', one)).join('\n     ')}\n`;
+  return `${sentences[outcome]}\n${data}\n${formatStatus(status, paint)}${hint}`;
+}
+
+function describeProgress(status: ClusterStatus): string {
+  const nodes = settledNodesOf(status);
+  const answering = nodes.filter((node) => node.reachable).length;
+  const start = `Starting "${status.cluster}": ${answering} of ${nodes.length} nodes answer`;
+  if (!ENGINES[status.engine].hasLeader) return `${start} …`;
+  const leader = status.leader === null ? 'no leader yet' : `${status.leader} leads`;
+  return `${start}, term ${status.term ?? '-'}, ${leader} …`;
+}
+
+function plural(count: number): string {
+  return count === 1 ? 'node' : 'nodes';
+}

@@ -1,0 +1,33 @@
+/** `status --watch` in a pipe: prints the status after each change, as a line of JSON or as a table. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { formatJson } from '../../../base/text/printable.js';
+import type { ClusterStatus } from '../../../cluster/api/status.js';
+import type { CommandContext } from '../command-context.js';
+import { formatStatus } from './status-text.js';
+
+const POLL_MS = 250;
+
+/** Returns when `signal` is aborted. */
+export async function watchInPipe(
+  query: () => Promise<ClusterStatus>,
+  asJson: boolean,
+  { paint, write }: CommandContext,
+  signal: AbortSignal,
+): Promise<void> {
+  let last = '';
+  while (!signal.aborted) {
+    const status = await query();
+    const text = asJson ? `${formatJson(status)}\n` : `${formatStatus(status, paint)}\n`;
+    const comparable = JSON.stringify(withoutClocks(status));
+    if (comparable !== last) write(text);
+    last = comparable;
+    await sleep(POLL_MS, undefined, { signal }).catch(() => undefined);
+  }
+}
+
+/** Uptime, memory and the longest pause always change, so they are ignored. */
+function withoutClocks(status: ClusterStatus): unknown {
+  const ignored = { uptimeMs: null, rssBytes: null, longestPauseMs: null };
+  return { ...status, nodes: status.nodes.map((node) => ({ ...node, ...ignored })) };
+}

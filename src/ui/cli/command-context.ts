@@ -1,0 +1,81 @@
+/**
+ * The environment of a command: its own process, or the REPL. A command that uses only this interface works in both.
+ */
+
+import type { Interruption } from '../../base/system/interruption.js';
+import { type Paint, painterFor } from '../../base/text/paint.js';
+import { formatJson } from '../../base/text/printable.js';
+import type { Backend } from '../../cluster/api/backend.js';
+import type { Clusters } from '../../cluster/api/clusters.js';
+import type { Keys, KeysOptions } from '../../cluster/api/keys.js';
+import { LocalClusters } from '../../cluster/machine/local-clusters.js';
+import { lastInterruption, withInterrupt } from '../terminal/interrupt.js';
+import { writeOutput } from '../terminal/standard-streams.js';
+
+export interface CommandContext {
+  /** The clusters that the command works on. */
+  readonly clusters: Clusters;
+  /** Writes data, as to standard output. */
+  write(chunk: string | Uint8Array): void;
+  /** Writes messages, as to standard error. */
+  writeMessage(text: string): void;
+  /** Writes the result of a command with `--json`. */
+  writeJson(value: unknown): void;
+  /** Colours data. */
+  readonly paint: Paint;
+  /** Colours messages. */
+  readonly paintMessage: Paint;
+  /** Values are shown on a terminal, so control characters are escaped. Otherwise, bytes are written unchanged. */
+  readonly showsValues: boolean;
+  /** Raw values are followed by a line break, because more output follows. */
+  readonly endsValues: boolean;
+  /** The command may use the terminal and standard input. */
+  readonly ownsTerminal: boolean;
+  /** The stream for progress lines, if there is one. */
+  readonly progressStream: NodeJS.WriteStream | null;
+  setExitCode(code: number): void;
+  /** Runs work that the user can interrupt, which aborts the signal. */
+  interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
+  /** What interrupted `interruptible` work; null if nothing did. */
+  readonly interruption: Interruption | null;
+  /** Runs work with the keys of a cluster, and closes the connections afterwards. */
+  withKeys<T>(backend: Backend, options: KeysOptions, work: (keys: Keys) => Promise<T>): Promise<T>;
+}
+
+/** For a command that has its own process. */
+export const processContext: CommandContext = {
+  /** The only place that chooses the backend. */
+  get clusters() {
+    return LocalClusters.of(process.env);
+  },
+  write: writeOutput,
+  writeMessage: (text) => void process.stderr.write(text),
+  writeJson: (value) => writeOutput(`${formatJson(value, 2)}\n`),
+  get paint() {
+    return painterFor(process.stdout, process.env);
+  },
+  get paintMessage() {
+    return painterFor(process.stderr, process.env);
+  },
+  get showsValues() {
+    return process.stdout.isTTY === true;
+  },
+  endsValues: false,
+  ownsTerminal: true,
+  progressStream: process.stderr,
+  setExitCode: (code) => {
+    process.exitCode = code;
+  },
+  interruptible: withInterrupt,
+  get interruption() {
+    return lastInterruption();
+  },
+  withKeys: async (backend, options, work) => {
+    const keys = await backend.keys(options);
+    try {
+      return await work(keys);
+    } finally {
+      keys.close();
+    }
+  },
+};

@@ -1,0 +1,92 @@
+/** oclif's hook for an unknown command: suggests the closest one, and exits with the code for wrong usage. */
+
+import type { Hook } from '@oclif/core/hooks';
+import { closest } from '../../base/errors/did-you-mean.js';
+import { painterFor } from '../../base/text/paint.js';
+import { formatJson } from '../../base/text/printable.js';
+import { writeOutput } from '../terminal/standard-streams.js';
+import { EXIT_USAGE, formatReport, reportToJson } from './error-report.js';
+
+const commandNotFound: Hook.CommandNotFound = async ({ id, argv, config, context }) => {
+  const typed = id.split(':');
+  const known = config.commands.filter((command) => !command.hidden).map((command) => command.id);
+  const command = commandIn(typed, known);
+  if (command !== null) {
+    // It rejects the other words itself.
+    return config.runCommand(command.join(':'), [...typed.slice(command.length), ...(argv ?? [])]);
+  }
+  report(unknownCommand(typed, known), [...(argv ?? []), ...typed].includes('--json'));
+  return context.exit(EXIT_USAGE);
+};
+
+export default commandNotFound;
+
+/** Commands that go by another name elsewhere: SET is the PUT of Redis. */
+const OTHER_NAMES: Readonly<Record<string, string>> = { set: 'put' };
+
+/**
+ * The words that name a command, if more words follow: oclif takes those for the name of a subcommand, unless the command has
+ * arguments. Null if there is no such command, or if it has subcommands.
+ */
+export function commandIn(typed: readonly string[], known: readonly string[]): readonly string[] | null {
+  for (let count = typed.length - 1; count > 0; count -= 1) {
+    const words = typed.slice(0, count);
+    const id = words.join(':');
+    if (known.includes(id)) return known.some((other) => other.startsWith(`${id}:`)) ? null : words;
+  }
+  return null;
+}
+
+/** The commands that were probably meant, such as `node kill` for `kill` or `node klil`; empty if none is close. */
+export function suggest(typed: readonly string[], known: readonly string[]): readonly string[] {
+  const [first = '', second = ''] = typed;
+  const pairs = known.filter((id) => id.includes(':')).map((id) => id.split(':'));
+  const topics = pairs.map(([topic = '']) => topic);
+  const subcommands = pairs.map(([, subcommand = '']) => subcommand);
+  const commands = known.filter((id) => !id.includes(':'));
+  const named = (word: string): string[] => [
+    ...commands.filter((command) => command === word || command === OTHER_NAMES[word]),
+    ...pairs.filter(([, subcommand]) => subcommand === word).map((pair) => pair.join(' ')),
+  ];
+  if (!topics.includes(first) && named(first).length > 0) return named(first);
+  const pair =
+    second === ''
+      ? null
+      : closest(
+          `${first} ${second}`,
+          pairs.map((words) => words.join(' ')),
+        );
+  if (pair !== null) return [pair];
+  const word = closest(first, [...commands, ...topics, ...subcommands]);
+  if (word === null) return [];
+  return topics.includes(word) ? [word] : named(word);
+}
+
+interface UnknownCommand {
+  readonly message: string;
+  readonly hint: string;
+}
+
+export function unknownCommand(typed: readonly string[], known: readonly string[]): UnknownCommand {
+  const meant = suggest(typed, known);
+  const isTopic = known.some((id) => id.startsWith(`${typed[0]}:`));
+  const shown = isTopic ? typed.slice(0, 2).join(' ') : typed[0];
+  return {
+    message: `There is no command "conclave ${shown}".`,
+    hint:
+      meant.length === 0
+        ? 'List all commands: conclave --help'
+        : `Did you mean ${meant.map((command) => `"conclave ${command}"`).join(' or ')}?`,
+  };
+}
+
+/** Prints the error on stderr, or on stdout with `--json`. */
+export function report({ message, hint }: UnknownCommand, asJson: boolean): void {
+  const full = { code: 'UNKNOWN_COMMAND', message, hint, exitCode: EXIT_USAGE };
+  if (asJson) {
+    writeOutput(`${formatJson(reportToJson(full), 2)}\n`);
+    return;
+  }
+  const paint = painterFor(process.stderr, process.env);
+  process.stderr.write(formatReport(full, (text) => paint('red', text)));
+}

@@ -1,0 +1,94 @@
+/** Turns the flags of `conclave compare` into a plan. */
+import { custom, option } from '@oclif/core/flags';
+import { usageError } from '../../../base/errors/user-error.js';
+import { quoted } from '../../../base/errors/wrong-value.js';
+import { parseDuration } from '../../../base/text/duration.js';
+import { wholeOf } from '../../../base/text/numbers.js';
+import { NODES_MAX } from '../../../cluster/api/clusters.js';
+import { type ComparePlan, FAULTS } from '../../../verify/compare/plan.js';
+import { reading, wholeFlag } from '../flags/value-flags.js';
+
+export interface CompareFlags {
+  readonly nodes: number;
+  readonly clients: number;
+  /** In milliseconds. */
+  readonly duration: number;
+  /** In percent. */
+  readonly reads: number;
+  readonly keys: number;
+  readonly seed: number;
+  readonly fault?: ComparePlan['fault'] | undefined;
+}
+
+const CLIENTS_MAX = 256;
+const KEYS_MAX = 10_000;
+const DURATION_MS_MIN = 1000;
+const DURATION_MS_MAX = 600_000;
+/** With fewer, the loss of one leaves no majority. */
+const NODES_FOR_A_FAULT_MIN = 3;
+
+export const compareFlags = {
+  fault: option({
+    char: 'f',
+    options: FAULTS,
+    description: 'Fault to inject: kill-leader, pause or isolate. Default: none.',
+    helpValue: 'FAULT',
+  })(),
+  nodes: wholeFlag(
+    1,
+    NODES_MAX,
+  )({
+    char: 'n',
+    default: 3,
+    description: 'Number of nodes per cluster.',
+    helpValue: 'COUNT',
+  }),
+  clients: wholeFlag(
+    1,
+    CLIENTS_MAX,
+  )({
+    default: 6,
+    description: 'Number of clients, spread over the nodes; each sends one command at a time.',
+    helpValue: 'COUNT',
+  }),
+  duration: custom<number>({ parse: reading(parseSpan) })({
+    char: 'd',
+    default: 10_000,
+    defaultHelp: async () => '10s',
+    description: 'How long to measure each engine, 1s to 10m, not counting startup and warm-up.',
+    helpValue: 'TIME',
+  }),
+  reads: wholeFlag(0, 100, (text) => wholeOf(text.trim().replace(/%$/, '')))({
+    default: 0,
+    description: 'Percentage of commands that are reads.',
+    helpValue: 'PERCENT',
+  }),
+  keys: wholeFlag(
+    1,
+    KEYS_MAX,
+  )({ default: 20, description: 'Number of keys per client.', helpValue: 'COUNT' }),
+  seed: wholeFlag(0)({
+    default: 1,
+    description: 'Seed for the commands that clients send.',
+    helpValue: 'NUMBER',
+  }),
+};
+
+/** Throws a usage error if the flags contradict each other. */
+export function planOf(flags: CompareFlags): ComparePlan {
+  const { fault = null, nodes, clients, keys, reads, seed, duration } = flags;
+  if (fault !== null && nodes < NODES_FOR_A_FAULT_MIN) {
+    throw usageError(
+      'TOO_FEW_NODES',
+      `--fault needs at least ${NODES_FOR_A_FAULT_MIN} nodes: a cluster of ${nodes} loses its majority with a single node.`,
+      `Use --nodes ${NODES_FOR_A_FAULT_MIN} or more.`,
+    );
+  }
+  return { fault, nodes, clients, keys, readPercent: reads, seed, durationMs: duration };
+}
+
+function parseSpan(text: string): number {
+  const durationMs = parseDuration(text);
+  if (durationMs >= DURATION_MS_MIN && durationMs <= DURATION_MS_MAX) return durationMs;
+  throw usageError('BAD_DURATION', `${quoted(text)} is not between 1s and 10m.`);
+}

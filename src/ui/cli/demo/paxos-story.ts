@@ -1,0 +1,83 @@
+/**
+ * The Paxos demo: the proposer is killed, and writes continue without an election. All times are measured.
+ */
+import type { Backend } from '../../../cluster/api/backend.js';
+import { parseCondition } from '../../../cluster/api/condition.js';
+import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
+import { Narrator } from './narrator.js';
+import {
+  checkPromise,
+  killNode,
+  readGreeting,
+  type Scene,
+  since,
+  startCluster,
+  startNode,
+  TIMEOUT_MS,
+  writeGreeting,
+  writeUntilAcknowledged,
+} from './scene.js';
+
+/** Takes the write and is then killed. */
+const WRITER = 'n1';
+const READER = 'n2';
+
+export interface PaxosDemoResult {
+  readonly engine: 'paxos';
+  readonly killed: string;
+  readonly writeMs: number;
+  readonly readMs: number;
+  /** From SIGKILL of the writer to the next acknowledged write. */
+  readonly gapMs: number;
+}
+
+/** The caller deletes the cluster, even after an error. */
+export async function narratePaxos(scene: Scene): Promise<PaxosDemoResult> {
+  const { stage } = scene;
+  const { backend } = await startCluster(scene, 'paxos');
+  const narrator = new Narrator(backend, (text) => stage.event(text));
+  try {
+    stage.title(`Write through ${WRITER}: no leader needed; ${WRITER} proposes, a majority accepts`);
+    const writeMs = await writeGreeting(scene, backend, WRITER);
+    await stage.next();
+    stage.title(`Read through ${READER}: a Paxos round finds the chosen value`);
+    const readMs = await readGreeting(scene, backend, READER);
+    await stage.next();
+    const gapMs = await killWriter(scene, backend, narrator);
+    await stage.next();
+    await checkPromise(scene, backend);
+    await stage.next();
+    await bringBack(scene, backend);
+    await stage.next();
+    return { engine: 'paxos', killed: WRITER, writeMs, readMs, gapMs };
+  } finally {
+    narrator.close();
+  }
+}
+
+async function killWriter(scene: Scene, backend: Backend, narrator: Narrator): Promise<number> {
+  const { stage } = scene;
+  stage.title(`Kill ${WRITER}: send SIGKILL and keep writing; no election needed`);
+  narrator.start();
+  await killNode(scene, backend, WRITER);
+  const startedMs = performance.now();
+  const attempts = await writeUntilAcknowledged(scene, backend);
+  const gapMs = since(startedMs);
+  await narrator.stop();
+  stage.say(`next write acknowledged ${gapMs} ms after the kill (${attempts})`);
+  return gapMs;
+}
+
+async function bringBack(scene: Scene, backend: Backend): Promise<void> {
+  const { stage, signal } = scene;
+  stage.title(`Restart ${WRITER}: it learns each key the next time that key is written`);
+  const startedMs = performance.now();
+  await startNode(scene, backend, WRITER);
+  await backend.waitFor(parseCondition('healthy'), { timeoutMs: TIMEOUT_MS, signal });
+  stage.say(`all three nodes connected again after ${since(startedMs)} ms`);
+  const { paxos } = await backend.describe(TIMEOUT_MS);
+  if (!paxos) return;
+  stage.say(
+    `operations chosen: ${paxos.chosen}, rounds per operation: ${roundsPerOperation(paxos) ?? '-'}, conflicts: ${paxos.conflicts}`,
+  );
+}

@@ -1,0 +1,103 @@
+/** What the Raft and Paxos demos share: a temporary cluster, a key to write and read, and measured times. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import { type Backend, controlOf } from '../../../cluster/api/backend.js';
+import type { StartCluster } from '../../../cluster/api/clusters.js';
+import type { Tempo } from '../../../cluster/api/settings.js';
+import type { ClusterStatus } from '../../../cluster/api/status.js';
+import type { EngineName } from '../../../contracts/report/engines.js';
+import { type Access, withKeys } from '../cluster-access.js';
+import { processContext } from '../command-context.js';
+import { getKey, putKey } from '../keys/key-operations.js';
+import type { Stage } from './stage.js';
+
+export const NODES = 3;
+export const TIMEOUT_MS = 10_000;
+/** The time limit of one write attempt while the cluster fails over. */
+const ATTEMPT_MS = 1000;
+const KEY = 'greeting';
+const VALUE = 'hello';
+
+export interface Scene {
+  readonly start: StartCluster;
+  readonly tempo: Tempo;
+  readonly stage: Stage;
+  readonly signal: AbortSignal;
+}
+
+export async function startCluster(
+  scene: Scene,
+  engine: EngineName,
+): Promise<{ backend: Backend; status: ClusterStatus }> {
+  const { stage, start, signal, tempo } = scene;
+  stage.title('Start: three real processes, each with its own port and data folder');
+  const startedMs = performance.now();
+  const backend = await start({ engine, nodes: NODES, tempo, wait: true }, signal);
+  const status = await backend.describe(TIMEOUT_MS);
+  for (const node of status.nodes) {
+    stage.say(`${node.id}: pid ${node.pid}, listening on ${node.host}:${node.port}`);
+  }
+  stage.say(`ready in ${since(startedMs)} ms`);
+  await stage.next();
+  return { backend, status };
+}
+
+/** Returns the time it took in ms. `node`: undefined for any node. */
+export async function writeGreeting(scene: Scene, backend: Backend, node?: string): Promise<number> {
+  const startedMs = performance.now();
+  const access = { ...accessOf(backend), at: node };
+  await withKeys(access, (keys) => putKey(keys, KEY, VALUE));
+  const ms = since(startedMs);
+  const place = node === undefined ? '' : ` at ${node}`;
+  scene.stage.say(`put ${KEY} ${VALUE}${place}: acknowledged after ${ms} ms, including the connection`);
+  return ms;
+}
+
+/** Returns the time it took in ms. */
+export async function readGreeting(scene: Scene, backend: Backend, node: string): Promise<number> {
+  const startedMs = performance.now();
+  const access = { ...accessOf(backend), at: node };
+  const value = await withKeys(access, (keys) => getKey(keys, KEY));
+  const ms = since(startedMs);
+  scene.stage.say(`get ${KEY} at ${node}: ${value} (${ms} ms)`);
+  return ms;
+}
+
+/** Returns the number of attempts as text. The write is safe to repeat: it always sets the same value. */
+export async function writeUntilAcknowledged(scene: Scene, backend: Backend): Promise<string> {
+  const deadline = performance.now() + TIMEOUT_MS;
+  for (let attempt = 1; ; attempt += 1) {
+    scene.signal.throwIfAborted();
+    try {
+      const access = { ...accessOf(backend), timeoutMs: ATTEMPT_MS };
+      await withKeys(access, (keys) => putKey(keys, 'after', 'the kill'));
+      return attempt === 1 ? '1 attempt' : `${attempt} attempts`;
+    } catch (error) {
+      if (performance.now() >= deadline) throw error;
+    }
+  }
+}
+
+export async function checkPromise(scene: Scene, backend: Backend): Promise<void> {
+  const { stage } = scene;
+  stage.title('Check: the acknowledged write is still there');
+  const value = await withKeys(accessOf(backend), (keys) => getKey(keys, KEY));
+  if (value !== VALUE) throw new UserError('LOST_WRITE', `The cluster lost a write: ${KEY} is ${value}.`);
+  stage.say(`get ${KEY}: ${value}`);
+}
+
+export async function killNode({ signal }: Scene, backend: Backend, node: string): Promise<void> {
+  await controlOf(backend).act('kill', node, { timeoutMs: TIMEOUT_MS, signal });
+}
+
+export async function startNode({ signal }: Scene, backend: Backend, node: string): Promise<void> {
+  await controlOf(backend).act('start', node, { timeoutMs: TIMEOUT_MS, signal });
+}
+
+export function since(startedMs: number): number {
+  return Math.round(performance.now() - startedMs);
+}
+
+function accessOf(backend: Backend): Access {
+  return { backend, consistency: 'linearizable', timeoutMs: TIMEOUT_MS, context: processContext };
+}

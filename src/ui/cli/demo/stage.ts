@@ -1,0 +1,104 @@
+/** Prints the demo. On a terminal, it waits for a key between steps. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Paint } from '../../../base/text/paint.js';
+import { suspend } from '../../terminal/suspension.js';
+
+export interface Stage {
+  /** The heading of a step. */
+  title(text: string): void;
+  /** A line about what was done or measured. */
+  say(text: string): void;
+  /** An event reported by a node. */
+  event(text: string): void;
+  /** Waits until the user continues. Throws `AudienceLeftError` on q, an AbortError on Ctrl-C. */
+  next(): Promise<void>;
+}
+
+/** The user pressed q. */
+export class AudienceLeftError extends Error {}
+
+/** Prints without waiting between steps. */
+export class PlainStage implements Stage {
+  private steps = 0;
+
+  constructor(
+    protected readonly write: (text: string) => void,
+    private readonly paint: Paint,
+    protected readonly signal: AbortSignal,
+  ) {}
+
+  title(text: string): void {
+    this.steps += 1;
+    this.write(`${this.steps === 1 ? '' : '\n'}${this.paint('bold', `${this.steps}. ${text}`)}\n`);
+  }
+
+  say(text: string): void {
+    this.write(`   ${text}\n`);
+  }
+
+  event(text: string): void {
+    this.write(`   ${this.paint('dim', `· ${text}`)}\n`);
+  }
+
+  async next(): Promise<void> {
+    this.signal.throwIfAborted();
+  }
+}
+
+const PROMPT = '   press any key to continue, q to quit';
+const CLEAR_LINE = '\r\u001b[K';
+const CTRL_C = '\u0003';
+const CTRL_Z = '\u001a';
+
+/** The terminal is already in normal mode here, so there is nothing to restore. Resolves on resume. */
+function suspendProcess(): Promise<void> {
+  return new Promise((resolve) => suspend(() => undefined, resolve));
+}
+
+/** Waits for a key between steps. The terminal is in raw mode only while it waits. */
+export class TerminalStage extends PlainStage {
+  constructor(
+    write: (text: string) => void,
+    paint: Paint,
+    signal: AbortSignal,
+    private readonly input: NodeJS.ReadStream,
+  ) {
+    super(write, paint, signal);
+  }
+
+  override async next(): Promise<void> {
+    this.signal.throwIfAborted();
+    this.write(PROMPT);
+    try {
+      let key = await this.readKey();
+      while (key === CTRL_Z) {
+        await suspendProcess();
+        this.write(PROMPT);
+        key = await this.readKey();
+      }
+      if (key === 'q' || key === 'Q') throw new AudienceLeftError();
+      if (key === CTRL_C) throw new DOMException('Interrupted', 'AbortError');
+    } finally {
+      this.write(CLEAR_LINE);
+    }
+  }
+
+  private async readKey(): Promise<string> {
+    const { input, signal } = this;
+    input.setRawMode(true);
+    input.resume();
+    const waiting = new AbortController();
+    try {
+      return await Promise.race([
+        new Promise<string>((resolve) => input.once('data', (data) => resolve(String(data)))),
+        // Never elapses: it is here to reject when the signal aborts.
+        sleep(2 ** 31 - 1, '', { signal: AbortSignal.any([signal, waiting.signal]) }),
+      ]);
+    } finally {
+      waiting.abort();
+      input.removeAllListeners('data');
+      input.pause();
+      input.setRawMode(false);
+    }
+  }
+}

@@ -1,0 +1,28 @@
+/** Commands that set environment variables, in the languages of several shells. */
+import type { Backend } from '../../../cluster/api/backend.js';
+
+export const SHELLS = ['sh', 'fish', 'powershell'] as const;
+export type Shell = (typeof SHELLS)[number];
+
+/** For applications that would find no one at the address later. */
+export function idleWarning({ name, removalCommand }: Pick<Backend, 'name' | 'removalCommand'>): string {
+  return `Warning: the gateway to "${name}" stops after a minute without clients.\nTo keep it running for applications: ${removalCommand} ; then attach it again with --gateway.\n`;
+}
+
+/** One line for each variable. No value can end its quotes. */
+export function exportText(variables: Readonly<Record<string, string>>, shell: Shell): string {
+  return Object.entries(variables)
+    .map(([name, value]) => `${EXPORTS[shell](name, value)}\n`)
+    .join('');
+}
+
+const EXPORTS: Readonly<Record<Shell, (name: string, value: string) => string>> = {
+  sh: (name, value) => `export ${name}='${value.replaceAll("'", "'\\''")}'`,
+  fish: (name, value) => `set -gx ${name} '${value.replaceAll(/[\\']/g, '\\$&')}'`,
+  powershell: (name, value) => `$env:${name} = ${powerShellWord(value)}`,
+};
+
+/** PowerShell takes typographic quotes for straight ones. */
+export function powerShellWord(text: string): string {
+  return `'${text.replaceAll(/['\u2018-\u201B]/g, '$&$&')}'`;
+}

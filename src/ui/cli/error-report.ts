@@ -1,0 +1,74 @@
+/** Converts any error to what the user sees: a message, a hint and an exit code. */
+
+import { sentence, UserError } from '../../base/errors/user-error.js';
+import { InterruptedError, isAbort } from '../../base/system/interruption.js';
+import { visible } from '../../base/text/printable.js';
+import { ClientError, explainClientError } from '../../cluster/api/client-error.js';
+import { type NodeFailure, NodesFailedError } from '../../cluster/api/control.js';
+import { NewerFormatError } from '../../contracts/versions/newer-format.js';
+
+export const EXIT_REFUSED = 1;
+export const EXIT_USAGE = 2;
+/** The convention of shells: 128 plus the number of SIGINT. */
+const EXIT_INTERRUPTED = 130;
+
+export interface ErrorReport {
+  readonly code: string;
+  readonly message: string;
+  readonly hint: string | null;
+  readonly exitCode: number;
+  /** Nodes that did not start, with the reasons. */
+  readonly failed?: readonly NodeFailure[] | undefined;
+}
+
+export function describeError(error: unknown): ErrorReport {
+  if (error instanceof UserError) {
+    const exitCode = error.kind === 'usage' ? EXIT_USAGE : EXIT_REFUSED;
+    const failed = error instanceof NodesFailedError ? error.failed : undefined;
+    return { code: error.code, message: error.message, hint: error.hint, exitCode, failed };
+  }
+  if (error instanceof NewerFormatError)
+    return describeError(new UserError(error.code, error.message, error.hint));
+  if (error instanceof ClientError) return describeError(explainClientError(error));
+  if (error instanceof InterruptedError || isAbort(error)) {
+    const message = error instanceof InterruptedError ? error.message : 'Interrupted.';
+    return { code: 'INTERRUPTED', message, hint: null, exitCode: EXIT_INTERRUPTED };
+  }
+  if (!(error instanceof Error)) return describeBug(String(error));
+  return isUsageError(error) ? describeUsageError(error) : describeBug(error.message);
+}
+
+/** On stderr, for people. */
+export function formatReport(report: ErrorReport, paint: (text: string) => string): string {
+  const hint = report.hint === null ? '' : `\n${report.hint}`;
+  return `${paint('Error:')} ${visible(`${report.message}${hint}`)}\n`;
+}
+
+/** On stdout, for `--json`. */
+export function reportToJson({ code, message, hint, failed }: ErrorReport): unknown {
+  return { error: { code, message, hint, ...(failed === undefined ? {} : { failed }) } };
+}
+
+/** The errors of oclif's parser have an `oclif` property with the exit code. */
+function isUsageError(error: Error): error is Error & { oclif: { exit?: number } } {
+  return 'oclif' in error && typeof error.oclif === 'object' && error.oclif !== null;
+}
+
+const HELP_HINT = 'See more help with --help';
+
+function describeUsageError(error: Error): ErrorReport {
+  const message = error.message
+    .replace(`\n${HELP_HINT}`, '')
+    .replace(/^Parsing (--\S+)\s+/, '$1: ')
+    .trim();
+  return { code: 'USAGE', message: sentence(message), hint: `${HELP_HINT}.`, exitCode: EXIT_USAGE };
+}
+
+function describeBug(message: string): ErrorReport {
+  return {
+    code: 'INTERNAL',
+    message: `Internal error: ${message}`,
+    hint: 'This is a bug in conclave. For a stack trace, run the command again with DEBUG=conclave.',
+    exitCode: EXIT_REFUSED,
+  };
+}

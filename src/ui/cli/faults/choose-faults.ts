@@ -1,0 +1,23 @@
+/** Chooses the faults to heal: by their ids, or by nodes. */
+
+import { findChoice } from '../../../base/errors/did-you-mean.js';
+import { usageError } from '../../../base/errors/user-error.js';
+import { splitList } from '../../../base/text/list.js';
+import type { ClusterFault, HealChoice } from '../../../cluster/api/faults/fault-control.js';
+import { isFaultId } from '../../../contracts/report/node-names.js';
+
+/** `text`: ids or a selector of nodes; null: all faults. Throws if one of the ids does not exist. */
+export async function chooseFaults(
+  text: string | null,
+  faults: readonly ClusterFault[],
+  resolve: (selector: string) => Promise<readonly string[]>,
+): Promise<HealChoice> {
+  if (text === null) return { ids: null, nodes: null };
+  const known = faults.map(({ id }) => id);
+  const words = splitList(text).map((word) => findChoice(word, known) ?? word);
+  const unknown = words.find((word) => !known.includes(word));
+  if (unknown === undefined) return { ids: words, nodes: null };
+  if (!isFaultId(unknown)) return { ids: null, nodes: await resolve(text) };
+  const hint = known.length === 0 ? 'There are no faults.' : `Faults: ${known.join(', ')}.`;
+  throw usageError('UNKNOWN_FAULT', `There is no fault "${unknown}".`, hint);
+}

@@ -1,0 +1,20 @@
+/** The flags that choose a random schedule, for `fault chaos` and `run --chaos`. */
+import { randomInt } from 'node:crypto';
+import { custom } from '@oclif/core/flags';
+import { DRAWN_KINDS, parseDrawnKinds } from '../../../cluster/schedule/draw-schedule.js';
+import { reading, wholeFlag } from '../flags/value-flags.js';
+
+export const seedFlag = wholeFlag(0)({
+  description: 'Seed of the schedule. Default: a random one, which is printed.',
+  helpValue: 'SEED',
+});
+
+export const kindsFlag = custom<readonly string[]>({ parse: reading(parseDrawnKinds) })({
+  description: `Kinds of faults, separated by commas (default: all): ${DRAWN_KINDS.join(', ')}.`,
+  helpValue: 'KINDS',
+});
+
+/** Short enough to type. */
+export function drawSeed(): number {
+  return randomInt(1_000_000);
+}

@@ -1,0 +1,47 @@
+/** The output of `fault` commands. */
+
+import { durationText, formatUptime } from '../../../base/text/duration.js';
+import { formatTable } from '../../../base/text/table.js';
+import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
+import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
+
+/** The fault with the nodes that carry it out, unless its text names them: `isolate leader (n2)`. */
+export function faultAt(text: string, nodes: readonly string[]): string {
+  const words = text.split(/[ ,]/);
+  return nodes.every((node) => words.includes(node)) ? text : `${text} (${nodes.join(', ')})`;
+}
+
+/** As in `f1: isolate leader (n2), for 10 s`. */
+export function formatBegun({ id, nodes, sinceMs, text, untilMs }: ClusterFault): string {
+  const end = untilMs === null ? '' : `, for ${durationText(untilMs - sinceMs)}`;
+  return `${id}: ${faultAt(text, nodes)}${end}\n`;
+}
+
+export function formatFaults(faults: readonly ClusterFault[], nowMs: number): string {
+  if (faults.length === 0) return 'No faults.\n';
+  return formatTable(
+    [{ title: 'ID' }, { title: 'FAULT' }, { title: 'NODES' }, { title: 'SINCE' }, { title: 'ENDS IN' }],
+    faults.map(({ id, nodes, sinceMs, text, untilMs }) => [
+      id,
+      text,
+      nodes.join(', '),
+      formatUptime(nowMs - sinceMs),
+      untilMs === null ? '-' : durationText(Math.max(0, untilMs - nowMs)),
+    ]),
+  );
+}
+
+/** `nodes`: the nodes whose faults were to end; null for all. */
+export function formatHealed(faults: readonly ClusterFault[], nodes: readonly string[] | null): string {
+  if (faults.length === 0) return `No faults to heal${nodes === null ? '' : ` at ${nodes.join(', ')}`}.\n`;
+  return faults.map(({ id, text }) => `${id} healed: ${text}\n`).join('');
+}
+
+/** A line of a running schedule. `atMs`: since its start. */
+export function formatStep(atMs: number, text: string): string {
+  return `${(atMs / 1000).toFixed(1).padStart(7)} s  ${text}\n`;
+}
+
+export function formatPeriodEnd({ nodes, text, untilMs }: FaultPeriod): string {
+  return formatStep(untilMs, `end of ${faultAt(text, nodes)}`);
+}

@@ -1,0 +1,71 @@
+/** Flags and arguments that are parsed with the command line, so errors can name the flag or variable with the wrong value. */
+import { string as textArgument } from '@oclif/core/args';
+import type { Command } from '@oclif/core/command';
+import { custom } from '@oclif/core/flags';
+import type { FlagInput } from '@oclif/core/interfaces';
+import { parseChoice } from '../../../base/errors/did-you-mean.js';
+import { usageError } from '../../../base/errors/user-error.js';
+import { quoted, withSource } from '../../../base/errors/wrong-value.js';
+import { parseDuration, parseWait, parseWhole } from '../../../base/text/duration.js';
+import { flagSource, type SourceFlag } from './flag-source.js';
+
+/** Throws usage errors. They need not name the flag. */
+type Read<Value> = (text: string) => Value | Promise<Value>;
+
+/** A `parse` function for oclif's `custom`: converts the text with `read`. */
+export function reading<Value>(read: Read<Value>) {
+  return async (text: string, { argv }: Pick<Command, 'argv'>, flag: SourceFlag): Promise<Value> => {
+    try {
+      return await read(text);
+    } catch (error) {
+      throw withSource(flagSource(flag, argv), error);
+    }
+  };
+}
+
+/** In milliseconds, and short enough for a timer. */
+export const durationFlag = custom<number>({ parse: reading(parseWait) });
+
+/** In milliseconds, up to years. */
+export const longDurationFlag = custom<number>({ parse: reading(parseDuration) });
+
+/** The same flags, but those with a list of options accept them in any case, which oclif's own check does not. */
+export function withLenientOptions<Flags extends FlagInput>(flags: Flags): Flags {
+  const entries = Object.entries(flags).map(([name, flag]) => {
+    if (flag.type !== 'option' || flag.options === undefined) return [name, flag];
+    const { options, ...rest } = flag;
+    return [name, { ...rest, parse: reading((text) => parseChoice(text, options, 'USAGE')) }];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Everything after `--`. */
+export const commandArgument = textArgument({
+  required: true,
+  multiple: true,
+  ignoreStdin: true,
+  description: 'Command with its arguments.',
+});
+
+/** A file name. */
+export const fileFlag = custom<string>({
+  parse: reading((text) => {
+    if (text.trim() !== '') return text;
+    throw usageError('BAD_PATH', `"${text}" is not a file name.`);
+  }),
+});
+
+/** The name of a node. Checks only the syntax; the cluster checks whether the node exists. `hint`: for the error. */
+export function nodeFlag(hint: string) {
+  return custom<string>({
+    parse: reading((text) => {
+      if (/^[\w-]+$/.test(text.trim())) return text.trim();
+      throw usageError('UNKNOWN_NODE', `${quoted(text)} is not a node name.`, hint);
+    }),
+  });
+}
+
+/** A whole number within bounds. `read`: for a number that may have a unit. */
+export function wholeFlag(least: number, most = Number.MAX_SAFE_INTEGER, read?: (text: string) => number) {
+  return custom<number>({ parse: reading((text) => parseWhole(text, least, most, read)) });
+}

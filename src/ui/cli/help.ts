@@ -1,0 +1,62 @@
+/**
+ * oclif's help, with a page of its own for `conclave --help`. An unknown subcommand is a usage error: oclif alone would
+ * show the help of the topic and exit with code 0.
+ */
+import type { Command } from '@oclif/core/command';
+import { exit } from '@oclif/core/errors';
+import { Help } from '@oclif/core/help';
+import { painterFor } from '../../base/text/paint.js';
+import { report, unknownCommand } from './command-not-found.js';
+import { EXIT_USAGE } from './error-report.js';
+import { formatRootHelp } from './root-help.js';
+
+export default class ConclaveHelp extends Help {
+  override async showHelp(argv: string[]): Promise<void> {
+    const typed = process.argv.slice(2).filter((word) => !word.startsWith('-'));
+    const words = typed[0] === 'help' ? typed.slice(1) : typed;
+    const known = this.visibleCommands.map((command) => command.id);
+    const [topic = '', subcommand = ''] = words;
+    const isTopic = known.some((id) => id.startsWith(`${topic}:`)) && !known.includes(topic);
+    const isUnknown =
+      words.length > 0 &&
+      (isTopic ? subcommand !== '' && !known.includes(`${topic}:${subcommand}`) : !known.includes(topic));
+    if (isUnknown) {
+      report(unknownCommand(words, known), process.argv.includes('--json'));
+      exit(EXIT_USAGE);
+    }
+    await super.showHelp(argv);
+  }
+
+  protected override async showRootHelp(): Promise<void> {
+    const { pjson, topics } = this.config;
+    const listed = [
+      // Some commands of plugins have no summary.
+      ...this.visibleCommands.map(({ id, summary, description = '' }) => ({
+        id,
+        summary: summary ?? description,
+      })),
+      ...topics.flatMap(({ name, description = '' }) =>
+        name.includes(':') ? [] : { id: name, summary: description },
+      ),
+    ];
+    this.log(formatRootHelp(pjson.description ?? '', listed, painterFor(process.stdout, process.env)));
+  }
+
+  /** Without the summary, which `showCommandHelp` has already printed. */
+  override formatCommand({ summary: _, flags, ...command }: Command.Loadable): string {
+    const shown = Object.entries(flags).map(([name, flag]) => [name, withPlainUsage(flag)] as const);
+    return super.formatCommand({ ...command, flags: Object.fromEntries(shown) });
+  }
+
+  private get visibleCommands() {
+    return this.config.commands.filter((command) => !command.hidden);
+  }
+}
+
+/**
+ * `[--existing | --engine ENGINE | -n COUNT]` would say that --engine excludes -n, too. So a flag that excludes several
+ * others has brackets of its own.
+ */
+function withPlainUsage({ exclusive = [], ...flag }: Command.Flag.Cached): Command.Flag.Cached {
+  return exclusive.length === 1 ? { ...flag, exclusive } : flag;
+}

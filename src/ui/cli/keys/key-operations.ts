@@ -1,0 +1,33 @@
+/** Operations on keys that fail with an error for users. Keys and values are binary strings. */
+
+import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { quoted } from '../../../base/errors/wrong-value.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { toPrintable } from '../../../base/text/printable.js';
+import type { Keys, PutOptions } from '../../../cluster/api/keys.js';
+
+/** Throws `PRECONDITION_FAILED` if the condition does not hold. */
+export async function putKey(
+  keys: Keys,
+  key: BinaryString,
+  value: BinaryString,
+  options?: PutOptions,
+): Promise<void> {
+  if (await keys.put(key, value, options)) return;
+  const reason = options?.ifAbsent ? 'already exists' : 'does not have that value';
+  throw new UserError('PRECONDITION_FAILED', `Nothing was written: the key ${toPrintable(key)} ${reason}.`);
+}
+
+/** Throws `KEY_NOT_FOUND` if the key does not exist. */
+export async function getKey(keys: Keys, key: BinaryString): Promise<BinaryString> {
+  const value = await keys.get(key);
+  if (value !== null) return value;
+  throw new UserError('KEY_NOT_FOUND', `There is no key ${toPrintable(key)}.`);
+}
+
+/** Parses a signed 64-bit integer, as INCRBY accepts it. Throws a usage error. */
+export function parseIncrement(text: string): string {
+  const number = /^[+-]?\d{1,19}$/.test(text.trim()) ? BigInt(text) : null;
+  if (number !== null && BigInt.asIntN(64, number) === number) return String(number);
+  throw usageError('BAD_NUMBER', `${quoted(text)} is not a 64-bit integer.`);
+}

@@ -1,0 +1,31 @@
+/** Follows the events of a cluster until it is interrupted. */
+import type { Watch } from '../../../cluster/api/watch.js';
+import type { ClusterEvent } from '../../../contracts/trace/events.js';
+import { EventSieve, type EventTypes, isWanted } from './event-choice.js';
+
+export interface StreamedEvents {
+  /** Null: all nodes, including those that join later. */
+  readonly nodes: readonly string[] | null;
+  /** How many past events to show first. */
+  readonly recentCount: number;
+  readonly types: EventTypes;
+}
+
+/** Returns when `signal` is aborted. Rejects with a `ClientError` if a node can never be followed. */
+export async function streamEvents(
+  watch: Watch,
+  { types, ...options }: StreamedEvents,
+  show: (event: ClusterEvent) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const sieve = new EventSieve(types, show);
+  const stream = await watch.followEvents({
+    ...options,
+    accepts: (event) => isWanted(event, types),
+    onEvent: (event) => sieve.add(event),
+  });
+  signal.addEventListener('abort', () => stream.close(), { once: true });
+  if (signal.aborted) stream.close();
+  await stream.ended;
+  sieve.release();
+}

@@ -1,0 +1,11 @@
+/** Formats an event as a line: its time and a sentence. */
+import type { Paint } from '../../../base/text/paint.js';
+import { visible } from '../../../base/text/printable.js';
+import { describeEvent } from '../../../contracts/trace/describe-event.js';
+import type { ClusterEvent } from '../../../contracts/trace/events.js';
+import { formatTime } from './log-text.js';
+
+/** Without a line break. */
+export function formatEvent(event: ClusterEvent, paint: Paint): string {
+  return `${paint('dim', formatTime(event.time))}  ${visible(describeEvent(event))}`;
+}

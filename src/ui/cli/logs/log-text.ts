@@ -1,0 +1,62 @@
+/** Formats log lines: time, node, level, message and other fields. */
+
+import { usageError } from '../../../base/errors/user-error.js';
+import { quoted } from '../../../base/errors/wrong-value.js';
+import { parseDuration } from '../../../base/text/duration.js';
+import type { Paint, Style } from '../../../base/text/paint.js';
+import { visible } from '../../../base/text/printable.js';
+import type { LogLevel, NodeLogLine } from '../../../cluster/api/watch.js';
+
+const COLOURS: Readonly<Record<LogLevel, Style>> = {
+  fatal: 'red',
+  error: 'red',
+  warn: 'yellow',
+  info: 'green',
+  debug: 'dim',
+  trace: 'dim',
+};
+
+/** Throws a usage error if the pattern is invalid. */
+export function parsePattern(text: string): RegExp {
+  try {
+    return new RegExp(text);
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw usageError('BAD_PATTERN', `${quoted(text)} is not a regular expression: ${reason}.`);
+  }
+}
+
+/** Parses a date, or an age relative to `nowMs`. Returns milliseconds since the epoch. */
+export function parseSince(text: string, nowMs: number): number {
+  const date = /^\d{4}-/.test(text) ? Date.parse(text) : Number.NaN;
+  return Number.isNaN(date) ? nowMs - parseDuration(text) : date;
+}
+
+/** Without a line break. Lines that the logger did not write are shown unchanged after the name of the node. */
+export function formatLogLine(line: NodeLogLine, paint: Paint): string {
+  const node = paint('cyan', line.node);
+  if (line.level === null) return `${node}  ${visible(line.raw)}`;
+  const time = line.time === null ? '-' : formatTime(line.time);
+  const fields = Object.entries(line.fields).map(([key, value]) =>
+    paint('dim', visible(`${key}=${formatValue(value)}`)),
+  );
+  return [
+    paint('dim', time),
+    node,
+    paint(COLOURS[line.level], line.level.toUpperCase().padEnd(5)),
+    visible(line.message),
+    ...fields,
+  ].join('  ');
+}
+
+/** Local time, in milliseconds. */
+export function formatTime(ms: number): string {
+  const date = new Date(ms);
+  const two = (value: number): string => String(value).padStart(2, '0');
+  const clock = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':');
+  return `${clock}.${String(date.getMilliseconds()).padStart(3, '0')}`;
+}
+
+function formatValue(value: unknown): string {
+  return typeof value === 'string' && !/[\s"=]/.test(value) ? value : JSON.stringify(value);
+}

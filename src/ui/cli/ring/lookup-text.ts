@@ -1,0 +1,47 @@
+/** Formats the owners of keys, as a table or as JSON. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { toBytes, toJsonField } from '../../../base/text/binary-text.js';
+import type { Paint } from '../../../base/text/paint.js';
+import { formatJson, toPrintable, toPrintableText } from '../../../base/text/printable.js';
+import { formatTable } from '../../../base/text/table.js';
+import type { Location, Ring } from '../../../protocols/ring/index.js';
+import { withRingErrors } from './ring-errors.js';
+
+export interface Placed extends Location {
+  readonly key: BinaryString;
+  readonly preferenceList: readonly string[];
+}
+
+/** `replicas`: a positive integer. */
+export function place(ring: Ring, key: BinaryString, replicas: number): Placed {
+  const bytes = toBytes(key);
+  return withRingErrors(() => ({
+    key,
+    ...ring.locate(bytes),
+    preferenceList: ring.preferenceList(bytes, replicas),
+  }));
+}
+
+export function placedToJson({ key, hash, token, owner, preferenceList }: Placed): string {
+  return formatJson({ ...toJsonField('key', key), hash, token, owner, preferenceList });
+}
+
+export function formatPlaced(placed: readonly Placed[], paint: Paint): string {
+  const columns = [
+    { title: 'KEY' },
+    { title: 'HASH', alignRight: true },
+    { title: 'TOKEN', alignRight: true },
+    { title: 'OWNER' },
+    { title: 'PREFERENCE LIST' },
+  ];
+  return formatTable(
+    columns,
+    placed.map(({ key, hash, token, owner, preferenceList }) => [
+      toPrintable(key),
+      String(hash),
+      String(token),
+      paint('bold', toPrintableText(owner)),
+      preferenceList.map(toPrintableText).join(', '),
+    ]),
+  );
+}

@@ -1,0 +1,76 @@
+/** Computes and formats how many keys a change to the ring moves. */
+
+import type { Paint } from '../../../base/text/paint.js';
+import { toPrintableText } from '../../../base/text/printable.js';
+import { formatTable } from '../../../base/text/table.js';
+import {
+  type Balance,
+  balanceOf,
+  type Move,
+  movementBetween,
+  type Ring,
+} from '../../../protocols/ring/index.js';
+import { percent } from './figures.js';
+import type { NamedNode } from './node-names.js';
+import { withRingErrors } from './ring-errors.js';
+import { formatBalance } from './show-text.js';
+
+type Evenness = Pick<Balance, 'coefficientOfVariation' | 'maxOverMean'>;
+
+export interface RingChange {
+  /** The fraction of the ring that changes owner. */
+  readonly moved: number;
+  /** The minimum for the actual shares of the nodes. */
+  readonly minimum: number;
+  /** The minimum if all shares matched the weights exactly. */
+  readonly fairMinimum: number;
+  readonly moves: ReadonlyArray<Pick<Move, 'from' | 'to' | 'fraction'>>;
+  readonly before: Evenness;
+  readonly after: Evenness;
+}
+
+/** The ring with the added and without the removed nodes. Throws a usage error. */
+export function changedRing(ring: Ring, added: readonly NamedNode[], removed: readonly string[]): Ring {
+  return withRingErrors(() => ring.remove(...removed).add(...added));
+}
+
+/** Throws a usage error if the rings cannot be compared, or one of them is empty. */
+export function changeBetween(before: Ring, after: Ring): RingChange {
+  return withRingErrors(() => {
+    const { moved, minimum, fairMinimum, moves } = movementBetween(before, after);
+    return {
+      moved,
+      minimum,
+      fairMinimum,
+      moves: moves.map(({ from, to, fraction }) => ({ from, to, fraction })),
+      before: evenness(before),
+      after: evenness(after),
+    };
+  });
+}
+
+function evenness(ring: Ring): Evenness {
+  const { coefficientOfVariation, maxOverMean } = balanceOf(ring);
+  return { coefficientOfVariation, maxOverMean };
+}
+
+/** Further moves are only counted; `--json` lists all. */
+const LISTED_MAX = 100;
+
+export function formatChange(change: RingChange, paint: Paint): string {
+  const { moved, minimum, fairMinimum, moves, before, after } = change;
+  const columns = [{ title: 'FROM' }, { title: 'TO' }, { title: 'OF ALL KEYS', alignRight: true }];
+  const largest = [...moves].sort((one, other) => other.fraction - one.fraction).slice(0, LISTED_MAX);
+  const rows = largest.map(({ from, to, fraction }) => [
+    toPrintableText(from),
+    toPrintableText(to),
+    percent(fraction, 3),
+  ]);
+  const rest = moves.length > LISTED_MAX ? `and ${moves.length - LISTED_MAX} smaller moves\n` : '';
+  return [
+    `${paint('bold', percent(moved, 3))} of all keys move (minimum: ${percent(minimum, 3)}, or ${percent(fairMinimum, 3)} with fair shares)\n\n`,
+    moves.length === 0 ? '' : `${formatTable(columns, rows)}${rest}\n`,
+    `before: ${formatBalance(before)}\n`,
+    `after:  ${formatBalance(after)}\n`,
+  ].join('');
+}

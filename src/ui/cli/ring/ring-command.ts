@@ -1,0 +1,65 @@
+/** The base of the ring commands: the flags that describe a ring, and the ring itself. */
+import { custom, option } from '@oclif/core/flags';
+import { UserError } from '../../../base/errors/user-error.js';
+import { HASH_NAMES, type HashName, Ring, type RingOptions } from '../../../protocols/ring/index.js';
+import { BaseCommand, type GlobalFlags } from '../base-command.js';
+import { reading, wholeFlag } from '../flags/value-flags.js';
+import { type NamedNode, parseNodesOrCount } from './node-names.js';
+import { withRingErrors } from './ring-errors.js';
+
+/** More tokens for one node have no benefit and would not fit in memory. */
+const VIRTUAL_NODES_MAX = 1_000_000;
+
+/** Options of the ring, apart from its nodes. */
+export const ringOptionFlags = {
+  'virtual-nodes': wholeFlag(
+    1,
+    VIRTUAL_NODES_MAX,
+  )({
+    description: 'Tokens of a node of weight 1 (default: 150; 160 for ketama).',
+    helpValue: 'COUNT',
+  }),
+  hash: option({
+    options: HASH_NAMES,
+    description: 'Hash function (default: murmur3). ketama places keys like libketama, crc32 like textbooks.',
+  })(),
+};
+
+/** Nodes and options of the ring. */
+export const ringFlags = {
+  nodes: custom<readonly NamedNode[]>({ parse: reading(parseNodesOrCount) })({
+    char: 'n',
+    description:
+      'List such as a,b,c:2, where c has weight 2, or a number of nodes (default: those of the cluster).',
+    helpValue: 'LIST|COUNT',
+  }),
+  ...ringOptionFlags,
+};
+
+export interface RingFlags extends GlobalFlags {
+  readonly nodes?: readonly NamedNode[] | undefined;
+  readonly 'virtual-nodes'?: number | undefined;
+  readonly hash?: HashName | undefined;
+}
+
+export abstract class RingCommand extends BaseCommand {
+  /** Uses `--nodes`, or the nodes of the cluster, which does not have to run. Throws a `UserError`. */
+  protected ring(flags: RingFlags): Ring {
+    const nodes = flags.nodes ?? this.memberNames(flags);
+    return withRingErrors(() => Ring.of(nodes, ringOptions(flags)));
+  }
+
+  private memberNames(flags: RingFlags): readonly string[] {
+    try {
+      return this.backend(flags).nodes.map((member) => member.id);
+    } catch (error) {
+      if (!(error instanceof UserError) || error.code !== 'UNKNOWN_CLUSTER') throw error;
+      const hint = `${error.hint}\nOr list nodes, which needs no cluster: --nodes a,b,c`;
+      throw new UserError(error.code, error.message, hint, error.kind);
+    }
+  }
+}
+
+function ringOptions(flags: RingFlags): RingOptions {
+  return { hash: flags.hash, virtualNodes: flags['virtual-nodes'] };
+}

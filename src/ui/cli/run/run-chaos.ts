@@ -1,0 +1,124 @@
+/** Runs a command under schedules until it fails, then reports and shrinks the failure. Standard output stays the command's. */
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { systemErrorCode } from '../../../base/errors/user-error.js';
+import { makeFolder } from '../../../base/system/make-folder.js';
+import { formatCount } from '../../../base/text/count.js';
+import { durationText } from '../../../base/text/duration.js';
+import { shellWord } from '../../../base/text/shell-word.js';
+import { formatSchedule, type ScheduledStep } from '../../../cluster/schedule/schedule.js';
+import { type ChaosFlags, type Schedules, TRIES } from './chaos-flags.js';
+import { faultsOf, shrinkSchedule } from './shrink-schedule.js';
+import { runTrial, type Trial, type TrialSetup } from './trial.js';
+
+export class ChaosRuns {
+  /** Where the files of the failure are; null until there is one. */
+  private folder: string | null = null;
+
+  constructor(
+    private readonly setup: TrialSetup,
+    private readonly flags: ChaosFlags,
+  ) {}
+
+  /** Resolves with the exit code. */
+  async run(schedules: Schedules): Promise<number> {
+    const { runs = 1, shrink } = this.flags;
+    for (let run = 1; run <= runs; run += 1) {
+      const { drawnBy, plan } = schedules(run - 1);
+      const title = `Run ${run} of ${runs}`;
+      this.say(drawnBy === null ? title : `${title}: ${drawnBy}`);
+      const trial = await runTrial(this.setup, plan);
+      // Runs that were left out have not passed, even if the command ended well.
+      if (trial.interruption !== null) return trial.exitCode || (run < runs ? trial.interruption : 0);
+      if (trial.exitCode === 0) this.reportPass(title, trial);
+      else {
+        this.say(`\n${title} failed:`);
+        this.reportFailure(trial, '.');
+        if (drawnBy !== null) this.say(`With the same seed: ${this.commandWith(drawnBy)}`);
+        return shrink && trial.steps.length > 0 ? this.shrink(trial) : trial.exitCode;
+      }
+    }
+    return 0;
+  }
+
+  private reportPass(title: string, { durationMs, skipped, steps }: Trial): void {
+    const faults = steps.length === 0 ? 'before the first fault' : `with ${countOf(steps)}`;
+    this.say(`${title} passed in ${durationText(durationMs)}, ${faults}.`);
+    for (const text of skipped) this.say(`  Not possible: ${text}`);
+  }
+
+  /** `part`: where its files go, within the folder of the failure. */
+  private reportFailure(trial: Trial, part: string): void {
+    this.say(trial.timeline);
+    const parent = resolve(this.flags.output ?? join(this.setup.context.clusters.files.folder, 'failures'));
+    try {
+      makeFolder(parent, 0o777);
+      this.folder ??= mkdtempSync(
+        join(parent, `${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}-`),
+      );
+      const folder = join(this.folder, part);
+      const schedule = join(folder, 'schedule.txt');
+      makeFolder(folder, 0o777);
+      writeFileSync(schedule, formatSchedule(trial.steps));
+      writeFileSync(join(folder, 'timeline.txt'), trial.timeline);
+      for (const node of new Set(trial.logs.map((line) => line.node))) {
+        const lines = trial.logs.filter((line) => line.node === node);
+        writeFileSync(join(folder, `${node}.log`), lines.map(({ raw }) => `${raw}\n`).join(''));
+      }
+      this.say(`The schedule and the logs of the nodes are in ${folder}`);
+      this.say(`To repeat this: ${this.commandWith(`--schedule ${shellWord(schedule)}`)}`);
+    } catch (error) {
+      const code = systemErrorCode(error);
+      if (code === null) throw error;
+      // The failure may have taken hours to find, so it is still reported.
+      this.say(
+        `Cannot save the logs in ${parent} (${code}); choose another --output. The schedule was:\n${formatSchedule(trial.steps)}`,
+      );
+    }
+  }
+
+  /** Only the same exit code counts as the same failure. Reports the smallest one so far, however the search ends. */
+  private async shrink(failure: Trial): Promise<number> {
+    const quiet = { ...this.setup, stdio: this.setup.stdio.toSpliced(0, 3, 'ignore', 'ignore', 'ignore') };
+    let smallest = failure;
+    let interruption: number | null = null;
+    this.say(`\nShrinking ${countOf(failure.steps)}, without the output of the command:`);
+    try {
+      await shrinkSchedule(failure.steps, this.flags.tries ?? TRIES, async (steps) => {
+        if (interruption !== null) return false;
+        const trial = await runTrial(quiet, async () => steps);
+        interruption = trial.interruption;
+        if (interruption !== null) return false;
+        this.say(`  ${countOf(steps)}: ${trial.exitCode === 0 ? 'passed' : `exit code ${trial.exitCode}`}`);
+        if (trial.exitCode === failure.exitCode) smallest = trial;
+        return smallest === trial;
+      });
+    } finally {
+      if (smallest === failure) this.say('\nFound no smaller schedule that fails.');
+      else if (smallest.steps.length === 0) this.say('\nThe command also fails without the schedule.');
+      else {
+        this.say(`\nThe command still fails with ${countOf(smallest.steps)}:`);
+        this.reportFailure(smallest, 'shrunk');
+      }
+    }
+    return interruption ?? failure.exitCode;
+  }
+
+  /** It names size and engine, since settings may differ where it is repeated. */
+  private commandWith(schedule: string): string {
+    const { cluster, command, faults } = this.setup;
+    const words = [
+      `conclave run --nodes ${cluster.nodes} --engine ${cluster.engine}${cluster.endpoint ? '' : ' --no-endpoint'}`,
+      ...faults.map((fault) => `--fault ${shellWord(fault.join(' '))}`),
+    ];
+    return [...words, schedule, '--', ...command.map(shellWord)].join(' ');
+  }
+
+  private say(text: string): void {
+    this.setup.context.writeMessage(`${text}\n`);
+  }
+}
+
+function countOf(steps: readonly ScheduledStep[]): string {
+  return formatCount(faultsOf(steps).length, 'fault');
+}

@@ -1,0 +1,32 @@
+/** Formats durations, in virtual and in real time, and counts. */
+import type { Plan } from '../../../verify/sim/plan.js';
+
+/** For example `3.4 seconds`, `1.9 minutes` or `11.2 hours`. */
+export function spanText(timeMs: number): string {
+  const [amount, unit] = spanParts(timeMs);
+  return `${amount} ${unit}`;
+}
+
+/** For example `11.2 simulated hours`. */
+export function simulatedText(timeMs: number): string {
+  const [amount, unit] = spanParts(timeMs);
+  return `${amount} simulated ${unit}`;
+}
+
+/** For example `1 run` or `2000 runs`. */
+export function countText(count: number, one: string, many = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`;
+}
+
+/** For example `5 nodes`, or `5 nodes and 2 spare ones`. */
+export function nodesText({ nodes, founders }: Pick<Plan, 'nodes' | 'founders'>): string {
+  const spares = nodes.length - founders;
+  return `${countText(founders, 'node')}${spares === 0 ? '' : ` and ${countText(spares, 'spare one')}`}`;
+}
+
+function spanParts(timeMs: number): readonly [string, string] {
+  if (timeMs < 100_000) return [(timeMs / 1000).toFixed(1), 'seconds'];
+  return timeMs < 5_400_000
+    ? [(timeMs / 60_000).toFixed(1), 'minutes']
+    : [(timeMs / 3_600_000).toFixed(1), 'hours'];
+}

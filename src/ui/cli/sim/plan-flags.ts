@@ -1,0 +1,136 @@
+/** The flags that select a plan, shared by all commands of the simulator. */
+
+import { custom as customArgument } from '@oclif/core/args';
+import { custom, option } from '@oclif/core/flags';
+import { suggest } from '../../../base/errors/did-you-mean.js';
+import { usageError } from '../../../base/errors/user-error.js';
+import { quoted, readFrom } from '../../../base/errors/wrong-value.js';
+import { alternatives } from '../../../base/text/count.js';
+import { formatDuration, parseWhole } from '../../../base/text/duration.js';
+import { splitList } from '../../../base/text/list.js';
+import { OWN_ENGINE_NAMES, type OwnEngineName } from '../../../contracts/report/engines.js';
+import { engineOf } from '../../../verify/sim/bugs/bugs.js';
+import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
+import { drawPlan } from '../../../verify/sim/draw-plan.js';
+import { faultKinds } from '../../../verify/sim/faults/fault-kinds.js';
+import { DEFAULT_DURATION_MS, type Plan, type PlanChoices } from '../../../verify/sim/plan.js';
+import { longDurationFlag, reading, wholeFlag } from '../flags/value-flags.js';
+import { findBug } from './find-bug.js';
+
+const NODES_MAX = 9;
+const NO_FAULTS = 'none';
+
+export const planFlags = {
+  engine: option({
+    options: OWN_ENGINE_NAMES,
+    description: `Consensus engine: ${alternatives(OWN_ENGINE_NAMES)}. Default: raft, or the engine of the planted bug.`,
+    helpValue: 'ENGINE',
+  })(),
+  time: longDurationFlag({
+    description: `Virtual length of a run, such as 30s or 10m. Default: ${DEFAULT_DURATION_MS / 1000}s.`,
+    helpValue: 'TIME',
+  }),
+  nodes: wholeFlag(
+    1,
+    NODES_MAX,
+  )({
+    char: 'n',
+    description: `Number of nodes, 1 to ${NODES_MAX}. Default: drawn from the seed.`,
+    helpValue: 'COUNT',
+  }),
+  faults: custom<readonly string[]>({ parse: reading(parseFaults) })({
+    description: `Kinds of faults to inject, separated by commas, or ${NO_FAULTS}. Default: all. Kinds: ${[...faultKinds.keys()].join(', ')}.`,
+    helpValue: 'LIST',
+  }),
+  bug: custom<string>({ parse: reading((text) => findBug(text).name) })({
+    description: 'Plant a bug, which leaves out one rule of the protocol; "conclave sim bugs" lists them.',
+    helpValue: 'NAME',
+  }),
+};
+
+/** The seed of one run. */
+export const seedArgument = customArgument<number>({
+  parse: async (text) => readFrom('SEED', text, parseSeed),
+});
+
+export interface PlanFlags {
+  readonly engine?: OwnEngineName | undefined;
+  /** In milliseconds. */
+  readonly time?: number | undefined;
+  readonly nodes?: number | undefined;
+  readonly faults?: readonly string[] | undefined;
+  /** Name of a planted bug. */
+  readonly bug?: string | undefined;
+}
+
+/** The choices that apply to all runs, whatever their seeds. */
+export interface PlanRequest {
+  readonly choices: PlanChoices;
+  /** Name of a planted bug. */
+  readonly bug: string | null;
+}
+
+/** Throws usage errors. */
+export function parsePlanFlags({ engine, time, nodes, faults, bug }: PlanFlags): PlanRequest {
+  const planted = bug === undefined ? null : findBug(bug);
+  return {
+    choices: {
+      ...engineChoice(engine, planted),
+      ...(time === undefined ? {} : { durationMs: time }),
+      ...(nodes === undefined ? {} : { nodeCount: nodes }),
+      ...(faults === undefined ? {} : { faults }),
+    },
+    bug: planted?.name ?? null,
+  };
+}
+
+/** Empty for Raft, the default. */
+function engineChoice(
+  engine: OwnEngineName | undefined,
+  bug: PlantedBug | null,
+): { readonly engine?: OwnEngineName } {
+  const ofBug = bug === null ? null : engineOf(bug);
+  if (engine === undefined) return ofBug === 'paxos' ? { engine: ofBug } : {};
+  if (bug !== null && ofBug !== null && ofBug !== engine) {
+    throw usageError(
+      'WRONG_ENGINE',
+      `${bug.name} is a bug of ${ofBug}, not of ${engine}.`,
+      'Leave out --engine.',
+    );
+  }
+  return engine === 'raft' ? {} : { engine };
+}
+
+/** Parses a whole number that a double represents exactly. Throws a usage error. */
+export function parseSeed(text: string): number {
+  return parseWhole(text, 0, Number.MAX_SAFE_INTEGER);
+}
+
+export function planOf(seed: number, { choices }: PlanRequest): Plan {
+  return drawPlan(seed, choices);
+}
+
+/** The flags that reproduce the plan, each with a space before it; may be empty. */
+export function flagWords({ choices, bug }: PlanRequest): string {
+  const { engine, durationMs, nodeCount, faults } = choices;
+  const words: string[] = [];
+  const isOfBug = bug !== null && engineOf(findBug(bug)) === engine;
+  if (engine !== undefined && !isOfBug) words.push(`--engine ${engine}`);
+  if (durationMs !== undefined) words.push(`--time ${formatDuration(durationMs)}`);
+  if (nodeCount !== undefined) words.push(`--nodes ${nodeCount}`);
+  if (faults !== undefined) words.push(`--faults ${faults.length === 0 ? NO_FAULTS : faults.join(',')}`);
+  if (bug !== null) words.push(`--bug ${bug}`);
+  return words.map((word) => ` ${word}`).join('');
+}
+
+/** Returns the kinds in a fixed order, so the order in which they are typed does not matter. */
+function parseFaults(text: string): readonly string[] {
+  if (text.trim().toLowerCase() === NO_FAULTS) return [];
+  const known = [...faultKinds.keys()];
+  const names = new Set(splitList(text.toLowerCase()));
+  for (const name of names) {
+    if (faultKinds.has(name)) continue;
+    throw usageError('UNKNOWN_FAULT', `Unknown fault ${quoted(name)}.`, suggest(name, [...known, NO_FAULTS]));
+  }
+  return known.filter((name) => names.has(name));
+}

@@ -1,0 +1,80 @@
+/** What a valid plan is: a run with any other content might never end. */
+import * as v from 'valibot';
+import { fields } from '../../../base/input/schema.js';
+import { OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
+import { faultKinds } from '../../../verify/sim/faults/fault-kinds.js';
+import type { Plan } from '../../../verify/sim/plan.js';
+
+const NODES_MAX = 20;
+const MS_MAX = 1e12;
+const COUNT_MAX = 1e9;
+
+const number = (least: number, most: number): v.GenericSchema<number> =>
+  v.pipe(v.number(), v.minValue(least), v.maxValue(most));
+const whole = (least: number, most: number): v.GenericSchema<number> =>
+  v.pipe(number(least, most), v.integer());
+
+const count = whole(1, COUNT_MAX);
+const moment = number(0, MS_MAX);
+const period = number(1, MS_MAX);
+const names = v.array(v.pipe(v.string(), v.regex(/^n[1-9]\d?$/, 'expected a node such as n1')));
+const operation = v.picklist([
+  'read',
+  'write',
+  'increment',
+  'compareAndSet',
+  'delete',
+  'readMany',
+  'writeMany',
+  'transaction',
+]);
+
+export const planSchema: v.GenericSchema<unknown, Plan> = fields({
+  engine: v.picklist(OWN_ENGINE_NAMES),
+  paxos: fields({
+    resendTicks: count,
+    roundsMax: count,
+    backoffTicksMax: count,
+    waitingPerKeyMax: count,
+    requestsMax: count,
+    preparesAhead: v.boolean(),
+    countersReserved: count,
+    collectAfterTicks: count,
+    collectedAtOnceMax: count,
+  }),
+  seed: whole(0, Number.MAX_SAFE_INTEGER),
+  durationMs: period,
+  nodes: v.pipe(
+    names,
+    v.minLength(1),
+    v.maxLength(NODES_MAX),
+    v.check((nodes) => new Set(nodes).size === nodes.length, 'a node is listed twice'),
+  ),
+  founders: whole(1, NODES_MAX),
+  tickMs: period,
+  requestTimeoutMs: period,
+  heartbeatTicks: count,
+  electionTimeoutTicks: count,
+  snapshotLogBytes: count,
+  messageBytesMax: count,
+  inflightMessagesMax: count,
+  snapshotChunkBytesMax: count,
+  latency: fields({ minMs: moment, maxMs: moment }),
+  workload: fields({
+    sessions: whole(1, 1000),
+    readers: whole(0, 1000),
+    keys: count,
+    readerPatienceMs: period,
+    pauseMsMax: period,
+    weights: v.array(v.strictTuple([operation, number(0, COUNT_MAX)])),
+  }),
+  faults: v.array(
+    fields({
+      name: v.picklist([...faultKinds.keys()]),
+      atMs: moment,
+      untilMs: moment,
+      target: v.union([v.picklist(['leader', 'new leader']), names]),
+      amount: number(-MS_MAX, MS_MAX),
+    }),
+  ),
+});

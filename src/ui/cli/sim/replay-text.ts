@@ -1,0 +1,80 @@
+/** The text before and after the transcript of a run. */
+
+import type { Paint } from '../../../base/text/paint.js';
+import { wrapWords } from '../../../base/text/text-line.js';
+import type { OwnEngineName } from '../../../contracts/report/engines.js';
+import type { RunOutcome } from '../../../verify/sim/campaigns/worker-protocol.js';
+import type { PlannedFault } from '../../../verify/sim/faults/planned-fault.js';
+import type { Plan } from '../../../verify/sim/plan.js';
+import { secondsText } from '../../../verify/sim/transcript/fault-text.js';
+import { countText, nodesText } from './figures.js';
+
+const WIDTH = 80;
+
+/** Describes the cluster, its timing and the planned faults. Ends with a blank line. */
+export function formatPlan(plan: Plan, bug: string | null, paint: Paint): string {
+  const { faults } = plan;
+  const lines = [
+    paint('bold', planTitle(plan)),
+    timingText(plan),
+    ...(bug === null ? [] : [`Planted bug: ${paint('yellow', bug)}`]),
+    ...wrapWords(faultsText(faults), WIDTH),
+  ];
+  return `${lines.join('\n')}\n\n`;
+}
+
+/** For example `Seed 42: 5 nodes, 3 clients, 20.000 s`. */
+export function planTitle(plan: Plan): string {
+  const { seed, workload, durationMs } = plan;
+  return `Seed ${seed}: ${nodesText(plan)}, ${countText(workload.sessions, 'client')}, ${secondsText(durationMs)}`;
+}
+
+function timingText({
+  engine,
+  tickMs,
+  heartbeatTicks,
+  electionTimeoutTicks,
+  paxos,
+  requestTimeoutMs,
+}: Plan): string {
+  if (engine === 'paxos') {
+    const resendMs = paxos.resendTicks * tickMs;
+    return `Paxos: resends after ${resendMs} ms without an answer, times out after ${requestTimeoutMs} ms.`;
+  }
+  const electionMs = electionTimeoutTicks * tickMs;
+  return `Heartbeat every ${heartbeatTicks * tickMs} ms, election timeout ${electionMs} to ${2 * electionMs} ms.`;
+}
+
+/** For example `Planned faults: 3 crash, 1 partition.` */
+function faultsText(faults: readonly PlannedFault[]): string {
+  if (faults.length === 0) return 'No faults.';
+  const counts = new Map<string, number>();
+  for (const { name } of faults) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return `Planned faults: ${[...counts].map(([name, count]) => `${count} ${name}`).join(', ')}.`;
+}
+
+/** Describes the result of the run. Ends with a line break. */
+export function formatOutcome(outcome: RunOutcome, engine: OwnEngineName, paint: Paint): string {
+  const { violation, simulatedMs, steps, committed, operations, digest, linearizability } = outcome;
+  const unchecked =
+    linearizability === 'Unknown' ? ' (the history was too hard to check for linearizability)' : '';
+  const verdict =
+    violation === null
+      ? `${paint('green', 'No violation')}${unchecked}`
+      : `${paint('red', `Violated: ${violation.invariant}`)}: ${violation.message}`;
+  const counts = [
+    `${secondsText(simulatedMs)} of virtual time`,
+    countText(steps, 'step'),
+    engine === 'paxos'
+      ? `${countText(committed, 'value')} chosen`
+      : `${countText(committed, 'entry', 'entries')} committed`,
+    countText(operations, 'operation'),
+  ];
+  return `\n${verdict}\n${paint('dim', `${counts.join(', ')}; digest ${digest}`)}\n`;
+}
+
+/** The last line of `--json`. */
+export function outcomeToJson(outcome: RunOutcome): Record<string, unknown> {
+  const { simulatedMs, ...rest } = outcome;
+  return { timeMs: simulatedMs, type: 'ended', ...rest };
+}

@@ -1,0 +1,140 @@
+/** The flags of `conclave torture`. */
+
+import { randomInt } from 'node:crypto';
+import { boolean, custom, option } from '@oclif/core/flags';
+import { usageError } from '../../../base/errors/user-error.js';
+import { alternatives } from '../../../base/text/count.js';
+import { durationText } from '../../../base/text/duration.js';
+import { DRAWN_KINDS, parseDrawnKinds } from '../../../cluster/schedule/draw-schedule.js';
+import { ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
+import type { TorturePlan } from '../../../verify/torture/plan.js';
+import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
+
+const NODES_MIN = 3;
+const NODES_MAX = 9;
+const NODES = 5;
+const CLIENTS_MAX = 256;
+const KEYS_MAX = 1000;
+const RATE_MAX = 10_000;
+const RUNS_MAX = 100_000;
+const TIME_MS_MIN = 1000;
+/** Their history must fit into memory, and be checked within minutes. */
+const OPERATIONS_MAX = 1_000_000;
+/** Large enough that drawn seeds rarely repeat, short enough to read out loud. */
+const DRAWN_SEEDS_END = 1_000_000;
+const NO_FAULTS = 'none';
+
+export const tortureFlags = {
+  engine: option({
+    options: ENGINE_NAMES,
+    description: `Consensus engine: ${alternatives(ENGINE_NAMES)} (default: raft).`,
+    helpValue: 'ENGINE',
+  })(),
+  nodes: wholeFlag(
+    NODES_MIN,
+    NODES_MAX,
+  )({
+    char: 'n',
+    description: `Number of nodes, ${NODES_MIN} to ${NODES_MAX} (default: ${NODES}).`,
+    helpValue: 'COUNT',
+  }),
+  time: durationFlag({
+    char: 't',
+    default: 60_000,
+    defaultHelp: async () => '60s',
+    description: 'How long to put load and faults on the cluster.',
+    helpValue: 'TIME',
+  }),
+  clients: wholeFlag(
+    1,
+    CLIENTS_MAX,
+  )({
+    default: 10,
+    description: 'Number of clients, spread over the nodes.',
+    helpValue: 'COUNT',
+  }),
+  rate: wholeFlag(
+    1,
+    RATE_MAX,
+  )({
+    default: 500,
+    description: 'Commands per second of all clients together.',
+    helpValue: 'COUNT',
+  }),
+  keys: wholeFlag(
+    1,
+    KEYS_MAX,
+  )({
+    default: 8,
+    description: 'Number of keys in use at a time. With fewer keys there are more conflicts.',
+    helpValue: 'COUNT',
+  }),
+  faults: custom<readonly string[]>({ parse: reading(parseFaults) })({
+    char: 'f',
+    default: async () => DRAWN_KINDS,
+    defaultHelp: async () => 'all',
+    description: `Kinds of faults, separated by commas, or ${NO_FAULTS}. Kinds: ${DRAWN_KINDS.join(', ')}.`,
+    helpValue: 'LIST',
+  }),
+  schedule: fileFlag({
+    description: 'A schedule of faults instead of random ones, as for "conclave fault schedule".',
+    helpValue: 'FILE',
+    exclusive: ['faults'],
+  }),
+  seed: wholeFlag(0)({
+    description: 'Seed of the commands and faults (default: a random one, which is shown).',
+    helpValue: 'NUMBER',
+  }),
+  runs: wholeFlag(
+    1,
+    RUNS_MAX,
+  )({
+    default: 1,
+    description: 'Number of runs, each with the next seed. Stops at the first violation.',
+    helpValue: 'COUNT',
+  }),
+  existing: boolean({
+    description:
+      'Use the running cluster that --cluster names. Only keys that begin with "torture:" are changed.',
+    exclusive: ['engine', 'nodes'],
+  }),
+  output: fileFlag({
+    char: 'o',
+    description: "Folder for the reports (default: runs, in conclave's own folder).",
+    helpValue: 'FOLDER',
+  }),
+};
+
+export interface TortureFlags {
+  readonly engine?: EngineName | undefined;
+  readonly nodes?: number | undefined;
+  /** In milliseconds. */
+  readonly time: number;
+  readonly clients: number;
+  readonly rate: number;
+  readonly keys: number;
+  readonly faults: readonly string[];
+  readonly seed?: number | undefined;
+}
+
+/** `schedule`: see `TorturePlan`. Throws a usage error if the flags contradict each other. */
+export function planOf(flags: TortureFlags, schedule: string | null): TorturePlan {
+  const { clients, engine = 'raft', faults, keys, nodes = NODES, rate, time } = flags;
+  if (time < TIME_MS_MIN) {
+    throw usageError('BAD_DURATION', `--time ${time}ms is less than a second.`, 'For example: --time 60s');
+  }
+  if ((rate * time) / 1000 > OPERATIONS_MAX) {
+    const most = durationText(Math.floor((1000 * OPERATIONS_MAX) / rate));
+    throw usageError(
+      'TOO_MANY_OPERATIONS',
+      `At ${rate} commands per second, a run may last ${most} at most: a longer history cannot be checked.`,
+      'Use a lower --rate, or several shorter runs: --runs 10',
+    );
+  }
+  const seed = flags.seed ?? randomInt(DRAWN_SEEDS_END);
+  return { engine, nodes, durationMs: time, clients, ratePerSecond: rate, keys, faults, schedule, seed };
+}
+
+function parseFaults(text: string): readonly string[] {
+  return text.trim().toLowerCase() === NO_FAULTS ? [] : parseDrawnKinds(text);
+}

@@ -1,0 +1,64 @@
+/** The result of a torture run, as text. */
+import { durationText } from '../../../base/text/duration.js';
+import type { Paint } from '../../../base/text/paint.js';
+import { figuresOf } from '../../../verify/torture/figures.js';
+import type { TortureRun } from '../../../verify/torture/run.js';
+import type { TortureProgress } from '../../../verify/torture/torture-cluster.js';
+import { formatFindings } from './finding-text.js';
+
+/** Ends with a line break. */
+export function formatRun(run: TortureRun, paint: Paint): string {
+  return [`${formatVerdict(run, paint)}\n`, formatFindings(run), formatFigures(run)].join('');
+}
+
+/** For example `Ok  seed 7: 29,874 operations, 17 faults`. Ends with a line break. */
+export function formatRunLine(run: TortureRun, paint: Paint): string {
+  const { faults, operations } = figuresOf(run);
+  return `${paint('green', run.verdict)}  seed ${run.seed}: ${count(operations, 'operation')}, ${count(faults, 'fault')}\n`;
+}
+
+function formatVerdict({ reason, verdict }: TortureRun, paint: Paint): string {
+  switch (verdict) {
+    case 'Ok':
+      return `${paint('green', 'Ok')}: the cluster kept every promise.`;
+    case 'Unknown':
+      return `${paint('yellow', 'Unknown')}: no violation was found, but not everything was checked. ${reason}`;
+    case 'Illegal':
+      return `${paint('red', 'Illegal')}: the cluster broke its promises.`;
+  }
+}
+
+function formatFigures(run: TortureRun): string {
+  const { faults, leadership, operations, outcomes } = figuresOf(run);
+  const { acknowledged, refused, unknown } = outcomes;
+  const lines = [
+    `${run.nodes.length} nodes with ${run.engine}, seed ${run.seed}, ${durationText(run.endedMs)}`,
+    `${count(operations, 'operation')}: ${count(acknowledged)} acknowledged, ${count(refused)} refused, ${count(unknown)} of unknown outcome`,
+    count(faults, 'fault') + (leadership === null ? '' : `, ${count(leadership.elections, 'election')}`),
+    ...(leadership === null || leadership.gapsMs === 0
+      ? []
+      : [
+          `${durationText(leadership.gapsMs)} without a leader, ${durationText(leadership.longestGapMs)} at most at a time`,
+        ]),
+  ];
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+/** The progress line. */
+export function progressText(
+  { elapsedMs, faults, phase, tally }: TortureProgress,
+  durationMs: number,
+): string {
+  const done = count(tally.acknowledged + tally.refused + tally.unknown, 'operation');
+  const now = phase === 'load' ? `${seconds(elapsedMs)} of ${seconds(durationMs)} s` : `${phase} …`;
+  return [now, done, ...faults].join(' · ');
+}
+
+function seconds(ms: number): string {
+  return (ms / 1000).toFixed(0);
+}
+
+function count(number: number, noun?: string): string {
+  const text = number.toLocaleString('en');
+  return noun === undefined ? text : `${text} ${noun}${number === 1 ? '' : 's'}`;
+}

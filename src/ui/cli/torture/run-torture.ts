@@ -1,0 +1,116 @@
+/** Runs `conclave torture`: a cluster for each run, the checks, and the report. */
+
+import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
+import type { Progress } from '../../../base/system/progress.js';
+import type { Backend } from '../../../cluster/api/backend.js';
+import type { Clusters } from '../../../cluster/api/clusters.js';
+import { parseCondition } from '../../../cluster/api/condition.js';
+import { drawSchedule } from '../../../cluster/schedule/draw-schedule.js';
+import { parseSchedule, type ScheduledStep } from '../../../cluster/schedule/schedule.js';
+import { withKeysOf } from '../../../verify/torture/cluster/own-keys.js';
+import { RunFolder } from '../../../verify/torture/folder/run-folder.js';
+import type { TorturePlan } from '../../../verify/torture/plan.js';
+import type { RecordedRun } from '../../../verify/torture/run.js';
+import { tortureCluster } from '../../../verify/torture/torture-cluster.js';
+import type { CommandContext } from '../command-context.js';
+import { type FinishedRun, judgeRun, type RunReport, reportOf } from './judge-run.js';
+import { progressText } from './run-text.js';
+import { runsFolderOf } from './saved-runs.js';
+
+const HEALTHY_MS_MAX = 20_000;
+/** Average time from the start of a fault to the next one. */
+const FAULT_INTERVAL_MS = 4000;
+
+export interface TortureRequest {
+  readonly clusters: Clusters;
+  /** Of the first run; each further one has the next seed. */
+  readonly plan: TorturePlan;
+  readonly runs: number;
+  /** Null: a temporary cluster for each run. */
+  readonly existing: Backend | null;
+  /** Null: in conclave's own folder. */
+  readonly output: string | null;
+  readonly progress: Progress;
+  readonly interruptible: CommandContext['interruptible'];
+  readonly onFinished: (finished: FinishedRun) => void;
+}
+
+/**
+ * Stops at the first violation. Of successful runs, only the last one's report is kept. An interrupted run is judged by what
+ * was recorded; throws `InterruptedError` if that is nothing.
+ */
+export async function runTorture(request: TortureRequest): Promise<readonly RunReport[]> {
+  const { interruptible, onFinished, plan, progress, runs } = request;
+  const reports: RunReport[] = [];
+  try {
+    await interruptible(async (signal) => {
+      for (let seed = plan.seed; seed < plan.seed + runs && !signal.aborted; seed += 1) {
+        const { folder, recorded } = await record({ ...request, plan: { ...plan, seed } }, signal);
+        const finished = await judgeRun(folder, recorded, progress);
+        progress.clear();
+        reports.push(reportOf(finished));
+        onFinished(finished);
+        const { verdict } = finished.run;
+        if (verdict === 'Illegal') return;
+        if (verdict === 'Ok' && seed + 1 < plan.seed + runs) await folder.remove();
+      }
+    });
+  } catch (error) {
+    if (!isAbort(error)) throw error;
+    if (reports.length === 0)
+      throw new InterruptedError('Interrupted before the load began; nothing was left behind.');
+  } finally {
+    progress.clear();
+  }
+  return reports;
+}
+
+interface Recording {
+  readonly folder: RunFolder;
+  readonly recorded: RecordedRun;
+}
+
+function record(request: TortureRequest, signal: AbortSignal): Promise<Recording> {
+  const { clusters, existing, plan, progress } = request;
+  if (existing !== null) return withKeysOf(existing, (prefix) => recordOn(existing, prefix, request, signal));
+  return clusters.withEphemeral('torture', async (start) => {
+    progress.update('Starting the cluster …');
+    const { engine, nodes } = plan;
+    const backend = await start({ engine, nodes, tempo: 'normal', wait: true }, signal);
+    return recordOn(backend, '', request, signal);
+  });
+}
+
+async function recordOn(
+  backend: Backend,
+  prefix: string,
+  { clusters, existing, output, plan, progress }: TortureRequest,
+  signal: AbortSignal,
+): Promise<Recording> {
+  progress.update('Waiting until all nodes are healthy …');
+  await backend.waitFor(parseCondition('healthy'), { timeoutMs: HEALTHY_MS_MAX, signal });
+  // Before anything is saved: the schedule may be wrong.
+  const schedule = await scheduleOf(plan, backend);
+  const folder = await RunFolder.create(output ?? runsFolderOf(clusters), new Date());
+  const recorded = await tortureCluster({
+    backend,
+    plan,
+    schedule,
+    prefix,
+    isShared: existing !== null,
+    folder,
+    signal,
+    onProgress: (now) => progress.update(progressText(now, plan.durationMs)),
+  });
+  return { folder, recorded };
+}
+
+async function scheduleOf(
+  { durationMs, faults, schedule, seed }: TorturePlan,
+  backend: Backend,
+): Promise<readonly ScheduledStep[]> {
+  if (schedule !== null) return parseSchedule(schedule, backend);
+  const nodes = backend.nodes.map(({ id }) => id);
+  const { engine } = backend;
+  return drawSchedule({ seed, durationMs, intervalMs: FAULT_INTERVAL_MS, kinds: faults, nodes, engine });
+}

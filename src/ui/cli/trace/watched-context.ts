@@ -1,0 +1,85 @@
+/** A command context that records the command's requests and keeps its output for later. */
+
+import { replyText } from '../../../base/resp/reply-text.js';
+import type { CallWatcher } from '../../../cluster/api/keys.js';
+import type { AskedRequest } from '../../../contracts/trace/command/scope.js';
+import { millisecondsOf, shortCommand, shortText } from '../../../contracts/trace/steps.js';
+import type { CommandContext } from '../command-context.js';
+
+export class WatchedContext implements CommandContext {
+  /** The requests that the client sent, in order. */
+  readonly asked: AskedRequest[] = [];
+  output = '';
+  messages = '';
+  /** What the command prints with `--json`. */
+  json: unknown = null;
+  exitCode = 0;
+  readonly clusters: CommandContext['clusters'];
+  readonly paint: CommandContext['paint'];
+  readonly paintMessage: CommandContext['paintMessage'];
+  readonly showsValues = true;
+  readonly endsValues = true;
+  readonly ownsTerminal: boolean;
+  readonly progressStream = null;
+
+  constructor(private readonly outer: CommandContext) {
+    this.clusters = outer.clusters;
+    this.paint = outer.paint;
+    this.paintMessage = outer.paintMessage;
+    this.ownsTerminal = outer.ownsTerminal;
+  }
+
+  // Commands destructure their context, so these functions must be bound.
+  readonly write = (chunk: string | Uint8Array): void => {
+    this.output += typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString('utf8');
+  };
+
+  readonly writeMessage = (text: string): void => {
+    this.messages += text;
+  };
+
+  readonly writeJson = (value: unknown): void => {
+    this.json = value;
+  };
+
+  readonly setExitCode = (code: number): void => {
+    this.exitCode = code;
+  };
+
+  readonly interruptible = <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> =>
+    this.outer.interruptible(work);
+
+  get interruption(): CommandContext['interruption'] {
+    return this.outer.interruption;
+  }
+
+  readonly withKeys: CommandContext['withKeys'] = (backend, options, work) =>
+    this.outer.withKeys(backend, options, async (keys) => {
+      keys.watcher = this.watch;
+      try {
+        return await work(keys);
+      } finally {
+        keys.watcher = null;
+      }
+    });
+
+  private readonly watch: CallWatcher = ({ client, command, node }) => {
+    const request: AskedRequest = {
+      node,
+      client,
+      command: shortCommand(command),
+      askedMs: nowMs(),
+      answeredMs: null,
+      answer: null,
+    };
+    this.asked.push(request);
+    return (reply) => {
+      request.answeredMs = nowMs();
+      request.answer = shortText(replyText(reply));
+    };
+  };
+}
+
+function nowMs(): number {
+  return millisecondsOf(process.hrtime.bigint());
+}

@@ -1,0 +1,129 @@
+/** Acts on the cluster for the keys of the dashboard, and notes each action and its result in the timeline. */
+import { ENGINES } from '../../../contracts/report/engines.js';
+import type { DashboardActions, NodeAction } from '../actions.js';
+import { isDown, type NodeState } from '../model/cluster-state.js';
+import type { DashboardStore } from '../store.js';
+import type { ViewState } from './view-state.js';
+
+const NO_LEADERSHIP = 'Paxos has no leader: any node can propose.';
+
+/** The state of the view, which shows questions and progress. */
+export interface ActingView {
+  current(): ViewState;
+  change(changes: Partial<ViewState>): void;
+}
+
+/** Resolves with the result as a sentence. It may replace the text on the screen with its progress. */
+type Work = (onProgress: (text: string) => void) => Promise<string>;
+
+export class Acting {
+  /** What to do after a yes to the question on the screen. */
+  private whenYes = (): void => undefined;
+
+  constructor(
+    private readonly actions: DashboardActions,
+    private readonly store: DashboardStore,
+    private readonly view: ActingView,
+  ) {}
+
+  /** Performs an action on the selected node. */
+  perform(action: NodeAction | 'pause or resume' | 'start or stop'): void {
+    const node = this.selectedNode();
+    if (node === undefined) return;
+    if (action === 'transfer' && !ENGINES[this.store.current().engine].hasLeader) {
+      this.store.logAction(NO_LEADERSHIP, true);
+      return;
+    }
+    this.act(actionFor(action, node), node.id);
+  }
+
+  /** Removes the selected node for good, after a question. */
+  remove(): void {
+    const node = this.selectedNode();
+    if (node === undefined) return;
+    this.whenYes = () => this.act('remove', node.id);
+    this.view.change({ question: `Remove ${node.id} and its data for good?` });
+  }
+
+  /** Only y means yes. */
+  answer(key: string): void {
+    this.view.change({ question: null });
+    if (key === 'y' || key === 'Y') this.whenYes();
+  }
+
+  /** Cuts the nodes of the group off from all others. */
+  partition(group: readonly string[]): void {
+    this.begin(`partition ${group.join()}`, () => this.actions.partition(group));
+  }
+
+  /** Ends all injected faults. */
+  healAll(): void {
+    this.begin('heal all', () => this.actions.healAll());
+  }
+
+  addNode(): void {
+    this.begin('add a node', (onProgress) => this.actions.addNode(onProgress));
+  }
+
+  write(): void {
+    const node = this.selectedNode();
+    if (node !== undefined) this.attempt('write', () => this.actions.write(node.id, !isDown(node)));
+  }
+
+  toggleWrites(): void {
+    const { actions, store, view } = this;
+    const { writingThrough } = view.current();
+    const node = writingThrough === null ? (this.selectedNode()?.id ?? null) : null;
+    if (node === writingThrough) return;
+    view.change({ writingThrough: node });
+    store.logAction(
+      node === null ? 'continuous writes stopped' : `continuous writes started through ${node}`,
+    );
+    actions.setSteadyWrites(node, (text, failed) => store.logAction(text, failed));
+  }
+
+  private selectedNode(): NodeState | undefined {
+    const { selected } = this.view.current();
+    return this.store.current().nodes.find(({ id }) => id === selected);
+  }
+
+  private act(action: NodeAction, node: string): void {
+    const text = action === 'transfer' ? `transfer leadership to ${node}` : `${action} ${node}`;
+    this.begin(text, () => this.actions.perform(action, node));
+  }
+
+  /** Logged when it begins and again when it is done, so that its effects appear below the first entry. */
+  private begin(text: string, work: Work): void {
+    this.store.logAttempt(text);
+    this.attempt(text, work);
+  }
+
+  private attempt(busy: string, work: Work): void {
+    const { store, view } = this;
+    // A tour froze the screen, and the user has seen enough.
+    if ((view.current().frozen?.note ?? null) !== null) view.change({ frozen: null });
+    let shown = busy;
+    /** Does nothing while a later action is shown. */
+    const show = (text: string | null): void => {
+      if (view.current().busy === shown) view.change({ busy: text });
+      shown = text ?? shown;
+    };
+    view.change({ busy });
+    work(show)
+      .then(
+        (text) => store.logAction(text),
+        (error: unknown) => store.logAction(error instanceof Error ? error.message : String(error), true),
+      )
+      .finally(() => show(null));
+  }
+}
+
+/** Resolves a toggle by the state of the process. */
+function actionFor(
+  action: NodeAction | 'pause or resume' | 'start or stop',
+  { process }: NodeState,
+): NodeAction {
+  if (action === 'pause or resume') return process === 'paused' ? 'resume' : 'pause';
+  if (action !== 'start or stop') return action;
+  return process === 'running' || process === 'paused' ? 'stop' : 'start';
+}

@@ -1,0 +1,230 @@
+/** Every key of the dashboard with its action, help text and hint. */
+import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
+import { ACTING_BINDINGS } from './acting-bindings.js';
+import type { Binding } from './binding.js';
+import type { Abilities, Controller } from './controller.js';
+import { PARTITION_BINDINGS } from './partition-bindings.js';
+import { VIEWS, viewTitle } from './view-state.js';
+
+const PAGE = 10;
+
+const BINDINGS: readonly Binding[] = [
+  {
+    keys: VIEWS.map((_, position) => String(position + 1)),
+    label: `1-${VIEWS.length}`,
+    hint: 'views',
+    group: 'look',
+    help: viewTitles('raft'),
+    leaderless: { help: viewTitles('paxos'), hint: 'views' },
+    run: (controller, key) => controller.show(VIEWS[Number(key) - 1] ?? 'overview'),
+  },
+  {
+    keys: ['tab'],
+    label: 'Tab',
+    hint: null,
+    group: 'look',
+    help: 'next view; Shift-Tab for the previous one',
+    run: (controller) => controller.showNext(1),
+  },
+  {
+    keys: ['shift-tab'],
+    label: '',
+    hint: null,
+    group: 'look',
+    help: '',
+    run: (controller) => controller.showNext(-1),
+  },
+  {
+    keys: ['up', 'down', 'k', 'j'],
+    label: 'Up Down',
+    hint: null,
+    group: 'look',
+    help: 'select a node; scroll the timeline view',
+    run: (controller, key) => controller.move(key === 'up' || key === 'k' ? -1 : 1),
+  },
+  {
+    keys: ['pageup', 'pagedown'],
+    label: 'PgUp PgDn',
+    hint: null,
+    group: 'look',
+    help: 'scroll the timeline by a page',
+    run: (controller, key) => controller.scroll(key === 'pageup' ? PAGE : -PAGE),
+  },
+  {
+    keys: ['return'],
+    label: 'Enter',
+    hint: 'details',
+    group: 'look',
+    help: 'details of the selected node',
+    run: (controller) => controller.toggle('details'),
+  },
+  {
+    keys: ['i'],
+    label: 'i',
+    hint: 'why',
+    group: 'look',
+    help: 'explain the rule of the protocol that was at work last',
+    run: (controller) => controller.toggleRule(),
+  },
+  {
+    keys: ['escape'],
+    label: 'Esc',
+    hint: null,
+    group: 'look',
+    help: 'back',
+    run: (controller) => controller.back(),
+  },
+  {
+    keys: ['/'],
+    label: '/',
+    hint: 'filter',
+    group: 'look',
+    help: 'filter the timeline (!text excludes); on the ring, find a key',
+    leaderless: {
+      help: 'filter the timeline (!text excludes); find a key in views 2 and 5',
+      hint: 'filter',
+    },
+    run: (controller) => controller.openLine(),
+  },
+  {
+    keys: [' '],
+    label: 'Space',
+    hint: 'freeze',
+    group: 'time',
+    help: 'freeze the view; the cluster keeps running',
+    run: (controller) => controller.freeze(),
+  },
+  {
+    keys: ['<', '>', ','],
+    label: '< >',
+    hint: null,
+    group: 'time',
+    help: 'step back and forth through the last five minutes',
+    run: (controller, key) => controller.step(key === '>' ? 1 : -1),
+  },
+  {
+    keys: ['left', 'right'],
+    label: 'Left Right',
+    hint: null,
+    group: 'time',
+    help: 'the same while frozen; otherwise previous and next view',
+    run: (controller, key) => {
+      const step = key === 'left' ? -1 : 1;
+      if (controller.current().frozen === null) controller.showNext(step);
+      else controller.step(step);
+    },
+  },
+  {
+    keys: ['[', ']'],
+    label: '[ ]',
+    hint: null,
+    group: 'time',
+    help: 'jump to the previous or next event',
+    run: (controller, key) => controller.stepToEvent(key === '[' ? -1 : 1),
+  },
+  {
+    keys: [' '],
+    label: 'Space',
+    hint: 'play',
+    group: 'replay',
+    help: 'play in slow motion, or pause',
+    run: (controller) => controller.freeze(),
+  },
+  {
+    keys: ['<', '>', ',', 'left', 'right'],
+    label: '< >',
+    hint: 'step',
+    group: 'replay',
+    help: 'step back and forth, like Left and Right',
+    run: (controller, key) => controller.step(key === '>' || key === 'right' ? 1 : -1),
+  },
+  {
+    keys: ['[', ']'],
+    label: '[ ]',
+    hint: 'event',
+    group: 'replay',
+    help: 'jump to the previous or next event',
+    run: (controller, key) => controller.stepToEvent(key === '[' ? -1 : 1),
+  },
+  {
+    keys: ['v'],
+    label: 'v',
+    hint: 'violation',
+    group: 'replay',
+    help: 'jump to the violation, or to the end without one',
+    run: (controller) => controller.player?.jumpToViolation(),
+  },
+  {
+    keys: ['home', 'end', 'g', 'G'],
+    label: 'Home End',
+    hint: null,
+    group: 'replay',
+    help: 'jump to the beginning or the end',
+    run: ({ player }, key) => (key === 'home' || key === 'g' ? player?.jumpToStart() : player?.jumpToEnd()),
+  },
+  {
+    keys: ['+', '=', '-'],
+    label: '+ -',
+    hint: 'speed',
+    group: 'replay',
+    help: 'double or halve the speed',
+    run: ({ player }, key) => player?.changeSpeed(key === '-' ? 1 / 2 : 2),
+  },
+  ...ACTING_BINDINGS,
+  {
+    keys: [':'],
+    label: ':',
+    hint: 'command',
+    group: 'command',
+    help: 'run a conclave or Redis command; Tab completes, Esc closes',
+    run: (controller) => controller.commands?.open(),
+  },
+  {
+    keys: ['?'],
+    label: '?',
+    hint: 'help',
+    group: 'other',
+    help: 'this help',
+    run: (controller) => controller.toggle('help'),
+  },
+];
+
+/** The keys that are available in this dashboard. */
+export function bindings(can: Abilities): readonly Binding[] {
+  const isOffered: Readonly<Partial<Record<Binding['group'], boolean>>> = {
+    act: can.act,
+    command: can.command,
+    replay: can.replay,
+    time: !can.replay,
+  };
+  const { hasLeader, hasOwnData } = ENGINES[can.engine];
+  const offered = BINDINGS.filter(
+    ({ group, needsOwnData = false, needsProcesses = false }) =>
+      (isOffered[group] ?? true) && (hasOwnData || !needsOwnData) && (can.ownsProcesses || !needsProcesses),
+  );
+  const worded = hasLeader ? offered : offered.map((binding) => ({ ...binding, ...binding.leaderless }));
+  return [...worded, leaveBinding(can.leaving)];
+}
+
+function viewTitles(engine: EngineName): string {
+  return VIEWS.map((view) => viewTitle(view, engine)).join(', ');
+}
+
+/** Passes the key to the line being typed, or else runs its binding. */
+export function press(controller: Controller, key: string): void {
+  if (controller.takeKey(key)) return;
+  const isChoosing = controller.current().group !== null;
+  const available = isChoosing ? PARTITION_BINDINGS : bindings(controller.can);
+  available.find(({ keys }) => keys.includes(key))?.run(controller, key);
+}
+
+function leaveBinding(help: string): Binding {
+  return {
+    keys: ['q', 'ctrl-c'],
+    label: 'q',
+    hint: 'quit',
+    group: 'other',
+    help: `${help}. Ctrl-Z suspends, fg resumes`,
+    run: (controller) => controller.leave(),
+  };
+}

@@ -1,0 +1,286 @@
+/** Turns keys into changes of the view and actions on the cluster. Drawing happens elsewhere. */
+import type { EngineName } from '../../../contracts/report/engines.js';
+import type { DashboardActions } from '../actions.js';
+import type { CommandLine } from '../command-line.js';
+import type { ClusterState } from '../model/cluster-state.js';
+import { Player } from '../replay/player.js';
+import type { Replay } from '../replay/replay.js';
+import type { DashboardStore } from '../store.js';
+import { Acting } from './acting.js';
+import { Console } from './console.js';
+import { EMPTY_LINE, edit } from './line-editor.js';
+import { Partitioning } from './partitioning.js';
+import { subjectOf, VIEWS, type View, type ViewState } from './view-state.js';
+
+export interface ControllerParts {
+  readonly store: DashboardStore;
+  /** Null: the dashboard is read-only. */
+  readonly actions: DashboardActions | null;
+  /** Null: no command line. */
+  readonly commandLine: CommandLine | null;
+  /** Null or omitted: the dashboard shows a live cluster. */
+  readonly replay?: Replay | null;
+  /** The view to start with; the overview if omitted. */
+  readonly view?: View;
+  /** What quitting does, for the help. */
+  readonly leaving?: string;
+  readonly leave: () => void;
+  /** Suspends the process; omitted if there is no shell to resume it. */
+  readonly suspend?: () => void;
+}
+
+/** What the user can do in this dashboard. */
+export interface Abilities {
+  readonly act: boolean;
+  /** Whether conclave started the nodes, and so can stop and disturb them. */
+  readonly ownsProcesses: boolean;
+  readonly command: boolean;
+  /** Whether the dashboard shows a replay, not a live cluster. */
+  readonly replay: boolean;
+  readonly engine: EngineName;
+  /** What quitting does, for the help. */
+  readonly leaving: string;
+}
+
+export class Controller {
+  /** The command line; null if the dashboard has none. */
+  readonly commands: Console | null;
+  /** Acts on the cluster; null if the dashboard is read-only. */
+  readonly acting: Acting | null;
+  /** Chooses the nodes of a partition; null if the dashboard is read-only. */
+  readonly partitioning: Partitioning | null;
+  /** Plays a replay; null for a live cluster. */
+  readonly player: Player | null;
+  private state: ViewState;
+  private readonly stopKeepingSelection: () => void;
+  private readonly listeners = new Set<() => void>();
+
+  constructor(private readonly parts: ControllerParts) {
+    const { actions, commandLine, replay = null, store } = parts;
+    const view = {
+      current: this.current,
+      change: (changes: Partial<ViewState>): void => this.change(changes),
+    };
+    const acting = actions === null ? null : new Acting(actions, store, view);
+    this.acting = acting;
+    this.partitioning =
+      acting === null ? null : new Partitioning(store, view, (group) => acting.partition(group));
+    this.commands = commandLine === null ? null : new Console(commandLine, parts.leave);
+    this.player = replay === null ? null : new Player(replay, view);
+    this.state = {
+      view: parts.view ?? 'overview',
+      overlay: null,
+      explainsRule: false,
+      selected: store.source.membership.nodes[0]?.id ?? '',
+      scroll: 0,
+      frozen: null,
+      playback: null,
+      typedLine: null,
+      question: null,
+      group: null,
+      filter: '',
+      key: '',
+      writingThrough: null,
+      busy: null,
+    };
+    this.stopKeepingSelection = store.subscribe(this.keepSelection);
+  }
+
+  get can(): Abilities {
+    const { leaving = 'quit; the cluster keeps running' } = this.parts;
+    const abilities = {
+      act: this.acting !== null,
+      ownsProcesses: this.parts.actions?.ownsProcesses === true,
+      command: this.commands !== null,
+      replay: this.player !== null,
+    };
+    return { ...abilities, engine: this.engine, leaving };
+  }
+
+  readonly current = (): ViewState => this.state;
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
+  };
+
+  /** Handles keys that work everywhere, the answer to a question, and keys for the line being typed. Returns false for all others. */
+  takeKey(key: string): boolean {
+    if (key === 'ctrl-z') this.parts.suspend?.();
+    else if (this.state.question !== null) this.acting?.answer(key);
+    else if (this.commands?.current().isOpen === true) this.commands.press(key);
+    else if (key === 'ctrl-c') this.leave();
+    else if (this.state.typedLine !== null) this.type(key);
+    else return false;
+    return true;
+  }
+
+  /** The state on the screen: the newest, or a past one while frozen. */
+  shown(): ClusterState {
+    const { frozen } = this.state;
+    return frozen?.frames[frozen.position] ?? this.parts.store.current();
+  }
+
+  /** Starts the replay once the whole run is known. */
+  replayFrom(violationMs: number | null): void {
+    this.player?.open(this.parts.store.remembered(), violationMs);
+  }
+
+  close(): void {
+    this.stopKeepingSelection();
+    this.player?.close();
+  }
+
+  leave(): void {
+    this.parts.leave();
+  }
+
+  show(view: View): void {
+    this.change({ view, overlay: null, scroll: 0 });
+  }
+
+  showNext(step: 1 | -1): void {
+    const position = VIEWS.indexOf(this.state.view) + step;
+    this.show(VIEWS[(position + VIEWS.length) % VIEWS.length] ?? 'overview');
+  }
+
+  toggle(overlay: 'help' | 'details'): void {
+    this.change({ overlay: this.state.overlay === overlay ? null : overlay });
+  }
+
+  /** Explains the rule that was at work last, or ends that. */
+  toggleRule(): void {
+    this.change({ explainsRule: !this.state.explainsRule });
+  }
+
+  /** Closes what is open, one thing at a time. */
+  back(): void {
+    const { explainsRule, overlay, filter, frozen, scroll } = this.state;
+    if (overlay !== null) this.change({ overlay: null });
+    else if (explainsRule) this.toggleRule();
+    else if (filter !== '') this.change({ filter: '' });
+    else if (frozen !== null && this.player === null) this.change({ frozen: null });
+    else if (scroll > 0) this.change({ scroll: 0 });
+    else this.show('overview');
+  }
+
+  /** Scrolls the timeline view; elsewhere selects another node. The help handles its own scrolling. */
+  move(step: 1 | -1): void {
+    if (this.state.overlay === 'help') return;
+    if (this.state.view === 'timeline' && this.state.overlay === null) this.scroll(-step);
+    else this.select(step);
+  }
+
+  /** Selects the next or previous node. */
+  select(step: 1 | -1): void {
+    const names = this.parts.store.current().nodes.map(({ id }) => id);
+    const position = names.indexOf(this.state.selected) + step;
+    this.change({ selected: names[(position + names.length) % names.length] ?? '' });
+  }
+
+  /** Positive: back in time. */
+  scroll(entries: number): void {
+    if (this.state.overlay === 'help') return;
+    const last = Math.max(0, this.shown().timeline.entries.length - 1);
+    this.change({ scroll: Math.min(last, Math.max(0, this.state.scroll + entries)) });
+  }
+
+  /** Freezes or unfreezes a live view. A replay plays or pauses instead. */
+  freeze(): void {
+    if (this.player !== null) {
+      this.player.toggle();
+      return;
+    }
+    if (this.state.frozen !== null) {
+      this.change({ frozen: null });
+      return;
+    }
+    this.freezeWith(null);
+  }
+
+  /**
+   * For a tour that stops at a decisive moment; `note` says why. Does nothing if the user froze the screen, or is choosing
+   * nodes.
+   */
+  freezeAt(note: readonly string[]): void {
+    const { frozen, group } = this.state;
+    if (frozen === null && group === null && this.player === null) this.freezeWith(note);
+  }
+
+  /** Moves by a number of frames, after freezing a live view. */
+  step(frames: number): void {
+    const frozen = this.hold();
+    if (frozen === null) return;
+    const position = Math.min(frozen.frames.length - 1, Math.max(0, frozen.position + frames));
+    this.change({ frozen: { ...frozen, position } });
+  }
+
+  /** Moves to the next or previous timeline entry. */
+  stepToEvent(direction: 1 | -1): void {
+    const frozen = this.hold();
+    if (frozen === null) return;
+    const timelineAt = (position: number): unknown => frozen.frames[position]?.timeline;
+    let { position } = frozen;
+    const start = timelineAt(position);
+    do position += direction;
+    while (position > 0 && position < frozen.frames.length - 1 && timelineAt(position) === start);
+    this.step(position - frozen.position);
+  }
+
+  /** Opens the input line for a filter, or for a key in views that look up keys. */
+  openLine(): void {
+    const { filter, key } = this.state;
+    const text = this.showsKeys ? key : filter;
+    this.change({ typedLine: { text, cursor: text.length } });
+  }
+
+  private get showsKeys(): boolean {
+    const { view } = this.state;
+    return view === 'ring' || (view === 'log' && subjectOf(this.engine) === 'registers');
+  }
+
+  /** Can change while the dashboard is open: a new cluster may have taken the name. */
+  private get engine(): EngineName {
+    return this.parts.store.current().engine;
+  }
+
+  /** Keeps an existing node selected when nodes are removed, or a new cluster has others. */
+  private readonly keepSelection = (): void => {
+    const { nodes } = this.parts.store.current();
+    const [first] = nodes;
+    if (first === undefined || nodes.some(({ id }) => id === this.state.selected)) return;
+    this.change({ selected: first.id });
+  };
+
+  private freezeWith(note: readonly string[] | null): void {
+    const frames = this.parts.store.remembered();
+    if (frames.length > 0) this.change({ frozen: { frames, position: frames.length - 1, note } });
+  }
+
+  /** Stops all movement and returns the frozen frames; null if nothing is recorded yet. */
+  private hold(): ViewState['frozen'] {
+    if (this.player !== null) this.player.pause();
+    else if (this.state.frozen === null) this.freeze();
+    return this.state.frozen;
+  }
+
+  private type(key: string): void {
+    const line = this.state.typedLine ?? EMPTY_LINE;
+    if (key === 'escape') this.change({ typedLine: null, ...this.typed('') });
+    else if (key === 'return') this.change({ typedLine: null });
+    else {
+      const edited = edit(line, key);
+      this.change({ typedLine: edited, ...this.typed(edited.text) });
+    }
+  }
+
+  /** The input takes effect with every key. */
+  private typed(text: string): Partial<ViewState> {
+    return this.showsKeys ? { key: text } : { filter: text, scroll: 0 };
+  }
+
+  private change(changes: Partial<ViewState>): void {
+    this.state = { ...this.state, ...changes };
+    for (const listener of this.listeners) listener();
+  }
+}

@@ -1,0 +1,62 @@
+/** Edits a line of text, as plain data. */
+import { charactersOf } from '../../../base/text/text-width.js';
+
+export interface EditedLine {
+  readonly text: string;
+  /** 0 to the length of the text. */
+  readonly cursor: number;
+}
+
+export const EMPTY_LINE: EditedLine = { text: '', cursor: 0 };
+
+/** The line after a key. Unknown keys change nothing. */
+export function edit(line: EditedLine, key: string): EditedLine {
+  const { text, cursor } = line;
+  switch (key) {
+    case 'left':
+      return { text, cursor: before(line) };
+    case 'right':
+      return { text, cursor: after(line) };
+    case 'home':
+    case 'ctrl-a':
+      return { text, cursor: 0 };
+    case 'end':
+    case 'ctrl-e':
+      return { text, cursor: text.length };
+    case 'backspace':
+      return cut(line, before(line), cursor);
+    case 'delete':
+      return cut(line, cursor, after(line));
+    case 'ctrl-u':
+      return cut(line, 0, cursor);
+    case 'ctrl-k':
+      return cut(line, cursor, text.length);
+    case 'ctrl-w':
+      return cut(line, text.slice(0, cursor).search(/\S+\s*$/), cursor);
+    default:
+      return isPrintable(key) ? insert(line, key) : line;
+  }
+}
+
+/** The position before the previous character, which may consist of several code units. */
+function before({ text, cursor }: EditedLine): number {
+  return cursor - (charactersOf(text.slice(0, cursor)).at(-1)?.length ?? 0);
+}
+
+function after({ text, cursor }: EditedLine): number {
+  return cursor + (charactersOf(text.slice(cursor))[0]?.length ?? 0);
+}
+
+function cut({ text }: EditedLine, from: number, to: number): EditedLine {
+  const start = Math.max(0, from);
+  return { text: text.slice(0, start) + text.slice(to), cursor: start };
+}
+
+function insert({ text, cursor }: EditedLine, typed: string): EditedLine {
+  return { text: text.slice(0, cursor) + typed + text.slice(cursor), cursor: cursor + typed.length };
+}
+
+/** Whether the key is a single code point and not a control character. */
+function isPrintable(key: string): boolean {
+  return [...key].length === 1 && !/\p{Cc}/u.test(key);
+}

@@ -1,0 +1,65 @@
+/** The state of the view that keys change, as plain data. */
+import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
+import type { ClusterState } from '../model/cluster-state.js';
+import type { EditedLine } from './line-editor.js';
+
+export const VIEWS = ['overview', 'log', 'links', 'timeline', 'ring', 'messages'] as const;
+export type View = (typeof VIEWS)[number];
+
+/** What the second view shows: depends on where an engine keeps its data. */
+export function subjectOf(engine: EngineName): 'log' | 'registers' | 'members' {
+  const { hasOwnData, hasSharedLog } = ENGINES[engine];
+  if (!hasOwnData) return 'members';
+  return hasSharedLog ? 'log' : 'registers';
+}
+
+/** The name of a view in the help. */
+export function viewTitle(view: View, engine: EngineName): string {
+  return view === 'log' ? subjectOf(engine) : view;
+}
+
+interface Frozen {
+  /** The history at the time of freezing; never empty. */
+  readonly frames: readonly ClusterState[];
+  readonly position: number;
+  /** Why a tour froze it: replaces the caption, one string per line. Null if the user froze it. */
+  readonly note: readonly string[] | null;
+}
+
+interface Playback {
+  readonly isPlaying: boolean;
+  /** Simulated seconds per second. */
+  readonly speed: number;
+  /** How far it has played, between two frames as well, by the clock of the run. */
+  readonly timeMs: number;
+}
+
+export interface Selection {
+  /** The name of the node that keys act on. */
+  readonly selected: string;
+  /** The nodes chosen for a partition so far; null: the user is not choosing any. */
+  readonly group: readonly string[] | null;
+}
+
+export interface ViewState extends Selection {
+  readonly view: View;
+  readonly overlay: 'help' | 'details' | null;
+  /** Whether the rule that was at work last is explained, below the view. */
+  readonly explainsRule: boolean;
+  /** How many timeline entries are below the screen. */
+  readonly scroll: number;
+  readonly frozen: Frozen | null;
+  /** Null for a live cluster, and until the replay has loaded. */
+  readonly playback: Playback | null;
+  /** The filter or key being typed; null if neither is. */
+  readonly typedLine: EditedLine | null;
+  /** A question that the next key answers: y, or anything else for no. */
+  readonly question: string | null;
+  readonly filter: string;
+  /** The key to look up on the ring and in the Paxos registers; empty: no key. */
+  readonly key: string;
+  /** The node that receives continuous writes; null: no continuous writes. */
+  readonly writingThrough: string | null;
+  /** The action in progress, such as `restart n1`. */
+  readonly busy: string | null;
+}

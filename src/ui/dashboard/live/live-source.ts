@@ -1,0 +1,44 @@
+/** Observes a running cluster, even if it is stopped, deleted or replaced in the meantime. */
+import type { Backend } from '../../../cluster/api/backend.js';
+import type {
+  Inspection,
+  Membership,
+  Observation,
+  RegisterInspection,
+} from '../../../cluster/api/observation.js';
+import type { Observing } from '../../../cluster/api/watch.js';
+import type { DashboardSource } from '../source.js';
+
+export class LiveSource implements DashboardSource {
+  readonly membership: Membership;
+  private observing: Promise<Observing> | null = null;
+
+  constructor(private readonly backend: Backend) {
+    const { clusterId, engine, name, nodes } = backend;
+    this.membership = {
+      cluster: name,
+      identity: clusterId,
+      engine,
+      nodes: nodes.map(({ id, clientPort }) => ({ id, port: clientPort })),
+    };
+  }
+
+  nowMs(): number {
+    return Date.now();
+  }
+
+  start(observe: (observation: Observation) => void): () => void {
+    const observing = this.backend.watch.observe(observe);
+    this.observing = observing;
+    return () => void observing.then((one) => one.close());
+  }
+
+  showMessages(isShown: boolean): void {
+    void this.observing?.then((one) => one.showMessages(isShown));
+  }
+
+  readonly inspect = (node: string): Promise<Inspection> => this.backend.watch.inspectNode(node);
+
+  readonly inspectRegisters = (key: string): Promise<readonly RegisterInspection[]> =>
+    this.backend.watch.inspectRegisters(key);
+}

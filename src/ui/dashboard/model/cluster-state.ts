@@ -1,0 +1,247 @@
+/** The state of a cluster at one moment, as immutable data. Every observation creates a new state. */
+import { describesLinks } from '../../../contracts/faults/node-fault.js';
+import type { EngineName } from '../../../contracts/report/engines.js';
+import { isCutOff } from '../../../contracts/report/links.js';
+import {
+  bestInformed,
+  type Electorates,
+  electoratesOf,
+  membersOf,
+} from '../../../contracts/report/membership.js';
+import { type PaxosFigures, sumOfFigures } from '../../../contracts/report/paxos-report.js';
+import { type DecisionHistory, NO_DECISIONS } from './decision-history.js';
+import type { NodeRun } from './node-run.js';
+import type {
+  EtcdReport,
+  Membership,
+  NodeReport,
+  PaxosReport,
+  ProcessState,
+  RaftReport,
+} from './observation.js';
+import { type PaxosCounters, totalFigures } from './paxos-totals.js';
+import { NO_PROPOSALS, type ProposalHistory } from './proposal-history.js';
+import type { Timeline } from './timeline/timeline-entry.js';
+import { NO_TRAFFIC, type Traffic } from './traffic.js';
+
+/** A suffix of a log that was overwritten. */
+interface DiscardedEntries {
+  readonly fromIndex: number;
+  readonly toIndex: number;
+  readonly timeMs: number;
+}
+
+export interface NodeState {
+  readonly id: string;
+  /** The client port; null in a simulation. */
+  readonly port: number | null;
+  readonly process: ProcessState;
+  readonly pid: number | null;
+  /** Whether it answered the last request for a report. */
+  readonly isReachable: boolean;
+  /** The newest state, from reports and events. Kept after the node goes down. */
+  readonly report: NodeReport | null;
+  /** The last report without later events, so that all its numbers are from the same moment. */
+  readonly asked: NodeReport | null;
+  /** When the last report arrived. */
+  readonly reportMs: number;
+  /** Its injected faults while it does not answer; otherwise they are in the report. */
+  readonly savedFaults: readonly string[];
+  readonly discarded: DiscardedEntries | null;
+  /** The process run that sent the last report; null before the first one. */
+  readonly run: NodeRun | null;
+  /** Paxos only: the observed counters of earlier runs; null if there was no earlier run. */
+  readonly earlier: PaxosCounters | null;
+  /**
+   * Paxos only: the newest ballot before a restart that the timeline does not mention yet; otherwise null.
+   */
+  readonly skippedFrom: number | null;
+  /** Paxos only: the results of its proposals, per second. */
+  readonly proposals: ProposalHistory;
+}
+
+export interface ClusterState {
+  readonly cluster: string;
+  /** As in `Membership`; null if omitted there. */
+  readonly identity: string | null;
+  readonly engine: EngineName;
+  /** Why the cluster does not exist at the moment, as a sentence; null if it exists. */
+  readonly absent: string | null;
+  /** The latest time that was observed. */
+  readonly nowMs: number;
+  readonly nodes: readonly NodeState[];
+  readonly timeline: Timeline;
+  readonly decisions: DecisionHistory;
+  readonly traffic: Traffic;
+  /** Counts the changes worth stepping through. The passing of time is not one. */
+  readonly revision: number;
+}
+
+export function emptyState(membership: Membership): ClusterState {
+  const { cluster, engine, identity = null, nodes } = membership;
+  return {
+    cluster,
+    identity,
+    engine,
+    absent: null,
+    nowMs: 0,
+    nodes: nodes.map(({ id, port }) => unknownNode(id, port)),
+    timeline: { entries: [] },
+    decisions: NO_DECISIONS,
+    traffic: NO_TRAFFIC,
+    revision: 0,
+  };
+}
+
+export function unknownNode(id: string, port: number | null): NodeState {
+  return {
+    id,
+    port,
+    process: 'unknown',
+    pid: null,
+    isReachable: false,
+    report: null,
+    asked: null,
+    reportMs: 0,
+    savedFaults: [],
+    discarded: null,
+    run: null,
+    earlier: null,
+    skippedFrom: null,
+    proposals: NO_PROPOSALS,
+  };
+}
+
+/** Whether the node runs and answers, so that its report is current. */
+export function isPresent(node: NodeState): node is NodeState & { readonly report: NodeReport } {
+  return node.process === 'running' && node.isReachable && node.report !== null;
+}
+
+/** Whether the process of the node has ended. */
+export function isDown({ process }: NodeState): boolean {
+  return process === 'stopped' || process === 'crashed';
+}
+
+/** Whether injected faults keep the node out of every majority. */
+export function isIsolated(node: NodeState, state: ClusterState): boolean {
+  if (!isPresent(node)) return false;
+  const reports = state.nodes.filter(isPresent).map(({ report }) => report);
+  return isCutOff(node.report, reports, electoratesIn(state));
+}
+
+/**
+ * Whether the node lost data that it had acknowledged. It counts towards no majority until it has recovered.
+ */
+export function isRecovering(node: NodeState): boolean {
+  return isPresent(node) && node.report.recovering !== null;
+}
+
+/** The injected faults of the node, whether it answers or not. */
+export function faultsOf(node: NodeState): readonly string[] {
+  return isPresent(node) ? node.report.faults : node.savedFaults;
+}
+
+/** Those of the node itself, such as `disk is full`, without those of its links. */
+export function ownFaults(node: NodeState): readonly string[] {
+  return faultsOf(node).filter((fault) => !describesLinks(fault));
+}
+
+/** The number of voters, the size of a majority, and the number of voters that can take part. */
+export interface Votes {
+  readonly all: number;
+  readonly needed: number;
+  readonly present: number;
+}
+
+/** While the voters change, those before the change come second, and both need a majority. */
+export function votesIn(state: ClusterState): readonly [Votes, ...Votes[]] {
+  const able = state.nodes
+    .filter((node) => isPresent(node) && !isRecovering(node) && !isIsolated(node, state))
+    .map(({ id }) => id);
+  const votesOf = (voters: readonly string[]): Votes => ({
+    all: voters.length,
+    needed: Math.floor(voters.length / 2) + 1,
+    present: voters.filter((id) => able.includes(id)).length,
+  });
+  const [voters, ...outgoing] = electoratesIn(state);
+  return [votesOf(voters), ...outgoing.map(votesOf)];
+}
+
+/** How many more nodes are needed to serve requests. */
+export function votesMissing(state: ClusterState): number {
+  return Math.max(0, ...votesIn(state).map(({ needed, present }) => needed - present));
+}
+
+function electoratesIn(state: ClusterState): Electorates {
+  const report = newestReport(state);
+  return report === null ? [state.nodes.map(({ id }) => id)] : electoratesOf(report);
+}
+
+/** Whether the node belongs to the cluster, as far as its members know. True if none has reported. */
+export function isMember({ id }: NodeState, state: ClusterState): boolean {
+  const report = newestReport(state);
+  return report === null || membersOf(report).includes(id);
+}
+
+/** Of a node that is present, or else the last one of any. */
+function newestReport(state: ClusterState): NodeReport | null {
+  const reportsIn = (nodes: readonly NodeState[]): readonly NodeReport[] =>
+    nodes.flatMap(({ report }) => report ?? []);
+  return bestInformed(reportsIn(state.nodes.filter(isPresent))) ?? bestInformed(reportsIn(state.nodes));
+}
+
+/** Null before the first report, and under other engines than Raft. */
+export function raftReport({ report }: NodeState): RaftReport | null {
+  return report?.engine === 'raft' ? report : null;
+}
+
+/** Of an engine with a leader. */
+export type LedReport = RaftReport | EtcdReport;
+
+/** Null before the first report, and under Paxos. */
+export function ledReport({ report }: NodeState): LedReport | null {
+  return report === null || report.engine === 'paxos' ? null : report;
+}
+
+/** Null before the first report, and under other engines than Paxos. */
+export function paxosReport({ report }: NodeState): PaxosReport | null {
+  return report?.engine === 'paxos' ? report : null;
+}
+
+/** The newest term reported by any node; null before the first report, and under Paxos. */
+export function newestTerm(state: ClusterState): number | null {
+  const terms = state.nodes.flatMap((node) => ledReport(node)?.term ?? []);
+  return terms.length === 0 ? null : Math.max(...terms);
+}
+
+export type LeaderState = NodeState & { readonly report: LedReport };
+
+/** The leader with the newest term: an old leader may not have stepped down yet. */
+export function leaderOf(state: ClusterState): LeaderState | null {
+  return state.nodes
+    .filter(isLeader)
+    .reduce<LeaderState | null>(
+      (best, node) => (best === null || node.report.term > best.report.term ? node : best),
+      null,
+    );
+}
+
+function isLeader(node: NodeState): node is LeaderState {
+  return isPresent(node) && ledReport(node)?.role === 'leader';
+}
+
+/** The highest commit index reported by any node; 0 before the first report, and under Paxos. */
+export function highestCommit(state: ClusterState): number {
+  return Math.max(0, ...state.nodes.map((node) => ledReport(node)?.commitIndex ?? 0));
+}
+
+/** The node's totals across restarts; null before the first report, and under Raft. */
+export function figuresOfNode(node: NodeState): PaxosFigures | null {
+  const report = paxosReport(node);
+  return report === null ? null : totalFigures(node.earlier, report);
+}
+
+/** The totals of all nodes that have ever reported; null before the first report, and under Raft. */
+export function paxosFigures(state: ClusterState): PaxosFigures | null {
+  return sumOfFigures(state.nodes.flatMap((node) => figuresOfNode(node) ?? []));
+}

@@ -1,0 +1,35 @@
+/** How far a node is behind its leader, computed from both logs as they are shown, so that number and lanes agree. */
+import type { TermRun } from '../../../contracts/report/raft-report.js';
+import { type ClusterState, isPresent, leaderOf, ledReport, type NodeState } from './cluster-state.js';
+import type { RaftReport } from './observation.js';
+
+/** How many of the leader's entries the node lacks. Null without a leader or a current report. */
+export function lagOf(state: ClusterState, node: NodeState): number | null {
+  const leader = leaderOf(state);
+  const report = ledReport(node);
+  if (leader === null || report === null || !isPresent(node)) return null;
+  if (leader.report.engine === 'raft' && report.engine === 'raft') {
+    return leader.report.lastLogIndex - agreedIndex(leader.report, report);
+  }
+  return Math.max(0, leader.report.commitIndex - report.commitIndex);
+}
+
+/**
+ * The last index through which two logs are identical. Committed entries always are, and so is everything
+ * before an entry with the same index and term (Raft dissertation, section 3.6.1, log matching).
+ */
+function agreedIndex(one: RaftReport, other: RaftReport): number {
+  const committed = Math.min(one.commitIndex, other.commitIndex);
+  let index = Math.min(one.lastLogIndex, other.lastLogIndex);
+  while (index > committed) {
+    const [run, otherRun] = [runAt(one, index), runAt(other, index)];
+    if (run === undefined || otherRun === undefined) break;
+    if (run.term === otherRun.term) return index;
+    index = Math.max(run.firstIndex, otherRun.firstIndex) - 1;
+  }
+  return committed;
+}
+
+export function runAt({ termRuns }: RaftReport, index: number): TermRun | undefined {
+  return termRuns.findLast(({ firstIndex }) => firstIndex <= index);
+}

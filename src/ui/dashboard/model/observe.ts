@@ -1,0 +1,193 @@
+/** Computes the next state from the current state and one observation. */
+import { ENGINES } from '../../../contracts/report/engines.js';
+import type { ClusterEvent } from '../../../contracts/trace/events.js';
+import { clusterAbsent, membershipChanged } from './change-of-cluster.js';
+import { type ClusterState, highestCommit, type NodeState } from './cluster-state.js';
+import { recordDecisions } from './decision-history.js';
+import { withKnownLogs } from './known-logs.js';
+import { isAnotherRun, runOf } from './node-run.js';
+import type { NodeReport, Observation, PaxosReport } from './observation.js';
+import { recordProposals } from './proposal-history.js';
+import { reportAfter } from './report-after-event.js';
+import { restarted, restartNews } from './restart.js';
+import { noted, processChange } from './timeline/notes.js';
+import { addAccount, addEvent } from './timeline/timeline.js';
+import { isRepetition, trafficAfterEvent, trafficAfterMessage } from './traffic.js';
+
+export function observe(state: ClusterState, observation: Observation): ClusterState {
+  const taken = take(state, observation);
+  const nodes = taken.nodes === state.nodes ? taken.nodes : withKnownLogs(taken.nodes);
+  const seen = { ...taken, nodes };
+  const nowMs = Math.max(state.nowMs, timeOf(observation));
+  const decisions = recordDecisions(seen.decisions, nowMs, decidedIn(seen));
+  const isNews = observation.type === 'message' && !isRepetition(state.traffic, observation);
+  const isChange = isNews || seen.timeline !== state.timeline || isWorthAStep(state.nodes, seen.nodes);
+  return { ...seen, nowMs, decisions, revision: state.revision + (isChange ? 1 : 0) };
+}
+
+/** The total of committed entries or chosen operations; null before the first report. */
+function decidedIn(state: ClusterState): number | null {
+  if (ENGINES[state.engine].hasSharedLog) return highestCommit(state) || null;
+  if (state.nodes.every(({ report }) => report === null)) return null;
+  return state.nodes.reduce((total, { proposals }) => total + proposals.chosen, 0);
+}
+
+function timeOf(observation: Observation): number {
+  return observation.type === 'event' ? observation.event.time : observation.timeMs;
+}
+
+function take(state: ClusterState, observation: Observation): ClusterState {
+  switch (observation.type) {
+    case 'event':
+      return takeEvent(state, observation.event);
+    case 'report':
+      return takeReport(state, observation);
+    case 'message':
+      return { ...state, traffic: trafficAfterMessage(state.traffic, observation) };
+    case 'membership':
+      return membershipChanged(state, observation.timeMs, observation.membership);
+    case 'absent':
+      return clusterAbsent(state, observation.timeMs, observation.text);
+    case 'attempt': {
+      const account = noted('attempt', null, observation.timeMs, 'action', observation.text);
+      return { ...state, timeline: addAccount(state.timeline, account) };
+    }
+    case 'action': {
+      const { timeMs, text, failed } = observation;
+      const account = noted('action', null, timeMs, failed ? 'trouble' : 'action', text);
+      return { ...state, timeline: addAccount(state.timeline, account) };
+    }
+  }
+}
+
+function takeEvent(state: ClusterState, event: ClusterEvent): ClusterState {
+  const timeline = addEvent(state.timeline, event);
+  const nodes = changeNode(state.nodes, event.node, (node) => {
+    const discarded =
+      event.type === 'entriesDiscarded'
+        ? { fromIndex: event.fromIndex, toIndex: event.fromIndex + event.count - 1, timeMs: event.time }
+        : node.discarded;
+    // The report already includes earlier events.
+    if (node.report === null || event.time < node.reportMs) return { ...node, discarded };
+    // For real processes, the pid in the next report shows the restart reliably.
+    const isStart = event.type === 'nodeStarted' && node.run?.pid === null;
+    const before = isStart ? restarted(node) : node;
+    const report = reportAfter(node.report, event, isStart);
+    return { ...before, discarded, report, proposals: proposalsAfter(before.proposals, event.time, report) };
+  });
+  return { ...state, timeline, nodes, traffic: trafficAfterEvent(state.traffic, event) };
+}
+
+function takeReport(
+  state: ClusterState,
+  observation: Extract<Observation, { type: 'report' }>,
+): ClusterState {
+  const before = state.nodes.find(({ id }) => id === observation.node);
+  if (before === undefined) return state;
+  const node = reportTaken(before, observation);
+  // The first report after a restart may arrive before the event that the node has started.
+  const isRestartReported = node.isReachable && node.skippedFrom === before.skippedFrom;
+  const news = [
+    processChange(before.id, before.process, observation.process, observation.timeMs),
+    ...(isRestartReported ? restartNews(node, observation.timeMs) : []),
+  ].filter((account) => account !== null);
+  const timeline = news.reduce(addAccount, state.timeline);
+  const updated = isRestartReported ? { ...node, skippedFrom: null } : node;
+  return { ...state, timeline, nodes: changeNode(state.nodes, node.id, () => updated) };
+}
+
+function reportTaken(
+  before: NodeState,
+  { timeMs, process, pid, report, savedFaults = [] }: Extract<Observation, { type: 'report' }>,
+): NodeState {
+  const seen = { ...before, process, pid, isReachable: report !== null, savedFaults };
+  if (report === null) return seen;
+  const run = runOf(pid, report);
+  const isAnother = isAnotherRun(before.run, run);
+  const node = isAnother ? restarted(seen) : seen;
+  const isOlder = !isAnother && pid !== null && node.report !== null && isBehind(report, node.report);
+  return {
+    ...node,
+    run,
+    asked: report,
+    reportMs: timeMs,
+    report: isOlder ? node.report : report,
+    proposals: proposalsAfter(node.proposals, timeMs, report),
+  };
+}
+
+/**
+ * Whether a report is older than events that arrived before it. Within a run, these values never decrease.
+ */
+function isBehind(report: NodeReport, known: NodeReport): boolean {
+  if (report.engine === 'paxos') return known.engine === 'paxos' && report.chosen < known.chosen;
+  if (known.engine === 'paxos') return false;
+  return report.term < known.term || report.commitIndex < known.commitIndex;
+}
+
+function proposalsAfter(
+  proposals: NodeState['proposals'],
+  timeMs: number,
+  report: NodeReport | null,
+): NodeState['proposals'] {
+  return report?.engine === 'paxos' ? recordProposals(proposals, timeMs, report) : proposals;
+}
+
+function changeNode(
+  nodes: readonly NodeState[],
+  id: string,
+  change: (node: NodeState) => NodeState,
+): readonly NodeState[] {
+  return nodes.map((node) => (node.id === id ? change(node) : node));
+}
+
+/** Whether a change is visible enough to be a step in the history. */
+function isWorthAStep(before: readonly NodeState[], after: readonly NodeState[]): boolean {
+  return after.some((node, position) => {
+    const old = before[position];
+    if (old === node || old === undefined) return false;
+    const { process, isReachable, discarded } = node;
+    if (process !== old.process || isReachable !== old.isReachable || discarded !== old.discarded)
+      return true;
+    return !isSameReport(old.report, node.report) || node.savedFaults.join() !== old.savedFaults.join();
+  });
+}
+
+function isSameReport(one: NodeReport | null, other: NodeReport | null): boolean {
+  if (one === null || other === null || one === other) return one === other;
+  return connectionsOf(one) === connectionsOf(other) && lookOf(one) === lookOf(other);
+}
+
+function connectionsOf({ faults, peers }: NodeReport): string {
+  return [
+    ...peers.map(({ id, connected, sending, receiving }) => `${connected ? id : '-'}${sending}${receiving}`),
+    ...faults,
+  ].join();
+}
+
+function lookOf(report: NodeReport): string {
+  return (report.engine === 'paxos' ? lookOfPaxos(report) : lookOfLed(report)).join();
+}
+
+function lookOfLed(report: Exclude<NodeReport, PaxosReport>): readonly unknown[] {
+  const { role, term, leader, commitIndex, lastApplied, lastLogIndex } = report;
+  const firstLogIndex = report.engine === 'raft' ? report.firstLogIndex : null;
+  return [role, term, leader, commitIndex, lastApplied, lastLogIndex, firstLogIndex];
+}
+
+function lookOfPaxos(report: PaxosReport): readonly unknown[] {
+  const { ballotCounter, registers, keys, tombstones, chosen, unanswered, rounds, conflicts } = report;
+  const { promises, acceptances } = report;
+  return [
+    ballotCounter,
+    registers,
+    keys,
+    tombstones,
+    chosen,
+    unanswered,
+    rounds,
+    conflicts,
+    promises,
+    acceptances,
+  ];
+}

@@ -1,0 +1,93 @@
+/** The state of a cluster as one line of text, and as one JSON value. */
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
+import {
+  type ClusterState,
+  faultsOf,
+  figuresOfNode,
+  highestCommit,
+  isIsolated,
+  isPresent,
+  leaderOf,
+  ledReport,
+  type NodeState,
+  newestTerm,
+  ownFaults,
+  paxosFigures,
+  votesIn,
+  votesMissing,
+} from '../model/cluster-state.js';
+
+/**
+ * As in `leader n2, term 3, quorum 3 of 3, commit 17; n1 running follower, …` or, under Paxos,
+ * `quorum 3 of 3, chosen 17, rounds/op 1.06, conflicts 1; n1 running, …`.
+ */
+export function statusLine(state: ClusterState): string {
+  const facts = ENGINES[state.engine].hasLeader ? leaderFacts(state) : proposalFacts(state);
+  if (state.absent !== null) return `no cluster: ${state.absent}`;
+  return `${facts.join(', ')}; ${state.nodes.map((node) => nodeText(node, state)).join(', ')}`;
+}
+
+function leaderFacts(state: ClusterState): readonly string[] {
+  const leader = leaderOf(state);
+  return [
+    leader === null ? 'no leader' : `leader ${leader.id}`,
+    `term ${newestTerm(state) ?? '-'}`,
+    quorumText(state),
+    `commit ${highestCommit(state)}`,
+  ];
+}
+
+function proposalFacts(state: ClusterState): readonly string[] {
+  const figures = paxosFigures(state);
+  if (figures === null) return [quorumText(state)];
+  return [
+    quorumText(state),
+    `chosen ${figures.chosen}`,
+    `rounds/op ${roundsPerOperation(figures) ?? '-'}`,
+    `conflicts ${figures.conflicts}`,
+  ];
+}
+
+function quorumText(state: ClusterState): string {
+  const counts = votesIn(state).map(({ all, present }) => `${present} of ${all}`);
+  return `${votesMissing(state) === 0 ? 'quorum' : 'no quorum'} ${counts.join(' and ')}`;
+}
+
+/** The same fields as `status --json`, except that counters continue across restarts of nodes. */
+export function toJson(state: ClusterState): Readonly<Record<string, unknown>> {
+  const { hasSharedLog } = ENGINES[state.engine];
+  return {
+    time: state.nowMs,
+    cluster: state.cluster,
+    ...(state.absent === null ? {} : { absent: state.absent }),
+    engine: state.engine,
+    leader: leaderOf(state)?.id ?? null,
+    term: newestTerm(state),
+    commitIndex: hasSharedLog ? highestCommit(state) : null,
+    ...(hasSharedLog ? {} : { paxos: paxosFigures(state) }),
+    quorum: votesMissing(state) === 0,
+    nodes: state.nodes.map((node) => nodeToJson(node, hasSharedLog)),
+  };
+}
+
+function nodeToJson(node: NodeState, hasSharedLog: boolean): Readonly<Record<string, unknown>> {
+  const led = ledReport(node);
+  return {
+    id: node.id,
+    process: node.process,
+    reachable: isPresent(node),
+    faults: faultsOf(node),
+    role: isPresent(node) ? (led?.role ?? null) : null,
+    term: led?.term ?? null,
+    commitIndex: led?.commitIndex ?? null,
+    ...(hasSharedLog ? {} : { paxos: figuresOfNode(node) }),
+  };
+}
+
+function nodeText(node: NodeState, cluster: ClusterState): string {
+  const state = node.process === 'running' && !isPresent(node) ? 'does not answer' : node.process;
+  const role = isPresent(node) ? ledReport(node)?.role : undefined;
+  const faults = [...(isIsolated(node, cluster) ? ['isolated'] : []), ...ownFaults(node)];
+  return `${node.id} ${role ?? state}${faults.length === 0 ? '' : ` (${faults.join(', ')})`}`;
+}

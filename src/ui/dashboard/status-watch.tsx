@@ -1,0 +1,69 @@
+/** The live view of `status --watch`: the header and nodes of the dashboard, but not full screen. */
+import { Box, render, useApp, useInput } from 'ink';
+import { type ReactElement, useSyncExternalStore } from 'react';
+import { Interruption } from '../../base/system/interruption.js';
+import type { DashboardSource } from './source.js';
+import { DashboardStore } from './store.js';
+import { Lines } from './view/lines.js';
+import { bannerLines } from './view/panels/banner-lines.js';
+import { headerLine } from './view/panels/header-lines.js';
+import { nodeLines } from './view/panels/node-lines.js';
+import { ThemeContext, themeFor, useTheme } from './view/theme.js';
+import { useSuspension } from './view/use-suspension.js';
+import { useTerminalSize } from './view/use-terminal-size.js';
+
+/** Resolves with the exit code when the user quits. The last frame stays on the terminal. */
+export async function watchLive(source: DashboardSource): Promise<number> {
+  const store = new DashboardStore(source);
+  const stop = store.start();
+  let exitCode = 0;
+  const onInterrupt = (): void => {
+    exitCode = Interruption.by('SIGINT').exitCode;
+  };
+  try {
+    const theme = themeFor(process.env);
+    const app = render(
+      <ThemeContext.Provider value={theme}>
+        <StatusWatch store={store} onInterrupt={onInterrupt} />
+      </ThemeContext.Provider>,
+      { exitOnCtrlC: false },
+    );
+    await app.waitUntilExit();
+    return exitCode;
+  } finally {
+    stop();
+  }
+}
+
+interface StatusWatchProps {
+  readonly store: DashboardStore;
+  /** Called on Ctrl-C, before the view closes. */
+  readonly onInterrupt?: () => void;
+}
+
+/** One frame: header, warning, one row per node, and how to quit. */
+export function StatusWatch({ store, onInterrupt }: StatusWatchProps): ReactElement {
+  const { exit } = useApp();
+  const isAway = useSuspension();
+  const theme = useTheme();
+  const { columns } = useTerminalSize();
+  const state = useSyncExternalStore(store.subscribe, store.current);
+  useInput((input, key) => {
+    const isInterrupt = key.ctrl && input === 'c';
+    if (isInterrupt) onInterrupt?.();
+    if (isInterrupt || input === 'q' || key.escape) exit();
+  });
+  // Cleared while suspended; on resume, the whole view is drawn below the shell's output.
+  if (isAway) return <Box />;
+  const lines = [
+    headerLine(state, theme, columns),
+    ...bannerLines(state, [], theme, columns),
+    ...nodeLines(state, { selected: '', group: null }, theme, columns),
+    [{ text: 'q quit', dim: true }],
+  ];
+  return (
+    <Box>
+      <Lines lines={lines} width={columns} />
+    </Box>
+  );
+}

@@ -1,0 +1,123 @@
+/** The whole screen: header, banner, one view, and the bottom line. */
+import { Box, useInput } from 'ink';
+import { type ReactElement, useSyncExternalStore } from 'react';
+import type { Line } from '../../../base/text/span.js';
+import { bindings, press } from '../control/bindings.js';
+import type { Console } from '../control/console.js';
+import type { Controller } from '../control/controller.js';
+import { keyNames } from '../control/key-names.js';
+import { subjectOf, type ViewState } from '../control/view-state.js';
+import type { ClusterState } from '../model/cluster-state.js';
+import type { Caption } from '../source.js';
+import type { DashboardStore } from '../store.js';
+import { Help } from './help.js';
+import { Lines } from './lines.js';
+import { MessagesView } from './messages-view.js';
+import { Overview } from './overview.js';
+import { bannerLines } from './panels/banner-lines.js';
+import { footerLine } from './panels/footer-lines.js';
+import { headerLine } from './panels/header-lines.js';
+import { partitionLines } from './panels/partition-lines.js';
+import { explanationLines } from './panels/rule-lines.js';
+import { scrubberLine } from './panels/scrubber-line.js';
+import { useTheme } from './theme.js';
+import { useTerminalSize } from './use-terminal-size.js';
+import type { ViewProps } from './view-props.js';
+import {
+  CommandPanel,
+  Details,
+  LinksView,
+  LogView,
+  MembersView,
+  RegistersView,
+  RingView,
+  TimelineView,
+} from './views.js';
+
+interface DashboardProps {
+  readonly store: DashboardStore;
+  readonly controller: Controller;
+  /** The text of a tour or replay under the header. */
+  readonly caption: Caption;
+}
+
+/** The command line also takes at most half of the view. */
+const COMMAND_ROWS_MAX = 14;
+
+const SUBJECT_VIEWS = { log: LogView, registers: RegistersView, members: MembersView } as const;
+
+const VIEW_COMPONENTS = {
+  overview: Overview,
+  log: LogView,
+  links: LinksView,
+  timeline: TimelineView,
+  ring: RingView,
+  messages: MessagesView,
+} as const;
+
+export function Dashboard({ store, controller, caption }: DashboardProps): ReactElement {
+  const theme = useTheme();
+  const { columns, rows } = useTerminalSize();
+  useSyncExternalStore(store.subscribe, store.current);
+  const captionText = useSyncExternalStore(caption.subscribe, caption.current);
+  const ui = useSyncExternalStore(controller.subscribe, controller.current);
+  useInput((input, key) => {
+    for (const name of keyNames(input, key)) press(controller, name);
+  });
+  const state = controller.shown();
+  const top = [
+    headerLine(state, theme, columns),
+    ...bannerLines(state, ui.frozen?.note ?? captionText, theme, columns),
+  ];
+  const scrubber = scrubberLine(ui, theme, columns);
+  const explanation = [...explanationOf(state, ui, columns), ...partitionLines(state, ui)];
+  // One row less than the terminal: at full height, Ink clears the terminal for every frame.
+  const height = Math.max(0, rows - 2 - top.length - explanation.length - (scrubber === null ? 0 : 1));
+  const { commands } = controller;
+  const isTyping = useConsoleIsOpen(commands);
+  const commandRows = isTyping
+    ? Math.min(height, Math.max(3, Math.min(COMMAND_ROWS_MAX, Math.floor(height / 2))))
+    : 0;
+  const footer = footerLine(ui, isTyping, bindings(controller.can), theme, columns);
+  return (
+    <Box flexDirection="column" width={columns} height={rows - 1}>
+      <Lines lines={top} width={columns} />
+      <Box height={height - commandRows} flexShrink={0}>
+        <Content
+          controller={controller}
+          view={{ state, ui, source: store.source, width: columns, height: height - commandRows }}
+        />
+      </Box>
+      <Lines lines={explanation} width={columns} />
+      {commands !== null && isTyping && (
+        <CommandPanel commands={commands} width={columns} height={commandRows} />
+      )}
+      <Lines lines={scrubber === null ? [footer] : [scrubber, footer]} width={columns} />
+    </Box>
+  );
+}
+
+function explanationOf(state: ClusterState, ui: ViewState, columns: number): readonly Line[] {
+  const { rule } = state.traffic;
+  return ui.explainsRule && rule !== null ? explanationLines(rule, columns) : [];
+}
+
+const NEVER = (): (() => void) => () => undefined;
+
+function useConsoleIsOpen(commands: Console | null): boolean {
+  return useSyncExternalStore(commands?.subscribe ?? NEVER, () => commands?.current().isOpen === true);
+}
+
+interface ContentProps {
+  readonly controller: Controller;
+  readonly view: ViewProps;
+}
+
+function Content({ controller, view }: ContentProps): ReactElement {
+  const { overlay } = view.ui;
+  if (overlay === 'help') return <Help can={controller.can} width={view.width} height={view.height} />;
+  if (overlay === 'details') return <Details {...view} />;
+  const View =
+    view.ui.view === 'log' ? SUBJECT_VIEWS[subjectOf(view.state.engine)] : VIEW_COMPONENTS[view.ui.view];
+  return <View {...view} />;
+}

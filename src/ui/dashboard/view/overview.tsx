@@ -1,0 +1,82 @@
+/** The first view: everything at a glance, as far as it fits. */
+import { Box } from 'ink';
+import { type ReactElement, useMemo } from 'react';
+import { BLANK, type Line } from '../../../base/text/span.js';
+import { subjectOf } from '../control/view-state.js';
+import type { ClusterState } from '../model/cluster-state.js';
+import { Lines } from './lines.js';
+import { laneLines } from './panels/lane-lines.js';
+import { compactLinkLines, compactLinksWidth } from './panels/link-lines.js';
+import { memberLines } from './panels/member-lines.js';
+import { nodeLines } from './panels/node-lines.js';
+import { overviewLayout } from './panels/overview-layout.js';
+import { proposalLines } from './panels/proposal-lines.js';
+import { filteredEntries, timelineLines } from './panels/timeline-lines.js';
+import { Picture } from './picture/picture.js';
+import { type Theme, useTheme } from './theme.js';
+import type { ViewProps } from './view-props.js';
+
+/** Columns between the picture and the text beside it. */
+const PICTURE_GAP = 1;
+
+export function Overview(view: ViewProps): ReactElement {
+  const { height, state, ui, width } = view;
+  const theme = useTheme();
+  const nodes = state.nodes.length;
+  const layout = useMemo(() => overviewLayout(height, width, nodes), [height, width, nodes]);
+  const gap: readonly Line[] = layout.isSpaced ? [BLANK] : [];
+  const table = [...nodeLines(state, ui, theme, width), ...gap];
+  const logs = (columns: number): readonly Line[] =>
+    layout.hasLanes ? [...lanes(state, ui.selected, theme, columns), ...gap] : [];
+  const timelineHeight = layout.timelineRows + 1;
+  if (layout.picture !== null) {
+    const restWidth = width - layout.picture.width - PICTURE_GAP;
+    return (
+      <Box flexDirection="column">
+        <Lines lines={table} width={width} />
+        <Box>
+          <Picture {...view} {...layout.picture} isCalm />
+          <Box flexDirection="column" marginLeft={PICTURE_GAP}>
+            <Lines lines={logs(restWidth)} width={restWidth} />
+            <TimelinePanel state={state} ui={ui} width={restWidth} height={timelineHeight} />
+          </Box>
+        </Box>
+      </Box>
+    );
+  }
+  const linksWidth = layout.hasLinks ? compactLinksWidth(nodes) + 2 : 0;
+  return (
+    <Box flexDirection="column">
+      <Lines lines={[...table, ...logs(width)]} width={width} />
+      <Box>
+        {layout.hasLinks && <Lines lines={compactLinkLines(state, theme)} width={linksWidth} />}
+        <TimelinePanel state={state} ui={ui} width={width - linksWidth} height={timelineHeight} />
+      </Box>
+    </Box>
+  );
+}
+
+/** The data of each node, or of each member of etcd. */
+function lanes(state: ClusterState, selected: string, theme: Theme, width: number): readonly Line[] {
+  switch (subjectOf(state.engine)) {
+    case 'log':
+      return laneLines(state, selected, theme, width, false);
+    case 'registers':
+      return proposalLines(state, selected, theme, width);
+    case 'members':
+      return memberLines(state, theme, width);
+  }
+}
+
+function TimelinePanel({ state, ui, width, height }: Omit<ViewProps, 'source'>): ReactElement {
+  const theme = useTheme();
+  const rows = timelineLines(
+    filteredEntries(state, ui.filter),
+    theme,
+    { width, rows: height - 1 },
+    ui.scroll,
+  );
+  return (
+    <Lines lines={[[{ text: 'TIMELINE', dim: true }], ...rows]} width={width} height={Math.max(0, height)} />
+  );
+}

@@ -1,0 +1,60 @@
+/** The lines under the header: a warning, such as no leader or no quorum, and the caption of a tour. */
+
+import { BLANK, cut, type Line } from '../../../../base/text/span.js';
+import { ENGINES } from '../../../../contracts/report/engines.js';
+import {
+  type ClusterState,
+  isIsolated,
+  isPresent,
+  leaderOf,
+  votesMissing,
+} from '../../model/cluster-state.js';
+import type { Theme } from '../theme.js';
+import { faultSentences } from './fault-sentences.js';
+
+/** Always at least one line, so that the panels below stay in place when a warning appears. */
+export function bannerLines(
+  state: ClusterState,
+  caption: readonly string[],
+  { glyphs }: Theme,
+  width: number,
+): readonly Line[] {
+  const trouble = troubleOf(state);
+  const banner: Line =
+    trouble === null
+      ? BLANK
+      : [{ text: cut(` ${trouble} `, width, glyphs.ellipsis), inverse: true, bold: true, colour: 'red' }];
+  const captionLines = caption.map(
+    (text): Line => [{ text: cut(text, width, glyphs.ellipsis), bold: true, colour: 'cyan' }],
+  );
+  return captionLines.length === 0 ? [banner] : [banner, ...captionLines, BLANK];
+}
+
+function troubleOf(state: ClusterState): string | null {
+  const { absent, nodes } = state;
+  if (absent !== null)
+    return `${absent} This is its last known state. Waiting for a new cluster of this name.`;
+  if (nodes.every(({ process }) => process === 'unknown')) return null;
+  if (!nodes.some(isPresent)) {
+    return nodes.every(({ report }) => report === null)
+      ? 'No node has answered yet.'
+      : 'The cluster is down. This is its last known state.';
+  }
+  // A narrow screen may cut off the lost quorum, but the header shows it as well.
+  const missing = missingText(state);
+  const troubles = [...faultSentences(state), ...(missing === null ? [] : [missing])];
+  return troubles.length === 0 ? null : troubles.join(' ');
+}
+
+/** Why the cluster cannot commit or choose anything. */
+function missingText(state: ClusterState): string | null {
+  const missing = votesMissing(state);
+  const isolated = state.nodes.filter((node) => isIsolated(node, state));
+  if (missing > 0 && missing <= isolated.length) return 'No quorum: no group has a majority.';
+  if (missing > 0) {
+    return `No quorum: ${missing === 1 ? 'one more node is' : `${missing} more nodes are`} needed to serve requests.`;
+  }
+  return ENGINES[state.engine].hasLeader && leaderOf(state) === null
+    ? 'No leader: waiting for an election.'
+    : null;
+}

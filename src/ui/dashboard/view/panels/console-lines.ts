@@ -1,0 +1,66 @@
+/** The command line: its output, wrapped to the width, and the line being typed. */
+import { BLANK, type Line, plainText, type Span } from '../../../../base/text/span.js';
+import { charactersOf, fittingStart, textWidth, wrapText } from '../../../../base/text/text-width.js';
+import type { ConsoleLine, ConsoleState } from '../../control/console.js';
+import type { Theme } from '../theme.js';
+
+/** Exactly `rows` lines: title, scrollback and prompt. */
+export function consoleLines(
+  state: ConsoleState,
+  theme: Theme,
+  width: number,
+  rows: number,
+): readonly Line[] {
+  const room = Math.max(0, rows - 2);
+  const end = state.lines.length - state.scroll;
+  // Wrapping only adds lines, so no more than `room` unwrapped lines can be visible.
+  const wrapped = state.lines.slice(Math.max(0, end - room), end).flatMap((line) => wrap(line, width));
+  const title = state.scroll === 0 ? 'COMMANDS' : `COMMANDS, ${state.scroll} newer below`;
+  const shown = room === 0 ? [] : wrapped.slice(-room);
+  const empty = Array.from({ length: room - shown.length }, () => BLANK);
+  return [[{ text: title, dim: true }], ...empty, ...shown, promptLine(state, theme, width)];
+}
+
+function wrap({ kind, text }: ConsoleLine, width: number): readonly Line[] {
+  const typed = kind === 'typed' ? `: ${text}` : text;
+  const whole = plainText(typed.replaceAll('\t', '    '));
+  return wrapText(whole, width).map((piece) => [
+    { text: piece === '' ? ' ' : piece, bold: kind === 'typed', colour: colourOf(kind) },
+  ]);
+}
+
+function colourOf(kind: ConsoleLine['kind']): Span['colour'] {
+  if (kind === 'typed') return 'cyan';
+  return kind === 'message' ? 'yellow' : undefined;
+}
+
+function promptLine({ line, hint, isRunning }: ConsoleState, { glyphs }: Theme, width: number): Line {
+  if (isRunning) return [{ text: `${glyphs.ellipsis} running; Ctrl-C stops it`, dim: true }];
+  return [
+    ...editedLine(':', line.text, line.cursor, width),
+    ...(hint === null ? [] : [{ text: hint, dim: true }]),
+  ];
+}
+
+/** The character at the cursor is inverted. Of a long line, only the part around the cursor is shown. */
+export function editedLine(prompt: string, text: string, cursor: number, width: number): Line {
+  const room = Math.max(1, width - prompt.length - 3);
+  const before = endOf(charactersOf(plainText(text.slice(0, cursor))), room);
+  const [at = ' ', ...after] = charactersOf(plainText(text.slice(cursor)));
+  return [
+    { text: `${prompt} `, bold: true, colour: 'cyan' },
+    { text: before },
+    { text: at, inverse: true },
+    { text: fittingStart(after.join(''), Math.max(0, room - textWidth(before) - 1)) },
+  ];
+}
+
+/** As many of the last characters as fit. */
+function endOf(characters: readonly string[], columns: number): string {
+  let kept = '';
+  for (const character of characters.toReversed()) {
+    if (textWidth(character) + textWidth(kept) > columns) break;
+    kept = character + kept;
+  }
+  return kept;
+}

@@ -1,0 +1,177 @@
+/** Details of one node: its votes, the progress of its followers, its newest log entries and its log file. */
+
+import { durationText } from '../../../../base/text/duration.js';
+import { BLANK, type Line, plainText } from '../../../../base/text/span.js';
+import { type FixedColumn, rowLine, titleLine } from '../../../../base/text/table.js';
+import type { Inspection } from '../../../../cluster/api/observation.js';
+import { ENGINES } from '../../../../contracts/report/engines.js';
+import type { FollowerProgress } from '../../../../contracts/report/raft-report.js';
+import { type ClusterState, faultsOf, isPresent, type NodeState } from '../../model/cluster-state.js';
+import type { EtcdReport, PaxosReport, RaftReport } from '../../model/observation.js';
+import type { PaxosCounters } from '../../model/paxos-totals.js';
+import type { Theme } from '../theme.js';
+import { grouped, timeOfDay } from './numbers.js';
+
+const FOLLOWER_COLUMNS: readonly FixedColumn<FollowerProgress>[] = [
+  { title: 'FOLLOWER', width: 8, cell: ({ id }) => ({ text: id, bold: true }) },
+  {
+    title: 'STATE',
+    width: 9,
+    cell: ({ state }) => ({ text: state, colour: state === 'replicate' ? 'green' : 'yellow' }),
+  },
+  { title: 'MATCH', width: 11, alignRight: true, cell: ({ matchIndex }) => ({ text: grouped(matchIndex) }) },
+  { title: 'NEXT', width: 11, alignRight: true, cell: ({ nextIndex }) => ({ text: grouped(nextIndex) }) },
+  {
+    title: 'IN FLIGHT',
+    width: 9,
+    alignRight: true,
+    cell: ({ inflightMessages }) => ({ text: String(inflightMessages) }),
+  },
+  {
+    title: 'ACTIVE',
+    width: 7,
+    cell: ({ recentlyActive }) =>
+      recentlyActive ? { text: 'yes' } : { text: 'no', colour: 'red', bold: true },
+  },
+];
+
+/** At most `rows` lines; the oldest are left out. */
+export function detailsLines(
+  state: ClusterState,
+  selected: string,
+  inspection: Inspection | null,
+  canInspect: boolean,
+  theme: Theme,
+  rows: number,
+): readonly Line[] {
+  const node = state.nodes.find(({ id }) => id === selected);
+  if (node === undefined) return [];
+  const facts = [headline(node), ...faultLines(node), BLANK, ...reportLines(node, theme)];
+  const room = Math.max(2, rows - facts.length - 3);
+  // A replay cannot ask the node for more.
+  if (!canInspect) return facts;
+  if (!ENGINES[state.engine].hasSharedLog) return [...facts, BLANK, ...logFileLines(inspection, room)];
+  const lines = logFileLines(inspection, Math.ceil(room / 2));
+  const entries = entryLines(inspection, Math.max(1, room - lines.length));
+  return [...facts, BLANK, ...entries, BLANK, ...lines];
+}
+
+function headline(node: NodeState): Line {
+  const { id, process, pid, port } = node;
+  const what = process === 'running' && !node.isReachable ? 'running, but does not answer' : process;
+  return [
+    { text: id, bold: true },
+    { text: `  ${what}` },
+    { text: `  pid ${pid ?? '-'}  port ${port ?? '-'}`, dim: true },
+    ...(node.asked === null
+      ? []
+      : [{ text: `  ${isPresent(node) ? '' : 'last '}report ${timeOfDay(node.reportMs)}`, dim: true }]),
+    ...pauseOf(node),
+  ];
+}
+
+function faultLines(node: NodeState): readonly Line[] {
+  return faultsOf(node).map((fault) => [{ text: `injected fault: ${fault}`, colour: 'yellow', bold: true }]);
+}
+
+/** A simulated node has no pauses to report. */
+function pauseOf({ asked }: NodeState): Line {
+  const pauseMs = asked?.longestPauseMs ?? null;
+  return pauseMs === null ? [] : [{ text: `  longest pause ${durationText(pauseMs)}`, dim: true }];
+}
+
+/** Uses a single report and no later events, so that its numbers are consistent. */
+function reportLines({ asked: report, earlier }: NodeState, theme: Theme): readonly Line[] {
+  if (report === null) return [[{ text: 'No report yet.', dim: true }]];
+  if (report.engine === 'raft') return raftLines(report, theme);
+  if (report.engine === 'etcd') return etcdLines(report);
+  return earlier === null ? paxosLines(report) : [...paxosLines(report), earlierLine(earlier)];
+}
+
+function earlierLine({ chosen, rounds, conflicts }: PaxosCounters): Line {
+  const text = `Counted since the last restart. Before it: ${grouped(chosen)} chosen in ${grouped(rounds)} rounds, ${grouped(conflicts)} lost.`;
+  return [{ text, dim: true }];
+}
+
+function paxosLines(report: PaxosReport): readonly Line[] {
+  const count = (value: number): string => grouped(value);
+  const prepared = report.roundsWithoutPrepare;
+  const texts = [
+    `as proposer: ${count(report.chosen)} operations chosen in ${count(report.rounds)} rounds, ${count(prepared)} without a prepare`,
+    `             rounds lost to higher ballots: ${count(report.conflicts)}, operations of unknown outcome: ${count(report.unanswered)}`,
+    `             operations in progress: ${count(report.requests)}, registers that need no prepare: ${count(report.prepared)}`,
+    `as acceptor: ${count(report.promises)} promises, ${count(report.acceptances)} acceptances, ${count(report.rejections)} rejections`,
+    `             registers: ${count(report.registers)}, keys: ${count(report.keys)}, tombstones: ${count(report.tombstones)} (collected: ${count(report.collected)})`,
+  ];
+  return [
+    [
+      { text: `newest ballot ${count(report.ballotCounter)}`, bold: true },
+      { text: '  proposer, acceptor and learner' },
+    ],
+    ...texts.map((text): Line => [{ text }]),
+  ];
+}
+
+function etcdLines({ commitIndex, endpoint, lastApplied, role, term, version }: EtcdReport): readonly Line[] {
+  return [
+    [{ text: `${role} in term ${term}`, bold: true }, { text: `  etcd ${version}` }],
+    [{ text: `commit ${grouped(commitIndex)}  applied ${grouped(lastApplied)}` }],
+    [{ text: `calls ${endpoint ?? 'no member: none answers'}` }],
+  ];
+}
+
+function raftLines(report: RaftReport, theme: Theme): readonly Line[] {
+  const { role, term, votedFor, leader, votesGranted, votesRefused } = report;
+  const vote = votedFor === null ? 'has not voted in this term' : `voted for ${votedFor}`;
+  const following = leader === null ? '  no known leader' : `  follows ${leader}`;
+  const campaign = [
+    ...votesGranted.map((voter) => `${voter} yes`),
+    ...votesRefused.map((voter) => `${voter} no`),
+  ];
+  const last = `commit ${grouped(report.commitIndex)}  applied ${grouped(report.lastApplied)}  last entry ${grouped(report.lastLogIndex)}  snapshot ${grouped(report.snapshotIndex)}`;
+  return [
+    [
+      { text: `${role} in term ${term}`, bold: true },
+      { text: `  ${vote}${role === 'leader' ? '' : following}` },
+    ],
+    ...(campaign.length === 0 ? [] : [[{ text: `election votes: ${campaign.join(', ')}` }]]),
+    [{ text: last }],
+    ...followerLines(report.followers, theme),
+  ];
+}
+
+function followerLines(followers: readonly FollowerProgress[], { glyphs }: Theme): readonly Line[] {
+  if (followers.length === 0) return [];
+  return [
+    BLANK,
+    titleLine(FOLLOWER_COLUMNS),
+    ...followers.map((one) => rowLine(FOLLOWER_COLUMNS, one, glyphs.ellipsis)),
+  ];
+}
+
+function entryLines(inspection: Inspection | null, rows: number): readonly Line[] {
+  const entries = (inspection?.entries ?? []).slice(-rows);
+  const width = Math.max(5, ...entries.map(({ index }) => grouped(index).length));
+  return [
+    [{ text: `${'INDEX'.padStart(width)}  TERM  NEWEST LOG ENTRIES`, dim: true }],
+    ...entries.map(
+      ({ index, term, text }): Line => [
+        { text: `${grouped(index).padStart(width)}  ${String(term).padStart(4)}  `, dim: true },
+        { text: plainText(text) },
+      ],
+    ),
+  ];
+}
+
+function logFileLines(inspection: Inspection | null, rows: number): readonly Line[] {
+  const lines = (inspection?.lines ?? []).slice(-rows);
+  return [
+    [{ text: 'LOG FILE', dim: true }],
+    ...lines.map(
+      ({ timeMs, text, isBad }): Line => [
+        { text: `${timeOfDay(timeMs)}  `, dim: true },
+        { text: plainText(text), colour: isBad ? 'yellow' : undefined, bold: isBad },
+      ],
+    ),
+  ];
+}

@@ -1,0 +1,117 @@
+/** The last line: key hints, the action in progress, and the position while the view is frozen. */
+import { type Line, type Span, widthOf } from '../../../../base/text/span.js';
+import type { Binding } from '../../control/binding.js';
+import { PARTITION_BINDINGS } from '../../control/partition-bindings.js';
+import type { ViewState } from '../../control/view-state.js';
+import type { Theme } from '../theme.js';
+import { editedLine } from './console-lines.js';
+import { timeOfDay } from './numbers.js';
+
+/** Most useful first. Hints that do not fit are left out; the help lists every key. */
+const HINT_ORDER = [
+  'help',
+  'quit',
+  'command',
+  'play',
+  'step',
+  'violation',
+  'event',
+  'speed',
+  'views',
+  'kill',
+  'pause',
+  'start/stop',
+  'make leader',
+  'write',
+  'partition',
+  'add node',
+  'remove',
+  'heal all',
+  'freeze',
+  'details',
+  'filter',
+  'isolate',
+];
+
+const COMMAND_HINTS: Line = [
+  { text: 'Esc', bold: true },
+  { text: ' close  ', dim: true },
+  { text: 'Tab', bold: true },
+  { text: ' complete  ', dim: true },
+  { text: 'Up', bold: true },
+  { text: ' history  ', dim: true },
+  { text: 'PgUp', bold: true },
+  { text: ' scroll  ', dim: true },
+  { text: 'help', bold: true },
+  { text: ' list commands', dim: true },
+];
+
+export function footerLine(
+  ui: ViewState,
+  isTypingCommand: boolean,
+  bindings: readonly Binding[],
+  theme: Theme,
+  width: number,
+): Line {
+  if (isTypingCommand) return COMMAND_HINTS;
+  if (ui.question !== null) return questionLine(ui.question);
+  if (ui.group !== null) return keyHints(PARTITION_BINDINGS, width);
+  if (ui.typedLine !== null) return editedLine('/', ui.typedLine.text, ui.typedLine.cursor, width);
+  const left: Line = [...frozenNote(ui), ...notes(ui, theme)];
+  return [...left, ...hints(bindings, width - widthOf(left))];
+}
+
+function questionLine(question: string): Line {
+  return [
+    { text: `${question}  `, bold: true, colour: 'yellow' },
+    { text: 'y', bold: true },
+    { text: ' yes  ', dim: true },
+    { text: 'Esc', bold: true },
+    { text: ' no', dim: true },
+  ];
+}
+
+function frozenNote({ frozen, playback }: ViewState): Line {
+  if (frozen === null) return [];
+  const count: Span = { text: ` ${frozen.position + 1} of ${frozen.frames.length}  `, dim: true };
+  // The scrubber line above shows the time, and the key hints include its keys.
+  if (playback !== null) return [count];
+  const time = timeOfDay(frozen.frames[frozen.position]?.nowMs ?? 0);
+  return [
+    { text: ` FROZEN ${time} `, inverse: true, bold: true },
+    count,
+    { text: '< >', bold: true },
+    { text: ' step  ', dim: true },
+    { text: '[ ]', bold: true },
+    { text: ' event  ', dim: true },
+  ];
+}
+
+function notes({ busy, writingThrough, filter }: ViewState, { glyphs }: Theme): Line {
+  const texts = [
+    ...(busy === null ? [] : [`${busy} ${glyphs.ellipsis}`]),
+    ...(writingThrough === null ? [] : [`writing through ${writingThrough}`]),
+    ...(filter === '' ? [] : [`filter "${filter}"`]),
+  ];
+  return texts.flatMap((text): readonly Span[] => [{ text, bold: true, colour: 'yellow' }, { text: '  ' }]);
+}
+
+type Hint = Pick<Binding, 'label' | 'hint'>;
+
+function hints(bindings: readonly Hint[], width: number): Line {
+  const ordered = HINT_ORDER.flatMap((hint) => bindings.find((one) => one.hint === hint) ?? []);
+  return keyHints(ordered, width);
+}
+
+/** Leaves out hints that do not fit. */
+function keyHints(bindings: readonly Hint[], width: number): Line {
+  const line: Span[] = [];
+  for (const { hint, label } of bindings) {
+    const more: Line = [
+      { text: label, bold: true },
+      { text: ` ${hint}  `, dim: true },
+    ];
+    if (widthOf(line) + widthOf(more) <= width) line.push(...more);
+  }
+  return line;
+}

@@ -1,0 +1,50 @@
+/** The help page: all keys by group, and a legend. */
+
+import { BLANK, type Line } from '../../../../base/text/span.js';
+import { ENGINES, type EngineName } from '../../../../contracts/report/engines.js';
+import type { Binding } from '../../control/binding.js';
+import type { Theme } from '../theme.js';
+
+const GROUPS = [
+  ['look', 'VIEW'],
+  ['time', 'HISTORY'],
+  ['replay', 'PLAYBACK'],
+  ['act', 'SELECTED NODE'],
+  ['command', 'COMMANDS'],
+  ['other', 'OTHER'],
+] as const;
+const LABEL_COLUMNS = 12;
+
+export function helpLines(bindings: readonly Binding[], engine: EngineName, theme: Theme): readonly Line[] {
+  const groups = GROUPS.flatMap(([group, title]) => {
+    const members = bindings.filter((binding) => binding.group === group && binding.label !== '');
+    return members.length === 0 ? [] : [[{ text: title, dim: true }], ...members.map(keyLine), BLANK];
+  });
+  return [...groups, ...legend(ENGINES[engine].hasSharedLog ? logSigns(theme) : proposalSigns(theme))];
+}
+
+function keyLine({ label, help }: Binding): Line {
+  return [{ text: `  ${label.padEnd(LABEL_COLUMNS)}`, bold: true }, { text: help }];
+}
+
+function legend(texts: readonly string[]): readonly Line[] {
+  return [[{ text: 'LEGEND', dim: true }], ...texts.map((text): Line => [{ text: `  ${text}` }])];
+}
+
+function proposalSigns({ glyphs }: Theme): readonly string[] {
+  const bars = [0, Math.floor(glyphs.levels.length / 2), glyphs.levels.length - 1];
+  return [
+    `${bars.map((height) => glyphs.levels[height]).join('')}     operations chosen per second; highlighted if rounds were lost`,
+    `7.n2    ballot 7 of proposer n2; ballots skip ahead after a restart`,
+  ];
+}
+
+function logSigns({ glyphs }: Theme): readonly string[] {
+  return [
+    `A B C   committed entries of terms 1, 2, 3; highlighted once applied`,
+    `a b c   uncommitted entries; underlined if they replaced others`,
+    `${glyphs.absent}       no entry     ${glyphs.compacted} in the snapshot     ${glyphs.overwritten} overwritten`,
+    `${glyphs.barFull}${glyphs.barFull}${glyphs.barEmpty}     time left until the node starts an election`,
+    `beats   the interval of the leader's heartbeats, in ms`,
+  ];
+}

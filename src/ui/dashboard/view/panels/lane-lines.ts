@@ -1,0 +1,118 @@
+/**
+ * The logs as lanes. Each entry is the letter of its term: A for term 1, B for term 2 and so on. Uppercase
+ * entries are committed, lowercase entries are not; applied entries are highlighted.
+ */
+import type { Colour } from '../../../../base/text/paint.js';
+import type { Span } from '../../../../base/text/span.js';
+import { BLANK, type Line, merged, spread } from '../../../../base/text/span.js';
+import type { ClusterState } from '../../model/cluster-state.js';
+import { type Cell, type Lane, logLanes } from '../../model/log-lanes.js';
+import type { Theme } from '../theme.js';
+import { grouped } from './numbers.js';
+
+const LETTERS = 26;
+const TERM_COLOURS: readonly Colour[] = ['cyan', 'magenta', 'green', 'yellow', 'blue', 'red'];
+const RULER_STEP = 10;
+
+/** A ruler first, then one line per node; `withMarkers` adds a line with its commit and applied indexes. */
+export function laneLines(
+  state: ClusterState,
+  selected: string,
+  theme: Theme,
+  width: number,
+  withMarkers: boolean,
+): readonly Line[] {
+  const noteColumns = laneNoteColumns(width);
+  const { firstIndex, lanes } = logLanes(state, Math.max(1, width - LANE_NAME_COLUMNS - noteColumns));
+  const columns = Math.max(...lanes.map((lane) => lane.cells.length), 0);
+  const rows = lanes.flatMap((lane): readonly Line[] => {
+    const line = laneLine(lane, selected, theme, noteColumns === 0 ? null : width);
+    return withMarkers ? [line, markerLine(lane, firstIndex, theme, width)] : [line];
+  });
+  return [[{ text: 'LOG'.padEnd(LANE_NAME_COLUMNS), dim: true }, ruler(firstIndex, columns)], ...rows];
+}
+
+function laneLine(lane: Lane, selected: string, theme: Theme, width: number | null): Line {
+  const name = laneName(lane.node, selected, lane.isPast, theme);
+  const line: Line = [name, ...merged(lane.cells.map((cell) => cellSpan(cell, lane, theme)))];
+  return width === null ? line : spread(line, [noteOf(lane)], width);
+}
+
+/** The end of the log, or what the lane cannot show. */
+function noteOf({ report, missing, isPast, cells }: Lane): Span {
+  if (report === null) return { text: 'no report yet', dim: true };
+  if (missing > cells.length) return { text: `${grouped(missing)} behind`, colour: 'yellow' };
+  const uncommitted = report.lastLogIndex - report.commitIndex;
+  if (uncommitted > 0 && !isPast) return { text: `${grouped(uncommitted)} uncommitted`, colour: 'yellow' };
+  return { text: `ends at ${grouped(report.lastLogIndex)}`, dim: true };
+}
+
+function cellSpan(cell: Cell, { isPast }: Lane, { glyphs }: Theme): Span {
+  switch (cell.kind) {
+    case 'absent':
+      return { text: glyphs.absent, dim: true };
+    case 'snapshot':
+      return { text: glyphs.compacted, dim: true };
+    case 'overwritten':
+      return { text: glyphs.overwritten, colour: 'red', bold: true };
+    default: {
+      const letter = letterOf(cell.term);
+      const text = cell.kind === 'uncommitted' ? letter.toLowerCase() : letter;
+      const colour = cell.term === null ? undefined : TERM_COLOURS[(cell.term - 1) % TERM_COLOURS.length];
+      const isFilled = cell.kind === 'applied' && !isPast;
+      return { text, colour, inverse: isFilled, dim: isPast, underline: cell.isReplaced };
+    }
+  }
+}
+
+/** Term 1 is A; after Z, the letters start again at A. */
+function letterOf(term: number | null): string {
+  return term === null ? '?' : String.fromCharCode('A'.charCodeAt(0) + ((term - 1 + LETTERS) % LETTERS));
+}
+
+/** Points at the newest committed entry, and shows how far the node has applied the log. */
+function markerLine({ report }: Lane, firstIndex: number, { glyphs }: Theme, width: number): Line {
+  if (report === null) return BLANK;
+  const column = LANE_NAME_COLUMNS + Math.max(0, report.commitIndex - firstIndex);
+  const isCaughtUp = report.lastApplied === report.commitIndex;
+  const commit = grouped(report.commitIndex);
+  const text = isCaughtUp
+    ? `committed and applied through ${commit}`
+    : `committed through ${commit}, applied through ${grouped(report.lastApplied)}`;
+  const fitsOnTheRight = column + text.length + 2 <= width;
+  const marker = fitsOnTheRight
+    ? `${' '.repeat(column)}${glyphs.pointer} ${text}`
+    : `${text.padStart(column - 1)} ${glyphs.pointer}`;
+  return [{ text: marker, dim: true }];
+}
+
+/** Labels every tenth index. */
+function ruler(firstIndex: number, columns: number): Span {
+  let text = '';
+  for (let column = 0; column < columns; column += 1) {
+    const index = firstIndex + column;
+    if (text.length > column || (index % RULER_STEP !== 0 && index !== 1)) {
+      if (text.length <= column) text += ' ';
+      continue;
+    }
+    const label = grouped(index);
+    text += text.length + label.length <= columns ? label : ' ';
+    if (text.length < columns) text += ' ';
+  }
+  return { text, dim: true };
+}
+
+export const LANE_NAME_COLUMNS = 7;
+const NOTE_COLUMNS = 20;
+/** Narrower screens show no notes. */
+const NOTES_WIDTH_MIN = 70;
+
+export function laneNoteColumns(width: number): number {
+  return width >= NOTES_WIDTH_MIN ? NOTE_COLUMNS : 0;
+}
+
+/** `isPast`: the node is down or does not answer. */
+export function laneName(node: string, selected: string, isPast: boolean, { glyphs }: Theme): Span {
+  const mark = node === selected ? glyphs.selected : ' ';
+  return { text: `${mark} ${node}`.padEnd(LANE_NAME_COLUMNS), bold: node === selected, dim: isPast };
+}

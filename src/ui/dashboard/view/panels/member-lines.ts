@@ -1,0 +1,58 @@
+/** The members of an etcd cluster, one line each, as a gateway sees them. */
+import { megabytes } from '../../../../base/text/count.js';
+import type { Line, Span } from '../../../../base/text/span.js';
+import { type FixedColumn, rowLine, tableWidth, titleLine } from '../../../../base/text/table.js';
+import { type ClusterState, isPresent } from '../../model/cluster-state.js';
+import type { EtcdReport } from '../../model/observation.js';
+import type { Theme } from '../theme.js';
+import { grouped } from './numbers.js';
+
+type Member = EtcdReport['etcdMembers'][number];
+
+/** The most important first: those at the end are left out if space is short. */
+const COLUMNS: readonly FixedColumn<Member>[] = [
+  { title: 'MEMBER', width: 8, cell: ({ id, name }) => ({ text: name || id, bold: true }) },
+  { title: 'STATE', width: 9, cell: stateCell },
+  numberColumn('INDEX', 10, ({ raftIndex }) => grouped(raftIndex)),
+  { title: 'ALARMS', width: 8, cell: alarmsCell },
+  numberColumn('DATA', 8, ({ dbSizeBytes }) => megabytes(dbSizeBytes)),
+  {
+    title: 'VERSION',
+    width: 8,
+    cell: ({ reachable, version }) => ({ text: version || '-', dim: !reachable }),
+  },
+  numberColumn('APPLIED', 10, ({ raftAppliedIndex }) => grouped(raftAppliedIndex)),
+  { title: 'ENDPOINT', width: 24, cell: ({ endpoint }) => ({ text: endpoint, dim: true }) },
+];
+
+/** Titles first. Empty until a gateway has reported. */
+export function memberLines(state: ClusterState, theme: Theme, width: number): readonly Line[] {
+  const columns = COLUMNS.filter((_, place) => tableWidth(COLUMNS.slice(0, place + 1)) <= width);
+  return [
+    titleLine(columns),
+    ...membersIn(state).map((member) => rowLine(columns, member, theme.glyphs.ellipsis)),
+  ];
+}
+
+/** From the gateway that knows most: a member that only some of them reach is up. */
+function membersIn({ nodes }: ClusterState): readonly Member[] {
+  const reports = nodes.filter(isPresent).flatMap(({ report }) => (report.engine === 'etcd' ? [report] : []));
+  const reachedBy = ({ etcdMembers }: EtcdReport): number =>
+    etcdMembers.filter(({ reachable }) => reachable).length;
+  const [best] = reports.sort((one, other) => reachedBy(other) - reachedBy(one));
+  return best?.etcdMembers ?? [];
+}
+
+function numberColumn(title: string, width: number, read: (member: Member) => string): FixedColumn<Member> {
+  const cell = (member: Member): Span => ({ text: read(member), dim: !member.reachable });
+  return { title, width, alignRight: true, cell };
+}
+
+function stateCell({ isLearner, leader, name, reachable }: Member): Span {
+  if (!reachable) return { text: 'no answer', colour: 'red' };
+  return { text: isLearner ? 'learner' : name === leader ? 'leader' : 'follower' };
+}
+
+function alarmsCell({ alarms }: Member): Span {
+  return alarms.length === 0 ? { text: '-', dim: true } : { text: alarms.join(), colour: 'red', bold: true };
+}

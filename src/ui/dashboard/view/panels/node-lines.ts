@@ -1,0 +1,231 @@
+/** The table of nodes: state, progress, and time until each starts an election. */
+
+import { megabytes } from '../../../../base/text/count.js';
+import { formatUptime } from '../../../../base/text/duration.js';
+import type { Line, Span } from '../../../../base/text/span.js';
+import { type FixedColumn, rowLine, tableWidth, titleLine } from '../../../../base/text/table.js';
+import { type PaxosFigures, roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
+import type { Glyphs } from '../../../terminal/glyphs.js';
+import type { Selection } from '../../control/view-state.js';
+import {
+  type ClusterState,
+  figuresOfNode,
+  isIsolated,
+  isMember,
+  isPresent,
+  isRecovering,
+  type LedReport,
+  ledReport,
+  type NodeState,
+  ownFaults,
+  raftReport,
+} from '../../model/cluster-state.js';
+import { timeoutLeft } from '../../model/election-timer.js';
+import { lagOf } from '../../model/lag.js';
+import { ROLE_COLOURS, type Theme } from '../theme.js';
+import { grouped } from './numbers.js';
+import { choiceMark } from './partition-lines.js';
+
+interface Row {
+  readonly state: ClusterState;
+  readonly node: NodeState;
+  readonly glyphs: Glyphs;
+}
+
+const BAR_COLUMNS = 8;
+/** The width of `was follower` and `not a member`. */
+const ROLE_COLUMNS = 12;
+/** Left of the table, for the mark of the selected node. */
+const MARK_COLUMNS = 2;
+
+interface RankedColumn extends FixedColumn<Row> {
+  /** 0 is the most important. If space is short, columns with the highest rank are dropped first. */
+  readonly rank: number;
+}
+
+const FIRST_COLUMNS: readonly RankedColumn[] = [
+  { rank: 0, title: 'NODE', width: 5, cell: ({ node }) => ({ text: node.id, bold: true }) },
+  { rank: 0, title: 'PROCESS', width: 12, cell: processCell },
+];
+
+const LED_COLUMNS: readonly RankedColumn[] = [
+  { rank: 0, title: 'ROLE', width: ROLE_COLUMNS, cell: roleCell },
+  ledNumber(1, 'TERM', 5, ({ term }) => term),
+  ledNumber(2, 'COMMIT', 10, ({ commitIndex }) => commitIndex),
+  ledNumber(5, 'APPLIED', 10, ({ lastApplied }) => lastApplied),
+  { rank: 3, title: 'BEHIND', width: 7, alignRight: true, cell: lagCell },
+];
+
+const TIMER_COLUMN: RankedColumn = { rank: 4, title: 'TIMER', width: BAR_COLUMNS, cell: timerCell };
+
+const PAXOS_COLUMNS: readonly RankedColumn[] = [
+  paxosNumber(1, 'BALLOT', 7, ({ ballotCounter }) => ballotCounter),
+  paxosNumber(4, 'KEYS', 7, ({ keys }) => keys),
+  paxosNumber(1, 'CHOSEN', 8, ({ chosen }) => chosen),
+  {
+    rank: 2,
+    title: 'ROUNDS/OP',
+    width: 9,
+    alignRight: true,
+    cell: ({ node }) => ofReport(node, figuresOfNode(node), (figures) => roundsPerOperation(figures) ?? '-'),
+  },
+  { rank: 3, title: 'CONFLICTS', width: 9, alignRight: true, cell: conflictsCell },
+  paxosNumber(5, 'PROMISES', 9, ({ promises }) => promises),
+  paxosNumber(5, 'ACCEPTED', 9, ({ acceptances }) => acceptances),
+];
+
+const LAST_COLUMNS: readonly RankedColumn[] = [
+  {
+    rank: 6,
+    title: 'PORT',
+    width: 5,
+    alignRight: true,
+    cell: ({ node }) => ({ text: String(node.port ?? '-') }),
+  },
+  {
+    rank: 8,
+    title: 'PID',
+    width: 7,
+    alignRight: true,
+    cell: ({ node }) => ({ text: String(node.pid ?? '-') }),
+  },
+  { rank: 9, title: 'MEMORY', width: 7, alignRight: true, cell: memoryCell },
+  { rank: 7, title: 'UP', width: 6, alignRight: true, cell: uptimeCell },
+];
+
+const COLUMNS = {
+  raft: [...FIRST_COLUMNS, ...LED_COLUMNS, TIMER_COLUMN, ...LAST_COLUMNS],
+  paxos: [...FIRST_COLUMNS, ...PAXOS_COLUMNS, ...LAST_COLUMNS],
+  etcd: [...FIRST_COLUMNS, ...LED_COLUMNS, ...LAST_COLUMNS],
+} as const;
+
+function ledNumber(
+  rank: number,
+  title: string,
+  width: number,
+  read: (report: LedReport) => number,
+): RankedColumn {
+  const cell = ({ node }: Row): Span => ofReport(node, ledReport(node), (report) => grouped(read(report)));
+  return { rank, title, width, alignRight: true, cell };
+}
+
+function paxosNumber(
+  rank: number,
+  title: string,
+  width: number,
+  read: (figures: PaxosFigures) => number,
+): RankedColumn {
+  const cell = ({ node }: Row): Span => ofReport(node, figuresOfNode(node), (one) => grouped(read(one)));
+  return { rank, title, width, alignRight: true, cell };
+}
+
+/** The titles first, then one line per node; the selected one and those chosen for a partition are marked. */
+export function nodeLines(
+  state: ClusterState,
+  selection: Selection,
+  theme: Theme,
+  width: number,
+): readonly Line[] {
+  const { glyphs } = theme;
+  const markOf = (id: string): string => {
+    const pointer = id === selection.selected ? glyphs.selected : '';
+    return pointer.padEnd(MARK_COLUMNS) + choiceMark(id, selection);
+  };
+  const blank = ' '.repeat(markOf('').length);
+  const columns = columnsFor(COLUMNS[state.engine], width - blank.length);
+  const rows = state.nodes.map((node): Line => {
+    const line = rowLine(columns, { state, node, glyphs }, glyphs.ellipsis);
+    return [{ text: markOf(node.id), bold: true, colour: 'cyan' }, ...line];
+  });
+  return [[{ text: blank }, ...titleLine(columns)], ...rows];
+}
+
+function columnsFor(all: readonly RankedColumn[], width: number): readonly RankedColumn[] {
+  let columns = all;
+  while (columns.length > 1 && tableWidth(columns) > width) {
+    const least = Math.max(...columns.map(({ rank }) => rank));
+    columns = columns.filter(({ rank }, position) => rank !== least && position < columns.length);
+  }
+  return columns;
+}
+
+function processCell({ state, node, glyphs }: Row): Span {
+  switch (node.process) {
+    case 'unknown':
+      return { text: `${glyphs.unknown} unknown`, dim: true };
+    case 'paused':
+      return { text: `${glyphs.paused} paused`, colour: 'yellow', bold: true };
+    case 'stopped':
+      return { text: `${glyphs.stopped} stopped`, dim: true };
+    case 'crashed':
+      return { text: `${glyphs.crashed} crashed`, colour: 'red', bold: true };
+    case 'running':
+      if (isIsolated(node, state)) return { text: `${glyphs.cut} isolated`, colour: 'yellow', bold: true };
+      if (isRecovering(node)) return { text: `${glyphs.unknown} recovering`, colour: 'yellow', bold: true };
+      if (!node.isReachable) return { text: `${glyphs.unknown} no answer`, colour: 'yellow', bold: true };
+      return faultsSpan(node, glyphs) ?? { text: `${glyphs.running} running`, colour: 'green' };
+  }
+}
+
+/** What is faulty about the node itself, as in `! disk,clock`; null: nothing. */
+export function faultsSpan(node: NodeState, glyphs: Glyphs): Span | null {
+  // Each description begins with its subject.
+  const subjects = new Set(ownFaults(node).map((fault) => fault.split(' ', 1)[0]));
+  if (subjects.size === 0) return null;
+  return { text: `${glyphs.faulty} ${[...subjects].join()}`, colour: 'yellow', bold: true };
+}
+
+function roleCell({ node, state, glyphs }: Row): Span {
+  const report = ledReport(node);
+  if (!isMember(node, state)) return { text: 'not a member', dim: true };
+  if (report === null || !isPresent(node))
+    return ofReport(node, report, ({ role }) => `was ${role}`.slice(0, ROLE_COLUMNS));
+  if (report.role === 'leader')
+    return { text: `${glyphs.leader} leader`, bold: true, colour: ROLE_COLOURS.leader };
+  if (report.role === 'candidate')
+    return { text: `${glyphs.pointer} candidate`, bold: true, colour: ROLE_COLOURS.candidate };
+  return { text: `  ${report.role}` };
+}
+
+/** Values of a node that is down or does not answer are dim. */
+function ofReport<Report>(node: NodeState, report: Report | null, read: (report: Report) => string): Span {
+  return report === null ? { text: '-', dim: true } : { text: read(report), dim: !isPresent(node) };
+}
+
+function conflictsCell({ node }: Row): Span {
+  const cell = ofReport(node, figuresOfNode(node), ({ conflicts }) => grouped(conflicts));
+  return cell.text === '0' || cell.dim === true ? { ...cell, dim: true } : { ...cell, colour: 'yellow' };
+}
+
+function lagCell({ state, node }: Row): Span {
+  const lag = lagOf(state, node);
+  if (lag === null) return { text: '-', dim: true };
+  return lag === 0 ? { text: '0', dim: true } : { text: grouped(lag), colour: 'yellow' };
+}
+
+/** Full while heartbeats arrive, empty when an election starts. A leader shows its heartbeat interval. */
+function timerCell({ state, node, glyphs }: Row): Span {
+  const report = raftReport(node);
+  if (report?.role === 'leader' && isPresent(node)) {
+    return { text: `beats ${shortMs(report.heartbeatMs)}`.slice(0, BAR_COLUMNS + 1), dim: true };
+  }
+  const share = timeoutLeft(state, node, state.nowMs);
+  if (share === null) return { text: '-', dim: true };
+  const left = Math.round(share * BAR_COLUMNS);
+  const colour = share === 1 ? 'green' : left > BAR_COLUMNS / 2 ? 'yellow' : 'red';
+  return { text: glyphs.barFull.repeat(left) + glyphs.barEmpty.repeat(BAR_COLUMNS - left), colour };
+}
+
+function shortMs(ms: number): string {
+  return ms >= 1000 ? `${ms / 1000}s` : String(ms);
+}
+
+function memoryCell({ node }: Row): Span {
+  const bytes = node.report?.rssBytes ?? null;
+  return bytes === null || !isPresent(node) ? { text: '-', dim: true } : { text: megabytes(bytes) };
+}
+
+function uptimeCell({ node }: Row): Span {
+  const uptimeMs = node.report?.uptimeMs ?? null;
+  return uptimeMs === null || !isPresent(node) ? { text: '-', dim: true } : { text: formatUptime(uptimeMs) };
+}

@@ -1,0 +1,67 @@
+/**
+ * The proposals of a Paxos cluster: one row per node, one column per second, the newest on the right. The
+ * height of a bar is the number of operations chosen. It is highlighted if rounds lost to other ballots.
+ */
+
+import { type Line, merged, type Span, spread } from '../../../../base/text/span.js';
+import { columnPlot } from '../../../terminal/plot.js';
+import { type ClusterState, isPresent, type NodeState } from '../../model/cluster-state.js';
+import { proposalsBySecond, type SecondOfProposals } from '../../model/proposal-history.js';
+import type { Theme } from '../theme.js';
+import { LANE_NAME_COLUMNS, laneName, laneNoteColumns } from './lane-lines.js';
+import { grouped } from './numbers.js';
+
+const SECONDS_MAX = 120;
+const RULER_STEP = 10;
+
+/** A ruler first, then one line per node. */
+export function proposalLines(
+  state: ClusterState,
+  selected: string,
+  theme: Theme,
+  width: number,
+): readonly Line[] {
+  const noteColumns = laneNoteColumns(width);
+  const columns = Math.max(1, Math.min(SECONDS_MAX, width - LANE_NAME_COLUMNS - noteColumns));
+  const lanes = state.nodes.map((node) => proposalsBySecond(node.proposals, state.nowMs, columns));
+  const highest = Math.max(1, ...lanes.flat().map(({ chosen }) => chosen));
+  const rows = state.nodes.map((node, row): Line => {
+    const seconds = lanes[row] ?? [];
+    const heights = seconds.map(({ chosen }) => chosen);
+    const [bars = ''] = columnPlot(heights, 1, highest, theme.glyphs);
+    const line = [
+      laneName(node.id, selected, !isPresent(node), theme),
+      { text: ' '.repeat(columns - seconds.length) },
+      ...merged(seconds.map((second, column) => barOf(second, bars.charAt(column), isPresent(node)))),
+    ];
+    return noteColumns === 0 ? line : spread(line, [noteOf(node, seconds)], width);
+  });
+  return [[{ text: 'CHOSEN '.padEnd(LANE_NAME_COLUMNS), dim: true }, ruler(columns)], ...rows];
+}
+
+function barOf({ conflicts }: SecondOfProposals, text: string, isLive: boolean): Span {
+  return conflicts > 0
+    ? { text, colour: 'yellow', inverse: true, dim: !isLive }
+    : { text, colour: 'cyan', dim: !isLive };
+}
+
+/** Totals of the seconds shown. */
+function noteOf(node: NodeState, seconds: readonly SecondOfProposals[]): Span {
+  if (node.report === null) return { text: 'no report yet', dim: true };
+  const chosen = seconds.reduce((total, second) => total + second.chosen, 0);
+  const conflicts = seconds.reduce((total, second) => total + second.conflicts, 0);
+  return conflicts === 0
+    ? { text: `${grouped(chosen)} chosen`, dim: true }
+    : { text: `${grouped(chosen)}, ${grouped(conflicts)} lost`, colour: 'yellow' };
+}
+
+/** Labels every tenth second, counted back from now. */
+function ruler(columns: number): Span {
+  let text = '';
+  for (let ago = Math.floor(columns / RULER_STEP) * RULER_STEP; ago > 0; ago -= RULER_STEP) {
+    const label = `-${ago}s`;
+    const column = columns - 1 - ago;
+    if (column >= text.length) text = text.padEnd(column) + label;
+  }
+  return { text: `${text.padEnd(columns - 3)}now`.slice(0, columns), dim: true };
+}

@@ -1,0 +1,31 @@
+/** The rule of the protocol that was at work last: its name in one line, or with an explanation below. */
+import type { Line } from '../../../../base/text/span.js';
+import { wrapWords } from '../../../../base/text/text-line.js';
+import type { Rule } from '../../../../contracts/trace/rules.js';
+
+/** Longer lines are hard to read. */
+const COLUMNS_MAX = 120;
+
+export function ruleLine(rule: Rule | null): Line {
+  if (rule === null) return [{ text: 'RULE  none seen at work yet', dim: true }];
+  return [
+    { text: 'RULE  ', dim: true },
+    { text: rule.name, bold: true, colour: 'cyan' },
+    { text: `  ${rule.source}`, dim: true },
+    { text: '  i', bold: true },
+    { text: ' explains', dim: true },
+  ];
+}
+
+export function explanationLines(rule: Rule, width: number): readonly Line[] {
+  const text = rule.explanation.flatMap((sentence) => wrapWords(sentence, Math.min(width, COLUMNS_MAX)));
+  return [
+    [
+      { text: rule.name, bold: true, colour: 'cyan' },
+      { text: `  ${rule.source}`, dim: true },
+      { text: '  i', bold: true },
+      { text: ' closes', dim: true },
+    ],
+    ...text.map((line): Line => [{ text: line }]),
+  ];
+}

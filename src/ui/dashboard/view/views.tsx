@@ -1,0 +1,107 @@
+/** All views but the overview, the details of a node, and the command line. `panels` builds their lines. */
+import { type ReactElement, useMemo, useSyncExternalStore } from 'react';
+import { BLANK, type Line } from '../../../base/text/span.js';
+import type { Console } from '../control/console.js';
+import { liveRing, onRing } from '../model/live-ring.js';
+import { Lines } from './lines.js';
+import { consoleLines } from './panels/console-lines.js';
+import { detailsLines } from './panels/details-lines.js';
+import { laneLines } from './panels/lane-lines.js';
+import { linkLines } from './panels/link-lines.js';
+import { memberLines } from './panels/member-lines.js';
+import { proposalLines } from './panels/proposal-lines.js';
+import { registerLines } from './panels/register-lines.js';
+import { ringLines } from './panels/ring-lines.js';
+import { filteredEntries, timelineLines } from './panels/timeline-lines.js';
+import { useTheme } from './theme.js';
+import { usePolled } from './use-polled.js';
+import type { ViewProps } from './view-props.js';
+
+/** The second view: the logs, with commit and applied indexes under each. */
+export function LogView({ state, ui, width, height }: ViewProps): ReactElement {
+  const theme = useTheme();
+  const withMarkers = height >= 2 * state.nodes.length + 1;
+  const lanes = laneLines(state, ui.selected, theme, width, withMarkers);
+  const { absent, compacted, overwritten } = theme.glyphs;
+  const legend: readonly Line[] = [
+    BLANK,
+    [
+      {
+        text: 'Letters are terms (A = 1). Uppercase: committed. Highlighted: applied.',
+        dim: true,
+      },
+    ],
+    [
+      {
+        text: `${absent} no entry   ${compacted} in the snapshot   ${overwritten} overwritten   Underlined: replaced an entry`,
+        dim: true,
+      },
+    ],
+  ];
+  return <Lines lines={[...lanes, ...legend]} width={width} height={height} />;
+}
+
+/** The second view under Paxos: proposals and registers. A replay has no registers to show. */
+export function RegistersView({ state, ui, width, height, source }: ViewProps): ReactElement {
+  const theme = useTheme();
+  const registers = usePolled(source.inspectRegisters, ui.key, ui.frozen === null);
+  const nodes = state.nodes.map(({ id }) => id);
+  const proposals = proposalLines(state, ui.selected, theme, width);
+  const room = height - proposals.length - 1;
+  const lines =
+    source.inspectRegisters === null
+      ? proposals
+      : [...proposals, BLANK, ...registerLines(nodes, registers, theme, width, room)];
+  return <Lines lines={lines} width={width} height={height} />;
+}
+
+/** The second view under etcd. */
+export function MembersView({ state, width, height }: ViewProps): ReactElement {
+  return <Lines lines={memberLines(state, useTheme(), width)} width={width} height={height} />;
+}
+
+/** The third view: the links between nodes, in words. */
+export function LinksView({ state, width, height }: ViewProps): ReactElement {
+  return <Lines lines={linkLines(state, useTheme(), width)} width={width} height={height} />;
+}
+
+/** The fourth view: the timeline, full screen. */
+export function TimelineView({ state, ui, width, height }: ViewProps): ReactElement {
+  const theme = useTheme();
+  const entries = filteredEntries(state, ui.filter);
+  const below = Math.min(ui.scroll, Math.max(0, entries.length - (height - 1)));
+  const title = below === 0 ? 'TIMELINE' : `TIMELINE, ${below} newer below`;
+  const rows = timelineLines(entries, theme, { width, rows: height - 1 }, ui.scroll);
+  return <Lines lines={[[{ text: title, dim: true }], ...rows]} width={width} height={height} />;
+}
+
+/** The fifth view: the consistent-hash ring of the running nodes. */
+export function RingView({ state, ui, width, height }: ViewProps): ReactElement {
+  const members = state.nodes.map(({ id }) => id).join();
+  const running = onRing(state).join();
+  const ring = useMemo(
+    () => liveRing(members.split(','), running === '' ? [] : running.split(',')),
+    [members, running],
+  );
+  const lines = ringLines(ring, ui.key, useTheme(), width, height);
+  return <Lines lines={lines} width={width} height={height} />;
+}
+
+/** Details of the selected node, in place of the view. */
+export function Details({ state, ui, width, height, source }: ViewProps): ReactElement {
+  const inspection = usePolled(source.inspect, ui.selected, ui.frozen === null);
+  const lines = detailsLines(state, ui.selected, inspection, source.inspect !== null, useTheme(), height);
+  return <Lines lines={lines} width={width} height={height} />;
+}
+
+interface CommandPanelProps {
+  readonly commands: Console;
+  readonly width: number;
+  readonly height: number;
+}
+
+/** The command line at the bottom, with its scrollback. */
+export function CommandPanel({ commands, width, height }: CommandPanelProps): ReactElement {
+  const state = useSyncExternalStore(commands.subscribe, commands.current);
+  return <Lines lines={consoleLines(state, useTheme(), width, height)} width={width} height={height} />;
+}

@@ -1,0 +1,71 @@
+/** The prompt on a terminal: reads and runs lines until the user leaves. */
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Paint } from '../../../base/text/paint.js';
+import { processContext } from '../../cli/command-context.js';
+import type { ReplSession } from '../session/session.js';
+import type { History } from './history.js';
+import { LineEditor } from './line-editor.js';
+import { formatPrompt } from './prompt.js';
+
+/** How long to wait for the leader before showing the prompt. Later changes update the prompt in place. */
+const REFRESH_MS_MAX = 100;
+const WELCOME = 'Type help for a list of commands, Ctrl-D to leave.';
+
+export async function runInteractive(session: ReplSession, history: History, paint: Paint): Promise<void> {
+  const promptText = (): string => formatPrompt(session.prompt(), paint);
+  const isColoured = paint('dim', '') !== '';
+  const editor = new LineEditor({
+    input: process.stdin,
+    output: process.stdout,
+    history,
+    complete: (line, cursor) => session.complete(line, cursor),
+    // Without colours, a hint would look like typed text.
+    hint: (line, cursor) => (isColoured ? session.hint(line, cursor) : null),
+    dim: (text) => paint('dim', text),
+  });
+  const updatePrompt = (): void => editor.setPrompt(promptText());
+  try {
+    process.stdout.write(`${paint('dim', WELCOME)}\n`);
+    session.watchPrompt(updatePrompt);
+    for (;;) {
+      await Promise.race([session.refresh().then(updatePrompt), sleep(REFRESH_MS_MAX)]);
+      const line = await editor.readLine(promptText());
+      if (line === null) return;
+      const interrupt = new AbortController();
+      editor.onInterrupt = () => interrupt.abort();
+      const { leaves } = await session.run(line, { sink: processContext, signal: interrupt.signal });
+      if (leaves) return;
+    }
+  } finally {
+    editor.close();
+  }
+}
+
+/** For terminals that can only print (TERM=dumb): the only editing is what the terminal itself offers. */
+export async function runPlain(session: ReplSession, history: History, paint: Paint): Promise<void> {
+  const showPrompt = async (): Promise<void> => {
+    await session.refresh();
+    process.stdout.write(formatPrompt(session.prompt(), paint));
+  };
+  let interrupt: AbortController | null = null;
+  const onInterrupt = (): void => {
+    if (interrupt !== null) interrupt.abort();
+    else process.stdout.write(`\n${formatPrompt(session.prompt(), paint)}`);
+  };
+  process.on('SIGINT', onInterrupt);
+  try {
+    await showPrompt();
+    for await (const line of createInterface({ input: process.stdin, terminal: false })) {
+      history.add(line);
+      interrupt = new AbortController();
+      const { leaves } = await session.run(line, { sink: processContext, signal: interrupt.signal });
+      interrupt = null;
+      if (leaves) return;
+      await showPrompt();
+    }
+    process.stdout.write('\n');
+  } finally {
+    process.removeListener('SIGINT', onInterrupt);
+  }
+}

@@ -1,0 +1,55 @@
+/** Polls the leader of the session's cluster for the prompt. */
+import type { Clusters } from '../../../cluster/api/clusters.js';
+import type { SeenLeader } from '../session/leader-news.js';
+
+const ANSWER_MS_MAX = 300;
+const PERIOD_MS = 1000;
+
+/** Queries the nodes; null if the cluster does not exist or its files cannot be read. */
+export async function lookForLeader(clusters: Clusters, cluster: string): Promise<SeenLeader | null> {
+  try {
+    return (await clusters.find(cluster)?.describe(ANSWER_MS_MAX)) ?? null;
+  } catch {
+    return null;
+  }
+}
+
+export class LeaderWatch {
+  /** The result of the last poll; null if the cluster does not exist. */
+  seen: SeenLeader | null = null;
+  private looking: Promise<void> | null = null;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(private readonly look: () => Promise<SeenLeader | null>) {}
+
+  /** Polls regularly, and calls `onChange` whenever the result changes. */
+  start(onChange: () => void): void {
+    clearInterval(this.timer);
+    const poll = async (): Promise<void> => {
+      const before = textOf(this.seen);
+      await this.refresh();
+      if (textOf(this.seen) !== before) onChange();
+    };
+    this.timer = setInterval(() => void poll(), PERIOD_MS).unref();
+  }
+
+  /** Polls once. Calls during a poll share its result. */
+  refresh(): Promise<void> {
+    this.looking ??= this.lookOnce().finally(() => {
+      this.looking = null;
+    });
+    return this.looking;
+  }
+
+  stop(): void {
+    clearInterval(this.timer);
+  }
+
+  private async lookOnce(): Promise<void> {
+    this.seen = await this.look();
+  }
+}
+
+function textOf(seen: SeenLeader | null): string {
+  return seen === null ? '' : `${seen.leader} ${seen.term} ${seen.quorum}`;
+}

@@ -1,0 +1,22 @@
+/** Formats the prompt: the cluster, its leader and its term. */
+
+import type { Paint } from '../../../base/text/paint.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import type { PromptFacts } from '../session/session.js';
+
+/** For example `default [n1 term 3]> `; ends with a space. */
+export function formatPrompt(facts: PromptFacts, paint: Paint): string {
+  const { cluster, database, inTransaction } = facts;
+  const selected = database === 0 ? '' : ` db ${database}`;
+  const transaction = inTransaction ? paint('yellow', '(MULTI)') : '';
+  return `${paint('bold', cluster)} [${leaderText(facts, paint)}]${selected}${transaction}> `;
+}
+
+function leaderText({ engine, exists, leader, quorum, term }: PromptFacts, paint: Paint): string {
+  if (!exists) return paint('yellow', 'not created');
+  if (engine !== null && !ENGINES[engine].hasLeader) {
+    return quorum ? paint('green', engine) : paint('red', `${engine}, no quorum`);
+  }
+  if (leader === null) return paint('red', term === null ? 'no answer' : `no leader, term ${term}`);
+  return `${paint('green', leader)} term ${term}`;
+}

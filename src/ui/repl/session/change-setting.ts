@@ -1,0 +1,59 @@
+/** Shows or changes a setting of the session, such as `.mode` and `.at`. */
+import { suggest } from '../../../base/errors/did-you-mean.js';
+import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { readFrom } from '../../../base/errors/wrong-value.js';
+import { beginAnswerFile } from './answer-file.js';
+import type { RedisLine } from './redis-line.js';
+import type { Run } from './run.js';
+import type { SessionOptions } from './session-options.js';
+import { definitionOf } from './settings.js';
+
+/** Settings that determine the connection of a command. */
+const CONNECTION_SETTINGS = ['cluster', 'consistency', 'at', 'timeout'];
+/** Values of `.at` that are not node names. */
+const ANY_NODE = ['any', 'leader', 'random'];
+
+export function changeSetting(
+  run: Run,
+  { name, values }: { readonly name: string; readonly values: readonly string[] },
+  options: SessionOptions,
+  redis: RedisLine,
+): void {
+  const definition = definitionOf(name);
+  const { settings } = options;
+  const [value, ...more] = values;
+  if (more.length > 0) {
+    throw usageError('USAGE', `".${name}" takes one value.`, `Usage: .${name} ${definition.usage}`);
+  }
+  if (value !== undefined) {
+    if (redis.boundTo !== null && CONNECTION_SETTINGS.includes(name)) throw connectionBoundError(name);
+    if (name === 'at') checkNode(options, value);
+    const meant = name === 'output' && value !== 'screen' ? beginAnswerFile(value) : value;
+    readFrom(`.${name}`, meant, (text) => definition.set(settings, text));
+    if (name === 'cluster') settings.at = null;
+  }
+  const shown = definition.show(settings);
+  // Showing a setting is an answer; changing it is only a remark.
+  if (value === undefined || settings.mode === 'json') run.writeText(`${name} ${shown}\n`, { [name]: shown });
+  else run.writeMessage(`${name} ${shown}\n`);
+}
+
+function connectionBoundError(name: string): UserError {
+  return new UserError(
+    'CONNECTION_BOUND',
+    `Cannot change ".${name}" now: the state that MULTI, WATCH, SELECT or similar commands set on the connection would be lost.`,
+    'Discard that state with RESET, or end the transaction with EXEC or DISCARD.',
+  );
+}
+
+function checkNode({ clusters, settings }: SessionOptions, value: string): void {
+  const backend = clusters.find(settings.cluster);
+  if (backend === null || ANY_NODE.includes(value)) return;
+  const names = backend.nodes.map(({ id }) => id);
+  if (names.includes(value)) return;
+  throw usageError(
+    'UNKNOWN_NODE',
+    `.at: There is no node "${value}".`,
+    suggest(value, [...names, ...ANY_NODE]),
+  );
+}

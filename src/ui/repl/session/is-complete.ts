@@ -1,0 +1,27 @@
+/** Decides whether a command could end after some words, or still needs a value. */
+import { describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { typedVerb } from '../prompt/typed-verb.js';
+import type { Verbs } from './verbs.js';
+
+/** An unknown command counts as complete. */
+export function isComplete(words: readonly string[], verbs: Verbs): boolean {
+  const found = verbs.find(words);
+  if (found === null) return isCompleteForRedis(words);
+  const { entry, length } = found;
+  const { argumentCount, openFlag } = typedVerb(entry, words.slice(length));
+  if (openFlag !== null || argumentCount < entry.arguments.filter(({ isRequired }) => isRequired).length)
+    return false;
+  // The arguments of exec and trace are a command themselves.
+  return entry.arguments[0]?.name !== 'command' || isCompleteForRedis(words.slice(-argumentCount));
+}
+
+function isCompleteForRedis(words: readonly string[]): boolean {
+  const command = describedCommand(words[0] ?? '');
+  if (command === undefined) return true;
+  const { arity, keys, subcommands, syntax } = command;
+  const least = Math.abs(subcommands?.[words[1]?.toUpperCase() ?? ''] ?? arity);
+  if (words.length <= least) return words.length === least;
+  if (keys !== undefined && keys.step > 1) return (words.length - keys.first) % keys.step === 0;
+  const optionsWithValue: readonly string[] = syntax.match(/[A-Z]+(?= [a-z])/g) ?? [];
+  return !optionsWithValue.includes(words.at(-1)?.toUpperCase() ?? '');
+}

@@ -1,0 +1,158 @@
+/** Runs the lines of a session. */
+
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { replyToJson } from '../../../base/text/reply-text.js';
+import { resolveOne } from '../../../cluster/api/backend.js';
+import type { Access } from '../../cli/cluster-access.js';
+import { lookForLeader } from '../prompt/leader-watch.js';
+import { answerFileBefore } from './answer-file.js';
+import { Capture } from './capture.js';
+import { changeSetting } from './change-setting.js';
+import { describeHelp } from './help.js';
+import { interpret, type Request } from './interpret.js';
+import { OpenKeys } from './open-keys.js';
+import { parseLine } from './parse-line.js';
+import { RedisLine, type Route } from './redis-line.js';
+import { formatRedisReply } from './redis-reply-text.js';
+import { Run, type Sink } from './run.js';
+import type { SessionOptions } from './session-options.js';
+import { flagsOf } from './settings.js';
+import { elapsedText } from './timer.js';
+import { explainUnknownCommand } from './unknown-command.js';
+import type { Verbs } from './verbs.js';
+
+export interface RunOptions {
+  /** Receives the output as it is written; without a sink, the answer contains it. */
+  readonly sink?: Sink;
+  readonly signal?: AbortSignal;
+}
+
+/** The result of a line. */
+export interface Answer {
+  /** The exit code is 0. */
+  readonly ok: boolean;
+  /** The same as for a separate command: 0, 1, 2 or 130. */
+  readonly exitCode: number;
+  /** Answers and messages in order; empty if a sink received them. */
+  readonly output: string;
+  /** The line was a command to leave. */
+  readonly leaves: boolean;
+}
+
+export class LineRunner {
+  readonly redis = new RedisLine();
+  private readonly openKeys = new OpenKeys();
+
+  constructor(
+    private readonly options: SessionOptions,
+    private readonly verbs: Verbs,
+  ) {}
+
+  async run(line: string, { sink, signal }: RunOptions): Promise<Answer> {
+    const capture = new Capture();
+    const run = this.begin(sink ?? capture, signal ?? new AbortController().signal);
+    let leaves = false;
+    try {
+      const { repetitions, words } = parseLine(line, this.verbs);
+      const request = interpret(words, this.verbs, this.redis.inTransaction);
+      leaves = request.kind === 'leave';
+      for (let left = repetitions; left > 0 && run.exitCode === 0 && !run.signal.aborted; left -= 1) {
+        await this.timed(run, request);
+      }
+    } catch (error) {
+      run.fail(error);
+    }
+    run.end();
+    return { ok: run.exitCode === 0, exitCode: run.exitCode, output: capture.text, leaves };
+  }
+
+  /** For completion, which queries the cluster independently of the lines and prints nothing. */
+  accessFor(signal: AbortSignal): Access {
+    return this.access(this.begin(new Capture(), signal));
+  }
+
+  close(): void {
+    this.openKeys.close();
+    this.redis.close();
+  }
+
+  private begin(sink: Sink, signal: AbortSignal): Run {
+    const { clusters, settings, isColoured, isShown, progressStream } = this.options;
+    return new Run({
+      clusters,
+      sink: answerFileBefore(sink, settings),
+      mode: settings.mode,
+      isColoured: isColoured && settings.output === null,
+      isShown: isShown && settings.output === null,
+      progressStream,
+      signal,
+      openKeys: this.openKeys,
+      look: () => lookForLeader(clusters, settings.cluster),
+    });
+  }
+
+  private async timed(run: Run, request: Request): Promise<void> {
+    const startedMs = performance.now();
+    await run.finish(this.carryOut(run, request));
+    const isTimed = request.kind === 'verb' || request.kind === 'redis';
+    if (!isTimed || run.signal.aborted) return;
+    const text = elapsedText(performance.now() - startedMs, this.options.settings.timer);
+    if (text !== null) run.remark(text);
+  }
+
+  private async carryOut(run: Run, request: Request): Promise<void> {
+    const { settings, table } = this.options;
+    switch (request.kind) {
+      case 'nothing':
+      case 'leave':
+        return;
+      case 'help':
+        return describeHelp(run, request.about, this.verbs, table);
+      case 'setting':
+        return changeSetting(run, request, this.options, this.redis);
+      case 'verb': {
+        const { entry, argv } = request;
+        await table.run(entry.name, [...flagsOf(settings, entry, argv), ...argv], run);
+        return;
+      }
+      case 'redis':
+        return this.askRedis(run, request.words);
+    }
+  }
+
+  private async askRedis(run: Run, words: readonly BinaryString[]): Promise<void> {
+    const route = this.redis.boundTo ?? (await this.route(run));
+    const startedMs = performance.now();
+    const reply = await run
+      .whileQuerying(
+        () => this.redis.call(route, words),
+        () => this.redis.close(),
+      )
+      .catch(async (error: unknown) => {
+        const { backend, options } = route;
+        const explained = await backend.explain(error, options.nodes, performance.now() - startedMs);
+        throw explainUnknownCommand(explained, words, this.verbs);
+      });
+    const { mode } = this.options.settings;
+    if (mode === 'json') run.writeJson({ reply: replyToJson(reply) });
+    else run.write(formatRedisReply(reply, mode));
+  }
+
+  private async route(run: Run): Promise<Route> {
+    const { at, backend, consistency, timeoutMs } = this.access(run);
+    const nodes = at === undefined ? null : [await resolveOne(backend, at, timeoutMs)];
+    return { backend, options: { nodes, consistency, timeoutMs } };
+  }
+
+  private access(run: Run): Access {
+    const { clusters, settings, timeoutMs } = this.options;
+    const { cluster, at, consistency, timeout } = settings;
+    return {
+      backend: clusters.open(cluster),
+      at: at ?? undefined,
+      consistency,
+      timeoutMs: timeout ?? timeoutMs,
+      context: run,
+    };
+  }
+}

@@ -1,0 +1,73 @@
+/** Splits a line into a repeat count and words. */
+
+import { usageError } from '../../../base/errors/user-error.js';
+import { REQUEST_ARGUMENTS_MAX } from '../../../base/resp/limits.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { splitArguments } from '../../../base/resp/split-arguments.js';
+import { toBinary } from '../../../base/text/binary-text.js';
+import { isComplete } from './is-complete.js';
+import type { Verbs } from './verbs.js';
+
+export interface ParsedLine {
+  readonly repetitions: number;
+  /** One character per byte. No words for an empty line or a comment. */
+  readonly words: readonly BinaryString[];
+}
+
+const REPETITIONS_MAX = 1_000_000;
+/** Each lone `#` that turns out to be a value costs a look at all words before it. */
+const VALUE_MARKS_MAX = 100;
+
+/** Throws a usage error for unbalanced quotes, too many words and an invalid repeat count. */
+export function parseLine(line: string, verbs: Verbs): ParsedLine {
+  if (line.trimStart().startsWith('#')) return { repetitions: 1, words: [] };
+  const words = wordsBeforeComment(toBinary(line.trimStart()), verbs);
+  if (words === null) {
+    throw usageError(
+      'UNBALANCED_QUOTES',
+      'A quote is not closed, or is closed in the middle of a word.',
+      'Quote the whole word: "two words". Inside "…", write \\" for a quote and \\n for a line break.',
+    );
+  }
+  const [first = '', ...rest] = words;
+  if (!/^\d+$/.test(first)) return { repetitions: 1, words: withoutProgram(words) };
+  const repetitions = Number(first);
+  if (rest.length === 0) {
+    throw usageError(
+      'NO_COMMAND',
+      `There is no command after the repeat count ${first}.`,
+      `Add one: ${first} incr visits`,
+    );
+  }
+  if (repetitions >= 1 && repetitions <= REPETITIONS_MAX) return { repetitions, words: withoutProgram(rest) };
+  throw usageError('BAD_NUMBER', `A command can be repeated 1 to ${REPETITIONS_MAX} times, not ${first}.`);
+}
+
+/** A lone unquoted `#` after a complete command and before more text starts a comment. */
+function wordsBeforeComment(line: BinaryString, verbs: Verbs): readonly BinaryString[] | null {
+  let marks = 0;
+  return splitArguments(line, (at, before) => {
+    if (before.length > REQUEST_ARGUMENTS_MAX) {
+      throw usageError(
+        'LINE_TOO_LONG',
+        `The line has more than ${REQUEST_ARGUMENTS_MAX} words.`,
+        'Split it up.',
+      );
+    }
+    if (line[at] !== '#' || !/^#(?:[ \t]|\xc2\xa0)\s*\S/.test(line.slice(at))) return false;
+    marks += 1;
+    if (marks > VALUE_MARKS_MAX) {
+      throw usageError(
+        'LINE_TOO_LONG',
+        `The line has more than ${VALUE_MARKS_MAX} values that are a lone #.`,
+        'Quote them: "#"',
+      );
+    }
+    return isComplete(withoutProgram(/^\d+$/.test(before[0] ?? '') ? before.slice(1) : before), verbs);
+  });
+}
+
+/** Removes the program name from a line that was copied from a shell. */
+function withoutProgram(words: readonly BinaryString[]): readonly BinaryString[] {
+  return words[0] === 'conclave' && words.length > 1 ? words.slice(1) : words;
+}

@@ -1,0 +1,162 @@
+/** The execution of one line: its output, its interruption and its exit code. */
+
+import { InterruptedError, type Interruption, interruptionOf } from '../../../base/system/interruption.js';
+import { type Paint, painter } from '../../../base/text/paint.js';
+import { formatJson } from '../../../base/text/printable.js';
+import { ClientError } from '../../../cluster/api/client-error.js';
+import type { Clusters } from '../../../cluster/api/clusters.js';
+import type { CommandContext } from '../../cli/command-context.js';
+import { describeError, formatReport, reportToJson } from '../../cli/error-report.js';
+import { type SeenLeader, withLeaderNews } from './leader-news.js';
+import type { OpenKeys } from './open-keys.js';
+import type { Mode } from './settings.js';
+
+/** Receives answers, and messages such as errors and remarks. */
+export interface Sink {
+  write(chunk: string | Uint8Array): void;
+  writeMessage(text: string): void;
+}
+
+export interface RunScene {
+  readonly clusters: Clusters;
+  readonly sink: Sink;
+  readonly mode: Mode;
+  readonly isColoured: boolean;
+  /** The output is shown on a terminal. */
+  readonly isShown: boolean;
+  readonly progressStream: NodeJS.WriteStream | null;
+  readonly signal: AbortSignal;
+  readonly openKeys: OpenKeys;
+  readonly look: () => Promise<SeenLeader | null>;
+}
+
+/** How long to wait for an interrupted command. */
+const ENDING_MS_MAX = 1000;
+
+/** The state of a cluster that does not exist. */
+const NO_CLUSTER: SeenLeader = { leader: null, term: null, quorum: false, engine: null };
+
+export class Run implements CommandContext {
+  exitCode = 0;
+  readonly clusters: Clusters;
+  readonly paint: Paint;
+  readonly showsValues: boolean;
+  readonly endsValues = true;
+  readonly ownsTerminal = false;
+  readonly progressStream: NodeJS.WriteStream | null;
+  private isOver = false;
+
+  constructor(private readonly scene: RunScene) {
+    this.clusters = scene.clusters;
+    this.paint = painter(scene.isColoured);
+    this.showsValues = scene.isShown && scene.mode !== 'raw';
+    this.progressStream = scene.mode === 'json' ? null : scene.progressStream;
+  }
+
+  get paintMessage(): Paint {
+    return this.paint;
+  }
+
+  get signal(): AbortSignal {
+    return this.scene.signal;
+  }
+
+  // Commands destructure their context, so these are bound.
+  readonly write = (chunk: string | Uint8Array): void => {
+    if (!this.isOver) this.scene.sink.write(chunk);
+  };
+
+  readonly writeMessage = (text: string): void => {
+    if (!this.isOver) this.scene.sink.writeMessage(text);
+  };
+
+  /** One line in JSON mode; otherwise indented, for commands with `--json`. */
+  readonly writeJson = (value: unknown): void => {
+    const isCompact = this.scene.mode === 'json';
+    this.write(`${formatJson(value, isCompact ? undefined : 2)}\n`);
+  };
+
+  /** Writes `text`, or `json` in JSON mode. */
+  writeText(text: string, json: unknown): void {
+    if (this.scene.mode === 'json') this.writeJson(json);
+    else this.write(text);
+  }
+
+  readonly setExitCode = (code: number): void => {
+    this.exitCode = code;
+  };
+
+  readonly interruptible = <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> => work(this.signal);
+
+  get interruption(): Interruption | null {
+    return interruptionOf(this.signal);
+  }
+
+  readonly withKeys: CommandContext['withKeys'] = async (backend, options, work) => {
+    const { openKeys } = this.scene;
+    const keys = await openKeys.of(backend, options);
+    return this.whileQuerying(
+      () => work(keys),
+      () => openKeys.drop(keys),
+    );
+  };
+
+  /** Runs `work`, which queries the cluster. Calls `cancel` on interruption to make it fail at once. */
+  async whileQuerying<T>(work: () => Promise<T>, cancel: () => void): Promise<T> {
+    this.signal.throwIfAborted();
+    // If the reader of the output has closed it, let a pending write finish, so that its outcome is known.
+    const onAbort = (): void => {
+      if (this.interruption?.isSilent !== true) cancel();
+    };
+    this.signal.addEventListener('abort', onAbort, { once: true });
+    const look = async (): Promise<SeenLeader> => (await this.scene.look()) ?? NO_CLUSTER;
+    try {
+      return await withLeaderNews(work(), look, (sentence) => this.remark(sentence));
+    } catch (error) {
+      const isOpen = error instanceof ClientError && error.code === 'UNKNOWN_OUTCOME';
+      if (this.signal.aborted && !isOpen)
+        throw new InterruptedError('Interrupted; the pending command was not carried out.');
+      throw error;
+    } finally {
+      this.signal.removeEventListener('abort', onAbort);
+    }
+  }
+
+  /** Waits for `work`, but only briefly after an interruption. */
+  async finish(work: Promise<unknown>): Promise<void> {
+    let timer: NodeJS.Timeout | undefined;
+    let onAbort = (): void => {};
+    const tooLong = new Promise<never>((_, reject) => {
+      const error = new InterruptedError('Interrupted; the command is still finishing in the background.');
+      onAbort = () => {
+        timer = setTimeout(() => reject(error), ENDING_MS_MAX);
+      };
+    });
+    if (this.signal.aborted) onAbort();
+    this.signal.addEventListener('abort', onAbort, { once: true });
+    try {
+      await Promise.race([work, tooLong]);
+    } finally {
+      clearTimeout(timer);
+      this.signal.removeEventListener('abort', onAbort);
+    }
+  }
+
+  fail(error: unknown): void {
+    const report = describeError(error);
+    const interruption = report.code === 'INTERRUPTED' ? this.interruption : null;
+    this.exitCode = interruption?.exitCode ?? report.exitCode;
+    if (interruption?.isSilent === true) return;
+    if (this.scene.mode === 'json') this.writeJson(reportToJson(report));
+    else this.writeMessage(formatReport(report, (text) => this.paint('red', text)));
+  }
+
+  /** Discards all later output, since the answer is complete. */
+  end(): void {
+    this.isOver = true;
+  }
+
+  remark(sentence: string): void {
+    if (this.scene.mode !== 'json') this.writeMessage(`${this.paint('dim', sentence)}\n`);
+  }
+}

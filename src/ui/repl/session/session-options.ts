@@ -1,0 +1,19 @@
+/** The options of a session. */
+import type { Clusters } from '../../../cluster/api/clusters.js';
+import type { CommandTable } from '../../cli/command-table.js';
+import type { SettingValues } from './settings.js';
+
+export interface SessionOptions {
+  /** The commands of the command line. */
+  readonly table: CommandTable;
+  readonly clusters: Clusters;
+  /** The initial settings; the session changes them. */
+  readonly settings: SettingValues;
+  /** The timeout of a Redis command unless `.timeout` is set. */
+  readonly timeoutMs: number;
+  readonly isColoured: boolean;
+  /** Answers are shown on a terminal. */
+  readonly isShown: boolean;
+  /** Where to show a progress line; null: nowhere. */
+  readonly progressStream: NodeJS.WriteStream | null;
+}

@@ -1,0 +1,117 @@
+/**
+ * A REPL without a terminal: lines in, answers out. It uses neither standard input nor output, so the prompt,
+ * batches and the command line of the dashboard can share it.
+ */
+import type { EngineName } from '../../../contracts/report/engines.js';
+import { type Completion, completeLine } from '../prompt/complete.js';
+import { hintFor } from '../prompt/hint.js';
+import { LeaderWatch, lookForLeader } from '../prompt/leader-watch.js';
+import { existingKeys, lookUpNames } from '../prompt/lookups.js';
+import { type Answer, LineRunner, type RunOptions } from './line-runner.js';
+import type { SessionOptions } from './session-options.js';
+import type { SettingValues } from './settings.js';
+import { Verbs } from './verbs.js';
+
+/** What the prompt shows. */
+export interface PromptFacts {
+  readonly cluster: string;
+  /** Whether the cluster exists, as of the last poll. */
+  readonly exists: boolean;
+  /** Null if the cluster does not exist. Paxos clusters never have a leader. */
+  readonly engine: EngineName | null;
+  /** A majority of the nodes answered. */
+  readonly quorum: boolean;
+  /** Null if there was no leader at the last poll. */
+  readonly leader: string | null;
+  readonly term: number | null;
+  /** The database chosen with SELECT; 0 by default. */
+  readonly database: number;
+  /** Between MULTI and EXEC. */
+  readonly inTransaction: boolean;
+}
+
+export interface ReplSession {
+  readonly settings: Readonly<SettingValues>;
+  /** Returns at once; `refresh` updates it. */
+  prompt(): PromptFacts;
+  /** Queries the leader. Never rejects. */
+  refresh(): Promise<void>;
+  /** Polls once a second until `close`, and calls `onChange` when the prompt has changed. */
+  watchPrompt(onChange: () => void): void;
+  /**
+   * Runs one line, with its repetitions. Never rejects: errors are part of the answer. Lines run one after
+   * the other, even if called concurrently. Aborting `signal` interrupts the command.
+   */
+  run(line: string, options?: RunOptions): Promise<Answer>;
+  /** Candidates for the word before `cursor`, an index into `line`. Never rejects. */
+  complete(line: string, cursor: number): Promise<Completion>;
+  /** What may follow, such as ` KEY VALUE [--ttl TIME]`; null if there is nothing to show. */
+  hint(line: string, cursor: number): string | null;
+  /** Closes all connections. Nothing can be run afterwards. */
+  close(): void;
+}
+
+export function openSession(options: SessionOptions): ReplSession {
+  return new Session(options);
+}
+
+class Session implements ReplSession {
+  readonly settings: SettingValues;
+  private readonly verbs: Verbs;
+  private readonly runner: LineRunner;
+  private readonly watch: LeaderWatch;
+  private last: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly options: SessionOptions) {
+    this.settings = options.settings;
+    this.verbs = new Verbs(options.table);
+    this.runner = new LineRunner(options, this.verbs);
+    this.watch = new LeaderWatch(() => lookForLeader(options.clusters, this.settings.cluster));
+  }
+
+  prompt(): PromptFacts {
+    const { seen } = this.watch;
+    const { inTransaction, database } = this.runner.redis;
+    return {
+      cluster: this.settings.cluster,
+      exists: seen !== null,
+      engine: seen?.engine ?? null,
+      quorum: seen?.quorum ?? false,
+      leader: seen?.leader ?? null,
+      term: seen?.term ?? null,
+      database,
+      inTransaction,
+    };
+  }
+
+  refresh(): Promise<void> {
+    return this.watch.refresh();
+  }
+
+  watchPrompt(onChange: () => void): void {
+    this.watch.start(onChange);
+  }
+
+  run(line: string, options: RunOptions = {}): Promise<Answer> {
+    const answer = this.last.then(() => this.runner.run(line, options));
+    this.last = answer;
+    return answer;
+  }
+
+  complete(line: string, cursor: number): Promise<Completion> {
+    const { clusters } = this.options;
+    return completeLine(line.slice(0, cursor), this.verbs, {
+      ...lookUpNames(clusters, this.settings),
+      keys: (prefix) => existingKeys(this.runner, prefix),
+    });
+  }
+
+  hint(line: string, cursor: number): string | null {
+    return cursor === line.length ? hintFor(line, this.verbs) : null;
+  }
+
+  close(): void {
+    this.watch.stop();
+    this.runner.close();
+  }
+}

@@ -1,0 +1,71 @@
+/** `conclave repl`: runs a batch if there is a script, a pipe or `-e`, else the prompt. */
+
+import { painter, painterFor } from '../../base/text/paint.js';
+import { processContext } from '../cli/command-context.js';
+import { withInterrupt } from '../terminal/interrupt.js';
+import { batchLines, runBatch } from './batch.js';
+import { History } from './prompt/history.js';
+import { runInteractive, runPlain } from './prompt/interactive.js';
+import { openSession, type ReplSession } from './session/session.js';
+import type { SessionOptions } from './session/session-options.js';
+import type { SettingValues } from './session/settings.js';
+
+export interface ReplRequest {
+  readonly executed: readonly string[];
+  /** `-` is standard input; null: no file. */
+  readonly file: string | null;
+  readonly keepsGoing: boolean;
+}
+
+export interface ReplBasis extends Pick<SessionOptions, 'table' | 'clusters' | 'timeoutMs'> {
+  /** The settings from the flags; the others start with their defaults. */
+  readonly settings: Omit<SettingValues, 'timer' | 'output'>;
+}
+
+/** Returns the exit code. Throws usage errors. */
+export async function startRepl(basis: ReplBasis, request: ReplRequest): Promise<number> {
+  const hasScript = request.executed.length > 0 || request.file !== null;
+  const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true;
+  if (hasScript || !isTerminal) return startBatch(basis, hasScript ? request : { ...request, file: '-' });
+  await startPrompt(basis);
+  return 0;
+}
+
+async function startBatch(basis: ReplBasis, request: ReplRequest): Promise<number> {
+  const settings = { ...basis.settings, timer: 'off' as const, output: null };
+  const session = openSession({
+    ...basis,
+    settings,
+    isColoured: false,
+    isShown: process.stdout.isTTY === true,
+    progressStream: null,
+  });
+  const { executed, file, keepsGoing } = request;
+  try {
+    return await withInterrupt((signal) =>
+      runBatch(session, batchLines(executed, file, signal), { sink: processContext, keepsGoing, signal }),
+    );
+  } finally {
+    session.close();
+  }
+}
+
+async function startPrompt(basis: ReplBasis): Promise<void> {
+  const paint = painterFor(process.stdout, process.env);
+  const isColoured = paint('dim', '') !== '';
+  const settings = { ...basis.settings, timer: 'auto' as const, output: null };
+  const session: ReplSession = openSession({
+    ...basis,
+    settings,
+    isColoured,
+    isShown: true,
+    progressStream: process.stderr,
+  });
+  const history = new History(basis.clusters.files.history);
+  const isPlain = process.env.TERM === 'dumb';
+  try {
+    await (isPlain ? runPlain(session, history, painter(false)) : runInteractive(session, history, paint));
+  } finally {
+    session.close();
+  }
+}

@@ -1,0 +1,35 @@
+/** Asks the user to confirm before something is lost. */
+import { createInterface } from 'node:readline/promises';
+import { UserError, usageError } from '../../base/errors/user-error.js';
+
+interface Dialogue {
+  readonly stdin: NodeJS.ReadStream;
+  readonly stderr: NodeJS.WriteStream;
+}
+
+/** Throws unless the user answers yes. Without a terminal, the error names the flag that confirms. */
+export async function confirm(
+  question: string,
+  flag: string,
+  isQuiet: boolean,
+  { stdin, stderr }: Dialogue = process,
+): Promise<void> {
+  if (isQuiet || stdin.isTTY !== true || stderr.isTTY !== true) {
+    throw usageError(
+      'CONFIRMATION_NEEDED',
+      `${question} There is no terminal to confirm on.`,
+      `To confirm, pass ${flag}.`,
+    );
+  }
+  const dialogue = createInterface({ input: stdin, output: stderr });
+  // Ctrl-C and Ctrl-D close the dialogue without answering the question.
+  const closed = new AbortController();
+  dialogue.once('close', () => closed.abort());
+  try {
+    const answer = await dialogue.question(`${question} (y/N) `, { signal: closed.signal });
+    if (/^y(es)?$/i.test(answer.trim())) return;
+  } finally {
+    dialogue.close();
+  }
+  throw new UserError('NOT_CONFIRMED', 'Nothing was done.');
+}

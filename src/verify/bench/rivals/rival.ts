@@ -1,0 +1,111 @@
+/** Starts rivals in temporary folders, and removes everything afterwards. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UserError } from '../../../base/errors/user-error.js';
+import { findProgram, versionOf } from '../../../base/system/programs.js';
+import type { LoadTarget } from '../load/load-task.js';
+import type { System } from '../measurement/system.js';
+import { ServerProcess } from './server-process.js';
+
+export const LOOPBACK = '127.0.0.1';
+const START_MS_MAX = 30_000;
+const LOOK_MS = 50;
+
+/** How to run one kind of rival. */
+export interface Rival {
+  readonly program: string;
+  readonly description: string;
+  /** The processes to start, with their command line. */
+  processes(folder: string): Promise<readonly { readonly id: string; readonly options: readonly string[] }[]>;
+  /** Environment variables that start with this would change its settings. */
+  readonly variablePrefix: string | null;
+  /** Where to send the load; null if it is not ready. */
+  target(isSpread: boolean): Promise<LoadTarget | null>;
+}
+
+/** Runs `work` with the rival, or with null if its program is not installed. */
+export async function withRival<T>(
+  name: string,
+  rival: Rival,
+  { isSpread, signal }: { readonly isSpread: boolean; readonly signal: AbortSignal },
+  work: (system: System | null) => Promise<T>,
+): Promise<T> {
+  const program = findProgram(rival.program, process.env);
+  if (program === null) return work(null);
+  const version = await versionOf(program);
+  const folder = mkdtempSync(join(tmpdir(), `conclave-bench-${name}-`));
+  const processes: ServerProcess[] = [];
+  try {
+    for (const { id, options } of await rival.processes(folder)) {
+      signal.throwIfAborted();
+      processes.push(new ServerProcess(id, program, options, environmentFor(rival)));
+    }
+    const target = (): Promise<LoadTarget> => readyTarget(name, rival, isSpread, processes, signal);
+    await target();
+    return await work({
+      name,
+      description: `${version}, ${rival.description}`,
+      target,
+      usage: async () => ({
+        nodes: processes.flatMap((one) => one.usage() ?? []),
+        replication: null,
+      }),
+    });
+  } finally {
+    await Promise.all(processes.map((one) => one.stop()));
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** Ports that no program uses right now. */
+export async function freePorts(count: number): Promise<readonly number[]> {
+  const servers = Array.from({ length: count }, () => createServer());
+  // All are open at the same time, so that all ports are different.
+  const ports = await Promise.all(
+    servers.map(
+      (server) =>
+        new Promise<number>((resolve, reject) => {
+          server.once('error', reject);
+          server.listen(0, LOOPBACK, () => {
+            const address = server.address();
+            resolve(typeof address === 'object' && address !== null ? address.port : 0);
+          });
+        }),
+    ),
+  );
+  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
+  return ports;
+}
+
+async function readyTarget(
+  name: string,
+  rival: Rival,
+  isSpread: boolean,
+  processes: readonly ServerProcess[],
+  signal: AbortSignal,
+): Promise<LoadTarget> {
+  const deadline = performance.now() + START_MS_MAX;
+  while (performance.now() < deadline) {
+    const target = await rival.target(isSpread);
+    if (target !== null) return target;
+    const ended = processes.find(({ isRunning }) => !isRunning);
+    signal.throwIfAborted();
+    if (ended !== undefined) throw notStarted(name, `Process ${ended.id} ended.`, ended.output);
+    await sleep(LOOK_MS, undefined, { signal });
+  }
+  throw notStarted(name, `Timed out after ${START_MS_MAX / 1000} s.`, processes[0]?.output ?? '');
+}
+
+function notStarted(name: string, reason: string, output: string): UserError {
+  const lines = output.trim().split('\n').slice(-3).join('\n');
+  const hint = `${lines === '' ? '' : `${lines}\n`}To leave it out, remove ${name} from --against.`;
+  return new UserError('RIVAL_FAILED', `${name} did not start. ${reason}`, hint);
+}
+
+function environmentFor({ variablePrefix }: Rival): NodeJS.ProcessEnv {
+  if (variablePrefix === null) return process.env;
+  return Object.fromEntries(Object.entries(process.env).filter(([key]) => !key.startsWith(variablePrefix)));
+}

@@ -1,0 +1,30 @@
+/** Reads every key after a measurement and compares it with the acknowledged writes. */
+import type { Backend } from '../../cluster/api/backend.js';
+import type { BrokenPromise, Promises } from './promises.js';
+
+const ANSWER_MS_MAX = 10_000;
+const KEYS_AT_ONCE = 100;
+
+export interface ReadBack {
+  readonly keys: number;
+  readonly broken: readonly BrokenPromise[];
+}
+
+/** Rejects with ClientError if no node answers. */
+export async function readBack(backend: Backend, promises: Promises, signal: AbortSignal): Promise<ReadBack> {
+  const { keys } = promises;
+  const store = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs: ANSWER_MS_MAX });
+  const broken: BrokenPromise[] = [];
+  try {
+    for (let from = 0; from < keys.length; from += KEYS_AT_ONCE) {
+      signal.throwIfAborted();
+      for (const { key, value } of await store.read(keys.slice(from, from + KEYS_AT_ONCE))) {
+        const judged = promises.judge(key, value);
+        if (judged !== null) broken.push(judged);
+      }
+    }
+  } finally {
+    store.close();
+  }
+  return { keys: keys.length, broken };
+}

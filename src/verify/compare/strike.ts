@@ -1,0 +1,34 @@
+/** The fault of a measurement: it strikes one node and, for some kinds, is lifted later. */
+
+import { UserError } from '../../base/errors/user-error.js';
+import { type Backend, controlOf } from '../../cluster/api/backend.js';
+import type { NodeFault, PreparedFault } from '../../cluster/api/control.js';
+import type { FaultKind } from './plan.js';
+
+const ANSWER_MS_MAX = 2000;
+
+const NODE_FAULTS: Readonly<Record<FaultKind, NodeFault>> = {
+  'kill-leader': 'kill',
+  pause: 'pause',
+  isolate: 'isolate',
+};
+
+export interface Strike extends PreparedFault {
+  readonly victim: string;
+  /** Whether the victim led the cluster; false for engines without a leader. */
+  readonly wasLeader: boolean;
+}
+
+/** Strikes the leader or, for engines without one, the first node. */
+export async function prepareStrike(backend: Backend, fault: FaultKind): Promise<Strike> {
+  const leader = await leaderOf(backend);
+  const victim = leader ?? backend.nodes[0]?.id;
+  if (victim === undefined) throw new UserError('NOT_RUNNING', 'The cluster has no nodes.');
+  const prepared = await controlOf(backend).prepareFault(NODE_FAULTS[fault], victim);
+  return { victim, wasLeader: leader !== null, ...prepared };
+}
+
+/** Null for engines without a leader. Throws `NO_LEADER` if a cluster that needs a leader has none. */
+export async function leaderOf(backend: Backend): Promise<string | null> {
+  return backend.traits.hasLeader ? (await backend.leader(ANSWER_MS_MAX)).leader : null;
+}

@@ -1,0 +1,88 @@
+/** All planted bugs, by name. */
+import type { OwnEngineName } from '../../../contracts/report/engines.js';
+import type { Sabotage } from '../engines/open-replica.js';
+import { acknowledgeBeforeFsync } from './acknowledge-before-fsync.js';
+import { appendWithoutConsistencyCheck } from './append-without-consistency-check.js';
+import { commitBeyondVerified } from './commit-beyond-verified.js';
+import { commitOldTerm } from './commit-old-term.js';
+import { cutTailVotes } from './cut-tail-votes.js';
+import { doubleApplyAfterRestart } from './double-apply-after-restart.js';
+import { folderNotSynced } from './folder-not-synced.js';
+import { forwardAgainUnseen } from './forward-again-unseen.js';
+import { leaderCountsItselfBeforeFsync } from './leader-counts-itself-before-fsync.js';
+import { leaseReadOnJumpingClock } from './lease-read-on-jumping-clock.js';
+import { logNotSynced } from './log-not-synced.js';
+import { majorityOfOthers } from './majority-of-others.js';
+import { campaignWithAppliedConfiguration } from './members/campaign-with-applied-configuration.js';
+import { configurationAtCommit } from './members/configuration-at-commit.js';
+import { learnerCounted } from './members/learner-counted.js';
+import { oldMajorityDecides } from './members/old-majority-decides.js';
+import { removedLeaderCounts } from './members/removed-leader-counts.js';
+import { noStepDownOnHigherTerm } from './no-step-down-on-higher-term.js';
+import { oldTermVoteCounted } from './old-term-vote-counted.js';
+import { paxosBugs } from './paxos/paxos-bugs.js';
+import type { PlantedBug } from './planted-bug.js';
+import { preVoteResetsVote } from './pre-vote-resets-vote.js';
+import { readFromAnyNode } from './read-from-any-node.js';
+import { readIndexBeforeFirstCommit } from './read-index-before-first-commit.js';
+import { readWithoutReadIndex } from './read-without-read-index.js';
+import { snapshotKeepsConflictingSuffix } from './snapshot-keeps-conflicting-suffix.js';
+import { snapshotMovesBackwards } from './snapshot-moves-backwards.js';
+import { termNotPersisted } from './term-not-persisted.js';
+import { truncateOnStaleAppend } from './truncate-on-stale-append.js';
+import { voteCountedTwice } from './vote-counted-twice.js';
+import { voteNotPersisted } from './vote-not-persisted.js';
+import { voteWithoutUpToDateCheck } from './vote-without-up-to-date-check.js';
+import { wipedNodeVotes } from './wiped-node-votes.js';
+
+const raftBugs: readonly PlantedBug[] = [
+  acknowledgeBeforeFsync,
+  appendWithoutConsistencyCheck,
+  campaignWithAppliedConfiguration,
+  commitBeyondVerified,
+  commitOldTerm,
+  configurationAtCommit,
+  cutTailVotes,
+  doubleApplyAfterRestart,
+  folderNotSynced,
+  forwardAgainUnseen,
+  leaderCountsItselfBeforeFsync,
+  learnerCounted,
+  leaseReadOnJumpingClock,
+  logNotSynced,
+  majorityOfOthers,
+  noStepDownOnHigherTerm,
+  oldMajorityDecides,
+  oldTermVoteCounted,
+  preVoteResetsVote,
+  readFromAnyNode,
+  readIndexBeforeFirstCommit,
+  readWithoutReadIndex,
+  removedLeaderCounts,
+  snapshotKeepsConflictingSuffix,
+  snapshotMovesBackwards,
+  termNotPersisted,
+  truncateOnStaleAppend,
+  voteCountedTwice,
+  voteNotPersisted,
+  voteWithoutUpToDateCheck,
+  wipedNodeVotes,
+];
+
+export const plantedBugs: ReadonlyMap<string, PlantedBug> = new Map(
+  [...raftBugs, ...paxosBugs].map((bug) => [bug.name, bug]),
+);
+
+/** What the planted bug of this name changes; nothing if null. */
+export function sabotageOf(name: string | null): Sabotage {
+  if (name === null) return {};
+  const bug = plantedBugs.get(name);
+  if (bug === undefined) throw new Error(`unknown planted bug ${name}`);
+  return bug;
+}
+
+/** The engine that has the bug; null if it is in the disk, which both engines share. */
+export function engineOf(bug: PlantedBug): OwnEngineName | null {
+  if (bug.makePaxosCore !== undefined) return 'paxos';
+  return bug.makeCore === undefined ? null : 'raft';
+}

@@ -1,0 +1,43 @@
+/** Ignores that only entries of the current term are committed by counting replicas, as in Figure 8. */
+import { quorumValue } from '../../../protocols/consensus/quorum.js';
+import { RaftCore } from '../../../protocols/raft/core.js';
+import type { RaftMessage } from '../../../protocols/raft/messages.js';
+import { commitTo } from '../../../protocols/raft/replication/commit.js';
+import type { PlantedBug } from './planted-bug.js';
+
+class CommitsOldTerms extends RaftCore {
+  override step(message: RaftMessage): void {
+    super.step(message);
+    this.count();
+  }
+
+  override persisted(sequence: number): void {
+    super.persisted(sequence);
+    this.count();
+  }
+
+  private count(): void {
+    const { state } = this;
+    if (state.role !== 'leader') return;
+    const index = quorumValue(state.configuration, (voter) => {
+      return voter === state.id
+        ? state.durability.durableIndex
+        : (state.progress.get(voter)?.matchIndex ?? 0);
+    });
+    if (index <= state.commitIndex) return;
+    commitTo(state, index);
+    state.sendsDue = true;
+  }
+}
+
+export const commitOldTerm: PlantedBug = {
+  name: 'commit-old-term',
+  title: 'a new leader commits entries of earlier terms as soon as a majority has them',
+  story:
+    'A leader replicates an entry of an earlier term to a majority, considers it committed, and ' +
+    'crashes. Another node, whose last entry has a later term, can still win the election and overwrite ' +
+    'that entry: a committed entry is lost.',
+  source: 'Raft, section 5.4.2 and Figure 8',
+  seedsMax: 85,
+  makeCore: () => (options, recovered) => new CommitsOldTerms(options, recovered),
+};

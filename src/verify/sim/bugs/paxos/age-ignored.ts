@@ -1,0 +1,32 @@
+/** Ignores ages, by which acceptors reject messages sent before their proposer cleared its cache. */
+
+import type { Reply } from '../../../../base/resp/reply.js';
+import { Acceptor } from '../../../../protocols/paxos/acceptor.js';
+import { PaxosCore } from '../../../../protocols/paxos/core.js';
+import type { Accept, Prepare } from '../../../../protocols/paxos/messages.js';
+import type { PlantedBug } from '../planted-bug.js';
+
+class IgnoresAges extends Acceptor {
+  protected override mayAnswer(message: Prepare | Accept): boolean {
+    this.state.counter.see(message.ballot);
+    return true;
+  }
+}
+
+class Core extends PaxosCore<Reply> {
+  protected override createAcceptor(): Acceptor {
+    return new IgnoresAges(this.state);
+  }
+}
+
+export const ageIgnored: PlantedBug = {
+  name: 'age-ignored',
+  title: 'acceptors accept messages of any age, even after a tombstone was removed',
+  story:
+    'An accept is delayed in the network. In the meantime its key is deleted, and the tombstone reaches ' +
+    'all acceptors and is removed from them. Then the old accept arrives, no acceptor has a reason to ' +
+    'reject it, and the deleted value comes back.',
+  source: 'CASPaxos, section 3.1, step 2c',
+  seedsMax: 80,
+  makePaxosCore: (options, recovered) => new Core(options, recovered),
+};

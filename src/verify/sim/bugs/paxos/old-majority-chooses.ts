@@ -1,0 +1,34 @@
+/** Ignores the new voters while the members change: the old ones decide alone. */
+
+import type { Reply } from '../../../../base/resp/reply.js';
+import { isQuorum } from '../../../../protocols/consensus/quorum.js';
+import { PaxosCore } from '../../../../protocols/paxos/core.js';
+import { Proposer } from '../../../../protocols/paxos/proposer.js';
+import type { PlantedBug } from '../planted-bug.js';
+
+class CountsOldVoters extends Proposer<Reply> {
+  protected override isMajority(nodes: number): boolean {
+    const { configuration, voters } = this.state;
+    const { votersOutgoing } = configuration;
+    if (votersOutgoing.length === 0) return super.isMajority(nodes);
+    const old = { ...configuration, voters: votersOutgoing, votersOutgoing: [] };
+    return isQuorum(old, (id) => (nodes & voters.bitOf(id)) !== 0);
+  }
+}
+
+class Core extends PaxosCore<Reply> {
+  protected override createProposer(): Proposer<Reply> {
+    return new CountsOldVoters(this.state);
+  }
+}
+
+export const oldMajorityChooses: PlantedBug = {
+  name: 'old-majority-chooses',
+  title: 'while the members change, a majority of the old voters is enough to choose a value',
+  story:
+    'A cluster moves to new nodes. A key is written after the new voters have got a copy of it, and only the old ones ' +
+    'accept the write. Then they are switched off. The new nodes still have the value before it.',
+  source: 'dissertation, section 4.3: "separate majorities from both the old and new configurations"',
+  seedsMax: 46,
+  makePaxosCore: (options, recovered) => new Core(options, recovered),
+};

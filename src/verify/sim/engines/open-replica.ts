@@ -1,0 +1,21 @@
+/** Opens the replica of a simulated node for any engine, with the parts that a planted bug replaces. */
+import type { Host } from '../../../server/replica/host.js';
+import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/paxos/paxos-replica.js';
+import type { MakeRaftCore, RaftReplica } from '../../../server/replica/raft/raft-replica.js';
+import type { FileSystem } from '../../../server/wal/files/file-system.js';
+import type { NodeClock } from '../clock.js';
+
+/** Log segments are small in simulations, so that a run fills several. */
+export const SEGMENT_BYTES = 32_768;
+
+/** Invariants inspect the state of these replicas. */
+export type SimulatedReplica = RaftReplica | PaxosReplica;
+
+export type OpenReplica = (host: Host, clock: NodeClock) => Promise<SimulatedReplica>;
+
+/** The parts that a planted bug can replace. */
+export interface Sabotage {
+  readonly makeCore?: (clock: NodeClock) => MakeRaftCore;
+  readonly makePaxosCore?: MakePaxosCore;
+  readonly wrapDisk?: (disk: FileSystem) => FileSystem;
+}

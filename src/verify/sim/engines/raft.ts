@@ -1,0 +1,107 @@
+/** The Raft engine in simulations. */
+import { newConfiguration } from '../../../protocols/consensus/configuration.js';
+import { isJoint } from '../../../protocols/consensus/member-change.js';
+import { membersOf } from '../../../protocols/consensus/quorum.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import { RaftReplica } from '../../../server/replica/raft/raft-replica.js';
+import type { RaftReplicaSettings } from '../../../server/replica/raft/raft-settings.js';
+import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
+import { InvariantWatch } from '../invariants/invariants.js';
+import { NodeObserver } from '../observation.js';
+import { foundersOf, type Plan } from '../plan.js';
+import { ViolationError } from '../violation.js';
+import type { EngineWatch, SimulatedEngine } from './engine.js';
+import { SEGMENT_BYTES, type SimulatedReplica } from './open-replica.js';
+
+const MEBIBYTE = 1_048_576;
+const LOG_MEMORY_BYTES = 200;
+/** Elections may end in a split vote several times. */
+const ELECTIONS_MAX = 30;
+/** A node that is far behind may receive only one entry per round trip. */
+const CATCH_UP_MS = 30_000;
+
+export const raftEngine: SimulatedEngine = {
+  recoversFrom: ['tail', 'disk'],
+  openReplica: (plan, id, { makeCore }) => {
+    return (host, clock) => RaftReplica.open(settingsOf(plan, id), host, makeCore?.(clock));
+  },
+  watch: (plan) => new RaftWatch(plan.nodes, foundersOf(plan)),
+  recoveryMs: (plan) => CATCH_UP_MS + ELECTIONS_MAX * 2 * plan.electionTimeoutTicks * plan.tickMs,
+  membersAmong: (nodes) => {
+    const cores = nodes.flatMap(({ raft }) => raft?.core ?? []);
+    if (cores.length === 0) return nodes;
+    const newest = cores.reduce((best, core) => (core.commitIndex > best.commitIndex ? core : best));
+    const members = membersOf(newest.committedConfiguration);
+    return nodes.filter(({ id }) => members.includes(id));
+  },
+  hasRecovered: (members) => {
+    const replicas = members.flatMap(({ raft }) => raft ?? []);
+    if (replicas.length < members.length || replicas.some(({ core }) => core.lost !== null)) return false;
+    if (replicas.some(({ configuration }) => isJoint(configuration))) return false;
+    const states = replicas.map(({ core, engine }) => `${engine.status().lastApplied} ${core.lastLogIndex}`);
+    if (new Set(states).size > 1) return false;
+    const digests = new Set<string>();
+    // Virtual time stands still, so a long task is never interrupted.
+    for (const { engine } of replicas) engine.digest((digest) => digests.add(digest));
+    if (digests.size === 1) return true;
+    throw new ViolationError('state machines agree', 'the state machines differ after the same entry');
+  },
+};
+
+class RaftWatch implements EngineWatch {
+  private readonly observers: ReadonlyMap<NodeId, NodeObserver>;
+  private readonly invariants: InvariantWatch;
+
+  constructor(nodes: readonly NodeId[], founders: readonly NodeId[]) {
+    this.observers = new Map(nodes.map((id) => [id, new NodeObserver(id)]));
+    this.invariants = new InvariantWatch(founders);
+  }
+
+  get committedCount(): number {
+    return this.invariants.committedCount;
+  }
+
+  stepped(node: NodeId, replica: SimulatedReplica): void {
+    if (!(replica instanceof RaftReplica)) return;
+    const observation = this.observers.get(node)?.look(replica.core) ?? null;
+    if (observation !== null) this.invariants.stepped(observation);
+  }
+
+  sent(message: ReplicaMessage, replica: SimulatedReplica): void {
+    if (message.type === 'raft' && replica instanceof RaftReplica) {
+      this.invariants.sent(message.message, replica.core);
+    }
+  }
+
+  forget(node: NodeId): void {
+    this.observers.get(node)?.forget();
+  }
+
+  damaged(node: NodeId): void {
+    this.invariants.damaged(node);
+  }
+}
+
+function settingsOf(plan: Plan, id: NodeId): RaftReplicaSettings {
+  return {
+    id,
+    bootstrap: newConfiguration(foundersOf(plan)),
+    dataFolder: `/${id}`,
+    tickMs: plan.tickMs,
+    requestTimeoutMs: plan.requestTimeoutMs,
+    snapshotLogBytes: plan.snapshotLogBytes,
+    segmentBytes: SEGMENT_BYTES,
+    raft: {
+      electionTimeoutTicksMin: plan.electionTimeoutTicks,
+      electionTimeoutTicksMax: 2 * plan.electionTimeoutTicks,
+      heartbeatTicks: plan.heartbeatTicks,
+      messageBytesMax: plan.messageBytesMax,
+      inflightMessagesMax: plan.inflightMessagesMax,
+      inflightBytesMax: MEBIBYTE,
+      uncommittedBytesMax: MEBIBYTE,
+      snapshotChunkBytesMax: plan.snapshotChunkBytesMax,
+      // Tiny, so that most runs read entries back.
+      logMemoryBytesMax: LOG_MEMORY_BYTES,
+    },
+  };
+}

@@ -1,0 +1,66 @@
+/** All invariants of Paxos that hold after every step, and the class that checks them. */
+import type { NodeId } from '../../../../protocols/consensus/types.js';
+import { PaxosReplica } from '../../../../server/replica/paxos/paxos-replica.js';
+import type { ReplicaMessage } from '../../../../server/replica/replica-message.js';
+import type { EngineWatch } from '../../engines/engine.js';
+import type { SimulatedReplica } from '../../engines/open-replica.js';
+import { acknowledgedIsDurable } from './acknowledged-is-durable.js';
+import { chosenByAMajority } from './chosen-by-a-majority.js';
+import { chosenStaysChosen } from './chosen-stays-chosen.js';
+import type { Core, PaxosInvariant, PaxosWatch } from './invariant.js';
+import { Observed } from './observed.js';
+import { oneValuePerBallot } from './one-value-per-ballot.js';
+import { promisesNeverGoBack } from './promises-never-go-back.js';
+
+export const paxosInvariants: readonly PaxosInvariant[] = [
+  oneValuePerBallot,
+  promisesNeverGoBack,
+  acknowledgedIsDurable,
+  chosenByAMajority,
+  chosenStaysChosen,
+];
+
+export class PaxosInvariants implements EngineWatch {
+  private readonly observed = new Observed();
+  private readonly watches: readonly PaxosWatch[] = paxosInvariants.map((invariant) =>
+    invariant.watch(this.observed),
+  );
+  /** The cores that have already taken a step. */
+  private readonly known = new Map<NodeId, Core>();
+  private chosen = 0;
+
+  get committedCount(): number {
+    return this.chosen;
+  }
+
+  stepped(node: NodeId, replica: SimulatedReplica): void {
+    if (!(replica instanceof PaxosReplica)) return;
+    const { core } = replica;
+    const isNew = this.known.get(node) !== core;
+    this.known.set(node, core);
+    this.observed.stepped(node, core);
+    for (const watch of this.watches) {
+      if (isNew) watch.started?.(node, core);
+      watch.stepped?.(node, core);
+    }
+  }
+
+  sent(message: ReplicaMessage, replica: SimulatedReplica): void {
+    if (message.type !== 'paxos' || !(replica instanceof PaxosReplica)) return;
+    const sent = message.message;
+    // A proposal must be recorded before others are compared with it.
+    this.observed.sent(sent, replica.core);
+    for (const watch of this.watches) watch.sent?.(sent, replica.core);
+    // Every other node receives the same message, so it is counted for only one of them.
+    const firstOther = replica.core.nodes.find((node) => node !== sent.from);
+    if (sent.type === 'chosen' && sent.to === firstOther) this.chosen += sent.registers.length;
+  }
+
+  forget(node: NodeId): void {
+    this.known.delete(node);
+  }
+
+  damaged(node: NodeId): void {
+    for (const watch of this.watches) watch.damaged?.(node);
+  }
+}

@@ -1,0 +1,122 @@
+/**
+ * The operator of a simulated cluster, who changes its members step by step. Asks a node that seems to lead, and tries
+ * again after errors and crashes, until the goal is reached or it is time to give up.
+ */
+
+import type { Random } from '../../base/random/random.js';
+import { OK } from '../../base/resp/reply.js';
+import { enterChange, type MemberChange } from '../../protocols/consensus/member-change.js';
+import { isQuorum, membersOf } from '../../protocols/consensus/quorum.js';
+import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
+import type { ClientObserver } from './clients.js';
+import type { EventQueue } from './event-queue.js';
+import { commandOf, type MembershipGoal, nextChange } from './membership-goal.js';
+import type { SimulatedNode } from './simulated-node.js';
+import { ViolationError } from './violation.js';
+
+const NAME = 'operator';
+const LATENCY_MS_MAX = 0.5;
+const PAUSE_MS_MAX = 200;
+/** After this time without an answer, the node has probably crashed. */
+const PATIENCE_MS = 1_000;
+/** How long a removed node may keep running. */
+const FORMER_MS_MAX = 4_000;
+
+export interface OperatorPorts {
+  readonly nodes: readonly SimulatedNode[];
+  readonly queue: EventQueue;
+  readonly random: Random;
+  readonly observer: ClientObserver;
+}
+
+export class Operator {
+  constructor(private readonly ports: OperatorPorts) {}
+
+  /** Returns a function that gives up. Until then, the goal is checked repeatedly, because a change may be lost. */
+  pursue(goal: MembershipGoal): () => void {
+    const { queue, random } = this.ports;
+    let isOver = false;
+    const takeStep = (): void => {
+      if (isOver) return;
+      let isDone = false;
+      const done = (): void => {
+        if (!isDone) queue.after(random.between(0, PAUSE_MS_MAX), takeStep);
+        isDone = true;
+      };
+      queue.after(PATIENCE_MS, done);
+      const node = this.seemsToLead();
+      node?.plan(random.between(0, LATENCY_MS_MAX), () => this.ask(node, goal, done));
+    };
+    takeStep();
+    return () => {
+      isOver = true;
+    };
+  }
+
+  /** A former leader may still believe that it leads. Without any leader, all members are asked at random. */
+  private seemsToLead(): SimulatedNode | undefined {
+    const { nodes, random } = this.ports;
+    const running = nodes.filter(({ isPaused, replica }) => replica !== null && !isPaused);
+    const leaders = running.filter(({ raft }) => raft?.core.role === 'leader');
+    const candidates = leaders.length > 0 ? leaders : running;
+    return candidates.length === 0 ? undefined : random.pick(candidates);
+  }
+
+  /** Asks `node` for the next change on the way to the goal, if there is one. */
+  private ask(node: SimulatedNode, goal: MembershipGoal, done: () => void): void {
+    const { observer } = this.ports;
+    const engine = node.replica?.engine;
+    const change = engine === undefined ? null : nextChange(engine.configuration, goal);
+    if (
+      engine === undefined ||
+      change === null ||
+      this.needsDamaged(enterChange(engine.configuration, change))
+    ) {
+      done();
+      return;
+    }
+    const command = commandOf(change);
+    for (const each of this.named(change.add.map(({ id }) => id))) each.deploy();
+    observer.invoked(NAME, node.id, command);
+    engine.changeMembers(change, (reply) => {
+      observer.completed(NAME, command, reply);
+      if (reply === OK) this.confirmed(change, engine.configuration, goal);
+      done();
+    });
+  }
+
+  /**
+   * Whether the members could decide nothing without a node that has lost acknowledged data. Such a node could never
+   * recover, since that takes a decision of the others. The leader refuses such changes too, once it knows of the loss.
+   */
+  private needsDamaged(configuration: Configuration): boolean {
+    const damaged = this.ports.nodes.filter(({ isDamaged }) => isDamaged).map(({ id }) => id);
+    return !isQuorum(configuration, (id) => !damaged.includes(id));
+  }
+
+  /** Throws `ViolationError` if the change is not in force. Later changes cannot undo a removal. */
+  private confirmed(
+    { add, remove }: MemberChange,
+    configuration: Configuration,
+    { leaving }: MembershipGoal,
+  ): void {
+    const { removed } = configuration;
+    const former = [...membersOf(configuration), ...removed];
+    const missing = [
+      ...add.map(({ id }) => id).filter((id) => !former.includes(id)),
+      ...remove.filter((id) => !removed.includes(id)),
+    ];
+    if (missing.length > 0) {
+      const message = `the change of ${missing.join(', ')} was confirmed, but it did not happen`;
+      throw new ViolationError('confirmed changes are done', message);
+    }
+    for (const each of this.named(remove)) {
+      if (leaving === 'removed and stopped') each.retire();
+      else this.ports.queue.after(this.ports.random.between(0, FORMER_MS_MAX), () => each.retire());
+    }
+  }
+
+  private named(ids: readonly NodeId[]): readonly SimulatedNode[] {
+    return this.ports.nodes.filter(({ id }) => ids.includes(id));
+  }
+}

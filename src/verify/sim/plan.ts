@@ -1,0 +1,54 @@
+/**
+ * The plan of a run: size and settings of the cluster, behaviour of the clients, and the schedule of faults.
+ */
+
+import type { OwnEngineName } from '../../contracts/report/engines.js';
+import type { NodeId } from '../../protocols/consensus/types.js';
+import type { Workload } from '../workload/workload.js';
+import type { PlannedFault } from './faults/planned-fault.js';
+import type { Latency } from './network.js';
+import type { PaxosPlan } from './paxos-plan.js';
+
+export interface Plan {
+  readonly seed: number;
+  readonly engine: OwnEngineName;
+  /** How long faults and clients are active. After that, the cluster is left undisturbed. */
+  readonly durationMs: number;
+  /** Every node of the run. */
+  readonly nodes: readonly NodeId[];
+  /** The number of nodes that found the cluster, which are the first ones. The others may join later. */
+  readonly founders: number;
+  readonly tickMs: number;
+  readonly heartbeatTicks: number;
+  /** A follower starts an election after [this, twice this) ticks without a leader. */
+  readonly electionTimeoutTicks: number;
+  /** After this time, a node gives up on a request. */
+  readonly requestTimeoutMs: number;
+  readonly snapshotLogBytes: number;
+  readonly messageBytesMax: number;
+  readonly inflightMessagesMax: number;
+  readonly snapshotChunkBytesMax: number;
+  /** Settings of the Paxos engine only; it ignores the settings above that do not apply to it. */
+  readonly paxos: PaxosPlan;
+  readonly latency: Latency;
+  readonly workload: Workload;
+  readonly faults: readonly PlannedFault[];
+}
+
+/** The settings that a user can choose; the others are drawn from the seed. */
+export interface PlanChoices {
+  /** Default: Raft. */
+  readonly engine?: OwnEngineName;
+  readonly durationMs?: number;
+  /** The number of founders. */
+  readonly nodeCount?: number;
+  /** Names of the kinds of faults to draw from. */
+  readonly faults?: readonly string[];
+}
+
+export const DEFAULT_DURATION_MS = 20_000;
+
+/** The members at the start, all of them voters. */
+export function foundersOf({ nodes, founders }: Plan): readonly NodeId[] {
+  return nodes.slice(0, founders);
+}

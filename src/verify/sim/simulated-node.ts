@@ -1,0 +1,338 @@
+/**
+ * A simulated node: the replica of a real node, running on virtual time, a simulated network and a simulated
+ * disk. It can be killed, paused and slowed down, and can lose power.
+ */
+
+import type { Random } from '../../base/random/random.js';
+import type { ReplicaEvent } from '../../contracts/trace/events.js';
+import { FORMATS } from '../../contracts/versions/formats.js';
+import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
+import type { Host } from '../../server/replica/host.js';
+import { RaftReplica } from '../../server/replica/raft/raft-replica.js';
+import type { ReplicaMessage } from '../../server/replica/replica-message.js';
+import { StepFeed } from '../../server/replica/step-feed.js';
+import { DiskFailureError, LostWritesError } from '../../server/wal/errors.js';
+import type { FileSystem } from '../../server/wal/files/file-system.js';
+import { encodeLoss, LOSS_FILE, type Loss } from '../../server/wal/loss.js';
+import { NodeClock } from './clock.js';
+import { damageLastBatch } from './disk/damage.js';
+import { SimulatedDisk } from './disk/simulated-disk.js';
+import type { DiskOperation } from './disk/simulated-file.js';
+import type { OpenReplica, Sabotage, SimulatedReplica } from './engines/open-replica.js';
+import type { EventQueue } from './event-queue.js';
+import { ViolationError } from './violation.js';
+
+/** The delay of `setImmediate`: long enough to batch messages that arrive together. */
+const TURN_MS = 0.02;
+const DISK_LATENCY_MS_MAX = 0.4;
+const LOG = { info: () => {}, warn: () => {}, error: () => {} };
+
+export type ProcessChange = 'started' | 'killed' | 'lost power' | 'damaged' | 'paused' | 'resumed' | 'failed';
+
+/** What a node needs from the simulation. */
+export interface NodePorts {
+  readonly queue: EventQueue;
+  readonly random: Random;
+  /** See `SimulatedEngine`. */
+  readonly recoversFrom: readonly Loss['of'][];
+  /** Returns false if there is no connection. */
+  send(from: NodeId, to: NodeId, message: ReplicaMessage): boolean;
+  record(node: NodeId, event: ReplicaEvent): void;
+  /** Called after each step of the node. */
+  stepped(node: SimulatedNode): void;
+  changed(node: SimulatedNode, change: ProcessChange, why: string): void;
+  violated(error: ViolationError): void;
+}
+
+/** One process of the node. A new process shares no memory with an old one. */
+interface Incarnation {
+  replica: SimulatedReplica | null;
+  /** Actions that wait until the process is resumed. */
+  readonly backlog: (() => void)[];
+}
+
+export class SimulatedNode {
+  readonly clock: NodeClock;
+  /** Delay of every action on this node. */
+  slownessMs = 0;
+  /** Maximum latency of disk operations; null for the default. */
+  diskLatencyMsMax: number | null = null;
+  /** Error for all disk operations that may need space. */
+  diskError: string | null = null;
+  /** Error for all disk reads. */
+  diskReadError: string | null = null;
+  /** Spare nodes are not part of the cluster yet, and retired ones no longer. */
+  isDeployed = false;
+  private incarnation: Incarnation | null = null;
+  private paused = false;
+  private damaged = false;
+  /** The node has recovered, but a crash before this is on disk would undo the recovery. */
+  private hasRecovered = false;
+  private readonly disk = new SimulatedDisk();
+
+  constructor(
+    readonly id: NodeId,
+    /** The configuration of the last process, or of the founders. */
+    private lastConfiguration: Configuration,
+    private readonly openReplica: OpenReplica,
+    private readonly ports: NodePorts,
+    private readonly sabotage: Sabotage = {},
+  ) {
+    this.clock = new NodeClock(() => ports.queue.nowMs);
+  }
+
+  /** Null while the process is down or still reading its disk. */
+  get replica(): SimulatedReplica | null {
+    return this.incarnation?.replica ?? null;
+  }
+
+  /** The replica if the engine is Raft, else null. */
+  get raft(): RaftReplica | null {
+    return this.replica instanceof RaftReplica ? this.replica : null;
+  }
+
+  /** The members as this node last knew them. */
+  get configuration(): Configuration {
+    return this.replica?.configuration ?? this.lastConfiguration;
+  }
+
+  /** The node may have lost acknowledged data and has not recovered yet. */
+  get isDamaged(): boolean {
+    return this.damaged && !this.hasForgottenLoss;
+  }
+
+  get recoversFrom(): readonly Loss['of'][] {
+    return this.ports.recoversFrom;
+  }
+
+  get isPaused(): boolean {
+    return this.paused;
+  }
+
+  /** Makes the node a part of the run, and starts it. */
+  deploy(): void {
+    this.isDeployed = true;
+    this.start();
+  }
+
+  /** Stops the node for good. */
+  retire(): void {
+    this.isDeployed = false;
+    this.kill();
+  }
+
+  /** Does nothing if the process is running, or if the node is not deployed. */
+  start(): void {
+    if (this.incarnation !== null || !this.isDeployed) return;
+    const incarnation: Incarnation = { replica: null, backlog: [] };
+    this.incarnation = incarnation;
+    this.ports.changed(this, 'started', '');
+    const { wrapDisk } = this.sabotage;
+    const disk = this.disk.mount({
+      isAlive: () => this.incarnation === incarnation,
+      perform: (operation) => this.perform(incarnation, operation),
+      broken: (error) => this.failed(incarnation, error),
+    });
+    const host = this.host(incarnation, wrapDisk?.(disk) ?? disk);
+    this.openReplica(host, this.clock)
+      .then((replica) => {
+        if (this.incarnation !== incarnation) return;
+        incarnation.replica = replica;
+        this.run(incarnation, () => replica.start());
+      })
+      .catch((error: unknown) => this.failed(incarnation, error));
+  }
+
+  kill(): void {
+    this.end('killed', '');
+  }
+
+  losePower(): void {
+    this.end('lost power', '');
+    this.disk.losePower(this.ports.random.next);
+  }
+
+  /** The process must be down. */
+  damage(of: Loss['of'], random: () => number): void {
+    if (of === 'tail' && !damageLastBatch(this.disk, random)) return;
+    if (of === 'disk') {
+      this.disk.wipe();
+      const note = encodeLoss({ of, reason: 'its disk was lost' });
+      this.disk.put(this.lossFile, Buffer.from(note));
+    }
+    this.damaged = true;
+    this.hasRecovered = false;
+    this.ports.changed(this, 'damaged', of === 'tail' ? 'end of log' : 'entire disk');
+  }
+
+  /**
+   * Restarts the node on the assumption that the end of its log held no acknowledged data, as an operator can
+   * decide. This is correct unless the node was damaged.
+   */
+  acceptLoss(): void {
+    this.kill();
+    this.disk.delete(this.lossFile);
+    this.start();
+  }
+
+  pause(): void {
+    if (this.incarnation === null || this.paused) return;
+    this.paused = true;
+    this.ports.changed(this, 'paused', '');
+  }
+
+  /** Runs the actions that were held back during the pause. */
+  resume(): void {
+    if (!this.paused) return;
+    this.paused = false;
+    const { incarnation } = this;
+    if (incarnation === null) return;
+    this.ports.changed(this, 'resumed', '');
+    for (const action of incarnation.backlog.splice(0)) {
+      this.ports.queue.after(0, () => this.run(incarnation, action));
+    }
+  }
+
+  /** Runs `action` in the current process, unless that has ended by then. */
+  plan(delayMs: number, action: () => void): void {
+    if (this.incarnation !== null) this.planIn(this.incarnation, delayMs, action);
+  }
+
+  private planIn(incarnation: Incarnation, delayMs: number, action: () => void): void {
+    this.ports.queue.after(this.clock.toTrueMs(delayMs) + this.slownessMs, () =>
+      this.run(incarnation, action),
+    );
+  }
+
+  receive(from: NodeId, message: ReplicaMessage): void {
+    const { incarnation } = this;
+    if (incarnation === null) return;
+    const take = (): void => incarnation.replica?.receive(from, message);
+    if (this.slownessMs > 0) this.planIn(incarnation, 0, take);
+    else this.run(incarnation, take);
+  }
+
+  loseConnection(peer: NodeId): void {
+    this.plan(0, () => this.replica?.peerDown(peer));
+  }
+
+  regainConnection(peer: NodeId): void {
+    this.plan(0, () => this.replica?.peerUp(peer));
+  }
+
+  transferLeadership(target: NodeId): void {
+    this.plan(0, () => this.raft?.engine.transferLeadership(target, () => {}));
+  }
+
+  private get hasForgottenLoss(): boolean {
+    return this.hasRecovered && !this.disk.keeps(this.lossFile);
+  }
+
+  private get lossFile(): string {
+    return `/${this.id}/${LOSS_FILE}`;
+  }
+
+  private run(incarnation: Incarnation, action: () => void): void {
+    if (this.incarnation !== incarnation) return;
+    if (this.paused) {
+      incarnation.backlog.push(action);
+      return;
+    }
+    try {
+      action();
+      if (this.incarnation === incarnation) this.ports.stepped(this);
+    } catch (error) {
+      this.failed(incarnation, error);
+    }
+  }
+
+  private end(change: ProcessChange, why: string): void {
+    if (this.incarnation === null) return;
+    // Data torn by a later power loss does not count as damage.
+    this.damaged = this.isDamaged;
+    this.lastConfiguration = this.configuration;
+    this.incarnation = null;
+    this.paused = false;
+    this.ports.changed(this, change, why);
+  }
+
+  /** A failing disk ends the process, as on a real node. Any other error is a violation. */
+  private failed(incarnation: Incarnation, error: unknown): void {
+    if (this.incarnation !== incarnation) return;
+    if (error instanceof ViolationError) this.ports.violated(error);
+    else if (error instanceof DiskFailureError) this.end('failed', error.message);
+    // A single-node cluster cannot recover lost data from other nodes, so an operator has to decide.
+    else if (error instanceof LostWritesError) this.acceptLoss();
+    else {
+      const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+      this.ports.violated(
+        new ViolationError('no internal errors', `${this.id} failed with an internal error: ${message}`),
+      );
+    }
+  }
+
+  private perform(incarnation: Incarnation, operation: DiskOperation): Promise<void> {
+    const { random } = this.ports;
+    const delayMs = random.between(0, this.diskLatencyMsMax ?? DISK_LATENCY_MS_MAX);
+    return new Promise((resolve, reject) => {
+      this.planIn(incarnation, delayMs, () => {
+        const error = this.errorOf(operation);
+        if (error === null) resolve();
+        else reject(new Error(error));
+      });
+    });
+  }
+
+  private errorOf(operation: DiskOperation): string | null {
+    if (operation === 'read' || operation === 'list') return this.diskReadError;
+    return operation === 'remove' ? null : this.diskError;
+  }
+
+  private host(incarnation: Incarnation, fileSystem: FileSystem): Host {
+    const { clock, ports } = this;
+    return {
+      fileSystem,
+      log: LOG,
+      nowMs: clock.nowMs,
+      wallMs: clock.wallMs,
+      clusterVersion: () => FORMATS.clusterVersion.version,
+      random: ports.random.next,
+      randomBytes: (count) => Uint8Array.from({ length: count }, () => ports.random.integer(0, 255)),
+      defer: (action) => this.planIn(incarnation, TURN_MS, action),
+      after: (delayMs, action) => this.after(incarnation, delayMs, action),
+      every: (intervalMs, action) => this.every(incarnation, intervalMs, action),
+      send: (to, message) => this.incarnation === incarnation && ports.send(this.id, to, message),
+      flush: () => {},
+      record: (event) => {
+        if (this.incarnation !== incarnation) return;
+        if (event.type === 'recoveryEnded') this.hasRecovered = true;
+        ports.record(this.id, event);
+      },
+      failed: (error) => this.failed(incarnation, error),
+      steps: new StepFeed(this.id, clock.nowMs),
+    };
+  }
+
+  private after(incarnation: Incarnation, delayMs: number, action: () => void): () => void {
+    let isCancelled = false;
+    this.planIn(incarnation, delayMs, () => {
+      if (!isCancelled) action();
+    });
+    return () => {
+      isCancelled = true;
+    };
+  }
+
+  private every(incarnation: Incarnation, intervalMs: number, action: () => void): () => void {
+    let isCancelled = false;
+    const again = (): void => {
+      if (isCancelled) return;
+      this.planIn(incarnation, intervalMs, again);
+      action();
+    };
+    this.planIn(incarnation, intervalMs, again);
+    return () => {
+      isCancelled = true;
+    };
+  }
+}

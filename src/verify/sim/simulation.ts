@@ -1,0 +1,278 @@
+/**
+ * Simulates one run: a cluster of real replicas, clients and faults on virtual time, in one thread. The same
+ * plan gives the same run, step by step, on every machine.
+ */
+
+import { Random } from '../../base/random/random.js';
+import { newConfiguration } from '../../protocols/consensus/configuration.js';
+import type { NodeId } from '../../protocols/consensus/types.js';
+import type { ReplicaMessage } from '../../server/replica/replica-message.js';
+import type { CheckResult } from '../check/verdict.js';
+import { checkOperations } from './check-operations.js';
+import { type ClientObserver, Clients } from './clients.js';
+import { TraceDigest } from './digest.js';
+import { digestStep } from './digest-steps.js';
+import type { EngineWatch, SimulatedEngine } from './engines/engine.js';
+import type { Sabotage } from './engines/open-replica.js';
+import { paxosEngine } from './engines/paxos.js';
+import { raftEngine } from './engines/raft.js';
+import { EventQueue } from './event-queue.js';
+import { clockDrift } from './faults/clock-drift.js';
+import { clockJump } from './faults/clock-jump.js';
+import { TimeCheck } from './invariants/time-is-right.js';
+import { Liveness } from './liveness.js';
+import { Nemesis } from './nemesis.js';
+import { Network, type SimulatedLink } from './network.js';
+import { Operator } from './operator.js';
+import { foundersOf, type Plan } from './plan.js';
+import { SimulatedNode } from './simulated-node.js';
+import type { Step } from './steps.js';
+import type { Violation, ViolationError } from './violation.js';
+
+export interface RunOptions {
+  readonly sabotage?: Sabotage;
+  /** Called for every step. */
+  readonly onStep?: (step: Step) => void;
+  /** Called whenever a node or its connections may have changed. */
+  readonly onLook?: (timeMs: number, node: SimulatedNode, linkTo: (peer: NodeId) => SimulatedLink) => void;
+}
+
+export interface RunResult {
+  readonly plan: Plan;
+  readonly violation: Violation | null;
+  /** Digest of all steps. */
+  readonly digest: string;
+  /** Virtual time. */
+  readonly simulatedMs: number;
+  readonly steps: number;
+  readonly committed: number;
+  readonly operations: number;
+  /** `Unknown`: the history was too hard to check within the bounds. Null: the run ended with a violation. */
+  readonly linearizability: CheckResult['verdict'] | null;
+}
+
+const ENGINES = { raft: raftEngine, paxos: paxosEngine };
+
+export async function simulate(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
+  return new Simulation(plan, options).run();
+}
+
+class Simulation {
+  private readonly queue = new EventQueue();
+  private readonly digest = new TraceDigest();
+  private readonly network: Network;
+  private readonly nodes: readonly SimulatedNode[];
+  private readonly byId: ReadonlyMap<NodeId, SimulatedNode>;
+  private readonly engine: SimulatedEngine;
+  private readonly watch: EngineWatch;
+  private readonly clients: Clients;
+  private readonly nemesis: Nemesis;
+  private violation: Violation | null = null;
+  private steps = 0;
+
+  constructor(
+    private readonly plan: Plan,
+    private readonly options: RunOptions,
+  ) {
+    const random = new Random(plan.seed, 'run');
+    this.engine = ENGINES[plan.engine];
+    this.watch = this.engine.watch(plan);
+    this.network = new Network(this.queue, random.stream('network'), plan.latency, {
+      sent: (transmission) => {
+        this.step({ type: 'sent', timeMs: this.nowMs, transmission });
+        this.observeMessage(transmission.from, transmission.message);
+      },
+      dropped: (transmission, why) => this.step({ type: 'dropped', timeMs: this.nowMs, transmission, why }),
+      arrived: (transmission) => {
+        this.step({ type: 'arrived', timeMs: this.nowMs, transmission });
+        this.byId.get(transmission.to)?.receive(transmission.from, transmission.message);
+      },
+    });
+    this.nodes = plan.nodes.map((id) => this.createNode(id, random.stream(`node ${id}`)));
+    this.byId = new Map(this.nodes.map((node) => [node.id, node]));
+    this.clients = this.createClients(random.stream('clients'));
+    this.nemesis = this.createNemesis(random.stream('faults'));
+  }
+
+  async run(): Promise<RunResult> {
+    for (const node of this.nodes.slice(0, this.plan.founders)) node.deploy();
+    await this.runUntil(() => this.queue.nextMs >= this.plan.durationMs);
+    const liveness = this.calmDown();
+    await this.runUntil(() => liveness.isOver);
+    const verdict = this.violation === null ? this.checkHistory() : null;
+    await this.checkTime();
+    const { plan, violation, steps } = this;
+    return {
+      plan,
+      violation,
+      digest: this.digest.toString(),
+      simulatedMs: this.nowMs,
+      steps,
+      committed: this.watch.committedCount,
+      operations: this.clients.history.length,
+      linearizability: verdict,
+    };
+  }
+
+  private get nowMs(): number {
+    return this.queue.nowMs;
+  }
+
+  private async runUntil(isOver: () => boolean): Promise<void> {
+    while (this.violation === null && !this.queue.isEmpty && !isOver()) {
+      this.queue.runNext();
+      // Each turn resolves one link of a chain of promises. Longer chains continue with the next events,
+      // always in the same order.
+      await null;
+    }
+  }
+
+  private createNode(id: NodeId, random: Random): SimulatedNode {
+    const { plan } = this;
+    const ports = {
+      queue: this.queue,
+      random,
+      recoversFrom: this.engine.recoversFrom,
+      send: (from: NodeId, to: NodeId, message: ReplicaMessage) => this.send(from, to, message),
+      record: (id: NodeId, event: Extract<Step, { type: 'event' }>['event']) => {
+        this.step({ type: 'event', timeMs: this.nowMs, node: id, event });
+        const node = event.type === 'roleChanged' && event.to === 'leader' ? this.byId.get(id) : undefined;
+        if (node !== undefined) this.nemesis.elected(node);
+      },
+      stepped: (node: SimulatedNode) => this.observe(node),
+      changed: (node: SimulatedNode, change: Extract<Step, { type: 'process' }>['change'], why: string) => {
+        this.step({ type: 'process', timeMs: this.nowMs, node: node.id, change, why });
+        if (change === 'damaged') this.watch.damaged(node.id);
+        this.notifyPeers(node, change);
+        this.lookAtAll();
+      },
+      violated: (error: ViolationError) => this.violated(error),
+    };
+    const { sabotage = {} } = this.options;
+    const founders = newConfiguration(foundersOf(plan));
+    return new SimulatedNode(id, founders, this.engine.openReplica(plan, id, sabotage), ports, sabotage);
+  }
+
+  private createClients(random: Random): Clients {
+    const { plan, nodes, queue } = this;
+    return new Clients(plan.workload, 2 * plan.requestTimeoutMs, nodes, queue, random, this.clientObserver);
+  }
+
+  private get clientObserver(): ClientObserver {
+    return {
+      invoked: (client, node, command) =>
+        this.step({ type: 'invoked', timeMs: this.nowMs, client, node, command }),
+      completed: (client, command, reply) =>
+        this.step({ type: 'completed', timeMs: this.nowMs, client, command, reply }),
+    };
+  }
+
+  private createNemesis(random: Random): Nemesis {
+    const { plan, nodes, network, queue } = this;
+    const operator = new Operator({
+      nodes,
+      queue,
+      random: random.stream('operator'),
+      observer: this.clientObserver,
+    });
+    return new Nemesis(plan.faults, {
+      nodes,
+      network,
+      operator,
+      queue,
+      random,
+      durationMs: plan.durationMs,
+      notify: (phase, fault, struck) => {
+        this.step({ type: 'fault', timeMs: this.nowMs, phase, fault, struck });
+        if (phase === 'begins') this.clients.hurry();
+      },
+    });
+  }
+
+  private send(from: NodeId, to: NodeId, message: ReplicaMessage): boolean {
+    if ((this.byId.get(to)?.replica ?? null) === null) return false;
+    this.network.send(from, to, message);
+    return true;
+  }
+
+  /** Connected peers detect when a process stops and when it is back. */
+  private notifyPeers(node: SimulatedNode, change: string): void {
+    const isUp = change === 'started';
+    if (!isUp && change !== 'killed' && change !== 'lost power' && change !== 'failed') return;
+    if (!isUp) this.watch.forget(node.id);
+    for (const peer of this.nodes) {
+      if (peer === node) continue;
+      if (isUp) peer.regainConnection(node.id);
+      else peer.loseConnection(node.id);
+    }
+  }
+
+  private lookAtAll(): void {
+    for (const node of this.nodes) this.lookAt(node);
+  }
+
+  private lookAt(node: SimulatedNode): void {
+    if (this.options.onLook === undefined) return;
+    const linkTo = (peer: NodeId): SimulatedLink => {
+      const condition = this.network.conditionOf(node.id, peer);
+      const isUp = (this.byId.get(peer)?.replica ?? null) !== null;
+      return { connected: condition !== 'cut' && isUp, condition };
+    };
+    this.options.onLook(this.nowMs, node, linkTo);
+  }
+
+  private observe(node: SimulatedNode): void {
+    // Comes before the invariants, which may end the run, so that the final state is visible.
+    this.lookAt(node);
+    if (node.replica !== null) this.watch.stepped(node.id, node.replica);
+  }
+
+  private observeMessage(from: NodeId, message: ReplicaMessage): void {
+    const replica = this.byId.get(from)?.replica ?? null;
+    if (replica !== null) this.watch.sent(message, replica);
+  }
+
+  /** Faults and clients have stopped: from now on, the cluster has to recover on its own. */
+  private calmDown(): Liveness {
+    this.clients.stop();
+    for (const node of this.nodes) {
+      node.resume();
+      node.start();
+    }
+    const { plan, nodes, queue, clients, engine } = this;
+    return new Liveness(nodes, queue, clients, engine, engine.recoveryMs(plan), (error) =>
+      this.violated(error),
+    );
+  }
+
+  private async checkTime(): Promise<void> {
+    const { clients, clientObserver, engine, nodes, plan } = this;
+    const hadWrongClocks = plan.faults.some(
+      ({ name }) => name === clockJump.name || name === clockDrift.name,
+    );
+    if (this.violation !== null || !hadWrongClocks) return;
+    const check = new TimeCheck(nodes, engine.membersAmong(nodes), clients, clientObserver, (error) =>
+      this.violated(error),
+    );
+    const deadlineMs = this.nowMs + engine.recoveryMs(plan);
+    await this.runUntil(() => check.isOver || this.nowMs > deadlineMs);
+  }
+
+  private checkHistory(): CheckResult['verdict'] {
+    const { verdict, error } = checkOperations(this.clients.history);
+    if (error !== null) this.violated(error);
+    return verdict;
+  }
+
+  private violated(error: ViolationError): void {
+    if (this.violation !== null) return;
+    this.violation = { invariant: error.invariant, message: error.message, timeMs: this.nowMs };
+    this.step({ type: 'violated', timeMs: this.nowMs, violation: this.violation });
+  }
+
+  private step(step: Step): void {
+    this.steps += 1;
+    digestStep(this.digest, step);
+    this.options.onStep?.(step);
+  }
+}

@@ -1,0 +1,36 @@
+/**
+ * Describes steps as sentences, for the events before a violation; null for steps that only carry messages.
+ */
+import { replyText } from '../../../base/resp/reply-text.js';
+import { describeEvent } from '../../../contracts/trace/describe-event.js';
+import type { Step } from '../steps.js';
+import { commandText } from './command-text.js';
+import { faultClause } from './fault-text.js';
+
+/** Has no time and no full stop. */
+export function stepSentence(step: Step, nodes: readonly string[]): string | null {
+  switch (step.type) {
+    case 'event':
+      return describeEvent({ ...step.event, node: step.node, time: step.timeMs, sequence: 0 });
+    case 'process':
+      return `${step.node} ${PREDICATES[step.change]}${step.why === '' ? '' : `: ${step.why}`}`;
+    case 'fault':
+      return `fault ${step.phase}: ${faultClause(step.fault, nodes, step.struck)}`;
+    case 'invoked':
+      return `${step.client} sent ${commandText(step.command)} to ${step.node}`;
+    case 'completed':
+      return `${step.client} received for ${commandText(step.command)}: ${replyText(step.reply)}`;
+    default:
+      return null;
+  }
+}
+
+const PREDICATES = {
+  started: 'started',
+  killed: 'was killed',
+  'lost power': 'lost power',
+  damaged: 'lost data',
+  paused: 'was paused',
+  resumed: 'was resumed',
+  failed: 'failed',
+} as const;

@@ -1,0 +1,123 @@
+/**
+ * Accounts for every acknowledged write: the value that a key has at the end must be that of a write after which no other
+ * was certainly made, and a counter must have counted every acknowledged increment. This finds less than the search for an
+ * order of all operations, but needs one pass, and says what is missing.
+ */
+
+import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { formatReply } from '../../../base/text/reply-text.js';
+import type { CommandWords } from '../../check/history.js';
+import type { Finding, RunOperation } from '../run.js';
+
+type Found = Finding & { readonly type: 'wrong final value' };
+
+/** What may have happened to a key. */
+interface Write {
+  /** Null: the key was deleted. */
+  readonly value: string | null;
+  readonly fromMs: number;
+  /** Infinity: it may still take effect. */
+  readonly untilMs: number;
+}
+
+class KeyAccount {
+  private readonly writes: Write[] = [{ value: null, fromMs: -1, untilMs: -1 }];
+  /** The latest start of an acknowledged write. What ended before was overwritten. */
+  private overwrittenMs = Number.NEGATIVE_INFINITY;
+  private last: Write | null = null;
+  private readonly increments = { acknowledged: 0, unknown: 0 };
+
+  wrote(value: string | null, { endedMs, invokedMs, outcome }: RunOperation): void {
+    const isKnown = outcome === 'acknowledged';
+    const write = { value, fromMs: invokedMs, untilMs: isKnown ? endedMs : Number.POSITIVE_INFINITY };
+    this.writes.push(write);
+    if (!isKnown || invokedMs < this.overwrittenMs) return;
+    this.overwrittenMs = invokedMs;
+    this.last = write;
+  }
+
+  incremented({ outcome }: RunOperation): void {
+    this.increments[outcome === 'acknowledged' ? 'acknowledged' : 'unknown'] += 1;
+  }
+
+  /** Null if the key may have this value. */
+  judge(found: string | null): string | null {
+    const { acknowledged, unknown } = this.increments;
+    if (acknowledged + unknown > 0) return judgeCount(Number(found), acknowledged, unknown);
+    const possible = this.writes.filter(({ untilMs }) => untilMs >= this.overwrittenMs);
+    if (possible.some(({ value }) => value === found)) return null;
+    const isKnown = this.writes.some(({ value }) => value === found);
+    const last = this.last === null ? '' : `; ${shown(this.last.value)} was acknowledged later`;
+    return `it has ${shown(found)}${isKnown ? last : ', which was never written'}`;
+  }
+}
+
+function judgeCount(found: number, acknowledged: number, unknown: number): string | null {
+  if (found >= acknowledged && found <= acknowledged + unknown) return null;
+  const doubtful = unknown === 0 ? '' : `, and ${unknown} more may have happened`;
+  return `it has ${found}, but the acknowledged increments add up to ${acknowledged}${doubtful}`;
+}
+
+/** `finalReads`: the last reads of the run, after which nothing was written. */
+export function judgeFinalValues(
+  operations: readonly RunOperation[],
+  finalReads: readonly RunOperation[],
+): readonly Found[] {
+  const accounts = new Map<string, KeyAccount>();
+  const accountOf = (key: string): KeyAccount => {
+    const account = accounts.get(key) ?? new KeyAccount();
+    accounts.set(key, account);
+    return account;
+  };
+  for (const operation of operations) {
+    if (operation.outcome === 'refused') continue;
+    for (const { response, words } of commandsOf(operation)) record(words, response, operation, accountOf);
+  }
+  return finalReads.flatMap(({ command, outcome, response }): Found[] => {
+    const key = command.kind === 'single' ? command.words[1] : undefined;
+    if (outcome !== 'acknowledged' || key === undefined) return [];
+    const problem = accountOf(key).judge(typeof response === 'string' ? response : null);
+    return problem === null ? [] : [{ type: 'wrong final value', key, message: problem }];
+  });
+}
+
+/** The commands of a transaction, each with its response. Undefined: the outcome is unknown. */
+function commandsOf({
+  command,
+  outcome,
+  response,
+}: RunOperation): readonly { readonly words: CommandWords; readonly response: Reply | undefined }[] {
+  const isKnown = outcome === 'acknowledged';
+  if (command.kind === 'single') return [{ words: command.words, response: isKnown ? response : undefined }];
+  const responses = isKnown && Array.isArray(response) ? response : [];
+  return command.commands.map((words, place) => ({ words, response: responses[place] }));
+}
+
+function record(
+  [name, ...rest]: CommandWords,
+  response: Reply | undefined,
+  operation: RunOperation,
+  accountOf: (key: string) => KeyAccount,
+): void {
+  // A condition that did not hold, or an error: nothing was written.
+  if (response === null || response instanceof ErrorReply) return;
+  const [key = '', value = ''] = rest;
+  switch (name) {
+    case 'SET':
+      accountOf(key).wrote(value, operation);
+      return;
+    case 'DEL':
+      accountOf(key).wrote(null, operation);
+      return;
+    case 'INCR':
+      accountOf(key).incremented(operation);
+      return;
+    case 'MSET':
+      for (let at = 0; at < rest.length; at += 2)
+        accountOf(rest[at] ?? '').wrote(rest[at + 1] ?? '', operation);
+  }
+}
+
+function shown(value: string | null): string {
+  return value === null ? 'no value' : formatReply(value);
+}

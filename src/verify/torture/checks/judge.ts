@@ -1,0 +1,63 @@
+/** Judges a recorded run. Knows no protocol: only what clients sent and received, and what was seen of the nodes. */
+
+import { runInTurns } from '../../../base/system/in-turns.js';
+import { type CheckProgress, checkInSlices } from '../../check/check-history.js';
+import type { Operation } from '../../check/history.js';
+import type { CheckBounds, CheckResult, ExceededBound } from '../../check/verdict.js';
+import { findSharedTerms } from '../cluster/election-safety.js';
+import { leaderPeriods } from '../cluster/leader-periods.js';
+import type { Finding, RecordedRun, RunOperation, TortureRun } from '../run.js';
+import { judgeFinalValues } from './final-values.js';
+
+export type JudgeLimits = Pick<CheckBounds, 'memoryBytesMax' | 'timeMs'>;
+
+const REASONS: Readonly<Record<ExceededBound, string>> = {
+  time: 'The check of the history reached its time limit.',
+  memory: 'The check of the history reached its memory limit.',
+  steps: 'The check of the history reached its step limit.',
+};
+
+export async function judge(
+  recorded: RecordedRun,
+  limits: JudgeLimits,
+  onProgress: (progress: CheckProgress) => void,
+): Promise<TortureRun> {
+  const { events, firstLeader, incomplete, observed, ...run } = recorded;
+  const { faults, operations } = run;
+  const startedMs = performance.now();
+  const elapsedMs = (): number => performance.now() - startedMs;
+  const check = checkInSlices(historyOf(operations), { ...limits, elapsedMs });
+  const result = await runInTurns(check, onProgress);
+  const findings = [
+    ...orderFindings(result),
+    ...valueFindings(recorded),
+    ...findSharedTerms(events),
+    ...observed,
+  ];
+  const judged = { ...run, leaders: leaderPeriods(firstLeader, events, faults, run), findings };
+  const reason = incomplete ?? (result.verdict === 'Unknown' ? REASONS[result.exceeded] : null);
+  if (findings.length > 0) return { ...judged, verdict: 'Illegal', reason: null };
+  return { ...judged, verdict: reason === null ? 'Ok' : 'Unknown', reason };
+}
+
+/** Without the operations that had no effect. */
+function historyOf(operations: readonly RunOperation[]): readonly Operation[] {
+  return operations.flatMap(({ client, command, endedMs, invokedMs, outcome, response }) => {
+    if (outcome === 'refused') return [];
+    const completed = outcome === 'unknown' ? null : endedMs;
+    return [{ client, command, invoked: invokedMs, completed, response }];
+  });
+}
+
+function orderFindings(result: CheckResult): readonly Finding[] {
+  return result.verdict === 'Illegal' ? [{ type: 'not linearizable', violation: result.violation }] : [];
+}
+
+/** The last reads began after everything else had ended. */
+function valueFindings({ healedMs, operations }: RecordedRun): readonly Finding[] {
+  const isLast = ({ invokedMs }: RunOperation): boolean => invokedMs >= healedMs;
+  return judgeFinalValues(
+    operations.filter((operation) => !isLast(operation)),
+    operations.filter(isLast),
+  );
+}

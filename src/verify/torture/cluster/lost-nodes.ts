@@ -1,0 +1,59 @@
+/** Finds nodes whose process ended although no fault ended it. */
+
+import type { ClusterStatus } from '../../../cluster/api/status.js';
+import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
+import type { Finding } from '../run.js';
+import { endsProcesses } from './stopping-faults.js';
+
+/** A node was down at this moment, in milliseconds since the start of the run. */
+interface SeenDown {
+  readonly node: string;
+  readonly atMs: number;
+}
+
+/** A fault is reported once it has taken effect, on a busy machine some time after the node is down. */
+const REPORTED_AFTER_MS_MAX = 3000;
+
+export class LostNodes {
+  private readonly down: SeenDown[] = [];
+  /** By node: since when. */
+  private readonly awaited = new Map<string, number>();
+
+  see({ nodes }: ClusterStatus, atMs: number): void {
+    for (const { id, process } of nodes) {
+      if (process === 'crashed' || process === 'stopped') this.down.push({ node: id, atMs });
+    }
+  }
+
+  /**
+   * A node did not start at the end of a fault, perhaps because of another one. The recovery after the last fault decides
+   * whether it is lost.
+   */
+  awaitRecovery({ fromMs, nodes }: Pick<FaultPeriod, 'fromMs' | 'nodes'>): void {
+    for (const node of nodes) this.awaited.set(node, Math.min(fromMs, this.awaited.get(node) ?? fromMs));
+  }
+
+  /** One finding for each node that was lost. */
+  judge(faults: readonly FaultPeriod[]): readonly Finding[] {
+    const lost = new Map<string, number>();
+    for (const { atMs, node } of this.down) {
+      const isAwaited = atMs >= (this.awaited.get(node) ?? Number.POSITIVE_INFINITY);
+      if (!lost.has(node) && !isAwaited && !isExpected(node, atMs, faults)) lost.set(node, atMs);
+    }
+    return [...lost].map(([node, atMs]) => ({
+      type: 'node lost',
+      node,
+      message: `The process of ${node} ended after ${(atMs / 1000).toFixed(1)} s, although no fault had ended it.`,
+    }));
+  }
+}
+
+function isExpected(node: string, atMs: number, faults: readonly FaultPeriod[]): boolean {
+  return faults.some(
+    (fault) =>
+      endsProcesses(fault) &&
+      fault.nodes.includes(node) &&
+      atMs >= fault.fromMs - REPORTED_AFTER_MS_MAX &&
+      atMs <= fault.untilMs,
+  );
+}

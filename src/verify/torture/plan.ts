@@ -1,0 +1,18 @@
+/** What a torture run does. The same plan gives the same commands and faults, but not the same timing. */
+import type { EngineName } from '../../contracts/report/engines.js';
+
+export interface TorturePlan {
+  readonly engine: EngineName;
+  readonly nodes: number;
+  readonly durationMs: number;
+  readonly clients: number;
+  /** Operations of all clients per second. */
+  readonly ratePerSecond: number;
+  /** Keys in use at a time, not counting counters. */
+  readonly keys: number;
+  /** Of `DRAWN_KINDS`, for faults drawn from the seed; empty: no faults. */
+  readonly faults: readonly string[];
+  /** The text of a schedule, which replaces the drawn faults; null: none. */
+  readonly schedule: string | null;
+  readonly seed: number;
+}

@@ -1,0 +1,80 @@
+/** What a torture run did and saw: all that its verdict and its report are made from. */
+
+import type { Reply } from '../../base/resp/reply.js';
+import type { FaultPeriod } from '../../cluster/schedule/schedule.js';
+import type { EngineName } from '../../contracts/report/engines.js';
+import type { ClusterEvent } from '../../contracts/trace/events.js';
+import type { HistoryCommand } from '../check/history.js';
+import type { Violation } from '../check/verdict.js';
+
+/** `refused`: certainly without effect. `unknown`: it may have taken effect, now or later. */
+export type Outcome = 'acknowledged' | 'refused' | 'unknown';
+
+/** All times are in milliseconds since the start of the run. */
+export interface RunOperation {
+  readonly client: string;
+  /** The node that the client was connected to. */
+  readonly node: string;
+  readonly command: HistoryCommand;
+  readonly invokedMs: number;
+  /** When the client got an answer or gave up. */
+  readonly endedMs: number;
+  readonly outcome: Outcome;
+  /** The answer; for a refusal its error. Null if there was none. */
+  readonly response: Reply;
+}
+
+/** A time during which one node led. Gaps between them are times without a leader. */
+export interface LeaderPeriod {
+  readonly leader: string;
+  readonly term: number;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+export type Leader = Pick<LeaderPeriod, 'leader' | 'term'>;
+
+/** Something that a correct cluster never does. */
+export type Finding =
+  /** The violation has the clients and times of `TortureRun.operations`, so that they can be found there. */
+  | { readonly type: 'not linearizable'; readonly violation: Violation }
+  /** An acknowledged write is missing from the final state, or the final state has one that was never sent. */
+  | { readonly type: 'wrong final value'; readonly key: string; readonly message: string }
+  | { readonly type: 'replicas differ'; readonly message: string }
+  /** The cluster did not serve again after all faults had ended. */
+  | { readonly type: 'no recovery'; readonly message: string }
+  /** In one term. */
+  | { readonly type: 'two leaders'; readonly term: number; readonly message: string }
+  | { readonly type: 'node lost'; readonly node: string; readonly message: string };
+
+export interface TortureRun {
+  readonly engine: EngineName;
+  readonly nodes: readonly string[];
+  readonly seed: number;
+  /** Milliseconds since the epoch. */
+  readonly startedAt: number;
+  /** When the last fault was healed, and when everything was over. */
+  readonly healedMs: number;
+  readonly endedMs: number;
+  readonly operations: readonly RunOperation[];
+  readonly faults: readonly FaultPeriod[];
+  /** Empty for an engine without leaders. */
+  readonly leaders: readonly LeaderPeriod[];
+  /** `Unknown`: a check reached its limits, or the run was interrupted before the final reads. */
+  readonly verdict: 'Ok' | 'Illegal' | 'Unknown';
+  /** Why the verdict is `Unknown`; otherwise null. */
+  readonly reason: string | null;
+  readonly findings: readonly Finding[];
+}
+
+/** A run that has not been judged. */
+export interface RecordedRun extends Omit<TortureRun, 'leaders' | 'verdict' | 'reason' | 'findings'> {
+  /** The leader when the run began. */
+  readonly firstLeader: Leader | null;
+  /** All events since then, without samples. */
+  readonly events: readonly ClusterEvent[];
+  /** What was found by looking at the nodes. */
+  readonly observed: readonly Finding[];
+  /** Why the run has no complete history; null if it has one. */
+  readonly incomplete: string | null;
+}

@@ -1,0 +1,248 @@
+/**
+ * One run on a running cluster: load, faults, recovery, and a last read of every key. Records everything and judges
+ * nothing, so that the cluster can be gone before the long checks begin.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isAbort } from '../../base/system/interruption.js';
+import { type Backend, controlOf } from '../../cluster/api/backend.js';
+import { runSchedule } from '../../cluster/schedule/run-schedule.js';
+import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
+import { type ClusterEvent, isSample } from '../../contracts/trace/events.js';
+import { FaultLog } from './cluster/fault-log.js';
+import { readFinally } from './cluster/final-reads.js';
+import { LostNodes } from './cluster/lost-nodes.js';
+import { endFaults, type MissingNode, recover } from './cluster/recover.js';
+import { endLine, invocationLine } from './folder/history-lines.js';
+import { EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, type RunFolder } from './folder/run-folder.js';
+import { Load } from './load/load.js';
+import { OperationLog } from './load/operation-log.js';
+import type { TorturePlan } from './plan.js';
+import type { Finding, Leader, RecordedRun } from './run.js';
+
+const OBSERVE_MS = 250;
+const ANSWER_MS_MAX = 1000;
+const RECOVERY_MS_MAX = 60_000;
+const FINAL_READS_MS_MAX = 60_000;
+/** A cluster that has not recovered may not answer at all. */
+const READS_OF_THE_BROKEN_MS_MAX = 10_000;
+
+export interface TortureProgress {
+  readonly elapsedMs: number;
+  /** What is being done. */
+  readonly phase: 'load' | 'recovery' | 'final reads';
+  readonly tally: OperationLog['tally'];
+  /** The faults in force. */
+  readonly faults: readonly string[];
+}
+
+export interface TortureRequest {
+  readonly backend: Backend;
+  readonly plan: TorturePlan;
+  /** The faults, in order of time. */
+  readonly schedule: readonly ScheduledStep[];
+  /** Begins the name of every key. */
+  readonly prefix: string;
+  /** Other clients use the cluster as well. */
+  readonly isShared: boolean;
+  readonly folder: RunFolder;
+  /** Ends the run early; what was recorded until then is returned. */
+  readonly signal: AbortSignal;
+  readonly onProgress: (progress: TortureProgress) => void;
+}
+
+/** Rejects if the run cannot be recorded. All faults have ended in any case. */
+export function tortureCluster(request: TortureRequest): Promise<RecordedRun> {
+  return new Torture(request).run();
+}
+
+class Torture {
+  private readonly startedAt = Date.now();
+  private readonly originMs = performance.now();
+  private readonly log: OperationLog;
+  private readonly load: Load;
+  private readonly lost = new LostNodes();
+  private readonly events: ClusterEvent[] = [];
+  private readonly faults: FaultLog;
+  private readonly observed: Finding[] = [];
+  private readonly ending = new AbortController();
+  private readonly signal: AbortSignal;
+  private phase: TortureProgress['phase'] = 'load';
+  private healedMs: number | null = null;
+  private incomplete: string | null = null;
+  /** The first error, which ended everything else. */
+  private failure: unknown = null;
+
+  constructor(private readonly request: TortureRequest) {
+    const { backend, folder, plan, prefix, signal } = request;
+    this.signal = AbortSignal.any([signal, this.ending.signal]);
+    this.log = new OperationLog(() => this.nowMs(), {
+      invoked: (operation) => folder.add(HISTORY_FILE, invocationLine(operation)),
+      ended: (operation, result) => folder.add(HISTORY_FILE, endLine(operation, result)),
+    });
+    this.faults = new FaultLog(
+      () => this.nowMs(),
+      (period) => folder.add(FAULTS_FILE, period),
+    );
+    this.load = new Load({ backend, plan, prefix, log: this.log });
+  }
+
+  async run(): Promise<RecordedRun> {
+    const stream = await this.request.backend.watch.followEvents({
+      nodes: null,
+      recentCount: 0,
+      onEvent: (event) => this.record(event),
+    });
+    try {
+      return await this.recordAll();
+    } finally {
+      stream.close();
+    }
+  }
+
+  private async recordAll(): Promise<RecordedRun> {
+    const { backend, folder, isShared, signal } = this.request;
+    const { leader, term } = await backend.describe(ANSWER_MS_MAX);
+    const firstLeader = leader === null || term === null ? null : { leader, term };
+    await this.saveBeginning(firstLeader);
+    const background = [this.guard(this.load.start()), this.guard(this.observe())];
+    await this.guard(this.work());
+    this.ending.abort();
+    this.load.close();
+    await Promise.all(background);
+    if (this.failure !== null && !(signal.aborted && isAbort(this.failure))) throw this.failure;
+    if (this.failure !== null) this.incomplete = 'The run was interrupted.';
+    await folder.flush();
+    // A temporary cluster has no older lines than those about its start.
+    const since = isShared ? { sinceMs: this.startedAt } : {};
+    await folder.writeLogs(await backend.watch.readLogs(null, since));
+    return this.recorded(firstLeader);
+  }
+
+  /** What remains if this process is killed. */
+  private async saveBeginning(firstLeader: Leader | null): Promise<void> {
+    const { backend, folder, plan } = this.request;
+    const reason = 'The run was killed before its end.';
+    await folder.writeResult({
+      ...{ verdict: 'Unknown', reason, incomplete: reason, findings: [] },
+      ...{ engine: backend.engine, nodes: backend.nodes.map(({ id }) => id), seed: plan.seed },
+      ...{ startedAt: this.startedAt, healedMs: null, endedMs: null },
+      leaders: firstLeader === null ? [] : [{ ...firstLeader, fromMs: 0, untilMs: 0 }],
+    });
+  }
+
+  /** Ends everything if `work` fails. */
+  private async guard(work: Promise<unknown>): Promise<void> {
+    try {
+      await work;
+    } catch (error) {
+      this.failure ??= error;
+      this.ending.abort();
+    }
+  }
+
+  private async work(): Promise<void> {
+    const { backend, isShared } = this.request;
+    const { signal } = this;
+    await this.strike();
+    await this.load.stop();
+    // Without all of its nodes, the cluster cannot be healthy.
+    if (this.observed.length === 0 && this.incomplete === null) {
+      this.phase = 'recovery';
+      const { failure, finding } = await recover(backend, isShared, { timeoutMs: RECOVERY_MS_MAX, signal });
+      this.incomplete = failure;
+      if (finding !== null) this.observed.push(finding);
+    }
+    this.phase = 'final reads';
+    this.healedMs = this.nowMs();
+    const timeoutMs =
+      this.observed.length > 0 || this.incomplete !== null ? READS_OF_THE_BROKEN_MS_MAX : FINAL_READS_MS_MAX;
+    const unread = await readFinally(backend, this.load.keyNames, this.log, { timeoutMs, signal });
+    if (unread > 0) this.incomplete ??= `${unread} keys could not be read at the end.`;
+  }
+
+  /** All faults have ended when it returns, unless an interruption ends the cluster anyway. */
+  private async strike(): Promise<void> {
+    const { backend, isShared, plan } = this.request;
+    const { signal } = this;
+    const earlier = await controlOf(backend).faults.list();
+    try {
+      await Promise.all([this.runFaults(), sleep(plan.durationMs, undefined, { signal })]);
+    } finally {
+      if (isShared || !signal.aborted) this.miss(await endFaults(backend, earlier));
+      this.faults.endAll();
+    }
+  }
+
+  private miss(nodes: readonly MissingNode[]): void {
+    for (const { isLost, message, node } of nodes) {
+      // That it was down says nothing more.
+      this.lost.awaitRecovery({ nodes: [node], fromMs: 0 });
+      if (isLost) this.observed.push({ type: 'node lost', node, message });
+      else this.incomplete ??= message;
+    }
+  }
+
+  private async runFaults(): Promise<void> {
+    const { backend, schedule } = this.request;
+    const notEnded = new Set<string>();
+    await runSchedule({
+      backend,
+      steps: schedule,
+      signal: this.signal,
+      began: (text, nodes) => this.faults.begin(text, nodes),
+      skipped: (text) => notEnded.add(text),
+      ended: (period) => {
+        if (notEnded.delete(`end of ${period.text}`)) this.lost.awaitRecovery(period);
+        this.faults.end(period.text, period.nodes);
+      },
+    });
+  }
+
+  /** Until the end of the run. */
+  private async observe(): Promise<void> {
+    const { backend, folder, onProgress } = this.request;
+    while (!this.ending.signal.aborted) {
+      const atMs = this.nowMs();
+      this.lost.see(await backend.describe(ANSWER_MS_MAX), atMs);
+      await folder.flush();
+      onProgress({
+        elapsedMs: this.nowMs(),
+        phase: this.phase,
+        tally: this.log.tally,
+        faults: this.faults.now,
+      });
+      await sleep(OBSERVE_MS, undefined, { signal: this.ending.signal }).catch(() => undefined);
+    }
+  }
+
+  private record(event: ClusterEvent): void {
+    if (isSample(event)) return;
+    this.events.push(event);
+    this.request.folder.add(EVENTS_FILE, event);
+  }
+
+  private recorded(firstLeader: Leader | null): RecordedRun {
+    const { backend, plan } = this.request;
+    const endedMs = this.nowMs();
+    const faults = this.faults.periods.toSorted((one, other) => one.fromMs - other.fromMs);
+    return {
+      engine: backend.engine,
+      nodes: backend.nodes.map(({ id }) => id),
+      seed: plan.seed,
+      startedAt: this.startedAt,
+      healedMs: this.healedMs ?? endedMs,
+      endedMs,
+      operations: this.log.operations,
+      faults,
+      firstLeader,
+      events: this.events,
+      observed: [...this.observed, ...this.lost.judge(faults)],
+      incomplete: this.incomplete,
+    };
+  }
+
+  /** In whole microseconds, which the files of the run contain as well. */
+  private nowMs(): number {
+    return Math.round(1000 * (performance.now() - this.originMs)) / 1000;
+  }
+}

@@ -1,0 +1,80 @@
+/** Durations, numbers, sizes, lists and schedules as people type them. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { durationOf, formatUptime, parseDuration, parseWait } from '../../../src/base/text/duration.js';
+import { fractionOf, sizeOf, wholeOf } from '../../../src/base/text/numbers.js';
+import type { Backend } from '../../../src/cluster/api/backend.js';
+import { normalSelector } from '../../../src/cluster/local/nodes/selectors.js';
+import { parseSchedule } from '../../../src/cluster/schedule/schedule.js';
+import { parseNodes } from '../../../src/ui/cli/ring/node-names.js';
+
+const RUNS = { seed: 1 };
+
+test.each([
+  [durationOf, 90_000, ['1m30s', '90S', ' 1.5 min ', '1 minute 30 seconds', '90000MS', '90']],
+  [wholeOf, 10_000, ['10000', '10,000', '10_000', '10k', '1e4', ' +10000\r']],
+  [sizeOf, 2 ** 30, ['1 GiB', '1gb', '1G', '1024Mi', '1073741824']],
+  [fractionOf, 0.07, ['0.07', '.07', '7%', '7 %']],
+  [durationOf, Number.NaN, ['', '1m30', '30s1m', '1,5s', '1:30', '1 month']],
+  [wholeOf, Number.NaN, ['', '1.000', '1,00', '0,100', '10m', '1e16', '9007199254740993']],
+  [sizeOf, Number.NaN, ['', 'gb', '1,5gb', '99999999tb']],
+  [fractionOf, Number.NaN, ['', '%', '0,5', '1e999']],
+])('%o reads %d from %j', (read, value, texts) => {
+  expect(texts.map((text) => read(text))).toEqual(texts.map(() => value));
+});
+
+test('a duration that conclave prints can be typed again', () => {
+  fc.assert(
+    fc.property(
+      fc.integer({ min: 1, max: 3599 }),
+      (seconds) => parseDuration(formatUptime(seconds * 1000)) === seconds * 1000,
+    ),
+    RUNS,
+  );
+});
+
+test('a whole number is exact or refused', () => {
+  fc.assert(
+    fc.property(fc.bigInt(0n, 2n ** 54n), (number) => {
+      expect(String(wholeOf(number.toLocaleString('en')))).toBe(number < 2n ** 53n ? String(number) : 'NaN');
+    }),
+    RUNS,
+  );
+});
+
+test('a wait fits a timer', () => {
+  expect(parseWait('24d')).toBeLessThan(2 ** 31);
+  expect(() => parseWait('25d')).toThrow('maximum of 24 days');
+});
+
+test.each(['n1, n2', 'n1\nn2\n', '\ufeff# nodes\r\nn1,\r\n\r\n n2\r'])(
+  '%j is a list of two nodes',
+  (text) => {
+    expect(parseNodes(text).map(({ name }) => name)).toEqual(['n1', 'n2']);
+    expect(normalSelector(text.toUpperCase(), ['n1', 'n2'])).toBe('n1,n2');
+  },
+);
+
+test.each(['a b c', 'a;b', 'a=1 b=2', 'a\t2\nb\t1'])('%j is not taken for the name of a node', (text) => {
+  expect(() => parseNodes(text)).toThrow('could be one node or several');
+});
+
+const NAMES = {
+  nodes: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }],
+  traits: { hasLeader: true },
+  resolve: async ([selector = '']: readonly string[]) => selector.split(','),
+} as unknown as Backend;
+
+test.each([
+  ['0.0S\tPartition n1, n2 --FOR 5 s # split', 0, 'partition|n1,n2|--for|5s'],
+  ['1m30s kill "n1, n2" --for "1m 30s"', 90_000, 'kill|n1,n2|--for|1m30s'],
+  ['500 ms drop --probability 10 %', 500, 'drop|--probability|10%'],
+  ['1 throttle 1 MiB/s', 1000, 'throttle|1MiB/s'],
+])('a schedule may have the line %j', async (line, atMs, words) => {
+  expect(await parseSchedule(line, NAMES)).toEqual([{ atMs, words: words.split('|') }]);
+});
+
+test.each(['30d kill n1', '0 kill n1 --for 30d', '0 isolate n1 --for 30d'])(
+  '%j would overflow a timer',
+  (line) => expect(parseSchedule(line, NAMES)).rejects.toThrow(/^Line 1: .*24 days/),
+);

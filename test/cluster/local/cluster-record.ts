@@ -1,0 +1,33 @@
+/** The record of a cluster, as test data. */
+
+import type { NodeAddress } from '../../../src/cluster/api/backend.js';
+import type { MemberChange } from '../../../src/cluster/api/operation.js';
+import type { ClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
+import { FORMATS } from '../../../src/contracts/versions/formats.js';
+
+export function clusterRecord(
+  members: readonly NodeAddress[],
+  changes: Partial<ClusterRecord> = {},
+): ClusterRecord {
+  return {
+    version: FORMATS.cluster.version,
+    name: 'default',
+    clusterId: 'c0ffee',
+    clusterSecret: '',
+    engine: 'raft',
+    members: members.map((member) => ({ ...member, peerPort: member.clientPort + 100 })),
+    heartbeatMs: 50,
+    electionTimeoutMs: 300,
+    messageDelayMs: 0,
+    ephemeral: false,
+    portsFixed: false,
+    formed: true,
+    createdMs: 1,
+    ...changes,
+  };
+}
+
+/** What `conclave node add` saves for these new nodes. */
+export function adding(...joining: readonly string[]): MemberChange {
+  return { kind: 'node add', command: 'conclave node add', joining, nodes: [] };
+}

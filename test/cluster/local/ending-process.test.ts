@@ -1,0 +1,112 @@
+/** A process that is still stopping or exiting is neither running nor gone, so starting its node again has to wait. */
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
+import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
+import {
+  isEnding,
+  type ProcessIdentity,
+  stateOf,
+} from '../../../src/cluster/local/processes/process-identity.js';
+import { settledProcessesOf } from '../../../src/cluster/local/processes/stop-nodes.js';
+import { markAsStopping } from '../../../src/server/node/process-file.js';
+import { World } from './world.js';
+
+/** A process whose entry in /proc is replaced, and how often that was read. */
+const watched = { pid: 0, reads: 0, isExiting: false, readsBeforeEnd: Number.POSITIVE_INFINITY };
+
+const { readFileSync } = fs;
+
+beforeAll(() => {
+  fs.readFileSync = ((...call: Parameters<typeof readFileSync>): unknown => {
+    const content = readFileSync(...call);
+    if (call[0] !== `/proc/${watched.pid}/stat`) return content;
+    watched.reads += 1;
+    const hasEnded = watched.reads > watched.readsBeforeEnd;
+    if (!watched.isExiting && !hasEnded) return content;
+    // The name may contain anything, even spaces: the other fields start after its last parenthesis.
+    const [, name = '', fields = ''] = /^(.*\) )(.*)$/s.exec(String(content)) ?? [];
+    const words = fields.split(' ');
+    words[6] = String(Number(words[6]) | 0x4);
+    if (hasEnded) [words[0], words[17]] = ['Z', '1'];
+    return name + words.join(' ');
+  }) as typeof readFileSync;
+  syncBuiltinESMExports();
+});
+
+afterAll(() => {
+  fs.readFileSync = readFileSync;
+  syncBuiltinESMExports();
+});
+
+const isLinux = process.platform === 'linux';
+let world: World;
+beforeEach(() => {
+  world = new World();
+});
+afterEach(() => {
+  Object.assign(watched, { pid: 0, readsBeforeEnd: Number.POSITIVE_INFINITY });
+  world.remove();
+});
+
+async function endingNode(): Promise<ProcessIdentity> {
+  await world.up({ nodes: 1 });
+  const identity = readNodeProcess(world.home, 'default', 'n1');
+  if (identity === null) throw new Error('the node has no process');
+  expect(isEnding(identity)).toBe(false);
+  Object.assign(watched, { pid: identity.pid, reads: 0, isExiting: true });
+  return identity;
+}
+
+it.runIf(isLinux)(
+  'is distinguished from a running process, and from another process with the same pid',
+  async () => {
+    const identity = await endingNode();
+    expect(stateOf(identity)).toBe('running');
+    expect(isEnding(identity)).toBe(true);
+    expect(isEnding({ ...identity, startTime: `${identity.startTime}0` })).toBe(false);
+    expect(isEnding({ ...identity, bootId: 'an earlier boot' })).toBe(false);
+  },
+);
+
+it.runIf(isLinux).each([
+  ['start', (): Promise<unknown> => actOnNodes(world.context, 'default', 'start', 'n1', { timeoutMs: 5000 })],
+  ['up', (): Promise<unknown> => world.up()],
+])('%s waits until the process is gone, then starts the node', async (_, startAgain) => {
+  const old = await endingNode();
+  const done = startAgain();
+  await vi.waitFor(() => expect(watched.reads).toBeGreaterThan(10), { timeout: 20_000 });
+  expect(readNodeProcess(world.home, 'default', 'n1')).toEqual(old);
+  process.kill(old.pid, 'SIGKILL');
+  await done;
+  const fresh = readNodeProcess(world.home, 'default', 'n1');
+  expect(fresh).not.toEqual(old);
+  expect(fresh === null ? 'none' : stateOf(fresh)).toBe('running');
+});
+
+it.runIf(isLinux)('a node that is stopping is started again once it has stopped', async () => {
+  await world.up({ nodes: 1 });
+  const old = readNodeProcess(world.home, 'default', 'n1');
+  if (old === null) throw new Error('the node has no process');
+  // As the node does itself.
+  markAsStopping(world.home.nodeConfigurationFile('default', 'n1'), old.pid);
+  Object.assign(watched, { pid: old.pid, reads: 0, isExiting: false });
+  const done = actOnNodes(world.context, 'default', 'start', 'n1', { timeoutMs: 5000 });
+  await vi.waitFor(() => expect(watched.reads).toBeGreaterThan(10), { timeout: 20_000 });
+  process.kill(old.pid, 'SIGKILL');
+  expect(await done).toMatchObject([{ outcome: 'started' }]);
+  expect(readNodeProcess(world.home, 'default', 'n1')).not.toMatchObject({ pid: old.pid });
+});
+
+it.runIf(isLinux)('a node whose process ends while it is looked for has no process', async () => {
+  await world.up({ nodes: 1 });
+  const identity = readNodeProcess(world.home, 'default', 'n1');
+  if (identity === null) throw new Error('the node has no process');
+  for (let readsBeforeEnd = 1; readsBeforeEnd < 10; readsBeforeEnd += 1) {
+    Object.assign(watched, { pid: identity.pid, reads: 0, isExiting: false, readsBeforeEnd });
+    const found = await settledProcessesOf(world.home, 'default', ['n1']);
+    const isSeenEnded = watched.reads > readsBeforeEnd;
+    expect(found.get('n1')).toHaveLength(isSeenEnded ? 0 : 1);
+  }
+});

@@ -1,0 +1,48 @@
+/** A separate home folder with fake nodes for each test; `remove` cleans up everything. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { UpOptions, UpRequest } from '../../../src/cluster/api/clusters.js';
+import type { ClusterContext } from '../../../src/cluster/local/processes/launch.js';
+import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
+import { Home } from '../../../src/cluster/local/registry/home.js';
+import { bringUp, type StartedCluster } from '../../../src/cluster/local/up.js';
+
+export class World {
+  readonly home = new Home(mkdtempSync(join(tmpdir(), 'conclave-test-')));
+  readonly context: ClusterContext = {
+    home: this.home,
+    entryFile: fileURLToPath(new URL('./fixtures/fake-node/main.js', import.meta.url)),
+  };
+
+  /** How each fake node behaves from now on. */
+  behave(behaviours: Readonly<Record<string, string>>): void {
+    process.env.FAKE_NODE = JSON.stringify(behaviours);
+  }
+
+  up(request: Partial<UpRequest> = {}, options: Partial<UpOptions> = {}): Promise<StartedCluster> {
+    return bringUp(
+      this.context,
+      {
+        name: 'default',
+        defaults: { nodes: 3, engine: 'raft', tempo: 'normal' },
+        wait: true,
+        rollback: true,
+        ...request,
+      },
+      { timeoutMs: 10_000, isPatient: false, ...options },
+    );
+  }
+
+  /** The pids of all running nodes in this home folder. */
+  pids(): number[] {
+    return findNodeProcesses(this.home).map((found) => found.identity.pid);
+  }
+
+  remove(): void {
+    for (const pid of this.pids()) process.kill(pid, 'SIGKILL');
+    rmSync(this.home.folder, { recursive: true, force: true, maxRetries: 5 });
+    delete process.env.FAKE_NODE;
+  }
+}

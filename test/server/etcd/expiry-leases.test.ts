@@ -1,0 +1,70 @@
+/** How leases are created, with calls that are answered by hand. */
+import { expect, it } from 'vitest';
+import type { CallFailure } from '../../../src/server/etcd/client/call-failure.js';
+import type { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
+import { ExpiryLeases } from '../../../src/server/etcd/keys/expiry-leases.js';
+import { privateLease, sharedLease } from '../../../src/server/etcd/keys/lease-ids.js';
+
+const TIMEOUT_MS = 1000;
+
+interface SentCall {
+  readonly request: { readonly id: bigint; readonly ttlSeconds: number };
+  readonly done: () => void;
+  readonly failed: (failure: CallFailure) => void;
+}
+
+function start() {
+  const clock = { timeMs: 0 };
+  const calls: SentCall[] = [];
+  const call = (
+    _: unknown,
+    request: SentCall['request'],
+    __: unknown,
+    done: () => void,
+    failed: SentCall['failed'],
+  ) => void calls.push({ request, done, failed });
+  const host = { nowMs: () => clock.timeMs, random: () => 0 };
+  const leases = new ExpiryLeases({ call } as unknown as EtcdClient, host, TIMEOUT_MS, () => undefined);
+  const outcomes: string[] = [];
+  const grant = (expiresAtMs: number): void => {
+    leases.grant(expiresAtMs, 0, (refusal) =>
+      outcomes.push(refusal?.message ?? `${expiresAtMs} ${leases.find(expiresAtMs) !== undefined}`),
+    );
+  };
+  return { calls, clock, grant, outcomes };
+}
+
+it('creates a lease once for all keys that expire at the same time', () => {
+  const { calls, grant, outcomes } = start();
+  grant(5000);
+  grant(5000);
+  expect(calls.map(({ request }) => request)).toEqual([{ id: sharedLease(5000), ttlSeconds: 7 }]);
+  calls[0]?.done();
+  expect(outcomes).toEqual(['5000 true', '5000 true']);
+});
+
+it('uses a lease that exists already only if it finds no free id, and reports one that could not be created', () => {
+  const { calls, grant, outcomes } = start();
+  grant(5000);
+  grant(6000);
+  calls[0]?.failed({ type: 'notDone', reason: 'leaseExists' });
+  calls[1]?.failed({ type: 'notDone', reason: 'noLeader' });
+  expect(calls[2]?.request.id).toBe(privateLease(5000, 0));
+  while (outcomes.length < 2) calls.at(-1)?.failed({ type: 'notDone', reason: 'leaseExists' });
+  expect(calls.at(-1)?.request.id).toBe(sharedLease(5000));
+  expect(outcomes).toEqual(['6000 false', '5000 true']);
+});
+
+it('creates only so many at once, and gives up those that have waited too long', () => {
+  const { calls, clock, grant, outcomes } = start();
+  for (let time = 1; time <= 200; time += 1) grant(1000 * time);
+  const atOnce = calls.length;
+  expect(atOnce).toBeLessThan(100);
+  calls[0]?.done();
+  expect(calls).toHaveLength(atOnce + 1);
+  clock.timeMs = TIMEOUT_MS;
+  calls[1]?.done();
+  expect(calls).toHaveLength(atOnce + 1);
+  expect(outcomes).toHaveLength(200 - atOnce + 1);
+  expect(outcomes.filter((outcome) => outcome.endsWith('true'))).toEqual(['1000 true', '2000 true']);
+});

@@ -1,0 +1,226 @@
+/** What gateways promise, each tested where leaving out a rule would break it. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ErrorReply, type Reply } from '../../../src/base/resp/reply.js';
+import type { NodeConnection } from '../../../src/cluster/client/node-connection.js';
+import { plain } from '../store/machine.js';
+import { EtcdCluster, hasEtcd } from './etcd-cluster.js';
+import { connectTo, portsFor, ready } from './ready-gateways.js';
+
+const ANSWER_MS_MAX = 20_000;
+
+describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
+  let cluster: EtcdCluster;
+  let first: NodeConnection;
+  let second: NodeConnection;
+
+  beforeAll(async () => {
+    cluster = EtcdCluster.start(await portsFor(3));
+    cluster.startGateways();
+    await ready(cluster);
+    [first, second] = (await Promise.all(cluster.nodes.map(connectTo))) as [NodeConnection, NodeConnection];
+  });
+
+  afterAll(async () => {
+    first.close();
+    second.close();
+    await cluster.stop();
+  });
+
+  async function ask(connection: NodeConnection, text: string): Promise<unknown> {
+    return plain(await connection.call(text.split(' '), ANSWER_MS_MAX));
+  }
+
+  it('count every increment once, whichever gateway it is sent to', async () => {
+    const count = 200;
+    const replies = await Promise.all(
+      Array.from({ length: count }, (_, number) => ask(number % 2 === 0 ? first : second, 'INCR shared')),
+    );
+    expect(new Set(replies).size).toBe(count);
+    expect(await ask(first, 'GET shared')).toBe(String(count));
+  });
+
+  it('do not answer from what they have seen earlier', async () => {
+    await ask(first, 'SET lock first');
+    expect(await ask(first, 'SETNX lock first')).toBe(0);
+    expect(await ask(second, 'DEL lock')).toBe(1);
+    expect(await ask(first, 'SETNX lock first')).toBe(1);
+    expect(await ask(second, 'SET lock second')).toBe('OK');
+    expect(await ask(first, 'GETSET lock first')).toBe('second');
+    expect(await ask(second, 'GET lock')).toBe('first');
+  });
+
+  it('keep the order of the writes that a client sends without waiting', async () => {
+    const sent = ['SET order 1', 'SETNX order 2', 'APPEND order 3', 'SET order 4 PX 60000', 'APPEND order 5'];
+    const replies = await Promise.all(sent.map((text) => ask(first, text)));
+    expect(replies).toEqual(['OK', 0, 2, 'OK', 2]);
+    expect(await ask(second, 'GET order')).toBe('45');
+    // The first write has to read the key, which this gateway has not seen. The second does not depend on it.
+    await ask(second, 'SET unseen x');
+    expect(await Promise.all(['APPEND unseen 1', 'SET unseen 2'].map((text) => ask(first, text)))).toEqual([
+      2,
+      'OK',
+    ]);
+    expect(await ask(second, 'GET unseen')).toBe('2');
+  });
+
+  it('carry out a transaction as a whole, or not at all if a watched key has changed', async () => {
+    await ask(first, 'MSET a 1 b 1');
+    await ask(first, 'WATCH a');
+    await ask(second, 'INCR a');
+    await ask(first, 'MULTI');
+    await ask(first, 'SET b 2');
+    expect(await first.call(['EXEC'], ANSWER_MS_MAX)).toBeNull();
+    expect(await ask(second, 'MGET a b')).toEqual(['2', '1']);
+    await ask(first, 'WATCH a missing');
+    await ask(first, 'MULTI');
+    await ask(first, 'INCR a');
+    await ask(first, 'RENAME b c');
+    await ask(first, 'GET c');
+    expect(await ask(first, 'EXEC')).toEqual([3, 'OK', '1']);
+    expect(await ask(second, 'MGET a b c')).toEqual(['3', null, '1']);
+  });
+
+  it('read the keys of one command at one moment', async () => {
+    let isDone = false;
+    const write = async (): Promise<void> => {
+      for (let value = 0; value < 100; value += 1) await ask(first, `MSET x ${value} y ${value}`);
+      isDone = true;
+    };
+    const read = async (): Promise<void> => {
+      while (!isDone) {
+        const [x, y] = (await ask(second, 'MGET x y')) as string[];
+        expect(x).toBe(y);
+      }
+    };
+    await Promise.all([write(), read()]);
+  });
+
+  it('agree on when a key expires, to the millisecond', async () => {
+    const timeMs = Date.now() + 100_000;
+    await ask(first, 'SET soon value');
+    expect(await ask(first, `PEXPIREAT soon ${timeMs}`)).toBe(1);
+    expect(await ask(second, 'PEXPIRETIME soon')).toBe(timeMs);
+    await ask(second, 'APPEND soon s');
+    expect(await ask(first, 'PEXPIRETIME soon')).toBe(timeMs);
+    await ask(second, 'SET soon again');
+    expect(await ask(first, 'TTL soon')).toBe(-1);
+    await ask(first, 'SET soon value PX 20');
+    await expect.poll(() => ask(second, 'GET soon')).toBeNull();
+    expect(await ask(second, 'DBSIZE')).toBe(((await ask(first, 'KEYS *')) as string[]).length);
+    expect(await ask(first, 'SETNX soon new')).toBe(1);
+  });
+
+  /** Calls etcd as another program would. Keys and values are texts. */
+  async function callEtcd(
+    method: string,
+    { key, value, ...others }: Record<string, string | number>,
+  ): Promise<Record<string, unknown>> {
+    const binary = Object.entries({ key, value }).flatMap(([name, text]) =>
+      text === undefined ? [] : [[name, Buffer.from(String(text)).toString('base64')]],
+    );
+    const response = await fetch(`${cluster.nodes[0]!.endpoint}/v3/${method}`, {
+      method: 'POST',
+      body: JSON.stringify({ ...Object.fromEntries(binary), ...others }),
+    });
+    return (await response.json()) as Record<string, unknown>;
+  }
+
+  it('respect the leases of other programs', async () => {
+    await callEtcd('lease/grant', { TTL: 1000, ID: 77 });
+    await callEtcd('kv/put', { key: 'conclave/0/leased', value: '5', lease: 77 });
+    const isLeft = (seconds: unknown): boolean => Number(seconds) > 900 && Number(seconds) <= 1000;
+    expect(await ask(first, 'TTL leased')).toSatisfy(isLeft);
+    expect(await ask(first, 'INCR leased')).toBe(6);
+    expect(await callEtcd('kv/range', { key: 'conclave/0/leased' })).toMatchObject({
+      kvs: [{ lease: '77' }],
+    });
+    await callEtcd('kv/lease/revoke', { ID: 77 });
+    await expect.poll(() => ask(second, 'GET leased')).toBeNull();
+    expect(await ask(first, 'SETNX leased mine')).toBe(1);
+    expect(await ask(second, 'TTL leased')).toBe(-1);
+  });
+
+  it('neither see nor change keys outside their prefix', async () => {
+    await callEtcd('kv/put', { key: 'conclav', value: 'before' });
+    await callEtcd('kv/put', { key: 'conclave0', value: 'after' });
+    await ask(first, 'SET mine 1');
+    expect(await ask(first, 'KEYS *')).toContain('mine');
+    expect(await ask(first, 'KEYS *')).not.toContain('conclave0');
+    expect(await callEtcd('kv/range', { key: 'conclave/0/mine' })).toMatchObject({
+      kvs: [{ value: Buffer.from('1').toString('base64') }],
+    });
+    await ask(first, 'FLUSHALL');
+    expect(await ask(second, 'DBSIZE')).toBe(0);
+    expect(await callEtcd('kv/range', { key: 'conclav' })).toMatchObject({ count: '1' });
+    expect(await callEtcd('kv/range', { key: 'conclave0' })).toMatchObject({ count: '1' });
+  });
+
+  it('scan every key once, also if the scan continues at another gateway', async () => {
+    const count = 500;
+    await Promise.all(Array.from({ length: count }, (_, number) => ask(first, `SET scanned:${number} x`)));
+    const found: string[] = [];
+    let cursor = '0';
+    do {
+      const reply: Reply = await (found.length % 2 === 0 ? first : second).call(
+        ['SCAN', cursor, 'COUNT', '37', 'MATCH', 'scanned:*'],
+        ANSWER_MS_MAX,
+      );
+      const [next, keys] = reply as [string, string[]];
+      found.push(...keys);
+      cursor = next;
+    } while (cursor !== '0');
+    expect(found).toHaveLength(count);
+    expect(new Set(found).size).toBe(count);
+  });
+
+  it('list more keys than one answer of etcd has', async () => {
+    await ask(first, 'SELECT 3');
+    const count = 10_100;
+    const numbers = Array.from({ length: count }, (_, number) => number);
+    for (let start = 0; start < count; start += 1000) {
+      const part = numbers.slice(start, start + 1000);
+      await Promise.all(part.map((number) => ask(first, `SET many:${number} x`)));
+    }
+    expect(await ask(first, 'DBSIZE')).toBe(count);
+    expect(new Set((await ask(first, 'KEYS *')) as string[]).size).toBe(count);
+    // The second one is chosen from names that the first has listed.
+    expect(await ask(first, 'RANDOMKEY')).toMatch(/^many:/);
+    expect(await ask(first, 'RANDOMKEY')).toMatch(/^many:/);
+    expect(await ask(first, 'FLUSHDB')).toBe('OK');
+    expect(await ask(first, 'RANDOMKEY')).toBeNull();
+    await ask(first, 'SELECT 0');
+  });
+
+  it('say why etcd cannot do something', async () => {
+    const many = Array.from({ length: 129 }, (_, number) => [`many:${number}`, 'x']).flat();
+    const tooMany = await first.call(['MSET', ...many], ANSWER_MS_MAX);
+    expect(tooMany).toBeInstanceOf(ErrorReply);
+    expect(plain(tooMany)).toMatch(/^NOTSUPPORTED etcd changes at most 128 keys at once, and this needs 129/);
+    expect(await ask(first, 'EXISTS many:0')).toBe(0);
+    expect(plain(await first.call(['MSET', ...many.slice(2)], ANSWER_MS_MAX))).toBe('OK');
+    const tooLong = await first.call(['SET', 'long', 'x'.repeat(2_000_000)], ANSWER_MS_MAX);
+    expect(plain(tooLong)).toMatch(/^ERR the value is too large for etcd/);
+    expect(await ask(first, 'SWAPDB 0 1')).toMatch(/^NOTSUPPORTED /);
+  });
+
+  it('refuse only the write that is too large, not others of the same moment', async () => {
+    const replies = await Promise.all([
+      ask(first, 'SET small:1 x'),
+      first.call(['SET', 'large', 'x'.repeat(2_000_000)], ANSWER_MS_MAX).then(plain),
+      ask(first, 'SET small:2 x'),
+    ]);
+    expect(replies).toEqual(['OK', expect.stringMatching(/^ERR the value is too large/), 'OK']);
+  });
+
+  it('transfer the leadership of etcd, and report every member', async () => {
+    const status = async (): Promise<ReadonlyMap<string, unknown>> =>
+      new Map(plain(await first.call(['ETCD', 'STATUS'], ANSWER_MS_MAX)) as [string, unknown][]);
+    const leader = (await status()).get('leader');
+    const target = cluster.nodes.find(({ id }) => id !== leader)!.id;
+    expect(await ask(first, `ETCD TRANSFER ${target}`)).toBe('OK');
+    await expect.poll(async () => (await status()).get('leader')).toBe(target);
+    const members = (await status()).get('etcdmembers') as [string, unknown][][];
+    expect(members.map((member) => new Map(member).get('name'))).toEqual(['n1', 'n2', 'n3']);
+    expect(await ask(first, 'ETCD TRANSFER n9')).toBe('ERR n9 is not a member of etcd');
+  });
+});

@@ -1,0 +1,67 @@
+import { expect, it } from 'vitest';
+import { LeaderWatch } from '../../../src/server/etcd/leader-watch.js';
+import type { Members } from '../../../src/server/etcd/members.js';
+
+function start(): {
+  readonly watch: LeaderWatch;
+  readonly world: { nowMs: number; leader: string | null; isConnected: boolean; woken: number };
+  readonly runTimers: () => void;
+} {
+  const world = { nowMs: 0, leader: 'n2' as string | null, isConnected: true, woken: 0 };
+  const timers: (() => void)[] = [];
+  const report = (name: string): object => ({
+    name,
+    endpoint: name,
+    term: 1,
+    reachable: true,
+    leader: world.leader,
+  });
+  const members = {
+    get reports() {
+      return ['n1', 'n2', 'n3'].map(report);
+    },
+    ask: (done: () => void) => done(),
+  } as unknown as Members;
+  const client = { isConnectedTo: (endpoint: string) => endpoint !== 'n2' || world.isConnected };
+  const host = {
+    nowMs: () => world.nowMs,
+    after: (_delayMs: number, action: () => void) => {
+      timers.push(action);
+      return () => undefined;
+    },
+  };
+  const watch = new LeaderWatch(members, client, host, () => {
+    world.woken += 1;
+  });
+  return { watch, world, runTimers: () => timers.splice(0).forEach((action) => void action()) };
+}
+
+it('writes wait from the end of a leader until the next one is known', () => {
+  const { runTimers, watch, world } = start();
+  expect(watch.isLost).toBe(false);
+  world.isConnected = false;
+  expect(watch.isLost).toBe(true);
+  world.leader = 'n3';
+  runTimers();
+  expect(world.woken).toBe(1);
+  expect(watch.isLost).toBe(false);
+});
+
+it('writes do not wait for long for a leader that only this gateway cannot reach', () => {
+  const { watch, world } = start();
+  world.isConnected = false;
+  expect(watch.isLost).toBe(true);
+  world.nowMs = 5000;
+  expect(watch.isLost).toBe(false);
+  world.isConnected = true;
+  expect(watch.isLost).toBe(false);
+  world.isConnected = false;
+  expect(watch.isLost).toBe(true);
+});
+
+it('writes do not wait for a leader that was never known', () => {
+  const { watch, world } = start();
+  world.leader = null;
+  world.isConnected = false;
+  expect(watch.isLost).toBe(false);
+});

@@ -1,0 +1,203 @@
+/** `conclave up --engine etcd`: each node is a gateway with an etcd process beside it. */
+import { execFileSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import type { ClusterStatus } from '../../../src/cluster/api/status.js';
+import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
+import { Conclave } from '../../commands/conclave.js';
+import { hasEtcd } from './etcd-cluster.js';
+
+test('without etcd, the error names the package', async () => {
+  const conclave = new Conclave();
+  const command = ['up', '--engine', 'etcd', '--etcd-binary', '/nowhere/etcd'];
+  expect(await conclave.failure(...command)).toMatchObject({
+    exit: 1,
+    code: 'ETCD_NOT_FOUND',
+    hint: expect.stringContaining('apt install etcd-server'),
+  });
+  conclave.remove();
+});
+
+describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
+  let conclave: Conclave;
+
+  beforeAll(async () => {
+    conclave = new Conclave();
+    await conclave.output('up', '--engine', 'etcd');
+  });
+
+  afterAll(() => conclave.remove());
+
+  // Each test leaves some nodes down or without a leader.
+  beforeEach(async () => {
+    await conclave.output('up');
+    await conclave.output('wait', '--for', 'healthy', '--timeout', '60s');
+  });
+
+  /** The etcd processes of this test, by their settings file. */
+  function etcdProcesses(): readonly number[] {
+    const lines = execFileSync('ps', ['-axww', '-o', 'pid=,stat=,command='], { encoding: 'utf8' }).split(
+      '\n',
+    );
+    return lines
+      .filter((line) => line.includes(`--config-file ${conclave.home.clustersFolder}`))
+      .map((line) => line.trim().split(/\s+/))
+      .filter(([, state = '']) => !state.startsWith('Z'))
+      .map(([pid]) => Number(pid));
+  }
+
+  test('serves keys through every node, and keeps them when it is down', async () => {
+    expect(await conclave.output('put', 'kept', 'yes', '--at', 'n1')).toBe('OK\n');
+    expect(await conclave.output('get', 'kept', '--at', 'n3')).toBe('yes');
+    await conclave.output('down');
+    expect(etcdProcesses()).toEqual([]);
+    expect(await conclave.output('up')).toContain('is up again, with its data');
+    expect(await conclave.output('get', 'kept')).toBe('yes');
+  });
+
+  test('a killed leader takes its etcd process with it, and comes back', async () => {
+    const { leader }: ClusterStatus = await conclave.json('status');
+    await conclave.output('node', 'kill', 'leader');
+    await expect.poll(() => etcdProcesses().length).toBe(2);
+    // etcd loses writes that a member still forwards to the killed leader.
+    await conclave.output('wait', '--for', 'leader');
+    expect(await conclave.output('put', 'after', 'the kill')).toBe('OK\n');
+    const status: ClusterStatus = await conclave.json('status');
+    expect(status.nodes.find(({ id }) => id === leader)).toMatchObject({ process: 'crashed' });
+    expect(await conclave.output('up')).toContain(`Started ${leader}`);
+    expect(await conclave.output('wait', '--for', 'converged')).toContain('converged');
+  });
+
+  test('a gateway that ends alone leaves no etcd process', async () => {
+    const { nodes }: ClusterStatus = await conclave.json('status');
+    process.kill(existing(nodes[0]?.pid), 'SIGKILL');
+    await expect.poll(() => etcdProcesses().length).toBe(2);
+    await conclave.output('up');
+    expect(etcdProcesses()).toHaveLength(3);
+  });
+
+  test('an etcd process that ends alone ends its node, which says why', async () => {
+    const before = etcdProcesses();
+    process.kill(existing(before[0]), 'SIGKILL');
+    await expect
+      .poll(async () => {
+        const { nodes }: ClusterStatus = await conclave.json('status');
+        return nodes.filter(({ process: state }) => state === 'crashed').length;
+      })
+      .toBe(1);
+    expect(await conclave.output('logs')).toContain('ETCD_ENDED');
+  });
+
+  test('a paused node pauses etcd, so that another one leads', async () => {
+    const { leader }: ClusterStatus = await conclave.json('status');
+    await conclave.output('node', 'pause', 'leader');
+    const status: ClusterStatus = await conclave.json('wait', '--for', 'leader');
+    expect(status.leader).not.toBe(leader);
+    expect(await conclave.output('put', 'while', 'paused')).toBe('OK\n');
+    await conclave.output('node', 'resume', 'all');
+    expect(await conclave.output('wait', '--for', 'healthy')).toContain('healthy');
+  });
+
+  test('leadership can be transferred', async () => {
+    const { leader }: ClusterStatus = await conclave.json('status');
+    const other = leader === 'n2' ? 'n3' : 'n2';
+    expect(await conclave.output('leader', 'transfer', other)).toContain(`${other} leads`);
+    expect(await conclave.output('leader', 'step-down')).not.toContain(`${other} leads`);
+  });
+
+  test('faults that conclave cannot inject into etcd are refused, those of clients work', async () => {
+    expect(await conclave.failure('fault', 'isolate', 'n1')).toMatchObject({
+      exit: 1,
+      code: 'NOT_SUPPORTED',
+    });
+    expect(await conclave.failure('fault', 'slow-disk', 'n1', '5ms')).toMatchObject({
+      code: 'NOT_SUPPORTED',
+    });
+    await conclave.output('fault', 'client', 'n1', 'delay', '5ms');
+    await conclave.output('fault', 'heal');
+  });
+
+  test('a node whose data is lost is rebuilt from the others', async () => {
+    await conclave.output('node', 'stop', 'n2');
+    rmSync(join(conclave.home.nodeFolder('default', 'n2'), 'data'), { recursive: true });
+    expect(await conclave.failure('node', 'start', 'n2')).toMatchObject({ exit: 1, code: 'DATA_LOST' });
+    expect(await conclave.output('node', 'rebuild', 'n2', '--yes', '--timeout', '60s')).toContain('rebuilt');
+    await conclave.output('node', 'kill', 'n1');
+    await conclave.output('wait', '--for', 'leader');
+    expect(await conclave.output('get', 'kept')).toBe('yes');
+  });
+
+  test('the log names the term in which a leader leads, not an older one that a new node still has', async () => {
+    await conclave.output('node', 'restart', 'n1');
+    await conclave.output('wait', '--for', 'healthy');
+    const { term }: ClusterStatus = await conclave.json('status');
+    const termsOfLeaders = async (): Promise<unknown[]> => {
+      const lines = (await conclave.output('events', 'n1')).split('\n').filter(Boolean);
+      const events = lines.map((line) => JSON.parse(line));
+      return events.filter(({ leader, type }) => type === 'leaderChanged' && leader).map((one) => one.term);
+    };
+    await expect.poll(termsOfLeaders).not.toEqual([]);
+    expect(new Set(await termsOfLeaders())).toEqual(new Set([term]));
+  });
+
+  test('doctor reports an alarm of etcd, which refuses writes', async () => {
+    const [member] = requireClusterRecord(conclave.home, 'default').members;
+    const call = async (path: string, body: object): Promise<Record<string, { ID: string }[]>> => {
+      const url = `http://127.0.0.1:${member?.etcdPort}/v3/${path}`;
+      return (await fetch(url, { method: 'POST', body: JSON.stringify(body) })).json() as never;
+    };
+    const { members = [] } = await call('cluster/member/list', {});
+    const alarm = { memberID: members[0]?.ID, alarm: 'NOSPACE' };
+    await call('maintenance/alarm', { action: 'ACTIVATE', ...alarm });
+    await expect
+      .poll(async () => (await conclave.run(['doctor'])).stdout)
+      .toMatch(/etcd alarm: .*n\d: its database has reached its quota/);
+    await call('maintenance/alarm', { action: 'DEACTIVATE', ...alarm });
+  });
+
+  test('what etcd does by itself is refused with a command that helps', async () => {
+    expect(await conclave.failure('snapshot')).toMatchObject({
+      exit: 1,
+      code: 'NOT_SUPPORTED',
+      hint: expect.stringContaining('conclave backup'),
+    });
+  });
+
+  test('the members cannot change', async () => {
+    for (const command of [['add'], ['remove', 'n3'], ['replace', 'n3']]) {
+      expect(await conclave.failure('node', ...command)).toMatchObject({ exit: 1, code: 'NOT_SUPPORTED' });
+    }
+  });
+
+  test('after a majority of the disks is lost, the cluster continues with the node that is left', async () => {
+    await conclave.output('put', 'survives', 'yes');
+    await conclave.output('wait', '--for', 'converged');
+    await conclave.output('node', 'kill', 'n1,n2');
+    for (const id of ['n1', 'n2'])
+      rmSync(join(conclave.home.nodeFolder('default', id), 'data'), { recursive: true });
+    expect(await conclave.failure('up')).toMatchObject({
+      hint: expect.stringContaining('recover --from n3'),
+    });
+    expect(await conclave.output('recover', '--from', 'n3', '--yes', '--timeout', '60s')).toContain(
+      'continues with n3 alone',
+    );
+    expect(await conclave.output('get', 'survives')).toBe('yes');
+    await conclave.output('node', 'restart', 'n3');
+    await conclave.output('put', 'and', 'writes');
+    const status: ClusterStatus = await conclave.json('wait', '--for', 'healthy');
+    expect(status).toMatchObject({ leader: 'n3', quorum: true, nodes: [{ id: 'n3' }] });
+  });
+
+  test('nothing is left of a deleted cluster', async () => {
+    await conclave.output('down', '--wipe', '--yes');
+    expect(etcdProcesses()).toEqual([]);
+    expect(await conclave.json('ls')).toEqual({ clusters: [] });
+  });
+});
+
+/** Process 0 would be all of this test run. */
+function existing(pid: number | null | undefined): number {
+  if (!pid) throw new Error('the process does not run');
+  return pid;
+}

@@ -1,0 +1,205 @@
+/**
+ * An engine of one node without a log on disk. It applies commands at once, or answers when the test says so.
+ */
+
+import { ErrorReply, OK, type Reply } from '../../../../src/base/resp/reply.js';
+import type { Consistency } from '../../../../src/contracts/report/engines.js';
+import type { RaftStatus } from '../../../../src/contracts/report/raft-report.js';
+import type { SnapshotReport } from '../../../../src/contracts/report/snapshot-report.js';
+import { newConfiguration } from '../../../../src/protocols/consensus/configuration.js';
+import type { MemberChange } from '../../../../src/protocols/consensus/member-change.js';
+import {
+  EntryKind,
+  LogEntry,
+  type LogIndex,
+  type NodeId,
+} from '../../../../src/protocols/consensus/types.js';
+import type { Answer, RaftNodeEngine, ReplicaCount } from '../../../../src/server/replica/engine.js';
+import type { KeyCopy } from '../../../../src/server/replica/key-copy.js';
+import { machineCopy } from '../../../../src/server/replica/raft/machine-copy.js';
+import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
+import type { ReadCommand, WriteCommand } from '../../../../src/server/store/command.js';
+import { finish } from '../../../../src/server/store/long-task.js';
+import { Store } from '../../../../src/server/store/store.js';
+
+export class LocalEngine implements RaftNodeEngine {
+  readonly kind = 'raft';
+  /** The commands received from the session, in order: `write SET k v`, `read GET k`, `stale GET k`. */
+  readonly asked: string[] = [];
+  /** The highest number of requests that were open at the same time. */
+  openMax = 0;
+  /** Replaces the answers of the store. */
+  refusal: Reply | null = null;
+  readonly transfers: NodeId[] = [];
+  readonly changes: MemberChange[] = [];
+  configuration = newConfiguration(['n1', 'n2', 'n3']);
+  statusChanges: Partial<RaftStatus> = {};
+  /** Null unless a test sets it: reads then wait for earlier writes. */
+  orderedTerm: number | null = null;
+  /** How many replicas hold every write. */
+  replicas = 0;
+  /** What the leader answers when it is asked for that number; null if it does not. */
+  replicasAtLeader: number | null = null;
+  countsBegun = 0;
+  /** Counts that were started and not ended. */
+  openCounts = 0;
+
+  private readonly entries: LogEntry[] = [];
+  private readonly waiting: (() => void)[] = [];
+
+  /**
+   * `soon`: before the next turn of the event loop; `manually`: by `release`; a number: after that many
+   * milliseconds.
+   */
+  constructor(
+    public answers: 'at once' | 'soon' | 'manually' | number = 'soon',
+    readonly store = new Store(),
+  ) {}
+
+  get open(): number {
+    return this.waiting.length;
+  }
+
+  changeMembers(change: MemberChange, answer: Answer): void {
+    this.changes.push(change);
+    answer(OK);
+  }
+
+  write(command: WriteCommand, answer: Answer): void {
+    this.asked.push(`write ${describe(command)}`);
+    this.schedule(() => answer(this.refusal ?? this.apply(command)));
+  }
+
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+    this.asked.push(`${consistency === 'stale' ? 'stale' : 'read'} ${describe(command)}`);
+    const run = (): void => {
+      this.expire();
+      answer(this.refusal ?? this.store.read(command, Date.now(), Math.random));
+    };
+    if (consistency === 'stale') run();
+    else this.schedule(run);
+  }
+
+  readInOrder(command: ReadCommand, answer: Answer): void {
+    this.asked.push(`read in order ${describe(command)}`);
+    this.schedule(() => answer(this.refusal ?? this.apply(command)));
+  }
+
+  /** Answers the oldest `count` requests. */
+  release(count = Number.POSITIVE_INFINITY): void {
+    for (const run of this.waiting.splice(0, count)) run();
+  }
+
+  status(): RaftStatus {
+    const { lastApplied } = this.store;
+    return {
+      engine: 'raft',
+      id: 'n1',
+      role: 'leader',
+      term: 3,
+      votedFor: 'n1',
+      leader: 'n1',
+      commitIndex: lastApplied,
+      lastApplied,
+      lastLogIndex: lastApplied,
+      lastLogTerm: 3,
+      snapshotIndex: 0,
+      voters: ['n1', 'n2', 'n3'],
+      learners: [],
+      votersOutgoing: [],
+      snapshotsSent: [],
+      recovering: null,
+      uncommittedBytes: 0,
+      firstLogIndex: 1,
+      termRuns: [{ term: 3, firstIndex: 1 }],
+      heartbeatMs: 50,
+      electionElapsedMs: 20,
+      electionTimeoutMs: 400,
+      votesGranted: [],
+      votesRefused: [],
+      followers: [],
+      ...this.statusChanges,
+    };
+  }
+
+  get unansweredWrites(): number {
+    return this.waiting.length;
+  }
+
+  copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
+    this.schedule(() => {
+      if (this.refusal instanceof ErrorReply) answer(this.refusal);
+      else answer(machineCopy(this.store.keys(), 3));
+    });
+  }
+
+  takeSnapshot(answer: (taken: SnapshotReport) => void): void {
+    answer({ index: this.store.lastApplied, logBytesBefore: 1000, logBytesAfter: 10 });
+  }
+
+  /** Every request is answered at once, so there is no work to refuse. */
+  stopTakingWork(): void {}
+
+  digest(answer: (digest: string, status: RaftStatus) => void): void {
+    answer(finish(this.store.digest()), this.status());
+  }
+
+  log(from: LogIndex, count: number): readonly LogEntry[] {
+    return this.entries.filter(({ index }) => index >= from && index < from + count);
+  }
+
+  transferLeadership(target: NodeId, answer: Answer): void {
+    this.transfers.push(target);
+    answer(OK);
+  }
+
+  readonly replicaCounts = {
+    known: (): number => this.replicas,
+    follow: (): ReplicaCount => {
+      this.countsBegun += 1;
+      this.openCounts += 1;
+      return {
+        now: () => this.replicasAtLeader ?? this.replicas,
+        isFromLeader: () => this.replicasAtLeader !== null,
+        end: () => {
+          this.openCounts -= 1;
+        },
+      };
+    },
+  };
+
+  /** Applies a command as if another client had sent it. */
+  apply(command: WriteCommand): Reply {
+    const index = this.store.lastApplied + 1;
+    const payload = encodeCommand(command, Date.now());
+    this.entries.push(new LogEntry(index, 3, EntryKind.Command, payload));
+    return this.store.apply(index, payload);
+  }
+
+  /** Does nothing if the test has switched to another mode in the meantime. */
+  private releaseInTime(): void {
+    if (typeof this.answers === 'number') this.release();
+  }
+
+  private expire(): void {
+    if (this.store.nextExpiryMs <= Date.now()) this.apply({ kind: 'clock' });
+  }
+
+  private schedule(run: () => void): void {
+    if (this.answers === 'at once') {
+      run();
+      return;
+    }
+    this.waiting.push(run);
+    this.openMax = Math.max(this.openMax, this.waiting.length);
+    if (this.waiting.length > 1) return;
+    if (this.answers === 'soon') setImmediate(() => this.release());
+    if (typeof this.answers === 'number') setTimeout(() => this.releaseInTime(), this.answers);
+  }
+}
+
+function describe(command: WriteCommand): string {
+  if (command.kind === 'clock') return 'CLOCK';
+  if (command.kind === 'transaction') return `[${command.commands.map(describe).join('; ')}]`;
+  return command.arguments.map((argument) => argument.slice(0, 20)).join(' ');
+}

@@ -1,0 +1,38 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { NodeConfiguration } from '../../../src/contracts/configuration/configuration.js';
+import { etcdSettings } from '../../../src/server/node/etcd-settings.js';
+import { temporaryFolder } from '../../temporary-folder.js';
+
+it('names the files of a certificate that cannot be used', async () => {
+  const [certificateFile, keyFile] = ['certificate', 'key'].map((name) => join(temporaryFolder(), name));
+  for (const file of [certificateFile, keyFile]) writeFileSync(file!, 'not a certificate');
+  const access = { endpoints: ['https://127.0.0.1:2379'], prefix: '', user: null, passwordFile: null };
+  const configuration = {
+    nodeId: 'n1',
+    dataFolder: temporaryFolder(),
+    founders: ['n1'],
+    members: [{ id: 'n1' }],
+    limits: { requestTimeoutMs: 1000 },
+    etcd: { ...access, caFile: null, certificateFile, keyFile },
+  } as unknown as NodeConfiguration;
+  await expect(etcdSettings(configuration)).rejects.toMatchObject({
+    code: 'BAD_CONFIGURATION',
+    message: expect.stringContaining(`Cannot use ${certificateFile}, ${keyFile} to connect to etcd`),
+  });
+});
+
+it('reads the password from a file that Windows saved', async () => {
+  const dataFolder = temporaryFolder();
+  const passwordFile = join(dataFolder, 'password');
+  writeFileSync(passwordFile, '\ufeff\r\nsésame\r\n', { encoding: 'utf16le', mode: 0o600 });
+  const etcd = { passwordFile, caFile: null, certificateFile: null, keyFile: null };
+  const configuration = {
+    dataFolder,
+    members: [{ id: 'n1' }],
+    limits: {},
+    etcd,
+  } as unknown as NodeConfiguration;
+  expect((await etcdSettings(configuration)).access.password).toBe('sésame');
+});

@@ -1,0 +1,105 @@
+import { describe, expect, it } from 'vitest';
+import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
+import { Applier } from '../../../../src/server/replica/raft/applier.js';
+
+function entries(from: number, count: number): LogEntry[] {
+  return Array.from(
+    { length: count },
+    (_, at) => new LogEntry(from + at, 1, EntryKind.Command, new Uint8Array(0)),
+  );
+}
+
+/** Applies entries to a machine on which each takes `ms`. */
+function slowApplier(ms: number): Applier {
+  let nowMs = 0;
+  const apply = (): boolean => {
+    nowMs += ms;
+    return true;
+  };
+  return new Applier({ nowMs: () => nowMs }, { apply });
+}
+
+/** Applies for one turn. Returns the indexes of the applied entries. */
+function turn(applier: Applier): number[] {
+  applier.beginTurn();
+  return applier.applySlice().map(({ index }) => index);
+}
+
+describe('committed entries', () => {
+  it('are applied at once, in order, if there are few', () => {
+    const applied: number[] = [];
+    const applier = new Applier({ nowMs: () => 0 }, { apply: (entry) => applied.push(entry.index) > 0 });
+    applier.add(entries(1, 3));
+    expect(turn(applier)).toEqual([1, 2, 3]);
+    expect(applied).toEqual([1, 2, 3]);
+    expect(applier.isDone).toBe(true);
+  });
+
+  it('are applied one at a time if each takes long', () => {
+    const applier = slowApplier(30);
+    const large = [1, 2].map((index) => new LogEntry(index, 1, EntryKind.Command, new Uint8Array(100_000)));
+    applier.add(large);
+    expect(turn(applier)).toEqual([1]);
+    expect(turn(applier)).toEqual([2]);
+  });
+
+  it('are applied in slices if they take long, each exactly once', () => {
+    let nowMs = 0;
+    const applied: number[] = [];
+    const applier = new Applier(
+      { nowMs: () => nowMs },
+      {
+        apply: (entry) => {
+          nowMs += 1;
+          return applied.push(entry.index) > 0;
+        },
+      },
+    );
+    applier.add(entries(1, 150));
+    expect(turn(applier)).toHaveLength(64);
+    expect(applier.isDone).toBe(false);
+    applier.add(entries(151, 50));
+    const rest = [turn(applier), turn(applier), turn(applier)].flat();
+    expect(rest).toEqual(entries(65, 136).map((entry) => entry.index));
+    expect(applied).toEqual(entries(1, 200).map((entry) => entry.index));
+    expect(applier.isDone).toBe(true);
+  });
+
+  it('continue in the next slice if a single one takes long', () => {
+    let nowMs = 0;
+    const steps: number[] = [];
+    const applier = new Applier(
+      { nowMs: () => nowMs },
+      {
+        apply: ({ index }) => {
+          nowMs += 8;
+          return steps.push(index) % 5 === 0;
+        },
+      },
+    );
+    applier.add(entries(1, 2));
+    const slices = Array.from({ length: 5 }, () => turn(applier));
+    expect(slices.flat()).toEqual([1, 2]);
+    expect(steps).toEqual([1, 1, 1, 1, 1, 2, 2, 2, 2, 2]);
+    expect(applier.isDone).toBe(true);
+  });
+
+  it('wait for the next turn once this one took long, also if they arrive later', () => {
+    const applier = slowApplier(30);
+    applier.add(entries(1, 1));
+    expect(turn(applier)).toEqual([1]);
+    applier.add(entries(2, 1));
+    expect(applier.applySlice()).toEqual([]);
+    expect(turn(applier)).toEqual([2]);
+  });
+
+  it('are dropped when a snapshot replaces the machine', () => {
+    const applied: number[] = [];
+    const applier = new Applier({ nowMs: () => 0 }, { apply: (entry) => applied.push(entry.index) > 0 });
+    applier.add(entries(1, 3));
+    applier.clear();
+    applier.add(entries(10, 1));
+    turn(applier);
+    expect(applied).toEqual([10]);
+  });
+});

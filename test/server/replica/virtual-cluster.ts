@@ -1,0 +1,140 @@
+/** Three real replicas on the simulator's time and disks, driven by a test instead of a plan. */
+
+import { Random } from '../../../src/base/random/random.js';
+import type { Reply } from '../../../src/base/resp/reply.js';
+import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
+import type { Engine } from '../../../src/server/replica/engine.js';
+import type { Host } from '../../../src/server/replica/host.js';
+import { PaxosReplica } from '../../../src/server/replica/paxos/paxos-replica.js';
+import { RaftReplica } from '../../../src/server/replica/raft/raft-replica.js';
+import type { SingleCommand } from '../../../src/server/store/command.js';
+import { commandTable } from '../../../src/server/store/commands/command-table.js';
+import { EventQueue } from '../../../src/verify/sim/event-queue.js';
+import { SimulatedNode } from '../../../src/verify/sim/simulated-node.js';
+import { plain } from '../store/machine.js';
+import { TUNING } from './paxos-cluster.js';
+
+const IDS = ['n1', 'n2', 'n3'];
+const FOUNDERS = newConfiguration(IDS);
+const RAFT = {
+  electionTimeoutTicksMin: 10,
+  electionTimeoutTicksMax: 20,
+  heartbeatTicks: 3,
+  messageBytesMax: 1e6,
+  inflightMessagesMax: 2,
+  inflightBytesMax: 1e7,
+  uncommittedBytesMax: 1e7,
+  snapshotChunkBytesMax: 1e6,
+  logMemoryBytesMax: 1e6,
+};
+
+export const single = (text: string): SingleCommand => ({
+  kind: 'single',
+  database: 0,
+  arguments: text.split(' '),
+});
+
+export class VirtualCluster {
+  clusterVersion = 2;
+  /** Applies from the next restart. */
+  dataBytesMax = 1e9;
+  readonly nodes: readonly SimulatedNode[];
+  private readonly queue = new EventQueue();
+
+  constructor(private readonly engine: 'raft' | 'paxos') {
+    this.nodes = IDS.map(
+      (id) =>
+        new SimulatedNode(id, FOUNDERS, (host) => this.open(id, host), {
+          queue: this.queue,
+          random: new Random(1, id),
+          recoversFrom: [],
+          send: (from, to, message) => {
+            this.queue.after(0.1, () => this.node(to).receive(from, message));
+            return true;
+          },
+          record: () => {},
+          stepped: () => {},
+          changed: () => {},
+          violated: (error) => {
+            throw error;
+          },
+        }),
+    );
+  }
+
+  node(id: string): SimulatedNode {
+    return this.nodes[IDS.indexOf(id)] as SimulatedNode;
+  }
+
+  /** Starts all nodes anew. Under Raft, n1 leads. */
+  async restart(): Promise<this> {
+    for (const node of this.nodes) node.kill();
+    for (const node of this.nodes) node.deploy();
+    await this.pass(600);
+    await this.lead('n1');
+    return this;
+  }
+
+  async lead(id: string): Promise<void> {
+    for (const node of this.nodes) node.transferLeadership(id);
+    await this.pass(100);
+  }
+
+  async pass(durationMs: number): Promise<void> {
+    const untilMs = this.queue.nowMs + durationMs;
+    await this.until(() => this.queue.nowMs >= untilMs);
+  }
+
+  /** Sends all commands at once. */
+  async ask(id: string, ...texts: readonly string[]): Promise<unknown[]> {
+    const replies: unknown[] = [];
+    let left = texts.length;
+    await this.call(id, (engine, done) => {
+      for (const [at, command] of texts.map(single).entries()) {
+        const answer = (reply: Reply): void => {
+          replies[at] = plain(reply);
+          left -= 1;
+          if (left === 0) done(null);
+        };
+        if (commandTable.get(command.arguments[0] ?? '')?.kind === 'write') engine.write(command, answer);
+        else engine.read(command, 'linearizable', answer);
+      }
+    });
+    return replies;
+  }
+
+  async call<Result = Reply>(
+    id: string,
+    action: (engine: Engine, done: (result: Result) => void) => void,
+  ): Promise<Result> {
+    const results: Result[] = [];
+    action(this.node(id).replica?.engine as Engine, (result) => results.push(result));
+    await this.until(() => results.length > 0);
+    return results[0] as Result;
+  }
+
+  private async until(isDone: () => boolean): Promise<void> {
+    const deadlineMs = this.queue.nowMs + 60_000;
+    while (!isDone()) {
+      if (this.queue.nowMs > deadlineMs) throw new Error('no answer within a minute of virtual time');
+      this.queue.runNext();
+      await null;
+    }
+  }
+
+  private open(id: string, simulated: Host): Promise<RaftReplica | PaxosReplica> {
+    const host = { ...simulated, clusterVersion: () => this.clusterVersion };
+    const settings = {
+      id,
+      dataFolder: `/${id}`,
+      tickMs: 10,
+      requestTimeoutMs: 3000,
+      snapshotLogBytes: 1e9,
+      segmentBytes: 65_536,
+      dataBytesMax: this.dataBytesMax,
+    };
+    return this.engine === 'raft'
+      ? RaftReplica.open({ ...settings, bootstrap: FOUNDERS, raft: RAFT }, host)
+      : PaxosReplica.open({ ...settings, configuration: FOUNDERS, paxos: TUNING }, host);
+  }
+}

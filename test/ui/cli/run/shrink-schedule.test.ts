@@ -1,0 +1,22 @@
+/** Shrinking the schedule under which a command failed. */
+import { expect, test } from 'vitest';
+import { shrinkSchedule } from '../../../../src/ui/cli/run/shrink-schedule.js';
+
+const STEPS = ['delay 5ms', 'heal', 'kill n1', 'pause n2', 'isolate n3', 'start n1'].map((text, atMs) => ({
+  atMs,
+  words: text.split(' '),
+}));
+
+test('keeps faults that fail only together and only at every third try, and the repairs after them', async () => {
+  let tries = 0;
+  const shrunk = await shrinkSchedule(STEPS, 3, async (steps) => {
+    if (!['kill', 'isolate'].every((kind) => steps.some(({ words }) => words[0] === kind))) return false;
+    tries += 1;
+    return tries % 3 === 0;
+  });
+  expect(shrunk.map(({ words }) => words[0])).toEqual(['kill', 'isolate', 'start']);
+});
+
+test('leaves nothing if the command fails anyway', async () => {
+  expect(await shrinkSchedule(STEPS, 3, async () => true)).toEqual([]);
+});

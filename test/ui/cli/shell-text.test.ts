@@ -1,0 +1,31 @@
+/** The commands of `conclave env`, read by real shells. */
+import { execFileSync } from 'node:child_process';
+import { describe, expect, test } from 'vitest';
+import { exportText, type Shell } from '../../../src/ui/cli/env/shell-text.js';
+import { hasProgram } from '../../process/cluster.js';
+
+const VARIABLES = {
+  PLAIN: 'redis://127.0.0.1:7401',
+  HOSTILE: "it's \"$HOME\" `id` $(id) \\ \\' \\\\ !1 ; & | * ~ %41\n  \u2018\u2019\u201A\u201B'",
+  EMPTY: '',
+};
+
+const PRINT = `"${process.execPath}" -e "process.stdout.write(JSON.stringify(process.env))"`;
+
+/** How each program reads the commands from its standard input, as in the examples of `conclave env --help`. */
+const PROGRAMS: readonly (readonly [program: string, shell: Shell, args: readonly string[]])[] = [
+  ['sh', 'sh', ['-c', `eval "$(cat)"; ${PRINT}`]],
+  ['bash', 'sh', ['-c', `eval "$(cat)"; ${PRINT}`]],
+  ['zsh', 'sh', ['-c', `eval "$(cat)"; ${PRINT}`]],
+  // fish reads a pipe, but no socket, which is what a child of Node.js gets.
+  ['fish', 'fish', ['-c', `cat | source; ${PRINT}`]],
+  ['pwsh', 'powershell', ['-NoProfile', '-Command', `$input | Out-String | Invoke-Expression; & ${PRINT}`]],
+];
+
+describe.each(PROGRAMS)('%s', (program, shell, args) => {
+  test.skipIf(!hasProgram(program))('gets every value unchanged', () => {
+    const output = execFileSync(program, args, { input: exportText(VARIABLES, shell), encoding: 'utf8' });
+    const { EMPTY = '', HOSTILE, PLAIN } = JSON.parse(output);
+    expect({ PLAIN, HOSTILE, EMPTY }).toEqual(VARIABLES);
+  });
+});

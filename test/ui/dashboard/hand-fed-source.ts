@@ -1,0 +1,161 @@
+/** A source that a test feeds by hand, and actions that record their calls. */
+import type { Inspection, RegisterInspection } from '../../../src/cluster/api/observation.js';
+import type { DashboardActions, NodeAction } from '../../../src/ui/dashboard/actions.js';
+import type { CommandLine } from '../../../src/ui/dashboard/command-line.js';
+import { press } from '../../../src/ui/dashboard/control/bindings.js';
+import { Controller } from '../../../src/ui/dashboard/control/controller.js';
+import { History } from '../../../src/ui/dashboard/model/history.js';
+import type { Membership, Observation } from '../../../src/ui/dashboard/model/observation.js';
+import { Recording } from '../../../src/ui/dashboard/replay/recording.js';
+import type { Replay } from '../../../src/ui/dashboard/replay/replay.js';
+import type { DashboardSource } from '../../../src/ui/dashboard/source.js';
+import { DashboardStore } from '../../../src/ui/dashboard/store.js';
+import { membership, NOON_MS } from './cluster.js';
+
+class HandFedSource implements DashboardSource {
+  feed: (observation: Observation) => void = () => undefined;
+
+  constructor(
+    readonly membership: Membership,
+    private readonly inspection: Inspection | null,
+    private readonly held: readonly RegisterInspection[],
+  ) {}
+
+  start(observe: (observation: Observation) => void): () => void {
+    this.feed = observe;
+    return () => undefined;
+  }
+
+  nowMs(): number {
+    return NOON_MS;
+  }
+
+  get inspectRegisters(): DashboardSource['inspectRegisters'] {
+    return this.membership.engine === 'paxos' ? this.registers : null;
+  }
+
+  private readonly registers = async (): Promise<readonly RegisterInspection[]> => this.held;
+
+  readonly inspect = async (): Promise<Inspection> => this.inspection ?? { entries: [], lines: [] };
+}
+
+class NotedActions implements DashboardActions {
+  readonly ownsProcesses = true;
+  readonly asked: string[] = [];
+  /** The error of the next actions; null: they succeed. */
+  failure: Error | null = null;
+  /** Adding a node takes until this resolves. */
+  catchingUp: Promise<void> = Promise.resolve();
+
+  async perform(action: NodeAction, node: string): Promise<string> {
+    this.asked.push(`${action} ${node}`);
+    if (this.failure !== null) throw this.failure;
+    return `${action} of ${node} done`;
+  }
+
+  async partition(group: readonly string[]): Promise<string> {
+    this.asked.push(`partition ${group.join()}`);
+    return 'partition done';
+  }
+
+  async healAll(): Promise<string> {
+    this.asked.push('heal all');
+    return 'all healed';
+  }
+
+  async addNode(onProgress: (text: string) => void): Promise<string> {
+    this.asked.push('add');
+    onProgress('add n4, 45 %');
+    await this.catchingUp;
+    return 'n4 added';
+  }
+
+  async write(node: string): Promise<string> {
+    this.asked.push(`write ${node}`);
+    return 'wrote a key';
+  }
+
+  setSteadyWrites(node: string | null): void {
+    this.asked.push(`steady writes ${node ?? 'off'}`);
+  }
+
+  close(): void {
+    this.asked.push('close');
+  }
+}
+
+/** Answers every line with itself in uppercase; `wait` runs until it is aborted. */
+class EchoingCommands implements CommandLine {
+  async run(line: string, { sink, signal }: Parameters<CommandLine['run']>[1]): Promise<{ leaves: boolean }> {
+    if (line === 'wait') {
+      await new Promise((resolve) => signal.addEventListener('abort', resolve));
+      sink.writeMessage('ended\n');
+    } else if (line === 'fail') sink.writeMessage('Error: it failed.\n');
+    else sink.write(Buffer.from(line.toUpperCase()));
+    return { leaves: line === 'quit' };
+  }
+
+  async complete(line: string, cursor: number): Promise<{ start: number; candidates: string[] }> {
+    const candidates = ['put', 'pttl', 'get'].filter((verb) => verb.startsWith(line.slice(0, cursor)));
+    return { start: 0, candidates };
+  }
+
+  hint(line: string): string | null {
+    return line === 'put' ? ' KEY VALUE' : null;
+  }
+
+  close(): void {}
+}
+
+interface DeskOptions {
+  readonly nodes?: number;
+  readonly engine?: Membership['engine'];
+  readonly canAct?: boolean;
+  readonly inspection?: Inspection;
+  readonly registers?: readonly RegisterInspection[];
+  readonly replay?: Replay;
+}
+
+/** A dashboard without a terminal. */
+export class Desk {
+  readonly source: HandFedSource;
+  readonly store: DashboardStore;
+  readonly actions = new NotedActions();
+  readonly commandLine = new EchoingCommands();
+  readonly controller: Controller;
+  hasLeft = false;
+
+  constructor(options: DeskOptions = {}) {
+    const members = membership(options.nodes, options.engine);
+    this.source = new HandFedSource(members, options.inspection ?? null, options.registers ?? []);
+    const { replay = null } = options;
+    const past = replay === null ? new History() : new Recording(replay.fromMs, replay.toMs);
+    this.store = new DashboardStore(this.source, past);
+    this.store.start();
+    this.controller = new Controller({
+      store: this.store,
+      actions: options.canAct === false ? null : this.actions,
+      commandLine: options.canAct === false ? null : this.commandLine,
+      replay,
+      leave: () => {
+        this.hasLeft = true;
+      },
+    });
+  }
+
+  /** Resolves once the view has been notified. */
+  async feed(...observations: readonly Observation[]): Promise<void> {
+    const isReported = new Promise<void>((resolve) => {
+      const end = this.store.subscribe(() => {
+        end();
+        resolve();
+      });
+    });
+    for (const observation of observations) this.source.feed(observation);
+    await isReported;
+  }
+
+  press(...keys: readonly string[]): void {
+    for (const key of keys) press(this.controller, key);
+  }
+}

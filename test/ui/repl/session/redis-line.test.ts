@@ -1,0 +1,73 @@
+/** What happens to a command and to the state of its connection when the connection is lost. */
+import { expect, test } from 'vitest';
+import { OK } from '../../../../src/base/resp/reply.js';
+import type { Backend } from '../../../../src/cluster/api/backend.js';
+import { ClientError } from '../../../../src/cluster/api/client-error.js';
+import type { CallManner, Keys } from '../../../../src/cluster/api/keys.js';
+import { RedisLine, type Route } from '../../../../src/ui/repl/session/redis-line.js';
+
+/** A connection that fails during the next command after `lose` is called. */
+function connection(): { route: Route; lose: () => void; callOptions: (CallManner | undefined)[] } {
+  const callOptions: (CallManner | undefined)[] = [];
+  let isLost = false;
+  let connectedTo: string | null = 'n1';
+  const keys = {
+    get connectedTo() {
+      return connectedTo;
+    },
+    send: async (_: unknown, manner?: CallManner) => {
+      callOptions.push(manner);
+      if (!isLost) return OK;
+      connectedTo = null;
+      throw new ClientError('UNKNOWN_OUTCOME', 'no answer came', 'look');
+    },
+    close: () => undefined,
+  } as unknown as Keys;
+  const backend = { connectionKey: 'one', keys: async () => keys } as unknown as Backend;
+  const lose = (): void => {
+    isLost = true;
+  };
+  return {
+    route: { backend, options: { nodes: null, consistency: 'linearizable', timeoutMs: 1 } },
+    lose,
+    callOptions,
+  };
+}
+
+test('losing the connection before EXEC discards the transaction', async () => {
+  const { route, lose } = connection();
+  const line = new RedisLine();
+  await line.call(route, ['MULTI']);
+  lose();
+  await expect(line.call(route, ['SET', 'a', '1'])).rejects.toMatchObject({
+    code: 'CONNECTION_LOST',
+    message: expect.stringContaining('None of its commands were run'),
+  });
+  expect(line).toMatchObject({ inTransaction: false, boundTo: null });
+});
+
+test('losing the connection during EXEC leaves the outcome unknown, and ends the transaction', async () => {
+  const { route, lose } = connection();
+  const line = new RedisLine();
+  await line.call(route, ['MULTI']);
+  lose();
+  await expect(line.call(route, ['EXEC'])).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
+  expect(line).toMatchObject({ inTransaction: false, boundTo: null });
+});
+
+test('losing the connection resets the selected database', async () => {
+  const { route, lose } = connection();
+  const line = new RedisLine();
+  await line.call(route, ['SELECT', '3']);
+  expect(line).toMatchObject({ database: 3, boundTo: route });
+  lose();
+  await expect(line.call(route, ['SET', 'a', '1'])).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
+  expect(line).toMatchObject({ database: 0, boundTo: null });
+});
+
+test('commands are bound to the connection while it has state', async () => {
+  const { route, callOptions } = connection();
+  const line = new RedisLine();
+  for (const name of ['GET', 'WATCH', 'GET', 'UNWATCH', 'GET']) await line.call(route, [name, 'a']);
+  expect(callOptions.map((manner) => manner?.isBound)).toEqual([false, false, true, true, false]);
+});

@@ -1,0 +1,43 @@
+/** The Raft engine under simulated faults; `random-runs.long.test.ts` has more runs. */
+import { describe, expect, it } from 'vitest';
+import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
+import { faultKinds } from '../../../src/verify/sim/faults/fault-kinds.js';
+import { simulate } from '../../../src/verify/sim/simulation.js';
+import type { Step } from '../../../src/verify/sim/steps.js';
+import { itViolatesNoInvariant } from './random-runs.js';
+
+describe('Raft violates no invariant', () => itViolatesNoInvariant('raft', { fixed: 10, fresh: 5 }));
+
+describe('a run', () => {
+  it('is identical, step by step, for the same seed', async () => {
+    for (const seed of [1, 2, 3]) {
+      const first = await simulate(drawPlan(seed));
+      const second = await simulate(drawPlan(seed));
+      expect(second).toEqual(first);
+    }
+    const other = await simulate(drawPlan(4));
+    expect(other.digest).not.toBe((await simulate(drawPlan(5))).digest);
+  });
+
+  it('follows its plan', async () => {
+    const steps: Step[] = [];
+    const plan = drawPlan(11, { nodeCount: 3, faults: ['crash', 'partition'], durationMs: 10_000 });
+    const result = await simulate(plan, { onStep: (step) => steps.push(step) });
+    const begun = steps.filter((step) => step.type === 'fault' && step.phase === 'begins');
+    expect(plan.faults.length).toBeGreaterThan(0);
+    expect(begun.length).toBeGreaterThan(0);
+    expect(new Set(plan.faults.map((fault) => fault.name)).size).toBeLessThanOrEqual(2);
+    expect(result.operations).toBeGreaterThan(5);
+    expect(result.committed).toBeGreaterThan(5);
+    expect(result.simulatedMs).toBeGreaterThanOrEqual(10_000);
+    expect(steps).toHaveLength(result.steps);
+  });
+
+  it('has 1 to 7 founders and any kind of fault, depending on the seed', () => {
+    const plans = Array.from({ length: 300 }, (_, seed) => drawPlan(seed));
+    expect(new Set(plans.map((plan) => plan.founders)).size).toBe(7);
+    expect(new Set(plans.flatMap((plan) => plan.faults.map((fault) => fault.name))).size).toBe(
+      faultKinds.size,
+    );
+  });
+});
