@@ -30,9 +30,13 @@ export function greaterLoss(one: Loss | null, other: Loss | null): Loss | null {
 /** In the data folder, next to the log. */
 export const LOSS_FILE = 'loss';
 
-/** Null if this node has lost nothing. Throws DamagedLogError or DiskFailureError. */
-export async function readLoss(fileSystem: ReadOnlyFileSystem, dataFolder: string): Promise<Loss | null> {
-  const names = await attempt(dataFolder, 'read', () => fileSystem.list(dataFolder));
+/** Null if this node has lost nothing. `listed`: the files in the folder, if known. Throws DamagedLogError or DiskFailureError. */
+export async function readLoss(
+  fileSystem: ReadOnlyFileSystem,
+  dataFolder: string,
+  listed?: readonly string[],
+): Promise<Loss | null> {
+  const names = listed ?? (await attempt(dataFolder, 'read', () => fileSystem.list(dataFolder)));
   if (!names.includes(LOSS_FILE)) return null;
   const path = join(dataFolder, LOSS_FILE);
   const text = await attempt(path, 'read', async () => {

@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import { EntryList } from '../../../protocols/consensus/entry-list.js';
 import type { GroupId, HardState } from '../../../protocols/consensus/types.js';
-import { checkLogIsNew, logHasExisted, recordLogExists } from '../begun.js';
+import { BEGUN_FILE, checkLogIsNew, logHasExisted, recordLogExists } from '../begun.js';
 import { type Clock, nodeClock } from '../clock.js';
 import { attempt } from '../files/disk-attempt.js';
 import type { FileSystem } from '../files/file-system.js';
@@ -122,21 +122,21 @@ async function resumeLog(
 ): Promise<OpenedLog> {
   const { image, newest } = recovered;
   const { fileSystem, folder, bootId } = segmentsOptions;
-  const isBegun = await logHasExisted(fileSystem, dirname(folder));
-  const verdict = judgeTail(newest, bootId, isBegun);
+  const names = await attempt(dirname(folder), 'read', () => fileSystem.list(dirname(folder)));
+  const verdict = judgeTail(newest, bootId, names.includes(BEGUN_FILE));
   const resetTo = connectToSnapshot(recovered, options.snapshot);
   const first = (options.snapshot ?? EMPTY_LOG).index + 1;
   if (resetTo === null) kept.dropFirst(Math.min(first - image.firstIndex, kept.length));
   const entries = resetTo === null ? kept : new EntryList();
   // Must be on disk before the tail is cut off: the next start could no longer detect the loss.
-  const loss = await lossOf(verdict, fileSystem, dirname(folder));
+  const loss = await lossOf(verdict, fileSystem, dirname(folder), names);
   const segments = await resumeSegments(segmentsOptions, recovered, verdict);
   const tornTail: TornTail = { file: newest.path, offset: newest.end, bytes: verdict.tornBytes };
   if (tornTail.bytes > 0) {
     options.log?.('warn', 'cut off an incomplete write at the end of the log', { ...tornTail });
   }
   // The log was just migrated, or the node crashed right after creating its first segment.
-  if (!isBegun) await recordLogExists(fileSystem, dirname(folder));
+  if (!(await logHasExisted(fileSystem, dirname(folder)))) await recordLogExists(fileSystem, dirname(folder));
   return {
     segments,
     state: { hardState: image.hardState, end: image.end, batchSequence: image.batchSequence },
@@ -149,8 +149,9 @@ async function lossOf(
   verdict: TailVerdict,
   fileSystem: FileSystem,
   dataFolder: string,
+  names: readonly string[],
 ): Promise<Loss | null> {
-  const known = await readLoss(fileSystem, dataFolder);
+  const known = await readLoss(fileSystem, dataFolder, names);
   const loss = greaterLoss(known, verdict.loss);
   if (loss !== null && loss !== known) await noteLoss(fileSystem, dataFolder, loss);
   return loss;
