@@ -6,7 +6,6 @@ import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { countMemoryKills } from './memory-kills.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 import { writeNodeConfiguration, writeNodeProcess } from './node-files.js';
 import { ownEnvironment } from './own-environment.js';
@@ -116,7 +115,7 @@ function launchNode(context: ClusterContext, record: ClusterRecord, id: string):
  */
 export function recordProcess(home: Home, cluster: string, id: string, identity: ProcessIdentity): void {
   try {
-    writeNodeProcess(home, cluster, id, { ...identity, memoryKills: countMemoryKills() });
+    writeNodeProcess(home, cluster, id, identity);
   } catch (error) {
     if (!(error instanceof UserError) || error.code !== 'DISK_FULL') throw error;
   }

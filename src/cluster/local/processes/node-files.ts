@@ -12,6 +12,7 @@ import { isAbsence } from '../registry/presence.js';
 import { remove } from '../registry/remove.js';
 import { writeJson, writeWhole } from '../registry/write-whole.js';
 import { etcdFolder, etcdPart, etcdSettings } from './etcd-settings.js';
+import { countMemoryKills } from './memory-kills.js';
 import { isProcessIdentity, type ProcessIdentity } from './process-identity.js';
 
 /** An absolute path. Ephemeral clusters keep their data in a separate place. */
@@ -61,7 +62,7 @@ export function forgetEtcdData(home: Home, record: ClusterRecord, node: string):
 export interface RecordedProcess extends ProcessIdentity {
   /** It is being stopped on purpose, so its end is not a crash. */
   readonly isStopping?: boolean;
-  /** `countMemoryKills` when it started. */
+  /** `countMemoryKills` when it was first recorded. */
   readonly memoryKills?: number | undefined;
 }
 
@@ -81,9 +82,10 @@ export function readNodeProcess(home: Home, cluster: string, node: string): Reco
 }
 
 export function writeNodeProcess(home: Home, cluster: string, node: string, identity: RecordedProcess): void {
+  const recorded = { memoryKills: countMemoryKills(), ...identity };
   withFileErrors(home.folder, () =>
     // Not a secret: other users who may enter the folder need to see whose process it is.
-    writeWhole(home.nodeProcessFile(cluster, node), JSON.stringify(identity), 0o644),
+    writeWhole(home.nodeProcessFile(cluster, node), JSON.stringify(recorded), 0o644),
   );
 }
 

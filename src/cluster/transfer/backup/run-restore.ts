@@ -141,6 +141,7 @@ async function orRemove<T>(backend: Backend, load: () => Promise<T>): Promise<T>
     if (isAbort(error)) throw new InterruptedError(`Interrupted; ${removed}.`);
     if (!(error instanceof UserError || error instanceof ClientError)) throw error;
     const message = `The keys could not be loaded, and ${removed}. ${explainClientError(error).message}`;
-    throw new UserError(error.code, message, 'Run the command again.');
+    const change = error.code === 'OUT_OF_MEMORY' ? ', with a higher --max-memory' : '';
+    throw new UserError(error.code, message, `Run the command again${change}.`);
   }
 }
