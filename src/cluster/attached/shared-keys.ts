@@ -2,13 +2,14 @@
  * Finds attachments that share keys although their prefixes differ. In etcd, a key has the prefix, the number of its database and a
  * slash before it, so database 10 of `app` is database 0 of `app1`. Other machines rely on these names, so they cannot change.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ETCD_CLUSTER_FILE } from '../../contracts/configuration/configuration.js';
 import { nodeDataFolder } from '../local/processes/node-files.js';
 import type { ClusterRecord } from '../local/registry/cluster-record.js';
+import { readableRecords } from '../local/registry/cluster-record.js';
 import type { Home } from '../local/registry/home.js';
-import { readableRecords } from '../machine/doctor/findings.js';
 import { GATEWAY } from './gateway.js';
 
 const DATABASE = /^(\d|1[0-5])\//;

@@ -268,3 +268,15 @@ const RECORD = v.object({
 export function isRecord(value: unknown): value is ClusterRecord {
   return v.is(RECORD, value);
 }
+
+/** Every cluster whose file can be read; damaged files are reported separately. */
+export function readableRecords(home: Home): readonly ClusterRecord[] {
+  return listClusterNames(home).flatMap((name) => {
+    try {
+      const record = readClusterRecord(home, name);
+      return record === null ? [] : [record];
+    } catch {
+      return [];
+    }
+  });
+}

@@ -1,11 +1,13 @@
 /** Finds endpoints that do not run although their nodes do, or that cannot start. */
+
 import { newPortHint, readEndpointPort } from '../../local/endpoint/endpoint-file.js';
 import { startEndpoint } from '../../local/endpoint/endpoint-process.js';
 import { endpointStatus } from '../../local/endpoint/endpoint-status.js';
 import { findNodeProcesses } from '../../local/processes/process-table.js';
+import { readableRecords } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 import { isPortFree } from '../../local/registry/ports.js';
-import { type Problem, problemOfError, readableRecords, underLock } from './findings.js';
+import { type Problem, problemOfError, underLock } from './findings.js';
 
 export async function findFailedEndpoints(home: Home): Promise<readonly Problem[]> {
   const problems = readableRecords(home).map(({ name }) =>

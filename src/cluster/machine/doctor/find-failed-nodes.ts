@@ -2,11 +2,16 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { settledProcessesOf } from '../../local/processes/stop-nodes.js';
-import { type ClusterRecord, isBeingChanged, settledMembersOf } from '../../local/registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  isBeingChanged,
+  readableRecords,
+  settledMembersOf,
+} from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 import { rankCopies } from '../../local/state/best-copy.js';
 import { adviseOnLoss, intactMembers, isIntactMajority } from '../../local/state/intact-data.js';
-import { type Examination, type Problem, problemOfError, readableRecords } from './findings.js';
+import { type Examination, type Problem, problemOfError } from './findings.js';
 import { faultOf, faultOfRunning, type NodeFault } from './node-faults.js';
 
 export async function findFailedNodes(home: Home, { onProgress }: Examination): Promise<readonly Problem[]> {

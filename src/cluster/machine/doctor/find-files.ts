@@ -8,14 +8,14 @@ import { nodeDataFolder, readNodeProcess } from '../../local/processes/node-file
 import { breakStaleLock, readLock } from '../../local/processes/operation-lock.js';
 import { stateOf } from '../../local/processes/process-identity.js';
 import { findNodeProcesses } from '../../local/processes/process-table.js';
-import { listClusterNames, readClusterRecord } from '../../local/registry/cluster-record.js';
+import { listClusterNames, readableRecords, readClusterRecord } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 import { isThere, listFolder } from '../../local/registry/presence.js';
 import { saveClusterRecord, setAside, setClusterAside } from '../../local/registry/registry.js';
 import { recordFromNodes } from '../../local/registry/restore-record.js';
 import { readSettings } from '../../local/settings/settings.js';
 import { repairSettings, settingsAside } from '../../local/settings/settings-file.js';
-import { type Problem, problemOfError, readableRecords, underLock } from './findings.js';
+import { type Problem, problemOfError, underLock } from './findings.js';
 
 export function findStaleLocks(home: Home): readonly Problem[] {
   return listFolder(home.locksFolder)

@@ -1,10 +1,12 @@
 /** Finds disks that are read-only, full or nearly full. */
+
 import { accessSync, constants, statfsSync, statSync } from 'node:fs';
 import { withFileErrors } from '../../../base/errors/user-error.js';
 import { nodeDataFolder } from '../../local/processes/node-files.js';
+import { readableRecords } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 import { isThere } from '../../local/registry/presence.js';
-import { type Problem, problemOfError, readableRecords } from './findings.js';
+import { type Problem, problemOfError } from './findings.js';
 
 const MEBIBYTE = 1024 * 1024;
 /**

@@ -1,13 +1,14 @@
 /** Finds node processes that should not run, and recorded pids that now belong to other programs. */
+
 import { ENDPOINT } from '../../local/endpoint/endpoint-file.js';
 import { recordProcess } from '../../local/processes/launch.js';
 import { forgetNodeProcess, readNodeProcess } from '../../local/processes/node-files.js';
 import { identityOf, sameProcess, stateOf } from '../../local/processes/process-identity.js';
 import { findNodeProcesses } from '../../local/processes/process-table.js';
 import { endProcess } from '../../local/processes/stop-nodes.js';
-import { listClusterNames } from '../../local/registry/cluster-record.js';
+import { listClusterNames, readableRecords } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
-import { type Examination, type Problem, readableRecords, underLock } from './findings.js';
+import { type Examination, type Problem, underLock } from './findings.js';
 
 const GRACE_MS = 2000;
 

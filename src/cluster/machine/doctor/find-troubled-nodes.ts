@@ -8,7 +8,7 @@ import { ensureGateway } from '../../attached/gateway.js';
 import { describeOverlaps } from '../../attached/shared-keys.js';
 import { readLock } from '../../local/processes/operation-lock.js';
 import { identityOf } from '../../local/processes/process-identity.js';
-import { type ClusterRecord, isBeingChanged } from '../../local/registry/cluster-record.js';
+import { type ClusterRecord, isBeingChanged, readableRecords } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 import { otherVersionsOf } from '../../local/state/other-versions.js';
 import {
@@ -28,7 +28,7 @@ import {
   type TroubledNodes,
   troubleOf,
 } from '../../local/state/trouble.js';
-import { type Examination, type Problem, readableRecords } from './findings.js';
+import type { Examination, Problem } from './findings.js';
 import { describeFullMemory } from './memory.js';
 
 const ANSWER_MS_MAX = 1000;

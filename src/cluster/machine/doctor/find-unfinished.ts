@@ -1,9 +1,11 @@
 /** Finds operations of several steps that were interrupted or have failed. */
+
 import { clusterOption } from '../../api/clusters.js';
 import { copiesKeys, describeUnfinished } from '../../api/operation.js';
+import { readableRecords } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 import { unfinishedOf } from '../../local/registry/operations.js';
-import { type Problem, readableRecords } from './findings.js';
+import type { Problem } from './findings.js';
 
 export function findUnfinished(home: Home): readonly Problem[] {
   return readableRecords(home).flatMap((record) =>

@@ -3,11 +3,6 @@ import { READ_HINT, UserError } from '../../../base/errors/user-error.js';
 import { NewerFormatError } from '../../../contracts/versions/newer-format.js';
 import type { Finding, FindingKind } from '../../api/clusters.js';
 import { withOperationLock } from '../../local/processes/operation-lock.js';
-import {
-  type ClusterRecord,
-  listClusterNames,
-  readClusterRecord,
-} from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 
 const LOCK_WAIT_MS = 2000;
@@ -51,16 +46,4 @@ export function problemOfError(error: unknown, cluster: string | null): Problem 
 /** Wraps `action` so that it runs while no other operation works on the cluster. */
 export function underLock(home: Home, cluster: string, action: () => Promise<void>): () => Promise<void> {
   return () => withOperationLock(home, cluster, 'doctor', { timeoutMs: LOCK_WAIT_MS }, action);
-}
-
-/** Every cluster whose file can be read; damaged files are reported separately. */
-export function readableRecords(home: Home): readonly ClusterRecord[] {
-  return listClusterNames(home).flatMap((name) => {
-    try {
-      const record = readClusterRecord(home, name);
-      return record === null ? [] : [record];
-    } catch {
-      return [];
-    }
-  });
 }
