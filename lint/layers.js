@@ -21,7 +21,15 @@ const LAYERS = {
     system: NODE,
   },
   protocols: { consensus: PURE, raft: PURE, paxos: PURE, ring: PURE },
-  contracts: { versions: PURE, faults: PURE, report: PURE, trace: PURE, archive: PURE, configuration: PURE },
+  contracts: {
+    versions: PURE,
+    faults: PURE,
+    report: PURE,
+    trace: PURE,
+    archive: PURE,
+    configuration: PURE,
+    etcd: pureWith('protobufjs'),
+  },
   server: {
     store: PURE,
     wal: NODE,

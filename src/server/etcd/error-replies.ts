@@ -1,7 +1,7 @@
 /** Errors of a gateway. Those that etcd itself reports are in `client/call-failure.ts`. */
 import { ErrorReply } from '../../base/resp/reply.js';
+import { OPERATIONS_MAX } from '../../contracts/etcd/messages.js';
 import type { CallFailure } from './client/call-failure.js';
-import { OPERATIONS_MAX } from './protocol/messages.js';
 
 export function noMajority(waitedMs: number): ErrorReply {
   return new ErrorReply(

@@ -4,6 +4,7 @@
  */
 
 import { ErrorReply, OK, type Reply } from '../../base/resp/reply.js';
+import { METHODS } from '../../contracts/etcd/messages.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { EtcdStatus } from '../../contracts/report/etcd-report.js';
 import type { SnapshotReport } from '../../contracts/report/snapshot-report.js';
@@ -31,7 +32,6 @@ import { type KeyCommand, Trial } from './keys/trial.js';
 import { LeaderWatch } from './leader-watch.js';
 import { ANSWER_MS_MAX } from './member-status.js';
 import { Members } from './members.js';
-import { METHODS } from './protocol/messages.js';
 import { ForeignLeases } from './reads/foreign-leases.js';
 import { KeyListing } from './reads/key-listing.js';
 import { KeyReader } from './reads/key-reader.js';

@@ -2,10 +2,11 @@
  * The status of single members of etcd. Some versions (3.6 at first, and 3.5 from 3.5.28, see etcd #21663) give it only to users with
  * the role root. For others it is put together from what every user may see: the term of the member, and its metrics.
  */
+
+import { type Header, METHODS, type MemberStatus } from '../../contracts/etcd/messages.js';
 import type { CallFailure } from './client/call-failure.js';
 import type { EtcdClient } from './client/etcd-client.js';
 import { type MemberMetrics, readMetrics } from './member-metrics.js';
-import { type Header, METHODS, type MemberStatus } from './protocol/messages.js';
 import type { Certificates } from './settings.js';
 
 /** Shorter than the tools wait for the status of a gateway, so that a member which hangs does not make it look dead. */

@@ -1,8 +1,9 @@
 /** What the members of etcd report about themselves, asked regularly and on demand. */
+
+import { METHODS, type Member, type MemberStatus } from '../../contracts/etcd/messages.js';
 import type { EtcdMemberReport } from '../../contracts/report/etcd-report.js';
 import type { EtcdClient } from './client/etcd-client.js';
 import { ANSWER_MS_MAX, MemberStatuses } from './member-status.js';
-import { METHODS, type Member, type MemberStatus } from './protocol/messages.js';
 import type { EtcdAccess } from './settings.js';
 
 const UNKNOWN_MEMBER = {

@@ -1,7 +1,7 @@
 /** Leases and clocks of gateways, also beside a gateway of the previous release. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { METHODS } from '../../../src/server/etcd/protocol/messages.js';
+import { METHODS } from '../../../src/contracts/etcd/messages.js';
 import { buildRelease } from '../../compatibility/build-release.js';
 import { eventually } from '../../eventually.js';
 import { attach, Etcd, fill, newHome, scan, startProxy } from './attached-etcd.js';

@@ -1,8 +1,8 @@
 /** The calls that read keys. A healthy etcd would answer a stale read correctly, so these tests check the requests. */
 import { expect, test } from 'vitest';
+import { METHODS, OPERATIONS_MAX } from '../../../src/contracts/etcd/messages.js';
 import type { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
 import { KeyCache } from '../../../src/server/etcd/keys/key-cache.js';
-import { METHODS, OPERATIONS_MAX } from '../../../src/server/etcd/protocol/messages.js';
 import { ForeignLeases } from '../../../src/server/etcd/reads/foreign-leases.js';
 import { KeyReader } from '../../../src/server/etcd/reads/key-reader.js';
 

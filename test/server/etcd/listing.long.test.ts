@@ -1,6 +1,6 @@
 /** SCAN, KEYS and backups while keys change and etcd compacts its history. */
 import { describe, expect, test } from 'vitest';
-import { METHODS } from '../../../src/server/etcd/protocol/messages.js';
+import { METHODS } from '../../../src/contracts/etcd/messages.js';
 import { attach, Etcd, fill, scan, startProxy } from './attached-etcd.js';
 import { hasEtcd } from './etcd-cluster.js';
 

@@ -1,7 +1,7 @@
 /** How a gateway finds out that etcd refuses all writes, even if no one asks it for its status. */
 import { expect, it } from 'vitest';
+import { NO_SPACE } from '../../../src/contracts/etcd/messages.js';
 import type { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
-import { NO_SPACE } from '../../../src/server/etcd/protocol/messages.js';
 import { QuotaAlarm } from '../../../src/server/etcd/writes/quota-alarm.js';
 
 type Answer = { readonly alarms: readonly { readonly type: number }[] } | null;

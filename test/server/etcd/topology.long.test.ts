@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { ETCD_CLUSTER_FILE } from '../../../src/contracts/configuration/configuration.js';
-import { METHODS } from '../../../src/server/etcd/protocol/messages.js';
+import { METHODS } from '../../../src/contracts/etcd/messages.js';
 import { eventually } from '../../eventually.js';
 import { attach, Etcd, freeUrl, type Gateway, newHome, numbered, startProxy } from './attached-etcd.js';
 import { hasEtcd, RestartableProcess } from './etcd-cluster.js';

@@ -1,10 +1,10 @@
 /** What the writes of one call become, without etcd. */
 import { describe, expect, it } from 'vitest';
+import { LEASE, MOD_REVISION, OPERATIONS_MAX, VALUE } from '../../../src/contracts/etcd/messages.js';
 import { ABSENT, type HeldKey } from '../../../src/server/etcd/keys/held-key.js';
 import { KeyNames } from '../../../src/server/etcd/keys/key-names.js';
 import { expiryOf, isForeign, privateLease, sharedLease } from '../../../src/server/etcd/keys/lease-ids.js';
 import { Trial } from '../../../src/server/etcd/keys/trial.js';
-import { LEASE, MOD_REVISION, OPERATIONS_MAX, VALUE } from '../../../src/server/etcd/protocol/messages.js';
 import type { Write } from '../../../src/server/etcd/writes/write.js';
 import { WriteBatch } from '../../../src/server/etcd/writes/write-batch.js';
 import { WritePreparation } from '../../../src/server/etcd/writes/write-preparation.js';

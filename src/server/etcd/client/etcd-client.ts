@@ -2,8 +2,9 @@
  * Calls etcd at the preferred member, or at another one while that does not answer. It never repeats a call: only the
  * caller knows whether that is harmless.
  */
+
+import { METHODS, type MemberStatus, type Method, OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/host.js';
-import { METHODS, type MemberStatus, type Method, OPERATIONS_MAX } from '../protocol/messages.js';
 import type { ClusterPin, EtcdAccess } from '../settings.js';
 import { type CallError, type CallFailure, failureOf, isAboutUser } from './call-failure.js';
 import { type Endpoint, Endpoints } from './endpoints.js';

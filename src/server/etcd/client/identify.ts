@@ -2,7 +2,7 @@
  * Asks a server which etcd cluster it belongs to. No single call works everywhere: a learner only reports its status, and newer
  * versions of etcd answer only users. The token and the password are sent last, because the server may be the wrong one.
  */
-import { type Header, METHODS, type Member, type Method } from '../protocol/messages.js';
+import { type Header, METHODS, type Member, type Method } from '../../../contracts/etcd/messages.js';
 import { type CallFailure, failureOf } from './call-failure.js';
 import type { MemberConnection } from './member-connection.js';
 

@@ -1,6 +1,6 @@
 /** A connection to one member of etcd. It is kept up in the background. */
 import { type Channel, connectivityState, Metadata, type StatusObject, status } from '@grpc/grpc-js';
-import type { Method } from '../protocol/messages.js';
+import type { Method } from '../../../contracts/etcd/messages.js';
 import type { Certificates } from '../settings.js';
 import type { CallError } from './call-failure.js';
 import { openChannel, RECONNECT_MS_MIN } from './open-channel.js';

@@ -2,10 +2,11 @@
  * Decides which keys have expired. The time is the wall clock, the only one that gateways share. etcd keeps an expired key until
  * its lease ends, so a step back would revive it: such keys stay expired, and are deleted if a client has seen them expire.
  */
+
+import { LEASE, METHODS, MOD_REVISION } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/host.js';
 import { isDue } from '../../store/keyspace/key-record.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { LEASE, METHODS, MOD_REVISION } from '../protocol/messages.js';
 import { expiringAt, type HeldKey } from './held-key.js';
 import { expiryOf } from './lease-ids.js';
 

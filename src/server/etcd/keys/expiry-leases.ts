@@ -4,9 +4,9 @@
  */
 
 import type { ErrorReply } from '../../../base/resp/reply.js';
+import { METHODS } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/host.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { METHODS } from '../protocol/messages.js';
 import { expiryOf, privateLease, sharedLease } from './lease-ids.js';
 
 /** A lease that ends this soon is not worth revoking, so it can have the format that every release reads exactly. */

@@ -1,7 +1,8 @@
 /** A key as etcd holds it. */
+
+import type { KeyValue } from '../../../contracts/etcd/messages.js';
 import { Encoding } from '../../store/keyspace/key-record.js';
 import { SingleRecord } from '../../store/single-key.js';
-import type { KeyValue } from '../protocol/messages.js';
 import { expiryOf } from './lease-ids.js';
 
 export interface HeldKey {

@@ -2,12 +2,13 @@
  * Programs that use etcd directly attach keys to leases of their own. Only etcd knows when such a key expires, and the program
  * may extend the time at any moment. So the time is asked for with every read.
  */
+
+import { METHODS } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/host.js';
 import type { CallFailure } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { expiringAt, type HeldKey, type States } from '../keys/held-key.js';
 import { isForeign } from '../keys/lease-ids.js';
-import { METHODS } from '../protocol/messages.js';
 
 const ANSWER_MS_MAX = 1000;
 const MS_PER_SECOND = 1000;

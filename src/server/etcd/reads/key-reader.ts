@@ -4,18 +4,18 @@
  */
 
 import type { ErrorReply } from '../../../base/resp/reply.js';
+import {
+  METHODS,
+  type OperationAnswer,
+  type RangeAnswer,
+  type TransactionAnswer,
+} from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/host.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { replyTo } from '../error-replies.js';
 import { ABSENT, type HeldKey, heldKeyOf, isSame, type States } from '../keys/held-key.js';
 import type { KeyCache } from '../keys/key-cache.js';
-import {
-  METHODS,
-  type OperationAnswer,
-  type RangeAnswer,
-  type TransactionAnswer,
-} from '../protocol/messages.js';
 
 import type { ForeignLeases } from './foreign-leases.js';
 

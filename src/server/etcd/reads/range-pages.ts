@@ -1,13 +1,13 @@
 /** Reads ranges of keys page by page. A read that fails is rejected with the `ErrorReply` for the client. */
 
 import { ErrorReply } from '../../../base/resp/reply.js';
+import { type KeyValue, LEASE, METHODS, type RangeAnswer } from '../../../contracts/etcd/messages.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Host } from '../../replica/host.js';
 import type { CallFailure } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { noMajority, REVISION_GONE, replyTo } from '../error-replies.js';
 import type { NameRange } from '../keys/key-names.js';
-import { type KeyValue, LEASE, METHODS, type RangeAnswer } from '../protocol/messages.js';
 
 /** Names are short. */
 export const PAGE_KEYS_MAX = 10_000;

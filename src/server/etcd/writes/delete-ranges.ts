@@ -1,8 +1,9 @@
 /** Empties databases: all at once if etcd allows it, or else one after the other. */
+
+import { METHODS } from '../../../contracts/etcd/messages.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import type { NameRange } from '../keys/key-names.js';
-import { METHODS } from '../protocol/messages.js';
 
 /** etcd takes seconds to delete hundreds of thousands of keys, and does nothing else meanwhile. */
 const OPTIONS = { timeoutMs: 60_000 };

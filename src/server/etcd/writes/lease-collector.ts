@@ -3,12 +3,13 @@
  * handed out, no write that names it can still arrive, and a linearizable read finds none of its keys attached. etcd's own list of
  * a lease's keys would not do, because it is not linearizable.
  */
+
+import { METHODS } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/host.js';
 import { isDue } from '../../store/keyspace/key-record.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import type { NameRange } from '../keys/key-names.js';
 import { expiryOf } from '../keys/lease-ids.js';
-import { METHODS } from '../protocol/messages.js';
 import type { KeyReader } from '../reads/key-reader.js';
 
 /** Time for a write to use its new lease, or to run again after a conflict. */

@@ -2,8 +2,9 @@
  * Whether etcd refuses all writes because its database is full. Until it has raised the alarm, it stores the writes that reach the
  * quota, and reports an error all the same.
  */
+
+import { METHODS, NO_SPACE } from '../../../contracts/etcd/messages.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { METHODS, NO_SPACE } from '../protocol/messages.js';
 
 const ANSWER_MS_MAX = 2000;
 

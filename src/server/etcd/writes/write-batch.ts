@@ -4,9 +4,6 @@
  * that fails does not affect the others.
  */
 import type { Reply } from '../../../base/resp/reply.js';
-import type { SingleRecord } from '../../store/single-key.js';
-import { ABSENT, type HeldKey, heldKeyOf, isSame } from '../keys/held-key.js';
-import { TO_BE_DECIDED, type Trial } from '../keys/trial.js';
 import {
   LEASE,
   MOD_REVISION,
@@ -16,7 +13,10 @@ import {
   type SentTransaction,
   type TransactionAnswer,
   VALUE,
-} from '../protocol/messages.js';
+} from '../../../contracts/etcd/messages.js';
+import type { SingleRecord } from '../../store/single-key.js';
+import { ABSENT, type HeldKey, heldKeyOf, isSame } from '../keys/held-key.js';
+import { TO_BE_DECIDED, type Trial } from '../keys/trial.js';
 import type { Write } from './write.js';
 
 /** etcd accepts 1.5 MiB in one request by default. A single write may be longer, if etcd is configured to accept it. */

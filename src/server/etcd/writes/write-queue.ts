@@ -7,6 +7,7 @@
  */
 
 import { type ErrorReply, OK } from '../../../base/resp/reply.js';
+import { METHODS, OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
 import { tooManyWaiting } from '../../replica/error-replies.js';
 import type { Host } from '../../replica/host.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
@@ -14,7 +15,6 @@ import type { EtcdClient } from '../client/etcd-client.js';
 import { noMajority, outcomeUnknown, tooBusy, tooManyKeys, writtenByOthers } from '../error-replies.js';
 import { isForeign } from '../keys/lease-ids.js';
 import type { LeaderWatch } from '../leader-watch.js';
-import { METHODS, OPERATIONS_MAX } from '../protocol/messages.js';
 import { deleteRanges } from './delete-ranges.js';
 import type { LeaseCollector } from './lease-collector.js';
 import { QuotaAlarm } from './quota-alarm.js';

@@ -1,8 +1,8 @@
 /** How a client logs in to members that do not all know the same tokens. */
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { METHODS } from '../../../../src/contracts/etcd/messages.js';
 import type { CallFailure } from '../../../../src/server/etcd/client/call-failure.js';
 import { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
-import { METHODS } from '../../../../src/server/etcd/protocol/messages.js';
 import { type ReceivedCall, respond, startServer } from './grpc-server.js';
 
 const EMPTY = Buffer.alloc(0);

@@ -4,9 +4,9 @@ import { constants, type ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { createServer as createSecureServer } from 'node:tls';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { METHODS } from '../../../../src/contracts/etcd/messages.js';
 import type { CallError } from '../../../../src/server/etcd/client/call-failure.js';
 import { type CallOptions, MemberConnection } from '../../../../src/server/etcd/client/member-connection.js';
-import { METHODS } from '../../../../src/server/etcd/protocol/messages.js';
 import { type ReceivedCall, respond, startServer } from './grpc-server.js';
 
 const OPTIONS: CallOptions = { timeoutMs: 60_000, token: null, needsLeader: true };

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import { Progress } from '../../../../src/base/system/progress.js';
 import { ClusterKeys } from '../../../../src/cluster/local/keys/cluster-keys.js';
-import { OPERATIONS_MAX } from '../../../../src/server/etcd/protocol/messages.js';
+import { OPERATIONS_MAX } from '../../../../src/contracts/etcd/messages.js';
 import type { BenchPlan } from '../../../../src/ui/cli/bench/bench-flags.js';
 import { type BenchRun, runBench } from '../../../../src/ui/cli/bench/run-bench.js';
 import { ClusterInProcess } from '../../../cluster/api/in-process/cluster.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { bytes, flag, id, list, message, nested, number } from '../../../src/server/etcd/protocol/codec.js';
-import { METHODS, MOD_REVISION } from '../../../src/server/etcd/protocol/messages.js';
+import { bytes, flag, id, list, message, nested, number } from '../../../src/contracts/etcd/codec.js';
+import { METHODS, MOD_REVISION } from '../../../src/contracts/etcd/messages.js';
 
 const inner = message({ name: bytes(1), count: number(2) });
 const outer = message({
