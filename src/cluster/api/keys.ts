@@ -26,7 +26,7 @@ export interface ReadKey {
   readonly value: BinaryString | null;
 }
 
-export interface CallManner {
+export interface CallOptions {
   /**
    * The command depends on the connection of the previous call, as in a transaction. If that connection is
    * lost, the call fails with UNREACHABLE instead of using another node.
@@ -79,7 +79,7 @@ export interface Keys {
   /** The values of the keys, in the same order. */
   read(keys: readonly BinaryString[]): Promise<readonly ReadKey[]>;
   /** Sends a command unchanged. */
-  send(command: readonly BinaryString[], manner?: CallManner): Promise<Reply>;
+  send(command: readonly BinaryString[], options?: CallOptions): Promise<Reply>;
   /** Rejects pending operations and all later ones. */
   close(): void;
 }

@@ -7,7 +7,7 @@ import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
-import type { CallManner, CallWatcher } from '../api/keys.js';
+import type { CallOptions, CallWatcher } from '../api/keys.js';
 import { connectToAny } from './connect-to-any.js';
 import type { ClusterIdentity } from './connect-to-node.js';
 import { firstAnswer } from './first-answer.js';
@@ -73,7 +73,7 @@ export class ClusterClient {
    */
   async call(
     commandArguments: readonly BinaryString[],
-    { isBound }: CallManner = { isBound: false },
+    { isBound }: CallOptions = { isBound: false },
   ): Promise<Reply> {
     if (isBound && this.connectedTo === null) throw connectionGone();
     const attempt = new Attempt(this.options.members, this.options.timeoutMs);

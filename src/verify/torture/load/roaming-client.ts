@@ -7,7 +7,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError, type ClientErrorCode } from '../../../cluster/api/client-error.js';
-import type { CallManner, Keys } from '../../../cluster/api/keys.js';
+import type { CallOptions, Keys } from '../../../cluster/api/keys.js';
 import type { CommandWords, HistoryCommand } from '../../check/history.js';
 import type { Outcome } from '../run.js';
 
@@ -18,7 +18,7 @@ const PAUSE_MS = 10;
 const OPERATION_MS_MAX = 60_000;
 /** These errors answer the command itself; all others say why the cluster did not run it. */
 const ANSWERS: ReadonlySet<string | null> = new Set(['ERR', 'WRONGTYPE', null]);
-const SAME_CONNECTION: CallManner = { isBound: true };
+const SAME_CONNECTION: CallOptions = { isBound: true };
 
 export interface Answer {
   readonly outcome: Outcome;

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { UserError } from '../../../../src/base/errors/user-error.js';
 import type { BinaryString } from '../../../../src/base/resp/reply.js';
-import type { CallManner, Keys } from '../../../../src/cluster/api/keys.js';
+import type { CallOptions, Keys } from '../../../../src/cluster/api/keys.js';
 import { KeyLoader } from '../../../../src/cluster/transfer/backup/key-loader.js';
 import type { ArchivedKey } from '../../../../src/contracts/archive/record.js';
 import { ENGINES } from '../../../../src/contracts/report/engines.js';
@@ -20,8 +20,8 @@ function recordingKeys(refusal: UserError | null = null): {
 } {
   const sent: Sent[] = [];
   let [open, openMax] = [0, 0];
-  const send = async (command: readonly BinaryString[], manner?: CallManner): Promise<null> => {
-    sent.push({ command, isBound: manner?.isBound === true });
+  const send = async (command: readonly BinaryString[], options?: CallOptions): Promise<null> => {
+    sent.push({ command, isBound: options?.isBound === true });
     open += 1;
     openMax = Math.max(open, openMax);
     await new Promise((resolve) => setImmediate(resolve));

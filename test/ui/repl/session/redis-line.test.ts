@@ -3,20 +3,20 @@ import { expect, test } from 'vitest';
 import { OK } from '../../../../src/base/resp/reply.js';
 import type { Backend } from '../../../../src/cluster/api/backend.js';
 import { ClientError } from '../../../../src/cluster/api/client-error.js';
-import type { CallManner, Keys } from '../../../../src/cluster/api/keys.js';
+import type { CallOptions, Keys } from '../../../../src/cluster/api/keys.js';
 import { RedisLine, type Route } from '../../../../src/ui/repl/session/redis-line.js';
 
 /** A connection that fails during the next command after `lose` is called. */
-function connection(): { route: Route; lose: () => void; callOptions: (CallManner | undefined)[] } {
-  const callOptions: (CallManner | undefined)[] = [];
+function connection(): { route: Route; lose: () => void; callOptions: (CallOptions | undefined)[] } {
+  const callOptions: (CallOptions | undefined)[] = [];
   let isLost = false;
   let connectedTo: string | null = 'n1';
   const keys = {
     get connectedTo() {
       return connectedTo;
     },
-    send: async (_: unknown, manner?: CallManner) => {
-      callOptions.push(manner);
+    send: async (_: unknown, options?: CallOptions) => {
+      callOptions.push(options);
       if (!isLost) return OK;
       connectedTo = null;
       throw new ClientError('UNKNOWN_OUTCOME', 'no answer came', 'look');
@@ -69,5 +69,5 @@ test('commands are bound to the connection while it has state', async () => {
   const { route, callOptions } = connection();
   const line = new RedisLine();
   for (const name of ['GET', 'WATCH', 'GET', 'UNWATCH', 'GET']) await line.call(route, [name, 'a']);
-  expect(callOptions.map((manner) => manner?.isBound)).toEqual([false, false, true, true, false]);
+  expect(callOptions.map((options) => options?.isBound)).toEqual([false, false, true, true, false]);
 });
