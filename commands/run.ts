@@ -1,8 +1,8 @@
 /** `conclave run`. */
 
 import { boolean, custom } from '@oclif/core/flags';
-import { faultWordsOf } from '../src/cluster/api/faults/fault-words.js';
-import { readFault } from '../src/cluster/api/faults/plan-fault.js';
+import { faultWordsOf } from '../src/contracts/faults/fault-words.js';
+import { readFault } from '../src/contracts/faults/plan-fault.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { maxMemoryFlag, nodesFlag } from '../src/ui/cli/clusters/creation-flags.js';
 import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';

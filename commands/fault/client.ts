@@ -1,5 +1,5 @@
 /** `conclave fault client`. */
-import { client } from '../../src/cluster/api/faults/kinds/nodes.js';
+import { client } from '../../src/contracts/faults/kinds/nodes.js';
 import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(client);

@@ -1,5 +1,5 @@
 /** `conclave fault clock`. */
-import { clock } from '../../src/cluster/api/faults/kinds/nodes.js';
+import { clock } from '../../src/contracts/faults/kinds/nodes.js';
 import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(clock);

@@ -1,5 +1,5 @@
 /** `conclave fault drop`. */
-import { drop } from '../../src/cluster/api/faults/kinds/links.js';
+import { drop } from '../../src/contracts/faults/kinds/links.js';
 import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(drop);

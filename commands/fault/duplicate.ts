@@ -1,5 +1,5 @@
 /** `conclave fault duplicate`. */
-import { duplicate } from '../../src/cluster/api/faults/kinds/links.js';
+import { duplicate } from '../../src/contracts/faults/kinds/links.js';
 import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(duplicate);

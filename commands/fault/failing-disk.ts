@@ -1,5 +1,5 @@
 /** `conclave fault failing-disk`. */
-import { failingDisk } from '../../src/cluster/api/faults/kinds/nodes.js';
+import { failingDisk } from '../../src/contracts/faults/kinds/nodes.js';
 import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(failingDisk);

@@ -1,5 +1,5 @@
 /** `conclave fault full-disk`. */
-import { fullDisk } from '../../src/cluster/api/faults/kinds/nodes.js';
+import { fullDisk } from '../../src/contracts/faults/kinds/nodes.js';
 import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(fullDisk);

@@ -1,5 +1,5 @@
 /** `conclave fault isolate`. */
-import { isolate } from '../../src/cluster/api/faults/kinds/partition.js';
+import { isolate } from '../../src/contracts/faults/kinds/partition.js';
 import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(isolate);

@@ -1,5 +1,5 @@
 /** `conclave fault partition`. */
-import { partition } from '../../src/cluster/api/faults/kinds/partition.js';
+import { partition } from '../../src/contracts/faults/kinds/partition.js';
 import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(partition);

@@ -1,5 +1,5 @@
 /** `conclave fault preset`. */
-import { preset } from '../../src/cluster/api/faults/kinds/preset.js';
+import { preset } from '../../src/contracts/faults/kinds/preset.js';
 import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(preset);

@@ -1,5 +1,5 @@
 /** `conclave fault reorder`. */
-import { reorder } from '../../src/cluster/api/faults/kinds/links.js';
+import { reorder } from '../../src/contracts/faults/kinds/links.js';
 import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(reorder);

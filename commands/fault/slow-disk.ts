@@ -1,5 +1,5 @@
 /** `conclave fault slow-disk`. */
-import { slowDisk } from '../../src/cluster/api/faults/kinds/nodes.js';
+import { slowDisk } from '../../src/contracts/faults/kinds/nodes.js';
 import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
 
 export default faultCommand(slowDisk);

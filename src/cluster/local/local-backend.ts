@@ -85,7 +85,7 @@ export class LocalBackend implements Backend {
   async leader(timeoutMs: number): Promise<{ readonly leader: string; readonly term: number }> {
     const [{ confirmedLeader }, { leaderlessError }] = await Promise.all([
       import('./state/confirm.js'),
-      import('./nodes/selectors.js'),
+      import('../api/selectors.js'),
     ]);
     if (!this.traits.hasLeader) throw leaderlessError();
     return confirmedLeader(this.home, this.record, timeoutMs);

@@ -19,9 +19,9 @@ import type {
 } from '../api/control.js';
 import type { FaultControl } from '../api/faults/fault-control.js';
 import type { KeysOptions } from '../api/keys.js';
+import { normalSelector } from '../api/selectors.js';
 import type { ClusterStatus, Leadership } from '../api/status.js';
 import type { OnUpgradeStep, UpgradeResult } from '../api/upgrade.js';
-import { normalSelector } from './nodes/selectors.js';
 import type { ClusterContext } from './processes/launch.js';
 import type { LockWait } from './processes/operation-lock.js';
 import { requireClusterRecord } from './registry/cluster-record.js';

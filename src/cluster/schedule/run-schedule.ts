@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../base/errors/user-error.js';
 import type { Backend } from '../api/backend.js';
-import { type BegunAction, beginAction } from './action.js';
+import { type BegunAction, beginAction } from './real-executor.js';
 import type { FaultPeriod, ScheduledStep } from './schedule.js';
 
 /** A node that starts again may have a long log to read. */

@@ -9,11 +9,11 @@
 import { usageError } from '../../base/errors/user-error.js';
 import { withSource } from '../../base/errors/wrong-value.js';
 import { durationOf, parseWait } from '../../base/text/duration.js';
+import type { FaultScene } from '../../contracts/faults/fault-kind.js';
+import { faultWordsOf } from '../../contracts/faults/fault-words.js';
 import { isSelectorWord, needsLeader } from '../../contracts/report/node-names.js';
 import type { Backend } from '../api/backend.js';
-import type { FaultScene } from '../api/faults/fault-kind.js';
-import { faultWordsOf } from '../api/faults/fault-words.js';
-import { planAction } from './action.js';
+import { planAction } from './real-executor.js';
 
 const LINES_MAX = 200_000;
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { durationOf, formatUptime, parseDuration, parseWait } from '../../../src/base/text/duration.js';
 import { fractionOf, sizeOf, wholeOf } from '../../../src/base/text/numbers.js';
 import type { Backend } from '../../../src/cluster/api/backend.js';
-import { normalSelector } from '../../../src/cluster/local/nodes/selectors.js';
+import { normalSelector } from '../../../src/cluster/api/selectors.js';
 import { parseSchedule } from '../../../src/cluster/schedule/schedule.js';
 import { parseNodes } from '../../../src/ui/cli/ring/node-names.js';
 

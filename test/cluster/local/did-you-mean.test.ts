@@ -1,6 +1,6 @@
 /** Errors for misspelled names of clusters and nodes suggest the right name. */
 import { expect, test } from 'vitest';
-import { checkSelector } from '../../../src/cluster/local/nodes/selectors.js';
+import { checkSelector } from '../../../src/cluster/api/selectors.js';
 import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { World } from './world.js';
 

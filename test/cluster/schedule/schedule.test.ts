@@ -2,11 +2,12 @@
 import { expect, it } from 'vitest';
 import { UserError } from '../../../src/base/errors/user-error.js';
 import type { Backend } from '../../../src/cluster/api/backend.js';
-import type { ClusterFault, FaultPlan } from '../../../src/cluster/api/faults/fault-control.js';
-import { beginAction } from '../../../src/cluster/schedule/action.js';
+import type { ClusterFault } from '../../../src/cluster/api/faults/fault-control.js';
 import { DRAWN_KINDS, drawSchedule } from '../../../src/cluster/schedule/draw-schedule.js';
+import { beginAction } from '../../../src/cluster/schedule/real-executor.js';
 import { runSchedule } from '../../../src/cluster/schedule/run-schedule.js';
 import { formatSchedule, parseSchedule } from '../../../src/cluster/schedule/schedule.js';
+import type { FaultPlan } from '../../../src/contracts/faults/fault-kind.js';
 
 /** Faults of this length have the same id, as if each had ended before the next began. */
 const SHORTEST_MS = 1;

@@ -1,8 +1,9 @@
 /** Begins faults from words, as typed after `conclave fault`: for the dashboard, schedules and the library. */
+
+import type { FaultScene } from '../../../contracts/faults/fault-kind.js';
+import { planFault } from '../../../contracts/faults/plan-fault.js';
 import { type Backend, controlOf } from '../backend.js';
 import type { ClusterFault } from './fault-control.js';
-import type { FaultScene } from './fault-kind.js';
-import { planFault } from './plan-fault.js';
 
 /** `timeoutMs`: how long to wait for the leader if a selector needs it. */
 export function faultScene(backend: Backend, timeoutMs: number): FaultScene {

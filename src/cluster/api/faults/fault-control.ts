@@ -1,16 +1,5 @@
 /** Faults of a cluster: they outlast the command that began them, and a restart of the nodes. */
-import type { NodeFault } from '../../../contracts/faults/node-fault.js';
-
-/** What a fault does at each node. */
-export interface FaultPlan {
-  /** As typed after `conclave fault`, such as `partition n1,n2`. */
-  readonly text: string;
-  readonly parts: ReadonlyMap<string, readonly NodeFault[]>;
-  /** When it ends by itself, from its start; null: never. */
-  readonly forMs: number | null;
-  /** Ends earlier faults with the same slot: a new partition replaces the last one, a longer delay the shorter one. */
-  readonly slot: string;
-}
+import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
 
 /** A fault in force, as `fault list --json` prints it. */
 export interface ClusterFault {

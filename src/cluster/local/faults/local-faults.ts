@@ -1,7 +1,9 @@
 /** The faults of a cluster on this machine. */
+
+import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
 import { needsOwnData } from '../../../contracts/faults/node-fault.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
-import type { ClusterFault, FaultControl, FaultPlan, HealChoice } from '../../api/faults/fault-control.js';
+import type { ClusterFault, FaultControl, HealChoice } from '../../api/faults/fault-control.js';
 import { withOperationLock } from '../processes/operation-lock.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';

@@ -8,7 +8,7 @@ import type { MemberReport } from '../../../contracts/report/member-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
-import { checkSelector } from '../nodes/selectors.js';
+import { checkSelector } from '../../api/selectors.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { withOperationLock } from '../processes/operation-lock.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { needsLeader } from '../../../contracts/report/node-names.js';
 import type { NodeAction, NodeActionResult } from '../../api/control.js';
+import { resolveSelector } from '../../api/selectors.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
 import { requirePermission } from '../processes/permission.js';
@@ -21,7 +22,6 @@ import {
 } from '../registry/cluster-record.js';
 import { findLeader, observeNodes } from '../state/status.js';
 import type { NodeScene } from './node-action.js';
-import { resolveSelector } from './selectors.js';
 import { restart, start } from './start-actions.js';
 
 export type { NodeAction, NodeActionResult } from '../../api/control.js';

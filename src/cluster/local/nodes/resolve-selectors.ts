@@ -4,13 +4,13 @@
  */
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { needsLeader } from '../../../contracts/report/node-names.js';
+import { checkSelector, normalSelector, resolveSelector, type SelectorScene } from '../../api/selectors.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { readNodeProcess } from '../processes/node-files.js';
 import { type ClusterRecord, settledMembersOf, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { findLeader, nodeProcessStateNow, observeNodes } from '../state/status.js';
 import { noLeaderError } from '../state/trouble.js';
-import { checkSelector, normalSelector, resolveSelector, type SelectorScene } from './selectors.js';
 
 const ANSWER_MS_MAX = 1000;
 

@@ -5,7 +5,7 @@ import { ENGINES } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import type { RaftReport } from '../../../contracts/report/raft-report.js';
 import { clusterOption } from '../../api/clusters.js';
-import { leaderlessError } from '../nodes/selectors.js';
+import { leaderlessError } from '../../api/selectors.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { findLeader, ledReportOf, type ObservedNode, observeNodes } from './status.js';

@@ -1,6 +1,6 @@
 /** Reduces a schedule to the faults that still make a command fail. */
 
-import { isRepair } from '../../../cluster/schedule/action.js';
+import { isRepair } from '../../../cluster/schedule/real-executor.js';
 import { formatSchedule, type ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import { reduceList } from '../../../verify/sim/reduce-list.js';
 

@@ -23,12 +23,12 @@ import type {
 } from '../../../../src/cluster/api/control.js';
 import type { Keys, KeysOptions } from '../../../../src/cluster/api/keys.js';
 import type { Operation, OperationState } from '../../../../src/cluster/api/operation.js';
+import { resolveSelector } from '../../../../src/cluster/api/selectors.js';
 import type { ClusterStatus } from '../../../../src/cluster/api/status.js';
 import type { FollowedEvents, RecentEvents, Watch } from '../../../../src/cluster/api/watch.js';
 import { ClusterCounters } from '../../../../src/cluster/client/cluster-counters.js';
 import { ClusterEvents, recentEvents } from '../../../../src/cluster/client/follow-events.js';
 import { ClusterKeys } from '../../../../src/cluster/local/keys/cluster-keys.js';
-import { resolveSelector } from '../../../../src/cluster/local/nodes/selectors.js';
 import { ENGINES, type EngineName, type EngineTraits } from '../../../../src/contracts/report/engines.js';
 import { Store } from '../../../../src/server/store/store.js';
 import { temporaryFolder } from '../../../temporary-folder.js';

@@ -1,16 +1,16 @@
 /** Node selectors: `n1`, `n1,n3`, `leader`, `followers`, `random`, `minority`, `majority`, `all`. */
 
-import { closest, findChoice } from '../../../base/errors/did-you-mean.js';
-import { UserError, usageError } from '../../../base/errors/user-error.js';
-import { splitList } from '../../../base/text/list.js';
-import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
+import { closest, findChoice } from '../../base/errors/did-you-mean.js';
+import { UserError, usageError } from '../../base/errors/user-error.js';
+import { splitList } from '../../base/text/list.js';
+import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
 import {
   isSelectorWord,
   needsLeader,
   SELECTOR_WORDS,
   type SelectorWord,
-} from '../../../contracts/report/node-names.js';
-import { clusterOption } from '../../api/clusters.js';
+} from '../../contracts/report/node-names.js';
+import { clusterOption } from './clusters.js';
 
 /** What a selector is resolved against. */
 export interface SelectorScene {

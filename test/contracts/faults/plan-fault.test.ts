@@ -1,10 +1,9 @@
 /** Words as typed after `conclave fault` become the right faults at the right nodes. */
 import { describe, expect, it } from 'vitest';
-import type { FaultPlan } from '../../../../src/cluster/api/faults/fault-control.js';
-import type { FaultScene } from '../../../../src/cluster/api/faults/fault-kind.js';
-import { FAULT_KINDS, planFault } from '../../../../src/cluster/api/faults/plan-fault.js';
-import { concerns, describeNodeFault } from '../../../../src/contracts/faults/node-fault.js';
-import { isSelectorWord } from '../../../../src/contracts/report/node-names.js';
+import type { FaultPlan, FaultScene } from '../../../src/contracts/faults/fault-kind.js';
+import { concerns, describeNodeFault } from '../../../src/contracts/faults/node-fault.js';
+import { FAULT_KINDS, planFault } from '../../../src/contracts/faults/plan-fault.js';
+import { isSelectorWord } from '../../../src/contracts/report/node-names.js';
 
 /** n1 leads. */
 function scene(nodes: number): FaultScene {

@@ -1,13 +1,13 @@
 /** Faults of the messages on some or all links. Only the sender applies them, so none applies twice. */
 
-import { usageError } from '../../../../base/errors/user-error.js';
-import { quoted } from '../../../../base/errors/wrong-value.js';
-import { durationOf, parseDuration } from '../../../../base/text/duration.js';
-import { splitList } from '../../../../base/text/list.js';
-import { fractionOf, sizeOf } from '../../../../base/text/numbers.js';
-import type { LinkRule } from '../../../../contracts/faults/link-rule.js';
-import { ALL_PEERS } from '../../../../contracts/faults/node-fault.js';
+import { usageError } from '../../../base/errors/user-error.js';
+import { quoted } from '../../../base/errors/wrong-value.js';
+import { durationOf, parseDuration } from '../../../base/text/duration.js';
+import { splitList } from '../../../base/text/list.js';
+import { fractionOf, sizeOf } from '../../../base/text/numbers.js';
 import type { FaultArgument, FaultKind, FaultOption, FaultScene, FaultWords } from '../fault-kind.js';
+import type { LinkRule } from '../link-rule.js';
+import { ALL_PEERS } from '../node-fault.js';
 
 /** Longer than every timeout of a cluster. */
 const DELAY_MS_MAX = 60_000;

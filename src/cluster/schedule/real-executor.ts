@@ -4,12 +4,12 @@ import { suggest } from '../../base/errors/did-you-mean.js';
 import { usageError } from '../../base/errors/user-error.js';
 import { quoted } from '../../base/errors/wrong-value.js';
 import { parseWait } from '../../base/text/duration.js';
+import type { FaultPlan, FaultScene } from '../../contracts/faults/fault-kind.js';
+import { FAULT_KINDS, planFault } from '../../contracts/faults/plan-fault.js';
 import { type Backend, controlOf } from '../api/backend.js';
 import type { NodeAction, Patience } from '../api/control.js';
 import { faultScene } from '../api/faults/begin-fault.js';
-import { type FaultPlan, isSameFault } from '../api/faults/fault-control.js';
-import type { FaultScene } from '../api/faults/fault-kind.js';
-import { FAULT_KINDS, planFault } from '../api/faults/plan-fault.js';
+import { isSameFault } from '../api/faults/fault-control.js';
 
 /** How each action on nodes is undone when its time is over; null: it has no duration. */
 const NODE_ACTIONS = {

@@ -1,10 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import {
-  checkSelector,
-  resolveSelector,
-  type SelectorScene,
-} from '../../../src/cluster/local/nodes/selectors.js';
+import { checkSelector, resolveSelector, type SelectorScene } from '../../../src/cluster/api/selectors.js';
 
 const members = ['n1', 'n2', 'n3', 'n4', 'n5'];
 

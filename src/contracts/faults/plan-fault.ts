@@ -1,10 +1,9 @@
 /** Plans faults from words, as typed after `conclave fault`. */
-import { suggest } from '../../../base/errors/did-you-mean.js';
-import { usageError } from '../../../base/errors/user-error.js';
-import { quoted, readFrom } from '../../../base/errors/wrong-value.js';
-import { parseDuration } from '../../../base/text/duration.js';
-import type { FaultPlan } from './fault-control.js';
-import type { FaultKind, FaultOption, FaultScene, FaultWords } from './fault-kind.js';
+import { suggest } from '../../base/errors/did-you-mean.js';
+import { usageError } from '../../base/errors/user-error.js';
+import { quoted, readFrom } from '../../base/errors/wrong-value.js';
+import { parseDuration } from '../../base/text/duration.js';
+import type { FaultKind, FaultOption, FaultPlan, FaultScene, FaultWords } from './fault-kind.js';
 import { delay, drop, duplicate, reorder, throttle } from './kinds/links.js';
 import { client, clock, failingDisk, fullDisk, slowDisk } from './kinds/nodes.js';
 import { isolate, partition } from './kinds/partition.js';

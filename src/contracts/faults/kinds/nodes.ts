@@ -1,14 +1,14 @@
 /** Faults of single nodes: their disks, clocks and clients. */
 
-import { parseChoice } from '../../../../base/errors/did-you-mean.js';
-import { usageError } from '../../../../base/errors/user-error.js';
-import { quoted } from '../../../../base/errors/wrong-value.js';
-import { parseDuration } from '../../../../base/text/duration.js';
-import { numberOf } from '../../../../base/text/numbers.js';
-import type { ClientRule } from '../../../../contracts/faults/client-rule.js';
-import { RATE_MAX, RATE_MIN } from '../../../../contracts/faults/clock-rule.js';
-import type { NodeFault } from '../../../../contracts/faults/node-fault.js';
+import { parseChoice } from '../../../base/errors/did-you-mean.js';
+import { usageError } from '../../../base/errors/user-error.js';
+import { quoted } from '../../../base/errors/wrong-value.js';
+import { parseDuration } from '../../../base/text/duration.js';
+import { numberOf } from '../../../base/text/numbers.js';
+import type { ClientRule } from '../client-rule.js';
+import { RATE_MAX, RATE_MIN } from '../clock-rule.js';
 import type { FaultArgument, FaultKind, FaultScene, FaultWords } from '../fault-kind.js';
+import type { NodeFault } from '../node-fault.js';
 import { parseDelay } from './links.js';
 
 const NODES: FaultArgument = { name: 'nodes', description: 'Nodes such as n1 or leader.', isRequired: true };

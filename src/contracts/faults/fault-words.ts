@@ -1,5 +1,5 @@
 /** Splits a fault that is written as one text, with or without a time before it, into words. */
-import { usageError } from '../../../base/errors/user-error.js';
+import { usageError } from '../../base/errors/user-error.js';
 
 const STEP_LENGTH_MAX = 1000;
 

@@ -1,9 +1,9 @@
 /** Partitions and bad networks that are known to reveal bugs. */
 
-import { parseChoice } from '../../../../base/errors/did-you-mean.js';
-import { usageError } from '../../../../base/errors/user-error.js';
-import type { NodeFault } from '../../../../contracts/faults/node-fault.js';
+import { parseChoice } from '../../../base/errors/did-you-mean.js';
+import { usageError } from '../../../base/errors/user-error.js';
 import type { FaultKind, FaultScene } from '../fault-kind.js';
+import type { NodeFault } from '../node-fault.js';
 import { cut, PARTITION_SLOT } from './partition.js';
 
 type AreConnected = (one: number, other: number) => boolean;

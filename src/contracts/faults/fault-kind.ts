@@ -1,5 +1,16 @@
 /** A kind of fault, described as data: commands, their help, schedules and the library are made from it. */
-import type { FaultPlan } from './fault-control.js';
+import type { NodeFault } from './node-fault.js';
+
+/** What a fault does at each node. */
+export interface FaultPlan {
+  /** As typed after `conclave fault`, such as `partition n1,n2`. */
+  readonly text: string;
+  readonly parts: ReadonlyMap<string, readonly NodeFault[]>;
+  /** When it ends by itself, from its start; null: never. */
+  readonly forMs: number | null;
+  /** Ends earlier faults with the same slot: a new partition replaces the last one, a longer delay the shorter one. */
+  readonly slot: string;
+}
 
 export interface FaultArgument {
   readonly name: string;

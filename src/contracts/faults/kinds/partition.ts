@@ -1,13 +1,8 @@
 /** Splits the network: `partition`, `isolate` and the presets. */
 
-import { usageError } from '../../../../base/errors/user-error.js';
-import {
-  ALL_PEERS,
-  type LinkDirections,
-  type NodeFault,
-  type Peers,
-} from '../../../../contracts/faults/node-fault.js';
+import { usageError } from '../../../base/errors/user-error.js';
 import type { FaultKind } from '../fault-kind.js';
+import { ALL_PEERS, type LinkDirections, type NodeFault, type Peers } from '../node-fault.js';
 
 /** All partitions share it: a new one replaces the last one. */
 export const PARTITION_SLOT = 'partition';
