@@ -72,7 +72,7 @@ export class PayloadReader {
   }
 }
 
-/** The bytes were not written by this room: a snapshot or a command was damaged in transit. */
+/** The bytes were not written by this module: a snapshot or a command was damaged in transit. */
 export class MalformedBytesError extends Error {
   override readonly name: string = 'MalformedBytesError';
 

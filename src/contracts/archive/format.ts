@@ -22,7 +22,7 @@
  */
 import { FORMATS } from '../versions/formats.js';
 
-/** CRC-32 of some bytes. Passed in, because this room uses no Node.js module. */
+/** CRC-32 of some bytes. Passed in, because this module uses no Node.js module. */
 export type Checksum = (bytes: Uint8Array) => number;
 
 export const FORMAT_VERSION = FORMATS.backup.version;

@@ -1,4 +1,4 @@
-/** What `conclave/raft` offers: everything below is public, everything else in this room is not. */
+/** What `conclave/raft` offers: everything below is public, everything else in this module is not. */
 export { carryOut, type EffectPorts, type SharedPorts } from '../consensus/drive.js';
 export type {
   Effects,

@@ -25,7 +25,7 @@ const COLLECT_AFTER_MS = 1000;
 const KIBIBYTE = 1024;
 const MEBIBYTE = 1024 * KIBIBYTE;
 
-/** Throws the errors of the `wal` room, and `WrongEngineError`. */
+/** Throws the errors of the `wal` module, and `WrongEngineError`. */
 export async function openReplica(configuration: NodeConfiguration, host: Host): Promise<NodeReplica> {
   const { dataFolder, engine } = configuration;
   refuseNewerData(dataFolder);

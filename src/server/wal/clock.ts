@@ -1,4 +1,4 @@
-/** Timers and random bytes for this room; the simulator replaces them with its own. */
+/** Timers and random bytes for this module; the simulator replaces them with its own. */
 import { randomBytes } from 'node:crypto';
 
 export interface Clock {

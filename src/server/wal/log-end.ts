@@ -7,7 +7,7 @@ import type { LogPosition } from './log/log-checks.js';
 import { connectToSnapshot, recoverSegments } from './log/recovery.js';
 import { peekSnapshot } from './snapshots/open-snapshot.js';
 
-/** The last entry in its log or its snapshot; null if it has no log. Throws the errors of this room. */
+/** The last entry in its log or its snapshot; null if it has no log. Throws the errors of this module. */
 export async function readLogEnd(dataFolder: string): Promise<LogPosition | null> {
   const snapshot = await peekSnapshot(fileSystem, join(dataFolder, 'snapshots'));
   await snapshot?.file.close();

@@ -28,7 +28,7 @@ export interface RecoveredRegisters {
 }
 
 /**
- * Throws the errors of the `wal` room, or `WrongEngineError`. A node that lost its whole disk is rejected as
+ * Throws the errors of the `wal` module, or `WrongEngineError`. A node that lost its whole disk is rejected as
  * damaged. The caller must have exclusive use of the data folder.
  */
 export async function recoverRegisters(

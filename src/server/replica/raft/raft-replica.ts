@@ -70,7 +70,7 @@ export class RaftReplica implements NodeReplica {
   }
 
   /**
-   * Recovers the state on disk. The replica does nothing before `start`. Throws the errors of the `wal` room.
+   * Recovers the state on disk. The replica does nothing before `start`. Throws the errors of the `wal` module.
    */
   static async open(
     settings: RaftReplicaSettings,

@@ -35,6 +35,6 @@ export interface RaftReplicaSettings {
   readonly snapshotLogBytes: number;
   /** While the data takes more memory than this, writes that add to it are rejected. Default: no limit. */
   readonly dataBytesMax?: number;
-  /** Size of each log file; defaults to that of the `wal` room. */
+  /** Size of each log file; defaults to that of the `wal` module. */
   readonly segmentBytes?: number;
 }

@@ -23,7 +23,7 @@ export interface RecoveredMachine {
 }
 
 /**
- * Throws the errors of the `wal` room, or `WrongEngineError`. The caller must have exclusive use of the data
+ * Throws the errors of the `wal` module, or `WrongEngineError`. The caller must have exclusive use of the data
  * folder.
  */
 export async function recoverMachine(settings: RaftReplicaSettings, host: Host): Promise<RecoveredMachine> {

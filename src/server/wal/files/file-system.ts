@@ -1,4 +1,4 @@
-/** The file system operations that this room needs; tests replace them with a disk that can lose power. */
+/** The file system operations that this module needs; tests replace them with a disk that can lose power. */
 
 /** Called once, with null on success. */
 export type Done = (error: Error | null) => void;
