@@ -1,6 +1,7 @@
 /**
  * A gateway beside etcd's own client for Go: the same work at the leader of three members, in short alternating rounds. Needs
  * Debian's packages etcd-server, redis-tools, golang-go and golang-etcd-server-dev.
+ * `npm run benchmark -- etcd-client 5` sets the number of rounds.
  */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +9,7 @@ import { BenchmarkCluster, median, program, requireProgram } from './harness.js'
 
 const SOURCE = fileURLToPath(new URL('../../test/benchmarks/etcd-client.go', import.meta.url));
 const DEBIAN_GO = { GO111MODULE: 'off', GOPATH: '/usr/share/gocode' };
-const ROUNDS = 21;
+const ROUNDS = Number(process.argv[3] ?? 21);
 /** Writes come first, so that reads find values. */
 const WORKLOADS = [
   { command: 'set', clients: 1, requests: 800 },
