@@ -60,7 +60,7 @@ In a pipe or with --text, prints the same story with real events and measured ti
 
   private async guide(plan: DemoPlan, isReadonly: boolean, signal: AbortSignal): Promise<void> {
     const [{ NODES }, { openTour }] = await Promise.all([
-      import('../src/ui/cli/demo/scene.js'),
+      import('../src/ui/cli/demo/steps.js'),
       import('../src/ui/dashboard/tour/open-tour.js'),
     ]);
     const { clusters } = this;

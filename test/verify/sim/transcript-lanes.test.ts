@@ -14,7 +14,7 @@ import {
   Lanes,
   UNICODE_GLYPHS,
 } from '../../../src/verify/sim/transcript/lanes.js';
-import { SceneBuilder } from '../../../src/verify/sim/transcript/scene-builder.js';
+import { SceneBuilder } from '../../../src/verify/sim/transcript/row-builder.js';
 
 const plain: PaintTone = (_, text) => text;
 const unicode: LaneStyle = { width: 80, glyphs: UNICODE_GLYPHS, paint: plain };

@@ -15,7 +15,7 @@ import { commandText, payloadText } from '../../../src/verify/sim/transcript/com
 import { faultClause, faultSentence } from '../../../src/verify/sim/transcript/fault-text.js';
 import { messageLabel } from '../../../src/verify/sim/transcript/message-label.js';
 import { News } from '../../../src/verify/sim/transcript/news.js';
-import { SceneBuilder } from '../../../src/verify/sim/transcript/scene-builder.js';
+import { SceneBuilder } from '../../../src/verify/sim/transcript/row-builder.js';
 import { stepSentence } from '../../../src/verify/sim/transcript/step-sentence.js';
 
 const nodes = ['n1', 'n2', 'n3', 'n4'];

@@ -16,7 +16,7 @@ import {
   TIMEOUT_MS,
   writeGreeting,
   writeUntilAcknowledged,
-} from './scene.js';
+} from './steps.js';
 
 /** Takes the write and is then killed. */
 const WRITER = 'n1';

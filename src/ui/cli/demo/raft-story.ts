@@ -19,7 +19,7 @@ import {
   TIMEOUT_MS,
   writeGreeting,
   writeUntilAcknowledged,
-} from './scene.js';
+} from './steps.js';
 
 export interface RaftDemoResult {
   readonly engine: EngineName;

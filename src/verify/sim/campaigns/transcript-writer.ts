@@ -6,7 +6,7 @@ import type { Step } from '../steps.js';
 import { secondsText } from '../transcript/fault-text.js';
 import { ASCII_GLYPHS, Lanes, UNICODE_GLYPHS } from '../transcript/lanes.js';
 import type { Scene } from '../transcript/scene.js';
-import { SceneBuilder } from '../transcript/scene-builder.js';
+import { SceneBuilder } from '../transcript/row-builder.js';
 import { stepSentence } from '../transcript/step-sentence.js';
 import { stepToJson } from './step-json.js';
 import type { TimedLine, TranscriptOptions } from './worker-protocol.js';
