@@ -127,7 +127,7 @@ async function measureElections(
     const leader = await cluster.leader();
     const next = cluster.members.find(({ id }) => id !== leader.id)?.id ?? '';
     const term = leader.term + 1;
-    const drawn = dashboard.drawn(new RegExp(`${next} leads term ${term}`));
+    const drawn = dashboard.drawn(new RegExp(`${next} leads in term ${term}`));
     await cluster.conclave('leader', 'transfer', next);
     delays.push((await drawn) - times.of(`roleChanged ${next} ${term}`));
     await cluster.conclave('wait', '--for', 'converged');

@@ -148,7 +148,7 @@ describe('conclave sim replay', () => {
     expect(text).toMatch(/^Seed 3: 3 nodes, \d clients?, 10\.000 s\n/);
     expect(text).toMatch(/^seconds +n1 +n2 +n3$/m);
     expect(text).toMatch(/▶|◀/);
-    expect(text).toMatch(/LEADS term \d+/);
+    expect(text).toMatch(/became leader in term \d+/);
     expect(text).toMatch(/\nNo violation\n.* steps, .*digest [0-9a-f]{16}\n$/);
     for (const line of text.split('\n'))
       if (line.startsWith(' ')) expect(line.length).toBeLessThanOrEqual(80);

@@ -5,14 +5,23 @@ export function formatCount(count: number, noun: string): string {
   return `${formatNumber(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
+/** Rounded, such as `1,234,567`. */
 export function formatNumber(number: number): string {
-  return number.toLocaleString('en');
+  // toLocaleString would load its tables, which stalls a node that logs an event.
+  return String(Math.round(number)).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
 /** Such as `raft, paxos or etcd`. */
 export function alternatives(words: readonly string[]): string {
+  return listed(words, 'or');
+}
+
+/** Such as `n1, n2 and n3`. */
+export function listed(words: readonly string[], conjunction = 'and'): string {
   // Intl.ListFormat would load its tables at the start of every command.
-  return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} or ${words.at(-1)}`;
+  return words.length < 2
+    ? words.join('')
+    : `${words.slice(0, -1).join(', ')} ${conjunction} ${words.at(-1)}`;
 }
 
 /** As in `61 MB`, rounded up: a small file is not empty. */

@@ -78,6 +78,18 @@ export function wrapText(text: string, columns: number): readonly string[] {
   return pieces;
 }
 
+/** Wraps the text into lines of at most `width` columns. A longer word gets its own line. */
+export function wrapWords(text: string, width: number): readonly string[] {
+  const lines: string[] = [];
+  for (const word of text.split(' ')) {
+    const last = lines.at(-1);
+    if (last !== undefined && textWidth(last) + 1 + textWidth(word) <= width) {
+      lines[lines.length - 1] = `${last} ${word}`;
+    } else lines.push(word);
+  }
+  return lines;
+}
+
 /** Pads the text with spaces to `columns`. Wider text stays unchanged. */
 export function padText(text: string, columns: number, alignRight = false): string {
   const blanks = ' '.repeat(Math.max(0, columns - textWidth(text)));

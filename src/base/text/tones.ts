@@ -2,12 +2,12 @@
 import type { Paint, Style } from './paint.js';
 
 /** The meaning of a piece of text, which determines its colour. */
-export type Tone = 'plain' | 'quiet' | 'good' | 'bad' | 'change' | 'client';
+export type Tone = 'plain' | 'quiet' | 'good' | 'bad' | 'change' | 'client' | 'leader';
 
 /** Colours a piece of a line. */
-export type PaintTone = (tone: Tone | 'leader', text: string) => string;
+export type PaintTone = (tone: Tone, text: string) => string;
 
-const TONE_COLOURS: Readonly<Record<Exclude<Parameters<PaintTone>[0], 'plain'>, Style>> = {
+const TONE_COLOURS: Readonly<Record<Exclude<Tone, 'plain'>, Style>> = {
   quiet: 'dim',
   good: 'green',
   bad: 'red',

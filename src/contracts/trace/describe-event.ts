@@ -1,21 +1,26 @@
-/** Describes an event in one sentence, in the standard terms of Raft and Paxos. */
+/** Describes an event in one sentence, in the standard terms of Raft and Paxos, for every log, timeline and diagram. */
+
+import { formatCount, listed } from '../../base/text/count.js';
 import type { Configuration } from '../../protocols/consensus/types.js';
 import type { ClusterEvent } from './events.js';
 import { registerText } from './register-text.js';
 
-/** Starts with the node and has no full stop: `n3 started an election for term 4`. */
-export function describeEvent(event: ClusterEvent): string {
-  return `${event.node} ${predicate(event)}`;
+/**
+ * Has no full stop: `n3 started an election for term 4`. `nodes`: all that reported the same leader, connection or faults.
+ */
+export function describeEvent(event: ClusterEvent, nodes: readonly string[] = [event.node]): string {
+  return `${listed(nodes)} ${eventPredicate(event, nodes.length > 1)}`;
 }
 
-function predicate(event: ClusterEvent): string {
+/** The sentence without its subject, for a place that already names the node. */
+export function eventPredicate(event: ClusterEvent, isPlural = false): string {
   switch (event.type) {
     case 'roleChanged':
       return `became ${event.to} in term ${event.term}: ${event.reason}`;
     case 'termAdvanced':
       return `advanced from term ${event.from} to term ${event.term}`;
     case 'leaderChanged':
-      return describeLeader(event);
+      return describeLeader(event, isPlural);
     case 'electionStarted':
       return event.preVote
         ? `started a pre-vote for term ${event.term + 1}`
@@ -60,9 +65,9 @@ function predicate(event: ClusterEvent): string {
     case 'peerUp':
       return `connected to ${event.peer}`;
     case 'peerDown':
-      return `lost its connection to ${event.peer}`;
+      return `lost ${isPlural ? 'their' : 'its'} connection to ${event.peer}`;
     case 'faultsChanged':
-      return `has ${describeFaults(event.faults)}`;
+      return `${isPlural ? 'have' : 'has'} ${describeFaults(event.faults)}`;
     default:
       return describeUnknown(event);
   }
@@ -83,16 +88,18 @@ function describeRecovery(event: EventOf<'recoveryStarted' | 'recoveryEnded'>): 
 }
 
 function describeCollection(event: EventOf<'collectionStarted' | 'collectionEnded'>): string {
-  const tombstones = count(event.tombstones, 'tombstone');
+  const tombstones = formatCount(event.tombstones, 'tombstone');
   if (event.type === 'collectionStarted') return `started removing ${tombstones}`;
   return event.succeeded
     ? `removed ${tombstones} from every node`
     : 'could not remove tombstones: not every node answered';
 }
 
-function describeLeader({ node, leader, term }: EventOf<'leaderChanged'>): string {
-  if (leader === null) return `has no leader in term ${term}`;
-  return leader === node ? `leads in term ${term}` : `follows ${leader} in term ${term}`;
+function describeLeader({ node, leader, term }: EventOf<'leaderChanged'>, isPlural: boolean): string {
+  if (leader === null) return `${isPlural ? 'have' : 'has'} no leader in term ${term}`;
+  return leader === node
+    ? `leads in term ${term}`
+    : `${isPlural ? 'follow' : 'follows'} ${leader} in term ${term}`;
 }
 
 function describeStart({ term, lastLogIndex }: EventOf<'nodeStarted'>): string {
@@ -102,16 +109,12 @@ function describeStart({ term, lastLogIndex }: EventOf<'nodeStarted'>): string {
 }
 
 function describeChosen({ chosen, rounds }: EventOf<'operationsChosen'>): string {
-  return `completed ${count(chosen, 'operation')} in ${count(rounds, 'round')}`;
+  return `completed ${formatCount(chosen, 'operation')} in ${formatCount(rounds, 'round')}`;
 }
 
 function describeConflict({ counter, key, phase, winner }: EventOf<'ballotConflict'>): string {
   const rejected = `had its ${phase} for ${registerText(key)} rejected (ballot ${counter})`;
   return winner === null ? rejected : `${rejected}: ${winner.nodeId} has ballot ${winner.counter}`;
-}
-
-function count(amount: number, noun: string): string {
-  return `${amount} ${noun}${amount === 1 ? '' : 's'}`;
 }
 
 function describeVoteAnswered(event: EventOf<'voteAnswered'>): string {

@@ -57,7 +57,7 @@ export function isHeartbeat(message: PeerMessage): boolean {
   return message.type === 'appendEntries' && message.lastIndex < message.firstIndex;
 }
 
-/** A few words for an arrow, at most 16 characters. ASCII. */
+/** The name of a message in every diagram: a few words of ASCII. Traces and transcripts add details. */
 export function peerMessageLabel(message: PeerMessage): string {
   switch (message.type) {
     case 'requestVote':
@@ -65,9 +65,11 @@ export function peerMessageLabel(message: PeerMessage): string {
     case 'requestVoteResponse':
       return message.granted ? 'yes' : 'no';
     case 'appendEntries':
-      return isHeartbeat(message) ? 'heartbeat' : `entry ${rangeText(message.firstIndex, message.lastIndex)}`;
+      return isHeartbeat(message)
+        ? 'heartbeat'
+        : `append ${rangeText(message.firstIndex, message.lastIndex)}`;
     case 'appendEntriesResponse':
-      return message.success ? `ok ${message.matchIndex}` : 'no match';
+      return message.success ? `ack ${message.matchIndex}` : 'no match';
     case 'installSnapshot':
       return 'snapshot';
     case 'installSnapshotResponse':
@@ -78,12 +80,11 @@ export function peerMessageLabel(message: PeerMessage): string {
       return 'read index?';
     case 'readIndexResponse':
       return message.granted ? 'read index' : 'refused';
-    case 'forward':
-      return 'write';
     case 'forwardReply':
-      return 'done';
+      return 'reply';
+    case 'forward':
     case 'chosen':
-      return 'chosen';
+      return message.type;
     default:
       return `${message.type} ${message.ballot}`;
   }

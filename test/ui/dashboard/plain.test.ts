@@ -108,10 +108,10 @@ describe('lines in a pipe', () => {
     const lines = new PlainLines();
     const state = stateAfter(...HEALTHY, follows('n2', 6), found, lost(30), leads);
     lines.add(state);
-    expect(texts(lines, 10)).toEqual(['n1 leads term 4; n2 follows']);
+    expect(texts(lines, 10)).toEqual(['n1 leads in term 4; n2 follows']);
     expect(texts(lines, 100)).toEqual([
       'n2 connected to n3',
-      'n2 lost contact with n3',
+      'n2 lost its connection to n3',
       'leader n1, term 4, quorum 3 of 3, commit 17; n1 leader, n2 follower, n3 follower',
     ]);
     expect(texts(lines, 100)).toEqual([]);
@@ -121,13 +121,13 @@ describe('lines in a pipe', () => {
     const lines = new PlainLines();
     const early = stateAfter(...HEALTHY, leads);
     lines.add(early);
-    expect(texts(lines, 10)).toContain('n1 leads term 4');
+    expect(texts(lines, 10)).toContain('n1 leads in term 4');
     const later = [follows('n2', 40), lost(60)].reduce(observe, early);
     lines.add(later);
     expect(texts(lines, 1000)).toEqual(
-      expect.arrayContaining(['n2 follows n1 in term 4', 'n2 lost contact with n3']),
+      expect.arrayContaining(['n2 follows n1 in term 4', 'n2 lost its connection to n3']),
     );
     lines.add(observe(later, lost(20_000)));
-    expect(texts(lines, 30_000)).toEqual(['n2 lost contact with n3']);
+    expect(texts(lines, 30_000)).toEqual(['n2 lost its connection to n3']);
   });
 });

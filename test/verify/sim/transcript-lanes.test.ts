@@ -1,6 +1,7 @@
 /** A short made-up run, compared line by line; and real runs, in which every line must fit. */
 import { describe, expect, it } from 'vitest';
 import { OK } from '../../../src/base/resp/reply.js';
+import type { DiagramStyle } from '../../../src/base/text/sequence-diagram.js';
 import type { PaintTone } from '../../../src/base/text/tones.js';
 import { EntryKind, LogEntry, type NodeId } from '../../../src/protocols/consensus/types.js';
 import type { RaftMessage } from '../../../src/protocols/raft/messages.js';
@@ -8,29 +9,24 @@ import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { Transmission } from '../../../src/verify/sim/network.js';
 import { simulate } from '../../../src/verify/sim/simulation.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
-import {
-  ASCII_GLYPHS,
-  type LaneStyle,
-  Lanes,
-  UNICODE_GLYPHS,
-} from '../../../src/verify/sim/transcript/lanes.js';
-import { SceneBuilder } from '../../../src/verify/sim/transcript/row-builder.js';
+import { Lanes } from '../../../src/verify/sim/transcript/lanes.js';
+import { RowBuilder } from '../../../src/verify/sim/transcript/row-builder.js';
 
 const plain: PaintTone = (_, text) => text;
-const unicode: LaneStyle = { width: 80, glyphs: UNICODE_GLYPHS, paint: plain };
-const ascii: LaneStyle = { width: 80, glyphs: ASCII_GLYPHS, paint: plain };
+const unicode: DiagramStyle = { width: 80, isUnicode: true, paint: plain };
+const ascii: DiagramStyle = { width: 80, isUnicode: false, paint: plain };
 
 function reportSteps(
   steps: readonly Step[],
   nodes: readonly NodeId[],
-  style: LaneStyle,
+  style: DiagramStyle,
   isVerbose = false,
 ): string {
-  const scenes = new SceneBuilder(nodes, isVerbose);
-  const lanes = new Lanes(nodes, style);
+  const rows = new RowBuilder(nodes, isVerbose);
+  const lanes = new Lanes(rows, style);
   const lines = steps.flatMap((step) => {
-    const scene = scenes.build(step);
-    return scene === null ? [] : lanes.draw(scene, scenes.marks);
+    const row = rows.build(step);
+    return row === null ? [] : lanes.draw(row);
   });
   return [lanes.header(), ...lines].join('\n');
 }
@@ -45,7 +41,12 @@ function transmission(from: NodeId, to: NodeId, message: Partial<RaftMessage>): 
 
 function appendEntries(from: NodeId, to: NodeId, indexes: readonly number[], leaderCommit = 0): Transmission {
   const entries = indexes.map((index) => new LogEntry(index, 1, EntryKind.Command, new Uint8Array(0)));
-  return transmission(from, to, { type: 'appendEntries', entries, leaderCommit });
+  return transmission(from, to, {
+    type: 'appendEntries',
+    prevLogIndex: (indexes[0] ?? 1) - 1,
+    entries,
+    leaderCommit,
+  });
 }
 
 function appended(from: NodeId, to: NodeId, matchIndex: number): Transmission {
@@ -157,25 +158,25 @@ describe('a run in lanes', () => {
         '   0.000 F0 started              ·                       ·',
         '   0.000 F0                      F0 started              ·',
         '   0.000 F0                      F0                      F0 started',
-        '   0.002 F0 ready: term 0, last entry 0                  F0',
-        '   0.002 F0                      F0 ready: term 0, last entry 0',
-        '   0.002 F0                  ready: term 0, last entry 0 F0',
-        '   0.150 F1 starts election for term 1                   F0',
-        '   0.153 C1 ─────── RequestVote t1 (empty log) ────────▶ F0',
-        '   0.153 C1                      F0                      F1 votes for n1',
-        '   0.156 C1 ◀────────────── vote t1: yes ─────────────── F1',
-        '   0.156 L1 LEADS term 1: won the election               F1',
-        '   0.200 L1 s1.1 sends SET k1 v1 F0                      F1',
-        '   0.201 L1 ───────────────────▶ F0 AppendEntries 1..3 t1',
+        '   0.002 F0 started in term 0; its log is empty          F0',
+        '   0.002 F0                      F0 started in term 0; its log is empty',
+        '   0.002 F0          started in term 0; its log is empty F0',
+        '   0.150 F1 started an election for term 1               F0',
+        '   0.153 C1 ────────── vote t1? (empty log) ───────────▶ F0',
+        '   0.153 C1                       voted for n1 in term 1 F1',
+        '   0.156 C1 ◀────────────── yes (vote t1) ────────────── F1',
+        '   0.156 L1 became leader in term 1: won the election    F1',
+        '   0.200 L1 s1.1 sent SET k1 v1  F0                      F1',
+        '   0.201 L1 ── append 1-3 t1 ──▶ F0                      F1',
         '   0.203 L1 ◀──── ack 3 t1 ───── F0                      F1',
-        '   0.203 L1 committed through 3  F0                      F1',
-        '   0.204 L1 s1.1 receives OK     F0                      F1',
+        '   0.203 L1 committed through entry 3                    F1',
+        '   0.204 L1 s1.1 received OK     F0                      F1',
         '   0.250 L1 ───────────────────▶ F0 heartbeat t1, commit 3',
         '   0.400 fault begins: partition: n3 | n1 n2 (until 0.700 s)',
-        '   0.410 L1 ─ AppendEntries 1..3 t1 ✗ the link is cut ─✗ F1',
-        '   0.500 L1                      · killed                F1',
-        '   0.501 L1 ───────────────────✗ · AppendEntries 4 t1 ✗ n2 is down',
-        '   0.600 L1‖ paused              ·                       F1',
+        '   0.410 L1 ───── append 1-3 t1 (the link is cut) ─────✗ F1',
+        '   0.500 L1                      · was killed            F1',
+        '   0.501 L1 ───────────────────✗ · append 4 t1 (n2 is down)',
+        '   0.600 L1‖ was paused          ·                       F1',
         '   0.700 fault ends: partition: n3 | n1 n2',
         '   0.800 VIOLATED: election safety: n2 leads term 1, in which n1 led',
       ].join('\n'),
@@ -185,11 +186,11 @@ describe('a run in lanes', () => {
   it('with all steps, includes heartbeats, retransmissions and sends', () => {
     const text = reportSteps(shortRun, nodes, unicode, true);
     expect(text.match(/heartbeat/g)).toHaveLength(2);
-    expect(text.match(/AppendEntries 1\.\.3 t1 ✗ the link is cut/g)).toHaveLength(2);
-    expect(text).toContain('candidate: election timeout');
+    expect(text.match(/append 1-3 t1 \(the link is cut\)/g)).toHaveLength(2);
+    expect(text).toContain('became candidate in term 1: election timeout');
     const sent: Step = { type: 'sent', timeMs: 1, transmission: appendEntries('n1', 'n3', [7]) };
-    expect(reportSteps([sent], nodes, unicode)).not.toContain('AppendEntries');
-    expect(reportSteps([sent], nodes, unicode, true)).toContain('to n3: AppendEntries 7 t1');
+    expect(reportSteps([sent], nodes, unicode)).not.toContain('append');
+    expect(reportSteps([sent], nodes, unicode, true)).toContain('to n3: append 7 t1');
   });
 
   it('puts labels where they fit: in the arrow, next to it, or on a line of their own', () => {
@@ -197,7 +198,7 @@ describe('a run in lanes', () => {
     const lost = (from: NodeId, to: NodeId): Step => ({
       type: 'dropped',
       timeMs: 5,
-      why: 'for a reason that takes a very long time to explain',
+      why: 'for a reason that takes a very long time to explain to anyone',
       transmission: appendEntries(from, to, [1, 2]),
     });
     const arrived = (from: NodeId, to: NodeId): Step => ({
@@ -213,21 +214,21 @@ describe('a run in lanes', () => {
       { type: 'event', timeMs: 6, node: 'n5', event: { type: 'commitAdvanced', term: 12, commitIndex: 7 } },
     ] satisfies Step[];
     expect(reportSteps(steps, many, unicode).split('\n').slice(6)).toEqual([
-      '   0.005 F0 ────────── AppendEntries 1..2 t1 ──────────▶ F0',
-      '   0.005 F0 ◀─────── F0 AppendEntries 1..2 t1            F0',
-      '   0.005 F0            AppendEntries 1..2 t1 F0 ───────▶ F0',
+      '   0.005 F0 ────────────── append 1-2 t1 ──────────────▶ F0',
+      '   0.005 F0 ◀─────── F0 append 1-2 t1        F0          F0',
+      '   0.005 F0          F0          F0          F0 ───────▶ F0 append 1-2 t1',
       '   0.005 F0          F0 ───────────────────✗ F0          F0',
-      '         AppendEntries 1..2 t1 ✗ for a reason that takes a very long time to',
-      '         explain',
-      '   0.006 F0          F0          F0          F0          F12 committed through 7',
+      '         append 1-2 t1 (for a reason that takes a very long time to explain to',
+      '         anyone)',
+      '   0.006 F0          F0        committed through entry 7 F12',
     ]);
   });
 
   it('uses only ASCII if the terminal has nothing else', () => {
     const text = reportSteps(shortRun, nodes, ascii, true);
     expect(text).toMatch(/^[\x20-\x7e\n]*$/);
-    expect(text).toContain('C1 ------- RequestVote t1 (empty log) --------> F0');
-    expect(text).toContain('L1 - AppendEntries 1..3 t1 x the link is cut -x F1');
+    expect(text).toContain('C1 ---------- vote t1? (empty log) -----------> F0');
+    expect(text).toContain('L1 ----- append 1-3 t1 (the link is cut) -----x F1');
   });
 
   it('is the same text with and without colours', () => {
@@ -252,13 +253,13 @@ describe('a run in lanes', () => {
     [5, 60],
   ])('fits: %i nodes in %i columns', async (nodeCount, width) => {
     const plan = drawPlan(1, { nodeCount, durationMs: 6_000 });
-    const scenes = new SceneBuilder(plan.nodes, true);
-    const lanes = new Lanes(plan.nodes, { ...unicode, width });
+    const rows = new RowBuilder(plan.nodes, true);
+    const lanes = new Lanes(rows, { ...unicode, width });
     let lines = 0;
     await simulate(plan, {
       onStep: (step) => {
-        const scene = scenes.build(step);
-        for (const line of scene === null ? [] : lanes.draw(scene, scenes.marks)) {
+        const row = rows.build(step);
+        for (const line of row === null ? [] : lanes.draw(row)) {
           lines += 1;
           expect(line.length, line).toBeLessThanOrEqual(width);
         }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Random } from '../../../src/base/random/random.js';
 import { ErrorReply, OK, type Reply } from '../../../src/base/resp/reply.js';
 import { replyText } from '../../../src/base/resp/reply-text.js';
-import { wrapWords } from '../../../src/base/text/text-line.js';
+import { wrapWords } from '../../../src/base/text/text-width.js';
 import type { RaftMessage } from '../../../src/protocols/raft/messages.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
@@ -15,7 +15,7 @@ import { commandText, payloadText } from '../../../src/verify/sim/transcript/com
 import { faultClause, faultSentence } from '../../../src/verify/sim/transcript/fault-text.js';
 import { messageLabel } from '../../../src/verify/sim/transcript/message-label.js';
 import { News } from '../../../src/verify/sim/transcript/news.js';
-import { SceneBuilder } from '../../../src/verify/sim/transcript/row-builder.js';
+import { RowBuilder } from '../../../src/verify/sim/transcript/row-builder.js';
 import { stepSentence } from '../../../src/verify/sim/transcript/step-sentence.js';
 
 const nodes = ['n1', 'n2', 'n3', 'n4'];
@@ -70,9 +70,12 @@ function raft(message: Partial<RaftMessage>): Parameters<typeof messageLabel>[0]
 
 describe('a message', () => {
   it.each<[Partial<RaftMessage>, string]>([
-    [{ type: 'requestVote', preVote: true, lastLogIndex: 4, lastLogTerm: 2 }, 'PreVote t3 (last entry 4 t2)'],
-    [{ type: 'requestVoteResponse', preVote: false, granted: false }, 'vote t3: no'],
-    [{ type: 'appendEntries', entries: [], leaderCommit: 7 }, 'heartbeat t3, commit 7'],
+    [
+      { type: 'requestVote', preVote: true, lastLogIndex: 4, lastLogTerm: 2 },
+      'pre-vote t3? (last entry 4 t2)',
+    ],
+    [{ type: 'requestVoteResponse', preVote: false, granted: false }, 'no (vote t3)'],
+    [{ type: 'appendEntries', prevLogIndex: 7, entries: [], leaderCommit: 7 }, 'heartbeat t3, commit 7'],
     [{ type: 'appendEntriesResponse', success: false, rejectedIndex: 9 }, 'no match at 9 t3'],
     [
       {
@@ -86,12 +89,12 @@ describe('a message', () => {
           configuration: { voters: [], votersOutgoing: [], learners: [], removed: [], addresses: [] },
         },
       },
-      'InstallSnapshot 40: bytes 64..100, last chunk',
+      'snapshot 40: bytes 64-100, last piece',
     ],
-    [{ type: 'installSnapshotResponse', receivedBytes: 64, matchIndex: 0 }, 'received 64 bytes'],
-    [{ type: 'installSnapshotResponse', receivedBytes: 100, matchIndex: 40 }, 'ack 40 (snapshot)'],
-    [{ type: 'timeoutNow' }, 'TimeoutNow t3'],
-    [{ type: 'readIndexResponse', index: 0, refused: 'notLeader' }, 'ReadIndex refused: notLeader'],
+    [{ type: 'installSnapshotResponse', receivedBytes: 64, matchIndex: 0 }, 'next piece from byte 64'],
+    [{ type: 'installSnapshotResponse', receivedBytes: 100, matchIndex: 40 }, 'installed 40'],
+    [{ type: 'timeoutNow' }, 'lead now t3'],
+    [{ type: 'readIndexResponse', index: 0, refused: 'notLeader' }, 'refused: notLeader'],
     [{ type: 'readIndexResponse', index: 5, refused: null }, 'read index 5'],
   ])('%j', (message, label) => {
     expect(messageLabel(raft(message))).toBe(label);
@@ -105,7 +108,7 @@ describe('a message', () => {
     const label = messageLabel({ type: 'forward', requestId: 1, term: 1, payload: encodeCommand(single, 0) });
     expect(label).toBe('forward SET k1 v1');
     expect(messageLabel({ type: 'forwardReply', requestId: 1, reply: null })).toBe('not the leader');
-    expect(messageLabel({ type: 'forwardReply', requestId: 1, reply: { value: OK } })).toBe('reply: OK');
+    expect(messageLabel({ type: 'forwardReply', requestId: 1, reply: { value: OK } })).toBe('OK');
   });
 
   it('about the progress of followers shows their indexes', () => {
@@ -169,13 +172,13 @@ describe('a client', () => {
     const command = { kind: 'single', words: ['GET', 'k1'] } as const;
     expect(commandText(command)).toBe('GET k1');
     const textAfter = (elapsedMs: number): unknown => {
-      const scenes = new SceneBuilder(['n1'], false);
-      scenes.build({ type: 'invoked', timeMs: 100, client: 's1.1', node: 'n1', command });
+      const rows = new RowBuilder(['n1'], false);
+      rows.build({ type: 'invoked', timeMs: 100, client: 's1.1', node: 'n1', command });
       const timeMs = 100 + elapsedMs;
-      return scenes.build({ type: 'completed', timeMs, client: 's1.1', command, reply: null });
+      return rows.build({ type: 'completed', timeMs, client: 's1.1', command, reply: null });
     };
-    expect(textAfter(20)).toMatchObject({ node: 'n1', text: 's1.1 receives k1 = nil' });
-    expect(textAfter(6_000)).toMatchObject({ node: 'n1', text: 's1.1 times out' });
+    expect(textAfter(20)).toMatchObject({ lane: 'n1', label: 's1.1 received k1 = nil' });
+    expect(textAfter(6_000)).toMatchObject({ lane: 'n1', label: 's1.1 timed out' });
   });
 });
 
@@ -197,30 +200,30 @@ describe('a real run', () => {
 
   it('leaves out most steps, but no election and no fault', async () => {
     const plan = drawPlan(5, { nodeCount: 3, faults: ['crash', 'partition'] });
-    const scenes = new SceneBuilder(plan.nodes, false);
-    let sceneCount = 0;
+    const rows = new RowBuilder(plan.nodes, false);
+    let rowCount = 0;
     const leaders: string[] = [];
-    const banners: string[] = [];
+    const dividers: string[] = [];
     const steps: Step[] = [];
     await simulate(plan, {
       onStep: (step) => {
         steps.push(step);
-        const scene = scenes.build(step);
-        if (scene === null) return;
-        sceneCount += 1;
-        if (scene.type === 'note' && scene.text.startsWith('LEADS')) leaders.push(scene.node);
-        if (scene.type === 'banner') banners.push(scene.text);
+        const row = rows.build(step);
+        if (row === null) return;
+        rowCount += 1;
+        if (row.type === 'note' && row.label.startsWith('became leader')) leaders.push(row.lane);
+        if (row.type === 'divider') dividers.push(row.label);
       },
     });
     const won = steps.filter(
       (each) => each.type === 'event' && each.event.type === 'roleChanged' && each.event.to === 'leader',
     );
-    expect(sceneCount).toBeGreaterThan(50);
-    expect(sceneCount).toBeLessThan(steps.length / 2);
+    expect(rowCount).toBeGreaterThan(50);
+    expect(rowCount).toBeLessThan(steps.length / 2);
     expect(leaders.length).toBeGreaterThan(0);
     expect(leaders).toHaveLength(won.length);
-    expect(banners).toHaveLength(steps.filter((each) => each.type === 'fault').length);
-    for (const mark of scenes.marks.values()) expect(mark.process).toBe('up');
+    expect(dividers).toHaveLength(steps.filter((each) => each.type === 'fault').length);
+    for (const node of plan.nodes) expect(rows.stateOf(node).process).toBe('up');
   });
 });
 

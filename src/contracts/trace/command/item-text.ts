@@ -1,4 +1,6 @@
 /** The text of trace items: a short label for the arrow, and a detail. One character per byte. */
+
+import { peerMessageLabel } from '../peer-message.js';
 import type { MessageItem, NoteItem, TraceItem } from './items.js';
 
 export interface ItemText {
@@ -9,7 +11,7 @@ export interface ItemText {
 }
 
 export function itemText(item: TraceItem): ItemText {
-  return item.type === 'note' ? noteText(item) : messageText(item);
+  return item.type === 'note' ? noteText(item) : (purposeText(item) ?? messageText(item.message));
 }
 
 function noteText({ ballot, index, kind, majoritiesOf }: NoteItem): ItemText {
@@ -52,21 +54,26 @@ function majorityText(sets: NonNullable<NoteItem['majoritiesOf']>): string {
   return `a majority of ${sets.map((voters) => voters.join(', ')).join(' and one of ')}`;
 }
 
-function messageText({ about, message }: MessageItem): ItemText {
+type Message = MessageItem['message'];
+
+/** A message that a trace shows for a side effect is named after that effect. */
+function purposeText({ about, message }: MessageItem): ItemText | null {
+  if (message.type === 'chosen' && about.type === 'ballot') return plain(`chosen ${about.ballot}`);
+  if (message.type === 'appendEntries' && about.type === 'commit')
+    return plain(`commit ${message.commitIndex}`);
+  if (about.type !== 'round') return null;
+  return message.type === 'appendEntries'
+    ? { label: 'still leader?', detail: `heartbeat round ${message.readRound}, to confirm reads` }
+    : { label: 'yes', detail: 'still follows this leader' };
+}
+
+export function messageText(message: Message): ItemText {
   switch (message.type) {
     case 'request':
       return plain(message.command.join(' '));
     case 'reply':
-      return replyText(message.reply);
-    case 'forward':
-      return { label: 'forward', detail: 'to the leader' };
     case 'forwardReply':
       return replyText(message.reply ?? 'not the leader');
-    case 'appendEntries':
-    case 'appendEntriesResponse':
-      return logText(message, about);
-    case 'readIndex':
-      return { label: 'read index?', detail: 'which entry must be applied before the read?' };
     case 'readIndexResponse':
       return plain(message.refused === null ? `read index ${message.index}` : `refused: ${message.refused}`);
     case 'listKeys':
@@ -78,60 +85,34 @@ function messageText({ about, message }: MessageItem): ItemText {
     case 'registerInspected':
       return plain('key state');
     default:
-      return registerText(message, about);
+      return { label: peerMessageLabel(message), detail: detailOf(message) };
   }
 }
 
-type Message = MessageItem['message'];
-type MessageOf<Type extends Message['type']> = Extract<Message, { readonly type: Type }>;
-
-function logText(
-  message: MessageOf<'appendEntries' | 'appendEntriesResponse'>,
-  about: MessageItem['about'],
-): ItemText {
-  if (message.type === 'appendEntriesResponse') {
-    if (about.type === 'round') return { label: 'yes', detail: 'still follows this leader' };
-    return message.success
-      ? {
-          label: `ack ${message.matchIndex}`,
-          detail: `has all entries through ${message.matchIndex} on disk, term ${message.term}`,
-        }
-      : { label: 'no match', detail: 'its log differs at the preceding entry' };
-  }
-  if (about.type === 'commit') return { label: `commit ${message.commitIndex}`, detail: null };
-  if (about.type === 'round')
-    return { label: 'still leader?', detail: `heartbeat round ${message.readRound}, to confirm reads` };
-  const { firstIndex, lastIndex, term } = message;
-  const range = firstIndex === lastIndex ? `${firstIndex}` : `${firstIndex}-${lastIndex}`;
-  return { label: `append ${range}`, detail: `term ${term}` };
-}
-
-function registerText(
-  message: MessageOf<'prepare' | 'promise' | 'accept' | 'accepted' | 'rejected' | 'chosen'>,
-  about: MessageItem['about'],
-): ItemText {
+function detailOf(message: Message): string | null {
   switch (message.type) {
-    case 'chosen':
-      return plain(`chosen ${about.type === 'ballot' ? about.ballot : ''}`);
-    case 'promise': {
-      const { accepted, ballot } = message;
-      const state =
-        accepted === null
-          ? 'nothing accepted yet'
-          : `has accepted ${valueText(accepted.value)} with ${accepted.ballot}`;
-      return { label: `promise ${ballot}`, detail: state };
-    }
-    case 'accept': {
-      const next = message.next === null ? '' : `, with a prepare for ${message.next}`;
-      return { label: `accept ${message.ballot}`, detail: `${valueText(message.value)}${next}` };
-    }
-    case 'rejected': {
-      const why =
-        message.promised === null ? "the proposer's age is outdated" : `already promised ${message.promised}`;
-      return { label: `rejected ${message.ballot}`, detail: why };
-    }
+    case 'forward':
+      return 'to the leader';
+    case 'appendEntries':
+      return `term ${message.term}`;
+    case 'appendEntriesResponse':
+      return message.success
+        ? `has all entries through ${message.matchIndex} on disk, term ${message.term}`
+        : 'its log differs at the preceding entry';
+    case 'readIndex':
+      return 'which entry must be applied before the read?';
+    case 'promise':
+      return message.accepted === null
+        ? 'nothing accepted yet'
+        : `has accepted ${valueText(message.accepted.value)} with ${message.accepted.ballot}`;
+    case 'accept':
+      return `${valueText(message.value)}${message.next === null ? '' : `, with a prepare for ${message.next}`}`;
+    case 'rejected':
+      return message.promised === null
+        ? "the proposer's age is outdated"
+        : `already promised ${message.promised}`;
     default:
-      return plain(`${message.type} ${message.ballot}`);
+      return null;
   }
 }
 

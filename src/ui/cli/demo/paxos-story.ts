@@ -7,9 +7,9 @@ import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import { Narrator } from './narrator.js';
 import {
   checkPromise,
+  type DemoContext,
   killNode,
   readGreeting,
-  type Scene,
   since,
   startCluster,
   startNode,
@@ -32,22 +32,22 @@ export interface PaxosDemoResult {
 }
 
 /** The caller deletes the cluster, even after an error. */
-export async function narratePaxos(scene: Scene): Promise<PaxosDemoResult> {
-  const { stage } = scene;
-  const { backend } = await startCluster(scene, 'paxos');
+export async function narratePaxos(demo: DemoContext): Promise<PaxosDemoResult> {
+  const { stage } = demo;
+  const { backend } = await startCluster(demo, 'paxos');
   const narrator = new Narrator(backend, (text) => stage.event(text));
   try {
     stage.title(`Write through ${WRITER}: no leader needed; ${WRITER} proposes, a majority accepts`);
-    const writeMs = await writeGreeting(scene, backend, WRITER);
+    const writeMs = await writeGreeting(demo, backend, WRITER);
     await stage.next();
     stage.title(`Read through ${READER}: a Paxos round finds the chosen value`);
-    const readMs = await readGreeting(scene, backend, READER);
+    const readMs = await readGreeting(demo, backend, READER);
     await stage.next();
-    const gapMs = await killWriter(scene, backend, narrator);
+    const gapMs = await killWriter(demo, backend, narrator);
     await stage.next();
-    await checkPromise(scene, backend);
+    await checkPromise(demo, backend);
     await stage.next();
-    await bringBack(scene, backend);
+    await bringBack(demo, backend);
     await stage.next();
     return { engine: 'paxos', killed: WRITER, writeMs, readMs, gapMs };
   } finally {
@@ -55,24 +55,24 @@ export async function narratePaxos(scene: Scene): Promise<PaxosDemoResult> {
   }
 }
 
-async function killWriter(scene: Scene, backend: Backend, narrator: Narrator): Promise<number> {
-  const { stage } = scene;
+async function killWriter(demo: DemoContext, backend: Backend, narrator: Narrator): Promise<number> {
+  const { stage } = demo;
   stage.title(`Kill ${WRITER}: send SIGKILL and keep writing; no election needed`);
   narrator.start();
-  await killNode(scene, backend, WRITER);
+  await killNode(demo, backend, WRITER);
   const startedMs = performance.now();
-  const attempts = await writeUntilAcknowledged(scene, backend);
+  const attempts = await writeUntilAcknowledged(demo, backend);
   const gapMs = since(startedMs);
   await narrator.stop();
   stage.say(`next write acknowledged ${gapMs} ms after the kill (${attempts})`);
   return gapMs;
 }
 
-async function bringBack(scene: Scene, backend: Backend): Promise<void> {
-  const { stage, signal } = scene;
+async function bringBack(demo: DemoContext, backend: Backend): Promise<void> {
+  const { stage, signal } = demo;
   stage.title(`Restart ${WRITER}: it learns each key the next time that key is written`);
   const startedMs = performance.now();
-  await startNode(scene, backend, WRITER);
+  await startNode(demo, backend, WRITER);
   await backend.waitFor(parseCondition('healthy'), { timeoutMs: TIMEOUT_MS, signal });
   stage.say(`all three nodes connected again after ${since(startedMs)} ms`);
   const { paxos } = await backend.describe(TIMEOUT_MS);

@@ -10,9 +10,9 @@ import type { EngineName } from '../../../contracts/report/engines.js';
 import { Narrator } from './narrator.js';
 import {
   checkPromise,
+  type DemoContext,
   killNode,
   readGreeting,
-  type Scene,
   since,
   startCluster,
   startNode,
@@ -32,25 +32,25 @@ export interface RaftDemoResult {
 }
 
 /** The caller deletes the cluster, even after an error. */
-export async function narrateRaft(scene: Scene, engine: EngineName): Promise<RaftDemoResult> {
-  const { stage } = scene;
-  const { backend, status } = await startCluster(scene, engine);
+export async function narrateRaft(demo: DemoContext, engine: EngineName): Promise<RaftDemoResult> {
+  const { stage } = demo;
+  const { backend, status } = await startCluster(demo, engine);
   const narrator = new Narrator(backend, (text) => stage.event(text));
   try {
-    const leader = await elect(scene, status, narrator);
+    const leader = await elect(demo, status, narrator);
     await stage.next();
     stage.title('Write: acknowledged once a majority has the entry on disk');
-    const writeMs = await writeGreeting(scene, backend);
+    const writeMs = await writeGreeting(demo, backend);
     await stage.next();
     stage.title('Read from a follower: it asks the leader for the commit index, then answers');
     const follower = backend.nodes.find((member) => member.id !== leader)?.id ?? leader;
-    const readMs = await readGreeting(scene, backend, follower);
+    const readMs = await readGreeting(demo, backend, follower);
     await stage.next();
-    const { newLeader, failoverMs } = await failOver(scene, backend, leader, narrator);
+    const { newLeader, failoverMs } = await failOver(demo, backend, leader, narrator);
     await stage.next();
-    await checkPromise(scene, backend);
+    await checkPromise(demo, backend);
     await stage.next();
-    await bringBack(scene, backend, leader);
+    await bringBack(demo, backend, leader);
     await stage.next();
     return { engine, leader, newLeader, writeMs, readMs, failoverMs };
   } finally {
@@ -58,7 +58,7 @@ export async function narrateRaft(scene: Scene, engine: EngineName): Promise<Raf
   }
 }
 
-async function elect({ stage }: Scene, status: ClusterStatus, narrator: Narrator): Promise<string> {
+async function elect({ stage }: DemoContext, status: ClusterStatus, narrator: Narrator): Promise<string> {
   stage.title('Elect: the nodes vote for a leader');
   await narrator.narratePast();
   if (status.leader === null) throw new UserError('NO_LEADER', 'The cluster has no leader right now.');
@@ -67,17 +67,17 @@ async function elect({ stage }: Scene, status: ClusterStatus, narrator: Narrator
 }
 
 async function failOver(
-  scene: Scene,
+  demo: DemoContext,
   backend: Backend,
   leader: string,
   narrator: Narrator,
 ): Promise<{ newLeader: string; failoverMs: number }> {
-  const { stage, signal } = scene;
+  const { stage, signal } = demo;
   stage.title(`Kill the leader: send SIGKILL to ${leader} and keep writing`);
   narrator.start();
-  await killNode(scene, backend, leader);
+  await killNode(demo, backend, leader);
   const startedMs = performance.now();
-  const attempts = await writeUntilAcknowledged(scene, backend);
+  const attempts = await writeUntilAcknowledged(demo, backend);
   const failoverMs = since(startedMs);
   const status = await backend.waitFor(parseCondition('leader'), { timeoutMs: TIMEOUT_MS, signal });
   await narrator.stop();
@@ -87,11 +87,11 @@ async function failOver(
   return { newLeader, failoverMs };
 }
 
-async function bringBack(scene: Scene, backend: Backend, leader: string): Promise<void> {
-  const { stage, signal } = scene;
+async function bringBack(demo: DemoContext, backend: Backend, leader: string): Promise<void> {
+  const { stage, signal } = demo;
   stage.title(`Restart ${leader}: it catches up on the entries it missed`);
   const startedMs = performance.now();
-  await startNode(scene, backend, leader);
+  await startNode(demo, backend, leader);
   const status = await backend.waitFor(parseCondition('converged'), { timeoutMs: TIMEOUT_MS, signal });
   const back = status.nodes.find((node) => node.id === leader);
   stage.say(

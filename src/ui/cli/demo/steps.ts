@@ -18,7 +18,7 @@ const ATTEMPT_MS = 1000;
 const KEY = 'greeting';
 const VALUE = 'hello';
 
-export interface Scene {
+export interface DemoContext {
   readonly start: StartCluster;
   readonly tempo: Tempo;
   readonly stage: Stage;
@@ -26,10 +26,10 @@ export interface Scene {
 }
 
 export async function startCluster(
-  scene: Scene,
+  demo: DemoContext,
   engine: EngineName,
 ): Promise<{ backend: Backend; status: ClusterStatus }> {
-  const { stage, start, signal, tempo } = scene;
+  const { stage, start, signal, tempo } = demo;
   stage.title('Start: three real processes, each with its own port and data folder');
   const startedMs = performance.now();
   const backend = await start({ engine, nodes: NODES, tempo, wait: true }, signal);
@@ -43,31 +43,31 @@ export async function startCluster(
 }
 
 /** Returns the time it took in ms. `node`: undefined for any node. */
-export async function writeGreeting(scene: Scene, backend: Backend, node?: string): Promise<number> {
+export async function writeGreeting(demo: DemoContext, backend: Backend, node?: string): Promise<number> {
   const startedMs = performance.now();
   const access = { ...accessOf(backend), at: node };
   await withKeys(access, (keys) => putKey(keys, KEY, VALUE));
   const ms = since(startedMs);
   const place = node === undefined ? '' : ` at ${node}`;
-  scene.stage.say(`put ${KEY} ${VALUE}${place}: acknowledged after ${ms} ms, including the connection`);
+  demo.stage.say(`put ${KEY} ${VALUE}${place}: acknowledged after ${ms} ms, including the connection`);
   return ms;
 }
 
 /** Returns the time it took in ms. */
-export async function readGreeting(scene: Scene, backend: Backend, node: string): Promise<number> {
+export async function readGreeting(demo: DemoContext, backend: Backend, node: string): Promise<number> {
   const startedMs = performance.now();
   const access = { ...accessOf(backend), at: node };
   const value = await withKeys(access, (keys) => getKey(keys, KEY));
   const ms = since(startedMs);
-  scene.stage.say(`get ${KEY} at ${node}: ${value} (${ms} ms)`);
+  demo.stage.say(`get ${KEY} at ${node}: ${value} (${ms} ms)`);
   return ms;
 }
 
 /** Returns the number of attempts as text. The write is safe to repeat: it always sets the same value. */
-export async function writeUntilAcknowledged(scene: Scene, backend: Backend): Promise<string> {
+export async function writeUntilAcknowledged(demo: DemoContext, backend: Backend): Promise<string> {
   const deadline = performance.now() + TIMEOUT_MS;
   for (let attempt = 1; ; attempt += 1) {
-    scene.signal.throwIfAborted();
+    demo.signal.throwIfAborted();
     try {
       const access = { ...accessOf(backend), timeoutMs: ATTEMPT_MS };
       await withKeys(access, (keys) => putKey(keys, 'after', 'the kill'));
@@ -78,19 +78,19 @@ export async function writeUntilAcknowledged(scene: Scene, backend: Backend): Pr
   }
 }
 
-export async function checkPromise(scene: Scene, backend: Backend): Promise<void> {
-  const { stage } = scene;
+export async function checkPromise(demo: DemoContext, backend: Backend): Promise<void> {
+  const { stage } = demo;
   stage.title('Check: the acknowledged write is still there');
   const value = await withKeys(accessOf(backend), (keys) => getKey(keys, KEY));
   if (value !== VALUE) throw new UserError('LOST_WRITE', `The cluster lost a write: ${KEY} is ${value}.`);
   stage.say(`get ${KEY}: ${value}`);
 }
 
-export async function killNode({ signal }: Scene, backend: Backend, node: string): Promise<void> {
+export async function killNode({ signal }: DemoContext, backend: Backend, node: string): Promise<void> {
   await controlOf(backend).act('kill', node, { timeoutMs: TIMEOUT_MS, signal });
 }
 
-export async function startNode({ signal }: Scene, backend: Backend, node: string): Promise<void> {
+export async function startNode({ signal }: DemoContext, backend: Backend, node: string): Promise<void> {
   await controlOf(backend).act('start', node, { timeoutMs: TIMEOUT_MS, signal });
 }
 

@@ -1,7 +1,7 @@
 /** Lists the planted bugs, to show what each rule of the protocol prevents. */
 
 import type { Paint } from '../../../base/text/paint.js';
-import { wrapWords } from '../../../base/text/text-line.js';
+import { wrapWords } from '../../../base/text/text-width.js';
 import { plantedBugs } from '../../../verify/sim/bugs/bugs.js';
 
 export interface ListedBug {

@@ -1,7 +1,7 @@
 /** The text before and after the transcript of a run. */
 
 import type { Paint } from '../../../base/text/paint.js';
-import { wrapWords } from '../../../base/text/text-line.js';
+import { wrapWords } from '../../../base/text/text-width.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import type { RunOutcome } from '../../../verify/sim/campaigns/worker-protocol.js';
 import type { PlannedFault } from '../../../verify/sim/faults/planned-fault.js';

@@ -1,7 +1,8 @@
 /** Updates the state when the cluster is deleted, replaced by a new one, or moved to other ports. */
+
+import { listed } from '../../../base/text/count.js';
 import { type ClusterState, emptyState, type NodeState, unknownNode } from './cluster-state.js';
 import type { Membership } from './observation.js';
-import { listed } from './timeline/listed.js';
 import { noted } from './timeline/notes.js';
 import { addAccount } from './timeline/timeline.js';
 

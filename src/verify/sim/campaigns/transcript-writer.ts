@@ -4,9 +4,8 @@ import { tonePaint } from '../../../base/text/tones.js';
 import type { Plan } from '../plan.js';
 import type { Step } from '../steps.js';
 import { secondsText } from '../transcript/fault-text.js';
-import { ASCII_GLYPHS, Lanes, UNICODE_GLYPHS } from '../transcript/lanes.js';
-import type { Scene } from '../transcript/scene.js';
-import { SceneBuilder } from '../transcript/row-builder.js';
+import { Lanes } from '../transcript/lanes.js';
+import { RowBuilder, type TimedRow } from '../transcript/row-builder.js';
 import { stepSentence } from '../transcript/step-sentence.js';
 import { stepToJson } from './step-json.js';
 import type { TimedLine, TranscriptOptions } from './worker-protocol.js';
@@ -20,15 +19,15 @@ export interface TranscriptWriter {
   end(): readonly TimedLine[];
 }
 
-export function transcriptWriterFor(plan: Plan, manner: TranscriptOptions): TranscriptWriter {
-  if (manner.format === 'lanes') return new LaneWriter(plan, manner);
+export function transcriptWriterFor(plan: Plan, options: TranscriptOptions): TranscriptWriter {
+  if (options.format === 'lanes') return new LaneWriter(plan, options);
   const textOf =
-    manner.format === 'json'
+    options.format === 'json'
       ? (step: Step): string | null => JSON.stringify(stepToJson(step))
       : (step: Step): string | null => timedSentence(step, plan);
   return {
     write: (step) => {
-      const text = isWanted(step.timeMs, manner) ? textOf(step) : null;
+      const text = isWanted(step.timeMs, options) ? textOf(step) : null;
       return text === null ? [] : [{ timeMs: step.timeMs, text }];
     },
     end: () => [],
@@ -50,41 +49,40 @@ function isWanted(timeMs: number, { fromMs, toMs }: TranscriptOptions): boolean 
  */
 class LaneWriter implements TranscriptWriter {
   private readonly lanes: Lanes;
-  private readonly scenes: SceneBuilder;
-  private held: Scene[] = [];
+  private readonly rows: RowBuilder;
+  private held: TimedRow[] = [];
   private count = 0;
 
   constructor(
     plan: Plan,
-    private readonly manner: TranscriptOptions,
+    private readonly options: TranscriptOptions,
   ) {
-    const glyphs = manner.isUnicode ? UNICODE_GLYPHS : ASCII_GLYPHS;
-    const paint = tonePaint(painter(manner.isColoured));
-    this.lanes = new Lanes(plan.nodes, { width: manner.width, glyphs, paint });
-    this.scenes = new SceneBuilder(plan.nodes, manner.isVerbose, plan.engine);
+    const paint = tonePaint(painter(options.isColoured));
+    this.rows = new RowBuilder(plan.nodes, options.isVerbose, plan.engine);
+    this.lanes = new Lanes(this.rows, { ...options, paint });
   }
 
   write(step: Step): readonly TimedLine[] {
     const isLater = this.held[0] !== undefined && step.timeMs > this.held[0].timeMs;
     const before = isLater ? this.end() : [];
-    const scene = this.scenes.build(step);
-    if (scene === null) return before;
-    if (step.type !== 'dropped') return [...before, ...this.draw(scene)];
-    this.held.push(scene);
+    const row = this.rows.build(step);
+    if (row === null) return before;
+    if (step.type !== 'dropped') return [...before, ...this.draw(row)];
+    this.held.push(row);
     return before;
   }
 
   end(): readonly TimedLine[] {
     const { held } = this;
     this.held = [];
-    return held.flatMap((scene) => this.draw(scene));
+    return held.flatMap((row) => this.draw(row));
   }
 
-  private draw(scene: Scene): readonly TimedLine[] {
-    const { timeMs } = scene;
-    if (!isWanted(timeMs, this.manner)) return [];
+  private draw(row: TimedRow): readonly TimedLine[] {
+    const { timeMs } = row;
+    if (!isWanted(timeMs, this.options)) return [];
     const header = this.count % HEADER_EVERY_LINES === 0 ? [this.lanes.header()] : [];
     this.count += 1;
-    return [...header, ...this.lanes.draw(scene, this.scenes.marks)].map((text) => ({ timeMs, text }));
+    return [...header, ...this.lanes.draw(row)].map((text) => ({ timeMs, text }));
   }
 }

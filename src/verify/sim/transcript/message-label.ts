@@ -1,114 +1,95 @@
-/** The label of a message's arrow: its content in a few words. */
-
-import { replyText } from '../../../base/resp/reply-text.js';
+/** The label of a message's arrow: its name as in a trace or the dashboard, then details that set it apart in a whole run. */
+import { messageText } from '../../../contracts/trace/command/item-text.js';
+import { peerMessageLabel } from '../../../contracts/trace/peer-message.js';
 import { registerText } from '../../../contracts/trace/register-text.js';
-import type { LogEntry } from '../../../protocols/consensus/types.js';
-import type {
-  AppendEntries,
-  AppendEntriesResponse,
-  InstallSnapshot,
-  InstallSnapshotResponse,
-  RaftMessage,
-  ReadIndexResponse,
-  RequestVote,
-  RequestVoteResponse,
-} from '../../../protocols/raft/messages.js';
-import type { SurveyMessage } from '../../../server/replica/paxos/survey-messages.js';
+import { ballotText } from '../../../protocols/paxos/ballot.js';
+import type { PaxosMessage } from '../../../protocols/paxos/messages.js';
+import type { RaftMessage } from '../../../protocols/raft/messages.js';
+import { peerMessage } from '../../../server/replica/peer-message.js';
 import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
+import { tracedMessage } from '../../../server/replica/traced-message.js';
 import { payloadText } from './command-text.js';
-import { paxosLabel } from './paxos-label.js';
 
 /** `isDelivered`: the message arrives, so the label includes details that matter only to the receiver. */
 export function messageLabel(message: ReplicaMessage, isDelivered = true): string {
+  const [traced, peer] = [tracedMessage(message), peerMessage(message)];
+  const text = traced && messageText(traced);
+  const name = text?.label ?? (peer === null ? '' : peerMessageLabel(peer));
   switch (message.type) {
+    case 'raft':
+      return name + raftDetails(message.message, isDelivered);
+    case 'paxos':
+      return paxosLabel(message.message, name) + (isDelivered && text?.detail ? ` (${text.detail})` : '');
     case 'forward':
-      return `forward ${payloadText(message.payload)}`;
-    case 'forwardReply':
-      return message.reply === null ? 'not the leader' : `reply: ${replyText(message.reply.value)}`;
+      return `${name} ${payloadText(message.payload)}`;
     case 'progressQuestion':
       return 'follower progress?';
     case 'progressAnswer':
       return `committed ${message.commitIndex}, followers at ${message.matchIndexes.join(', ')}`;
-    case 'raft':
-      return raftLabel(message.message, isDelivered);
-    case 'paxos':
-      return paxosLabel(message.message, isDelivered);
-    case 'survey':
-      return surveyLabel(message.message);
+    default:
+      return name;
   }
 }
 
-function surveyLabel(message: SurveyMessage): string {
-  switch (message.type) {
-    case 'listKeys':
-      return `list keys from hash ${message.fromHash}`;
-    case 'keysListed':
-      return `${message.keys.length} keys`;
-    case 'inspectRegister':
-      return `inspect ${registerText(message.key)}`;
-    case 'registerInspected':
-      return message.register === null ? 'no register' : `promised ${message.register.promised.counter}`;
-  }
-}
-
-function raftLabel(message: RaftMessage, isDelivered: boolean): string {
+function raftDetails(message: RaftMessage, isDelivered: boolean): string {
+  const term = ` t${message.term}`;
   switch (message.type) {
     case 'requestVote':
-      return requestVoteLabel(message, isDelivered);
+      if (!isDelivered) return '';
+      return message.lastLogIndex === 0
+        ? ' (empty log)'
+        : ` (last entry ${message.lastLogIndex} t${message.lastLogTerm})`;
     case 'requestVoteResponse':
-      return voteLabel(message);
+      return ` (${message.preVote ? 'pre-vote' : 'vote'}${term})`;
     case 'appendEntries':
-      return appendLabel(message);
+      return message.entries.length === 0 ? `${term}, commit ${message.leaderCommit}` : term;
     case 'appendEntriesResponse':
-      return appendResponseLabel(message);
-    case 'installSnapshot':
-      return snapshotLabel(message);
+      return message.success ? term : ` at ${message.rejectedIndex}${term}`;
+    case 'installSnapshot': {
+      const { metadata, offset, data, done } = message;
+      return ` ${metadata.index}: bytes ${offset}-${offset + data.length}${done ? ', last piece' : ''}`;
+    }
     case 'installSnapshotResponse':
-      return snapshotResponseLabel(message);
+      return message.matchIndex > 0 ? ` ${message.matchIndex}` : ` from byte ${message.receivedBytes}`;
     case 'timeoutNow':
-      return `TimeoutNow t${message.term}`;
-    case 'readIndex':
-      return 'ReadIndex';
-    case 'readIndexResponse':
-      return readIndexLabel(message);
+      return term;
+    default:
+      return '';
   }
 }
 
-function requestVoteLabel(message: RequestVote, isDelivered: boolean): string {
-  const { preVote, term, lastLogIndex, lastLogTerm } = message;
-  const log = lastLogIndex === 0 ? 'empty log' : `last entry ${lastLogIndex} t${lastLogTerm}`;
-  return `${preVote ? 'PreVote' : 'RequestVote'} t${term}${isDelivered ? ` (${log})` : ''}`;
-}
-
-function voteLabel({ preVote, granted, term }: RequestVoteResponse): string {
-  return `${preVote ? 'pre-vote' : 'vote'} t${term}: ${granted ? 'yes' : 'no'}`;
-}
-
-function appendLabel({ entries, term, leaderCommit }: AppendEntries): string {
-  const first = entries[0];
-  const last = entries.at(-1);
-  if (first === undefined || last === undefined) return `heartbeat t${term}, commit ${leaderCommit}`;
-  return `AppendEntries ${rangeText(first, last)} t${term}`;
-}
-
-function rangeText(first: LogEntry, last: LogEntry): string {
-  return first.index === last.index ? `${first.index}` : `${first.index}..${last.index}`;
-}
-
-function appendResponseLabel({ success, matchIndex, rejectedIndex, term }: AppendEntriesResponse): string {
-  return success ? `ack ${matchIndex} t${term}` : `no match at ${rejectedIndex} t${term}`;
-}
-
-function snapshotLabel({ metadata, offset, data, done }: InstallSnapshot): string {
-  const bytes = `bytes ${offset}..${offset + data.length}${done ? ', last chunk' : ''}`;
-  return `InstallSnapshot ${metadata.index}: ${bytes}`;
-}
-
-function snapshotResponseLabel(message: InstallSnapshotResponse): string {
-  const { matchIndex, receivedBytes } = message;
-  return matchIndex > 0 ? `ack ${matchIndex} (snapshot)` : `received ${receivedBytes} bytes`;
-}
-
-function readIndexLabel({ refused, index }: ReadIndexResponse): string {
-  return refused === null ? `read index ${index}` : `ReadIndex refused: ${refused}`;
+/** Only transcripts show the messages of garbage collection, recovery and membership, so those are named here. */
+function paxosLabel(message: PaxosMessage, name: string): string {
+  switch (message.type) {
+    case 'chosen':
+      return `${name} ${message.registers.map(({ key, ballot }) => `${ballotText(ballot)} ${registerText(key)}`).join(', ')}`;
+    case 'invalidate':
+      return `invalidate ${message.registers.map(({ key }) => registerText(key)).join(', ')}`;
+    case 'invalidated':
+      return `invalidated, age ${message.age}`;
+    case 'raiseAges':
+      return `ages ${message.ages.map(({ nodeId, age }) => `${nodeId}:${age}`).join(' ')}`;
+    case 'agesRaised':
+      return 'ages raised';
+    case 'remove':
+      return `remove ${message.registers.map(({ key }) => registerText(key)).join(', ')}`;
+    case 'removed':
+      return 'removed';
+    case 'recall':
+      return 'which counters are used?';
+    case 'recalled':
+      return `counters through ${message.counter}`;
+    case 'raiseFloor':
+      return `reject ballots below ${ballotText(message.floor)}`;
+    case 'floorRaised':
+      return 'floor raised';
+    case 'configured':
+      return `configuration ${message.membership.version}`;
+    case 'scan':
+      return 'list registers';
+    case 'scanned':
+      return `${message.registers.length} registers`;
+    default:
+      return `${name} ${registerText(message.key)}`;
+  }
 }

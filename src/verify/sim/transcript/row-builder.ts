@@ -1,20 +1,32 @@
 /**
- * Turns the steps of a run into scenes and tracks the state of every node. By default it leaves out steps
+ * Turns the steps of a run into the rows of a diagram and tracks the state of every node. By default it leaves out steps
  * that are not news, but these still update the node states.
  */
 
 import { replyText } from '../../../base/resp/reply-text.js';
+import type { SequenceRow } from '../../../base/text/sequence-diagram.js';
 import type { Tone } from '../../../base/text/tones.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
-import type { NodeId } from '../../../protocols/consensus/types.js';
+import { eventPredicate } from '../../../contracts/trace/describe-event.js';
+import { eventTone } from '../../../contracts/trace/event-tone.js';
+import type { Role } from '../../../protocols/consensus/events.js';
+import type { NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { Transmission } from '../network.js';
 import type { Step } from '../steps.js';
 import { commandText } from './command-text.js';
-import { eventNote } from './event-text.js';
 import { faultClause, secondsText } from './fault-text.js';
 import { messageLabel } from './message-label.js';
 import { News } from './news.js';
-import type { Mark, Scene } from './scene.js';
+import { processPredicate, violationText } from './step-sentence.js';
+
+export type TimedRow = SequenceRow & { readonly timeMs: number };
+
+export interface NodeState {
+  readonly process: 'up' | 'down' | 'paused';
+  /** Null for engines without roles and terms, where every node is proposer and acceptor. */
+  readonly role: Role | null;
+  readonly term: Term;
+}
 
 /** No reply takes this long: by then the client has timed out. */
 const TIMEOUT_MS_MIN = 5_000;
@@ -31,14 +43,14 @@ const PROCESS_TONES: Readonly<Record<StepOf<'process'>['change'], Tone>> = {
   resumed: 'change',
 };
 
-export class SceneBuilder {
-  private readonly known: Map<NodeId, Mark>;
+export class RowBuilder {
+  private readonly known: Map<NodeId, NodeState>;
   private readonly news = new News();
   /** The last request of each client: to which node, and when. */
   private readonly requests = new Map<string, { readonly node: NodeId; readonly timeMs: number }>();
 
   constructor(
-    private readonly nodes: readonly NodeId[],
+    readonly nodes: readonly NodeId[],
     private readonly isVerbose: boolean,
     engine: EngineName = 'raft',
   ) {
@@ -46,104 +58,96 @@ export class SceneBuilder {
     this.known = new Map(nodes.map((node) => [node, { process: 'down', role, term: 0 }]));
   }
 
-  /** The state of each node after the last step. */
-  get marks(): ReadonlyMap<NodeId, Mark> {
-    return this.known;
-  }
-
   /** Null if the step is not shown. Must be called for every step, in order. */
-  build(step: Step): Scene | null {
+  build(step: Step): TimedRow | null {
     const { timeMs } = step;
     switch (step.type) {
       case 'sent':
-        return this.sceneOfSent(step);
+        return this.rowOfSent(step);
       case 'arrived':
-        return this.sceneOfArrow(timeMs, step.transmission, this.whyUndelivered(step.transmission.to));
+        return this.rowOfArrow(timeMs, step.transmission, this.whyUndelivered(step.transmission.to));
       case 'dropped':
-        return this.sceneOfArrow(timeMs, step.transmission, step.why);
+        return this.rowOfArrow(timeMs, step.transmission, step.why);
       case 'event':
-        return this.sceneOfEvent(step);
+        return this.rowOfEvent(step);
       case 'process':
-        return this.sceneOfProcess(step);
+        return this.rowOfProcess(step);
       case 'fault':
-        return this.sceneOfFault(step);
+        return this.rowOfFault(step);
       case 'invoked':
         this.requests.set(step.client, step);
-        return this.note(timeMs, step.node, `${step.client} sends ${commandText(step.command)}`, 'client');
+        return this.note(timeMs, step.node, `${step.client} sent ${commandText(step.command)}`, 'client');
       case 'completed':
-        return this.sceneOfCompleted(step);
+        return this.rowOfCompleted(step);
       case 'violated':
-        return {
-          type: 'banner',
-          timeMs,
-          tone: 'bad',
-          text: `VIOLATED: ${step.violation.invariant}: ${step.violation.message}`,
-        };
+        return { type: 'divider', timeMs, tone: 'bad', label: violationText(step) };
     }
   }
 
   /** The arrow is drawn once the message arrives or is lost. */
-  private sceneOfSent({ timeMs, transmission }: StepOf<'sent'>): Scene | null {
+  private rowOfSent({ timeMs, transmission }: StepOf<'sent'>): TimedRow | null {
     if (!this.isVerbose) return null;
     const { from, to, message } = transmission;
     return this.note(timeMs, from, `to ${to}: ${messageLabel(message)}`, 'quiet');
   }
 
-  private sceneOfArrow(timeMs: number, transmission: Transmission, lost: string | null): Scene | null {
+  private rowOfArrow(timeMs: number, transmission: Transmission, lost: string | null): TimedRow | null {
     const isNews = this.news.isNews(transmission, lost !== null);
     if (!isNews && !this.isVerbose) return null;
     const { from, to, message } = transmission;
     const tone = lost !== null ? 'bad' : isNews ? 'plain' : 'quiet';
-    const label = messageLabel(message, lost === null);
-    return { type: 'arrow', timeMs, tone, from, to, label, lost };
+    const label = lost === null ? messageLabel(message) : `${messageLabel(message, false)} (${lost})`;
+    return { type: 'arrow', timeMs, tone, from, to, label, arrival: lost === null ? 'received' : 'lost' };
   }
 
   private whyUndelivered(to: NodeId): string | null {
     return this.known.get(to)?.process === 'down' ? `${to} is down` : null;
   }
 
-  private sceneOfEvent({ timeMs, node, event }: StepOf<'event'>): Scene | null {
-    const { process, role: before, term: termBefore } = this.markOf(node);
+  private rowOfEvent({ timeMs, node, event }: StepOf<'event'>): TimedRow | null {
+    const { process, role: before, term: termBefore } = this.stateOf(node);
     const role = event.type === 'roleChanged' ? event.to : before;
     const term = 'term' in event ? event.term : termBefore;
     this.known.set(node, { process, role: term === null ? null : role, term: term ?? 0 });
-    const { text, tone, isMinor } = eventNote(event);
-    return isMinor && !this.isVerbose ? null : this.note(timeMs, node, text, tone);
+    const tone = eventTone(event);
+    if (tone === 'quiet' && !this.isVerbose) return null;
+    return this.note(timeMs, node, eventPredicate({ ...event, node, time: timeMs, sequence: 0 }), tone);
   }
 
-  private sceneOfProcess({ timeMs, node, change, why }: StepOf<'process'>): Scene {
-    const { role, term } = this.markOf(node);
+  private rowOfProcess({ timeMs, node, change, why }: StepOf<'process'>): TimedRow {
+    const { role, term } = this.stateOf(node);
     const isUp = change === 'started' || change === 'resumed';
     const process = change === 'paused' ? 'paused' : isUp ? 'up' : 'down';
     this.known.set(node, { process, role: process === 'down' && role !== null ? 'follower' : role, term });
-    return this.note(timeMs, node, why === '' ? change : `${change}: ${why}`, PROCESS_TONES[change]);
+    return this.note(timeMs, node, processPredicate({ change, why }), PROCESS_TONES[change]);
   }
 
-  private markOf(node: NodeId): Mark {
+  /** After the last step. */
+  stateOf(node: NodeId): NodeState {
     return this.known.get(node) ?? { process: 'up', role: 'follower', term: 0 };
   }
 
-  private sceneOfFault({ timeMs, phase, fault, struck }: StepOf<'fault'>): Scene {
+  private rowOfFault({ timeMs, phase, fault, struck }: StepOf<'fault'>): TimedRow {
     const clause = faultClause(fault, this.nodes, struck);
     const text =
       phase === 'begins'
         ? `fault begins: ${clause} (until ${secondsText(fault.untilMs)})`
         : `fault ends: ${clause}`;
-    return { type: 'banner', timeMs, tone: 'change', text };
+    return { type: 'divider', timeMs, tone: 'change', label: text };
   }
 
-  private sceneOfCompleted({ timeMs, client, reply, command }: StepOf<'completed'>): Scene | null {
+  private rowOfCompleted({ timeMs, client, reply, command }: StepOf<'completed'>): TimedRow | null {
     const request = this.requests.get(client);
     if (request === undefined) return null;
     // The reply for a missing key is null, too.
     const isTimeout = reply === null && timeMs - request.timeMs >= TIMEOUT_MS_MIN;
     const isRead = command.kind === 'single' && command.words[0] === 'GET';
     const answer = isRead ? `${command.words[1]} = ${replyText(reply)}` : replyText(reply);
-    const text = isTimeout ? `${client} times out` : `${client} receives ${answer}`;
+    const text = isTimeout ? `${client} timed out` : `${client} received ${answer}`;
     return this.note(timeMs, request.node, text, 'client');
   }
 
-  private note(timeMs: number, node: NodeId, text: string, tone: Tone): Scene {
-    return { type: 'note', timeMs, tone, node, text };
+  private note(timeMs: number, lane: NodeId, label: string, tone: Tone): TimedRow {
+    return { type: 'note', timeMs, tone, lane, label };
   }
 }

@@ -13,7 +13,7 @@ export function stepSentence(step: Step, nodes: readonly string[]): string | nul
     case 'event':
       return describeEvent({ ...step.event, node: step.node, time: step.timeMs, sequence: 0 });
     case 'process':
-      return `${step.node} ${PREDICATES[step.change]}${step.why === '' ? '' : `: ${step.why}`}`;
+      return `${step.node} ${processPredicate(step)}`;
     case 'fault':
       return `fault ${step.phase}: ${faultClause(step.fault, nodes, step.struck)}`;
     case 'invoked':
@@ -23,6 +23,14 @@ export function stepSentence(step: Step, nodes: readonly string[]): string | nul
     default:
       return null;
   }
+}
+
+export function violationText({ violation }: Extract<Step, { type: 'violated' }>): string {
+  return `VIOLATED: ${violation.invariant}: ${violation.message}`;
+}
+
+export function processPredicate({ change, why }: { change: keyof typeof PREDICATES; why: string }): string {
+  return why === '' ? PREDICATES[change] : `${PREDICATES[change]}: ${why}`;
 }
 
 const PREDICATES = {

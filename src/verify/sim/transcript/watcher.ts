@@ -13,8 +13,8 @@ import type { SimulatedLink, Transmission } from '../network.js';
 import type { Plan } from '../plan.js';
 import type { ProcessChange, SimulatedNode } from '../simulated-node.js';
 import type { Step } from '../steps.js';
-import { faultClause } from './fault-text.js';
 import { reportOf, type SimulatedReport } from './node-report.js';
+import { stepSentence, violationText } from './step-sentence.js';
 
 type Process = 'running' | 'paused' | 'stopped' | 'crashed';
 
@@ -58,10 +58,10 @@ export class Watcher {
         if (step.change === 'failed') this.addAction(step.timeMs, `${step.node} failed: ${step.why}`, true);
         break;
       case 'fault':
-        this.addAction(step.timeMs, this.faultText(step), false);
+        this.addAction(step.timeMs, stepSentence(step, this.plan.nodes) ?? '', false);
         break;
       case 'violated':
-        this.addAction(step.timeMs, `VIOLATED: ${step.violation.invariant}: ${step.violation.message}`, true);
+        this.addAction(step.timeMs, violationText(step), true);
         break;
       default:
     }
@@ -96,11 +96,6 @@ export class Watcher {
 
   private addAction(timeMs: number, text: string, failed: boolean): void {
     this.sightings.push({ type: 'action', timeMs, text, failed });
-  }
-
-  private faultText({ phase, fault, struck }: Extract<Step, { type: 'fault' }>): string {
-    const clause = faultClause(fault, this.plan.nodes, struck);
-    return phase === 'begins' ? `fault begins: ${clause}` : `fault ends: ${clause}`;
   }
 }
 

@@ -48,14 +48,14 @@ it('does not merge events of the new cluster with those of the old one', () => {
   const former = [leads('n2', 0), event({ type: 'nodeStopping', node: 'n2', term: 1 }, 50), ABSENT];
   const state = stateAfter(...former, changed('another', 'raft', 7501), leads('n2', 900));
   expect(state.timeline.entries.map(sentenceOf)).toEqual([
-    'n2 leads term 1',
+    'n2 leads in term 1',
     'n2 is stopping',
     text,
     'new cluster "default" with 3 raft nodes, without the old data',
-    'n2 leads term 1',
+    'n2 leads in term 1',
   ]);
   const another = stateAfter(...former, changed('another', 'raft', 7501), leads('n1', 900));
-  expect(another.timeline.entries.map(sentenceOf).at(-1)).toBe('n1 leads term 1');
+  expect(another.timeline.entries.map(sentenceOf).at(-1)).toBe('n1 leads in term 1');
 });
 
 it('keeps the state of a cluster that only moved to other ports', () => {

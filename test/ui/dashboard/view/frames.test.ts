@@ -33,7 +33,7 @@ describe('the overview', () => {
       '  n3   AAAAAAAACCCCCCCCC                                                                  ends at 17',
       '',
       'LINKS  n1 n2 n3   TIMELINE',
-      '  n1   ─  ●  ●    12:00:00.000  ▲ n1 ran for leader in term 3; votes: n2',
+      '  n1   ─  ●  ●    12:00:00.000  ▲ n1 started an election for term 3; votes: n2',
       '  n2   ●  ─  ●',
       '  n3   ●  ●  ─',
       '',

@@ -1,9 +1,15 @@
 /** Turns one event into a timeline sentence; null for events that another event covers better. */
+
+import { listed } from '../../../../base/text/count.js';
 import { describesCutOff } from '../../../../contracts/faults/node-fault.js';
-import { describeEvent, describeFaults } from '../../../../contracts/trace/describe-event.js';
+import {
+  describeConfiguration,
+  describeEvent,
+  describeFaults,
+} from '../../../../contracts/trace/describe-event.js';
+import { eventTone } from '../../../../contracts/trace/event-tone.js';
 import type { ClusterEvent } from '../../../../contracts/trace/events.js';
 import { registerText } from '../../../../contracts/trace/register-text.js';
-import { listed } from './listed.js';
 import type { Account, SentenceParts, Tone } from './timeline-entry.js';
 
 type Draft = Pick<Account, 'kind' | 'key' | 'tone' | 'toText'> &
@@ -23,35 +29,24 @@ function draftOf(event: ClusterEvent): Draft | null {
     case 'termAdvanced':
       return null;
     case 'electionStarted':
-      return election(event.node, campaignTerm(event), event.preVote, { isMain: true });
+      return election(event, event.node, { isMain: true });
     case 'voteReceived':
       return event.voter === event.node
         ? null
-        : election(event.node, campaignTerm(event), event.preVote, vote(event.voter, event.granted));
+        : election(event, event.node, vote(event.voter, event.granted));
     case 'voteAnswered':
       return event.preVote || event.candidate === event.node
         ? null
-        : election(event.candidate, event.term, false, vote(event.node, event.granted));
+        : election(event, event.candidate, vote(event.node, event.granted));
     case 'roleChanged':
       return roleChange(event);
     case 'leaderChanged':
-      return leaderChange(event);
+      if (event.leader === null) return shared(event, 'leaderless', event.term, 'trouble');
+      return event.leader === event.node ? null : leadership(event, { isMain: false, names: [event.node] });
     case 'peerUp':
-      return {
-        ...shared(event, 'up', event.peer, 'quiet', (names) => `${listed(names)} connected to ${event.peer}`),
-        found: event.peer,
-      };
+      return { ...shared(event, 'up', event.peer, 'quiet'), found: event.peer };
     case 'peerDown':
-      return {
-        ...shared(
-          event,
-          'down',
-          event.peer,
-          'trouble',
-          (names) => `${listed(names)} lost contact with ${event.peer}`,
-        ),
-        lost: event.peer,
-      };
+      return { ...shared(event, 'down', event.peer, 'trouble'), lost: event.peer };
     case 'configurationChanged':
       return members(event, 'quiet', 'in force on');
     case 'configurationCommitted':
@@ -63,27 +58,12 @@ function draftOf(event: ClusterEvent): Draft | null {
       return faultChange(event);
     case 'nodeStopping':
       return { ...plain(event, 'trouble'), lost: event.node };
-    case 'collectionEnded':
-      return plain(event, event.succeeded ? 'good' : 'trouble');
     default:
-      return plain(event, TONES[event.type] ?? 'quiet');
+      return plain(event, TONES[eventTone(event)]);
   }
 }
 
-const TONES: Readonly<Partial<Record<ClusterEvent['type'], Tone>>> = {
-  nodeStarted: 'good',
-  entriesDiscarded: 'trouble',
-  transferStarted: 'election',
-  transferEnded: 'election',
-  snapshotInstalled: 'good',
-  recoveryStarted: 'trouble',
-  recoveryEnded: 'good',
-};
-
-/** The term of the election: a pre-vote runs in the current term and asks about the next one. */
-function campaignTerm({ preVote, term }: { readonly preVote: boolean; readonly term: number }): number {
-  return preVote ? term + 1 : term;
-}
+const TONES = { good: 'good', bad: 'trouble', change: 'election', plain: 'quiet', quiet: 'quiet' } as const;
 
 function vote(voter: string, isGranted: boolean): Pick<Draft, 'isMain' | 'names' | 'refusals'> {
   return { isMain: false, [isGranted ? 'names' : 'refusals']: [voter] };
@@ -93,38 +73,22 @@ function vote(voter: string, isGranted: boolean): Pick<Draft, 'isMain' | 'names'
  * One node's election or pre-vote in one term. The candidate and its voters all report it under the same key.
  */
 function election(
+  event: Extract<ClusterEvent, { preVote: boolean }>,
   candidate: string,
-  term: number,
-  isPreVote: boolean,
   more: Pick<Draft, 'isMain' | 'names' | 'refusals'>,
 ): Draft {
-  const kind = isPreVote ? 'pre-vote' : 'election';
-  const toText = isPreVote ? preVoteText(candidate, term) : electionText(candidate, term);
-  return {
-    kind,
-    key: `${kind} ${candidate} ${term}`,
-    tone: isPreVote ? 'quiet' : 'election',
-    toText,
-    ...more,
-  };
-}
-
-function electionText(candidate: string, term: number): Account['toText'] {
-  return ({ hasMain, names, refusals }) => {
-    if (!hasMain) return answersText(`${candidate} a vote in term ${term}`, { names, refusals });
-    const yes = names.length === 0 ? '' : `; votes: ${names.join(', ')}`;
+  const { preVote } = event;
+  // A pre-vote runs in the current term and asks about the next one.
+  const term = preVote ? event.term + 1 : event.term;
+  const asked = `${candidate} a ${preVote ? 'pre-vote for' : 'vote in'} term ${term}`;
+  const toText = ({ hasMain, names, refusals }: SentenceParts): string => {
+    if (!hasMain) return answersText(asked, { names, refusals });
+    const yes = names.length === 0 ? '' : `; ${preVote ? 'granted' : 'votes'}: ${names.join(', ')}`;
     const no = refusals.length === 0 ? '' : `; refused: ${refusals.join(', ')}`;
-    return `${candidate} ran for leader in term ${term}${yes}${no}`;
+    return `${describeEvent({ ...event, type: 'electionStarted', node: candidate })}${yes}${no}`;
   };
-}
-
-function preVoteText(candidate: string, term: number): Account['toText'] {
-  return ({ hasMain, names, refusals }) => {
-    if (!hasMain) return answersText(`${candidate} a pre-vote for term ${term}`, { names, refusals });
-    const yes = names.length === 0 ? '' : `; granted: ${names.join(', ')}`;
-    const no = refusals.length === 0 ? '' : `; refused: ${refusals.join(', ')}`;
-    return `${candidate} started a pre-vote for term ${term}${yes}${no}`;
-  };
+  const kind = preVote ? 'pre-vote' : 'election';
+  return { kind, key: `${kind} ${candidate} ${term}`, tone: preVote ? 'quiet' : 'election', toText, ...more };
 }
 
 /** Votes that arrived too late for the sentence about the election, or whose election was not reported. */
@@ -135,39 +99,25 @@ function answersText(vote: string, { names, refusals }: Pick<SentenceParts, 'nam
 }
 
 function roleChange(event: Extract<ClusterEvent, { type: 'roleChanged' }>): Draft | null {
-  const { node, term, from, to, reason } = event;
-  if (to === 'leader') return leadership(node, term, { isMain: true });
-  if (from === 'leader') {
-    const toText = (): string => `${node} stepped down: ${reason}`;
-    return { kind: 'resigned', key: `resigned ${node} ${term}`, tone: 'trouble', lost: node, toText };
-  }
-  return null;
+  const { node, term, from, to } = event;
+  if (to === 'leader') return leadership({ ...event, type: 'leaderChanged', leader: node }, { isMain: true });
+  if (from !== 'leader') return null;
+  return { ...plain(event, 'trouble'), kind: 'resigned', key: `resigned ${node} ${term}`, lost: node };
 }
 
-function leadership(leader: string, term: number, more: Pick<Draft, 'isMain' | 'names'>): Draft {
+function leadership(
+  event: Extract<ClusterEvent, { type: 'leaderChanged' }>,
+  more: Pick<Draft, 'isMain' | 'names'>,
+): Draft {
+  const { leader, node, term } = event;
   const toText = ({ hasMain, leaderlessMs, names }: SentenceParts): string => {
-    const follow = names.length === 1 ? 'follows' : 'follow';
-    if (!hasMain) return `${listed(names)} ${follow} ${leader} in term ${term}`;
+    if (!hasMain) return describeEvent(event, names);
     const gap = leaderlessMs === null ? '' : ` after ${Math.round(leaderlessMs)} ms without a leader`;
-    return `${leader} leads term ${term}${gap}${names.length === 0 ? '' : `; ${listed(names)} ${follow}`}`;
+    const followers = `; ${listed(names)} ${names.length === 1 ? 'follows' : 'follow'}`;
+    return `${describeEvent({ ...event, node: leader ?? node })}${gap}${names.length === 0 ? '' : followers}`;
   };
   const tone = more.isMain ? 'leader' : 'quiet';
   return { kind: 'leader', key: `leader ${leader} ${term}`, tone, toText, ...more };
-}
-
-function leaderChange(event: Extract<ClusterEvent, { type: 'leaderChanged' }>): Draft | null {
-  const { node, leader, term } = event;
-  if (leader === null) {
-    return shared(
-      event,
-      'leaderless',
-      term,
-      'trouble',
-      (names) => `${listed(names)} ${names.length === 1 ? 'has' : 'have'} no leader in term ${term}`,
-    );
-  }
-  if (leader === node) return null;
-  return leadership(leader, term, { isMain: false, names: [node] });
 }
 
 /** Conflicts are frequent, so those between the same two nodes share a sentence; `names` holds the keys. */
@@ -194,38 +144,22 @@ function keysText(keys: readonly string[]): string {
   return `${keys.length === 1 ? 'key' : 'keys'} ${listed(shown)}`;
 }
 
-/** As in `joint voters n1, n2, n4 + n1, n2, n3, learner n5 in force on n1 and n2`: the news first, in case the end is cut off. */
+/** As in `voters n1, n2, n4: in force on n1 and n2`: the news first, in case the end is cut off. */
 function members(
   event: Extract<ClusterEvent, { type: 'configurationChanged' | 'configurationCommitted' }>,
   tone: Tone,
   what: string,
 ): Draft {
-  const { learners, voters, votersOutgoing } = event.configuration;
-  const isJoint = votersOutgoing.length > 0;
-  const text = [
-    isJoint
-      ? `joint voters ${voters.join(', ')} + ${votersOutgoing.join(', ')}`
-      : `voters ${voters.join(', ')}`,
-    ...(learners.length === 0
-      ? []
-      : [`${learners.length === 1 ? 'learner' : 'learners'} ${learners.join(', ')}`]),
-  ].join(', ');
-  return shared(event, event.type, text, tone, (names) => `${text} ${what} ${listed(names)}`);
+  const text = describeConfiguration(event.configuration);
+  return shared(event, event.type, text, tone, (names) => `${text}: ${what} ${listed(names)}`);
 }
 
 /** Nodes that a fault affects in the same way share a sentence. */
 function faultChange(event: Extract<ClusterEvent, { type: 'faultsChanged' }>): Draft {
   const { faults, node } = event;
-  const text = describeFaults(faults);
   // Each text is a kind of its own: the end of a fault comes between its beginning and the next one.
   return {
-    ...shared(
-      event,
-      text,
-      '',
-      faults.length === 0 ? 'good' : 'trouble',
-      (names) => `${listed(names)} ${names.length === 1 ? 'has' : 'have'} ${text}`,
-    ),
+    ...shared(event, describeFaults(faults), '', faults.length === 0 ? 'good' : 'trouble'),
     lost: faults.some(describesCutOff) ? node : null,
     found: faults.length === 0 ? node : null,
   };
@@ -237,7 +171,7 @@ function shared(
   kind: string,
   subject: string | number,
   tone: Tone,
-  toText: (names: readonly string[]) => string,
+  toText = (names: readonly string[]): string => describeEvent(event, names),
 ): Draft {
   const key = `${kind} ${subject}`;
   return { kind, key, tone, names: [event.node], toText: ({ names }) => toText(names) };

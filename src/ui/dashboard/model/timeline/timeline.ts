@@ -1,6 +1,6 @@
 /**
  * The timeline of a cluster. Reports of the same event by several nodes are merged into one sentence, which
- * grows as more nodes report it: "n3 ran for leader in term 4; votes: n1". Causes stay above their effects:
+ * grows as more nodes report it: "n3 started an election for term 4; votes: n1". Causes stay above their effects:
  * if something else happened to a node in between, its next report starts a new sentence.
  */
 import type { ClusterEvent } from '../../../../contracts/trace/events.js';

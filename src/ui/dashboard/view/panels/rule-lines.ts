@@ -1,6 +1,6 @@
 /** The rule of the protocol that was at work last: its name in one line, or with an explanation below. */
 import type { Line } from '../../../../base/text/span.js';
-import { wrapWords } from '../../../../base/text/text-line.js';
+import { wrapWords } from '../../../../base/text/text-width.js';
 import type { Rule } from '../../../../contracts/trace/rules.js';
 
 /** Longer lines are hard to read. */

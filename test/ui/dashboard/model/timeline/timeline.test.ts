@@ -42,7 +42,7 @@ it('merges all reports of an election into one sentence', () => {
     ),
   ).toEqual([
     'n3 started a pre-vote for term 4; granted: n1',
-    'n3 ran for leader in term 4; votes: n1; refused: n2',
+    'n3 started an election for term 4; votes: n1; refused: n2',
   ]);
 });
 
@@ -60,9 +60,9 @@ it('reports a new leader once, with its followers and the time without a leader'
       event({ type: 'leaderChanged', node: 'n3', term: 4, leader: 'n3' }, 1402),
     ),
   ).toEqual([
-    'n1 leads term 3',
-    'n2 and n3 lost contact with n1',
-    'n3 leads term 4 after 402 ms without a leader; n2 follows',
+    'n1 leads in term 3',
+    'n2 and n3 lost their connection to n1',
+    'n3 leads in term 4 after 402 ms without a leader; n2 follows',
   ]);
 });
 
@@ -76,7 +76,7 @@ it('puts an election before the nodes that have no leader because of it', () => 
     ),
   ).toEqual([
     'n2 has no leader in term 4',
-    'n2 ran for leader in term 4',
+    'n2 started an election for term 4',
     'n3 and n1 have no leader in term 4',
   ]);
 });
@@ -92,7 +92,10 @@ it('inserts late events in order', () => {
 
 it('does not merge equal events that are far apart in time', () => {
   const lost = (afterMs: number) => event({ type: 'peerDown', node: 'n2', term: 3, peer: 'n1' }, afterMs);
-  expect(story(lost(0), lost(20_000))).toEqual(['n2 lost contact with n1', 'n2 lost contact with n1']);
+  expect(story(lost(0), lost(20_000))).toEqual([
+    'n2 lost its connection to n1',
+    'n2 lost its connection to n1',
+  ]);
 });
 
 it('includes process changes and actions of the user', () => {
@@ -150,7 +153,7 @@ describe('the order of cause and effect', () => {
     follows('n2', 'n3', 2, 200),
   ];
   const STORY = [
-    'n3 leads term 2; n1 follows',
+    'n3 leads in term 2; n1 follows',
     'n2 started in term 1; its log ends at entry 4',
     'n2 follows n3 in term 2',
   ];
@@ -172,9 +175,9 @@ describe('the order of cause and effect', () => {
 
   it('a connection that is lost, restored and lost again makes three sentences', () => {
     expect(story(lost('n2', 'n1', 0), found('n2', 'n1', 500), lost('n2', 'n1', 1000))).toEqual([
-      'n2 lost contact with n1',
+      'n2 lost its connection to n1',
       'n2 connected to n1',
-      'n2 lost contact with n1',
+      'n2 lost its connection to n1',
     ]);
   });
 
@@ -185,12 +188,12 @@ describe('the order of cause and effect', () => {
         { type: 'action', timeMs: NOON_MS + 100, text: 'kill n1', failed: false },
         lost('n2', 'n1', 150),
       ),
-    ).toEqual(['n3 lost contact with n1', 'kill n1', 'n2 lost contact with n1']);
+    ).toEqual(['n3 lost its connection to n1', 'kill n1', 'n2 lost its connection to n1']);
   });
 
   it('a crash appears before its peers lose contact, even if it is noticed later', () => {
     const crash = reported('n1', null, 'crashed', NOON_MS + 90);
-    const wanted = ['n1 crashed: its process is gone', 'n2 and n3 lost contact with n1'];
+    const wanted = ['n1 crashed: its process is gone', 'n2 and n3 lost their connection to n1'];
     expect(story(...HEALTHY, lost('n2', 'n1', 10), lost('n3', 'n1', 12), crash)).toEqual(wanted);
     expect(story(...HEALTHY, crash, lost('n3', 'n1', 12), lost('n2', 'n1', 10))).toEqual(wanted);
     const { entries } = stateAfter(...HEALTHY, lost('n2', 'n1', 10), crash).timeline;
@@ -202,7 +205,7 @@ describe('the order of cause and effect', () => {
     const resumed = reported('n2', null, 'running', NOON_MS + 1100);
     const wrote = { type: 'action', timeMs: NOON_MS + 1050, text: 'wrote k by n2', failed: false } as const;
     const before = [...HEALTHY, lost('n2', 'n1', 990), paused];
-    const wanted = ['n2 lost contact with n1', 'n2 is paused: its process is frozen'];
+    const wanted = ['n2 lost its connection to n1', 'n2 is paused: its process is frozen'];
     const resumes = 'n2 resumed';
     const follow = follows('n2', 'n3', 4, 1040);
     const effects = ['n2 follows n3 in term 4', 'wrote k by n2'];
@@ -220,20 +223,20 @@ describe('the order of cause and effect', () => {
   it('a connection that was lost long before a crash stays above it', () => {
     const crash = reported('n1', null, 'crashed', NOON_MS + 1000);
     expect(story(...HEALTHY, lost('n2', 'n1', 0), lost('n3', 'n1', 950), crash)).toEqual([
-      'n2 lost contact with n1',
+      'n2 lost its connection to n1',
       'n1 crashed: its process is gone',
-      'n3 lost contact with n1',
+      'n3 lost its connection to n1',
     ]);
   });
 
   it('events with others in between are merged only if they happen at the same moment', () => {
     const first = [lost('n2', 'n1', 0), started('n3', 100)];
     const start = 'n3 started in term 1; its log ends at entry 4';
-    expect(story(...first, lost('n4', 'n1', 400))).toEqual(['n2 and n4 lost contact with n1', start]);
+    expect(story(...first, lost('n4', 'n1', 400))).toEqual(['n2 and n4 lost their connection to n1', start]);
     expect(story(...first, lost('n4', 'n1', 600))).toEqual([
-      'n2 lost contact with n1',
+      'n2 lost its connection to n1',
       start,
-      'n4 lost contact with n1',
+      'n4 lost its connection to n1',
     ]);
   });
 
@@ -244,7 +247,7 @@ describe('the order of cause and effect', () => {
     const stood = event({ type: 'electionStarted', node: 'n3', term: 4, preVote: false }, 2);
     expect(story(asked, answered('n1', 1), stood, answered('n2', 3), answered('n1', 4))).toEqual([
       'n3 started a pre-vote for term 4; granted: n1',
-      'n3 ran for leader in term 4',
+      'n3 started an election for term 4',
       'n2 granted n3 a pre-vote for term 4',
     ]);
   });
@@ -266,8 +269,8 @@ describe('the order of cause and effect', () => {
 
   it('the events of a node stay in order when its clock is set back', () => {
     expect(story(lost('n2', 'n1', 5000), leads('n2', 4, 1000), found('n2', 'n1', 1100))).toEqual([
-      'n2 lost contact with n1',
-      'n2 leads term 4',
+      'n2 lost its connection to n1',
+      'n2 leads in term 4',
       'n2 connected to n1',
     ]);
   });
@@ -281,7 +284,7 @@ describe('the order of cause and effect', () => {
         lost('n2', 'n1', 60_000),
         leads('n2', 4, 60_300),
       ).at(-1),
-    ).toBe('n2 leads term 4 after 300 ms without a leader');
+    ).toBe('n2 leads in term 4 after 300 ms without a leader');
   });
 
   describe('injected faults', () => {
@@ -313,10 +316,10 @@ describe('the order of cause and effect', () => {
     it('take the leader away only if they cut it off', () => {
       const next = (...faults: readonly string[]) =>
         story(leads('n1', 3, 0), faulty('n1', 1000, ...faults), leads('n2', 4, 1300)).at(-1);
-      const replaced = 'n2 leads term 4 after 300 ms without a leader';
+      const replaced = 'n2 leads in term 4 after 300 ms without a leader';
       expect(next('isolated')).toBe(replaced);
       expect(next('disk is full', 'link with all nodes except n3 is cut')).toBe(replaced);
-      expect(next('disk is full', 'link with n3 is cut')).toBe('n2 leads term 4');
+      expect(next('disk is full', 'link with n3 is cut')).toBe('n2 leads in term 4');
     });
   });
 });
@@ -343,8 +346,8 @@ it('reports each configuration once, with the nodes that have it', () => {
       members('configurationCommitted', 'n2', 5, final),
     ),
   ).toEqual([
-    'joint voters n1, n2 + n1, learner n3 in force on n1 and n2',
-    'voters n1, n2, learner n3 in force on n1',
-    'voters n1, n2, learner n3 committed by n1 and n2',
+    'voters n1, n2; outgoing voters n1; learners n3: in force on n1 and n2',
+    'voters n1, n2; learners n3: in force on n1',
+    'voters n1, n2; learners n3: committed by n1 and n2',
   ]);
 });
