@@ -1,5 +1,6 @@
 /** Upgrades running nodes of earlier releases, which are built from the Git history. */
 import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaNode } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -129,6 +130,9 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', () => {
     expect(conclave.pids()).toEqual(pids);
     await conclave.output('fault', 'heal');
     await conclave.output('upgrade');
+    await expect(old('node', 'restart', 'n2')).rejects.toThrow('written by a newer version');
+    const record = requireClusterRecord(conclave.home, 'default');
+    writeFileSync(conclave.home.recordFile('default'), JSON.stringify({ ...record, version: 1 }));
     await old('node', 'restart', 'n2');
     await expect.poll(() => conclave.output('logs', 'n1')).toContain('supports only cluster version 1');
     await conclave.output('upgrade');

@@ -20,9 +20,9 @@ export const FORMATS = {
   snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW', magic: 'CONCSNP' },
   store: { version: 1, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
   registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
-  /** A record without unfinished operations is still written as version 1. */
+  /** Saved before a node starts. It keeps out releases before 0.2.0, which do not check the cluster version. */
   cluster: { version: 2, title: 'cluster record', code: 'HOME_TOO_NEW' },
-  /** The version is in the name of the file. Without its journal, a move only refuses more. */
+  /** The version is in the name of the file. */
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
   node: { version: 1, title: 'node configuration', code: 'HOME_TOO_NEW' },
   endpoint: { version: 1, title: 'endpoint', code: 'HOME_TOO_NEW' },

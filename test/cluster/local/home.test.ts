@@ -30,7 +30,7 @@ afterEach(() => rmSync(home.folder, { recursive: true, force: true }));
 
 const member = { id: 'n1', host: '127.0.0.1', clientPort: 1, peerPort: 2 };
 const record = {
-  version: 1,
+  version: 2,
   name: 'default',
   clusterId: 'id',
   clusterSecret: '00',

@@ -20,7 +20,7 @@ function siteWith(fields: object = {}): Site {
   return site;
 }
 
-test('an operation is on record, in a newer format, until it ends or is abandoned', async () => {
+test('an operation is on record until it ends or is abandoned', async () => {
   const site = siteWith();
   const saved = (): unknown => JSON.parse(readFileSync(site.home.recordFile('default'), 'utf8'));
   const backend = new LocalBackend(site.home, RECORD);
@@ -31,7 +31,7 @@ test('an operation is on record, in a newer format, until it ends or is abandone
   expect(await site.advice()).toContain(MOVE.command);
   expect(saved()).toMatchObject({ version: 2, operations: [MOVE] });
   await site.json('doctor --abandon');
-  expect(saved()).toEqual({ ...RECORD, version: 1 });
+  expect(saved()).toEqual(RECORD);
 });
 
 test('two processes do not work on the same operation', async () => {
@@ -89,4 +89,8 @@ test('starting over and clearing up leftovers keep the files', async () => {
 
 test('a damaged node of two is not advised to wipe the other one', () => {
   expect(damageRemedy('raft', 2)).toMatch(/"conclave recover"\.$/);
+});
+
+test('a record of format 1 is saved in a format that earlier releases refuse', () => {
+  expect(requireClusterRecord(siteWith({ version: 1 }).home, 'default').version).toBeGreaterThan(1);
 });

@@ -17,9 +17,7 @@ export function saveClusterRecord(home: Home, record: ClusterRecord): void {
   withFileErrors(home.folder, () => {
     makeFolder(home.clusterFolder(record.name));
     const { operations = [], ...settled } = record;
-    // Earlier releases would overlook unfinished operations, and understand everything else.
-    const saved =
-      operations.length === 0 ? { ...settled, version: 1 } : { ...record, version: FORMATS.cluster.version };
+    const saved = { ...(operations.length === 0 ? settled : record), version: FORMATS.cluster.version };
     markStep();
     writeJson(home.recordFile(record.name), saved);
     markStep();
