@@ -1,4 +1,7 @@
 /** This version beside a newer one. */
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { execaNode } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { type ClusterRecord, requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
@@ -41,4 +44,27 @@ it('offers an upgrade only for nodes of an earlier version', () => {
     { nodes: ['n1'], command: 'conclave upgrade' },
     { nodes: ['n2'], command: null },
   ]);
+});
+
+it('an upgrade leaves the nodes of a later version running', async () => {
+  const conclave = new Conclave();
+  onTestFinished(() => conclave.remove());
+  const later = join(conclave.home.folder, 'later');
+  for (const part of ['bin', 'dist']) cpSync(part, join(later, part), { recursive: true });
+  symlinkSync(resolve('node_modules'), join(later, 'node_modules'));
+  for (const file of ['package.json', 'oclif.manifest.json']) {
+    writeFileSync(
+      join(later, file),
+      JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), version: '99.0.0' }),
+    );
+  }
+  const options = { nodeOptions: [], env: { CONCLAVE_HOME: conclave.home.folder } };
+  await execaNode(join(later, 'bin', 'run.js'), ['up', '--nodes', '1'], options);
+  const pids = conclave.pids();
+  expect(await conclave.failure('upgrade')).toMatchObject({
+    code: 'PEER_TOO_NEW',
+    message: expect.stringContaining('99.0.0'),
+  });
+  expect(conclave.pids()).toEqual(pids);
+  expect(await conclave.json('status')).not.toHaveProperty('unfinished');
 });
