@@ -4,11 +4,12 @@ import { UserError, usageError } from '../../../base/errors/user-error.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import type { Backend } from '../../api/backend.js';
+import { clusterOption } from '../../api/clusters.js';
 import { requireRestored } from '../../api/operation.js';
 import { keysText } from '../backup/figures.js';
 import { withOwnKeys } from '../backup/own-keys.js';
 import { readLiveKeys } from './live-keys.js';
-import { addToJournal } from './move-journal.js';
+import { addToJournal, refuseNewerJournal } from './move-journal.js';
 
 export interface MoveRequest {
   readonly from: Backend;
@@ -27,6 +28,8 @@ export async function claimTarget(request: MoveRequest, signal: AbortSignal): Pr
     throw usageError('SAME_CLUSTER', `"${from.name}" cannot be moved to itself.`, 'Name two clusters.');
   }
   for (const cluster of [from, to]) requireRestored(cluster);
+  refuseNewerJournal(to.moveJournalFile);
+  refuseReversal(request);
   const isContinued = to.operations.some(
     (one) => one.kind === 'move' && one.from === from.clusterId && one.prefix === prefix,
   );
@@ -39,6 +42,22 @@ export async function claimTarget(request: MoveRequest, signal: AbortSignal): Pr
     }
   });
   if (count > 0) throw targetNotEmpty(request, count, '. Nothing was done.');
+}
+
+/** Moving an incomplete copy back would delete the keys that only the original has. */
+function refuseReversal({ from, prefix, to, wipe }: MoveRequest): void {
+  const begun = from.operations.find(
+    (one) =>
+      one.kind === 'move' &&
+      one.from === to.clusterId &&
+      (one.prefix.startsWith(prefix) || prefix.startsWith(one.prefix)),
+  );
+  if (begun === undefined || !wipe) return;
+  throw new UserError(
+    'UNFINISHED_OPERATION',
+    `The move from "${to.name}" to "${from.name}" is not finished, so moving back may delete keys that were never copied. Nothing was done.`,
+    `To finish it: ${begun.command} ; to give it up: conclave doctor --abandon${clusterOption(from.name)}`,
+  );
 }
 
 /** `rest` continues the sentence. */

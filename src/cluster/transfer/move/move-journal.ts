@@ -2,12 +2,22 @@
  * The fingerprints of the keys that a move may overwrite or delete in its target: those that it wrote, and those that `--wipe` gave
  * up. The file is not synced, since a missing entry can only make a move refuse.
  */
-import { appendFileSync, createReadStream, existsSync, statSync } from 'node:fs';
+import { appendFileSync, createReadStream, existsSync, readdirSync, statSync } from 'node:fs';
+import { join, parse } from 'node:path';
 import { withFileErrors } from '../../../base/errors/user-error.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
+import { refuseNewer } from '../../../contracts/versions/newer-format.js';
 import { type Fingerprint, fingerprintOf } from './fingerprint.js';
 
 const ENTRY_BYTES = 8;
+
+/** The version of a journal is the extension of its file. Throws NewerFormatError. */
+export function refuseNewerJournal(file: string): void {
+  const { dir, name } = parse(file);
+  for (const other of withFileErrors(dir, () => readdirSync(dir)).map(parse)) {
+    if (other.name === name) refuseNewer('moveJournal', join(dir, other.base), Number(other.ext.slice(1)));
+  }
+}
 
 export function addToJournal(file: string, keys: readonly ArchivedKey[]): void {
   if (keys.length === 0) return;

@@ -1,4 +1,5 @@
 /** Moves between clusters in this process. */
+import { writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { ErrorReply, type Reply } from '../../../../src/base/resp/reply.js';
 import { Progress } from '../../../../src/base/system/progress.js';
@@ -142,6 +143,28 @@ test('an interrupted move continues with what is missing, and follows the source
   expect(await run(pair.to, 'DBSIZE', `EXISTS ${copied}`, 'GET new')).toEqual([300, 0, '1']);
   // It is complete, so the target may have keys of its own from now on.
   await expect(move(pair)).rejects.toMatchObject({ code: 'TARGET_NOT_EMPTY' });
+});
+
+test('the journal of a newer version is refused by name', async () => {
+  const pair = await startPair();
+  writeFileSync(`${pair.to.moveJournalFile}.99`, '');
+  await expect(move(pair, { wipe: true })).rejects.toMatchObject({
+    code: 'HOME_TOO_NEW',
+    message: expect.stringContaining('move journal format 99'),
+  });
+});
+
+test('an incomplete copy is not moved back over its original', async () => {
+  const { from, to } = await startPair();
+  await fill(from, 300);
+  const interrupt = new AbortController();
+  await expect(
+    move({ from, to }, { signal: interrupt.signal, onProgress: () => interrupt.abort() }),
+  ).rejects.toThrow('Interrupted');
+  await expect(move({ from: to, to: from }, { wipe: true })).rejects.toMatchObject({
+    code: 'UNFINISHED_OPERATION',
+  });
+  expect(await run(from, 'DBSIZE')).toEqual([300]);
 });
 
 test('a move whose source is down leaves no claim on the target', async () => {
