@@ -40,7 +40,7 @@ test.each(ENGINES)(
   async (engine) => {
     const cluster = await Cluster.up({ nodes: 3, flags: ['--engine', engine] });
     await interruptJoin(cluster, 'n4');
-    expect(await findings(cluster)).toEqual(['unfinished operation: conclave node add']);
+    expect(await findings(cluster)).toEqual(['stray node: conclave node add']);
     await cluster.command('node', 'kill', 'n3');
     await cluster.command('up');
     await cluster.command('node', 'restart', 'all');
@@ -78,7 +78,7 @@ test.each(ENGINES)(
       /n2 crashed.*conclave up/s,
     );
     await cluster.command('up');
-    expect(await findings(cluster)).toEqual(['unfinished operation: conclave node add']);
+    expect(await findings(cluster)).toEqual(['stray node: conclave node add']);
     await cluster.command('node', 'promote', 'n2');
     expect(await findings(cluster)).toEqual([]);
     // A client removes it, as does a command that is killed before it deletes the files.
