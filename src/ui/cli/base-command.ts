@@ -8,6 +8,7 @@ import type { Paint } from '../../base/text/paint.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, checkClusterName } from '../../cluster/api/clusters.js';
 import { type CommandContext, processContext } from './command-context.js';
+import { FoldedArguments } from './flags/folded-arguments.js';
 import type { UsageScene } from './flags/usage-errors.js';
 import { longDurationFlag, reading, withLenientOptions } from './flags/value-flags.js';
 
@@ -126,15 +127,18 @@ export abstract class BaseCommand extends Command {
     }
   }
 
-  protected override parse<F extends Parsed, B extends Parsed, A extends Parsed>(
+  protected override async parse<F extends Parsed, B extends Parsed, A extends Parsed>(
     command: Input<F, B, A>,
-    argv?: string[],
+    argv: string[] = this.argv,
   ): Promise<ParserOutput<F, B, A>> {
-    if (command.flags === undefined) return super.parse(command, argv);
     // A copy lacks the static fields that the command inherits.
     const { baseFlags, enableJsonFlag } = command;
-    const lenient = { ...command, baseFlags, enableJsonFlag, flags: withLenientOptions(command.flags) };
-    return super.parse(lenient as Input<F, B, A>, argv);
+    const lenient = { ...command, baseFlags, enableJsonFlag, flags: withLenientOptions(command.flags ?? {}) };
+    const folded = new FoldedArguments(argv);
+    const parsed = await super.parse(lenient as Input<F, B, A>, folded.argv);
+    this.argv = argv;
+    for (const values of [parsed.args, parsed.flags]) folded.unfold(values);
+    return parsed;
   }
 
   override logJson(json: unknown): void {

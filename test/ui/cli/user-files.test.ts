@@ -160,3 +160,15 @@ test('space around a password stays, with a warning', async () => {
   expect(await readGivenPassword(save('secret', 'sesame \n'), context)).toBe('sesame ');
   expect(outcome().stderr).toContain('has space around the password');
 });
+
+test('a long list of arguments keeps its order, and the flags within it', async () => {
+  const keys = Array.from({ length: 12_000 }, (_, at) => (at < 9000 ? `k${at}` : `--k${at}`));
+  const words = keys.toSpliced(9000, 0, '--').toSpliced(5000, 0, '--nodes', 'a', '--json');
+  const { text } = await run('ring lookup', ...words);
+  expect(
+    text
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line).key),
+  ).toEqual(keys);
+});

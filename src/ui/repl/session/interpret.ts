@@ -7,6 +7,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { toText } from '../../../base/text/binary-text.js';
 import { unknownCommand } from '../../cli/command-not-found.js';
 import type { CommandEntry } from '../../cli/command-table.js';
+import { FoldedArguments } from '../../cli/flags/folded-arguments.js';
 import type { Verbs } from './verbs.js';
 
 export type Request =
@@ -18,8 +19,8 @@ export type Request =
   | { readonly kind: 'redis'; readonly words: readonly BinaryString[] };
 
 const NAME_LENGTH_MAX = 100;
-/** The time that oclif needs to parse arguments grows with the square of their number. */
-const ARGUMENTS_MAX = 10_000;
+/** Flags cannot be folded, and oclif would take seconds for more. */
+const FOLDED_WORDS_MAX = 3000;
 const LEAVING = ['exit', 'quit'];
 const HELP_FLAGS = ['--help', '-h'];
 
@@ -28,7 +29,8 @@ const HELP_FLAGS = ['--help', '-h'];
  * that both conclave and Redis have mean the Redis command. Throws usage errors.
  */
 export function interpret(words: readonly BinaryString[], verbs: Verbs, inTransaction: boolean): Request {
-  const [first = '', ...rest] = words.map((word) => toText(word) ?? '');
+  const texts = words.map(toText);
+  const [first = '', ...rest] = texts.map((text) => text ?? '');
   if (words.length === 0) return { kind: 'nothing' };
   if (first.length > NAME_LENGTH_MAX) {
     throw usageError(
@@ -45,7 +47,7 @@ export function interpret(words: readonly BinaryString[], verbs: Verbs, inTransa
   const { entry, length } = found;
   if (asksForHelp([first, ...rest])) return { kind: 'help', about: [entry.name] };
   if (!inTransaction || !worksOnKeys(entry))
-    return { kind: 'verb', entry, argv: textsOf(words.slice(length)) };
+    return { kind: 'verb', entry, argv: argumentsOf(texts.slice(length)) };
   if (redisSyntax(first) !== undefined) return { kind: 'redis', words };
   throw usageError(
     'IN_TRANSACTION',
@@ -82,21 +84,19 @@ function worksOnKeys(entry: CommandEntry): boolean {
   return entry.flags.some((flag) => flag.name === 'at');
 }
 
-function textsOf(words: readonly BinaryString[]): readonly string[] {
-  if (words.length > ARGUMENTS_MAX) {
-    throw usageError(
-      'LINE_TOO_LONG',
-      `This command takes at most ${ARGUMENTS_MAX} arguments.`,
-      'Split it up, or use a Redis command such as DEL.',
-    );
-  }
-  return words.map((word) => {
-    const text = toText(word);
-    if (text !== null) return text;
+/** Null stands for a word that is not text. */
+function argumentsOf(texts: readonly (string | null)[]): readonly string[] {
+  if (!texts.every((text) => text !== null)) {
     throw usageError(
       'NOT_TEXT',
       'This command accepts only text, not arbitrary bytes.',
       'Use a Redis command such as SET.',
     );
-  });
+  }
+  if (new FoldedArguments(texts).argv.length <= FOLDED_WORDS_MAX) return texts;
+  throw usageError(
+    'LINE_TOO_LONG',
+    'The line has too many flags.',
+    'Put values that start with a dash after "--".',
+  );
 }

@@ -136,5 +136,6 @@ test('refuses a huge word and a line of too many words', () => {
   const { words } = parseLine('x'.repeat(5e6), verbs);
   expect(() => interpret(words, verbs, false)).toThrow(/^There is no command "x{80}…"\.$/);
   expect(() => parseLine('a '.repeat(1e6), verbs)).toThrow(/more than 262144 words/);
-  expect(() => interpret(['del', ...'a'.repeat(10_001)], verbs, false)).toThrow(/at most 10000 arguments/);
+  expect(() => interpret(['del', ...Array(5000).fill('-x')], verbs, false)).toThrow(/too many flags/);
+  expect(interpret(['del', ...'a'.repeat(50_000)], verbs, false).kind).toBe('verb');
 });
