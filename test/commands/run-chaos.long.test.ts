@@ -32,10 +32,11 @@ test('shrinking leaves the fault that matters', async () => {
   const source = `require('node:net').connect(process.env.REDIS_PORT, process.env.REDIS_HOST)
     .on('error', () => {}).on('close', () => process.exit(4));
     setTimeout(process.exit, 2000);`;
-  const flags = '--nodes 1 --no-endpoint --schedule - --shrink --tries 1';
+  const flags = '--nodes 1 --max-memory 1mb --no-endpoint --schedule - --shrink --tries 1';
   const schedule = '0s slow-disk n1 1ms\n0.1s kill n1\n60s pause n1\n';
   const { code, stderr } = await run(flags, [process.execPath, '-e', source], schedule);
   expect([code, stderr]).toEqual([4, expect.stringContaining('Shrinking 2 faults')]);
+  expect(stderr).toMatch(/To repeat this: .* --max-memory 1048576 /);
   expect(readFileSync(/\S+shrunk\/schedule.txt/.exec(stderr)?.[0] ?? '', 'utf8')).toBe('0.1s  kill n1\n');
 });
 
