@@ -50,7 +50,8 @@ export async function* inputChunks(path: string, signal?: AbortSignal): AsyncGen
 /** Yields the lines that each chunk completes, without their LF, CRLF or CR. Throws usage errors. */
 export async function* splitLines(chunks: AsyncIterable<Buffer>, source: LineSource): AsyncGenerator<Lines> {
   const { name, lineBytesMax, isRaw = false } = source;
-  const clean = (lines: string[]): string[] => (isRaw ? lines : lines.map((line) => line.replace(MARKS, '')));
+  const clean = (lines: string[]): string[] =>
+    isRaw ? lines : lines.map((line) => (line[0] === '\xef' ? line.replace(MARKS, '') : line));
   let begun = '';
   let count = 0;
   let isAfterReturn = false;

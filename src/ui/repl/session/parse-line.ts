@@ -36,7 +36,7 @@ export function parseLine(line: string, verbs: Verbs): ParsedLine {
     throw usageError(
       'NO_COMMAND',
       `There is no command after the repeat count ${first}.`,
-      `Add one: ${first} incr visits`,
+      `Add one: ${Math.min(repetitions, REPETITIONS_MAX)} incr visits`,
     );
   }
   if (repetitions >= 1 && repetitions <= REPETITIONS_MAX) return { repetitions, words: withoutProgram(rest) };
