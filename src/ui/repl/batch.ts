@@ -1,3 +1,6 @@
+/**
+ * Runs lines from `-e`, a file or a pipe, without prompt or colour. By default it stops at the first error.
+ */
 import { inputChunks, inputName, type LineSource, lineText, splitLines } from '../../base/input/lines.js';
 import { REQUEST_BYTES_MAX } from '../../base/resp/limits.js';
 import { interruptionOf } from '../../base/system/interruption.js';

@@ -1,3 +1,12 @@
+/**
+ * Makes sure that a node starts only with its own, newest data. The other nodes rely on what a node has
+ * voted, promised and acknowledged, which is on its disk (Raft, Figure 2; "Paxos Made Simple", section 2.5).
+ * So a node that has run before must never start with an empty folder or an older copy. The registry counts
+ * the runs of each node. The data folder and the log folder, which may be restored separately, each record
+ * their node and its last run.
+ *
+ * A copy made during the last run passes for the original: nothing distinguishes them.
+ */
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { explainReadError, UserError, withFileErrors } from '../../../base/errors/user-error.js';

@@ -1,3 +1,4 @@
+/** Reads a text file, or standard input. */
 import { inputName } from '../../../base/input/lines.js';
 import { readInput } from '../../../base/input/standard-input.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
