@@ -51,6 +51,7 @@ const LAYERS = {
   verify: {
     check: pureWith('valibot'),
     workload: PURE,
+    'workload/clients': NODE,
     sim: PURE,
     'sim/campaigns': NODE,
     torture: nodeWith('valibot'),

@@ -9,7 +9,7 @@ import type { NodeConnection } from '../../src/cluster/client/node-connection.js
 import { ENGINES, type EngineName } from '../../src/contracts/report/engines.js';
 import { checkHistory } from '../../src/verify/check/check-history.js';
 import type { HistoryCommand, Operation } from '../../src/verify/check/history.js';
-import { type DrawnCommand, KeyGroup } from '../../src/verify/torture/load/key-group.js';
+import { type DrawnCommand, KeyGroup } from '../../src/verify/workload/key-group.js';
 import type { ObservedCluster } from './load.js';
 
 const GROUPS = 3;

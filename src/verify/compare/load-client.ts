@@ -1,9 +1,9 @@
 /** One client of a comparison: reads and writes its own keys, and records what became of each operation. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Backend } from '../../cluster/api/backend.js';
-import { RoamingClient } from '../torture/load/roaming-client.js';
+import { RoamingClient } from '../workload/clients/roaming-client.js';
 import type { Outcome } from '../torture/run.js';
-import type { Promises } from './promises.js';
+import type { Promises } from './expected-values.js';
 import type { Workload } from './workload.js';
 
 /** How long to wait for an answer before switching to another node. */

@@ -5,7 +5,7 @@ import type { Backend } from '../../cluster/api/backend.js';
 import type { Completion } from './figures.js';
 import { LoadClient } from './load-client.js';
 import type { ComparePlan } from './plan.js';
-import { Promises } from './promises.js';
+import { Promises } from './expected-values.js';
 import { Workload } from './workload.js';
 
 export class Load {

@@ -1,6 +1,6 @@
 /** Reads every key after a measurement and compares it with the acknowledged writes. */
 import type { Backend } from '../../cluster/api/backend.js';
-import type { BrokenPromise, Promises } from './promises.js';
+import type { BrokenPromise, Promises } from './expected-values.js';
 
 const ANSWER_MS_MAX = 10_000;
 const KEYS_AT_ONCE = 100;

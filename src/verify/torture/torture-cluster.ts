@@ -14,8 +14,8 @@ import { LostNodes } from './cluster/lost-nodes.js';
 import { endFaults, type MissingNode, recover } from './cluster/recover.js';
 import { endLine, invocationLine } from './folder/history-lines.js';
 import { EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, type RunFolder } from './folder/run-folder.js';
-import { Load } from './load/load.js';
-import { OperationLog } from './load/operation-log.js';
+import { Load } from '../workload/clients/load.js';
+import { OperationLog } from '../workload/operation-log.js';
 import type { TorturePlan } from './plan.js';
 import type { Finding, Leader, RecordedRun } from './run.js';
 

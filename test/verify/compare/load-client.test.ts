@@ -5,7 +5,7 @@ import type { Backend } from '../../../src/cluster/api/backend.js';
 import { ClientError, type ClientErrorCode } from '../../../src/cluster/api/client-error.js';
 import type { Keys, KeysOptions } from '../../../src/cluster/api/keys.js';
 import { LoadClient } from '../../../src/verify/compare/load-client.js';
-import { Promises } from '../../../src/verify/compare/promises.js';
+import { Promises } from '../../../src/verify/compare/expected-values.js';
 import { Workload } from '../../../src/verify/compare/workload.js';
 import type { Outcome } from '../../../src/verify/torture/run.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Promises } from '../../../src/verify/compare/promises.js';
+import { Promises } from '../../../src/verify/compare/expected-values.js';
 import { type Operation, Workload } from '../../../src/verify/compare/workload.js';
 
 const OPTIONS = { seed: 7, client: 0, keys: 5, readPercent: 30 };

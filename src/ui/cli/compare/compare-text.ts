@@ -4,7 +4,7 @@ import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
 import type { EngineRun } from '../../../verify/compare/engine-run.js';
 import type { ComparePlan, FaultKind } from '../../../verify/compare/plan.js';
-import type { BrokenPromise } from '../../../verify/compare/promises.js';
+import type { BrokenPromise } from '../../../verify/compare/expected-values.js';
 import { chooseBucketMs, seriesOf } from '../../../verify/compare/series.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
 import { formatEnginePlot, LABEL_CHARACTERS, scalesOf } from './engine-plot.js';

@@ -1,8 +1,8 @@
 /** Reads every key after a run, through all nodes, and adds the reads to the history. */
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { Patience } from '../../../cluster/api/control.js';
-import type { OperationLog } from '../load/operation-log.js';
-import { RoamingClient } from '../load/roaming-client.js';
+import type { OperationLog } from '../../workload/operation-log.js';
+import { RoamingClient } from '../../workload/clients/roaming-client.js';
 
 const READERS_PER_NODE = 2;
 const READ_MS_MAX = 5000;

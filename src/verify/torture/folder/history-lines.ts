@@ -5,7 +5,7 @@
 
 import { replyToJson } from '../../../base/text/reply-text.js';
 import type { CommandWords, HistoryCommand } from '../../check/history.js';
-import type { OpenOperation } from '../load/operation-log.js';
+import type { OpenOperation } from '../../workload/operation-log.js';
 import type { Outcome, RunOperation } from '../run.js';
 
 /** How the format names outcomes. */

@@ -17,7 +17,7 @@ import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { HistoryError } from '../../check/history.js';
 import { objectOf, readCommand, readResponse, readTime } from '../../check/read-json.js';
-import type { OpenOperation } from '../load/operation-log.js';
+import type { OpenOperation } from '../../workload/operation-log.js';
 import type { Finding, Outcome, RecordedRun, RunOperation } from '../run.js';
 import { TYPES } from './history-lines.js';
 import { EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, RESULT_FILE } from './run-folder.js';

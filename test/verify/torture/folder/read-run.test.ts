@@ -16,7 +16,7 @@ import {
   RunFolder,
   type SavedResult,
 } from '../../../../src/verify/torture/folder/run-folder.js';
-import { OperationLog } from '../../../../src/verify/torture/load/operation-log.js';
+import { OperationLog } from '../../../../src/verify/workload/operation-log.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 
 const RESULT: SavedResult = {

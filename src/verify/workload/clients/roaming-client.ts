@@ -9,7 +9,7 @@ import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError, type ClientErrorCode } from '../../../cluster/api/client-error.js';
 import type { CallOptions, Keys } from '../../../cluster/api/keys.js';
 import type { CommandWords, HistoryCommand } from '../../check/history.js';
-import type { Outcome } from '../run.js';
+import type { Outcome } from '../../torture/run.js';
 
 const CONNECT_MS_MAX = 500;
 /** Pause after a failed attempt to connect, to avoid a tight loop. */

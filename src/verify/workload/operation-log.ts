@@ -1,7 +1,7 @@
 /** Records what clients send and what they get back. */
-import type { HistoryCommand } from '../../check/history.js';
-import type { RunOperation } from '../run.js';
-import type { Answer } from './roaming-client.js';
+import type { HistoryCommand } from '../check/history.js';
+import type { RunOperation } from '../torture/run.js';
+import type { Answer } from './clients/roaming-client.js';
 
 /** An operation that has not ended yet. */
 export interface OpenOperation {

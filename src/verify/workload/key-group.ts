@@ -3,10 +3,10 @@
  * check only if it consists of many short ones.
  */
 
-import type { Random } from '../../../base/random/random.js';
-import type { EngineTraits } from '../../../contracts/report/engines.js';
-import type { HistoryCommand } from '../../check/history.js';
-import { type OperationKind, OperationSource } from '../../workload/workload.js';
+import type { Random } from '../../base/random/random.js';
+import type { EngineTraits } from '../../contracts/report/engines.js';
+import type { HistoryCommand } from '../check/history.js';
+import { type OperationKind, OperationSource } from './workload.js';
 
 type Weights = readonly (readonly [OperationKind, number])[];
 

@@ -3,9 +3,9 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Random } from '../../../base/random/random.js';
 import type { Backend } from '../../../cluster/api/backend.js';
-import type { TorturePlan } from '../plan.js';
-import { KeyGroup } from './key-group.js';
-import type { OperationLog } from './operation-log.js';
+import type { TorturePlan } from '../../torture/plan.js';
+import { KeyGroup } from '../key-group.js';
+import type { OperationLog } from '../operation-log.js';
 import { RoamingClient } from './roaming-client.js';
 
 /** Enough for conflicts, and few enough to check their history. */
