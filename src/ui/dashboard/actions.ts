@@ -24,7 +24,7 @@ export interface DashboardActions {
   /** Adds a node to the cluster. `onProgress`: how far it has come, in a few words. */
   addNode(onProgress: (text: string) => void): Promise<string>;
   /** Writes one key through the node, or through the others if it does not run; resolves with the result as a sentence. */
-  write(node: string, isRunning: boolean): Promise<string>;
+  write(node: string): Promise<string>;
   /** Starts continuous writes, or stops them (null). `notify` reports failures and recoveries. */
   setSteadyWrites(node: string | null, notify: (text: string, failed: boolean) => void): void;
   /** Closes connections, stops continuous writes, and takes back a node that is still being added. The cluster keeps running. */

@@ -1,7 +1,7 @@
 /** Tracks the writes that the cluster acknowledged for each key, and checks the values found at the end. */
 
 /** A key that does not hold its last acknowledged value. */
-export interface BrokenPromise {
+export interface WrongValue {
   readonly key: string;
   /** The last acknowledged value, if any. */
   readonly acknowledged: string | null;
@@ -14,7 +14,7 @@ interface KeyAccount {
   unknown: string | null;
 }
 
-export class Promises {
+export class ExpectedValues {
   private readonly accounts = new Map<string, KeyAccount>();
 
   acknowledged(key: string, value: string): void {
@@ -30,7 +30,7 @@ export class Promises {
   }
 
   /** Null if the key may hold `found`. */
-  judge(key: string, found: string | null): BrokenPromise | null {
+  judge(key: string, found: string | null): WrongValue | null {
     const { acknowledged, unknown } = this.account(key);
     const isKept = found === acknowledged || (unknown !== null && found === unknown);
     return isKept ? null : { key, acknowledged, found };

@@ -2,7 +2,7 @@
  * Computes figures from the operations that clients recorded. Times are in milliseconds since the start of
  * the measurement.
  */
-import type { Outcome } from '../torture/run.js';
+import type { Outcome } from '../workload/operation-log.js';
 
 /** One operation of one client, with its outcome. */
 export interface Completion {

@@ -1,66 +1,40 @@
-/**
- * The load of a comparison: all clients, their recorded operations, and the writes that were acknowledged.
- */
-import type { Backend } from '../../cluster/api/backend.js';
+/** The load of a comparison: each client reads and writes its own keys as fast as it can. */
+import { Load } from '../workload/clients/load.js';
+import type { Target } from '../workload/clients/roaming-client.js';
+import { type Answer, type Request, single } from '../workload/operation-log.js';
+import { ExpectedValues } from './expected-values.js';
 import type { Completion } from './figures.js';
-import { LoadClient } from './load-client.js';
 import type { ComparePlan } from './plan.js';
-import { Promises } from './expected-values.js';
 import { Workload } from './workload.js';
 
-export class Load {
-  readonly promises = new Promises();
-  private readonly all: readonly LoadClient[];
-  private readonly recorded: Completion[] = [];
-  private running: readonly LoadClient[] = [];
-  private runs: Promise<unknown> = Promise.resolve();
+/** How long to wait for an answer before switching to another node. */
+const ANSWER_MS_MAX = 1000;
 
-  /** Spreads the clients over the nodes round-robin. */
-  constructor(backend: Backend, plan: ComparePlan) {
-    const { clients, keys, readPercent, seed } = plan;
-    this.all = Array.from(
-      { length: clients },
-      (_, client) =>
-        new LoadClient({
-          backend,
-          first: client,
-          workload: new Workload({ seed, client, keys, readPercent }),
-          promises: this.promises,
-          completed: (startedMs, outcome) =>
-            this.recorded.push({ client, startedMs, endedMs: performance.now(), outcome }),
-        }),
-    );
+export class MeasuredLoad {
+  readonly clients: Load;
+  readonly expected = new ExpectedValues();
+  /** Times are on the monotonic clock. There may be millions, so the commands are not kept. */
+  readonly completions: Completion[] = [];
+
+  constructor(target: Target, plan: Pick<ComparePlan, 'clients' | 'keys' | 'readPercent' | 'seed'>) {
+    const plans = Array.from({ length: plan.clients }, (_, client) => {
+      const workload = new Workload({ ...plan, client });
+      const next = (): readonly Request[] => [this.request(client, workload)];
+      return { name: `c${client + 1}`, node: client, answerMsMax: ANSWER_MS_MAX, next };
+    });
+    this.clients = new Load(target, plans, null);
   }
 
-  /** Times are on the monotonic clock. */
-  get completions(): readonly Completion[] {
-    return this.recorded;
-  }
-
-  /** The numbers of the clients that are connected to a node now. */
-  clientsOf(node: string): readonly number[] {
-    return this.all.flatMap((client, number) => (client.node === node ? [number] : []));
-  }
-
-  /** A client that is connected to `node`, or else the first one. */
-  oneAt(node: string | null): number {
-    return node === null ? 0 : (this.clientsOf(node)[0] ?? 0);
-  }
-
-  start(numbers: readonly number[] = [...this.all.keys()]): void {
-    this.running = this.all.filter((_, number) => numbers.includes(number));
-    this.runs = Promise.all(this.running.map((client) => client.run()));
-    // `stop` reports the error.
-    this.runs.catch(() => undefined);
-  }
-
-  /** Returns once every current operation has finished. Rejects if a client failed. */
-  async stop(): Promise<void> {
-    for (const client of this.running) client.stop();
-    await this.runs;
-  }
-
-  close(): void {
-    for (const client of this.all) client.close();
+  private request(client: number, workload: Workload): Request {
+    const operation = workload.next();
+    const { key, value } = operation;
+    const startedMs = performance.now();
+    const ended = ({ outcome }: Answer): void => {
+      this.completions.push({ client, startedMs, endedMs: performance.now(), outcome });
+      if (value === null || outcome === 'refused') return;
+      this.expected[outcome](key, value);
+      if (outcome === 'unknown') workload.giveUp(operation);
+    };
+    return { command: value === null ? single('GET', key) : single('SET', key, value), ended };
   }
 }

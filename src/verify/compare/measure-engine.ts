@@ -12,7 +12,7 @@ import {
   paceOf,
   type Window,
 } from './figures.js';
-import { Load } from './load.js';
+import { MeasuredLoad } from './load.js';
 import { type ComparePlan, type Schedule, scheduleOf } from './plan.js';
 import { readBack } from './read-back.js';
 import { leaderOf, prepareStrike, type Strike } from './strike.js';
@@ -30,7 +30,7 @@ export interface Measurement {
 /** Rejects with AbortError if the signal is aborted, or with errors of the client and cluster. */
 export async function measureEngine(measurement: Measurement): Promise<EngineRun> {
   const { backend, plan, signal } = measurement;
-  const load = new Load(backend, plan);
+  const load = new MeasuredLoad(backend, plan);
   const counters = await backend.watch.counters();
   let strike: Strike | null = null;
   try {
@@ -40,10 +40,10 @@ export async function measureEngine(measurement: Measurement): Promise<EngineRun
     if (plan.fault !== null) strike = await prepareStrike(backend, plan.fault);
     const measured = await run.allClients(strike);
     signal.throwIfAborted();
-    return { ...measured, oneClient, readBack: await readBack(backend, load.promises, signal) };
+    return { ...measured, oneClient, readBack: await readBack(backend, load.expected, signal) };
   } finally {
     strike?.close();
-    load.close();
+    load.clients.close();
     counters.close();
   }
 }
@@ -66,30 +66,31 @@ class Run {
 
   constructor(
     private readonly measurement: Measurement,
-    private readonly load: Load,
+    private readonly load: MeasuredLoad,
     private readonly counters: CountersReader,
   ) {
     this.schedule = scheduleOf(measurement.plan);
   }
 
   async warmUp(): Promise<void> {
-    this.load.start();
+    void this.load.clients.start();
     await this.wait(this.schedule.warmUpMs, 'warming up');
-    await this.load.stop();
+    await this.load.clients.stop();
   }
 
   async oneClient(): Promise<Costs> {
-    this.load.start([this.load.oneAt(await leaderOf(this.measurement.backend))]);
+    const leader = await leaderOf(this.measurement.backend);
+    void this.load.clients.start(leader === null ? 0 : (this.load.clients.clientsOf(leader)[0] ?? 0));
     const before = await this.read();
     await this.wait(this.schedule.oneClientMs, 'one client');
     const costs = this.costsBetween(before, await this.read());
-    await this.load.stop();
+    await this.load.clients.stop();
     return costs;
   }
 
   async allClients(strike: Strike | null): Promise<Omit<EngineRun, 'oneClient' | 'readBack'>> {
     const { durationMs, faultAtMs } = this.schedule;
-    this.load.start();
+    void this.load.clients.start();
     await this.wait(SETTLE_MS, 'all clients');
     const before = await this.read();
     const endMs = before.atMs + durationMs;
@@ -97,13 +98,13 @@ class Run {
     const after = await this.read();
     const struck = strike === null ? null : await this.strikeAndWait(strike, before.atMs);
     await this.waitUntil(endMs);
-    await this.load.stop();
+    await this.load.clients.stop();
     return this.report(before, after, struck);
   }
 
   private async strikeAndWait(strike: Strike, startMs: number): Promise<Struck> {
     const { liftAtMs } = this.schedule;
-    const clientsAtVictim = this.load.clientsOf(strike.victim);
+    const clientsAtVictim = this.load.clients.clientsOf(strike.victim);
     const beganMs = performance.now();
     await strike.begin();
     if (liftAtMs === null) return { strike, beganMs, liftedMs: null, clientsAtVictim };

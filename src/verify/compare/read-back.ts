@@ -1,25 +1,29 @@
 /** Reads every key after a measurement and compares it with the acknowledged writes. */
 import type { Backend } from '../../cluster/api/backend.js';
-import type { BrokenPromise, Promises } from './expected-values.js';
+import type { ExpectedValues, WrongValue } from './expected-values.js';
 
 const ANSWER_MS_MAX = 10_000;
 const KEYS_AT_ONCE = 100;
 
 export interface ReadBack {
   readonly keys: number;
-  readonly broken: readonly BrokenPromise[];
+  readonly broken: readonly WrongValue[];
 }
 
 /** Rejects with ClientError if no node answers. */
-export async function readBack(backend: Backend, promises: Promises, signal: AbortSignal): Promise<ReadBack> {
-  const { keys } = promises;
+export async function readBack(
+  backend: Backend,
+  expected: ExpectedValues,
+  signal: AbortSignal,
+): Promise<ReadBack> {
+  const { keys } = expected;
   const store = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs: ANSWER_MS_MAX });
-  const broken: BrokenPromise[] = [];
+  const broken: WrongValue[] = [];
   try {
     for (let from = 0; from < keys.length; from += KEYS_AT_ONCE) {
       signal.throwIfAborted();
       for (const { key, value } of await store.read(keys.slice(from, from + KEYS_AT_ONCE))) {
-        const judged = promises.judge(key, value);
+        const judged = expected.judge(key, value);
         if (judged !== null) broken.push(judged);
       }
     }

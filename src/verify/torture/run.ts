@@ -1,28 +1,12 @@
 /** What a torture run did and saw: all that its verdict and its report are made from. */
 
-import type { Reply } from '../../base/resp/reply.js';
 import type { FaultPeriod } from '../../cluster/schedule/schedule.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
-import type { HistoryCommand } from '../check/history.js';
 import type { Violation } from '../check/verdict.js';
+import type { Outcome, RunOperation } from '../workload/operation-log.js';
 
-/** `refused`: certainly without effect. `unknown`: it may have taken effect, now or later. */
-export type Outcome = 'acknowledged' | 'refused' | 'unknown';
-
-/** All times are in milliseconds since the start of the run. */
-export interface RunOperation {
-  readonly client: string;
-  /** The node that the client was connected to. */
-  readonly node: string;
-  readonly command: HistoryCommand;
-  readonly invokedMs: number;
-  /** When the client got an answer or gave up. */
-  readonly endedMs: number;
-  readonly outcome: Outcome;
-  /** The answer; for a refusal its error. Null if there was none. */
-  readonly response: Reply;
-}
+export type { Outcome, RunOperation };
 
 /** A time during which one node led. Gaps between them are times without a leader. */
 export interface LeaderPeriod {

@@ -8,14 +8,16 @@ import { type Backend, controlOf } from '../../cluster/api/backend.js';
 import { runSchedule } from '../../cluster/schedule/run-schedule.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
 import { type ClusterEvent, isSample } from '../../contracts/trace/events.js';
+import { Load } from '../workload/clients/load.js';
+import type { KeyGroup } from '../workload/key-group.js';
+import { OperationLog } from '../workload/operation-log.js';
+import { clientsOf, keyGroupsOf } from './clients.js';
 import { FaultLog } from './cluster/fault-log.js';
 import { readFinally } from './cluster/final-reads.js';
 import { LostNodes } from './cluster/lost-nodes.js';
 import { endFaults, type MissingNode, recover } from './cluster/recover.js';
 import { endLine, invocationLine } from './folder/history-lines.js';
 import { EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, type RunFolder } from './folder/run-folder.js';
-import { Load } from '../workload/clients/load.js';
-import { OperationLog } from '../workload/operation-log.js';
 import type { TorturePlan } from './plan.js';
 import type { Finding, Leader, RecordedRun } from './run.js';
 
@@ -59,6 +61,7 @@ class Torture {
   private readonly startedAt = Date.now();
   private readonly originMs = performance.now();
   private readonly log: OperationLog;
+  private readonly groups: readonly KeyGroup[];
   private readonly load: Load;
   private readonly lost = new LostNodes();
   private readonly events: ClusterEvent[] = [];
@@ -83,7 +86,8 @@ class Torture {
       () => this.nowMs(),
       (period) => folder.add(FAULTS_FILE, period),
     );
-    this.load = new Load({ backend, plan, prefix, log: this.log });
+    this.groups = keyGroupsOf(backend, plan, prefix);
+    this.load = new Load(backend, clientsOf(backend, plan, this.groups), this.log);
   }
 
   async run(): Promise<RecordedRun> {
@@ -156,7 +160,8 @@ class Torture {
     this.healedMs = this.nowMs();
     const timeoutMs =
       this.observed.length > 0 || this.incomplete !== null ? READS_OF_THE_BROKEN_MS_MAX : FINAL_READS_MS_MAX;
-    const unread = await readFinally(backend, this.load.keyNames, this.log, { timeoutMs, signal });
+    const keys = this.groups.flatMap((group) => group.keyNames);
+    const unread = await readFinally(backend, keys, this.log, { timeoutMs, signal });
     if (unread > 0) this.incomplete ??= `${unread} keys could not be read at the end.`;
   }
 

@@ -5,7 +5,7 @@
 
 import type { Random } from '../../base/random/random.js';
 import type { EngineTraits } from '../../contracts/report/engines.js';
-import type { HistoryCommand } from '../check/history.js';
+import type { Answer, Request } from './operation-log.js';
 import { type OperationKind, OperationSource } from './workload.js';
 
 type Weights = readonly (readonly [OperationKind, number])[];
@@ -34,12 +34,6 @@ export interface KeyGroupOptions {
   readonly random: Random;
 }
 
-/** A command, and which keys it uses: see `KeyGroup.giveUp`. */
-export interface DrawnCommand {
-  readonly command: HistoryCommand;
-  readonly generation: number;
-}
-
 export class KeyGroup {
   private source: OperationSource;
   private generation = 1;
@@ -55,16 +49,16 @@ export class KeyGroup {
     return [...this.former, ...this.source.keyNames];
   }
 
-  next(isRead: boolean): DrawnCommand {
+  next(isRead: boolean): Request {
     if (this.operations >= OPERATIONS_MAX) this.renew();
     this.operations += 1;
     const command = isRead ? this.source.nextRead() : this.source.next();
-    return { command, generation: this.generation };
-  }
-
-  /** The outcome of a command is unknown. Each further one would multiply the possible states of these keys. */
-  giveUp({ generation }: DrawnCommand): void {
-    if (generation === this.generation) this.renew();
+    const { generation } = this;
+    const ended = ({ outcome }: Answer): void => {
+      // Each further unknown outcome would multiply the possible states of these keys.
+      if (outcome === 'unknown' && generation === this.generation) this.renew();
+    };
+    return { command, ended };
   }
 
   private renew(): void {

@@ -1,16 +1,42 @@
 /** Records what clients send and what they get back. */
-import type { HistoryCommand } from '../check/history.js';
-import type { RunOperation } from '../torture/run.js';
-import type { Answer } from './clients/roaming-client.js';
+import type { Reply } from '../../base/resp/reply.js';
+import type { HistoryCommand, Operation } from '../check/history.js';
 
-/** An operation that has not ended yet. */
-export interface OpenOperation {
-  /** Counts up from 1. */
-  readonly id: number;
+/** `refused`: certainly without effect. `unknown`: it may have taken effect, now or later. */
+export type Outcome = 'acknowledged' | 'refused' | 'unknown';
+
+/** All times are in milliseconds since the start of the run. */
+export interface RunOperation {
   readonly client: string;
+  /** The node that the client was connected to. */
   readonly node: string;
   readonly command: HistoryCommand;
   readonly invokedMs: number;
+  /** When the client got an answer or gave up. */
+  readonly endedMs: number;
+  readonly outcome: Outcome;
+  /** The answer; for a refusal its error. Null if there was none. */
+  readonly response: Reply;
+}
+
+export interface Answer extends Pick<RunOperation, 'outcome' | 'response'> {
+  /** If the response is an error, the same for a person. */
+  readonly error?: Error;
+}
+
+export interface Request {
+  readonly command: HistoryCommand;
+  ended?(answer: Answer, node: string): void;
+}
+
+export function single(...words: readonly string[]): HistoryCommand {
+  return { kind: 'single', words };
+}
+
+/** An operation that has not ended yet. */
+export interface OpenOperation extends Pick<RunOperation, 'client' | 'node' | 'command' | 'invokedMs'> {
+  /** Counts up from 1. */
+  readonly id: number;
 }
 
 export interface OperationObserver {
@@ -27,17 +53,17 @@ export class OperationLog {
   constructor(
     /** Milliseconds since the start of the run. */
     private readonly nowMs: () => number,
-    private readonly observer: OperationObserver,
+    private readonly observer?: OperationObserver,
   ) {}
 
-  get tally(): Readonly<Record<RunOperation['outcome'], number>> {
+  get tally(): Readonly<Record<Outcome, number>> {
     return this.counts;
   }
 
   begin(client: string, node: string, command: HistoryCommand): OpenOperation {
     this.invoked += 1;
     const operation = { id: this.invoked, client, node, command, invokedMs: this.nowMs() };
-    this.observer.invoked(operation);
+    this.observer?.invoked(operation);
     return operation;
   }
 
@@ -54,6 +80,15 @@ export class OperationLog {
     };
     this.counts[outcome] += 1;
     this.operations.push(result);
-    this.observer.ended(operation, result);
+    this.observer?.ended(operation, result);
   }
+}
+
+/** Without the operations that had no effect. */
+export function historyOf(operations: readonly RunOperation[]): readonly Operation[] {
+  return operations.flatMap(({ client, command, endedMs, invokedMs, outcome, response }) => {
+    if (outcome === 'refused') return [];
+    const completed = outcome === 'unknown' ? null : endedMs;
+    return [{ client, command, invoked: invokedMs, completed, response }];
+  });
 }

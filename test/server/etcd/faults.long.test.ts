@@ -1,7 +1,8 @@
 /** Gateways keep their promises while members of etcd, and gateways themselves, are killed and paused. */
 import { afterEach, beforeEach, describe, it } from 'vitest';
 import { HistoryClients } from '../../process/history-clients.js';
-import { Load, type ObservedCluster } from '../../process/load.js';
+import { Load } from '../../process/load.js';
+import type { ObservedCluster } from '../../process/target.js';
 import { Generator } from '../../protocols/raft/generator.js';
 import { EtcdCluster, hasEtcd } from './etcd-cluster.js';
 import { connectTo, portsFor, ready } from './ready-gateways.js';

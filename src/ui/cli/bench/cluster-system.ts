@@ -1,15 +1,11 @@
 /** A conclave cluster as a system to measure. */
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
-import { KEYS_TOGETHER_MAX } from '../../../cluster/api/keys.js';
 import type { CountersReader } from '../../../cluster/api/watch.js';
 import type { LoadTarget } from '../../../verify/bench/load/load-task.js';
 import type { System, Usage } from '../../../verify/bench/measurement/system.js';
-import { KEY_PREFIX } from '../../../verify/bench/protocols/request-template.js';
 
 const UNKNOWN: Usage = { nodes: [], replication: null };
-/** Listed at a time, so that memory stays bounded. */
-const LISTED_KEYS_MAX = 100_000;
 
 export interface ClusterSystemOptions {
   readonly backend: Backend;
@@ -34,27 +30,6 @@ export async function withClusterSystem<T>(
     });
   } finally {
     counters?.close();
-  }
-}
-
-/** Deletes the keys of all benchmarks, in batches, so that other clients do not have to wait long. */
-export async function removeKeys(
-  { backend, timeoutMs }: ClusterSystemOptions,
-  onProgress: (removed: number) => void,
-): Promise<void> {
-  const keys = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs });
-  try {
-    let removed = 0;
-    for (;;) {
-      const names = await keys.scan(KEY_PREFIX, LISTED_KEYS_MAX);
-      if (names.length === 0) return;
-      for (let from = 0; from < names.length; from += KEYS_TOGETHER_MAX) {
-        removed += await keys.delete(names.slice(from, from + KEYS_TOGETHER_MAX));
-        onProgress(removed);
-      }
-    }
-  } finally {
-    keys.close();
   }
 }
 

@@ -5,12 +5,14 @@ import type { Progress } from '../../../base/system/progress.js';
 import { measureSystems } from '../../../verify/bench/measurement/measure-systems.js';
 import type { SystemResult } from '../../../verify/bench/measurement/result.js';
 import type { System } from '../../../verify/bench/measurement/system.js';
+import { KEY_PREFIX } from '../../../verify/bench/protocols/request-template.js';
 import { withRival } from '../../../verify/bench/rivals/rival.js';
 import { RIVALS, type RivalName } from '../../../verify/bench/rivals/rivals.js';
+import { deleteKeys } from '../../../verify/workload/clients/delete-keys.js';
 import { withKeys } from '../cluster-access.js';
 import type { CommandContext } from '../command-context.js';
 import type { BenchPlan } from './bench-flags.js';
-import { type ClusterSystemOptions, removeKeys, withClusterSystem } from './cluster-system.js';
+import { type ClusterSystemOptions, withClusterSystem } from './cluster-system.js';
 
 export interface BenchRun {
   /** The cluster comes first. */
@@ -67,7 +69,9 @@ async function measure(plan: BenchPlan, scene: BenchScene, signal: AbortSignal):
   };
   const removeAll = async (): Promise<void> => {
     if (!keepsKeys)
-      await removeKeys(options, (removed) => onProgress(`deleting the keys, ${removed} so far`));
+      await deleteKeys(options.backend, KEY_PREFIX, options.timeoutMs, (removed) =>
+        onProgress(`deleting the keys, ${removed} so far`),
+      );
   };
   const run = await withClusterSystem(options, (cluster) => measureWith([cluster], rivals)).catch(
     async (error: unknown) => {

@@ -3,8 +3,8 @@
 import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
 import type { EngineRun } from '../../../verify/compare/engine-run.js';
+import type { WrongValue } from '../../../verify/compare/expected-values.js';
 import type { ComparePlan, FaultKind } from '../../../verify/compare/plan.js';
-import type { BrokenPromise } from '../../../verify/compare/expected-values.js';
 import { chooseBucketMs, seriesOf } from '../../../verify/compare/series.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
 import { formatEnginePlot, LABEL_CHARACTERS, scalesOf } from './engine-plot.js';
@@ -124,7 +124,7 @@ function formatReadBack({ engine, readBack }: EngineRun, paint: Paint): string {
   return `${paint('red', 'broken')} ${engine}: ${broken.length} of ${keys} keys do not hold their last acknowledged value\n${shown.join('')}${more}`;
 }
 
-function describeBroken({ acknowledged, found, key }: BrokenPromise): string {
+function describeBroken({ acknowledged, found, key }: WrongValue): string {
   return `${key}: expected ${acknowledged ?? 'no value'}, found ${found ?? 'no value'}`;
 }
 

@@ -1,7 +1,7 @@
 /** Acts on the cluster for the keys of the dashboard, and notes each action and its result in the timeline. */
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { DashboardActions, NodeAction } from '../actions.js';
-import { isDown, type NodeState } from '../model/cluster-state.js';
+import type { NodeState } from '../model/cluster-state.js';
 import type { DashboardStore } from '../store.js';
 import type { ViewState } from './view-state.js';
 
@@ -67,7 +67,7 @@ export class Acting {
 
   write(): void {
     const node = this.selectedNode();
-    if (node !== undefined) this.attempt('write', () => this.actions.write(node.id, !isDown(node)));
+    if (node !== undefined) this.attempt('write', () => this.actions.write(node.id));
   }
 
   toggleWrites(): void {

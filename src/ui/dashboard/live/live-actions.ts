@@ -1,21 +1,27 @@
 /** Performs the actions of the dashboard on a running cluster. */
-import { controlOf } from '../../../cluster/api/backend.js';
+import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import type { CatchingUp, NodeActionResult } from '../../../cluster/api/control.js';
 import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
+import type { HistoryCommand } from '../../../verify/check/history.js';
+import { type ClientPlan, Load } from '../../../verify/workload/clients/load.js';
+import { RoamingClient, type Target } from '../../../verify/workload/clients/roaming-client.js';
+import { type Answer, single } from '../../../verify/workload/operation-log.js';
 import type { DashboardActions, NodeAction } from '../actions.js';
-import { NodeWriter } from './node-writer.js';
-import { SteadyWriter } from './steady-writer.js';
+import { WriteNotices } from './write-notices.js';
 
 /** Writes cycle through this many keys, so that they never fill the store. */
 const KEYS = 100;
+const STEADY_PAUSE_MS = 50;
+/** A node rejects a write for lack of a quorum within the patience of the cluster. */
+const MARGIN_MS = 2000;
 
 export class LiveActions implements DashboardActions {
   readonly ownsProcesses: boolean;
-  /** By node, for single writes. */
-  private readonly writers = new Map<string, NodeWriter>();
-  private steady: { readonly writer: NodeWriter; readonly loop: SteadyWriter } | null = null;
+  /** The clients of single writes in progress. */
+  private readonly writers = new Set<RoamingClient>();
+  private steady: Load | null = null;
   private writes = 0;
   private readonly closing = new AbortController();
 
@@ -69,44 +75,67 @@ export class LiveActions implements DashboardActions {
     return outcomesText(results);
   }
 
-  async write(node: string, isRunning: boolean): Promise<string> {
-    const startedMs = performance.now();
-    const writer = this.writers.get(node) ?? new NodeWriter(this.clusters, this.cluster, node);
-    this.writers.set(node, writer);
-    if (!isRunning) writer.reconnect();
-    const { key, value } = this.nextWrite();
-    const by = await writer.write(key, value);
-    const tookMs = Math.round(performance.now() - startedMs);
-    const why = by === node ? '' : ` (${node} is unreachable)`;
-    return `wrote ${key}: acknowledged after ${tookMs} ms by ${by}${why}`;
+  async write(node: string): Promise<string> {
+    const backend = this.clusters.open(this.cluster);
+    const writer = new RoamingClient(backend, { node, answerMsMax: backend.patienceMs + MARGIN_MS });
+    const { command, key } = this.nextWrite();
+    this.writers.add(writer);
+    try {
+      const by = await writer.connect();
+      const startedMs = performance.now();
+      const { error } = await writer.send(command);
+      if (error !== undefined) throw error;
+      const tookMs = Math.round(performance.now() - startedMs);
+      const why = by === node ? '' : ` (${node} is unreachable)`;
+      return `wrote ${key}: acknowledged after ${tookMs} ms by ${by}${why}`;
+    } finally {
+      this.writers.delete(writer);
+      writer.close();
+    }
   }
 
   setSteadyWrites(node: string | null, notify: (text: string, failed: boolean) => void): void {
-    this.steady?.loop.stop();
-    this.steady?.writer.close();
+    this.steady?.close();
     this.steady = null;
     if (node === null) return;
-    const writer = new NodeWriter(this.clusters, this.cluster, node);
-    let through = node;
-    const loop = new SteadyWriter(async () => {
-      const { key, value } = this.nextWrite();
-      const by = await writer.write(key, value, true);
-      if (by !== through) notify(`writes now go through ${by}: ${through} is unreachable`, false);
-      through = by;
+    const notices = new WriteNotices(node, (text, failed) => {
+      if (this.steady === load) notify(text, failed);
     });
-    this.steady = { writer, loop };
-    loop.start(notify);
+    const ended = ({ error }: Answer, by: string): void =>
+      error === undefined ? notices.acknowledged(by) : notices.failed(error);
+    // Opened whenever it is needed: the cluster may have been replaced.
+    const open = (): Backend => this.clusters.open(this.cluster);
+    const target: Target = {
+      get nodes() {
+        return open().nodes;
+      },
+      keys: (options) => open().keys(options),
+    };
+    const writer: ClientPlan = {
+      name: 'dashboard',
+      node,
+      get answerMsMax() {
+        return open().patienceMs + MARGIN_MS;
+      },
+      next: () => [{ command: this.nextWrite().command, ended }],
+      pauseMs: () => STEADY_PAUSE_MS,
+      unreachable: (error) => notices.failed(error),
+    };
+    const load = new Load(target, [writer], null);
+    this.steady = load;
+    load.start().catch((error: Error) => notices.failed(error));
   }
 
   close(): void {
     this.closing.abort();
     this.setSteadyWrites(null, () => undefined);
-    for (const writer of this.writers.values()) writer.close();
+    for (const writer of this.writers) writer.close();
   }
 
-  private nextWrite(): { readonly key: string; readonly value: string } {
+  private nextWrite(): { readonly key: string; readonly command: HistoryCommand } {
     this.writes += 1;
-    return { key: `dashboard:${this.writes % KEYS}`, value: String(this.writes) };
+    const key = `dashboard:${this.writes % KEYS}`;
+    return { key, command: single('SET', key, String(this.writes)) };
   }
 }
 

@@ -20,10 +20,10 @@ export const acknowledgedIsDurable: Invariant = {
   name: NAME,
   source: 'Raft, Figure 2 (updated on stable storage before responding)',
   promise: 'a restarted node still has the terms it used and the entries it acknowledged',
-  watch: () => new Promises(),
+  watch: () => new DurabilityWatch(),
 };
 
-class Promises implements Watch {
+class DurabilityWatch implements Watch {
   private readonly byNode = new Map<NodeId, Promised>();
 
   sent(message: RaftMessage, core: RaftCore): void {

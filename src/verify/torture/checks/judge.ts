@@ -2,8 +2,8 @@
 
 import { runInTurns } from '../../../base/system/in-turns.js';
 import { type CheckProgress, checkInSlices } from '../../check/check-history.js';
-import type { Operation } from '../../check/history.js';
 import type { CheckBounds, CheckResult, ExceededBound } from '../../check/verdict.js';
+import { historyOf } from '../../workload/operation-log.js';
 import { findSharedTerms } from '../cluster/election-safety.js';
 import { leaderPeriods } from '../cluster/leader-periods.js';
 import type { Finding, RecordedRun, RunOperation, TortureRun } from '../run.js';
@@ -38,15 +38,6 @@ export async function judge(
   const reason = incomplete ?? (result.verdict === 'Unknown' ? REASONS[result.exceeded] : null);
   if (findings.length > 0) return { ...judged, verdict: 'Illegal', reason: null };
   return { ...judged, verdict: reason === null ? 'Ok' : 'Unknown', reason };
-}
-
-/** Without the operations that had no effect. */
-function historyOf(operations: readonly RunOperation[]): readonly Operation[] {
-  return operations.flatMap(({ client, command, endedMs, invokedMs, outcome, response }) => {
-    if (outcome === 'refused') return [];
-    const completed = outcome === 'unknown' ? null : endedMs;
-    return [{ client, command, invoked: invokedMs, completed, response }];
-  });
 }
 
 function orderFindings(result: CheckResult): readonly Finding[] {

@@ -1,8 +1,8 @@
 /** Reads every key after a run, through all nodes, and adds the reads to the history. */
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { Patience } from '../../../cluster/api/control.js';
-import type { OperationLog } from '../../workload/operation-log.js';
-import { RoamingClient } from '../../workload/clients/roaming-client.js';
+import { Load } from '../../workload/clients/load.js';
+import { type Answer, type OperationLog, type Request, single } from '../../workload/operation-log.js';
 
 const READERS_PER_NODE = 2;
 const READ_MS_MAX = 5000;
@@ -14,33 +14,29 @@ export async function readFinally(
   log: OperationLog,
   { signal, timeoutMs }: Patience,
 ): Promise<number> {
-  const deadline = performance.now() + timeoutMs;
-  const readers = READERS_PER_NODE * backend.nodes.length;
-  const waiting = [...keys];
-  let unread = 0;
-  const readOne = async (client: RoamingClient, name: string, key: string): Promise<boolean> => {
-    while (performance.now() < deadline) {
-      signal?.throwIfAborted();
-      const node = await client.connect();
-      if (node === null) continue;
-      const operation = log.begin(name, node, { kind: 'single', words: ['GET', key] });
-      const answer = await client.send(operation.command, READ_MS_MAX);
-      log.end(operation, answer);
-      if (answer.outcome === 'acknowledged') return true;
-    }
-    return false;
-  };
-  const read = async (reader: number): Promise<void> => {
-    const client = new RoamingClient(backend, reader);
-    const name = `final${reader + 1}`;
-    try {
-      for (let key = waiting.pop(); key !== undefined; key = waiting.pop()) {
-        if (!(await readOne(client, name, key))) unread += 1;
-      }
-    } finally {
-      client.close();
-    }
-  };
-  await Promise.all(Array.from({ length: readers }, (_, reader) => read(reader)));
-  return unread;
+  signal?.throwIfAborted();
+  const unread = [...keys];
+  const read = (key: string): Request => ({
+    command: single('GET', key),
+    ended: ({ outcome }: Answer) => {
+      if (outcome !== 'acknowledged') unread.push(key);
+    },
+  });
+  const readers = Array.from({ length: READERS_PER_NODE * backend.nodes.length }, (_, place) => ({
+    name: `final${place + 1}`,
+    node: place,
+    answerMsMax: READ_MS_MAX,
+    next: () => unread.splice(-1).map(read),
+  }));
+  const load = new Load(backend, readers, log);
+  const close = (): void => load.close();
+  const timer = setTimeout(close, timeoutMs);
+  signal?.addEventListener('abort', close);
+  await load.start().finally(() => {
+    signal?.removeEventListener('abort', close);
+    clearTimeout(timer);
+    close();
+  });
+  signal?.throwIfAborted();
+  return unread.length;
 }

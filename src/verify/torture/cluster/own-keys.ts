@@ -3,7 +3,7 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
-import { KEYS_TOGETHER_MAX } from '../../../cluster/api/keys.js';
+import { deleteKeys } from '../../workload/clients/delete-keys.js';
 
 const PREFIX = 'torture:';
 const DELETE_MS_MAX = 20_000;
@@ -14,18 +14,13 @@ export async function withKeysOf<T>(backend: Backend, work: (prefix: string) => 
   try {
     return await work(prefix);
   } finally {
-    await deleteKeys(backend, prefix);
+    await cleanUp(backend, prefix);
   }
 }
 
-async function deleteKeys(backend: Backend, prefix: string): Promise<void> {
-  const keys = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs: DELETE_MS_MAX });
+async function cleanUp(backend: Backend, prefix: string): Promise<void> {
   try {
-    for (;;) {
-      const found = await keys.scan(prefix, KEYS_TOGETHER_MAX);
-      if (found.length === 0) return;
-      await keys.delete(found);
-    }
+    await deleteKeys(backend, prefix, DELETE_MS_MAX);
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     throw new UserError(

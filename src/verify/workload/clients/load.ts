@@ -1,78 +1,56 @@
-/** The load of a torture run: clients of all nodes, a few for each group of keys. */
+/** Runs clients against a real cluster and records their operations. Each tool only decides what they send, and when. */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Random } from '../../../base/random/random.js';
-import type { Backend } from '../../../cluster/api/backend.js';
-import type { TorturePlan } from '../../torture/plan.js';
-import { KeyGroup } from '../key-group.js';
-import type { OperationLog } from '../operation-log.js';
-import { RoamingClient } from './roaming-client.js';
+import type { OperationLog, Request } from '../operation-log.js';
+import { type ClientOptions, isOperatingError, RoamingClient, type Target } from './roaming-client.js';
 
-/** Enough for conflicts, and few enough to check their history. */
-const CLIENTS_PER_GROUP = 3;
-/** A client that only reads stays with a node that no longer serves writes, and so finds stale reads. */
-const READER_PLACE = 2;
-/** Without it, all clients would gather at the nodes that never fail. */
-const LEAVE_CHANCE = 0.01;
-const READ_MS_MAX = 1000;
-/** Longer than a node takes to report the outcome of a write: each unknown one makes the history harder to check. */
-const WRITE_MARGIN_MS = 1000;
+/** Avoids a tight loop after a refusal, or while no node is reachable. */
+const RETRY_MS = 10;
 
-export interface LoadOptions {
-  readonly backend: Backend;
-  readonly plan: TorturePlan;
-  /** Begins the name of every key. */
-  readonly prefix: string;
-  readonly log: OperationLog;
-}
-
-interface LoadClient {
+export interface ClientPlan extends ClientOptions {
   readonly name: string;
-  readonly client: RoamingClient;
-  readonly group: KeyGroup;
-  readonly isReader: boolean;
-  readonly random: Random;
+  /** The requests to send now; several single commands are pipelined. None: the client is done. */
+  next(): readonly Request[];
+  /** How long to wait before the next requests. */
+  pauseMs?(): number;
+  /** Whether to send the next requests to another node, although this one works. */
+  switchesNode?(): boolean;
+  /** Called whenever no node could be reached. */
+  unreachable?(error: Error): void;
 }
 
 export class Load {
-  private readonly groups: readonly KeyGroup[];
-  private readonly clients: readonly LoadClient[];
-  private readonly stopping = new AbortController();
+  private readonly clients: readonly (readonly [RoamingClient, ClientPlan])[];
+  private stopping = new AbortController();
   private runs: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly options: LoadOptions) {
+  constructor(
+    target: Target,
+    plans: readonly ClientPlan[],
+    /** Null if the whole history would take too much memory. Each request still gets its answer. */
+    private readonly log: OperationLog | null,
+  ) {
+    this.clients = plans.map((plan) => [new RoamingClient(target, plan), plan]);
+  }
+
+  /** The positions of the clients that are connected to `node` now. */
+  clientsOf(node: string): readonly number[] {
+    return this.clients.flatMap(([client], position) => (client.node === node ? [position] : []));
+  }
+
+  /** Runs all clients, or the one at position `only`, until they are done or stopped. Rejects only for a bug. */
+  start(only?: number): Promise<unknown> {
+    this.stopping = new AbortController();
     // Node.js warns of more than ten listeners, but every client has one.
-    setMaxListeners(options.plan.clients, this.stopping.signal);
-    const { backend, plan, prefix } = options;
-    const { clients, keys, seed } = plan;
-    const groupCount = Math.min(keys, Math.ceil(clients / CLIENTS_PER_GROUP));
-    this.groups = Array.from({ length: groupCount }, (_, place) => {
-      const random = new Random(seed, `keys ${place}`);
-      const share = Math.ceil((keys - place) / groupCount);
-      return new KeyGroup({ prefix: `${prefix}${place + 1}`, keys: share, traits: backend.traits, random });
-    });
-    this.clients = Array.from({ length: clients }, (_, place) => ({
-      name: `c${place + 1}`,
-      // The clients of a group start at different nodes.
-      client: new RoamingClient(backend, place + Math.floor(place / groupCount)),
-      group: this.groupAt(place % groupCount),
-      isReader: Math.floor(place / groupCount) % CLIENTS_PER_GROUP === READER_PLACE,
-      random: new Random(seed, `client ${place}`),
-    }));
-  }
-
-  /** All keys that were used. */
-  get keyNames(): readonly string[] {
-    return this.groups.flatMap((group) => group.keyNames);
-  }
-
-  /** Rejects only if a client fails, which is a bug. */
-  start(): Promise<unknown> {
-    this.runs = Promise.all(this.clients.map((client) => this.run(client)));
+    setMaxListeners(this.clients.length, this.stopping.signal);
+    const chosen = only === undefined ? this.clients : this.clients.slice(only, only + 1);
+    this.runs = Promise.all(chosen.map(([client, plan]) => this.run(client, plan)));
+    // `stop` reports the error to a caller that does not wait here.
+    this.runs.catch(() => undefined);
     return this.runs;
   }
 
-  /** Returns once every current operation has ended. */
+  /** Returns once every current operation has ended. Connections stay open for another start. */
   async stop(): Promise<void> {
     this.stopping.abort();
     await this.runs;
@@ -81,40 +59,45 @@ export class Load {
   /** Abandons current operations; their outcome is then unknown. */
   close(): void {
     this.stopping.abort();
-    for (const { client } of this.clients) client.close();
+    for (const [client] of this.clients) client.close();
   }
 
-  private async run(one: LoadClient): Promise<void> {
-    const { client, random } = one;
-    const { plan } = this.options;
+  private async run(client: RoamingClient, plan: ClientPlan): Promise<void> {
     const { signal } = this.stopping;
-    const intervalMs = (1000 * plan.clients) / plan.ratePerSecond;
-    let dueMs = performance.now() + random.between(0, intervalMs);
-    while (!signal.aborted) {
-      await sleep(Math.max(0, dueMs - performance.now()), undefined, { signal }).catch(() => undefined);
-      // A client that had to wait does not catch up.
-      dueMs = Math.max(performance.now(), dueMs) + random.between(0, 2 * intervalMs);
-      if (random.chance(LEAVE_CHANCE)) client.leave();
-      const node = await client.connect();
-      if (node !== null && !signal.aborted) await this.perform(one, node);
+    for (let hasFailed = false; !signal.aborted; ) {
+      const pauseMs = Math.max(plan.pauseMs?.() ?? 0, hasFailed ? RETRY_MS : 0);
+      if (pauseMs > 0) await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+      const node = await this.connect(client, plan);
+      hasFailed = node === null;
+      if (node === null || signal.aborted) continue;
+      const sent = plan.next().map((request) => this.perform(client, plan, node, request));
+      if (sent.length === 0) return;
+      hasFailed = (await Promise.all(sent)).includes(false);
     }
   }
 
-  private async perform({ client, group, isReader, name }: LoadClient, node: string): Promise<void> {
-    const { backend, log } = this.options;
-    const drawn = group.next(isReader);
-    const operation = log.begin(name, node, drawn.command);
-    const answer = await client.send(
-      drawn.command,
-      isReader ? READ_MS_MAX : backend.patienceMs + WRITE_MARGIN_MS,
-    );
-    log.end(operation, answer);
-    if (answer.outcome === 'unknown') group.giveUp(drawn);
+  private async connect(client: RoamingClient, plan: ClientPlan): Promise<string | null> {
+    if (plan.switchesNode?.() === true) client.leave();
+    try {
+      return await client.connect();
+    } catch (error) {
+      if (!isOperatingError(error)) throw error;
+      plan.unreachable?.(error);
+      return null;
+    }
   }
 
-  private groupAt(place: number): KeyGroup {
-    const group = this.groups[place];
-    if (group === undefined) throw new Error(`There is no key group ${place}.`);
-    return group;
+  /** Returns false if the request was refused. */
+  private async perform(
+    client: RoamingClient,
+    plan: ClientPlan,
+    node: string,
+    request: Request,
+  ): Promise<boolean> {
+    const operation = this.log?.begin(plan.name, node, request.command);
+    const answer = await client.send(request.command);
+    if (operation !== undefined) this.log?.end(operation, answer);
+    request.ended?.(answer, node);
+    return answer.outcome !== 'refused';
   }
 }

@@ -1,135 +1,148 @@
 /**
- * Behaves like the client of an application: it is connected to one node, sends one command at a time, and moves to the
- * next node if its own is lost, does not answer or has no majority. It never retries.
+ * Behaves like the client of an application: it is connected to one node, and moves to the next of the present members if
+ * its own is lost, does not answer or has no majority. It never sends a command twice.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
-import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError, type ClientErrorCode } from '../../../cluster/api/client-error.js';
 import type { CallOptions, Keys } from '../../../cluster/api/keys.js';
 import type { CommandWords, HistoryCommand } from '../../check/history.js';
-import type { Outcome } from '../../torture/run.js';
+import type { Answer } from '../operation-log.js';
 
 const CONNECT_MS_MAX = 500;
-/** Pause after a failed attempt to connect, to avoid a tight loop. */
-const PAUSE_MS = 10;
 /** Never reached. A shorter limit would cause a status check of the cluster before each write. */
 const OPERATION_MS_MAX = 60_000;
 /** These errors answer the command itself; all others say why the cluster did not run it. */
 const ANSWERS: ReadonlySet<string | null> = new Set(['ERR', 'WRONGTYPE', null]);
 const SAME_CONNECTION: CallOptions = { isBound: true };
 
-export interface Answer {
-  readonly outcome: Outcome;
-  /** Unless acknowledged, an error. */
-  readonly response: Reply;
+/** What clients need of a cluster. `nodes` is read for each connection, since the members may change. */
+export type Target = Pick<Backend, 'keys' | 'nodes'>;
+
+export interface ClientOptions {
+  /** The position of the first node. Given a name instead, the client keeps each node for as long as it can connect. */
+  readonly node: number | string;
+  /** Read for each connection. */
+  readonly answerMsMax: number;
 }
 
 export class RoamingClient {
   private keys: Keys | null = null;
-  /** The last reply of the node. */
-  private reply: Reply = null;
+  /** The error replies as the node sent them, by command. */
+  private readonly errors = new WeakMap<CommandWords, ErrorReply>();
+  private answerMsMax = 0;
+  private position = 0;
+  private pinned: string | null = null;
+  private isLeaving = false;
   private isClosed = false;
 
   constructor(
-    private readonly backend: Backend,
-    /** Position of the node to start with. */
-    private next: number,
-  ) {}
-
-  /** The node that it is connected to; null while it is connecting. */
-  get node(): string | null {
-    return this.keys?.connectedTo ?? null;
+    private readonly target: Target,
+    private readonly options: ClientOptions,
+  ) {
+    if (typeof options.node === 'string') this.pinned = options.node;
+    else this.position = options.node;
   }
 
-  /** The node that it is connected to, after connecting if necessary. Null if the next node is unreachable. */
-  async connect(): Promise<string | null> {
-    if (this.keys !== null) return this.node;
-    const { nodes } = this.backend;
-    const node = nodes[this.next % nodes.length];
-    if (node === undefined) throw new Error('The cluster has no nodes.');
-    const keys = await this.backend.keys({
-      nodes: [node.id],
+  /** The node that it is connected to; null if it has to connect. */
+  get node(): string | null {
+    return this.isLeaving ? null : (this.keys?.connectedTo ?? null);
+  }
+
+  /** The node that it is connected to, after trying each member once if necessary. Rejects with the first error. */
+  async connect(): Promise<string> {
+    if (this.node !== null) return this.node;
+    const ids = this.target.nodes.map(({ id }) => id);
+    const first = this.position % ids.length;
+    const inTurn = [...ids.slice(first), ...ids.slice(0, first)];
+    let failure: Error | null = null;
+    for (const id of new Set(this.pinned === null ? inTurn : [this.pinned, ...inTurn])) {
+      this.position += 1;
+      try {
+        return await this.open(id);
+      } catch (error) {
+        if (!isOperatingError(error)) throw error;
+        failure ??= error;
+      }
+    }
+    throw failure ?? new Error('The cluster has no nodes.');
+  }
+
+  /** Must be connected. */
+  async send(command: HistoryCommand): Promise<Answer> {
+    const { keys } = this;
+    if (keys === null) throw new Error('The client is not connected.');
+    if (command.kind === 'single') return this.answer(keys, command.words);
+    for (const words of [['MULTI'], ...command.commands]) {
+      const { error, response } = await this.answer(keys, words);
+      if (error === undefined) continue;
+      // What was queued is discarded with the connection.
+      this.leave();
+      const reason = error instanceof ClientError ? errorOf(error.code, 'EXEC was not sent') : response;
+      return { outcome: 'refused', response: reason, error };
+    }
+    return this.answer(keys, ['EXEC']);
+  }
+
+  /** The next `connect` replaces the connection. Until then, pipelined commands still get their answers. */
+  leave(): void {
+    this.isLeaving = true;
+  }
+
+  /** Abandons current commands, and never connects again. */
+  close(): void {
+    this.isClosed = true;
+    this.keys?.close();
+  }
+
+  private async open(id: string): Promise<string> {
+    this.leave();
+    this.keys?.close();
+    const keys = await this.target.keys({
+      nodes: [id],
       consistency: 'linearizable',
       timeoutMs: OPERATION_MS_MAX,
     });
     this.keys = keys;
-    keys.watcher = () => (reply) => {
-      this.reply = reply;
+    if (this.isClosed) keys.close();
+    keys.watcher = (call) => (reply) => {
+      if (reply instanceof ErrorReply) this.errors.set(call.command, reply);
     };
-    try {
-      await closingAfter(CONNECT_MS_MAX, keys, () => keys.send(['PING']));
-      if (this.isClosed) this.leave();
-      return this.node;
-    } catch (error) {
-      if (!(error instanceof ClientError)) throw error;
-      this.leave();
-      await sleep(PAUSE_MS);
-      return null;
-    }
+    this.answerMsMax = this.options.answerMsMax;
+    const msMax = id === this.pinned ? this.answerMsMax : CONNECT_MS_MAX;
+    await closingAfter(msMax, keys, () => keys.send(['PING']));
+    this.isLeaving = false;
+    if (this.pinned !== null) this.pinned = id;
+    return keys.connectedTo ?? id;
   }
 
-  /** Must be connected. Gives up after `answerMsMax`. */
-  async send(command: HistoryCommand, answerMsMax: number): Promise<Answer> {
-    const { keys } = this;
-    if (keys === null) throw new Error('The client is not connected.');
-    if (command.kind === 'single') return this.answer(keys, command.words, answerMsMax);
+  private async answer(keys: Keys, words: CommandWords): Promise<Answer> {
     try {
-      await closingAfter(answerMsMax, keys, async () => {
-        await keys.send(['MULTI']);
-        for (const words of command.commands) await keys.send(words, SAME_CONNECTION);
-      });
-    } catch (error) {
-      const { response } = this.failed(error);
-      // What was queued is discarded with the connection.
-      this.leave();
-      const isLost = error instanceof ClientError;
-      return { outcome: 'refused', response: isLost ? errorOf(error.code, 'EXEC was not sent') : response };
-    }
-    return this.answer(keys, ['EXEC'], answerMsMax);
-  }
-
-  private async answer(keys: Keys, words: CommandWords, answerMsMax: number): Promise<Answer> {
-    const startedMs = performance.now();
-    try {
-      const response = await closingAfter(answerMsMax, keys, () => keys.send(words, SAME_CONNECTION));
+      const response = await closingAfter(this.answerMsMax, keys, () => keys.send(words, SAME_CONNECTION));
       return { outcome: 'acknowledged', response };
     } catch (error) {
-      const answer = this.failed(error);
-      const isLate = performance.now() - startedMs >= answerMsMax;
-      return isLate
-        ? { ...answer, response: errorOf('TIMEOUT', `no answer within ${answerMsMax} ms`) }
-        : answer;
+      const response = this.errors.get(words);
+      if (error instanceof UserError && response !== undefined) {
+        return { outcome: ANSWERS.has(response.code) ? 'acknowledged' : 'refused', response, error };
+      }
+      if (!(error instanceof ClientError)) throw error;
+      // An overloaded node recovers soon; other errors may last.
+      if (error.code !== 'OVERLOADED') this.leave();
+      const outcome = error.code === 'UNKNOWN_OUTCOME' ? 'unknown' : 'refused';
+      const code = error instanceof LateError ? 'TIMEOUT' : error.code;
+      return { outcome, response: errorOf(code, error.message), error };
     }
-  }
-
-  /** Closes the connection, abandoning the current command. The next one is to the next node. */
-  leave(): void {
-    if (this.keys === null) return;
-    this.keys.close();
-    this.keys = null;
-    this.next += 1;
-  }
-
-  /** Like `leave`, for good. */
-  close(): void {
-    this.isClosed = true;
-    this.leave();
-  }
-
-  private failed(error: unknown): Answer {
-    if (error instanceof UserError && this.reply instanceof ErrorReply) {
-      const outcome = ANSWERS.has(this.reply.code) ? 'acknowledged' : 'refused';
-      return { outcome, response: this.reply };
-    }
-    if (!(error instanceof ClientError)) throw error;
-    // An overloaded node recovers soon; other errors may last.
-    if (error.code !== 'OVERLOADED') this.leave();
-    const outcome = error.code === 'UNKNOWN_OUTCOME' ? 'unknown' : 'refused';
-    return { outcome, response: errorOf(error.code, error.message) };
   }
 }
+
+/** Whether the state of the cluster caused the error, rather than a bug. */
+export function isOperatingError(error: unknown): error is ClientError | UserError {
+  return error instanceof ClientError || error instanceof UserError;
+}
+
+/** The client stopped waiting. The code still says whether the command may have had an effect. */
+class LateError extends ClientError {}
 
 function errorOf(code: ClientErrorCode, message: string): ErrorReply {
   return new ErrorReply(`${code} ${message}`, 'received');
@@ -137,9 +150,16 @@ function errorOf(code: ClientErrorCode, message: string): ErrorReply {
 
 /** Closes the connection if `work` takes longer. */
 async function closingAfter<T>(msMax: number, keys: Keys, work: () => Promise<T>): Promise<T> {
-  const timer = setTimeout(() => keys.close(), msMax);
+  let isLate = false;
+  const timer = setTimeout(() => {
+    isLate = true;
+    keys.close();
+  }, msMax);
   try {
     return await work();
+  } catch (error) {
+    if (!isLate || !(error instanceof ClientError)) throw error;
+    throw new LateError(error.code, `no answer within ${msMax} ms`, error.hint);
   } finally {
     clearTimeout(timer);
   }
