@@ -112,6 +112,11 @@ const modules = [
     SMALLER,
   )),
   ...(await bundle('library', libraries, BOTH_FORMATS)),
+  // `#string-width` is loaded on demand with `require`, which takes only CommonJS before Node.js 20.19.
+  ...(await bundle('string-width', [{ index: 'string-width' }], {
+    format: 'cjs',
+    entryFileNames: '[name].cjs',
+  })),
 ];
 await bundle('timeline', [{ page: 'src/verify/torture/timeline/page/main.ts' }], { format: 'iife' }, [
   pageStyle,

@@ -15,7 +15,7 @@ const LAYERS = {
     bytes: PURE,
     resp: PURE,
     errors: PURE,
-    text: pureWith('node:buffer'),
+    text: pureWith('node:buffer', 'node:module', 'string-width'),
     random: PURE,
     input: nodeWith('valibot'),
     system: NODE,

@@ -7,7 +7,9 @@ import { parseSync } from 'oxc-parser';
 import { expect, test } from 'vitest';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const { bin, exports, dependencies, oclif } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+const { bin, exports, imports, dependencies, oclif } = JSON.parse(
+  readFileSync(join(ROOT, 'package.json'), 'utf8'),
+);
 const manifest: {
   readonly commands: Readonly<Record<string, { readonly relativePath: readonly string[] }>>;
 } = JSON.parse(readFileSync(join(ROOT, 'oclif.manifest.json'), 'utf8'));
@@ -70,6 +72,7 @@ const entries = [
   ...Object.values<string>(oclif.hooks),
   oclif.helpClass,
   ...targetsOf(exports).filter((file) => file.endsWith('js')),
+  ...targetsOf(imports),
   ...started,
   'dist/timeline/page.js',
   ...commands,

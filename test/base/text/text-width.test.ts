@@ -1,4 +1,5 @@
 /** Measuring, cutting and padding text in terminal columns. */
+import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
 import {
   charactersOf,
@@ -31,6 +32,11 @@ it.each([
   ['', 0],
 ])('%j takes %d columns', (text, columns) => {
   expect(textWidth(text)).toBe(columns);
+});
+
+it('agrees with string-width, and so with Ink, on the characters that it measures without it', () => {
+  const characters = Array.from({ length: 0x2900 }, (_, code) => String.fromCharCode(code));
+  expect(characters.filter((each) => textWidth(each) !== stringWidth(each))).toEqual([]);
 });
 
 it('never cuts within a visible character', () => {

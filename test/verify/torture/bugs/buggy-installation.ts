@@ -10,7 +10,14 @@ import { rolldown } from 'rolldown';
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
 const REPLACEMENT = fileURLToPath(new URL('./open-buggy-replica.ts', import.meta.url));
-const COPIED = ['package.json', 'oclif.manifest.json', 'bin', 'dist/cli', 'dist/timeline'];
+const COPIED = [
+  'package.json',
+  'oclif.manifest.json',
+  'bin',
+  'dist/cli',
+  'dist/string-width',
+  'dist/timeline',
+];
 
 export interface BuggyInstallation {
   /** The script that runs its commands. */
