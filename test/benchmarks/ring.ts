@@ -10,9 +10,9 @@ import ConsistentHash from 'consistent-hash';
 import HashRing from 'hashring';
 import { measure as measureCalls } from 'mitata';
 import NodeHashRing from 'node-hashring';
+import { compact, milliseconds, percent, sizeText } from '../../src/base/text/figures.js';
 import { formatTable } from '../../src/base/text/table.js';
 import { HASH_NAMES, Ring } from '../../src/protocols/ring/index.js';
-import { bytes, count, milliseconds, percent } from '../../src/ui/cli/ring/figures.js';
 
 const VIRTUAL_NODES = 150;
 /**
@@ -195,10 +195,10 @@ for (const library of LIBRARIES) {
   measured.set(library.name, figures);
   rows.push([
     library.name,
-    ...[figures.hot, figures.cold, figures.ofMany].map(count),
+    ...[figures.hot, figures.cold, figures.ofMany].map(compact),
     milliseconds(figures.buildMs),
     milliseconds(figures.addMs),
-    bytes(figures.tableBytes),
+    sizeText(figures.tableBytes),
     percent(figures.deviation),
     percent(figures.moved),
   ]);

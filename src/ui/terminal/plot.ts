@@ -1,7 +1,8 @@
 /**
- * Draws plots as text: a column for each span of time, a row for each step of the scale. The caller adds
- * colours.
+ * Draws plots as text: a column for each span of time, a row for each step of the scale.
  */
+
+import type { Colour, Paint } from '../../base/text/paint.js';
 import type { Glyphs } from './glyphs.js';
 
 /**
@@ -76,9 +77,45 @@ function fromTop(rows: number, cells: (row: number) => readonly string[]): reado
   return Array.from({ length: rows }, (_, index) => cells(rows - 1 - index).join(''));
 }
 
-/** A horizontal axis with a tick every `tickColumns` columns. */
-export function floorLine(width: number, tickColumns: number, { rule, tick }: Glyphs): string {
-  return Array.from({ length: width }, (_, column) => (column % tickColumns === 0 ? tick : rule)).join('');
+export interface Axes {
+  /** The columns before the first value: the scale, a space and the vertical axis. */
+  readonly indent: number;
+  readonly width: number;
+  readonly tickColumns: number;
+  readonly glyphs: Glyphs;
+  readonly paint: Paint;
+}
+
+/** The rows of a plot between their axes. `scale`: a label for each row, or only the highest value of a scale from 0. */
+export function withAxes(
+  rows: readonly string[],
+  scale: string | readonly string[],
+  colour: Colour,
+  axes: Axes,
+): string {
+  const { glyphs, indent, paint, tickColumns, width } = axes;
+  const labels = typeof scale === 'string' ? [scale, ...rows.slice(2).fill(''), '0'] : scale;
+  const lines = rows.map(
+    (row, at) => paint('dim', `${labels[at]} ${glyphs.axis}`.padStart(indent)) + paint(colour, row),
+  );
+  const floor = Array.from({ length: width }, (_, at) =>
+    at % tickColumns === 0 ? glyphs.tick : glyphs.rule,
+  );
+  return `${lines.join('\n')}\n${paint('dim', glyphs.corner.padStart(indent) + floor.join(''))}\n`;
+}
+
+/** The line below the horizontal axis. */
+export function tickLabels(
+  { indent, tickColumns, width }: Axes,
+  labelOf: (column: number) => string,
+): string {
+  const labels: Label[] = [];
+  for (let column = 0; column < width; column += tickColumns) labels.push({ column, text: labelOf(column) });
+  return `${' '.repeat(indent)}${labelLine(labels, width + indent)}\n`;
+}
+
+export function timeLabel(ms: number): string {
+  return `${Number((ms / 1000).toFixed(1))}s`;
 }
 
 export interface Label {

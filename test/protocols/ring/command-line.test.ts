@@ -8,7 +8,6 @@ import { painterFor } from '../../../src/base/text/paint.js';
 import { Ring } from '../../../src/protocols/ring/index.js';
 import { compareMethods } from '../../../src/ui/cli/ring/compare.js';
 import { formatComparison } from '../../../src/ui/cli/ring/compare-text.js';
-import { bytes, count, milliseconds, percent } from '../../../src/ui/cli/ring/figures.js';
 import { formatPlaced, place, placedToJson } from '../../../src/ui/cli/ring/lookup-text.js';
 import { parseNames, parseNodes, parseNodesOrCount } from '../../../src/ui/cli/ring/node-names.js';
 import { changeBetween, changedRing, formatChange } from '../../../src/ui/cli/ring/ring-change.js';
@@ -72,22 +71,6 @@ test('key counts and excesses are parsed and validated', () => {
   }
   for (const text of ['', '0', '-1', 'x', 'Infinity'])
     expect(() => parseExcess(text)).toThrow(usage('BAD_EXCESS'));
-});
-
-test('figures are rounded and get a unit', () => {
-  expect([percent(0.0753), count(950), count(12_345), count(4_560_000)]).toEqual([
-    '7.5 %',
-    '950',
-    '12.3 k',
-    '4.56 M',
-  ]);
-  expect([bytes(12), bytes(3400), bytes(5.6e6), milliseconds(1.234), milliseconds(250.4)]).toEqual([
-    '12 B',
-    '3.40 KB',
-    '5.60 MB',
-    '1.2 ms',
-    '250 ms',
-  ]);
 });
 
 describe('lookup', () => {

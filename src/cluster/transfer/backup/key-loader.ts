@@ -2,12 +2,12 @@
 
 import { sentence, UserError } from '../../../base/errors/user-error.js';
 import { markStep } from '../../../base/system/step.js';
+import { sizeText } from '../../../base/text/figures.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
 import type { EngineTraits } from '../../../contracts/report/engines.js';
 import { ClientError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
-import { sizeText } from './figures.js';
 import { deleteCommands, loadCommands } from './load-commands.js';
 
 /** More would save little time, and make the turns of the nodes longer. */

@@ -1,9 +1,9 @@
 /** Runs `conclave backup`. */
 
 import type { Progress } from '../../../base/system/progress.js';
+import { formatNumber } from '../../../base/text/count.js';
 import type { Backend } from '../../api/backend.js';
 import { requireRestored } from '../../api/operation.js';
-import { counted } from './figures.js';
 import { NewFile } from './new-file.js';
 import { withOwnKeys } from './own-keys.js';
 import { type BackupSink, type SavedKeys, saveKeys } from './save-keys.js';
@@ -29,7 +29,7 @@ export async function runBackup(
   try {
     return await withOwnKeys(backend, { nodes, timeoutMs }, signal, (keys) =>
       saveKeys(backend, keys, file, (saved, about) =>
-        progress.update(`Saved ${counted(saved)} of about ${counted(Math.max(saved, about))} keys`),
+        progress.update(`Saved ${formatNumber(saved)} of about ${formatNumber(Math.max(saved, about))} keys`),
       ),
     );
   } finally {

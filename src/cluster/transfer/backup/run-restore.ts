@@ -4,6 +4,8 @@ import { resolve } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
+import { formatNumber } from '../../../base/text/count.js';
+import { sizeText } from '../../../base/text/figures.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { type Backend, controlOf } from '../../api/backend.js';
 import { ClientError, explainClientError } from '../../api/client-error.js';
@@ -18,7 +20,6 @@ import {
 import type { Patience } from '../../api/control.js';
 import { type Operation, operationOf } from '../../api/operation.js';
 import { ArchiveFile, type CheckedArchive } from './archive-file.js';
-import { counted, sizeText } from './figures.js';
 import { KeyLoader, LoadCounts } from './key-loader.js';
 import { fillCommands, loadCommands } from './load-commands.js';
 import { withOwnKeys } from './own-keys.js';
@@ -86,7 +87,7 @@ export async function runRestore(
           );
           await file.read(async (part) => {
             await loader.load(part);
-            progress.update(`Loaded ${counted(counts.written)} of ${counted(archive.keys)} keys`);
+            progress.update(`Loaded ${formatNumber(counts.written)} of ${formatNumber(archive.keys)} keys`);
           });
           await loader.finish();
         },

@@ -2,11 +2,11 @@
 
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { formatCount } from '../../../base/text/count.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import type { Backend } from '../../api/backend.js';
 import { clusterOption } from '../../api/clusters.js';
 import { requireRestored } from '../../api/operation.js';
-import { keysText } from '../backup/figures.js';
 import { withOwnKeys } from '../backup/own-keys.js';
 import { readLiveKeys } from './live-keys.js';
 import { addToJournal, refuseNewerJournal } from './move-journal.js';
@@ -65,7 +65,7 @@ export function targetNotEmpty({ from, prefix, to }: MoveRequest, count: number,
   const which = prefix === '' ? '' : ` with the prefix ${toPrintable(prefix)}`;
   return new UserError(
     'TARGET_NOT_EMPTY',
-    `"${to.name}" already has ${keysText(count)}${which}${rest}`,
+    `"${to.name}" already has ${formatCount(count, 'key')}${which}${rest}`,
     `To overwrite them, and delete those that "${from.name}" does not have, add --wipe.`,
   );
 }

@@ -6,12 +6,12 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
+import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { BACKUP_FIELDS } from '../../../contracts/report/backup-report.js';
 import { readFields } from '../../../contracts/report/fields.js';
 import { ClientError, explainClientError } from '../../api/client-error.js';
 import type { Operation } from '../../api/operation.js';
 import { moveCommand } from '../../api/operation-commands.js';
-import { counted, keysText } from '../backup/figures.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
 import { withOwnKeys } from '../backup/own-keys.js';
 import { claimTarget, type MoveRequest, targetNotEmpty } from './claim-target.js';
@@ -124,13 +124,13 @@ class Move {
   private report(side: 'source' | 'target', read: number, about: number): void {
     const { name } = side === 'source' ? this.request.from : this.request.to;
     this.progress.update(
-      `Copied ${keysText(this.counts.written)}; read ${counted(read)} of about ${counted(about)} of "${name}"`,
+      `Copied ${formatCount(this.counts.written, 'key')}; read ${formatNumber(read)} of about ${formatNumber(about)} of "${name}"`,
     );
   }
 
   /** Says how far the move got, and how to continue. */
   private explained(error: unknown): unknown {
-    const copied = keysText(this.counts.written);
+    const copied = formatCount(this.counts.written, 'key');
     if (isAbort(error)) return new InterruptedError(`Interrupted after copying ${copied}. ${CONTINUE}`);
     if (!(error instanceof UserError || error instanceof ClientError)) return error;
     if (error.code === 'TARGET_NOT_EMPTY') return error;

@@ -1,9 +1,10 @@
 /** What `backup`, `restore` and `snapshot` print. */
 
+import { formatCount } from '../../../base/text/count.js';
+import { sizeText } from '../../../base/text/figures.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { type Column, formatTable } from '../../../base/text/table.js';
 import type { Backend } from '../../../cluster/api/backend.js';
-import { keysText, sizeText } from '../../../cluster/transfer/backup/figures.js';
 import type { Restored } from '../../../cluster/transfer/backup/run-restore.js';
 import type { SavedKeys } from '../../../cluster/transfer/backup/save-keys.js';
 import type { TakenSnapshots } from '../../../cluster/transfer/backup/take-snapshots.js';
@@ -17,14 +18,14 @@ export function formatSaved(
     index === null
       ? 'Each key is as it was when it was read.'
       : `It contains every write up to log entry ${index}${term === null ? '' : ` of term ${term}`}.`;
-  return `Saved ${keysText(keys)} of cluster "${name}" to ${file === '-' ? 'standard output' : file} (${sizeText(bytes)}). ${moment}
+  return `Saved ${formatCount(keys, 'key')} of cluster "${name}" to ${file === '-' ? 'standard output' : file} (${sizeText(bytes)}). ${moment}
 Restore it into a new cluster with: conclave restore ${shellWord(file)} --cluster NAME
 `;
 }
 
 export function formatRestored({ archive, expired, keys }: Restored): string {
-  const left = expired === 0 ? '' : ` Left out ${keysText(expired)} that expired since then.`;
-  return `Restored ${keysText(keys)} of cluster "${archive.cluster}", saved at ${archive.savedAt}.${left}\n`;
+  const left = expired === 0 ? '' : ` Left out ${formatCount(expired, 'key')} that expired since then.`;
+  return `Restored ${formatCount(keys, 'key')} of cluster "${archive.cluster}", saved at ${archive.savedAt}.${left}\n`;
 }
 
 /** Whole sentences. */

@@ -1,6 +1,7 @@
 /** A benchmark as text: the cluster in detail, then a table of medians if there are rivals. */
 
 import { durationText } from '../../../base/text/duration.js';
+import { milliseconds, significant, whole } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
 import {
@@ -11,7 +12,6 @@ import {
 } from '../../../verify/bench/measurement/result.js';
 import type { Workload } from '../../../verify/bench/workload.js';
 import type { BenchPlan } from './bench-flags.js';
-import { milliseconds, short, whole } from './figures.js';
 import { type BenchView, formatRound } from './round-text.js';
 import type { BenchRun } from './run-bench.js';
 
@@ -44,7 +44,7 @@ function formatNotes(plan: BenchPlan, { keysLeft, missing, systems }: BenchRun, 
 
 function describeWorkload({ isSpread, workload }: BenchPlan): string {
   const { clients, durationMs, keys, pipeline, putShare, ratePerSecond, requests, valueBytes } = workload;
-  const puts = `${short(100 * putShare)} % puts`;
+  const puts = `${significant(100 * putShare)} % puts`;
   return [
     `${clients} ${clients === 1 ? 'client' : 'clients'}${isSpread ? ' at all nodes' : ''}`,
     ...(pipeline === 1 ? [] : [`${pipeline} requests at once`]),
@@ -64,7 +64,7 @@ function formatComparison(cluster: SystemResult, rivals: readonly SystemResult[]
     ['p99 latency', 'p99Ms', milliseconds],
     ['p99.9 latency', 'p999Ms', milliseconds],
     ['longest latency', 'maxMs', milliseconds],
-    ['CPU µs per request', 'cpuMicrosecondsPerRequest', short],
+    ['CPU µs per request', 'cpuMicrosecondsPerRequest', significant],
   ] as const;
   const own = mediansOf(cluster);
   const others = rivals.map(mediansOf);

@@ -1,12 +1,14 @@
 /** One round in detail: throughput over time, latency, and what it cost the nodes. */
 
+import { milliseconds, significant, sizeText, whole } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
 import type { Round } from '../../../verify/bench/measurement/result.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
-import { mebibytes, milliseconds, short, whole } from './figures.js';
-import { framedPlot } from './framed-plot.js';
+import { columnPlot, tickLabels, timeLabel, withAxes } from '../../terminal/plot.js';
 
+const ROWS = 5;
+const INDENT = 12;
 const TIME_STEP = 10;
 /** Every fourth bucket has twice the latency. */
 const LATENCY_STEP = 8;
@@ -18,28 +20,20 @@ export interface BenchView {
 
 export function formatRound({ costs, load }: Round, view: BenchView): string {
   const { bucketMs, requestsPerSecond } = load.throughput;
-  const throughput = framedPlot(
-    requestsPerSecond,
-    { ...view, colour: 'green' },
-    whole(Math.max(...requestsPerSecond)),
-    TIME_STEP,
-    (column) => `${Number(((column * bucketMs) / 1000).toFixed(1))}s`,
-  );
-  const most = Math.max(...load.histogram.map(({ requests }) => requests));
-  const histogram = framedPlot(
-    load.histogram.map(({ requests }) => requests),
-    { ...view, colour: 'cyan' },
-    `${short((100 * most) / load.requests)} %`,
-    LATENCY_STEP,
-    (column) => short(load.histogram[column]?.fromMs ?? null),
-  );
+  const counts = load.histogram.map(({ requests }) => requests);
+  const [fastest, most] = [Math.max(...requestsPerSecond), Math.max(...counts)];
+  const times = { ...view, indent: INDENT, width: requestsPerSecond.length, tickColumns: TIME_STEP };
+  const latencies = { ...times, width: counts.length, tickColumns: LATENCY_STEP };
+  const share = `${significant((100 * most) / load.requests)} %`;
   const title = (text: string): string => `${view.paint('dim', text)}\n`;
   return [
     [
       title('requests per second'),
-      throughput,
+      withAxes(columnPlot(requestsPerSecond, ROWS, fastest, view.glyphs), whole(fastest), 'green', times),
+      tickLabels(times, (column) => timeLabel(column * bucketMs)),
       title('requests by latency in ms, logarithmic'),
-      histogram,
+      withAxes(columnPlot(counts, ROWS, most, view.glyphs), share, 'cyan', latencies),
+      tickLabels(latencies, (column) => significant(load.histogram[column]?.fromMs ?? null)),
     ].join(''),
     formatLatency(load),
     formatNodes(costs),
@@ -66,9 +60,9 @@ function formatNodes({ nodes }: Round['costs']): string {
   ];
   const rows = nodes.map(({ cpuMicrosecondsPerRequest, cpuSeconds, id, rssBytes }) => [
     id,
-    `${short(cpuSeconds)} s`,
-    `${short(cpuMicrosecondsPerRequest)} µs`,
-    mebibytes(rssBytes),
+    `${significant(cpuSeconds)} s`,
+    `${significant(cpuMicrosecondsPerRequest)} µs`,
+    sizeText(rssBytes),
   ]);
   return formatTable(columns, rows);
 }
@@ -76,9 +70,9 @@ function formatNodes({ nodes }: Round['costs']): string {
 function formatReplication({ bytesPerPut, fsyncsPerPut, messagesPerPut }: Round['costs']): string {
   if (fsyncsPerPut === null) return '';
   const figures = [
-    `${short(fsyncsPerPut)} fsyncs`,
-    `${short(messagesPerPut)} messages between nodes`,
-    `${short(bytesPerPut)} bytes between nodes`,
+    `${significant(fsyncsPerPut)} fsyncs`,
+    `${significant(messagesPerPut)} messages between nodes`,
+    `${significant(bytesPerPut)} bytes between nodes`,
   ];
   return `Each put costs the cluster ${figures.join(', ')}.\n`;
 }

@@ -1,4 +1,6 @@
 /** The output of `down`. */
+
+import { formatCount } from '../../../base/text/count.js';
 import { clusterOption } from '../../../cluster/api/clusters.js';
 import type { DownResult } from '../../../cluster/api/control.js';
 
@@ -8,7 +10,7 @@ export function formatDownResult({ cluster, nodes, setAside, wiped }: DownResult
   const what =
     ended.length === 0
       ? `Cluster "${cluster}" was not running.`
-      : `Cluster "${cluster}" is down: ${ended.length} ${ended.length === 1 ? 'node' : 'nodes'} stopped.`;
+      : `Cluster "${cluster}" is down: ${formatCount(ended.length, 'node')} stopped.`;
   const remark =
     killed.length === 0 ? '' : `Killed because they did not stop in time: ${killed.join(', ')}.\n`;
   if (setAside !== undefined) return `${what}\n${remark}Its files were set aside in ${setAside}\n`;

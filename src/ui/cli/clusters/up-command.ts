@@ -2,6 +2,7 @@
 
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
+import { formatCount } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
 import {
   type Clusters,
@@ -62,7 +63,7 @@ export function formatUpResult({ outcome, started, ephemeral, status }: UpResult
     `redis-cli -c -p ${port}${status.password ? ' --askpass' : ''}`,
   ];
   const sentences = {
-    created: `Cluster "${cluster}" is up: ${started.length} new ${plural(started.length)}.`,
+    created: `Cluster "${cluster}" is up: ${formatCount(started.length, 'new node')}.`,
     restarted: `Cluster "${cluster}" is up again, with its data.`,
     completed:
       started.length === 0
@@ -85,8 +86,4 @@ function describeProgress(status: ClusterStatus): string {
   if (!ENGINES[status.engine].hasLeader) return `${start} …`;
   const leader = status.leader === null ? 'no leader yet' : `${status.leader} leads`;
   return `${start}, term ${status.term ?? '-'}, ${leader} …`;
-}
-
-function plural(count: number): string {
-  return count === 1 ? 'node' : 'nodes';
 }

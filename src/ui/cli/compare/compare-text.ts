@@ -1,5 +1,6 @@
 /** A comparison as text: a plot of each engine on the same axes, then a table of their figures. */
 
+import { factor, seconds, whole } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
 import type { EngineRun } from '../../../verify/compare/engine-run.js';
@@ -89,9 +90,9 @@ function costs(unit: string, of: (run: EngineRun) => EngineRun['steady']): reado
     [`${unit}s per second`, (run) => String(Math.round(of(run).operationsPerSecond))],
     ['median latency', (run) => ms(of(run).medianMs)],
     ['p99 latency', (run) => ms(of(run).p99Ms)],
-    [`messages per ${unit}, all nodes`, (run) => ratio(of(run).messagesPerOperation)],
+    [`messages per ${unit}, all nodes`, (run) => factor(of(run).messagesPerOperation)],
     [`bytes per ${unit}, between nodes`, (run) => whole(of(run).bytesPerOperation)],
-    [`fsyncs per ${unit}, all nodes`, (run) => ratio(of(run).fsyncsPerOperation)],
+    [`fsyncs per ${unit}, all nodes`, (run) => factor(of(run).fsyncsPerOperation)],
   ];
 }
 
@@ -135,16 +136,4 @@ function worst(...gaps: readonly (number | null)[]): number | null {
 
 function ms(value: number | null): string {
   return value === null ? '-' : `${value < 10 ? value.toFixed(1) : Math.round(value)} ms`;
-}
-
-function whole(value: number | null): string {
-  return value === null ? '-' : String(Math.round(value));
-}
-
-function ratio(value: number | null): string {
-  return value === null ? '-' : value.toFixed(2);
-}
-
-function seconds(value: number): string {
-  return `${(value / 1000).toFixed(1)} s`;
 }

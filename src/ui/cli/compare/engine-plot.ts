@@ -6,12 +6,14 @@ import type { Series } from '../../../verify/compare/series.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
 import {
   columnPlot,
-  floorLine,
   type Label,
   type LogScale,
   labelLine,
   logLabels,
   reachPlot,
+  tickLabels,
+  timeLabel,
+  withAxes,
 } from '../../terminal/plot.js';
 
 const THROUGHPUT_ROWS = 5;
@@ -51,36 +53,16 @@ export function formatEnginePlot(
     point === null ? null : { point, top: series.maxMs[at] ?? point },
   );
   const latency = reachPlot(reaches, LATENCY_ROWS, latencyMs, glyphs);
-  const line = (label: string, row: string): string =>
-    `${paint('dim', `${label.padStart(LABEL_CHARACTERS - 2)} ${glyphs.axis}`)}${row}\n`;
-  const throughputLabels = throughput.map((_, at) =>
-    at === 0 ? String(Math.round(operationsPerSecondMax)) : at === THROUGHPUT_ROWS - 1 ? '0' : '',
-  );
+  const axes = { indent: LABEL_CHARACTERS, width, tickColumns: tickColumns(series, width), glyphs, paint };
   const latencyLabels = logLabels(LATENCY_ROWS, latencyMs).map(shortMs);
   return [
     `  ${paint('dim', 'operations per second')}\n`,
-    ...throughput.map((row, at) => line(throughputLabels[at] ?? '', paint('green', row))),
-    axis(series, width, glyphs, paint),
+    withAxes(throughput, operationsPerSecondMax.toFixed(0), 'green', axes),
     `  ${paint('dim', `latency in ms, logarithmic: ${glyphs.point} median, ${glyphs.stem} up to the maximum`)}\n`,
-    ...latency.map((row, at) => line(latencyLabels[at] ?? '', paint('cyan', row))),
-    axis(series, width, glyphs, paint),
-    timeLine(series, width),
+    withAxes(latency, latencyLabels, 'cyan', axes),
+    tickLabels(axes, (column) => timeLabel(column * series.bucketMs)),
     faultLine(run, series, width, glyphs, paint),
   ].join('');
-}
-
-function axis(series: Series, width: number, glyphs: Glyphs, paint: Paint): string {
-  const floor = floorLine(width, tickColumns(series, width), glyphs);
-  return `${paint('dim', `${' '.repeat(LABEL_CHARACTERS - 1)}${glyphs.corner}${floor}`)}\n`;
-}
-
-function timeLine(series: Series, width: number): string {
-  const step = tickColumns(series, width);
-  const labels: Label[] = [];
-  for (let column = 0; column < width; column += step) {
-    labels.push({ column, text: seconds(column * series.bucketMs) });
-  }
-  return `${' '.repeat(LABEL_CHARACTERS)}${labelLine(labels, width + LABEL_CHARACTERS)}\n`;
 }
 
 /** Marks below the axis when the fault began and ended. */
@@ -107,10 +89,6 @@ function tickColumns({ bucketMs }: Series, width: number): number {
     Math.max(1, Math.round((factor * 1000) / bucketMs)),
   );
   return steps.find((columns) => columns >= 6 && width / columns <= TICKS_MAX) ?? width;
-}
-
-function seconds(ms: number): string {
-  return `${Number((ms / 1000).toFixed(1))}s`;
 }
 
 function shortMs(ms: number): string {

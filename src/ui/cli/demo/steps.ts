@@ -1,6 +1,7 @@
 /** What the Raft and Paxos demos share: a temporary cluster, a key to write and read, and measured times. */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import { formatCount } from '../../../base/text/count.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import type { StartCluster } from '../../../cluster/api/clusters.js';
 import type { Tempo } from '../../../cluster/api/settings.js';
@@ -71,7 +72,7 @@ export async function writeUntilAcknowledged(demo: DemoContext, backend: Backend
     try {
       const access = { ...accessOf(backend), timeoutMs: ATTEMPT_MS };
       await withKeys(access, (keys) => putKey(keys, 'after', 'the kill'));
-      return attempt === 1 ? '1 attempt' : `${attempt} attempts`;
+      return formatCount(attempt, 'attempt');
     } catch (error) {
       if (performance.now() >= deadline) throw error;
     }

@@ -3,9 +3,9 @@ import type { Paint } from '../../../base/text/paint.js';
 import { visible } from '../../../base/text/printable.js';
 import { describeEvent } from '../../../contracts/trace/describe-event.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
-import { formatTime } from './log-text.js';
+import { timeOfDay } from '../../terminal/time-of-day.js';
 
 /** Without a line break. */
 export function formatEvent(event: ClusterEvent, paint: Paint): string {
-  return `${paint('dim', formatTime(event.time))}  ${visible(describeEvent(event))}`;
+  return `${paint('dim', timeOfDay(event.time))}  ${visible(describeEvent(event))}`;
 }

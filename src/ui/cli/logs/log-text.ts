@@ -6,6 +6,7 @@ import { parseDuration } from '../../../base/text/duration.js';
 import type { Paint, Style } from '../../../base/text/paint.js';
 import { visible } from '../../../base/text/printable.js';
 import type { LogLevel, NodeLogLine } from '../../../cluster/api/watch.js';
+import { timeOfDay } from '../../terminal/time-of-day.js';
 
 const COLOURS: Readonly<Record<LogLevel, Style>> = {
   fatal: 'red',
@@ -36,7 +37,7 @@ export function parseSince(text: string, nowMs: number): number {
 export function formatLogLine(line: NodeLogLine, paint: Paint): string {
   const node = paint('cyan', line.node);
   if (line.level === null) return `${node}  ${visible(line.raw)}`;
-  const time = line.time === null ? '-' : formatTime(line.time);
+  const time = line.time === null ? '-' : timeOfDay(line.time);
   const fields = Object.entries(line.fields).map(([key, value]) =>
     paint('dim', visible(`${key}=${formatValue(value)}`)),
   );
@@ -47,14 +48,6 @@ export function formatLogLine(line: NodeLogLine, paint: Paint): string {
     visible(line.message),
     ...fields,
   ].join('  ');
-}
-
-/** Local time, in milliseconds. */
-export function formatTime(ms: number): string {
-  const date = new Date(ms);
-  const two = (value: number): string => String(value).padStart(2, '0');
-  const clock = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':');
-  return `${clock}.${String(date.getMilliseconds()).padStart(3, '0')}`;
 }
 
 function formatValue(value: unknown): string {

@@ -1,8 +1,9 @@
 /** The output of `ring compare`. */
+
+import { compact, factor, milliseconds, percent, sizeText } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
 import type { Comparison, MethodFigures } from './compare.js';
-import { bytes, count, factor, milliseconds, percent } from './figures.js';
 
 export function formatComparison(comparison: Comparison, paint: Paint): string {
   const { nodes, minimumOnAdd, minimumOnRemove, methods, leftOut } = comparison;
@@ -29,7 +30,7 @@ export function formatComparison(comparison: Comparison, paint: Paint): string {
   return [
     `${least[0]} ${least[1]}${least[2]}\n\n`,
     formatTable(columns, methods.map(formatMethod)),
-    `\nMeasured with ${count(keys)} keys; by chance, loads differ by ${percent(Math.sqrt(nodes / keys))}.\n`,
+    `\nMeasured with ${compact(keys)} keys; by chance, loads differ by ${percent(Math.sqrt(nodes / keys))}.\n`,
     remarks.length > 0 ? `\n${remarks.join('')}` : '',
   ].join('');
 }
@@ -37,13 +38,13 @@ export function formatComparison(comparison: Comparison, paint: Paint): string {
 function formatMethod(figures: MethodFigures): readonly string[] {
   return [
     figures.method,
-    count(figures.keys),
+    compact(figures.keys),
     percent(figures.coefficientOfVariation),
     factor(figures.maxOverMean),
     percent(figures.movedOnAdd),
     figures.movedOnRemove === null ? '-' : percent(figures.movedOnRemove),
-    count(figures.lookupsPerSecond),
-    bytes(figures.tableBytes),
+    compact(figures.lookupsPerSecond),
+    sizeText(figures.tableBytes),
     milliseconds(figures.buildMs),
   ];
 }

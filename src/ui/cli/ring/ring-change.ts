@@ -1,5 +1,6 @@
 /** Computes and formats how many keys a change to the ring moves. */
 
+import { percent } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
@@ -10,7 +11,6 @@ import {
   movementBetween,
   type Ring,
 } from '../../../protocols/ring/index.js';
-import { percent } from './figures.js';
 import type { NamedNode } from './node-names.js';
 import { withRingErrors } from './ring-errors.js';
 import { formatBalance } from './show-text.js';

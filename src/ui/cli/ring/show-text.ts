@@ -1,11 +1,11 @@
 /** The output of `ring show`: a drawing, the share of each node, and the balance. */
 
+import { factor, percent } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
 import { type Balance, balanceOf, type Ring } from '../../../protocols/ring/index.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
-import { factor, percent } from './figures.js';
 import { NodeStyles } from './node-styles.js';
 import { withRingErrors } from './ring-errors.js';
 import { drawRing } from './ring-picture.js';

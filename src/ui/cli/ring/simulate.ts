@@ -2,11 +2,11 @@
 
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
+import { factor, percent } from '../../../base/text/figures.js';
 import { fractionOf } from '../../../base/text/numbers.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
 import { BoundedLoads, type Ring } from '../../../protocols/ring/index.js';
-import { factor, percent } from './figures.js';
 import { type Spread, spread } from './loads.js';
 import { withRingErrors } from './ring-errors.js';
 import { keyBatches } from './sample-keys.js';

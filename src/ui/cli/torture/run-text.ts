@@ -1,4 +1,6 @@
 /** The result of a torture run, as text. */
+
+import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { figuresOf } from '../../../verify/torture/figures.js';
@@ -14,7 +16,7 @@ export function formatRun(run: TortureRun, paint: Paint): string {
 /** For example `Ok  seed 7: 29,874 operations, 17 faults`. Ends with a line break. */
 export function formatRunLine(run: TortureRun, paint: Paint): string {
   const { faults, operations } = figuresOf(run);
-  return `${paint('green', run.verdict)}  seed ${run.seed}: ${count(operations, 'operation')}, ${count(faults, 'fault')}\n`;
+  return `${paint('green', run.verdict)}  seed ${run.seed}: ${formatCount(operations, 'operation')}, ${formatCount(faults, 'fault')}\n`;
 }
 
 function formatVerdict({ reason, verdict }: TortureRun, paint: Paint): string {
@@ -33,8 +35,9 @@ function formatFigures(run: TortureRun): string {
   const { acknowledged, refused, unknown } = outcomes;
   const lines = [
     `${run.nodes.length} nodes with ${run.engine}, seed ${run.seed}, ${durationText(run.endedMs)}`,
-    `${count(operations, 'operation')}: ${count(acknowledged)} acknowledged, ${count(refused)} refused, ${count(unknown)} of unknown outcome`,
-    count(faults, 'fault') + (leadership === null ? '' : `, ${count(leadership.elections, 'election')}`),
+    `${formatCount(operations, 'operation')}: ${formatNumber(acknowledged)} acknowledged, ${formatNumber(refused)} refused, ${formatNumber(unknown)} of unknown outcome`,
+    formatCount(faults, 'fault') +
+      (leadership === null ? '' : `, ${formatCount(leadership.elections, 'election')}`),
     ...(leadership === null || leadership.gapsMs === 0
       ? []
       : [
@@ -49,16 +52,11 @@ export function progressText(
   { elapsedMs, faults, phase, tally }: TortureProgress,
   durationMs: number,
 ): string {
-  const done = count(tally.acknowledged + tally.refused + tally.unknown, 'operation');
+  const done = formatCount(tally.acknowledged + tally.refused + tally.unknown, 'operation');
   const now = phase === 'load' ? `${seconds(elapsedMs)} of ${seconds(durationMs)} s` : `${phase} …`;
   return [now, done, ...faults].join(' · ');
 }
 
 function seconds(ms: number): string {
   return (ms / 1000).toFixed(0);
-}
-
-function count(number: number, noun?: string): string {
-  const text = number.toLocaleString('en');
-  return noun === undefined ? text : `${text} ${noun}${number === 1 ? '' : 's'}`;
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { painter } from '../../../../src/base/text/paint.js';
 import { ASCII, UNICODE } from '../../../../src/ui/terminal/glyphs.js';
-import { columnPlot, floorLine, labelLine, logLabels, reachPlot } from '../../../../src/ui/terminal/plot.js';
+import { columnPlot, labelLine, logLabels, reachPlot, withAxes } from '../../../../src/ui/terminal/plot.js';
 
 test('columns grow in steps, and any value above 0 is visible', () => {
   expect(columnPlot([0, 1, 50, 75, 100, 400], 2, 100, UNICODE)).toEqual(['   ▄██', ' ▁████']);
@@ -22,8 +23,9 @@ test('draws points with stems up to their maximum, on a logarithmic scale', () =
 });
 
 test('draws an axis with ticks, and labels that do not overlap', () => {
-  expect(floorLine(7, 3, UNICODE)).toBe('┴──┴──┴');
-  expect(floorLine(7, 3, ASCII)).toBe('+--+--+');
+  const axes = { indent: 4, width: 7, tickColumns: 3, paint: painter(false) };
+  expect(withAxes(['a', 'b'], '10', 'red', { ...axes, glyphs: UNICODE })).toBe('10 ┤a\n 0 ┤b\n   └┴──┴──┴\n');
+  expect(withAxes(['a'], ['5'], 'red', { ...axes, glyphs: ASCII })).toBe(' 5 |a\n   ++--+--+\n');
   const labels = [
     { column: 0, text: '0s' },
     { column: 2, text: 'too near' },

@@ -1,16 +1,17 @@
 /** Details of one node: its votes, the progress of its followers, its newest log entries and its log file. */
 
+import { formatNumber } from '../../../../base/text/count.js';
 import { durationText } from '../../../../base/text/duration.js';
 import { BLANK, type Line, plainText } from '../../../../base/text/span.js';
 import { type FixedColumn, rowLine, titleLine } from '../../../../base/text/table.js';
 import type { Inspection } from '../../../../cluster/api/observation.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { FollowerProgress } from '../../../../contracts/report/raft-report.js';
+import { timeOfDay } from '../../../terminal/time-of-day.js';
 import { type ClusterState, faultsOf, isPresent, type NodeState } from '../../model/cluster-state.js';
 import type { EtcdReport, PaxosReport, RaftReport } from '../../model/observation.js';
 import type { PaxosCounters } from '../../model/paxos-totals.js';
 import type { Theme } from '../theme.js';
-import { grouped, timeOfDay } from './numbers.js';
 
 const FOLLOWER_COLUMNS: readonly FixedColumn<FollowerProgress>[] = [
   { title: 'FOLLOWER', width: 8, cell: ({ id }) => ({ text: id, bold: true }) },
@@ -19,8 +20,18 @@ const FOLLOWER_COLUMNS: readonly FixedColumn<FollowerProgress>[] = [
     width: 9,
     cell: ({ state }) => ({ text: state, colour: state === 'replicate' ? 'green' : 'yellow' }),
   },
-  { title: 'MATCH', width: 11, alignRight: true, cell: ({ matchIndex }) => ({ text: grouped(matchIndex) }) },
-  { title: 'NEXT', width: 11, alignRight: true, cell: ({ nextIndex }) => ({ text: grouped(nextIndex) }) },
+  {
+    title: 'MATCH',
+    width: 11,
+    alignRight: true,
+    cell: ({ matchIndex }) => ({ text: formatNumber(matchIndex) }),
+  },
+  {
+    title: 'NEXT',
+    width: 11,
+    alignRight: true,
+    cell: ({ nextIndex }) => ({ text: formatNumber(nextIndex) }),
+  },
   {
     title: 'IN FLIGHT',
     width: 9,
@@ -89,12 +100,12 @@ function reportLines({ asked: report, earlier }: NodeState, theme: Theme): reado
 }
 
 function earlierLine({ chosen, rounds, conflicts }: PaxosCounters): Line {
-  const text = `Counted since the last restart. Before it: ${grouped(chosen)} chosen in ${grouped(rounds)} rounds, ${grouped(conflicts)} lost.`;
+  const text = `Counted since the last restart. Before it: ${formatNumber(chosen)} chosen in ${formatNumber(rounds)} rounds, ${formatNumber(conflicts)} lost.`;
   return [{ text, dim: true }];
 }
 
 function paxosLines(report: PaxosReport): readonly Line[] {
-  const count = (value: number): string => grouped(value);
+  const count = (value: number): string => formatNumber(value);
   const prepared = report.roundsWithoutPrepare;
   const texts = [
     `as proposer: ${count(report.chosen)} operations chosen in ${count(report.rounds)} rounds, ${count(prepared)} without a prepare`,
@@ -115,7 +126,7 @@ function paxosLines(report: PaxosReport): readonly Line[] {
 function etcdLines({ commitIndex, endpoint, lastApplied, role, term, version }: EtcdReport): readonly Line[] {
   return [
     [{ text: `${role} in term ${term}`, bold: true }, { text: `  etcd ${version}` }],
-    [{ text: `commit ${grouped(commitIndex)}  applied ${grouped(lastApplied)}` }],
+    [{ text: `commit ${formatNumber(commitIndex)}  applied ${formatNumber(lastApplied)}` }],
     [{ text: `calls ${endpoint ?? 'no member: none answers'}` }],
   ];
 }
@@ -128,7 +139,7 @@ function raftLines(report: RaftReport, theme: Theme): readonly Line[] {
     ...votesGranted.map((voter) => `${voter} yes`),
     ...votesRefused.map((voter) => `${voter} no`),
   ];
-  const last = `commit ${grouped(report.commitIndex)}  applied ${grouped(report.lastApplied)}  last entry ${grouped(report.lastLogIndex)}  snapshot ${grouped(report.snapshotIndex)}`;
+  const last = `commit ${formatNumber(report.commitIndex)}  applied ${formatNumber(report.lastApplied)}  last entry ${formatNumber(report.lastLogIndex)}  snapshot ${formatNumber(report.snapshotIndex)}`;
   return [
     [
       { text: `${role} in term ${term}`, bold: true },
@@ -151,12 +162,12 @@ function followerLines(followers: readonly FollowerProgress[], { glyphs }: Theme
 
 function entryLines(inspection: Inspection | null, rows: number): readonly Line[] {
   const entries = (inspection?.entries ?? []).slice(-rows);
-  const width = Math.max(5, ...entries.map(({ index }) => grouped(index).length));
+  const width = Math.max(5, ...entries.map(({ index }) => formatNumber(index).length));
   return [
     [{ text: `${'INDEX'.padStart(width)}  TERM  NEWEST LOG ENTRIES`, dim: true }],
     ...entries.map(
       ({ index, term, text }): Line => [
-        { text: `${grouped(index).padStart(width)}  ${String(term).padStart(4)}  `, dim: true },
+        { text: `${formatNumber(index).padStart(width)}  ${String(term).padStart(4)}  `, dim: true },
         { text: plainText(text) },
       ],
     ),

@@ -1,11 +1,11 @@
 /** The last line: key hints, the action in progress, and the position while the view is frozen. */
 import { type Line, type Span, widthOf } from '../../../../base/text/span.js';
+import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { Binding } from '../../control/binding.js';
 import { PARTITION_BINDINGS } from '../../control/partition-bindings.js';
 import type { ViewState } from '../../control/view-state.js';
 import type { Theme } from '../theme.js';
 import { editedLine } from './console-lines.js';
-import { timeOfDay } from './numbers.js';
 
 /** Most useful first. Hints that do not fit are left out; the help lists every key. */
 const HINT_ORDER = [

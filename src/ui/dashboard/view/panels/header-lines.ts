@@ -1,5 +1,7 @@
 /** The first line: the cluster, its leader and term, quorum, progress, and throughput. */
 
+import { formatNumber } from '../../../../base/text/count.js';
+import { compact } from '../../../../base/text/figures.js';
 import { type Line, type Span, spread, widthOf } from '../../../../base/text/span.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
@@ -16,7 +18,6 @@ import {
 } from '../../model/cluster-state.js';
 import { decisionsBySecond, decisionsPerSecond } from '../../model/decision-history.js';
 import { ROLE_COLOURS, type Theme } from '../theme.js';
-import { grouped, short } from './numbers.js';
 
 const SPARK_COLUMNS_MAX = 30;
 const GAP = '   ';
@@ -28,7 +29,7 @@ export function headerLine(state: ClusterState, theme: Theme, width: number): Li
   ];
   const left = joined([name, ...facts(state, theme.glyphs)], width);
   const rate: Line = [
-    { text: `${short(decisionsPerSecond(state.decisions, state.nowMs)).padStart(5)}/s`, bold: true },
+    { text: `${compact(decisionsPerSecond(state.decisions, state.nowMs)).padStart(5)}/s`, bold: true },
   ];
   const room = width - widthOf(left) - widthOf(rate) - 4;
   const spark = sparkline(
@@ -58,7 +59,7 @@ function leaderFacts(state: ClusterState, glyphs: Glyphs): readonly Line[] {
     who,
     figure('term', String(newestTerm(state) ?? '-')),
     [quorumOf(state)],
-    figure('commit', grouped(highestCommit(state))),
+    figure('commit', formatNumber(highestCommit(state))),
   ];
 }
 
@@ -69,10 +70,10 @@ function proposalFacts(state: ClusterState): readonly Line[] {
   const { ballotCounter, chosen, conflicts } = figures;
   return [
     [quorumOf(state)],
-    figure('chosen', grouped(chosen)),
+    figure('chosen', formatNumber(chosen)),
     figure('rounds/op', roundsPerOperation(figures) ?? '-'),
-    figure('conflicts', grouped(conflicts)),
-    figure('ballot', grouped(ballotCounter)),
+    figure('conflicts', formatNumber(conflicts)),
+    figure('ballot', formatNumber(ballotCounter)),
   ];
 }
 

@@ -2,13 +2,14 @@
  * The logs as lanes. Each entry is the letter of its term: A for term 1, B for term 2 and so on. Uppercase
  * entries are committed, lowercase entries are not; applied entries are highlighted.
  */
+
+import { formatNumber } from '../../../../base/text/count.js';
 import type { Colour } from '../../../../base/text/paint.js';
 import type { Span } from '../../../../base/text/span.js';
 import { BLANK, type Line, merged, spread } from '../../../../base/text/span.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { type Cell, type Lane, logLanes } from '../../model/log-lanes.js';
 import type { Theme } from '../theme.js';
-import { grouped } from './numbers.js';
 
 const LETTERS = 26;
 const TERM_COLOURS: readonly Colour[] = ['cyan', 'magenta', 'green', 'yellow', 'blue', 'red'];
@@ -41,10 +42,11 @@ function laneLine(lane: Lane, selected: string, theme: Theme, width: number | nu
 /** The end of the log, or what the lane cannot show. */
 function noteOf({ report, missing, isPast, cells }: Lane): Span {
   if (report === null) return { text: 'no report yet', dim: true };
-  if (missing > cells.length) return { text: `${grouped(missing)} behind`, colour: 'yellow' };
+  if (missing > cells.length) return { text: `${formatNumber(missing)} behind`, colour: 'yellow' };
   const uncommitted = report.lastLogIndex - report.commitIndex;
-  if (uncommitted > 0 && !isPast) return { text: `${grouped(uncommitted)} uncommitted`, colour: 'yellow' };
-  return { text: `ends at ${grouped(report.lastLogIndex)}`, dim: true };
+  if (uncommitted > 0 && !isPast)
+    return { text: `${formatNumber(uncommitted)} uncommitted`, colour: 'yellow' };
+  return { text: `ends at ${formatNumber(report.lastLogIndex)}`, dim: true };
 }
 
 function cellSpan(cell: Cell, { isPast }: Lane, { glyphs }: Theme): Span {
@@ -75,10 +77,10 @@ function markerLine({ report }: Lane, firstIndex: number, { glyphs }: Theme, wid
   if (report === null) return BLANK;
   const column = LANE_NAME_COLUMNS + Math.max(0, report.commitIndex - firstIndex);
   const isCaughtUp = report.lastApplied === report.commitIndex;
-  const commit = grouped(report.commitIndex);
+  const commit = formatNumber(report.commitIndex);
   const text = isCaughtUp
     ? `committed and applied through ${commit}`
-    : `committed through ${commit}, applied through ${grouped(report.lastApplied)}`;
+    : `committed through ${commit}, applied through ${formatNumber(report.lastApplied)}`;
   const fitsOnTheRight = column + text.length + 2 <= width;
   const marker = fitsOnTheRight
     ? `${' '.repeat(column)}${glyphs.pointer} ${text}`
@@ -95,7 +97,7 @@ function ruler(firstIndex: number, columns: number): Span {
       if (text.length <= column) text += ' ';
       continue;
     }
-    const label = grouped(index);
+    const label = formatNumber(index);
     text += text.length + label.length <= columns ? label : ' ';
     if (text.length < columns) text += ' ';
   }

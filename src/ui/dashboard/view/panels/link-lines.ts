@@ -1,11 +1,12 @@
 /** The links between nodes: a matrix of symbols, or of words if there is room. */
 
+import { formatNumber } from '../../../../base/text/count.js';
 import { BLANK, type Line, type Span } from '../../../../base/text/span.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
+import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { type Link, type LinkState, linkMatrix } from '../../model/links.js';
 import type { Theme } from '../theme.js';
-import { grouped, timeOfDay } from './numbers.js';
 
 const NAME_COLUMNS = 7;
 
@@ -101,10 +102,10 @@ function replicationLines(links: readonly Link[]): readonly Line[] {
   const lines = links.map(({ from, to, replication }): Line => {
     if (replication === null) return BLANK;
     const { state, lastLogIndex, matchIndex, nextIndex, inflightMessages } = replication;
-    const match = `match ${grouped(matchIndex)} of ${grouped(lastLogIndex)}`;
+    const match = `match ${formatNumber(matchIndex)} of ${formatNumber(lastLogIndex)}`;
     return [
       {
-        text: `  ${from} to ${to}: ${state}, ${match}, next ${grouped(nextIndex)}, ${inflightMessages} in flight`,
+        text: `  ${from} to ${to}: ${state}, ${match}, next ${formatNumber(nextIndex)}, ${inflightMessages} in flight`,
       },
     ];
   });

@@ -1,11 +1,10 @@
 /** The members of an etcd cluster, one line each, as a gateway sees them. */
-import { megabytes } from '../../../../base/text/count.js';
+import { formatNumber, megabytes } from '../../../../base/text/count.js';
 import type { Line, Span } from '../../../../base/text/span.js';
 import { type FixedColumn, rowLine, tableWidth, titleLine } from '../../../../base/text/table.js';
 import { type ClusterState, isPresent } from '../../model/cluster-state.js';
 import type { EtcdReport } from '../../model/observation.js';
 import type { Theme } from '../theme.js';
-import { grouped } from './numbers.js';
 
 type Member = EtcdReport['etcdMembers'][number];
 
@@ -13,7 +12,7 @@ type Member = EtcdReport['etcdMembers'][number];
 const COLUMNS: readonly FixedColumn<Member>[] = [
   { title: 'MEMBER', width: 8, cell: ({ id, name }) => ({ text: name || id, bold: true }) },
   { title: 'STATE', width: 9, cell: stateCell },
-  numberColumn('INDEX', 10, ({ raftIndex }) => grouped(raftIndex)),
+  numberColumn('INDEX', 10, ({ raftIndex }) => formatNumber(raftIndex)),
   { title: 'ALARMS', width: 8, cell: alarmsCell },
   numberColumn('DATA', 8, ({ dbSizeBytes }) => megabytes(dbSizeBytes)),
   {
@@ -21,7 +20,7 @@ const COLUMNS: readonly FixedColumn<Member>[] = [
     width: 8,
     cell: ({ reachable, version }) => ({ text: version || '-', dim: !reachable }),
   },
-  numberColumn('APPLIED', 10, ({ raftAppliedIndex }) => grouped(raftAppliedIndex)),
+  numberColumn('APPLIED', 10, ({ raftAppliedIndex }) => formatNumber(raftAppliedIndex)),
   { title: 'ENDPOINT', width: 24, cell: ({ endpoint }) => ({ text: endpoint, dim: true }) },
 ];
 

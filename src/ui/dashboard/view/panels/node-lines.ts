@@ -1,6 +1,6 @@
 /** The table of nodes: state, progress, and time until each starts an election. */
 
-import { megabytes } from '../../../../base/text/count.js';
+import { formatNumber, megabytes } from '../../../../base/text/count.js';
 import { formatUptime } from '../../../../base/text/duration.js';
 import type { Line, Span } from '../../../../base/text/span.js';
 import { type FixedColumn, rowLine, tableWidth, titleLine } from '../../../../base/text/table.js';
@@ -23,7 +23,6 @@ import {
 import { timeoutLeft } from '../../model/election-timer.js';
 import { lagOf } from '../../model/lag.js';
 import { ROLE_COLOURS, type Theme } from '../theme.js';
-import { grouped } from './numbers.js';
 import { choiceMark } from './partition-lines.js';
 
 interface Row {
@@ -105,7 +104,8 @@ function ledNumber(
   width: number,
   read: (report: LedReport) => number,
 ): RankedColumn {
-  const cell = ({ node }: Row): Span => ofReport(node, ledReport(node), (report) => grouped(read(report)));
+  const cell = ({ node }: Row): Span =>
+    ofReport(node, ledReport(node), (report) => formatNumber(read(report)));
   return { rank, title, width, alignRight: true, cell };
 }
 
@@ -115,7 +115,7 @@ function paxosNumber(
   width: number,
   read: (figures: PaxosFigures) => number,
 ): RankedColumn {
-  const cell = ({ node }: Row): Span => ofReport(node, figuresOfNode(node), (one) => grouped(read(one)));
+  const cell = ({ node }: Row): Span => ofReport(node, figuresOfNode(node), (one) => formatNumber(read(one)));
   return { rank, title, width, alignRight: true, cell };
 }
 
@@ -193,14 +193,14 @@ function ofReport<Report>(node: NodeState, report: Report | null, read: (report:
 }
 
 function conflictsCell({ node }: Row): Span {
-  const cell = ofReport(node, figuresOfNode(node), ({ conflicts }) => grouped(conflicts));
+  const cell = ofReport(node, figuresOfNode(node), ({ conflicts }) => formatNumber(conflicts));
   return cell.text === '0' || cell.dim === true ? { ...cell, dim: true } : { ...cell, colour: 'yellow' };
 }
 
 function lagCell({ state, node }: Row): Span {
   const lag = lagOf(state, node);
   if (lag === null) return { text: '-', dim: true };
-  return lag === 0 ? { text: '0', dim: true } : { text: grouped(lag), colour: 'yellow' };
+  return lag === 0 ? { text: '0', dim: true } : { text: formatNumber(lag), colour: 'yellow' };
 }
 
 /** Full while heartbeats arrive, empty when an election starts. A leader shows its heartbeat interval. */

@@ -3,13 +3,13 @@
  * height of a bar is the number of operations chosen. It is highlighted if rounds lost to other ballots.
  */
 
+import { formatNumber } from '../../../../base/text/count.js';
 import { type Line, merged, type Span, spread } from '../../../../base/text/span.js';
 import { columnPlot } from '../../../terminal/plot.js';
 import { type ClusterState, isPresent, type NodeState } from '../../model/cluster-state.js';
 import { proposalsBySecond, type SecondOfProposals } from '../../model/proposal-history.js';
 import type { Theme } from '../theme.js';
 import { LANE_NAME_COLUMNS, laneName, laneNoteColumns } from './lane-lines.js';
-import { grouped } from './numbers.js';
 
 const SECONDS_MAX = 120;
 const RULER_STEP = 10;
@@ -51,8 +51,8 @@ function noteOf(node: NodeState, seconds: readonly SecondOfProposals[]): Span {
   const chosen = seconds.reduce((total, second) => total + second.chosen, 0);
   const conflicts = seconds.reduce((total, second) => total + second.conflicts, 0);
   return conflicts === 0
-    ? { text: `${grouped(chosen)} chosen`, dim: true }
-    : { text: `${grouped(chosen)}, ${grouped(conflicts)} lost`, colour: 'yellow' };
+    ? { text: `${formatNumber(chosen)} chosen`, dim: true }
+    : { text: `${formatNumber(chosen)}, ${formatNumber(conflicts)} lost`, colour: 'yellow' };
 }
 
 /** Labels every tenth second, counted back from now. */

@@ -3,6 +3,8 @@
  * the node owns, a lowercase letter one that it took over from a node that is down.
  */
 
+import { formatNumber } from '../../../../base/text/count.js';
+import { percent } from '../../../../base/text/figures.js';
 import type { Colour } from '../../../../base/text/paint.js';
 import { BLANK, cut, type Line, plainText, type Span, widthOf } from '../../../../base/text/span.js';
 import { positionOnPicture, ringPlaces } from '../../../../protocols/ring/ring-places.js';
@@ -109,13 +111,9 @@ function keyLines(ring: LiveRing, key: string, place: KeyPlace | null, { glyphs 
   return [
     name,
     [{ text: '  belongs to ' }, { text: place.owner, bold: true, colour: colourOf(rank) }, ...former],
-    [{ text: `  hash ${place.hash.toLocaleString('en-US')} of 2^32`, dim: true }],
+    [{ text: `  hash ${formatNumber(place.hash)} of 2^32`, dim: true }],
     [{ text: `  next in line: ${place.preferenceList.slice(1).join(', ') || 'no node'}`, dim: true }],
   ];
-}
-
-function percent(fraction: number): string {
-  return `${(100 * fraction).toFixed(1)} %`;
 }
 
 function letterOf(rank: number): string {

@@ -2,11 +2,11 @@
 
 import type { Line, Span } from '../../../../base/text/span.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
+import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { ViewState } from '../../control/view-state.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import type { Tone } from '../../model/timeline/timeline-entry.js';
 import type { Theme } from '../theme.js';
-import { timeOfDay } from './numbers.js';
 
 /** The tones that are marked; at the same column, later ones win. */
 const MARKED: readonly Tone[] = ['action', 'leader', 'trouble'];

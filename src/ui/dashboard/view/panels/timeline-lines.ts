@@ -1,11 +1,11 @@
 /** The timeline, newest entry last. */
 import type { Colour } from '../../../../base/text/paint.js';
 import { cut, type Line, plainText, type Span } from '../../../../base/text/span.js';
+import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { sentenceOf } from '../../model/timeline/timeline.js';
 import type { TimelineEntry, Tone } from '../../model/timeline/timeline-entry.js';
 import { ROLE_COLOURS, type Theme } from '../theme.js';
-import { timeOfDay } from './numbers.js';
 
 const COLOURS: Readonly<Partial<Record<Tone, Colour>>> = {
   election: ROLE_COLOURS.candidate,
