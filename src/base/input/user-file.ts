@@ -1,7 +1,7 @@
 /** Reads and writes files that the user names, and explains errors. */
 import { accessSync, constants, existsSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { UserError } from '../errors/user-error.js';
+import { UserError, usageError } from '../errors/user-error.js';
 import { readNamedFile } from './read-failure.js';
 import { decodeText } from './text-encoding.js';
 
@@ -10,6 +10,13 @@ import { decodeText } from './text-encoding.js';
  * exist yet, is not writable.
  */
 export function checkWritable(file: string): void {
+  if (file === '-') {
+    throw usageError(
+      'BAD_PATH',
+      '"-" cannot mean standard output here, because the command prints its report there.',
+      'Name a file.',
+    );
+  }
   const isThere = existsSync(file);
   withReason(file, () => accessSync(isThere ? file : dirname(resolve(file)), constants.W_OK));
 }

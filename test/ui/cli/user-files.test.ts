@@ -161,6 +161,10 @@ test('space around a password stays, with a warning', async () => {
   expect(outcome().stderr).toContain('has space around the password');
 });
 
+test('"-" is not taken for the name of an output file', async () => {
+  expect(await run('sim shrink', '1', '--output', '-')).toEqual(refusal('standard output'));
+});
+
 test('a long list of arguments keeps its order, and the flags within it', async () => {
   const keys = Array.from({ length: 12_000 }, (_, at) => (at < 9000 ? `k${at}` : `--k${at}`));
   const words = keys.toSpliced(9000, 0, '--').toSpliced(5000, 0, '--nodes', 'a', '--json');
