@@ -3,6 +3,7 @@
 import { string } from '@oclif/core/args';
 import { usageError } from '../src/base/errors/user-error.js';
 import { resolveOne } from '../src/cluster/api/backend.js';
+import { describeUnfinished, operationOf } from '../src/cluster/api/operation.js';
 import { runBackup } from '../src/cluster/transfer/backup/run-backup.js';
 import { formatSaved } from '../src/ui/cli/backup/backup-text.js';
 import { incompleteOutput, StandardOutput } from '../src/ui/cli/backup/standard-output.js';
@@ -56,6 +57,9 @@ The file appears under its name only once it is complete, and replaces an older 
       });
     if (isStreamed) this.remark(formatSaved(backend, args.file, saved));
     else this.print(formatSaved(backend, args.file, saved));
+    const move = operationOf(backend, 'move');
+    if (move !== undefined)
+      this.context.writeMessage(`Warning: ${describeUnfinished(backend.name, { ...move, pid: null })}\n`);
     return { cluster: backend.name, engine: backend.engine, file: args.file, ...saved };
   }
 }

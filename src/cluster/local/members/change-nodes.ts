@@ -93,7 +93,11 @@ export function changeNodes(
       throw error;
     }
     await finish(context, record, ids);
-    endOperation(home, record, change);
+    // Finishing an earlier change of these nodes would undo this one.
+    const overruled = (record.operations ?? []).filter(
+      (one) => 'joining' in one && one.joining.length === 0 && one.nodes.every((id) => ids.includes(id)),
+    );
+    for (const ended of [...overruled, change]) endOperation(home, record, ended);
     return ids.map((id) => ({ id, outcome: due.includes(id) ? outcome : already, pid: null }));
   });
 }
