@@ -1,169 +1,117 @@
-/**
- * Encodes and decodes protocol buffers, as far as etcd needs them. A kind of message is a table of its fields, from which its
- * types, encoder and decoder are derived. Byte strings are binary strings: one character for each byte.
- *
- * Unknown fields are skipped, because newer versions of etcd send more.
- */
-import { WireReader } from './wire-reader.js';
-import { WireWriter } from './wire-writer.js';
+/** Encodes and decodes the messages of the schema with protobufjs, and derives their types from it. */
+import protobuf, { type Long } from 'protobufjs/light.js';
+import { SCHEMA } from './schema.js';
 
-const VARINT = 0;
-const LENGTH_DELIMITED = 2;
-/** A tag is the number of a field times this, plus its wire type. */
-const WIRE_TYPES = 8;
-
-/** `Sent` is what an encoder takes, `Received` what a decoder returns. */
-export interface Field<Received, Sent = Received> {
-  readonly number: number;
-  readonly wireType: number;
-  /** What a field that was left out means. */
-  readonly missing: Received;
-  write(writer: WireWriter, value: Sent): void;
-  /** `before` is the value so far, for fields that are repeated. */
-  read(reader: WireReader, before: Received): Received;
+/** Converts between conclave's values and those of protobufjs. */
+interface Conversion {
+  toWire(value: unknown): unknown;
+  fromWire(value: unknown): unknown;
 }
 
-type FieldTable = Readonly<Record<string, Field<unknown>>>;
-
-export type Received<Table extends FieldTable> = {
-  readonly [Name in keyof Table]: Table[Name]['missing'];
+const SCALARS = {
+  bool: { type: 'bool', toWire: Boolean, fromWire: Boolean },
+  string: { type: 'string', toWire: String, fromWire: String },
+  /** Exact up to 2^53. It also serves for enumerations. */
+  number: {
+    type: 'int64',
+    toWire: Number,
+    fromWire: ({ high, low }: Long): number => high * 2 ** 32 + (low >>> 0),
+  },
+  /** All 64 bits, such as the id of a member or of a lease. */
+  id: {
+    type: 'uint64',
+    toWire: (id: bigint): Long => ({
+      low: Number(id & 0xffff_ffffn),
+      high: Number(id >> 32n),
+      unsigned: true,
+    }),
+    fromWire: ({ high, low }: Long): bigint => (BigInt(high >>> 0) << 32n) | BigInt(low >>> 0),
+  },
+  /** A binary string: one character for each byte. */
+  bytes: {
+    type: 'bytes',
+    toWire: (text: string): Buffer => Buffer.from(text, 'latin1'),
+    fromWire: (bytes: Buffer): string => (bytes.length === 0 ? '' : bytes.toString('latin1')),
+  },
 };
 
-export type Sent<Table extends FieldTable> = {
-  readonly [Name in keyof Table]?: Parameters<Table[Name]['write']>[1];
+type Schema = typeof SCHEMA;
+type Scalar = keyof typeof SCALARS;
+export type MessageName = keyof Schema;
+type Field<Type = Scalar | MessageName> = readonly [id: number, type: Type, rule?: 'repeated'];
+type Values = Record<string, unknown>;
+
+type ValueOf<Declared, Messages extends Record<MessageName, unknown>> =
+  Declared extends Field<infer Type extends Scalar>
+    ? Repeated<Declared, ReturnType<(typeof SCALARS)[Type]['fromWire']>, never>
+    : Declared extends Field<infer Type extends MessageName>
+      ? Repeated<Declared, Messages[Type], null>
+      : never;
+type Repeated<Declared, Item, Missing> = Declared extends { 2: 'repeated' }
+  ? readonly Item[]
+  : Item | Missing;
+
+/** What encoders take, by the name of the message. */
+export type Sent = {
+  [Name in MessageName]: { readonly [Key in keyof Schema[Name]]?: ValueOf<Schema[Name][Key], Sent> };
 };
 
-/** Whole numbers up to 2^53, and members of enumerations. */
-export function number(fieldNumber: number): Field<number> {
+/** What decoders return. A field that was left out is zero or empty, or null if it is a message. */
+export type Received = {
+  [Name in MessageName]: { readonly [Key in keyof Schema[Name]]: ValueOf<Schema[Name][Key], Received> };
+};
+
+export interface Codec<Name extends MessageName> {
+  encode(message: Sent[Name]): Buffer;
+  /** Skips unknown fields, and throws if the bytes are malformed. */
+  decode(bytes: Buffer): Received[Name];
+}
+
+const root = new protobuf.Root();
+const conversions = new Map<string, Conversion>(Object.entries(SCALARS));
+
+export function codecOf<Name extends MessageName>(name: Name): Codec<Name> {
+  const { fromWire, toWire } = conversionOf(name);
+  const type = root.lookupType(name);
   return {
-    number: fieldNumber,
-    wireType: VARINT,
-    missing: 0,
-    write: (writer, value) => writer.writeVarint(value),
-    read: (reader) => reader.readVarint(),
+    encode: (message) => type.encode(toWire(message) as Values).finish() as Buffer,
+    decode: (bytes) => fromWire(type.decode(bytes)) as Received[Name],
   };
 }
 
-/** 64 bits, such as the id of a member or of a lease. */
-export function id(fieldNumber: number): Field<bigint> {
-  return {
-    number: fieldNumber,
-    wireType: VARINT,
-    missing: 0n,
-    write: (writer, value) => writer.writeId(value),
-    read: (reader) => reader.readId(),
-  };
+function conversionOf(name: Scalar | MessageName): Conversion {
+  return conversions.get(name) ?? declare(name as MessageName);
 }
 
-export function flag(fieldNumber: number): Field<boolean> {
-  return {
-    number: fieldNumber,
-    wireType: VARINT,
-    missing: false,
-    write: (writer, value) => writer.writeVarint(value ? 1 : 0),
-    read: (reader) => reader.readVarint() !== 0,
-  };
-}
-
-export function bytes(fieldNumber: number): Field<string> {
-  return {
-    number: fieldNumber,
-    wireType: LENGTH_DELIMITED,
-    missing: '',
-    write: (writer, value) => {
-      writer.writeString(value);
-      writer.writeVarint(value.length);
+function declare(name: MessageName): Conversion {
+  const conversion: Conversion = {
+    toWire: (message: Values) => {
+      const wire: Values = {};
+      // Defaults must be left out: to etcd, an empty `rangeEnd` that is present means every key from `key` on.
+      for (const { key, toWire } of fields) if (message[key]) wire[key] = toWire(message[key]);
+      return wire;
     },
-    read: (reader) => reader.readString(reader.readVarint()),
-  };
-}
-
-export function nested<Received, Sent>(
-  fieldNumber: number,
-  message: () => Pick<MessageCodec<Received, Sent>, 'read' | 'write'>,
-): Field<Received | null, Sent> {
-  return {
-    number: fieldNumber,
-    wireType: LENGTH_DELIMITED,
-    missing: null,
-    write: (writer, value) => {
-      const before = writer.length;
-      message().write(writer, value);
-      writer.writeVarint(writer.length - before);
-    },
-    read: (reader) => {
-      const length = reader.readVarint();
-      return message().read(reader, reader.position + length);
+    fromWire: (wire: Values | null) => {
+      if (wire === null) return null;
+      const message: Values = {};
+      for (const { key, fromWire } of fields) message[key] = fromWire(wire[key]);
+      return message;
     },
   };
+  // It is registered before its fields, because a transaction contains transactions.
+  conversions.set(name, conversion);
+  const declared = new protobuf.Type(name);
+  root.add(declared);
+  const fields = Object.entries<Field>(SCHEMA[name]).map(([key, [id, type, rule]]) => {
+    declared.add(new protobuf.Field(key, id, type in SCALARS ? SCALARS[type as Scalar].type : type, rule));
+    return { key, ...(rule ? listOf(conversionOf(type)) : conversionOf(type)) };
+  });
+  return conversion;
 }
 
-/** A field that may be there any number of times. */
-export function list<Received, Sent>(
-  item: Field<Received, Sent>,
-): Field<readonly NonNullable<Received>[], readonly Sent[]> {
+function listOf({ fromWire, toWire }: Conversion): Conversion {
   return {
-    ...item,
-    missing: [],
-    write: (writer, values) => {
-      for (let at = values.length - 1; at >= 0; at -= 1) {
-        item.write(writer, values[at] as Sent);
-        if (at > 0) writer.writeVarint(tagOf(item));
-      }
-    },
-    read: (reader, before) => {
-      const value = item.read(reader, item.missing) as NonNullable<Received>;
-      if (before.length === 0) return [value];
-      (before as NonNullable<Received>[]).push(value);
-      return before;
-    },
+    toWire: (items: readonly unknown[]) => items.map(toWire),
+    fromWire: (items: readonly unknown[]) => items.map(fromWire),
   };
-}
-
-export interface MessageCodec<Received, Sent> {
-  encode(message: Sent): Buffer;
-  /** Throws `RangeError` if the bytes end too early. */
-  decode(bytes: Buffer): Received;
-  write(writer: WireWriter, message: Sent): void;
-  read(reader: WireReader, end: number): Received;
-}
-
-export function message<Table extends FieldTable>(table: Table): MessageCodec<Received<Table>, Sent<Table>> {
-  const named = Object.entries(table);
-  const backwards = named.toReversed().map(([name, field]) => ({ name, field, tag: tagOf(field) }));
-  const byTag = new Map(named.map(([name, field]) => [tagOf(field), { name, field }]));
-  const missing = Object.fromEntries(named.map(([name, field]) => [name, field.missing]));
-  const write = (writer: WireWriter, values: Sent<Table>): void => {
-    for (const { field, name, tag } of backwards) {
-      const value: unknown = values[name];
-      if (value === undefined || value === field.missing) continue;
-      if (Array.isArray(value) && value.length === 0) continue;
-      field.write(writer, value);
-      writer.writeVarint(tag);
-    }
-  };
-  const read = (reader: WireReader, end: number): Received<Table> => {
-    const values: Record<string, unknown> = { ...missing };
-    while (reader.position < end) {
-      const tag = reader.readVarint();
-      const known = byTag.get(tag);
-      if (known === undefined) reader.skipValue(tag % WIRE_TYPES);
-      else values[known.name] = known.field.read(reader, values[known.name]);
-    }
-    return values as Received<Table>;
-  };
-  return {
-    write,
-    read,
-    encode: (values) => {
-      const writer = new WireWriter();
-      write(writer, values);
-      return writer.take();
-    },
-    decode: (encoded) => read(new WireReader(encoded), encoded.length),
-  };
-}
-
-function tagOf({ number: fieldNumber, wireType }: Pick<Field<unknown>, 'number' | 'wireType'>): number {
-  return fieldNumber * WIRE_TYPES + wireType;
 }

@@ -85,7 +85,7 @@ export class Members {
 
   /** Null if etcd has no member of this name. */
   idOf(name: string): bigint | null {
-    return this.known.members.find((member) => textOf(member.name) === name)?.id ?? null;
+    return this.known.members.find((member) => member.name === name)?.id ?? null;
   }
 }
 
@@ -94,8 +94,7 @@ function reportsOf(
   { members, statuses }: Answers,
   before: readonly EtcdMemberReport[],
 ): readonly EtcdMemberReport[] {
-  const nameOf = (id: bigint): string | null =>
-    textOf(members.find((member) => member.id === id)?.name ?? '') || null;
+  const nameOf = (id: bigint): string | null => members.find((member) => member.id === id)?.name || null;
   const ordered = members.toSorted((one, other) => (one.name < other.name ? -1 : 1));
   return ordered.map((member) => {
     const found = [...statuses].find(([, status]) => status?.header?.memberId === member.id);
@@ -116,8 +115,8 @@ function reportsOf(
     return {
       ...figures,
       id,
-      name: textOf(member.name),
-      endpoint: found?.[0] ?? earlier?.endpoint ?? textOf(member.clientUrls[0] ?? ''),
+      name: member.name,
+      endpoint: found?.[0] ?? earlier?.endpoint ?? member.clientUrls[0] ?? '',
       reachable: status !== null,
       isLearner: member.isLearner,
       alarms: alarmsOf(member.id, statuses),
@@ -136,9 +135,4 @@ function alarmsOf(id: bigint, statuses: Answers['statuses']): readonly string[] 
     return member === String(id) && name !== undefined ? [name] : [];
   });
   return [...new Set(names)];
-}
-
-/** Names are in UTF-8. */
-function textOf(bytes: string): string {
-  return Buffer.from(bytes, 'latin1').toString();
 }

@@ -1,74 +1,63 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { bytes, flag, id, list, message, nested, number } from '../../../src/contracts/etcd/codec.js';
+import { codecOf, type MessageName } from '../../../src/contracts/etcd/codec.js';
 import { METHODS, MOD_REVISION } from '../../../src/contracts/etcd/messages.js';
+import { SCHEMA } from '../../../src/contracts/etcd/schema.js';
 
-const inner = message({ name: bytes(1), count: number(2) });
-const outer = message({
-  text: bytes(1),
-  size: number(2),
-  isOn: flag(3),
-  lease: id(4),
-  one: nested(5, () => inner),
-  many: list(nested(6, () => inner)),
-  names: list(bytes(16)),
-});
+const { leaseTimeToLive, put, range } = METHODS;
+const SCALARS: Record<string, fc.Arbitrary<unknown>> = {
+  bool: fc.boolean(),
+  string: fc.string({ unit: 'grapheme' }),
+  number: fc.maxSafeInteger(),
+  id: fc.bigInt(0n, 2n ** 64n - 1n),
+  bytes: fc.string({ unit: fc.nat(255).map((code) => String.fromCharCode(code)) }),
+};
 
-const binary = fc.string({ unit: fc.nat(255).map((code) => String.fromCharCode(code)), maxLength: 300 });
-const part = fc.record({ name: binary, count: fc.maxSafeNat() });
-const whole = fc.record({
-  text: binary,
-  size: fc.maxSafeNat(),
-  isOn: fc.boolean(),
-  lease: fc.bigInt(0n, 2n ** 64n - 1n),
-  one: part,
-  many: fc.array(part),
-  names: fc.array(binary),
-});
+function messagesOf(name: MessageName, depth: number): fc.Arbitrary<object> {
+  const fields = Object.entries<readonly [number, string, string?]>(SCHEMA[name]).map(
+    ([key, [, type, rule]]) => {
+      const item = SCALARS[type] ?? (depth > 0 ? messagesOf(type as MessageName, depth - 1) : null);
+      if (item === null) return [key, fc.constant(rule ? [] : null)];
+      return [key, rule ? fc.array(item, { maxLength: 2 }) : item];
+    },
+  );
+  return fc.record(Object.fromEntries(fields));
+}
 
 describe('messages of etcd', () => {
-  it('are decoded as they were encoded', () => {
+  it.each(Object.keys(SCHEMA) as MessageName[])('are decoded as they were encoded: %s', (name) => {
+    const { decode, encode } = codecOf(name);
     fc.assert(
-      fc.property(whole, (values) => {
-        expect(outer.decode(outer.encode(values))).toEqual(values);
+      fc.property(messagesOf(name, 3), (message) => {
+        expect(decode(encode(message))).toEqual(message);
       }),
+      { numRuns: 30 },
     );
   });
 
-  it('have the bytes that the format of protocol buffers prescribes', () => {
-    const encoded = outer.encode({
-      text: 'ab',
-      size: 300,
-      lease: 2n ** 63n,
-      one: { count: 1 },
-      names: ['x', ''],
-    });
-    expect(encoded.toString('hex')).toBe(
-      '0a026162' + '10ac02' + '2080808080808080808001' + '2a021001' + '82010178' + '820100',
-    );
+  it('keep every byte of a key, every bit of an id, and the sign of a number', () => {
+    const encoded = put.request.encode({ key: 'a\xff', lease: 2n ** 63n + 1n });
+    expect(encoded.toString('hex')).toBe('0a0261ff' + '1881808080808080808001');
+    expect(leaseTimeToLive.answer.decode(Buffer.from('18ffffffffffffffffff01', 'hex')).ttlSeconds).toBe(-1);
   });
 
   it('leave out fields with their default, which a decoder restores', () => {
-    expect(outer.encode({ text: '', size: 0, isOn: false, lease: 0n, many: [], names: [] })).toHaveLength(0);
-    expect(outer.decode(Buffer.alloc(0))).toEqual({
-      ...{ text: '', size: 0, isOn: false, lease: 0n, one: null, many: [], names: [] },
-    });
+    const request = { key: '', rangeEnd: '', limit: 0, revision: 0, serializable: false, keysOnly: false };
+    const nothing = range.request.encode(request);
+    expect(nothing).toHaveLength(0);
+    expect(range.request.decode(nothing)).toEqual(request);
+    expect(range.answer.decode(nothing)).toEqual({ header: null, keyValues: [], more: false, count: 0 });
   });
 
   it('are decoded even if they have unknown fields of any type', () => {
-    const newer = message({ text: bytes(1), more: bytes(9), count: number(10) }).encode({
-      text: 'a',
-      more: 'x',
-      count: 7,
-    });
-    const fixed = Buffer.from('590102030405060708' + '5d01020304', 'hex');
-    expect(outer.decode(Buffer.concat([newer, fixed])).text).toBe('a');
+    const newer = Buffer.from('4a0178' + '5007' + '590102030405060708' + '5d01020304' + '0a0161', 'hex');
+    expect(put.request.decode(newer)).toEqual({ key: 'a', value: '', lease: 0n });
   });
 
   it('are rejected if they end too early', () => {
-    const encoded = outer.encode({ text: 'abc' });
+    const encoded = range.answer.encode({ keyValues: [{ key: 'abc', modRevision: 300 }] });
     for (let length = 1; length < encoded.length; length += 1) {
-      expect(() => outer.decode(encoded.subarray(0, length))).toThrow(RangeError);
+      expect(() => range.answer.decode(encoded.subarray(0, length))).toThrow(RangeError);
     }
   });
 

@@ -4,12 +4,14 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { codecOf } from '../../../contracts/etcd/codec.js';
 import type { LogPosition } from '../../../server/wal/log/log-checks.js';
 import { listFolder } from '../registry/presence.js';
 
 const FRAME_HEADER_BYTES = 8;
 const HARD_STATE_RECORD = 3;
-const VARINT = 0;
+const RECORD = codecOf('Record');
+const HARD_STATE = codecOf('HardState');
 
 /** With the member's current term; null if it has saved none. Every file repeats the state, so the newest one is enough. */
 export function readEtcdCommit(etcdFolder: string): LogPosition | null {
@@ -25,30 +27,22 @@ export function readEtcdCommit(etcdFolder: string): LogPosition | null {
     const [length, padding] = [file.readUInt32LE(at), file.readUInt8(at + 7) & 7];
     if (length === 0) break;
     at += FRAME_HEADER_BYTES;
-    const [, type, , data] = fieldsOf(file.subarray(at, at + length));
+    const saved = commitIn(file.subarray(at, at + length));
     at += length + padding;
-    if (type !== HARD_STATE_RECORD || typeof data !== 'object') continue;
-    const [, term, , index] = fieldsOf(data);
-    if (typeof term === 'number' && typeof index === 'number') commit = { index, term };
+    // A torn record may end in zeros.
+    if (saved !== null && (commit === null || saved.index >= commit.index)) commit = saved;
   }
   return commit;
 }
 
-/** By their numbers. These messages hold only integers and bytes. */
-function fieldsOf(message: Buffer): readonly (number | Buffer | undefined)[] {
-  const fields: (number | Buffer)[] = [];
-  let at = 0;
-  const varint = (): number => {
-    for (let value = 0, weight = 1; ; weight *= 128) {
-      const byte = message[at++] ?? 0;
-      value += (byte % 128) * weight;
-      if (byte < 128) return value;
-    }
-  };
-  while (at < message.length) {
-    const [tag, value] = [varint(), varint()];
-    fields[tag >> 3] = tag % 8 === VARINT ? value : message.subarray(at, at + value);
-    if (tag % 8 !== VARINT) at += value;
+/** Null for a record of another type, and for one that a crash has cut short. */
+function commitIn(record: Buffer): LogPosition | null {
+  try {
+    const { data, type } = RECORD.decode(record);
+    if (type !== HARD_STATE_RECORD) return null;
+    const { commit, term } = HARD_STATE.decode(Buffer.from(data, 'latin1'));
+    return { index: commit, term };
+  } catch {
+    return null;
   }
-  return fields;
 }

@@ -44,7 +44,7 @@ export class EtcdClient {
     private readonly host: Pick<Host, 'after' | 'defer' | 'log' | 'nowMs'>,
   ) {
     const { password, user } = access;
-    this.login = user === null ? null : { name: binary(user), password: binary(password ?? '') };
+    this.login = user === null ? null : { name: user, password: password ?? '' };
     this.endpoints = new Endpoints(access, pin, host, (connection) =>
       identify(connection, this.token, this.login),
     );
@@ -209,8 +209,4 @@ function isAboutToken(failure: CallFailure): boolean {
 function isAboutMember(failure: CallFailure): boolean {
   if (failure.type === 'notDone') return failure.reason === 'unreachable' || failure.reason === 'noLeader';
   return failure.type === 'unknown';
-}
-
-function binary(text: string): string {
-  return Buffer.from(text).toString('latin1');
 }

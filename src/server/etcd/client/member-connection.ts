@@ -189,8 +189,7 @@ function errorOf({ code, details }: StatusObject): CallError {
 function decodedBy<Answer>(codec: Method<never, Answer>['answer'], message: Buffer): Answer | null {
   try {
     return codec.decode(message);
-  } catch (error) {
-    if (error instanceof RangeError) return null;
-    throw error;
+  } catch {
+    return null;
   }
 }

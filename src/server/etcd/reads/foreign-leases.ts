@@ -15,7 +15,6 @@ const MS_PER_SECOND = 1000;
 /** etcd reports whole seconds, and its answer takes time. */
 const ERROR_MS_MAX = 1500;
 const KNOWN_MAX = 100_000;
-const INTEGER_BITS = 64;
 
 export class ForeignLeases {
   private readonly ends = new Map<bigint, number>();
@@ -49,7 +48,7 @@ export class ForeignLeases {
         { timeoutMs: ANSWER_MS_MAX },
         ({ grantedSeconds, ttlSeconds }) => {
           // It is negative if the lease has ended since, and centuries while the leader changes.
-          const leftSeconds = Math.max(0, Number(BigInt.asIntN(INTEGER_BITS, ttlSeconds)));
+          const leftSeconds = Math.max(0, ttlSeconds);
           times.set(lease, this.endOf(lease, Math.min(leftSeconds, grantedSeconds)));
           end();
         },

@@ -1,5 +1,6 @@
 /** Answers every gRPC call with success, as etcd does, without reading its message. */
 
+import { METHODS } from '../../../contracts/etcd/messages.js';
 import { type Frame, FrameScanner } from '../protocols/etcd/frame-scanner.js';
 import {
   encodeFrame,
@@ -15,24 +16,20 @@ import {
   writeFrameHeader,
 } from '../protocols/etcd/frames.js';
 import { encodeHeaderBlock } from '../protocols/etcd/header-block.js';
-import { encodeMessage } from '../protocols/etcd/messages.js';
+import { encodeRange, framed } from '../protocols/etcd/messages.js';
 import { benchValue, KEY_BYTES } from '../protocols/request-template.js';
 import type { Answerer, Write } from './answerer.js';
 
-/** The header of an answer of etcd: cluster, member, revision and term. */
-const RESPONSE_HEADER = 'h'.repeat(30);
+/** As long as those of a real etcd. */
+const header = { clusterId: 2n ** 63n, memberId: 2n ** 63n, revision: 1_000_000, raftTerm: 2 };
 /** A message of a Range call has a key and a few bytes around it; one of a Put call is longer. */
-const RANGE_BYTES = encodeMessage([[1, 'k'.repeat(KEY_BYTES)]]).length;
+const RANGE_BYTES = encodeRange('k'.repeat(KEY_BYTES)).length;
 const WINDOW_STEP_BYTES = 2 ** 30;
 
 export function etcdAnswerer(valueBytes: number, write: Write): Answerer {
-  const putAnswer = new Answer(encodeMessage([[1, RESPONSE_HEADER]]));
-  const getAnswer = new Answer(
-    encodeMessage([
-      [1, RESPONSE_HEADER],
-      [2, benchValue(valueBytes)],
-    ]),
-  );
+  const keyValues = [{ value: benchValue(valueBytes) }];
+  const putAnswer = new Answer(framed(METHODS.put.answer.encode({ header })));
+  const getAnswer = new Answer(framed(METHODS.range.answer.encode({ header, keyValues })));
   let answers: Buffer[] = [encodeSettings([[SETTING.initialWindowSize, WINDOW_BYTES_MAX]])];
   answers.push(encodeWindowUpdate(0, WINDOW_BYTES_MAX - WINDOW_BYTES_INITIAL));
   let [messageBytes, receivedBytes] = [0, 0];

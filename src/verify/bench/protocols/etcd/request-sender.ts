@@ -2,6 +2,7 @@
  * Sends the calls of a batch, each on a stream of its own, as far as the flow control of HTTP/2 allows
  * (RFC 9113, section 5.2).
  */
+import { METHODS } from '../../../../contracts/etcd/messages.js';
 import { Batch } from '../batch.js';
 import { benchValue, RequestTemplate } from '../request-template.js';
 import {
@@ -13,7 +14,7 @@ import {
   writeFrameHeader,
 } from './frames.js';
 import { callHeaders } from './header-block.js';
-import { encodePut, encodeRange, PUT_PATH, RANGE_PATH } from './messages.js';
+import { encodePut, encodeRange } from './messages.js';
 
 interface Call {
   readonly headers: Buffer;
@@ -49,8 +50,8 @@ export class RequestSender {
     private readonly write: (bytes: Uint8Array) => void,
   ) {
     const value = benchValue(valueBytes);
-    this.put = call(PUT_PATH, (key) => encodePut(key, value));
-    this.get = call(RANGE_PATH, encodeRange);
+    this.put = call(METHODS.put.path, (key) => encodePut(key, value));
+    this.get = call(METHODS.range.path, encodeRange);
     const messageBytes = this.put.message.bytes.length;
     const frames = 2 + Math.ceil(messageBytes / PAYLOAD_BYTES_MAX);
     const headerBytes = Math.max(this.put.headers.length, this.get.headers.length);
