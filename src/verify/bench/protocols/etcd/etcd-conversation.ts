@@ -1,6 +1,6 @@
 /**
- * Calls Put and Range of etcd over gRPC, with just enough HTTP/2. The client of Node.js would need more
- * processor time for a call than the server does.
+ * Calls Put and Range of etcd over gRPC, with just enough HTTP/2. `node:http2` needs several times the
+ * processor time for a call. On shared cores that slows etcd down, which would flatter conclave.
  */
 import type { Batch } from '../batch.js';
 import type { Conversation, ConversationEvents, ConversationOptions } from '../conversation.js';
