@@ -35,7 +35,7 @@ export const METHODS = {
   put: method('KV/Put', 'PutRequest', 'PutResponse'),
   deleteRange: method('KV/DeleteRange', 'DeleteRangeRequest', 'DeleteRangeResponse'),
   transaction: method('KV/Txn', 'TxnRequest', 'TxnResponse'),
-  leaseGrant: method('Lease/LeaseGrant', 'LeaseGrantRequest', 'Empty'),
+  leaseGrant: method('Lease/LeaseGrant', 'LeaseGrantRequest', 'LeaseGrantResponse'),
   leaseRevoke: method('Lease/LeaseRevoke', 'LeaseRevokeRequest', 'Empty'),
   leaseTimeToLive: method('Lease/LeaseTimeToLive', 'LeaseTimeToLiveRequest', 'LeaseTimeToLiveResponse'),
   memberList: method('Cluster/MemberList', 'Empty', 'MemberListResponse'),

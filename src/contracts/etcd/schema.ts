@@ -65,9 +65,10 @@ export const SCHEMA = {
   TxnResponse: { header, succeeded: [2, 'bool'], answers: [3, 'ResponseOp', 'repeated'] },
 
   LeaseGrantRequest: { ttlSeconds: [1, 'number'], id: [2, 'id'] },
+  LeaseGrantResponse: { header },
   LeaseRevokeRequest: { id: [1, 'id'] },
   LeaseTimeToLiveRequest: { id: [1, 'id'] },
-  LeaseTimeToLiveResponse: { ttlSeconds: [3, 'number'], grantedSeconds: [4, 'number'] },
+  LeaseTimeToLiveResponse: { header, ttlSeconds: [3, 'number'], grantedSeconds: [4, 'number'] },
 
   Member: {
     id: [1, 'id'],

@@ -34,10 +34,12 @@ describe.skipIf(!hasEtcd)('an unrelated cluster (needs etcd)', () => {
     const [etcd, other] = [await Etcd.start(), await Etcd.start()];
     const proxy = await startProxy(etcd);
     const gateway = await attach(proxy);
-    proxy.target = other;
-    expect(await gateway.ask('GET a')).toMatch(/^MISCONF a different etcd cluster/);
-    proxy.target = etcd;
-    await gateway.ready();
+    for (const command of ['GET a', 'SET a 1 EX 600']) {
+      proxy.target = other;
+      expect(await gateway.ask(command)).toMatch(/^MISCONF a different etcd cluster/);
+      proxy.target = etcd;
+      await gateway.ready();
+    }
     proxy.target = other;
     proxy.cut();
     await eventually(async () => expect(await gateway.ask('SET a 1')).toMatch(/^MISCONF/));
