@@ -73,7 +73,9 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.machine = new FetchedKeysMachine(host.random);
     this.client = new EtcdClient(access, settings.pin, host);
     this.skew = new ClockSkew(access.certificates, host);
-    const leases = new ExpiryLeases(this.client, host, timeoutMs, (lease) => this.collector.add(lease));
+    const leases = new ExpiryLeases(this.client, host, timeoutMs, (lease) =>
+      this.collector.add(lease, timeoutMs),
+    );
     this.clock = new ExpiryClock(this.client, host, () => {
       leases.forget();
       this.skew.measureSoon();

@@ -1,5 +1,6 @@
 /** Leases and clocks of gateways, also beside a gateway of the previous release. */
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { METHODS } from '../../../src/contracts/etcd/messages.js';
 import { buildRelease } from '../../compatibility/build-release.js';
@@ -63,6 +64,16 @@ describe.skipIf(!hasEtcd)('leases (needs etcd)', () => {
     expect(await ask('GET a')).toBe('1');
   });
 
+  test('are kept for a write that waits for its other leases', async () => {
+    const proxy = await startProxy(await Etcd.start());
+    const { ask } = await attach(proxy);
+    let grants = 0;
+    proxy.intercept = (path, _request, forward) =>
+      path === METHODS.leaseGrant.path && grants++ > 0 ? sleep(600).then(forward) : forward();
+    for (const command of ['MULTI', 'SET a 1 EX 500', 'SET b 1 EX 600']) await ask(command);
+    expect([await ask('EXEC'), grants]).toEqual([['OK', 'OK'], 2]);
+  });
+
   test('are not shared with another prefix', async () => {
     const etcd = await Etcd.start();
     const gateways = [await attach(etcd), await attach(etcd, ['--prefix', 'other/'])];
@@ -120,8 +131,21 @@ describe.skipIf(!hasEtcd)('a step of the wall clock (needs etcd)', () => {
     expect(await ask('GET seen')).toBeNull();
     setClock(0);
     expect([await ask('MGET seen unseen kept'), await ask('KEYS *')]).toEqual([[null, null, '1'], ['kept']]);
-    await eventually(async () => expect(await etcd.find('conclave/0/seen')).toBeUndefined());
+    for (const key of ['seen', 'unseen']) {
+      await eventually(async () => expect(await etcd.find(`conclave/0/${key}`)).toBeUndefined());
+    }
     expect([await ask('SET unseen 2 NX EX 3598'), await ask('GET unseen')]).toEqual(['OK', '2']);
+  });
+
+  test.each(['KEYS *', 'SCAN 0', 'DBSIZE'])('revives no key that %s has left out', async (listing) => {
+    const etcd = await Etcd.start();
+    const { ask, setClock } = await attach(etcd);
+    const empty = await ask(listing);
+    await ask('SET a 1 EX 600');
+    setClock(HOUR_MS);
+    expect(await ask(listing)).toEqual(empty);
+    setClock(0);
+    expect(await ask('GET a')).toBeNull();
   });
 });
 

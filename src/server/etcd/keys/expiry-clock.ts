@@ -52,24 +52,22 @@ export class ExpiryClock {
     return Math.floor(wallMs);
   }
 
+  /** Once true for a version of a key, it stays true. */
   hasExpired(name: string, { lease, modRevision }: Version, nowMs: number): boolean {
     const expiresAtMs = expiryOf(lease);
     if (expiresAtMs === null) return false;
-    if (isDue(expiresAtMs, nowMs)) return true;
     const seen = this.seen.get(name);
     if (seen?.modRevision === modRevision && seen.lease === lease) return true;
     const { fromMs, revision } = this.lastStepBack;
-    return modRevision <= revision && expiresAtMs < fromMs && expiresAtMs > fromMs - LINGER_MS;
+    const wasDue = modRevision <= revision && expiresAtMs < fromMs && expiresAtMs > fromMs - LINGER_MS;
+    if (!wasDue && !isDue(expiresAtMs, nowMs)) return false;
+    this.remember(name, { lease, modRevision });
+    return true;
   }
 
   /** The key as a command must see it. */
   view(name: string, held: HeldKey | undefined, nowMs: number): HeldKey | undefined {
-    if (held === undefined || !this.hasExpired(name, held, nowMs)) return held;
-    this.seen.set(name, { lease: held.lease, modRevision: held.modRevision });
-    if (this.seen.size > SEEN_MAX) {
-      for (const oldest of [...this.seen.keys()].slice(0, SEEN_MAX / 2)) this.seen.delete(oldest);
-    }
-    return expiringAt(held, 0);
+    return held && this.hasExpired(name, held, nowMs) ? expiringAt(held, 0) : held;
   }
 
   /** Notices a step while no command arrives, and deletes what it has revived. */
@@ -96,5 +94,14 @@ export class ExpiryClock {
         if (type !== 'refused') this.revived.push(next);
       },
     );
+  }
+
+  private remember(name: string, version: Version): void {
+    // The clock may have stepped back already.
+    if (!isDue(expiryOf(version.lease), this.host.wallMs())) this.revived.push([name, version]);
+    this.seen.delete(name);
+    this.seen.set(name, version);
+    if (this.seen.size <= SEEN_MAX) return;
+    for (const oldest of [...this.seen.keys()].slice(0, SEEN_MAX / 2)) this.seen.delete(oldest);
   }
 }

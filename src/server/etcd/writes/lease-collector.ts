@@ -12,7 +12,7 @@ import type { NameRange } from '../keys/key-names.js';
 import { expiryOf } from '../keys/lease-ids.js';
 import type { KeyReader } from '../reads/key-reader.js';
 
-/** Time for a write to use its new lease, or to run again after a conflict. */
+/** Time for a write to run again after a conflict. */
 const IDLE_MS = 250;
 const CALLS_MAX = 64;
 const ANSWER_MS_MAX = 3000;
@@ -39,16 +39,17 @@ export class LeaseCollector {
   constructor(
     private readonly client: Pick<EtcdClient, 'call'>,
     private readonly reader: Pick<KeyReader, 'read'>,
-    private readonly host: Pick<Host, 'nowMs' | 'wallMs'>,
+    private readonly host: Pick<Host, 'after' | 'nowMs' | 'wallMs'>,
     private readonly retire: (lease: bigint) => void,
   ) {}
 
-  add(id: bigint): void {
+  /** Its write may wait for other leases, or for its keys, for up to `timeoutMs` before it is sent. */
+  add(id: bigint, timeoutMs: number): void {
     const lease = { id, names: new Set<string>(), uses: 0 };
     const former = this.leases.get(id);
     if (former !== undefined) this.drop(former);
     this.leases.set(id, lease);
-    this.count(lease, 0);
+    this.host.after(timeoutMs, () => this.count(lease, 0));
   }
 
   /** Call it before keys are sent with these leases. Call the result once the outcome is known, and never if it is not. */
