@@ -89,12 +89,16 @@ describe.skipIf(!hasEtcd)('leases (needs etcd)', () => {
     const etcd = await Etcd.start();
     const { ask, conclave } = await attach(etcd);
     await ask('SET b cached');
+    const grantedMs = Date.now();
     await etcd.call('lease/grant', { TTL: 500, ID: 77 });
     for (const key of ['a', 'b']) await etcd.put(`conclave/0/${key}`, '1', 77);
     await ask('RENAME b c');
     const copy = await attach(etcd, ['--prefix', 'copy/', '--cluster', 'copy'], conclave);
     await conclave.output('move', '--from', 'default', '--to', 'copy');
-    for (const key of ['a', 'c']) expect(await copy.ask(`TTL ${key}`)).toSatisfy(isAbout(500));
+    for (const key of ['a', 'c']) {
+      expect(await copy.ask(`PEXPIRETIME ${key}`)).toBeGreaterThan(grantedMs + 497_000);
+      expect(await copy.ask(`TTL ${key}`)).toBeLessThanOrEqual(503);
+    }
   });
 });
 
