@@ -29,5 +29,4 @@ export const EXAMPLES: readonly string[] = [
   'conclave up --nodes 5',
   'conclave put greeting hello',
   'conclave node kill leader',
-  'conclave sim replay 42',
 ];
