@@ -1,4 +1,5 @@
 /** Reads what `PayloadWriter` wrote, and never past the end. */
+import { asBuffer } from './as-buffer.js';
 
 const FLOAT64_BYTES = 8;
 const COUNT_MAX = 2 ** 32 - 1;
@@ -7,8 +8,6 @@ const SHORT_TEXT_LENGTH_MAX = 8;
 
 const scratch = new Float64Array(1);
 const scratchBytes = new Uint8Array(scratch.buffer);
-/** Works on any Uint8Array, and saves wrapping the bytes in a Buffer. */
-const { latin1Slice } = Buffer.prototype;
 
 export class PayloadReader {
   constructor(
@@ -49,7 +48,7 @@ export class PayloadReader {
     const length = this.readCount();
     const position = this.pass(length);
     const { bytes, position: end } = this;
-    if (length > SHORT_TEXT_LENGTH_MAX) return latin1Slice.call(bytes, position, end);
+    if (length > SHORT_TEXT_LENGTH_MAX) return asBuffer(bytes).toString('latin1', position, end);
     let text = '';
     for (let at = position; at < end; at += 1) text += String.fromCharCode(bytes[at] ?? 0);
     return text;

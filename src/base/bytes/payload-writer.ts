@@ -53,7 +53,7 @@ export class PayloadWriter {
 
   private writeText(text: string, length: number): void {
     const { buffer, position } = this;
-    if (length > SHORT_TEXT_LENGTH_MAX) buffer.latin1Write(text, position, length);
+    if (length > SHORT_TEXT_LENGTH_MAX) buffer.write(text, position, length, 'latin1');
     else for (let at = 0; at < length; at += 1) buffer[position + at] = text.charCodeAt(at);
     this.position = position + length;
   }

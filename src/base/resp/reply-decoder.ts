@@ -93,7 +93,7 @@ export class ReplyDecoder {
     if (BULK_TYPES.has(type) || ReplyAggregate.isAggregate(type)) {
       return this.openSized(type, decodeInteger(bytes, start + 1, lineEnd));
     }
-    const text = bytes.latin1Slice(start + 1, lineEnd);
+    const text = bytes.toString('latin1', start + 1, lineEnd);
     const value = decodeReplyLine(type, text);
     return value === undefined ? this.fail(`unexpected reply ${describeLine(type + text)}`) : value;
   }
@@ -121,7 +121,7 @@ export class ReplyDecoder {
     if (bytes[textEnd] !== CARRIAGE_RETURN || bytes[textEnd + 1] !== LINE_FEED) {
       this.fail('a bulk string is longer than its header says');
     }
-    const text = bytes.latin1Slice(start, textEnd);
+    const text = bytes.toString('latin1', start, textEnd);
     this.input.start = textEnd + 2;
     this.replyBytes += bulk.length + 2;
     this.bulk = null;

@@ -220,7 +220,7 @@ export class ReplyWriter {
     const { length } = text;
     this.reserve(length);
     const { slab, end } = this;
-    if (length > SHORT_TEXT_LENGTH_MAX) slab.latin1Write(text, end, length);
+    if (length > SHORT_TEXT_LENGTH_MAX) slab.write(text, end, length, 'latin1');
     else for (let at = 0; at < length; at += 1) slab[end + at] = text.charCodeAt(at);
     this.end = end + length;
   }

@@ -165,7 +165,7 @@ export class RequestDecoder {
       const end = input.start + this.bulkLength;
       // The two bytes after an argument are skipped without a check, as in Redis.
       if (end + 2 > input.end) return null;
-      this.arguments.push(input.bytes.latin1Slice(input.start, end));
+      this.arguments.push(input.bytes.toString('latin1', input.start, end));
       this.requestBytes += this.bulkLength + 2;
       this.bulkLength = -1;
       this.argumentsLeft -= 1;
@@ -242,7 +242,7 @@ export class RequestDecoder {
     if (lineFeed < 0) return null;
     const { bytes, start } = this.input;
     const hasReturn = lineFeed > start && bytes[lineFeed - 1] === CARRIAGE_RETURN;
-    const line = bytes.latin1Slice(start, hasReturn ? lineFeed - 1 : lineFeed);
+    const line = bytes.toString('latin1', start, hasReturn ? lineFeed - 1 : lineFeed);
     this.input.start = lineFeed + 1;
     this.givenRefusal = null;
     this.given = line.length;

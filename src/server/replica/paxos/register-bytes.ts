@@ -52,7 +52,7 @@ export class RegisterBytes {
       this.writeBallot(bytes, at, change);
       at += BALLOT_BYTES;
     }
-    if (state !== null) bytes.latin1Write(state, stateAt, state.length);
+    if (state !== null) bytes.write(state, stateAt, state.length, 'latin1');
     return { bytes, start: 0, length };
   }
 
@@ -76,7 +76,7 @@ export class RegisterBytes {
       changes.push(this.readBallot(bytes, at));
       at += BALLOT_BYTES;
     }
-    const state = isTombstone(register) ? null : asBuffer(bytes).latin1Slice(at, start + length);
+    const state = isTombstone(register) ? null : asBuffer(bytes).toString('latin1', at, start + length);
     const ballot = this.readBallot(bytes, start + ACCEPTED_AT);
     return new Register(promised, { ballot, value: { state, changes } }, isChosen);
   }

@@ -30,7 +30,7 @@ export class KeyBytes implements ByteRange {
   static of(text: BinaryString, start = 0): KeyBytes {
     const { length } = text;
     const bytes = length <= SCRATCH_BYTES ? scratch : Buffer.allocUnsafeSlow(length);
-    if (length > SHORT_KEY_LENGTH_MAX) bytes.latin1Write(text, 0, length);
+    if (length > SHORT_KEY_LENGTH_MAX) bytes.write(text, 0, length, 'latin1');
     else for (let at = 0; at < length; at += 1) bytes[at] = text.charCodeAt(at);
     return new KeyBytes(bytes, start, length - start);
   }

@@ -94,7 +94,7 @@ export class RecordMemory extends Slabs {
     copyRange(bytes, start, key);
     if (value.length >= LONG_VALUE_BYTES_MIN) this.keepLongValue(address, bytesOf(value));
     else if (typeof value !== 'string') copyRange(bytes, start + key.length, value);
-    else if (value.length > 0) bytes.latin1Write(value, start + key.length, value.length);
+    else if (value.length > 0) bytes.write(value, start + key.length, value.length, 'latin1');
   }
 
   /** Adds a copy of a record of this or another memory. */
@@ -215,7 +215,7 @@ export class RecordMemory extends Slabs {
 
   keyText(address: Address): BinaryString {
     const start = this.keyStart(address);
-    return this.bytes(address).latin1Slice(start, start + this.keyLength(address));
+    return this.bytes(address).toString('latin1', start, start + this.keyLength(address));
   }
 
   /** The memory of a record and its value, wherever that is. */
@@ -241,9 +241,9 @@ export class RecordMemory extends Slabs {
   valueText(address: Address, start: number, end: number): BinaryString {
     if (start >= end) return '';
     const long = this.longValue(address);
-    if (long !== null) return long.latin1Slice(start, end);
+    if (long !== null) return long.toString('latin1', start, end);
     const valueStart = this.keyStart(address) + this.keyLength(address);
-    return this.bytes(address).latin1Slice(valueStart + start, valueStart + end);
+    return this.bytes(address).toString('latin1', valueStart + start, valueStart + end);
   }
 
   /** The memory around the record. */
@@ -295,7 +295,7 @@ function contentUnits(keyLength: number, valueLength: number): number {
 
 function bytesOf(value: BinaryString | ByteRange): Buffer {
   const bytes = Buffer.allocUnsafeSlow(value.length);
-  if (typeof value === 'string') bytes.latin1Write(value, 0, value.length);
+  if (typeof value === 'string') bytes.write(value, 0, value.length, 'latin1');
   else copyRange(bytes, 0, value);
   return bytes;
 }

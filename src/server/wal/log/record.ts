@@ -11,7 +11,9 @@
  * | 28     | 1     | kind                                    |
  * | 29     |       | data                                    |
  */
+
 import { crc32 } from 'node:zlib';
+import { asBuffer } from '../../../base/bytes/as-buffer.js';
 import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
 import { EntryKind, type GroupId, LogEntry } from '../../../protocols/consensus/types.js';
 import { DamagedRecordError } from '../errors.js';
@@ -112,8 +114,4 @@ function entryKind(value: number, offset: number): EntryKind {
   const kind = KINDS[value];
   if (kind === undefined) throw new DamagedRecordError(offset, `its kind ${value} is unknown`, true);
   return kind;
-}
-
-function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
