@@ -5,7 +5,7 @@
  * or the log of a later term shows it (`committed-writes.ts`). Until then, later writes wait, to preserve the
  * order.
  */
-import { EntryKind, type NodeId, type Term } from '../../../protocols/consensus/types.js';
+import { EntryKind, type LogIndex, type NodeId, type Term } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import { setCommandTime } from '../../store/codec/command-codec.js';
 import type { Answer } from '../engine.js';
@@ -18,6 +18,7 @@ import {
   stopping,
   tooManyWaiting,
 } from '../error-replies.js';
+import { Gathering, IN_ORDER } from '../gathering.js';
 import type { ForwardOutcome } from '../replica-message.js';
 import { CommittedWrites } from './committed-writes.js';
 import { ForwardedWrites } from './forwarded-writes.js';
@@ -25,13 +26,14 @@ import { MemoryGate } from './memory-gate.js';
 import type { PendingWrites } from './pending-writes.js';
 import type { RaftParts } from './raft-parts.js';
 import { type RoutedWrite, WaitingWrites } from './waiting-writes.js';
-import { WriteGathering } from './write-gathering.js';
 
 export class WriteRouting {
   private readonly core: RaftCore;
   private readonly forwarded: ForwardedWrites;
   private readonly waiting: WaitingWrites;
-  private readonly gathering: WriteGathering;
+  private readonly gathering: Gathering<RoutedWrite>;
+  /** Where the newest batch ends. */
+  private proposedIndex: LogIndex = 0;
   private readonly memory: MemoryGate;
   /** Writes that wait at the memory gate, and those behind them. */
   private held: readonly RoutedWrite[] = [];
@@ -50,7 +52,7 @@ export class WriteRouting {
     this.core = core;
     this.forwarded = new ForwardedWrites(requestTimeoutMs, host);
     this.waiting = new WaitingWrites(requestTimeoutMs);
-    this.gathering = new WriteGathering(host, turns.wake);
+    this.gathering = new Gathering(host, turns.wake, IN_ORDER);
     this.memory = new MemoryGate(parts);
   }
 
@@ -108,7 +110,7 @@ export class WriteRouting {
    * next entries, or else at the next tick: a message for each commit would cost a busy client as much as its writes.
    */
   proposeDue(): void {
-    this.propose(this.gathering.takeDue(this.core.commitIndex));
+    this.propose(this.gathering.takeDue(this.proposedIndex - this.core.commitIndex));
     this.core.expectProposals(this.gathering.isWaiting || !this.hasTicked);
     this.hasTicked = false;
   }
@@ -200,7 +202,7 @@ export class WriteRouting {
   }
 
   private gather(write: RoutedWrite): void {
-    this.gathering.add(write);
+    this.gathering.add(write, write.payload.length);
     this.parts.turns.wake();
   }
 
@@ -217,7 +219,9 @@ export class WriteRouting {
       count += 1;
     }
     if (count < writes.length) this.held = writes.slice(count);
-    if (count > 0) this.gathering.proposed(core.lastLogIndex, count);
+    if (count === 0) return;
+    this.proposedIndex = core.lastLogIndex;
+    this.gathering.started(count);
   }
 
   /** Proposes, rejects or redirects a write. Returns false if it has to wait at the memory gate. */

@@ -1,19 +1,20 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { RoutedWrite } from '../../../../src/server/replica/raft/waiting-writes.js';
-import { WriteGathering } from '../../../../src/server/replica/raft/write-gathering.js';
+import { Gathering, IN_ORDER } from '../../../src/server/replica/gathering.js';
 
 let timer: { delayMs: number; action: () => void } | null = null;
 let wakes = 0;
 let arrivals = 0;
 let nowMs = 0;
-let gathering: WriteGathering;
+let gathering: Gathering<number>;
+let proposedIndex = 0;
 
 beforeEach(() => {
   timer = null;
   wakes = 0;
   arrivals = 0;
   nowMs = 0;
-  gathering = new WriteGathering(
+  proposedIndex = 0;
+  gathering = new Gathering(
     {
       nowMs: () => nowMs,
       after: (delayMs, action) => {
@@ -27,23 +28,14 @@ beforeEach(() => {
     () => {
       wakes += 1;
     },
+    IN_ORDER,
   );
 });
 
 function add(count: number, payloadBytes = 1): void {
   for (let each = 0; each < count; each += 1) {
     arrivals += 1;
-    const payload = new Uint8Array(payloadBytes);
-    const answer = (): void => undefined;
-    gathering.add({
-      payload,
-      answer,
-      refuse: null,
-      onlyInTerm: null,
-      startedMs: 0,
-      arrival: arrivals,
-      origin: null,
-    });
+    gathering.add(arrivals, payloadBytes);
   }
 }
 
@@ -55,18 +47,35 @@ function timeIsUp(): void {
 
 /** Proposes the due writes as one batch that ends at `lastIndex`; returns their number. */
 function propose(lastIndex: number, commitIndex: number): number {
-  const writes = gathering.takeDue(commitIndex);
-  if (writes.length > 0) gathering.proposed(lastIndex, writes.length);
+  const writes = gathering.takeDue(proposedIndex - commitIndex);
+  if (writes.length === 0) return 0;
+  proposedIndex = lastIndex;
+  gathering.started(writes.length);
   return writes.length;
 }
 
-const arrivalsOf = (writes: readonly RoutedWrite[]): number[] => writes.map(({ arrival }) => arrival);
+/** After each batch, its ten clients are `late` or `back` in time. Returns a `w` for each batch that waited for them. */
+function waitsFor(...rounds: readonly ('late' | 'back')[]): string {
+  const waits = rounds.map((clients) => {
+    gathering.started(10);
+    gathering.takeDue(0);
+    const { isWaiting } = gathering;
+    add(clients === 'late' ? 1 : 10);
+    if (isWaiting && clients === 'late') {
+      expect(gathering.takeDue(0)).toEqual([]);
+      timeIsUp();
+    }
+    expect(gathering.takeDue(0)).not.toEqual([]);
+    return isWaiting ? 'w' : '.';
+  });
+  return waits.join('');
+}
 
 describe('collecting writes', () => {
   it('sends the first writes at once, in order', () => {
     add(3);
-    expect(arrivalsOf(gathering.takeDue(0))).toEqual([1, 2, 3]);
-    expect(gathering.size).toBe(0);
+    expect(gathering.takeDue(0)).toEqual([1, 2, 3]);
+    expect(gathering.takeAll()).toEqual([]);
     expect(gathering.takeDue(0)).toEqual([]);
   });
 
@@ -135,45 +144,20 @@ describe('collecting writes', () => {
   });
 
   it('waits less often after each futile wait', () => {
-    let index = 0;
-    const round = (): boolean => {
-      add(10);
-      index += 10;
-      if (propose(index, index - 10) === 0) throw new Error('nothing was due');
-      propose(index, index);
-      const waits = timer !== null;
-      timeIsUp();
-      return waits;
-    };
-    const waits = Array.from({ length: 16 }, round).map((waited) => (waited ? 'w' : '.'));
-    expect(waits.join('')).toBe('w..w....w.......');
+    expect(waitsFor(...new Array(16).fill('late'))).toBe('w..w....w.......');
   });
 
   it('waits as before once clients write again in time', () => {
-    add(10);
-    propose(10, 0);
-    propose(10, 10);
-    timeIsUp();
-    for (let index = 20; index <= 40; index += 10) {
-      add(10);
-      propose(index, index - 10);
-    }
-    propose(40, 40);
-    add(10);
-    propose(50, 40);
-    propose(50, 50);
-    timeIsUp();
     // The first futile wait no longer counts: two batches are sent without waiting, not four.
-    for (let index = 60; index <= 70; index += 10) {
-      add(10);
-      propose(index, index - 10);
-    }
-    propose(70, 70);
-    expect(timer).toBeNull();
-    add(10);
-    propose(80, 70);
-    propose(80, 80);
-    expect(timer).not.toBeNull();
+    expect(waitsFor('late', 'late', 'late', 'back', 'late', 'late', 'late', 'late')).toBe('w..ww..w');
+  });
+
+  it('does not wait for clients without a timer if a batch was taken but could not start', () => {
+    gathering.started(1);
+    add(20);
+    expect(gathering.takeDue(0)).toHaveLength(20);
+    add(1);
+    expect(gathering.takeDue(0)).toHaveLength(1);
   });
 
   it('is not delayed long by a batch that takes long to commit', () => {
@@ -201,7 +185,7 @@ describe('collecting writes', () => {
     add(1);
     propose(1, 0);
     add(2);
-    expect(arrivalsOf(gathering.takeAll())).toEqual([2, 3]);
-    expect(gathering.size).toBe(0);
+    expect(gathering.takeAll()).toEqual([2, 3]);
+    expect(gathering.takeAll()).toEqual([]);
   });
 });
