@@ -6,6 +6,7 @@
 import type { ErrorReply } from '../../../base/resp/reply.js';
 import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
 import { newConfiguration } from '../../../protocols/consensus/configuration.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import {
   EntryKind,
   LogEntry,
@@ -99,6 +100,7 @@ export class RegisterLog {
   }
 
   private freeze(state: DurableState): Snapshot {
+    invariant(!this.isTaking, 'a snapshot begins during another one');
     this.isTaking = true;
     this.bytesSinceSnapshot = 0;
     return { index: this.newestIndex, state: freezeRegisters(state, this.recovered.registers) };

@@ -6,6 +6,7 @@
  */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Ballot } from '../../../protocols/paxos/ballot.js';
 import type { Register, RegisterBallot } from '../../../protocols/paxos/register.js';
@@ -244,6 +245,7 @@ export class RegisterTable implements Registers {
     const register = memory.valueRange(address);
     if (!hasAccepted(register) || isTombstone(register)) database.withoutKey -= 1;
     if (this.isPrepared(memory, address)) this.prepared -= 1;
+    invariant(database.withoutKey >= 0 && this.prepared >= 0, 'a register was not counted');
   }
 
   private mark({ memory }: KeyTable, address: Address, mark: number): void {

@@ -2,6 +2,8 @@
  * Detects a disk that hangs. The time limit grows with the bytes waiting to be written, assuming a slow disk.
  * Otherwise a value of several megabytes would count as a disk failure when several nodes share a disk.
  */
+
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import { Queue } from '../queue.js';
 
 /** Speed of a slow disk that several nodes share. */
@@ -26,7 +28,9 @@ export class DiskWatch {
 
   /** The oldest write is done. */
   ended(nowMs: number): void {
-    this.bytes -= this.pending.shift() ?? 0;
+    const bytes = this.pending.shift();
+    invariant(bytes !== undefined, 'the disk finished a write that never began');
+    this.bytes -= bytes;
     this.restartLimit(nowMs);
   }
 

@@ -1,4 +1,6 @@
 /** Writes that this node has forwarded to the leader for its own clients, until their outcome is known. */
+
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
 import { leaderLost, notCommittedInTime } from '../error-replies.js';
 import type { Host } from '../host.js';
@@ -48,6 +50,7 @@ export class ForwardedWrites {
 
   /** Returns the number that the leader must answer with. No write may be doubtful in `term`. */
   add({ leader, term, afterIndex }: Destination, write: RoutedWrite): number {
+    invariant(!this.hasDoubtful(term), 'a write overtakes one whose outcome is open');
     this.latestTerm = term;
     this.lastRequest += 1;
     this.latest.set(this.lastRequest, { leader, term, afterIndex, write });

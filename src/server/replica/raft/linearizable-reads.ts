@@ -2,6 +2,8 @@
  * Reads that must see every write answered before they started (dissertation, section 6.4). All reads of one
  * turn share one confirmation by a majority.
  */
+
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { LogIndex } from '../../../protocols/consensus/types.js';
 import type { ReadCommand } from '../../store/command.js';
 import type { Answer } from '../engine.js';
@@ -121,6 +123,8 @@ export class LinearizableReads {
   }
 
   private answerAll(batch: ReadBatch): void {
+    invariant(!this.unconfirmed.has(batch), 'a read is answered without a confirmation');
+    invariant(batch.index <= this.ports.appliedIndex(), 'a read is answered before its index is applied');
     for (const read of batch.reads) this.ports.answer(read.command, read.answer);
   }
 

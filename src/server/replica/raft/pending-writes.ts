@@ -73,6 +73,7 @@ export class PendingWrites {
   }
 
   private beginTerm(term: Term): void {
+    invariant(term > this.latestTerm, 'a write is proposed in an earlier term');
     for (const pending of this.latest.takeAll()) this.former.set(pending.index, pending);
     this.latestTerm = term;
   }

@@ -4,6 +4,7 @@
  */
 
 import type { Reply } from '../../../base/resp/reply.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { LogEntry } from '../../../protocols/consensus/types.js';
 import { setsClock } from '../../store/codec/command-codec.js';
 import type { LongTask } from '../../store/long-task.js';
@@ -16,6 +17,7 @@ const LONG_ENTRY_BYTES_MIN = 16 * 1024;
 
 export class SharedMachine {
   private unfinished: LongTask<Reply> | null = null;
+  private unfinishedIndex = 0;
   private waiting: (() => void)[] = [];
   private readonly longTasks: LongTasks;
 
@@ -34,9 +36,11 @@ export class SharedMachine {
   /** Applies an entry and returns its reply; undefined if it must be called again to continue. */
   apply(entry: LogEntry): Reply | undefined {
     const { bytes, dataBytes, end, index } = entry;
+    invariant(this.isWhole || index === this.unfinishedIndex, 'an entry interrupts a partly applied one');
     const start = end - dataBytes;
     if (dataBytes < LONG_ENTRY_BYTES_MIN && !setsClock(bytes, start))
       return this.store.apply(index, bytes, start, end);
+    this.unfinishedIndex = index;
     this.unfinished ??= this.store.applyLong(index, entry.data);
     const step = this.unfinished.next();
     if (step.done !== true) return undefined;

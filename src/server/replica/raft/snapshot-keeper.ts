@@ -6,6 +6,7 @@
 import type { ErrorReply } from '../../../base/resp/reply.js';
 import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
 import type { SnapshotPiece } from '../../../protocols/consensus/effects.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { LogEntry, SnapshotMetadata } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import { SnapshotLoader } from '../../store/codec/snapshot-loader.js';
@@ -105,6 +106,7 @@ export class SnapshotKeeper {
   /** Returns false if the disk was full or no snapshot was needed. */
   private async write(): Promise<boolean> {
     const { core, store, files, host } = this.parts;
+    invariant(this.mayWrite, 'a snapshot begins during another one, or within an entry');
     this.writing = true;
     this.bytesSinceSnapshot = 0;
     const metadata = core.snapshotMetadataAt(store.lastApplied);

@@ -5,6 +5,8 @@
  * or the log of a later term shows it (`committed-writes.ts`). Until then, later writes wait, to preserve the
  * order.
  */
+
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import { EntryKind, type LogIndex, type NodeId, type Term } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import { setCommandTime } from '../../store/codec/command-codec.js';
@@ -246,6 +248,10 @@ export class WriteRouting {
     setCommandTime(write.payload, timeMs);
     const proposed = this.core.propose(EntryKind.Command, write.payload);
     if ('index' in proposed) {
+      invariant(
+        (write.onlyInTerm ?? proposed.term) === proposed.term,
+        'a write is proposed outside its term',
+      );
       this.parts.clock.appended(timeMs, proposed.term);
       this.memory.appended(write.payload, proposed.index);
       this.pending.add(proposed.index, proposed.term, write.startedMs, write.answer);
@@ -266,6 +272,7 @@ export class WriteRouting {
    * Keeps the write instead if there is no other node to send it to, or if earlier writes must be sent first.
    */
   private forward(write: RoutedWrite): void {
+    invariant(write.refuse === null, 'a write that is bound to this leader is forwarded');
     const { leader, term, commitIndex } = this.core;
     if (leader === null || leader === this.core.id || this.mustWait) {
       this.waiting.add(write);

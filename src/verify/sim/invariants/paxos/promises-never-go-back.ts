@@ -13,10 +13,10 @@ export const promisesNeverGoBack: PaxosInvariant = {
   name: NAME,
   source: 'Paxos Made Simple, sections 2.2 and 2.5',
   promise: 'an acceptor never lowers its promise, unless the register was removed everywhere',
-  watch: (knowledge) => new Promises(knowledge),
+  watch: (knowledge) => new BallotWatch(knowledge),
 };
 
-class Promises implements PaxosWatch {
+class BallotWatch implements PaxosWatch {
   /** The highest ballot that each node has promised or accepted, by register. */
   private readonly highestByNode = new Map<NodeId, Map<string, Ballot>>();
   /** Nodes that may have lost promises. They must have recovered them before they answer again. */
