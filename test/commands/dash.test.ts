@@ -52,9 +52,7 @@ terminalTest('kills the leader, shows the new one, runs commands, and leaves the
     terminal.send('K');
     await terminal.waitFor(`${first} killed`);
     await terminal.waitFor(new RegExp(`${first} +✗ crashed`));
-    await terminal.waitFor(
-      new RegExp(`★ (?!${first})n\\d leads in term \\d+ after \\d+ ms without a leader`),
-    );
+    await terminal.waitFor(new RegExp(`★ (?!${first})n\\d leads in term \\d+ \\(\\d+ ms without a leader`));
     expect(await leader(terminal)).not.toBe(first);
     terminal.send(':put a one\r');
     await terminal.waitFor(/^: put a one\nOK$/m);

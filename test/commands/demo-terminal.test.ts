@@ -61,7 +61,7 @@ describe('demo', () => {
       await terminal.waitFor(/n\d won the election/);
       terminal.send(' ');
       await terminal.waitFor(/5 of 8: n\d took over/);
-      await terminal.waitFor(/leads in term \d+ after \d+ ms without a leader/);
+      await terminal.waitFor(/leads in term \d+ \(\d+ ms without a leader/);
       terminal.send('w');
       await terminal.waitFor(`6 of 8: Committed without ${leader}`);
       terminal.send('s');

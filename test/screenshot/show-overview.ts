@@ -11,7 +11,7 @@ export async function showOverview(terminal: PseudoTerminal): Promise<void> {
   await terminal.waitFor(`★ ${second} leads`);
   await moreCommits(terminal, 20);
   terminal.send('K');
-  await terminal.waitFor(new RegExp(`★ (?!${second})n\\d leads in term \\d+ after \\d+ ms`));
+  await terminal.waitFor(new RegExp(`★ (?!${second})n\\d leads in term \\d+ \\(\\d+ ms`));
   await moreCommits(terminal, 30);
 }
 

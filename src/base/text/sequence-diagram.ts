@@ -106,7 +106,7 @@ export class SequenceDiagram {
     const shaft = this.glyphs.shaft.repeat(Math.max(0, this.startOf(right) - gap - start - 1));
     const head = this.headOf(row, isRight);
     write(cells, start, isRight ? shaft + head : head + shaft, tone);
-    const text = textWidth(label) + 2 < shaft.length ? ` ${label} ` : label;
+    const text = gap > 0 || textWidth(label) + 2 < shaft.length ? ` ${label} ` : label;
     const spare = shaft.length - textWidth(text);
     if (spare < 1) return this.labelBeside(cells, row, left, right);
     write(cells, start + Math.floor(spare / 2) + (isRight ? 0 : 1), text, tone);

@@ -112,7 +112,7 @@ function leadership(
   const { leader, node, term } = event;
   const toText = ({ hasMain, leaderlessMs, names }: SentenceParts): string => {
     if (!hasMain) return describeEvent(event, names);
-    const gap = leaderlessMs === null ? '' : ` after ${Math.round(leaderlessMs)} ms without a leader`;
+    const gap = leaderlessMs === null ? '' : ` (${Math.round(leaderlessMs)} ms without a leader)`;
     const followers = `; ${listed(names)} ${names.length === 1 ? 'follows' : 'follow'}`;
     return `${describeEvent({ ...event, node: leader ?? node })}${gap}${names.length === 0 ? '' : followers}`;
   };

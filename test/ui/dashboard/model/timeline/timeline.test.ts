@@ -62,7 +62,7 @@ it('reports a new leader once, with its followers and the time without a leader'
   ).toEqual([
     'n1 leads in term 3',
     'n2 and n3 lost their connection to n1',
-    'n3 leads in term 4 after 402 ms without a leader; n2 follows',
+    'n3 leads in term 4 (402 ms without a leader); n2 follows',
   ]);
 });
 
@@ -284,7 +284,7 @@ describe('the order of cause and effect', () => {
         lost('n2', 'n1', 60_000),
         leads('n2', 4, 60_300),
       ).at(-1),
-    ).toBe('n2 leads in term 4 after 300 ms without a leader');
+    ).toBe('n2 leads in term 4 (300 ms without a leader)');
   });
 
   describe('injected faults', () => {
@@ -316,7 +316,7 @@ describe('the order of cause and effect', () => {
     it('take the leader away only if they cut it off', () => {
       const next = (...faults: readonly string[]) =>
         story(leads('n1', 3, 0), faulty('n1', 1000, ...faults), leads('n2', 4, 1300)).at(-1);
-      const replaced = 'n2 leads in term 4 after 300 ms without a leader';
+      const replaced = 'n2 leads in term 4 (300 ms without a leader)';
       expect(next('isolated')).toBe(replaced);
       expect(next('disk is full', 'link with all nodes except n3 is cut')).toBe(replaced);
       expect(next('disk is full', 'link with n3 is cut')).toBe('n2 leads in term 4');
