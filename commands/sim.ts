@@ -2,7 +2,7 @@
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
 import { formatVerdict, formatViolation, reportOf, type SimReport } from '../src/ui/cli/sim/campaign-text.js';
-import { parsePlanFlags, planFlags } from '../src/ui/cli/sim/plan-flags.js';
+import { planFlags, readPlanFlags } from '../src/ui/cli/sim/plan-flags.js';
 import { chooseSeeds, seedFlags } from '../src/ui/cli/sim/seeds.js';
 
 export default class Sim extends BaseCommand {
@@ -14,7 +14,8 @@ Stops at the first violation and exits with code 1.`;
   static override examples = [
     '<%= config.bin %> sim',
     '<%= config.bin %> sim --seed 42',
-    '<%= config.bin %> sim --runs 1000 --nodes 5 --faults crash,partition',
+    '<%= config.bin %> sim --runs 1000 --nodes 5 --faults kill,partition',
+    '<%= config.bin %> sim --schedule outage.txt',
     '<%= config.bin %> sim --engine paxos --runs 1000',
     '<%= config.bin %> sim --seed 1 --runs 500 --bug vote-not-persisted',
     '<%= config.bin %> sim --runs 20000 --json',
@@ -27,7 +28,7 @@ Stops at the first violation and exits with code 1.`;
 
   async run(): Promise<SimReport> {
     const { flags } = await this.parse(Sim);
-    const plan = parsePlanFlags(flags);
+    const plan = await readPlanFlags(flags, this.context);
     const { seed, runs } = chooseSeeds(flags.seed, flags.runs);
     const jobs = flags.jobs ?? null;
     const { runSim } = await import('../src/ui/cli/sim/run-sim.js');

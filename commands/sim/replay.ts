@@ -36,7 +36,7 @@ Exits with code 1 if the run violates an invariant.`;
     plan: fileFlag({
       description: 'Plan file written by "conclave sim shrink --output FILE".',
       helpValue: 'FILE',
-      exclusive: ['engine', 'time', 'nodes', 'faults', 'bug'],
+      exclusive: ['engine', 'time', 'nodes', 'faults', 'schedule', 'bug'],
     }),
     ...planFlags,
     from: momentFlag({
@@ -66,7 +66,7 @@ Exits with code 1 if the run violates an invariant.`;
     const isText = this.jsonEnabled() || flags.text || flags.all || !this.context.ownsTerminal;
     const { isTerminal } = await import('../../src/ui/dashboard/plain/print-dashboard.js');
     if (!isText && isTerminal(process)) {
-      await this.openDashboard(watchReplay(args.seed, flags), flags.follow);
+      await this.openDashboard(await watchReplay(args.seed, flags, this.context), flags.follow);
       return;
     }
     const violation = await runReplay(args.seed, flags, this.jsonEnabled(), this.context);

@@ -1,7 +1,7 @@
 /** `conclave sim shrink`. */
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { fileFlag } from '../../src/ui/cli/flags/value-flags.js';
-import { parsePlanFlags, planFlags, seedArgument } from '../../src/ui/cli/sim/plan-flags.js';
+import { planFlags, readPlanFlags, seedArgument } from '../../src/ui/cli/sim/plan-flags.js';
 
 export default class SimShrink extends BaseCommand {
   static override summary = 'Find the smallest plan that still breaks the same invariant.';
@@ -32,7 +32,7 @@ Exits with code 1 if the seed does not violate an invariant.`;
     const { args, flags } = await this.parse(SimShrink);
     const request = {
       seed: args.seed,
-      plan: parsePlanFlags(flags),
+      plan: await readPlanFlags(flags, this.context),
       output: flags.output ?? null,
       progress: this.progress(),
       interruptible: this.context.interruptible,

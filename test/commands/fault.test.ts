@@ -105,6 +105,7 @@ test.each([
   [['fault', 'isolate', 'n9'], 'UNKNOWN_NODE'],
   [['fault', 'heal', 'f9'], 'UNKNOWN_FAULT'],
   [['fault', 'drop', '--probability', '2'], 'BAD_PROBABILITY'],
+  [['fault', 'loss', '--probability', '7'], 'BAD_PROBABILITY'],
   [['fault', 'chaos', '--kinds', 'kil'], 'UNKNOWN_FAULT'],
 ])('%j is wrong usage', async (args, code) => {
   expect(await conclave.failure(...args)).toMatchObject({ exit: 2, code });

@@ -1,10 +1,8 @@
 /** Draws schedules of faults. The same choices give the same schedule. */
 
-import { suggest } from '../../base/errors/did-you-mean.js';
-import { usageError } from '../../base/errors/user-error.js';
-import { quoted } from '../../base/errors/wrong-value.js';
 import { Random } from '../../base/random/random.js';
 import { splitList } from '../../base/text/list.js';
+import { FAULT_KINDS, requireKind } from '../../contracts/faults/catalogue.js';
 import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
 import { formatSeconds, type ScheduledStep } from './schedule.js';
 
@@ -14,44 +12,20 @@ export interface ScheduleChoices {
   readonly durationMs: number;
   /** Average time from the start of a fault to the next one. */
   readonly intervalMs: number;
-  /** Of `DRAWN_KINDS`. */
+  /** Of `DRAWABLE_KINDS`. */
   readonly kinds: readonly string[];
   readonly nodes: readonly string[];
   readonly engine: EngineName;
 }
 
-interface Draw {
-  readonly random: Random;
-  readonly nodes: readonly string[];
-  /** One node: often the leader, if there is one. */
-  readonly target: () => string;
-}
+const DRAWABLE = FAULT_KINDS.filter(({ draw }) => draw !== undefined);
 
-const KINDS: Readonly<Record<string, (draw: Draw) => readonly string[]>> = {
-  kill: ({ target }) => [target()],
-  pause: ({ target }) => [target()],
-  partition: ({ nodes, random, target }) => {
-    const group = random.chance(0.5) ? target() : part(random, nodes);
-    return random.chance(0.3) ? [group, '--one-way'] : [group];
-  },
-  isolate: ({ target }) => [target()],
-  delay: ({ random }) => [`${random.pick([5, 50, 200])}ms`, '--jitter', `${random.pick([5, 100])}ms`],
-  drop: ({ random }) => ['--probability', String(random.pick([0.01, 0.1, 0.3]))],
-  duplicate: ({ random }) => ['--probability', String(random.pick([0.1, 0.5]))],
-  reorder: ({ random }) => [`${random.pick([5, 50])}ms`],
-  throttle: ({ random }) => [random.pick(['20KB/s', '1MB/s'])],
-  'slow-disk': ({ random, target }) => [target(), `${random.pick([5, 50, 500])}ms`],
-  'full-disk': ({ target }) => [target()],
-  'failing-disk': ({ target }) => [target()],
-  clock: ({ random, target }) =>
-    random.chance(0.5)
-      ? [target(), random.pick(['+1m', '+1s', '-1s', '-1m'])]
-      : [target(), '--drift', random.pick(['0.8', '1.2', '2'])],
-  client: ({ random, target }) => [target(), random.pick(['cut', 'reset', 'refuse', 'half-open'])],
-};
+export const DRAWABLE_KINDS: readonly string[] = DRAWABLE.map(({ name }) => name);
 
-/** The kinds of faults that can be drawn, including `kill` and `pause`. */
-export const DRAWN_KINDS: readonly string[] = Object.keys(KINDS);
+/** What `all` stands for: the kinds that leave a cluster with its members and its data. */
+export const DRAWN_KINDS: readonly string[] = DRAWABLE.flatMap(({ isDestructive, name }) =>
+  isDestructive ? [] : name,
+);
 
 /** The links, disks and clocks of another system cannot be disturbed. */
 export function kindsFor(engine: EngineName): readonly string[] {
@@ -63,11 +37,8 @@ const ALL_KINDS = 'all';
 /** Parses `kill,partition` or `all`. Throws a usage error. The order in which the kinds are typed does not matter. */
 export function parseDrawnKinds(text: string): readonly string[] {
   if (text.trim().toLowerCase() === ALL_KINDS) return DRAWN_KINDS;
-  const names = splitList(text.toLowerCase());
-  const unknown = names.find((name) => !DRAWN_KINDS.includes(name));
-  if (unknown === undefined) return DRAWN_KINDS.filter((kind) => names.includes(kind));
-  const known = [...DRAWN_KINDS, ALL_KINDS];
-  throw usageError('UNKNOWN_FAULT', `Unknown fault ${quoted(unknown)}.`, suggest(unknown, known));
+  const names = splitList(text.toLowerCase()).map((name) => requireKind(name, DRAWABLE).name);
+  return DRAWABLE_KINDS.filter((kind) => names.includes(kind));
 }
 
 /** Schedules are easier to read with round times. */
@@ -79,7 +50,8 @@ const SHARE_MAX = 1.5;
 
 /** Steps in order of time, each with its duration. */
 export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[] {
-  const { durationMs, engine, intervalMs, kinds, nodes, seed } = choices;
+  const { durationMs, engine, intervalMs, kinds, seed } = choices;
+  let { nodes } = choices;
   const random = new Random(seed, 'schedule');
   const { hasLeader } = ENGINES[engine];
   const target = (): string => (hasLeader && random.chance(0.5) ? 'leader' : random.pick(nodes));
@@ -88,10 +60,12 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
   while (kinds.length > 0) {
     const kind = random.pick(kinds);
     const forMs = drawTime(random, SHARE_MIN * intervalMs, SHARE_MAX * intervalMs);
-    const words = KINDS[kind]?.({ random, nodes, target });
-    if (words === undefined) throw new Error(`"${kind}" cannot be drawn`);
+    const words = requireKind(kind, DRAWABLE).draw?.({ random, nodes, target }) ?? [];
     if (atMs + forMs > durationMs) break;
-    steps.push({ atMs, words: [kind, ...words, '--for', formatSeconds(forMs)] });
+    const isReplacement = kind === 'members' && words[0] === 'replace';
+    steps.push({ atMs, words: [kind, ...words, ...(isReplacement ? [] : ['--for', formatSeconds(forMs)])] });
+    // From now on, any name may be that of a former member.
+    if (isReplacement) nodes = ['random'];
     atMs += drawTime(random, 0.5 * intervalMs, 1.5 * intervalMs);
   }
   return steps;
@@ -100,9 +74,4 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
 /** A multiple of `TIME_MS`, and never 0. */
 function drawTime(random: Random, minMs: number, maxMs: number): number {
   return TIME_MS * Math.max(1, Math.round(random.between(minMs, maxMs) / TIME_MS));
-}
-
-/** Some of the nodes, but not all. */
-function part(random: Random, nodes: readonly string[]): string {
-  return random.sample(nodes, random.integer(1, Math.max(1, nodes.length - 1))).join();
 }

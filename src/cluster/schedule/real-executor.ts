@@ -1,124 +1,156 @@
-/** What a step of a schedule does: a fault, or an action on nodes such as `kill leader --for 2s`. */
+/** Carries out the faults of the catalogue on a running cluster. */
 
-import { suggest } from '../../base/errors/did-you-mean.js';
-import { usageError } from '../../base/errors/user-error.js';
-import { quoted } from '../../base/errors/wrong-value.js';
-import { parseWait } from '../../base/text/duration.js';
-import type { FaultPlan, FaultScene } from '../../contracts/faults/fault-kind.js';
-import { FAULT_KINDS, planFault } from '../../contracts/faults/plan-fault.js';
-import { type Backend, controlOf } from '../api/backend.js';
-import type { NodeAction, Patience } from '../api/control.js';
-import { faultScene } from '../api/faults/begin-fault.js';
+import { UserError, usageError } from '../../base/errors/user-error.js';
+import type { ActionName, FaultPlan } from '../../contracts/faults/fault-kind.js';
+import { planStep } from '../../contracts/faults/plan-fault.js';
+import { type Backend, controlOf, resolveOne } from '../api/backend.js';
+import { parseCondition } from '../api/condition.js';
+import type { Control, NodeAction, Patience } from '../api/control.js';
+import { faultCluster } from '../api/faults/begin-fault.js';
 import { isSameFault } from '../api/faults/fault-control.js';
 
-/** How each action on nodes is undone when its time is over; null: it has no duration. */
-const NODE_ACTIONS = {
-  kill: 'start',
-  stop: 'start',
-  pause: 'resume',
-  start: null,
-  resume: null,
-  restart: null,
-} as const satisfies Record<NodeAction, NodeAction | null>;
-
-const HEAL = 'heal';
-
-/** All words that a step may begin with. */
-const ACTION_NAMES: readonly string[] = [...Object.keys(NODE_ACTIONS), HEAL, ...FAULT_KINDS.keys()];
-
-type Action =
-  | { readonly type: 'fault'; readonly plan: FaultPlan }
-  | {
-      readonly type: 'nodes';
-      readonly action: NodeAction;
-      readonly nodes: readonly string[];
-      readonly forMs: number | null;
-    }
-  | { readonly type: 'heal' };
-
-/** An action that has begun. */
+/** A fault that has begun. */
 export interface BegunAction {
   /** The nodes that it struck. */
   readonly nodes: readonly string[];
-  /** Null: it does not end by itself, or has ended already. */
+  /** Null: it does not end by itself. */
   readonly forMs: number | null;
   /** Undoes it; call it once `forMs` are over, or earlier. */
-  readonly end: () => Promise<void>;
+  readonly end: () => Promise<unknown>;
 }
 
-/** Throws a usage error for a wrong word. */
-export async function planAction(words: readonly string[], scene: FaultScene): Promise<Action> {
-  const [name = '', selector, ...rest] = words;
-  if (name === HEAL) {
-    if (selector === undefined) return { type: 'heal' };
-    throw usageError('UNEXPECTED_ARGUMENT', 'In a schedule, heal ends all faults and takes no arguments.');
-  }
-  if (FAULT_KINDS.has(name)) return { type: 'fault', plan: await planFault(words, scene) };
-  if (!isNodeAction(name)) {
-    throw usageError('UNKNOWN_FAULT', `Unknown fault ${quoted(name)}.`, suggest(name, ACTION_NAMES));
-  }
-  if (selector === undefined) {
-    throw usageError('MISSING_ARGUMENT', `${name} needs nodes.`, `For example: ${name} leader`);
-  }
-  const forMs = durationOf(name, rest);
-  return { type: 'nodes', action: name, nodes: await scene.resolve(selector), forMs };
+interface Request extends Omit<BegunAction, 'end'> {
+  readonly backend: Backend;
+  readonly control: Control;
+  readonly patience: Patience;
+  /** Without the signal, for work that an interruption must not leave half done. */
+  readonly toTheEnd: Patience;
 }
 
-/** Resolves once the action has taken effect. */
+/** Returns what differs from the request. */
+type Executor = (request: Request) => Promise<Partial<BegunAction>>;
+
+const ignore = (): void => {};
+
+/** Null: only the simulator can do it. */
+const EXECUTORS: Readonly<Record<ActionName, Executor | null>> = {
+  kill: onProcesses('kill', 'start'),
+  stop: onProcesses('stop', 'start'),
+  pause: onProcesses('pause', 'resume'),
+  start: onProcesses('start'),
+  resume: onProcesses('resume'),
+  restart: onProcesses('restart'),
+  async heal({ control }) {
+    const healed = await control.faults.heal({ ids: null, nodes: null });
+    return { nodes: [...new Set(healed.flatMap(({ nodes }) => nodes))] };
+  },
+  'lost-disk': loseDisk,
+  async add({ backend, control, patience, toTheEnd }) {
+    await awaitLeader(backend, patience);
+    const added = await control.add({ count: 1, name: null, asLearners: false }, toTheEnd, ignore);
+    const nodes = added.map(({ id }) => id);
+    const end = async (): Promise<void> => {
+      await awaitLeader(backend, toTheEnd);
+      await control.change('remove', nodes.join(), toTheEnd, ignore);
+    };
+    return { nodes, end };
+  },
+  async remove({ backend, control, nodes, patience, toTheEnd }) {
+    await awaitLeader(backend, patience);
+    await control.change('remove', nodes.join(), toTheEnd, ignore);
+    return { forMs: 0 };
+  },
+  async replace({ backend, control, nodes, patience, toTheEnd }) {
+    await awaitLeader(backend, patience);
+    for (const node of nodes) await control.replace(node, null, toTheEnd, ignore);
+    return { forMs: 0 };
+  },
+  async transfer({ control, nodes, patience }) {
+    await control.transfer(nodes.join(), patience);
+    return { forMs: 0 };
+  },
+  'power-loss': null,
+  'damaged-tail': null,
+  'read-error': null,
+  'clogged-link': null,
+  'lost-connection': null,
+  'slow-node': null,
+};
+
+/** Throws a usage error if real nodes cannot have this fault. */
+export function realExecutorOf(action: ActionName): Executor {
+  const executor = EXECUTORS[action];
+  if (executor !== null) return executor;
+  throw usageError(
+    'UNKNOWN_FAULT',
+    `Only simulated nodes can have ${action}.`,
+    'Use: conclave sim --schedule FILE',
+  );
+}
+
+/** Resolves once the fault has taken effect. */
 export async function beginAction(
   backend: Backend,
   words: readonly string[],
   patience: Patience,
 ): Promise<BegunAction> {
   const control = controlOf(backend);
-  // Whatever has begun must also end after an interruption.
-  const patienceAtEnd = { timeoutMs: patience.timeoutMs };
-  const action = await planAction(words, faultScene(backend, patience.timeoutMs));
-  if (action.type === 'heal') {
-    const healed = await control.faults.heal({ ids: null, nodes: null });
-    return { nodes: [...new Set(healed.flatMap(({ nodes }) => nodes))], forMs: null, end: async () => {} };
-  }
-  if (action.type === 'fault') {
-    const begun = await control.faults.begin(action.plan);
-    const { id, nodes } = begun;
-    const end = async (): Promise<void> => {
-      // It may have ended by itself, and a later fault may have its id.
-      const isThere = (await control.faults.list()).some((fault) => isSameFault(fault, begun));
-      if (isThere) await control.faults.heal({ ids: [id], nodes: null });
-      // Its nodes stopped when their disks failed.
-      if (words[0] === 'failing-disk') await control.act('start', nodes.join(), patienceAtEnd);
-    };
-    return { nodes, forMs: action.plan.forMs, end };
-  }
-  const nodes = action.nodes.join();
-  await control.act(action.action, nodes, patience);
-  const reversal = NODE_ACTIONS[action.action];
+  const toTheEnd = { timeoutMs: patience.timeoutMs };
+  const step = await planStep(words, faultCluster(backend, patience.timeoutMs));
+  if ('parts' in step) return beginRules(control, step, step.kind.process === 'ends', toTheEnd);
+  const { action, forMs, nodes } = step;
+  const begun = await realExecutorOf(action)({ backend, control, forMs, nodes, patience, toTheEnd });
+  return { nodes, forMs, end: async () => {}, ...begun };
+}
+
+async function beginRules(
+  control: Control,
+  plan: FaultPlan,
+  endsProcesses: boolean,
+  patience: Patience,
+): Promise<BegunAction> {
+  const begun = await control.faults.begin(plan);
+  const { id, nodes } = begun;
   const end = async (): Promise<void> => {
-    if (reversal !== null) await control.act(reversal, nodes, patienceAtEnd);
+    // It may have ended by itself, and a later fault may have its id.
+    const isThere = (await control.faults.list()).some((fault) => isSameFault(fault, begun));
+    if (isThere) await control.faults.heal({ ids: [id], nodes: null });
+    if (endsProcesses) await control.act('start', nodes.join(), patience);
   };
-  return { nodes: action.nodes, forMs: action.forMs, end };
+  return { nodes, forMs: plan.forMs, end };
 }
 
-/** Whether a step only ends faults. */
-export function isRepair([name]: readonly string[]): boolean {
-  return name === HEAL || Object.values(NODE_ACTIONS).some((reversal) => reversal === name);
+function onProcesses(action: NodeAction, reversal?: NodeAction): Executor {
+  return async ({ control, nodes, patience, toTheEnd }) => {
+    await control.act(action, nodes.join(), patience);
+    return reversal === undefined ? {} : { end: () => control.act(reversal, nodes.join(), toTheEnd) };
+  };
 }
 
-function isNodeAction(name: string): name is NodeAction {
-  return Object.hasOwn(NODE_ACTIONS, name);
-}
-
-/** The value of `--for`. */
-function durationOf(name: NodeAction, words: readonly string[]): number | null {
-  if (words.length === 0) return null;
-  const [option = '', text = ''] = words.join(' ').replace('=', ' ').split(' ');
-  if (option !== '--for' || words.length > 2 || text === '') {
-    throw usageError(
-      'UNEXPECTED_ARGUMENT',
-      `${name} does not take ${quoted(words.join(' '))}.`,
-      'To undo it later: --for 5s',
+/** The data goes only when the fault ends, and only if the others can restore it then. */
+async function loseDisk({
+  backend,
+  control,
+  forMs,
+  nodes,
+  patience,
+  toTheEnd,
+}: Request): Promise<Partial<BegunAction>> {
+  if (!backend.traits.hasSharedLog) {
+    throw new UserError(
+      'NOT_SUPPORTED',
+      `${backend.engine} cannot rebuild a node.`,
+      'Use: members replace NODE',
     );
   }
-  if (NODE_ACTIONS[name] !== null) return parseWait(text);
-  throw usageError('UNEXPECTED_ARGUMENT', `${name} has no duration.`, 'Leave out --for.');
+  const node = await resolveOne(backend, nodes.join(), patience.timeoutMs);
+  await control.act('kill', node, patience);
+  const end = (): Promise<unknown> =>
+    control.rebuild(node, toTheEnd, ignore).finally(() => control.act('start', node, toTheEnd));
+  return { forMs: forMs ?? 0, end };
+}
+
+/** A change of the members locks the cluster. If it waited for a majority itself, no killed node could start again. */
+async function awaitLeader(backend: Backend, patience: Patience): Promise<void> {
+  if (backend.traits.hasLeader) await backend.waitFor(parseCondition('leader'), patience);
 }

@@ -9,11 +9,13 @@
 import { usageError } from '../../base/errors/user-error.js';
 import { withSource } from '../../base/errors/wrong-value.js';
 import { durationOf, parseWait } from '../../base/text/duration.js';
-import type { FaultScene } from '../../contracts/faults/fault-kind.js';
+import type { FaultCluster } from '../../contracts/faults/fault-kind.js';
 import { faultWordsOf } from '../../contracts/faults/fault-words.js';
+import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
 import { isSelectorWord, needsLeader } from '../../contracts/report/node-names.js';
 import type { Backend } from '../api/backend.js';
-import { planAction } from './real-executor.js';
+import { faultCluster } from '../api/faults/begin-fault.js';
+import { realExecutorOf } from './real-executor.js';
 
 const LINES_MAX = 200_000;
 
@@ -24,10 +26,28 @@ export interface ScheduledStep {
   readonly words: readonly string[];
 }
 
-/** Throws a usage error that names the line. Returns the steps in order of time. */
+export interface CheckedStep extends ScheduledStep {
+  /** With placeholders for the nodes of selectors such as `leader`. */
+  readonly plan: StepPlan;
+}
+
+/** For a running cluster. See `readSchedule`. */
 export async function parseSchedule(text: string, backend: Backend): Promise<readonly ScheduledStep[]> {
-  const scene = sceneOfNames(backend);
-  const steps: ScheduledStep[] = [];
+  const steps = await readSchedule(text, faultCluster(backend, 0), backend.traits.hasLeader, (plan) => {
+    if ('action' in plan) realExecutorOf(plan.action);
+  });
+  return steps.map(({ atMs, words }) => ({ atMs, words }));
+}
+
+/** Throws a usage error that names the line, also if `check` throws one. Returns the steps in order of time. */
+export async function readSchedule(
+  text: string,
+  cluster: FaultCluster,
+  hasLeader: boolean,
+  check?: (plan: StepPlan) => void,
+): Promise<readonly CheckedStep[]> {
+  const named = withPlaceholders(cluster, hasLeader);
+  const steps: CheckedStep[] = [];
   const lines = text.split('\n', LINES_MAX + 1);
   if (lines.length > LINES_MAX)
     throw usageError('SCHEDULE_TOO_LONG', `The schedule has more than ${LINES_MAX} lines.`, 'Split it up.');
@@ -37,10 +57,11 @@ export async function parseSchedule(text: string, backend: Backend): Promise<rea
       if (time === undefined) continue;
       if (words.length === 0)
         throw usageError('NO_FAULT', 'The fault is missing.', 'For example: 5s kill leader');
-      const action = await planAction(words, scene);
+      const plan = await planStep(words, named);
+      check?.(plan);
       // A timer ends the fault of a step.
-      if (action.type === 'fault' && action.plan.forMs !== null) parseWait(formatSeconds(action.plan.forMs));
-      steps.push({ atMs: parseTime(time), words });
+      if (plan.forMs !== null) parseWait(formatSeconds(plan.forMs));
+      steps.push({ atMs: parseTime(time), words, plan });
     } catch (error) {
       throw withSource(`Line ${place + 1}`, error);
     }
@@ -60,13 +81,13 @@ export function formatSeconds(ms: number): string {
 }
 
 /** Checks names now. Who leads is only known when the step begins, but not every engine has a leader. */
-function sceneOfNames(backend: Backend): FaultScene {
+function withPlaceholders({ members, resolve }: FaultCluster, hasLeader: boolean): FaultCluster {
   const isFound = (selector: string): boolean =>
-    isSelectorWord(selector) && (backend.traits.hasLeader || !needsLeader(selector));
+    isSelectorWord(selector) && (hasLeader || !needsLeader(selector));
   return {
-    members: backend.nodes.map(({ id }) => id),
+    members,
     resolve: async (selector) =>
-      isFound(selector.toLowerCase()) ? [`(${selector.toLowerCase()})`] : backend.resolve([selector], 0),
+      isFound(selector.toLowerCase()) ? [`(${selector.toLowerCase()})`] : resolve(selector),
   };
 }
 

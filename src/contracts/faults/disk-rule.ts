@@ -1,4 +1,4 @@
-/** The faults that the disk of a node can have. The simulator has faults of its own, since it can lose power too. */
+/** The faults that the disk of a node can have. */
 
 export type DiskRule =
   /** Every write and every sync takes this much longer. */
@@ -21,4 +21,10 @@ export function describeDiskRule(rule: DiskRule): string {
     case 'failing':
       return 'fails';
   }
+}
+
+/** Like the errors of the operating system, but it names the cause. */
+export function diskError(type: 'full' | 'failing'): Error {
+  const [code, reason] = type === 'full' ? ['ENOSPC', 'no space left on device'] : ['EIO', 'i/o error'];
+  return Object.assign(new Error(`${code}: ${reason} ${INJECTED_FAULT}`), { code });
 }

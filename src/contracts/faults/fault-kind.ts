@@ -1,16 +1,37 @@
 /** A kind of fault, described as data: commands, their help, schedules and the library are made from it. */
+import type { Random } from '../../base/random/random.js';
 import type { NodeFault } from './node-fault.js';
 
-/** What a fault does at each node. */
-export interface FaultPlan {
-  /** As typed after `conclave fault`, such as `partition n1,n2`. */
-  readonly text: string;
+/** The effect of a fault that nodes keep in force by themselves. */
+export interface Rules {
+  /** By node. */
   readonly parts: ReadonlyMap<string, readonly NodeFault[]>;
-  /** When it ends by itself, from its start; null: never. */
-  readonly forMs: number | null;
   /** Ends earlier faults with the same slot: a new partition replaces the last one, a longer delay the shorter one. */
   readonly slot: string;
 }
+
+type ProcessAction = 'kill' | 'stop' | 'pause' | 'start' | 'resume' | 'restart' | 'power-loss' | 'slow-node';
+type DiskAction = 'lost-disk' | 'damaged-tail' | 'read-error';
+type LinkAction = 'clogged-link' | 'lost-connection';
+type ClusterAction = 'heal' | 'add' | 'remove' | 'replace' | 'transfer';
+
+/** The real and the simulated executor have an entry for each. */
+export type ActionName = ProcessAction | DiskAction | LinkAction | ClusterAction;
+
+/** The effect of a fault that is done to nodes from outside. */
+export interface Action {
+  readonly action: ActionName;
+  readonly nodes: readonly string[];
+  readonly delayMs?: number;
+}
+
+/** A fault whose nodes are known. */
+export type FaultPlan<Effect = Rules> = Effect & {
+  /** As in a schedule, without the duration: `partition n1,n2`. */
+  readonly text: string;
+  /** When it ends by itself, from its start; null: never. */
+  readonly forMs: number | null;
+};
 
 export interface FaultArgument {
   readonly name: string;
@@ -44,24 +65,43 @@ export interface FaultWords {
 }
 
 /** The cluster that a fault is planned for. */
-export interface FaultScene {
+export interface FaultCluster {
   /** All nodes, in order. */
   readonly members: readonly string[];
   /** The nodes that match a selector, such as `n1,n2` or `leader`. Throws if none does. */
   resolve(selector: string): Promise<readonly string[]>;
 }
 
-export interface FaultKind {
+export interface FaultDraw {
+  readonly random: Random;
+  readonly nodes: readonly string[];
+  /** One node: often the leader, if there is one. */
+  readonly target: () => string;
+}
+
+export interface FaultKind<Effect = Rules | Action> {
   readonly name: string;
+  /** Other names, each with the words that it implies. */
+  readonly aliases?: Readonly<Record<string, readonly string[]>>;
   /** A sentence. */
   readonly summary: string;
-  /** What else a user has to know; null: nothing. */
-  readonly details: string | null;
-  /** Each as typed after `conclave fault`. */
+  /** What else a user has to know. */
+  readonly details?: string;
+  /** Each as in a schedule. */
   readonly examples: readonly string[];
   readonly arguments: readonly FaultArgument[];
-  /** By name. All kinds also have `for`. */
-  readonly options: Readonly<Record<string, FaultOption>>;
+  /** By name, without `for`. */
+  readonly options?: Readonly<Record<string, FaultOption>>;
+  /** What it does to the processes of real nodes. */
+  readonly process?: 'ends' | 'freezes';
+  /** It takes no `--for`. */
+  readonly isInstant?: true;
+  /** It only ends other faults. */
+  readonly isRepair?: true;
+  /** It takes away data or members, so it is drawn for a user's own cluster only on request. */
+  readonly isDestructive?: true;
+  /** Random words to follow its name. */
+  readonly draw?: (draw: FaultDraw) => readonly string[];
   /** Throws a usage error for a wrong word. */
-  plan(words: FaultWords, scene: FaultScene): Promise<Pick<FaultPlan, 'parts' | 'slot'>>;
+  plan(words: FaultWords, cluster: FaultCluster): Promise<Effect>;
 }

@@ -1,4 +1,4 @@
-/** Splits a fault that is written as one text, with or without a time before it, into words. */
+/** A fault as one line of text, with or without a time before it. */
 import { usageError } from '../../base/errors/user-error.js';
 
 const STEP_LENGTH_MAX = 1000;
@@ -22,4 +22,10 @@ export function faultWordsOf(line: string): readonly string[] {
     .split(' ')
     .filter(Boolean)
     .map((word, place) => (place === kindAt || word.startsWith('--') ? word.toLowerCase() : word));
+}
+
+/** The fault with the nodes that carry it out, unless its text names them: `isolate leader (n2)`. */
+export function faultAt(text: string, nodes: readonly string[]): string {
+  const words = text.split(/[ ,]/);
+  return nodes.every((node) => words.includes(node)) ? text : `${text} (${nodes.join(', ')})`;
 }

@@ -1,34 +1,20 @@
 /** Plans faults from words, as typed after `conclave fault`. */
+
 import { suggest } from '../../base/errors/did-you-mean.js';
 import { usageError } from '../../base/errors/user-error.js';
 import { quoted, readFrom } from '../../base/errors/wrong-value.js';
 import { parseDuration } from '../../base/text/duration.js';
-import type { FaultKind, FaultOption, FaultPlan, FaultScene, FaultWords } from './fault-kind.js';
-import { delay, drop, duplicate, reorder, throttle } from './kinds/links.js';
-import { client, clock, failingDisk, fullDisk, slowDisk } from './kinds/nodes.js';
-import { isolate, partition } from './kinds/partition.js';
-import { preset } from './kinds/preset.js';
+import { FAULT_KINDS, RULE_KINDS, requireKind } from './catalogue.js';
+import type {
+  Action,
+  FaultCluster,
+  FaultKind,
+  FaultOption,
+  FaultPlan,
+  FaultWords,
+  Rules,
+} from './fault-kind.js';
 
-/** In the order of help. */
-const kinds: readonly FaultKind[] = [
-  partition,
-  isolate,
-  preset,
-  delay,
-  drop,
-  duplicate,
-  reorder,
-  throttle,
-  slowDisk,
-  fullDisk,
-  failingDisk,
-  clock,
-  client,
-];
-
-export const FAULT_KINDS: ReadonlyMap<string, FaultKind> = new Map(kinds.map((kind) => [kind.name, kind]));
-
-/** All kinds have it. */
 const FOR_OPTION = 'for';
 const FOR: FaultOption = {
   description: 'End the fault after this time, such as 10s.',
@@ -40,28 +26,41 @@ export function optionsOf(kind: FaultKind): Readonly<Record<string, FaultOption>
 }
 
 /** Plans a fault such as `['partition', 'n1,n2', '--for', '10s']`. Throws a usage error for a wrong word. */
-export async function planFault(words: readonly string[], scene: FaultScene): Promise<FaultPlan> {
+export async function planFault(words: readonly string[], cluster: FaultCluster): Promise<FaultPlan> {
   const { kind, sorted } = readFault(words);
-  return planKind(kind, sorted, scene);
+  return planKind(kind, sorted, cluster);
+}
+
+/** A step of a schedule, whose nodes are known. */
+export type StepPlan = FaultPlan<Rules | Action> & { readonly kind: FaultKind };
+
+/** Like `planFault`, for every kind in the catalogue. */
+export async function planStep(words: readonly string[], cluster: FaultCluster): Promise<StepPlan> {
+  const kind = requireKind(words[0] ?? '', FAULT_KINDS);
+  return { ...(await planKind(kind, sortWords(kind, words), cluster)), kind };
 }
 
 /** Needs no cluster. Throws a usage error for an unknown fault or option, and for a wrong number of arguments. */
 export function readFault(words: readonly string[]): {
-  readonly kind: FaultKind;
+  readonly kind: FaultKind<Rules>;
   readonly sorted: FaultWords;
 } {
-  const [name = '', ...rest] = words;
-  const kind = FAULT_KINDS.get(name);
-  if (kind !== undefined) return { kind, sorted: sortWords(kind, rest) };
-  throw usageError('UNKNOWN_FAULT', `Unknown fault ${quoted(name)}.`, suggest(name, [...FAULT_KINDS.keys()]));
+  const kind = requireKind(words[0] ?? '', RULE_KINDS);
+  return { kind, sorted: sortWords(kind, words) };
 }
 
 /** `words`: with valid options. */
-export async function planKind(kind: FaultKind, words: FaultWords, scene: FaultScene): Promise<FaultPlan> {
+export async function planKind<Effect extends Rules | Action>(
+  kind: FaultKind<Effect>,
+  words: FaultWords,
+  cluster: FaultCluster,
+): Promise<FaultPlan<Effect>> {
   const duration = words.options.get(FOR_OPTION);
+  if (duration !== undefined && kind.isInstant) {
+    throw usageError('UNEXPECTED_ARGUMENT', `${kind.name} has no duration.`, 'Leave out --for.');
+  }
   const forMs = duration === undefined ? null : parseDuration(duration);
-  const { parts, slot } = await kind.plan(words, scene);
-  return { text: faultText(kind, words), parts, forMs, slot };
+  return { ...(await kind.plan(words, cluster)), text: faultText(kind, words), forMs };
 }
 
 /** As typed after `conclave fault`, without the duration. */
@@ -73,10 +72,10 @@ function faultText(kind: FaultKind, { arguments: given, options }: FaultWords): 
 }
 
 /** Separates options from arguments, and checks their number. */
-function sortWords(kind: FaultKind, words: readonly string[]): FaultWords {
+function sortWords(kind: FaultKind, [alias = '', ...words]: readonly string[]): FaultWords {
   const options = new Map<string, string>();
   const given: string[] = [];
-  const rest = [...words];
+  const rest = [...(kind.aliases?.[alias] ?? []), ...words];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (!word.startsWith('--')) {
       given.push(word);
@@ -96,7 +95,8 @@ function optionValue(kind: FaultKind, name: string, attached: string | null, res
   const option = Object.hasOwn(known, name) ? known[name] : undefined;
   if (option === undefined) {
     const names = Object.keys(known).map((each) => `--${each}`);
-    throw usageError('UNKNOWN_OPTION', `${kind.name} has no option --${name}.`, suggest(`--${name}`, names));
+    const code = RULE_KINDS.some((each) => each === kind) ? 'UNKNOWN_OPTION' : 'UNEXPECTED_ARGUMENT';
+    throw usageError(code, `${kind.name} has no option --${name}.`, suggest(`--${name}`, names));
   }
   if (option.value === null) return '';
   const text = attached ?? rest.shift();
@@ -124,7 +124,7 @@ function checkArguments(kind: FaultKind, given: readonly string[]): void {
 }
 
 function checkRequiredOptions(kind: FaultKind, given: ReadonlyMap<string, string>): void {
-  const missing = Object.entries(kind.options).find(
+  const missing = Object.entries(kind.options ?? {}).find(
     ([name, { isRequired }]) => isRequired === true && !given.has(name),
   );
   if (missing === undefined) return;

@@ -4,12 +4,19 @@ import type { Hook } from '@oclif/core/hooks';
 import { closest } from '../../base/errors/did-you-mean.js';
 import { painterFor } from '../../base/text/paint.js';
 import { formatJson } from '../../base/text/printable.js';
+import { findKind } from '../../contracts/faults/catalogue.js';
 import { writeOutput } from '../terminal/standard-streams.js';
 import { EXIT_USAGE, formatReport, reportToJson } from './error-report.js';
 
 const commandNotFound: Hook.CommandNotFound = async ({ id, argv, config, context }) => {
   const typed = id.split(':');
   const known = config.commands.filter((command) => !command.hidden).map((command) => command.id);
+  const [topic, alias = '', ...rest] = typed;
+  const kind = topic === 'fault' ? findKind(alias) : undefined;
+  const implied = kind?.aliases?.[alias];
+  if (implied !== undefined && known.includes(`fault:${kind?.name}`)) {
+    return config.runCommand(`fault:${kind?.name}`, [...implied, ...rest, ...(argv ?? [])]);
+  }
   const command = commandIn(typed, known);
   if (command !== null) {
     // It rejects the other words itself.

@@ -1,7 +1,8 @@
 /** The plan of a comparison, which is the same for every engine. */
 
+/** The faults of the catalogue that can be timed exactly, by their names in a report. */
 export const FAULTS = ['kill-leader', 'pause', 'isolate'] as const;
-export type FaultKind = (typeof FAULTS)[number];
+export type CompareFault = (typeof FAULTS)[number];
 
 export interface ComparePlan {
   readonly seed: number;
@@ -14,7 +15,7 @@ export interface ComparePlan {
   /** Length of the measurement, without the warm-up. */
   readonly durationMs: number;
   /** Null: no fault. */
-  readonly fault: FaultKind | null;
+  readonly fault: CompareFault | null;
 }
 
 export interface Schedule {

@@ -2,16 +2,10 @@
 
 import { UserError } from '../../base/errors/user-error.js';
 import { type Backend, controlOf } from '../../cluster/api/backend.js';
-import type { NodeFault, PreparedFault } from '../../cluster/api/control.js';
-import type { FaultKind } from './plan.js';
+import type { PreparedFault } from '../../cluster/api/control.js';
+import type { CompareFault } from './plan.js';
 
 const ANSWER_MS_MAX = 2000;
-
-const NODE_FAULTS: Readonly<Record<FaultKind, NodeFault>> = {
-  'kill-leader': 'kill',
-  pause: 'pause',
-  isolate: 'isolate',
-};
 
 export interface Strike extends PreparedFault {
   readonly victim: string;
@@ -20,11 +14,11 @@ export interface Strike extends PreparedFault {
 }
 
 /** Strikes the leader or, for engines without one, the first node. */
-export async function prepareStrike(backend: Backend, fault: FaultKind): Promise<Strike> {
+export async function prepareStrike(backend: Backend, fault: CompareFault): Promise<Strike> {
   const leader = await leaderOf(backend);
   const victim = leader ?? backend.nodes[0]?.id;
   if (victim === undefined) throw new UserError('NOT_RUNNING', 'The cluster has no nodes.');
-  const prepared = await controlOf(backend).prepareFault(NODE_FAULTS[fault], victim);
+  const prepared = await controlOf(backend).prepareFault(fault === 'kill-leader' ? 'kill' : fault, victim);
   return { victim, wasLeader: leader !== null, ...prepared };
 }
 

@@ -27,6 +27,7 @@ interface Session {
   readonly pauseMsMax: number;
   generation: number;
   node: SimulatedNode | null;
+  connectedMs: number;
   /** Counts the pauses, so a pause that was cut short does not end twice. */
   pauses: number;
   isPausing: boolean;
@@ -129,7 +130,9 @@ export class Clients {
     };
     this.open += 1;
     this.observer.invoked(client, node.id, command);
-    this.send(node, command, end);
+    const { connectedMs } = session;
+    const answered = (reply: Reply): void => node.faults.passReply(connectedMs, () => end(reply));
+    node.faults.passRequest(() => this.send(node, command, answered));
     const patienceMs = session.isReader ? this.workload.readerPatienceMs : this.writerPatienceMs;
     this.queue.after(patienceMs, () => end(null));
   }
@@ -137,7 +140,8 @@ export class Clients {
   /** The session's node, or another one if that is down; null if all are down. */
   private connect(session: Session): SimulatedNode | null {
     if (session.node !== null && isUp(session.node)) return session.node;
-    const up = this.nodes.filter(isUp);
+    const up = this.nodes.filter((node) => isUp(node) && !node.faults.has('refuse'));
+    session.connectedMs = this.queue.nowMs;
     session.node = up.length === 0 ? null : this.random.pick(up);
     return session.node;
   }
@@ -171,6 +175,7 @@ function createSessions({ sessions, readers, pauseMsMax }: Workload): readonly S
       pauseMsMax,
       generation: 1,
       node: null,
+      connectedMs: 0,
       pauses: 0,
       isPausing: true,
     };
@@ -203,5 +208,5 @@ function isUnknown(reply: Reply): boolean {
 
 /** These errors guarantee that the request had no effect. */
 function isRefusal(reply: Reply): boolean {
-  return isError(reply, 'CLUSTERDOWN') || isError(reply, 'TRYAGAIN');
+  return isError(reply, 'CLUSTERDOWN') || isError(reply, 'TRYAGAIN') || isError(reply, 'MISCONF');
 }

@@ -5,20 +5,58 @@
  */
 
 import { Random } from '../../base/random/random.js';
+import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import { drawWorkload, ofSingleKeys } from '../workload/workload.js';
 import { drawFaults } from './faults/draw-faults.js';
 import { drawSpareCount } from './faults/draw-member-changes.js';
-import { DEMOTED, KEPT, members } from './faults/members.js';
+import { DEMOTED, KEPT } from './faults/members.js';
 import { drawPaxosPlan } from './paxos-plan.js';
-import { DEFAULT_DURATION_MS, type Plan, type PlanChoices } from './plan.js';
+import {
+  DEFAULT_DURATION_MS,
+  numberedNodes,
+  PLAN_NODES_MAX,
+  type Plan,
+  type PlanChoices,
+  type PlannedSchedule,
+} from './plan.js';
 
 const NODES_MAX = 7;
 /** The share of runs in which the members of the cluster change. */
 const CHANGING_RUNS = 0.2;
+/** How long a run continues after its schedule. */
+const AFTER_SCHEDULE_MS = 5_000;
 
 export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
-  const plan = drawRaftPlan(seed, choices);
-  return choices.engine === 'paxos' ? asPaxosPlan(plan) : plan;
+  const drawn = drawRaftPlan(seed, choices);
+  const plan = choices.engine === 'paxos' ? asPaxosPlan(drawn) : drawn;
+  return choices.schedule === undefined ? plan : withSchedule(plan, choices.schedule, choices.durationMs);
+}
+
+function withSchedule(drawn: Plan, { founders, steps }: PlannedSchedule, chosenMs?: number): Plan {
+  const endMs = steps.reduce((last, { atMs, plan }) => Math.max(last, atMs + (plan.forMs ?? 0)), 0);
+  const durationMs = chosenMs ?? endMs + AFTER_SCHEDULE_MS;
+  const faults = steps
+    .filter(({ atMs }) => atMs < durationMs)
+    .map(({ atMs, plan: { forMs, kind, text } }) => {
+      const isOverAtOnce = kind.isInstant || (kind.isDestructive && !/ add$/i.test(text));
+      const untilMs = Math.min(durationMs, atMs + (forMs ?? (isOverAtOnce ? 0 : durationMs)));
+      return { name: kind.name, atMs, untilMs, target: [], amount: 0, words: text.split(' ') };
+    });
+  const spareCount = steps.reduce((count, { plan }) => count + joiningMax(plan, founders.length), 0);
+  const names = [...new Set([...founders, ...numberedNodes(PLAN_NODES_MAX - founders.length)])];
+  return {
+    ...drawn,
+    durationMs,
+    nodes: names.slice(0, founders.length + spareCount),
+    founders: founders.length,
+    faults,
+  };
+}
+
+/** The most nodes that a step can bring into the cluster. */
+function joiningMax(step: StepPlan, members: number): number {
+  if (!('action' in step) || (step.action !== 'add' && step.action !== 'replace')) return 0;
+  return / (all|followers|majority|minority)$/i.test(step.text) ? members : Math.max(1, step.nodes.length);
 }
 
 /** Adapts the plan to Paxos, which has no leaders to strike and no commands on several keys. */
@@ -31,7 +69,7 @@ function asPaxosPlan(plan: Plan): Plan {
     )
     // Paxos refuses to demote voters.
     .map((fault) =>
-      fault.name === members.name && fault.amount === DEMOTED ? { ...fault, amount: KEPT } : fault,
+      fault.name === 'members' && fault.amount === DEMOTED ? { ...fault, amount: KEPT } : fault,
     );
   return {
     ...plan,
@@ -47,7 +85,7 @@ function drawRaftPlan(seed: number, choices: PlanChoices): Plan {
   const durationMs = choices.durationMs ?? DEFAULT_DURATION_MS;
   const founders = choices.nodeCount ?? random.pick([1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, NODES_MAX]);
   const spareCount = changesMembers(random, choices) ? drawSpareCount(random.stream('spares')) : 0;
-  const nodes = Array.from({ length: founders + spareCount }, (_, place) => `n${place + 1}`);
+  const nodes = numberedNodes(founders + spareCount);
   const heartbeatTicks = random.integer(1, 4);
   return {
     seed,
@@ -76,5 +114,5 @@ function drawRaftPlan(seed: number, choices: PlanChoices): Plan {
 
 /** Whether the members of the cluster change. */
 function changesMembers(random: Random, { faults }: PlanChoices): boolean {
-  return faults?.includes(members.name) ?? random.stream('membership').chance(CHANGING_RUNS);
+  return faults?.includes('members') ?? random.stream('membership').chance(CHANGING_RUNS);
 }

@@ -1,10 +1,15 @@
 /** Injects the faults of a plan: begins each one when it is due, and ends it later. */
 
+import { UserError } from '../../base/errors/user-error.js';
 import type { Random } from '../../base/random/random.js';
+import { normalSelector, resolveSelector } from '../../cluster/api/selectors.js';
+import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
+import { ENGINES, type OwnEngineName } from '../../contracts/report/engines.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { EventQueue } from './event-queue.js';
-import { faultKinds } from './faults/fault-kinds.js';
 import type { PlannedFault } from './faults/planned-fault.js';
+import { beginRules, EXECUTORS, type Executor, leaderAmong } from './faults/simulated-executor.js';
+import { VARIANTS } from './faults/variants.js';
 import type { Network } from './network.js';
 import type { Operator } from './operator.js';
 import type { SimulatedNode } from './simulated-node.js';
@@ -14,9 +19,13 @@ import type { SimulatedNode } from './simulated-node.js';
  * learn of the election.
  */
 const AFTER_ELECTION_MS_MAX = 30;
+/** A node that a fault has ended starts this long after the fault. */
+const RESTART_MS = 1;
+const POLL_MS = 1;
 
 export interface NemesisPorts {
   readonly nodes: readonly SimulatedNode[];
+  readonly engine: OwnEngineName;
   readonly network: Network;
   readonly operator: Operator;
   readonly queue: EventQueue;
@@ -27,13 +36,21 @@ export interface NemesisPorts {
 }
 
 export class Nemesis {
+  /** A step of the schedule is being planned. Virtual time must stand still until this resolves. */
+  planning: Promise<void> | null = null;
   private readonly awaitingElection: PlannedFault[] = [];
+  private readonly schedule: readonly PlannedFault[];
+  /** Each ends the rules in one slot. */
+  private readonly slots = new Map<string, () => void>();
 
   constructor(
     faults: readonly PlannedFault[],
     private readonly ports: NemesisPorts,
   ) {
-    for (const fault of faults) ports.queue.after(fault.atMs, () => this.due(fault));
+    this.schedule = faults.filter(({ words }) => words !== undefined);
+    for (const fault of faults)
+      if (fault.words === undefined) ports.queue.after(fault.atMs, () => this.due(fault));
+    if (this.schedule.length > 0) ports.queue.after(0, () => this.startSchedule());
   }
 
   /** Must be called when `node` has become the leader. */
@@ -45,31 +62,100 @@ export class Nemesis {
     }
   }
 
+  /** A real cluster is ready when its schedule starts. If the first step was due before that, all are late alike. */
+  private startSchedule(): void {
+    const { engine, nodes, queue } = this.ports;
+    const isStarting = nodes.some(({ isDeployed, replica }) => isDeployed && replica === null);
+    if (ENGINES[engine].hasLeader ? leaderAmong(nodes) === undefined : isStarting) {
+      queue.after(POLL_MS, () => this.startSchedule());
+      return;
+    }
+    const lateMs = Math.max(0, queue.nowMs - (this.schedule[0]?.atMs ?? 0));
+    for (const fault of this.schedule) {
+      queue.at(Math.max(queue.nowMs, fault.atMs + lateMs), () => {
+        this.planning = this.takeStep(fault);
+      });
+    }
+  }
+
   private due(fault: PlannedFault): void {
-    if (fault.target === 'new leader') this.awaitingElection.push(fault);
-    else this.strike(fault, this.struckBy(fault.target));
-  }
-
-  private struckBy(target: 'leader' | readonly NodeId[]): readonly SimulatedNode[] {
     const { nodes } = this.ports;
-    if (target !== 'leader') return nodes.filter((node) => target.includes(node.id));
-    const leaders = nodes.filter((node) => node.raft?.core.role === 'leader');
-    return leaders.sort((a, b) => (b.raft?.core.term ?? 0) - (a.raft?.core.term ?? 0)).slice(0, 1);
+    const { target } = fault;
+    const leader = leaderAmong(nodes);
+    if (target === 'new leader') this.awaitingElection.push(fault);
+    else
+      this.strike(
+        fault,
+        nodes.filter((node) => (target === 'leader' ? node === leader : target.includes(node.id))),
+      );
   }
 
-  private strike(planned: PlannedFault, struck: readonly SimulatedNode[]): void {
-    const { nodes, network, operator, queue, random, durationMs, notify } = this.ports;
-    const kind = faultKinds.get(planned.name);
+  private strike(fault: PlannedFault, struck: readonly SimulatedNode[]): void {
+    const variant = VARIANTS[fault.name];
+    if (variant !== undefined && struck.length > 0) this.begin(fault, struck, variant.begin);
+  }
+
+  /** As on a real cluster, a step that is not possible is reported and skipped. */
+  private async takeStep(fault: PlannedFault): Promise<void> {
+    const { engine, nodes, notify, queue, random } = this.ports;
+    const members = nodes.filter(({ isDeployed }) => isDeployed).map(({ id }) => id);
+    const running = nodes
+      .filter(({ isPaused, replica }) => replica !== null && !isPaused)
+      .map(({ id }) => id);
+    const leader = leaderAmong(nodes.filter(({ isPaused }) => !isPaused))?.id ?? null;
+    const cluster = { cluster: '', engine, members, voters: members, leader, random: random.next };
+    const resolve = async (typed: string): Promise<readonly string[]> => {
+      const selector = normalSelector(typed, members);
+      const eligible = selector === 'random' && running.length > 0 ? running : members;
+      return resolveSelector(selector, { ...cluster, eligible });
+    };
+    const step = await planStep(fault.words ?? [], { members, resolve }).catch((error: unknown) => {
+      if (!(error instanceof UserError)) throw error;
+      notify('begins', { ...fault, untilMs: queue.nowMs, refusal: error.message }, []);
+    });
+    if (step !== undefined) this.beginStep(fault, step);
+    this.planning = null;
+  }
+
+  private beginStep(fault: PlannedFault, step: StepPlan): void {
+    const { nodes, queue } = this.ports;
+    if ('action' in step) {
+      const struck = nodes.filter(({ id }) => step.nodes.includes(id));
+      this.begin({ ...fault, amount: step.delayMs ?? 0 }, struck, EXECUTORS[step.action]);
+      return;
+    }
+    const struck = nodes.filter(({ id }) => (step.parts.get(id) ?? []).length > 0);
+    this.slots.get(step.slot)?.();
+    this.slots.set(
+      step.slot,
+      this.begin(fault, struck, (context) => beginRules(context, step.parts)),
+    );
+    if (step.kind.process !== 'ends') return;
+    for (const node of struck) queue.after(fault.untilMs - fault.atMs + RESTART_MS, () => node.start());
+  }
+
+  /** Returns a function that ends the fault before its time. */
+  private begin(planned: PlannedFault, struck: readonly SimulatedNode[], execute: Executor): () => void {
+    const { queue, durationMs, notify } = this.ports;
     const atMs = queue.nowMs;
     const untilMs = Math.min(durationMs, atMs + planned.untilMs - planned.atMs);
-    if (kind === undefined || struck.length === 0 || atMs >= durationMs) return;
+    if (atMs >= durationMs) return () => {};
     const fault = { ...planned, atMs, untilMs };
     const names = struck.map((node) => node.id);
     notify('begins', fault, names);
-    const end = kind.begin({ struck, all: nodes, network, operator, random }, fault.amount);
-    queue.after(untilMs - atMs, () => {
+    const undo = execute({ ...this.ports, struck, heal: () => this.heal() }, fault.amount);
+    let isOver = false;
+    const end = (): void => {
+      if (isOver) return;
+      isOver = true;
       notify('ends', fault, names);
-      end();
-    });
+      undo();
+    };
+    queue.after(untilMs - atMs, end);
+    return end;
+  }
+
+  private heal(): void {
+    for (const end of this.slots.values()) end();
   }
 }

@@ -14,13 +14,10 @@ import type { EventQueue } from './event-queue.js';
 /** A fault that affects the messages of some links while it is active. */
 export interface LinkFault {
   readonly concerns: (from: NodeId, to: NodeId) => boolean;
-  readonly rules?: readonly SimulatedRule[];
+  readonly rules?: readonly LinkRule[];
   /** Holds back all messages until the fault ends, then delivers them. */
   readonly clogged?: boolean;
 }
-
-/** Without `throttle`, because simulated messages have no size. */
-type SimulatedRule = Exclude<LinkRule, { readonly type: 'throttle' }>;
 
 /** The state of a link from one node to another. */
 export interface SimulatedLink {
@@ -66,7 +63,8 @@ export class Network {
   send(from: NodeId, to: NodeId, message: ReplicaMessage): void {
     this.count += 1;
     const link = this.link(from, to);
-    const arrivals = link.arrivalsOf({ bytes: 0, mayRepeat: mayRepeat(message) }, this.queue.nowMs);
+    const bytes = link.rules.some(({ type }) => type === 'throttle') ? sizeOf(copyOf(message)) : 0;
+    const arrivals = link.arrivalsOf({ bytes, mayRepeat: mayRepeat(message) }, this.queue.nowMs);
     const [first, second] = arrivals;
     const transmission = {
       number: this.count,
@@ -131,4 +129,13 @@ export class Network {
     for (const fault of this.faults) if (fault.clogged === true && fault.concerns(from, to)) return true;
     return false;
   }
+}
+
+const NUMBER_BYTES = 4;
+
+/** Estimates the bytes of a message, since simulated messages are never encoded. */
+function sizeOf(value: unknown): number {
+  if (typeof value === 'string' || value instanceof Uint8Array) return value.length;
+  if (typeof value !== 'object' || value === null) return NUMBER_BYTES;
+  return Object.values(value).reduce((bytes: number, field) => bytes + sizeOf(field), 0);
 }

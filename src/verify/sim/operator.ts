@@ -26,11 +26,33 @@ export interface OperatorPorts {
   readonly nodes: readonly SimulatedNode[];
   readonly queue: EventQueue;
   readonly random: Random;
+  /** No change begins after this time. */
+  readonly durationMs: number;
   readonly observer: ClientObserver;
 }
 
 export class Operator {
+  /** The nodes that were members, or have been chosen to join. */
+  private readonly used = new Set<SimulatedNode>();
+  private wanted: readonly SimulatedNode[] | null = null;
+  private giveUp = (): void => {};
+
   constructor(private readonly ports: OperatorPorts) {}
+
+  /** Removes members and adds spare nodes, on top of earlier calls. Returns the new nodes. */
+  exchange(leaving: readonly SimulatedNode[], joiningCount: number): readonly SimulatedNode[] {
+    const { durationMs, nodes, queue } = this.ports;
+    const members = this.wanted ?? nodes.filter(({ isDeployed }) => isDeployed);
+    for (const node of members) this.used.add(node);
+    const joining = nodes.filter((node) => !this.used.has(node)).slice(0, joiningCount);
+    const wanted = [...members.filter((node) => !leaving.includes(node)), ...joining];
+    if (wanted.length === 0 || queue.nowMs + LATENCY_MS_MAX >= durationMs) return [];
+    this.wanted = wanted;
+    this.giveUp();
+    this.giveUp = this.pursue({ voters: wanted.map(({ id }) => id), leaving: 'removed and stopped' });
+    queue.at(durationMs, this.giveUp);
+    return joining;
+  }
 
   /** Returns a function that gives up. Until then, the goal is checked repeatedly, because a change may be lost. */
   pursue(goal: MembershipGoal): () => void {

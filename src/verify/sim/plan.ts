@@ -2,6 +2,7 @@
  * The plan of a run: size and settings of the cluster, behaviour of the clients, and the schedule of faults.
  */
 
+import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import type { OwnEngineName } from '../../contracts/report/engines.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { Workload } from '../workload/workload.js';
@@ -44,11 +45,25 @@ export interface PlanChoices {
   readonly nodeCount?: number;
   /** Names of the kinds of faults to draw from. */
   readonly faults?: readonly string[];
+  /** Replaces the drawn faults and nodes. */
+  readonly schedule?: PlannedSchedule;
 }
+
+export interface PlannedSchedule {
+  readonly founders: readonly NodeId[];
+  readonly steps: ReadonlyArray<{ readonly atMs: number; readonly plan: StepPlan }>;
+}
+
+/** With those that join later. */
+export const PLAN_NODES_MAX = 99;
 
 export const DEFAULT_DURATION_MS = 20_000;
 
 /** The members at the start, all of them voters. */
 export function foundersOf({ nodes, founders }: Plan): readonly NodeId[] {
   return nodes.slice(0, founders);
+}
+
+export function numberedNodes(count: number): readonly NodeId[] {
+  return Array.from({ length: count }, (_, place) => `n${place + 1}`);
 }

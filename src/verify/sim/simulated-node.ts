@@ -20,11 +20,11 @@ import { SimulatedDisk } from './disk/simulated-disk.js';
 import type { DiskOperation } from './disk/simulated-file.js';
 import type { OpenReplica, Sabotage, SimulatedReplica } from './engines/open-replica.js';
 import type { EventQueue } from './event-queue.js';
+import { NodeFaults } from './faults/node-faults.js';
 import { ViolationError } from './violation.js';
 
 /** The delay of `setImmediate`: long enough to batch messages that arrive together. */
 const TURN_MS = 0.02;
-const DISK_LATENCY_MS_MAX = 0.4;
 const LOG = { info: () => {}, warn: () => {}, error: () => {} };
 
 export type ProcessChange = 'started' | 'killed' | 'lost power' | 'damaged' | 'paused' | 'resumed' | 'failed';
@@ -55,12 +55,7 @@ export class SimulatedNode {
   readonly clock: NodeClock;
   /** Delay of every action on this node. */
   slownessMs = 0;
-  /** Maximum latency of disk operations; null for the default. */
-  diskLatencyMsMax: number | null = null;
-  /** Error for all disk operations that may need space. */
-  diskError: string | null = null;
-  /** Error for all disk reads. */
-  diskReadError: string | null = null;
+  readonly faults: NodeFaults;
   /** Spare nodes are not part of the cluster yet, and retired ones no longer. */
   isDeployed = false;
   private incarnation: Incarnation | null = null;
@@ -79,6 +74,9 @@ export class SimulatedNode {
     private readonly sabotage: Sabotage = {},
   ) {
     this.clock = new NodeClock(() => ports.queue.nowMs);
+    this.faults = new NodeFaults(ports.queue, this.clock, () =>
+      this.plan(0, () => this.replica?.checkDisk()),
+    );
   }
 
   /** Null while the process is down or still reading its disk. */
@@ -130,6 +128,7 @@ export class SimulatedNode {
     const { wrapDisk } = this.sabotage;
     const disk = this.disk.mount({
       isAlive: () => this.incarnation === incarnation,
+      hasFault: (type) => this.faults.has(type),
       perform: (operation) => this.perform(incarnation, operation),
       broken: (error) => this.failed(incarnation, error),
     });
@@ -272,20 +271,18 @@ export class SimulatedNode {
   }
 
   private perform(incarnation: Incarnation, operation: DiskOperation): Promise<void> {
-    const { random } = this.ports;
-    const delayMs = random.between(0, this.diskLatencyMsMax ?? DISK_LATENCY_MS_MAX);
+    const { faults, ports } = this;
+    const delayMs = ports.random.between(0, faults.diskLatencyMsMax);
     return new Promise((resolve, reject) => {
-      this.planIn(incarnation, delayMs, () => {
-        const error = this.errorOf(operation);
-        if (error === null) resolve();
-        else reject(new Error(error));
-      });
+      const complete = (): void =>
+        this.planIn(incarnation, delayMs, () => {
+          const error = faults.errorOf(operation);
+          if (error === null) resolve();
+          else reject(error);
+        });
+      if (operation === 'sync' || operation === 'syncFolder') faults.delay('slow', complete);
+      else complete();
     });
-  }
-
-  private errorOf(operation: DiskOperation): string | null {
-    if (operation === 'read' || operation === 'list') return this.diskReadError;
-    return operation === 'remove' ? null : this.diskError;
   }
 
   private host(incarnation: Incarnation, fileSystem: FileSystem): Host {

@@ -4,6 +4,7 @@
  */
 
 import { Random } from '../../base/random/random.js';
+import { findKind } from '../../contracts/faults/catalogue.js';
 import { newConfiguration } from '../../protocols/consensus/configuration.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../server/replica/replica-message.js';
@@ -17,8 +18,6 @@ import type { Sabotage } from './engines/open-replica.js';
 import { paxosEngine } from './engines/paxos.js';
 import { raftEngine } from './engines/raft.js';
 import { EventQueue } from './event-queue.js';
-import { clockDrift } from './faults/clock-drift.js';
-import { clockJump } from './faults/clock-jump.js';
 import { TimeCheck } from './invariants/time-is-right.js';
 import { Liveness } from './liveness.js';
 import { Nemesis } from './nemesis.js';
@@ -123,7 +122,7 @@ class Simulation {
       this.queue.runNext();
       // Each turn resolves one link of a chain of promises. Longer chains continue with the next events,
       // always in the same order.
-      await null;
+      await this.nemesis.planning;
     }
   }
 
@@ -173,9 +172,11 @@ class Simulation {
       nodes,
       queue,
       random: random.stream('operator'),
+      durationMs: plan.durationMs,
       observer: this.clientObserver,
     });
     return new Nemesis(plan.faults, {
+      engine: plan.engine,
       nodes,
       network,
       operator,
@@ -247,9 +248,7 @@ class Simulation {
 
   private async checkTime(): Promise<void> {
     const { clients, clientObserver, engine, nodes, plan } = this;
-    const hadWrongClocks = plan.faults.some(
-      ({ name }) => name === clockJump.name || name === clockDrift.name,
-    );
+    const hadWrongClocks = plan.faults.some(({ name }) => findKind(name)?.name === 'clock');
     if (this.violation !== null || !hadWrongClocks) return;
     const check = new TimeCheck(nodes, engine.membersAmong(nodes), clients, clientObserver, (error) =>
       this.violated(error),

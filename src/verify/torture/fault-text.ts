@@ -19,9 +19,9 @@ export function faultsAround(
 export function formatFault(fault: FaultPeriod, run: TortureRun): string {
   const words = fault.text.split(/[ ,]/);
   if (fault.nodes.some((node) => words.includes(node))) return fault.text;
-  const isEveryNode = fault.nodes.length === run.nodes.length;
+  const isEveryNode = fault.nodes.length >= run.nodes.length;
   const nodes = isEveryNode && words.includes('leader') ? leadersAt(fault.fromMs, run) : fault.nodes;
-  return nodes.length === 0 || nodes.length === run.nodes.length
+  return nodes.length === 0 || nodes.length >= run.nodes.length
     ? fault.text
     : `${fault.text} (${nodes.join(',\u00a0')})`;
 }

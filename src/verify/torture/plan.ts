@@ -10,7 +10,7 @@ export interface TorturePlan {
   readonly ratePerSecond: number;
   /** Keys in use at a time, not counting counters. */
   readonly keys: number;
-  /** Of `DRAWN_KINDS`, for faults drawn from the seed; empty: no faults. */
+  /** Of `DRAWABLE_KINDS`, for faults drawn from the seed; empty: no faults. */
   readonly faults: readonly string[];
   /** The text of a schedule, which replaces the drawn faults; null: none. */
   readonly schedule: string | null;

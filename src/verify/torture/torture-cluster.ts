@@ -64,6 +64,7 @@ class Torture {
   private readonly groups: readonly KeyGroup[];
   private readonly load: Load;
   private readonly lost = new LostNodes();
+  private readonly firstMembers: readonly string[];
   private readonly events: ClusterEvent[] = [];
   private readonly faults: FaultLog;
   private readonly observed: Finding[] = [];
@@ -77,6 +78,7 @@ class Torture {
 
   constructor(private readonly request: TortureRequest) {
     const { backend, folder, plan, prefix, signal } = request;
+    this.firstMembers = backend.nodes.map(({ id }) => id);
     this.signal = AbortSignal.any([signal, this.ending.signal]);
     this.log = new OperationLog(() => this.nowMs(), {
       invoked: (operation) => folder.add(HISTORY_FILE, invocationLine(operation)),
@@ -208,7 +210,10 @@ class Torture {
     const { backend, folder, onProgress } = this.request;
     while (!this.ending.signal.aborted) {
       const atMs = this.nowMs();
-      this.lost.see(await backend.describe(ANSWER_MS_MAX), atMs);
+      const members = backend.nodes.map(({ id }) => id);
+      const status = await backend.describe(ANSWER_MS_MAX);
+      // A node that is joining may not have started yet.
+      this.lost.see({ ...status, nodes: status.nodes.filter(({ id }) => members.includes(id)) }, atMs);
       await folder.flush();
       onProgress({
         elapsedMs: this.nowMs(),
@@ -232,7 +237,7 @@ class Torture {
     const faults = this.faults.periods.toSorted((one, other) => one.fromMs - other.fromMs);
     return {
       engine: backend.engine,
-      nodes: backend.nodes.map(({ id }) => id),
+      nodes: this.firstMembers,
       seed: plan.seed,
       startedAt: this.startedAt,
       healedMs: this.healedMs ?? endedMs,

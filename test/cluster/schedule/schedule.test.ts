@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { UserError } from '../../../src/base/errors/user-error.js';
 import type { Backend } from '../../../src/cluster/api/backend.js';
 import type { ClusterFault } from '../../../src/cluster/api/faults/fault-control.js';
-import { DRAWN_KINDS, drawSchedule } from '../../../src/cluster/schedule/draw-schedule.js';
+import { DRAWN_KINDS, drawSchedule, parseDrawnKinds } from '../../../src/cluster/schedule/draw-schedule.js';
 import { beginAction } from '../../../src/cluster/schedule/real-executor.js';
 import { runSchedule } from '../../../src/cluster/schedule/run-schedule.js';
 import { formatSchedule, parseSchedule } from '../../../src/cluster/schedule/schedule.js';
@@ -57,10 +57,12 @@ const WRONG: readonly (readonly [string, string])[] = [
   ['soon kill n1', 'Line 1: "soon" is not a duration.'],
   ['5s', 'Line 1: the fault is missing.'],
   ['5s kil n1', 'Line 1: unknown fault "kil".'],
-  ['5s kill', 'Line 1: kill needs nodes.'],
+  ['5s kill', 'Line 1: kill needs nodes: Nodes such as n1 or leader.'],
   ['5s kill n1 2s', 'Line 1: kill does not take "2s".'],
   ['5s start n1 --for 2s', 'Line 1: start has no duration.'],
-  ['5s heal n1', 'Line 1: in a schedule, heal ends all faults and takes no arguments.'],
+  ['5s heal n1', 'Line 1: heal does not take "n1".'],
+  ['5s power-loss n1', 'Line 1: only simulated nodes can have power-loss.'],
+  ['5s members replace', 'Line 1: members replace needs nodes.'],
 ];
 it.each(WRONG)('rejects %j', async (text, message) => {
   await expect(parseSchedule(text, backendOf())).rejects.toThrow(message);
@@ -153,4 +155,9 @@ it('ends everything that has begun if it is interrupted', async () => {
   });
   await expect(running).rejects.toThrow();
   expect(done).toEqual(['pause n1', 'isolate n2', 'resume n1', 'heal isolate n2']);
+});
+
+it('takes the aliases of kinds, and draws destructive ones only by name', () => {
+  expect(parseDrawnKinds('loss,crash,clock-jump,members')).toEqual(['kill', 'members', 'drop', 'clock']);
+  expect(parseDrawnKinds('all').join()).not.toMatch(/members|lost-disk/);
 });

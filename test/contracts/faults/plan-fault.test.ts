@@ -1,12 +1,14 @@
 /** Words as typed after `conclave fault` become the right faults at the right nodes. */
+
 import { describe, expect, it } from 'vitest';
-import type { FaultPlan, FaultScene } from '../../../src/contracts/faults/fault-kind.js';
+import { FAULT_KINDS } from '../../../src/contracts/faults/catalogue.js';
+import type { FaultCluster, FaultPlan } from '../../../src/contracts/faults/fault-kind.js';
 import { concerns, describeNodeFault } from '../../../src/contracts/faults/node-fault.js';
-import { FAULT_KINDS, planFault } from '../../../src/contracts/faults/plan-fault.js';
+import { planFault, planStep } from '../../../src/contracts/faults/plan-fault.js';
 import { isSelectorWord } from '../../../src/contracts/report/node-names.js';
 
 /** n1 leads. */
-function scene(nodes: number): FaultScene {
+function scene(nodes: number): FaultCluster {
   const members = Array.from({ length: nodes }, (_, place) => `n${place + 1}`);
   return {
     members,
@@ -159,10 +161,10 @@ it('a preset that cannot work with so few nodes is rejected', async () => {
 });
 
 it('every example is valid', async () => {
-  for (const { examples } of FAULT_KINDS.values()) {
+  for (const { examples } of FAULT_KINDS) {
     for (const example of examples) {
       const words = example.split(' ').map((word) => (isSelectorWord(word) ? 'n1' : word));
-      await expect(planFault(words, scene(5)), example).resolves.toBeDefined();
+      await expect(planStep(words, scene(5)), example).resolves.toBeDefined();
     }
   }
 });

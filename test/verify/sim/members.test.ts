@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import { OK } from '../../../src/base/resp/reply.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
-import { faultKinds } from '../../../src/verify/sim/faults/fault-kinds.js';
 import { leavingOf } from '../../../src/verify/sim/faults/members.js';
+import { VARIANT_NAMES } from '../../../src/verify/sim/faults/variants.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
 import { simulate } from '../../../src/verify/sim/simulation.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
@@ -73,7 +73,7 @@ it('under Paxos, members join and are removed, and keep their vote instead of be
 it.each([9, 397, 888, 1091])(
   'after a power loss of all nodes, the operator confirms the torn logs of members that joined later (seed %i)',
   async (seed) => {
-    const { violation } = await simulate(drawPlan(seed, { faults: [...faultKinds.keys()] }));
+    const { violation } = await simulate(drawPlan(seed, { faults: VARIANT_NAMES }));
     expect(violation).toBeNull();
   },
 );

@@ -1,7 +1,7 @@
 /** The Raft engine under simulated faults; `random-runs.long.test.ts` has more runs. */
 import { describe, expect, it } from 'vitest';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
-import { faultKinds } from '../../../src/verify/sim/faults/fault-kinds.js';
+import { VARIANT_NAMES } from '../../../src/verify/sim/faults/variants.js';
 import { simulate } from '../../../src/verify/sim/simulation.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
 import { itViolatesNoInvariant } from './random-runs.js';
@@ -37,7 +37,7 @@ describe('a run', () => {
     const plans = Array.from({ length: 300 }, (_, seed) => drawPlan(seed));
     expect(new Set(plans.map((plan) => plan.founders)).size).toBe(7);
     expect(new Set(plans.flatMap((plan) => plan.faults.map((fault) => fault.name))).size).toBe(
-      faultKinds.size,
+      VARIANT_NAMES.length,
     );
   });
 });

@@ -7,8 +7,8 @@ import { wrapWords } from '../../../src/base/text/text-width.js';
 import type { RaftMessage } from '../../../src/protocols/raft/messages.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
-import { faultKinds } from '../../../src/verify/sim/faults/fault-kinds.js';
 import type { PlannedFault } from '../../../src/verify/sim/faults/planned-fault.js';
+import { VARIANTS } from '../../../src/verify/sim/faults/variants.js';
 import { simulate } from '../../../src/verify/sim/simulation.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
 import { commandText, payloadText } from '../../../src/verify/sim/transcript/command-text.js';
@@ -27,14 +27,14 @@ function fault(name: string, target: PlannedFault['target'], amount = 0): Planne
 describe('a fault', () => {
   it('of every kind has its own description, whatever its target', () => {
     const random = new Random(1);
-    for (const kind of faultKinds.values()) {
+    for (const [name, kind] of Object.entries(VARIANTS)) {
       for (let round = 0; round < 20; round += 1) {
-        const drawn = { ...fault(kind.name, nodes), ...kind.draw(random, nodes) };
+        const drawn = { ...fault(name, nodes), ...kind.draw(random, nodes) };
         const clause = faultClause(drawn, nodes);
-        expect(clause, kind.name).not.toBe(`${kind.name} at the leader`);
+        expect(clause, name).not.toBe(`${name} at the leader`);
         expect(clause).not.toMatch(/undefined|NaN|missing|\d{5}/);
       }
-      expect(faultClause(fault(kind.name, ['n2'], 1), nodes)).not.toContain(`${kind.name} at`);
+      expect(faultClause(fault(name, ['n2'], 1), nodes)).not.toContain(`${name} at`);
     }
   });
 

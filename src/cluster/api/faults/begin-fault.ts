@@ -1,12 +1,12 @@
 /** Begins faults from words, as typed after `conclave fault`: for the dashboard, schedules and the library. */
 
-import type { FaultScene } from '../../../contracts/faults/fault-kind.js';
+import type { FaultCluster } from '../../../contracts/faults/fault-kind.js';
 import { planFault } from '../../../contracts/faults/plan-fault.js';
 import { type Backend, controlOf } from '../backend.js';
 import type { ClusterFault } from './fault-control.js';
 
 /** `timeoutMs`: how long to wait for the leader if a selector needs it. */
-export function faultScene(backend: Backend, timeoutMs: number): FaultScene {
+export function faultCluster(backend: Backend, timeoutMs: number): FaultCluster {
   return {
     members: backend.nodes.map(({ id }) => id),
     resolve: (selector) => backend.resolve([selector], timeoutMs),
@@ -19,5 +19,5 @@ export async function beginFault(
   words: readonly string[],
   timeoutMs: number,
 ): Promise<ClusterFault> {
-  return controlOf(backend).faults.begin(await planFault(words, faultScene(backend, timeoutMs)));
+  return controlOf(backend).faults.begin(await planFault(words, faultCluster(backend, timeoutMs)));
 }

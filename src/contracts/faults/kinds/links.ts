@@ -5,7 +5,14 @@ import { quoted } from '../../../base/errors/wrong-value.js';
 import { durationOf, parseDuration } from '../../../base/text/duration.js';
 import { splitList } from '../../../base/text/list.js';
 import { fractionOf, sizeOf } from '../../../base/text/numbers.js';
-import type { FaultArgument, FaultKind, FaultOption, FaultScene, FaultWords } from '../fault-kind.js';
+import type {
+  FaultArgument,
+  FaultCluster,
+  FaultKind,
+  FaultOption,
+  FaultWords,
+  Rules,
+} from '../fault-kind.js';
 import type { LinkRule } from '../link-rule.js';
 import { ALL_PEERS } from '../node-fault.js';
 
@@ -24,10 +31,8 @@ const PROBABILITY: FaultOption = {
   value: { name: 'NUMBER', parse: parseProbability },
 };
 
-interface LinkKind extends Pick<FaultKind, 'name' | 'summary' | 'examples'> {
-  readonly details?: string;
+interface LinkKind extends Omit<FaultKind, 'arguments' | 'plan'> {
   readonly argument?: FaultArgument;
-  readonly options?: Readonly<Record<string, FaultOption>>;
   readonly read: (words: FaultWords) => LinkRule;
 }
 
@@ -36,6 +41,7 @@ export const delay = linkKind({
   summary: 'Delay messages between nodes.',
   details: 'Messages keep their order. A write needs a message and its answer, so it takes twice the delay.',
   examples: ['delay 100ms', 'delay 100ms --jitter 20ms --from leader --for 30s'],
+  draw: ({ random }) => [`${random.pick([5, 50, 200])}ms`, '--jitter', `${random.pick([5, 100])}ms`],
   argument: { name: 'time', description: 'Delay of each message, such as 100ms.', isRequired: true },
   options: {
     jitter: { description: 'Add a random delay of up to this.', value: { name: 'TIME', parse: parseDelay } },
@@ -51,6 +57,8 @@ export const drop = linkKind({
   name: 'drop',
   summary: 'Lose some of the messages between nodes.',
   examples: ['drop --probability 0.1', 'drop --probability 0.5 --to n2'],
+  aliases: { loss: [] },
+  draw: ({ random }) => ['--probability', String(random.pick([0.01, 0.1, 0.3]))],
   options: { probability: PROBABILITY },
   read: (words) => ({ type: 'drop', probability: probabilityIn(words) }),
 });
@@ -59,6 +67,8 @@ export const duplicate = linkKind({
   name: 'duplicate',
   summary: 'Deliver some of the messages between nodes twice.',
   examples: ['duplicate --probability 0.2'],
+  aliases: { duplication: [] },
+  draw: ({ random }) => ['--probability', String(random.pick([0.1, 0.5]))],
   options: { probability: PROBABILITY },
   read: (words) => ({ type: 'duplicate', probability: probabilityIn(words) }),
 });
@@ -67,6 +77,7 @@ export const reorder = linkKind({
   name: 'reorder',
   summary: 'Let messages between nodes overtake each other.',
   examples: ['reorder 20ms'],
+  draw: ({ random }) => [`${random.pick([5, 50])}ms`],
   argument: {
     name: 'time',
     description: 'Delay each message by a random time of up to this, such as 20ms.',
@@ -80,22 +91,22 @@ export const throttle = linkKind({
   summary: 'Limit how much data a link between two nodes can carry.',
   details: 'A link that is full for more than a second loses messages.',
   examples: ['throttle 1MB/s', 'throttle 200KB/s --from leader'],
+  draw: ({ random }) => [random.pick(['20KB/s', '1MB/s'])],
   argument: { name: 'speed', description: 'Limit of each link, such as 1MB/s or 200KB/s.', isRequired: true },
   read: ({ arguments: [text = ''] }) => ({ type: 'throttle', bytesPerSecond: parseSpeed(text) }),
 });
 
-function linkKind({ argument, details, options, read, ...kind }: LinkKind): FaultKind {
+function linkKind({ argument, options, read, ...kind }: LinkKind): FaultKind<Rules> {
   return {
     ...kind,
-    details: details ?? null,
     arguments: argument === undefined ? [] : [argument],
     options: { ...options, ...ENDS },
-    async plan(words, scene) {
+    async plan(words, cluster) {
       const rule = read(words);
       const [from, to] = [words.options.get('from'), words.options.get('to')];
-      const senders = from === undefined ? scene.members : await scene.resolve(from);
-      const receivers = to === undefined ? null : await scene.resolve(to);
-      checkLinks(senders, receivers, scene);
+      const senders = from === undefined ? cluster.members : await cluster.resolve(from);
+      const receivers = to === undefined ? null : await cluster.resolve(to);
+      checkLinks(senders, receivers, cluster);
       const peers = receivers === null ? ALL_PEERS : ({ type: 'only', nodes: receivers } as const);
       return {
         parts: new Map(senders.map((node) => [node, [{ of: 'links', peers, directions: 'out', rule }]])),
@@ -109,7 +120,7 @@ function linkKind({ argument, details, options, read, ...kind }: LinkKind): Faul
 function checkLinks(
   [sender = '', ...others]: readonly string[],
   receivers: readonly string[] | null,
-  { members }: FaultScene,
+  { members }: FaultCluster,
 ): void {
   if (others.length > 0 || receivers?.join() !== sender || !members.includes(sender)) return;
   throw usageError(

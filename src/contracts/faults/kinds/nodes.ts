@@ -7,56 +7,64 @@ import { parseDuration } from '../../../base/text/duration.js';
 import { numberOf } from '../../../base/text/numbers.js';
 import type { ClientRule } from '../client-rule.js';
 import { RATE_MAX, RATE_MIN } from '../clock-rule.js';
-import type { FaultArgument, FaultKind, FaultScene, FaultWords } from '../fault-kind.js';
+import type { FaultArgument, FaultCluster, FaultKind, FaultWords, Rules } from '../fault-kind.js';
 import type { NodeFault } from '../node-fault.js';
 import { parseDelay } from './links.js';
 
-const NODES: FaultArgument = { name: 'nodes', description: 'Nodes such as n1 or leader.', isRequired: true };
+export const NODES: FaultArgument = {
+  name: 'nodes',
+  description: 'Nodes such as n1 or leader.',
+  isRequired: true,
+};
 const DELAY: FaultArgument = {
   name: 'time',
   description: 'How much longer each write takes, such as 50ms.',
   isRequired: true,
 };
 
-export const slowDisk: FaultKind = {
+export const slowDisk: FaultKind<Rules> = {
   name: 'slow-disk',
   summary: 'Slow down the disks of nodes.',
-  details: null,
   examples: ['slow-disk leader 50ms'],
+  draw: ({ random, target }) => [target(), `${random.pick([5, 50, 500])}ms`],
   arguments: [NODES, DELAY],
-  options: {},
-  plan: ({ arguments: [nodes = '', time = ''] }, scene) =>
-    at(nodes, scene, 'slow-disk', { of: 'disk', rule: { type: 'slow', delayMs: parseDelay(time) } }),
+  plan: ({ arguments: [nodes = '', time = ''] }, cluster) =>
+    at(nodes, cluster, 'slow-disk', { of: 'disk', rule: { type: 'slow', delayMs: parseDelay(time) } }),
 };
 
-export const fullDisk: FaultKind = {
+export const fullDisk: FaultKind<Rules> = {
   name: 'full-disk',
   summary: 'Let the disks of nodes be full.',
   details: 'A node with a full disk keeps answering reads, but soon refuses writes.',
   examples: ['full-disk n2 --for 30s'],
+  draw: ({ target }) => [target()],
   arguments: [NODES],
-  options: {},
-  plan: ({ arguments: [nodes = ''] }, scene) =>
-    at(nodes, scene, 'full-disk', { of: 'disk', rule: { type: 'full' } }),
+  plan: ({ arguments: [nodes = ''] }, cluster) =>
+    at(nodes, cluster, 'full-disk', { of: 'disk', rule: { type: 'full' } }),
 };
 
-export const failingDisk: FaultKind = {
+export const failingDisk: FaultKind<Rules> = {
   name: 'failing-disk',
   summary: 'Let the disks of nodes fail.',
   details:
     'A node whose disk fails stops, because it cannot know what was written. It can start again once the fault has ended.',
   examples: ['failing-disk leader'],
+  process: 'ends',
+  draw: ({ target }) => [target()],
   arguments: [NODES],
-  options: {},
-  plan: ({ arguments: [nodes = ''] }, scene) =>
-    at(nodes, scene, 'failing-disk', { of: 'disk', rule: { type: 'failing' } }),
+  plan: ({ arguments: [nodes = ''] }, cluster) =>
+    at(nodes, cluster, 'failing-disk', { of: 'disk', rule: { type: 'failing' } }),
 };
 
-export const clock: FaultKind = {
+export const clock: FaultKind<Rules> = {
   name: 'clock',
   summary: 'Set the clocks of nodes wrong, or let them run too fast or too slow.',
-  details: null,
   examples: ['clock n1 +5s', 'clock n1 -1m', 'clock leader --drift 1.05'],
+  aliases: { 'clock-drift': [], 'clock-jump': [] },
+  draw: ({ random, target }) =>
+    random.chance(0.5)
+      ? [target(), random.pick(['+1m', '+1s', '-1s', '-1m'])]
+      : [target(), '--drift', random.pick(['0.8', '1.2', '2'])],
   arguments: [
     NODES,
     { name: 'shift', description: 'How far the clock is ahead (+5s) or behind (-5s).', isRequired: false },
@@ -67,7 +75,7 @@ export const clock: FaultKind = {
       value: { name: 'RATE', parse: parseRate },
     },
   },
-  plan: ({ arguments: [nodes = '', shift], options }, scene) => {
+  plan: ({ arguments: [nodes = '', shift], options }, cluster) => {
     const drift = options.get('drift');
     if ((shift === undefined) === (drift === undefined)) {
       throw usageError(
@@ -77,10 +85,10 @@ export const clock: FaultKind = {
       );
     }
     if (drift !== undefined) {
-      return at(nodes, scene, 'drift', { of: 'clock', rule: { type: 'drift', rate: parseRate(drift) } });
+      return at(nodes, cluster, 'drift', { of: 'clock', rule: { type: 'drift', rate: parseRate(drift) } });
     }
     const byMs = parseShift(shift ?? '');
-    return at(nodes, scene, 'shift', { of: 'clock', rule: { type: 'shift', byMs } });
+    return at(nodes, cluster, 'shift', { of: 'clock', rule: { type: 'shift', byMs } });
   },
 };
 
@@ -93,22 +101,22 @@ const CLIENT_EFFECTS = {
 } as const satisfies Record<ClientRule['type'], string>;
 const CLIENT_EFFECT_NAMES = Object.keys(CLIENT_EFFECTS) as readonly ClientRule['type'][];
 
-export const client: FaultKind = {
+export const client: FaultKind<Rules> = {
   name: 'client',
   summary: 'Disturb the connections of clients, to test how an application copes.',
   details: Object.entries(CLIENT_EFFECTS)
     .map(([name, effect]) => `${name}: ${effect}`)
     .join('\n'),
   examples: ['client n1 delay 100ms', 'client leader reset', 'client all cut --for 5s'],
+  draw: ({ random, target }) => [target(), random.pick(['cut', 'reset', 'refuse', 'half-open'])],
   arguments: [
     NODES,
     { name: 'effect', description: 'What happens.', isRequired: true, choices: CLIENT_EFFECT_NAMES },
     { name: 'time', description: 'For delay, such as 100ms.', isRequired: false },
   ],
-  options: {},
-  plan: (words, scene) => {
+  plan: (words, cluster) => {
     const rule = clientRuleOf(words);
-    return at(words.arguments[0] ?? '', scene, `client ${rule.type}`, { of: 'clients', rule });
+    return at(words.arguments[0] ?? '', cluster, `client ${rule.type}`, { of: 'clients', rule });
   },
 };
 
@@ -124,11 +132,11 @@ function clientRuleOf({ arguments: [, effect = '', time] }: FaultWords): ClientR
 
 async function at(
   selector: string,
-  scene: FaultScene,
+  cluster: FaultCluster,
   subject: string,
   fault: NodeFault,
-): Promise<{ readonly parts: ReadonlyMap<string, readonly NodeFault[]>; readonly slot: string }> {
-  const nodes = await scene.resolve(selector);
+): Promise<Rules> {
+  const nodes = await cluster.resolve(selector);
   return { parts: new Map(nodes.map((node) => [node, [fault]])), slot: `${subject} ${nodes.join()}` };
 }
 

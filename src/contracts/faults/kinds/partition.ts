@@ -1,18 +1,24 @@
 /** Splits the network: `partition`, `isolate` and the presets. */
 
 import { usageError } from '../../../base/errors/user-error.js';
-import type { FaultKind } from '../fault-kind.js';
+import type { FaultKind, Rules } from '../fault-kind.js';
 import { ALL_PEERS, type LinkDirections, type NodeFault, type Peers } from '../node-fault.js';
 
 /** All partitions share it: a new one replaces the last one. */
 export const PARTITION_SLOT = 'partition';
 
-export const partition: FaultKind = {
+export const partition: FaultKind<Rules> = {
   name: 'partition',
   summary: 'Split the network into groups that cannot reach each other.',
   details:
     'Each argument is a group. The nodes that are not named form one more group. A new partition replaces the last one.',
   examples: ['partition n1,n2', 'partition minority --for 10s', 'partition leader --one-way'],
+  aliases: { 'one-way-partition': ['--one-way'] },
+  draw: ({ nodes, random, target }) => {
+    const sizeMax = Math.max(1, nodes.length - 1);
+    const group = random.chance(0.5) ? target() : random.sample(nodes, random.integer(1, sizeMax)).join();
+    return random.chance(0.3) ? [group, '--one-way'] : [group];
+  },
   arguments: [
     {
       name: 'groups',
@@ -27,24 +33,24 @@ export const partition: FaultKind = {
       value: null,
     },
   },
-  async plan({ arguments: selectors, options }, scene) {
+  async plan({ arguments: selectors, options }, cluster) {
     const groups: (readonly string[])[] = [];
     // One after the other, so that "random" and "minority" can be compared with what was chosen before.
-    for (const selector of selectors) groups.push(await scene.resolve(selector));
-    checkGroups(groups, scene.members);
-    return { parts: partitionParts(groups, scene.members, options.has('one-way')), slot: PARTITION_SLOT };
+    for (const selector of selectors) groups.push(await cluster.resolve(selector));
+    checkGroups(groups, cluster.members);
+    return { parts: partitionParts(groups, cluster.members, options.has('one-way')), slot: PARTITION_SLOT };
   },
 };
 
-export const isolate: FaultKind = {
+export const isolate: FaultKind<Rules> = {
   name: 'isolate',
   summary: 'Cut nodes off from all others.',
   details: 'The nodes keep running and accept clients, but every message to and from their peers is lost.',
   examples: ['isolate leader', 'isolate n1,n3 --for 10s'],
+  draw: ({ target }) => [target()],
   arguments: [{ name: 'nodes', description: 'Nodes to isolate, such as n1 or leader.', isRequired: true }],
-  options: {},
-  async plan({ arguments: [selector = ''] }, scene) {
-    const nodes = await scene.resolve(selector);
+  async plan({ arguments: [selector = ''] }, cluster) {
+    const nodes = await cluster.resolve(selector);
     return {
       parts: new Map(nodes.map((node) => [node, [cut(ALL_PEERS, 'both')]])),
       slot: `isolate ${nodes.join()}`,

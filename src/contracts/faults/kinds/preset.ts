@@ -2,7 +2,7 @@
 
 import { parseChoice } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
-import type { FaultKind, FaultScene } from '../fault-kind.js';
+import type { FaultCluster, FaultKind, Rules } from '../fault-kind.js';
 import type { NodeFault } from '../node-fault.js';
 import { cut, PARTITION_SLOT } from './partition.js';
 
@@ -63,7 +63,7 @@ const FLAKY_RULES: readonly NodeFault[] = (
 
 const PRESET_NAMES = [...Object.keys(PRESETS), FLAKY] as readonly (keyof typeof PRESETS | typeof FLAKY)[];
 
-export const preset: FaultKind = {
+export const preset: FaultKind<Rules> = {
   name: 'preset',
   summary: 'Apply a partition or a bad network that is known to reveal bugs.',
   details: [
@@ -72,22 +72,21 @@ export const preset: FaultKind = {
   ].join('\n'),
   examples: ['preset bridge', 'preset minority-leader --for 10s'],
   arguments: [{ name: 'name', description: 'The preset.', isRequired: true, choices: PRESET_NAMES }],
-  options: {},
-  async plan({ arguments: [text = ''] }, scene) {
+  async plan({ arguments: [text = ''] }, cluster) {
     const name = parseChoice(text, PRESET_NAMES);
     if (name === FLAKY) {
-      return { parts: new Map(scene.members.map((member) => [member, FLAKY_RULES])), slot: FLAKY };
+      return { parts: new Map(cluster.members.map((member) => [member, FLAKY_RULES])), slot: FLAKY };
     }
-    return { parts: await presetParts(name, PRESETS[name], scene), slot: PARTITION_SLOT };
+    return { parts: await presetParts(name, PRESETS[name], cluster), slot: PARTITION_SLOT };
   },
 };
 
 async function presetParts(
   name: string,
   { connect, first, nodesMin }: Preset,
-  scene: FaultScene,
+  cluster: FaultCluster,
 ): Promise<ReadonlyMap<string, readonly NodeFault[]>> {
-  const { members } = scene;
+  const { members } = cluster;
   if (members.length < nodesMin) {
     throw usageError(
       'TOO_FEW_NODES',
@@ -95,7 +94,7 @@ async function presetParts(
       'Add nodes: conclave node add 2',
     );
   }
-  const leaders = first === undefined ? [] : await scene.resolve(first);
+  const leaders = first === undefined ? [] : await cluster.resolve(first);
   const nodes = [...leaders, ...members.filter((member) => !leaders.includes(member))];
   const areConnected = connect(nodes.length);
   return new Map(

@@ -1,5 +1,5 @@
 /** Faults injected into the disk of this node. They affect its log and its snapshots, not its configuration. */
-import { type DiskRule, INJECTED_FAULT } from '../../../contracts/faults/disk-rule.js';
+import { type DiskRule, diskError } from '../../../contracts/faults/disk-rule.js';
 import type { DiskFile, Done, FileSystem } from '../../wal/files/file-system.js';
 
 export class DiskFaults {
@@ -21,8 +21,8 @@ export class DiskFaults {
 
   /** Throws the error that an operation gets. `needsSpace`: it writes where nothing was written before. */
   check(needsSpace = false): void {
-    if (this.isFailing) throw diskError('EIO', 'i/o error');
-    if (this.isFull && needsSpace) throw diskError('ENOSPC', 'no space left on device');
+    if (this.isFailing) throw diskError('failing');
+    if (this.isFull && needsSpace) throw diskError('full');
   }
 
   /** Calls `done` when a write takes effect on a slow disk. */
@@ -128,9 +128,4 @@ class FaultyFile implements DiskFile {
     this.faults.check(endBytes > this.endBytes);
     this.endBytes = Math.max(this.endBytes, endBytes);
   }
-}
-
-/** Like the errors of the operating system, but it names the cause. */
-function diskError(code: string, reason: string): Error {
-  return Object.assign(new Error(`${code}: ${reason} ${INJECTED_FAULT}`), { code });
 }

@@ -5,7 +5,7 @@ import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
 import type { EngineRun } from '../../../verify/compare/engine-run.js';
 import type { WrongValue } from '../../../verify/compare/expected-values.js';
-import type { ComparePlan, FaultKind } from '../../../verify/compare/plan.js';
+import type { CompareFault, ComparePlan } from '../../../verify/compare/plan.js';
 import { chooseBucketMs, seriesOf } from '../../../verify/compare/series.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
 import { formatEnginePlot, LABEL_CHARACTERS, scalesOf } from './engine-plot.js';
@@ -43,7 +43,7 @@ function describePlan({ clients, durationMs, nodes, readPercent, seed }: Compare
   return `${nodes} nodes, ${clientCount}, ${load}, ${durationMs / 1000} s, seed ${seed}.`;
 }
 
-function describeFault(kind: FaultKind | null, { fault }: EngineRun): string {
+function describeFault(kind: CompareFault | null, { fault }: EngineRun): string {
   if (fault === null || kind === null) return 'undisturbed';
   const { beganAtMs, clientsAtVictim, clientsElsewhere, liftedAtMs, victim, wasLeader } = fault;
   const node = `${victim} (${wasLeader ? 'the leader' : 'no leader'})`;
@@ -52,7 +52,7 @@ function describeFault(kind: FaultKind | null, { fault }: EngineRun): string {
   return `${node} ${ACTIONS[kind]} ${when}, with ${clientsAtVictim} of ${clientsAtVictim + clientsElsewhere} clients`;
 }
 
-const ACTIONS: Readonly<Record<FaultKind, string>> = {
+const ACTIONS: Readonly<Record<CompareFault, string>> = {
   'kill-leader': 'killed',
   pause: 'paused',
   isolate: 'isolated',

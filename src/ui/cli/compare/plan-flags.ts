@@ -1,10 +1,12 @@
 /** Turns the flags of `conclave compare` into a plan. */
+
 import { custom, option } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { parseDuration } from '../../../base/text/duration.js';
 import { wholeOf } from '../../../base/text/numbers.js';
 import { NODES_MAX } from '../../../cluster/api/clusters.js';
+import { FAULT_KINDS, findKind, requireKind, spellingsOf } from '../../../contracts/faults/catalogue.js';
 import { type ComparePlan, FAULTS } from '../../../verify/compare/plan.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
 
@@ -17,7 +19,7 @@ export interface CompareFlags {
   readonly reads: number;
   readonly keys: number;
   readonly seed: number;
-  readonly fault?: ComparePlan['fault'] | undefined;
+  readonly fault?: string | null | undefined;
 }
 
 const CLIENTS_MAX = 256;
@@ -30,8 +32,8 @@ const NODES_FOR_A_FAULT_MIN = 3;
 export const compareFlags = {
   fault: option({
     char: 'f',
-    options: FAULTS,
-    description: 'Fault to inject: kill-leader, pause or isolate. Default: none.',
+    options: FAULTS.flatMap((name) => spellingsOf(requireKind(name, FAULT_KINDS))),
+    description: 'Fault to inject at the leader: kill, pause or isolate. Default: none.',
     helpValue: 'FAULT',
   })(),
   nodes: wholeFlag(
@@ -76,7 +78,8 @@ export const compareFlags = {
 
 /** Throws a usage error if the flags contradict each other. */
 export function planOf(flags: CompareFlags): ComparePlan {
-  const { fault = null, nodes, clients, keys, reads, seed, duration } = flags;
+  const fault = FAULTS.find((name) => findKind(name) === findKind(flags.fault ?? '')) ?? null;
+  const { nodes, clients, keys, reads, seed, duration } = flags;
   if (fault !== null && nodes < NODES_FOR_A_FAULT_MIN) {
     throw usageError(
       'TOO_FEW_NODES',

@@ -1,7 +1,7 @@
 /** The flags that choose a random schedule, for `fault chaos` and `run --chaos`. */
 import { randomInt } from 'node:crypto';
 import { custom } from '@oclif/core/flags';
-import { DRAWN_KINDS, parseDrawnKinds } from '../../../cluster/schedule/draw-schedule.js';
+import { DRAWABLE_KINDS, parseDrawnKinds } from '../../../cluster/schedule/draw-schedule.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
 
 export const seedFlag = wholeFlag(0)({
@@ -10,7 +10,7 @@ export const seedFlag = wholeFlag(0)({
 });
 
 export const kindsFlag = custom<readonly string[]>({ parse: reading(parseDrawnKinds) })({
-  description: `Kinds of faults, separated by commas (default: all): ${DRAWN_KINDS.join(', ')}.`,
+  description: `Kinds of faults, separated by commas (default: all): ${DRAWABLE_KINDS.join(', ')}. lost-disk and members are drawn only if named.`,
   helpValue: 'KINDS',
 });
 

@@ -3,9 +3,9 @@ import { string as stringArgument } from '@oclif/core/args';
 import { boolean, custom } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { controlOf } from '../../../cluster/api/backend.js';
-import { faultScene } from '../../../cluster/api/faults/begin-fault.js';
+import { faultCluster } from '../../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
-import type { FaultArgument, FaultKind, FaultOption } from '../../../contracts/faults/fault-kind.js';
+import type { FaultArgument, FaultKind, FaultOption, Rules } from '../../../contracts/faults/fault-kind.js';
 import { optionsOf, planKind } from '../../../contracts/faults/plan-fault.js';
 import { BaseCommand } from '../base-command.js';
 import { reading } from '../flags/value-flags.js';
@@ -19,7 +19,7 @@ export interface FaultOutput {
   readonly fault: ClusterFault;
 }
 
-export function faultCommand(kind: FaultKind) {
+export function faultCommand(kind: FaultKind<Rules>) {
   const args: ArgInput = Object.fromEntries(
     kind.arguments.map((argument) => [argument.name, argumentOf(argument)]),
   );
@@ -42,7 +42,7 @@ export function faultCommand(kind: FaultKind) {
           .filter((word) => word !== undefined),
         options: optionsIn(parsed.flags, Object.keys(flags)),
       };
-      const plan = await planKind(kind, words, faultScene(backend, this.timeoutMs(parsed.flags)));
+      const plan = await planKind(kind, words, faultCluster(backend, this.timeoutMs(parsed.flags)));
       const fault = await controlOf(backend).faults.begin(plan);
       this.print(formatBegun(fault));
       return { cluster: backend.name, fault };

@@ -4,12 +4,7 @@ import { durationText, formatUptime } from '../../../base/text/duration.js';
 import { formatTable } from '../../../base/text/table.js';
 import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
 import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
-
-/** The fault with the nodes that carry it out, unless its text names them: `isolate leader (n2)`. */
-export function faultAt(text: string, nodes: readonly string[]): string {
-  const words = text.split(/[ ,]/);
-  return nodes.every((node) => words.includes(node)) ? text : `${text} (${nodes.join(', ')})`;
-}
+import { faultAt } from '../../../contracts/faults/fault-words.js';
 
 /** As in `f1: isolate leader (n2), for 10 s`. */
 export function formatBegun({ id, nodes, sinceMs, text, untilMs }: ClusterFault): string {

@@ -3,8 +3,9 @@
 import type { Backend } from '../../../cluster/api/backend.js';
 import { runSchedule, type ScheduleRun } from '../../../cluster/schedule/run-schedule.js';
 import type { FaultPeriod, ScheduledStep } from '../../../cluster/schedule/schedule.js';
+import { faultAt } from '../../../contracts/faults/fault-words.js';
 import type { CommandContext } from '../command-context.js';
-import { faultAt, formatPeriodEnd, formatStep } from './fault-text.js';
+import { formatPeriodEnd, formatStep } from './fault-text.js';
 
 export interface ScheduleOutcome {
   readonly faults: readonly FaultPeriod[];

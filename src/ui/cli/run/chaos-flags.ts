@@ -90,7 +90,7 @@ export async function schedulesOf(
 function drawnSchedules(flags: ChaosFlags, engine: EngineName): Schedules {
   const possible = kindsFor(engine);
   const kinds = flags.kinds === undefined || flags.kinds === DRAWN_KINDS ? possible : flags.kinds;
-  const impossible = kinds.find((kind) => !possible.includes(kind));
+  const impossible = kinds.find((kind) => DRAWN_KINDS.includes(kind) && !possible.includes(kind));
   if (impossible !== undefined) {
     throw usageError(
       'NOT_SUPPORTED',

@@ -1,7 +1,7 @@
 /** Reduces a schedule to the faults that still make a command fail. */
 
-import { isRepair } from '../../../cluster/schedule/real-executor.js';
 import { formatSchedule, type ScheduledStep } from '../../../cluster/schedule/schedule.js';
+import { findKind } from '../../../contracts/faults/catalogue.js';
 import { reduceList } from '../../../verify/sim/reduce-list.js';
 
 /**
@@ -30,4 +30,8 @@ export async function shrinkSchedule(
 
 export function faultsOf(steps: readonly ScheduledStep[]): readonly ScheduledStep[] {
   return steps.filter(({ words }) => !isRepair(words));
+}
+
+function isRepair([name = '']: readonly string[]): boolean {
+  return findKind(name)?.isRepair === true;
 }

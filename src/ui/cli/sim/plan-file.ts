@@ -12,7 +12,7 @@ import { planSchema } from './plan-schema.js';
 
 const VERSION = FORMATS.plan.version;
 const FILE = fields({
-  version: v.literal(VERSION),
+  version: v.picklist([1, VERSION]),
   plan: planSchema,
   bug: v.nullable(v.string()),
   invariant: v.string(),
@@ -28,7 +28,8 @@ export interface PlanInFile {
 }
 
 export function writePlanFile(file: string, content: PlanInFile): void {
-  const text = `${JSON.stringify({ version: VERSION, ...content }, null, 2)}\n`;
+  const version = content.plan.faults.some(({ words }) => words !== undefined) ? VERSION : 1;
+  const text = `${JSON.stringify({ version, ...content }, null, 2)}\n`;
   writeUserFile(file, text);
 }
 

@@ -2,23 +2,31 @@
 
 import { custom as customArgument } from '@oclif/core/args';
 import { custom, option } from '@oclif/core/flags';
-import { suggest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
-import { quoted, readFrom } from '../../../base/errors/wrong-value.js';
+import { readFrom } from '../../../base/errors/wrong-value.js';
 import { alternatives } from '../../../base/text/count.js';
 import { formatDuration, parseWhole } from '../../../base/text/duration.js';
 import { splitList } from '../../../base/text/list.js';
+import { shellWord } from '../../../base/text/shell-word.js';
+import { FAULT_KINDS, findKind, requireKind } from '../../../contracts/faults/catalogue.js';
+import type { FaultKind } from '../../../contracts/faults/fault-kind.js';
 import { OWN_ENGINE_NAMES, type OwnEngineName } from '../../../contracts/report/engines.js';
 import { engineOf } from '../../../verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
 import { drawPlan } from '../../../verify/sim/draw-plan.js';
-import { faultKinds } from '../../../verify/sim/faults/fault-kinds.js';
+import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
 import { DEFAULT_DURATION_MS, type Plan, type PlanChoices } from '../../../verify/sim/plan.js';
-import { longDurationFlag, reading, wholeFlag } from '../flags/value-flags.js';
+import type { CommandContext } from '../command-context.js';
+import { readTextFile } from '../faults/text-file.js';
+import { fileFlag, longDurationFlag, reading, wholeFlag } from '../flags/value-flags.js';
 import { findBug } from './find-bug.js';
+import { fitSchedule } from './fit-schedule.js';
 
 const NODES_MAX = 9;
 const NO_FAULTS = 'none';
+const WITH_VARIANTS = FAULT_KINDS.filter((kind) => variantsOf(kind).length > 0);
+const ON_REQUEST = FAULT_KINDS.filter((kind) => kind.draw !== undefined && !WITH_VARIANTS.includes(kind));
+const namesOf = (kinds: readonly FaultKind[]): readonly string[] => kinds.map(({ name }) => name);
 
 export const planFlags = {
   engine: option({
@@ -39,8 +47,14 @@ export const planFlags = {
     helpValue: 'COUNT',
   }),
   faults: custom<readonly string[]>({ parse: reading(parseFaults) })({
-    description: `Kinds of faults to inject, separated by commas, or ${NO_FAULTS}. Default: all. Kinds: ${[...faultKinds.keys()].join(', ')}.`,
+    description: `Kinds of faults to inject, separated by commas, or all or ${NO_FAULTS}. Default: ${namesOf(WITH_VARIANTS).join(', ')}. Others: ${namesOf(ON_REQUEST).join(', ')}.`,
     helpValue: 'LIST',
+  }),
+  schedule: fileFlag({
+    description:
+      'A schedule of faults instead of random ones, as for "conclave fault schedule". It sets the defaults of --nodes and --time.',
+    helpValue: 'FILE',
+    exclusive: ['faults'],
   }),
   bug: custom<string>({ parse: reading((text) => findBug(text).name) })({
     description: 'Plant a bug, which leaves out one rule of the protocol; "conclave sim bugs" lists them.',
@@ -58,6 +72,7 @@ export interface PlanFlags {
   /** In milliseconds. */
   readonly time?: number | undefined;
   readonly nodes?: number | undefined;
+  readonly schedule?: string | undefined;
   readonly faults?: readonly string[] | undefined;
   /** Name of a planted bug. */
   readonly bug?: string | undefined;
@@ -66,8 +81,17 @@ export interface PlanFlags {
 /** The choices that apply to all runs, whatever their seeds. */
 export interface PlanRequest {
   readonly choices: PlanChoices;
+  readonly scheduleFile?: string;
   /** Name of a planted bug. */
   readonly bug: string | null;
+}
+
+/** Like `parsePlanFlags`, and reads the schedule. */
+export async function readPlanFlags(flags: PlanFlags, context: CommandContext): Promise<PlanRequest> {
+  const { bug, choices } = parsePlanFlags(flags);
+  if (flags.schedule === undefined) return { bug, choices };
+  const schedule = await fitSchedule(await readTextFile(flags.schedule, context), choices);
+  return { bug, choices: { ...choices, schedule }, scheduleFile: flags.schedule };
 }
 
 /** Throws usage errors. */
@@ -111,7 +135,7 @@ export function planOf(seed: number, { choices }: PlanRequest): Plan {
 }
 
 /** The flags that reproduce the plan, each with a space before it; may be empty. */
-export function flagWords({ choices, bug }: PlanRequest): string {
+export function flagWords({ choices, bug, scheduleFile }: PlanRequest): string {
   const { engine, durationMs, nodeCount, faults } = choices;
   const words: string[] = [];
   const isOfBug = bug !== null && engineOf(findBug(bug)) === engine;
@@ -119,6 +143,7 @@ export function flagWords({ choices, bug }: PlanRequest): string {
   if (durationMs !== undefined) words.push(`--time ${formatDuration(durationMs)}`);
   if (nodeCount !== undefined) words.push(`--nodes ${nodeCount}`);
   if (faults !== undefined) words.push(`--faults ${faults.length === 0 ? NO_FAULTS : faults.join(',')}`);
+  if (scheduleFile !== undefined) words.push(`--schedule ${shellWord(scheduleFile)}`);
   if (bug !== null) words.push(`--bug ${bug}`);
   return words.map((word) => ` ${word}`).join('');
 }
@@ -126,11 +151,14 @@ export function flagWords({ choices, bug }: PlanRequest): string {
 /** Returns the kinds in a fixed order, so the order in which they are typed does not matter. */
 function parseFaults(text: string): readonly string[] {
   if (text.trim().toLowerCase() === NO_FAULTS) return [];
-  const known = [...faultKinds.keys()];
-  const names = new Set(splitList(text.toLowerCase()));
-  for (const name of names) {
-    if (faultKinds.has(name)) continue;
-    throw usageError('UNKNOWN_FAULT', `Unknown fault ${quoted(name)}.`, suggest(name, [...known, NO_FAULTS]));
-  }
-  return known.filter((name) => names.has(name));
+  const known = [...VARIANT_NAMES, ...namesOf(ON_REQUEST)];
+  if (text.trim().toLowerCase() === 'all') return known;
+  const names = splitList(text.toLowerCase()).flatMap((name) =>
+    known.includes(name) ? name : variantsOf(requireKind(name, [...WITH_VARIANTS, ...ON_REQUEST])),
+  );
+  return known.filter((name) => names.includes(name));
+}
+
+function variantsOf(kind: FaultKind): readonly string[] {
+  return VARIANT_NAMES.filter((name) => findKind(name) === kind);
 }

@@ -1,11 +1,11 @@
 /** What a valid plan is: a run with any other content might never end. */
+
 import * as v from 'valibot';
 import { fields } from '../../../base/input/schema.js';
 import { OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
-import { faultKinds } from '../../../verify/sim/faults/fault-kinds.js';
-import type { Plan } from '../../../verify/sim/plan.js';
+import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
+import { PLAN_NODES_MAX, type Plan } from '../../../verify/sim/plan.js';
 
-const NODES_MAX = 20;
 const MS_MAX = 1e12;
 const COUNT_MAX = 1e9;
 
@@ -17,7 +17,7 @@ const whole = (least: number, most: number): v.GenericSchema<number> =>
 const count = whole(1, COUNT_MAX);
 const moment = number(0, MS_MAX);
 const period = number(1, MS_MAX);
-const names = v.array(v.pipe(v.string(), v.regex(/^n[1-9]\d?$/, 'expected a node such as n1')));
+const names = v.array(v.pipe(v.string(), v.regex(/^[a-z0-9][\w-]{0,31}$/i, 'expected a node such as n1')));
 const operation = v.picklist([
   'read',
   'write',
@@ -28,6 +28,16 @@ const operation = v.picklist([
   'writeMany',
   'transaction',
 ]);
+
+const faultFields = {
+  atMs: moment,
+  untilMs: moment,
+  target: v.union([v.picklist(['leader', 'new leader']), names]),
+  amount: number(-MS_MAX, MS_MAX),
+};
+const word = v.pipe(v.string(), v.regex(/^[!-~]+$/, 'expected a word of a schedule'));
+const drawnFault = fields({ name: v.picklist(VARIANT_NAMES), ...faultFields });
+const scheduledFault = fields({ name: word, ...faultFields, words: v.array(word) });
 
 export const planSchema: v.GenericSchema<unknown, Plan> = fields({
   engine: v.picklist(OWN_ENGINE_NAMES),
@@ -47,10 +57,10 @@ export const planSchema: v.GenericSchema<unknown, Plan> = fields({
   nodes: v.pipe(
     names,
     v.minLength(1),
-    v.maxLength(NODES_MAX),
+    v.maxLength(PLAN_NODES_MAX),
     v.check((nodes) => new Set(nodes).size === nodes.length, 'a node is listed twice'),
   ),
-  founders: whole(1, NODES_MAX),
+  founders: whole(1, PLAN_NODES_MAX),
   tickMs: period,
   requestTimeoutMs: period,
   heartbeatTicks: count,
@@ -68,13 +78,5 @@ export const planSchema: v.GenericSchema<unknown, Plan> = fields({
     pauseMsMax: period,
     weights: v.array(v.strictTuple([operation, number(0, COUNT_MAX)])),
   }),
-  faults: v.array(
-    fields({
-      name: v.picklist([...faultKinds.keys()]),
-      atMs: moment,
-      untilMs: moment,
-      target: v.union([v.picklist(['leader', 'new leader']), names]),
-      amount: number(-MS_MAX, MS_MAX),
-    }),
-  ),
+  faults: v.array(v.lazy((fault) => ('words' in Object(fault) ? scheduledFault : drawnFault))),
 });

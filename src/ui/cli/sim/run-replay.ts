@@ -8,7 +8,7 @@ import type { Violation } from '../../../verify/sim/violation.js';
 import { hasUnicode } from '../../terminal/glyphs.js';
 import type { CommandContext } from '../command-context.js';
 import { type PlanInFile, readPlanFile } from './plan-file.js';
-import { type PlanFlags, parsePlanFlags, planOf } from './plan-flags.js';
+import { type PlanFlags, planOf, readPlanFlags } from './plan-flags.js';
 import { replay } from './replay.js';
 import { formatOutcome, formatPlan, outcomeToJson } from './replay-text.js';
 import { atMidnight, WatchedRun } from './watched-run.js';
@@ -39,8 +39,12 @@ export interface ReplayView {
 }
 
 /** The same run, for a dashboard. Throws usage errors. */
-export function watchReplay(seed: number | undefined, flags: ReplayFlags): ReplayView {
-  const { plan, bug, ...saved } = selectedPlan(seed, flags);
+export async function watchReplay(
+  seed: number | undefined,
+  flags: ReplayFlags,
+  context: CommandContext,
+): Promise<ReplayView> {
+  const { plan, bug, ...saved } = await selectedPlan(seed, flags, context);
   const { fromMs, toMs } = parseWindow(flags);
   const speed = flags.speed ?? SPEED_USUAL;
   return {
@@ -60,7 +64,7 @@ export async function runReplay(
   context: CommandContext,
 ): Promise<Violation | null> {
   const { paint } = context;
-  const { plan, bug, ...saved } = selectedPlan(seed, flags);
+  const { plan, bug, ...saved } = await selectedPlan(seed, flags, context);
   const speed = flags.follow ? (flags.speed ?? SPEED_USUAL) : null;
   const manner = mannerOf(flags, isJson, paint);
   if (!isJson) context.write(formatPlan(plan, bug, paint));
@@ -89,10 +93,11 @@ function describeDifference(
     : '';
 }
 
-function selectedPlan(
+async function selectedPlan(
   seed: number | undefined,
   flags: ReplayFlags,
-): Partial<PlanInFile> & Pick<PlanInFile, 'plan' | 'bug'> {
+  context: CommandContext,
+): Promise<Partial<PlanInFile> & Pick<PlanInFile, 'plan' | 'bug'>> {
   if (flags.plan !== undefined && seed === undefined) return readPlanFile(flags.plan);
   if (seed === undefined || flags.plan !== undefined) {
     throw usageError(
@@ -103,7 +108,7 @@ function selectedPlan(
       'Give either a seed or --plan FILE.',
     );
   }
-  const request = parsePlanFlags(flags);
+  const request = await readPlanFlags(flags, context);
   return { plan: planOf(seed, request), bug: request.bug };
 }
 

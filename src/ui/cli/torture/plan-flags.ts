@@ -5,8 +5,8 @@ import { boolean, custom, option } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
 import { alternatives } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
-import { DRAWN_KINDS, parseDrawnKinds } from '../../../cluster/schedule/draw-schedule.js';
-import { ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
+import { DRAWABLE_KINDS, DRAWN_KINDS, parseDrawnKinds } from '../../../cluster/schedule/draw-schedule.js';
+import { ENGINE_NAMES, ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { TorturePlan } from '../../../verify/torture/plan.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 
@@ -73,7 +73,7 @@ export const tortureFlags = {
     char: 'f',
     default: async () => DRAWN_KINDS,
     defaultHelp: async () => 'all',
-    description: `Kinds of faults, separated by commas, or ${NO_FAULTS}. Kinds: ${DRAWN_KINDS.join(', ')}.`,
+    description: `Kinds of faults, separated by commas, or ${NO_FAULTS}. Kinds: ${DRAWABLE_KINDS.join(', ')}. With --existing or etcd, lost-disk and members are drawn only if named.`,
     helpValue: 'LIST',
   }),
   schedule: fileFlag({
@@ -114,12 +114,14 @@ export interface TortureFlags {
   readonly rate: number;
   readonly keys: number;
   readonly faults: readonly string[];
+  readonly existing?: boolean;
   readonly seed?: number | undefined;
 }
 
 /** `schedule`: see `TorturePlan`. Throws a usage error if the flags contradict each other. */
 export function planOf(flags: TortureFlags, schedule: string | null): TorturePlan {
-  const { clients, engine = 'raft', faults, keys, nodes = NODES, rate, time } = flags;
+  const { clients, engine = 'raft', keys, nodes = NODES, rate, time } = flags;
+  const faults = flags.faults === DRAWN_KINDS && !flags.existing ? allKinds(engine) : flags.faults;
   if (time < TIME_MS_MIN) {
     throw usageError('BAD_DURATION', `--time ${time}ms is less than a second.`, 'For example: --time 60s');
   }
@@ -137,4 +139,10 @@ export function planOf(flags: TortureFlags, schedule: string | null): TorturePla
 
 function parseFaults(text: string): readonly string[] {
   return text.trim().toLowerCase() === NO_FAULTS ? [] : parseDrawnKinds(text);
+}
+
+/** A temporary cluster may also lose members and, if its engine can rebuild a node, disks. */
+function allKinds(engine: EngineName): readonly string[] {
+  const { hasOwnData, hasSharedLog } = ENGINES[engine];
+  return hasOwnData ? DRAWABLE_KINDS.filter((kind) => hasSharedLog || kind !== 'lost-disk') : DRAWN_KINDS;
 }

@@ -2,6 +2,7 @@
  * A disk in memory that can lose power. Data that was written but not synced may then be kept, lost or torn,
  * and so may file names that were changed without a sync of their folder.
  */
+import { diskError } from '../../../contracts/faults/disk-rule.js';
 import type { DiskFile, FileSystem } from '../../../server/wal/files/file-system.js';
 import { contentAfterPowerLoss } from './power-loss.js';
 import { type DiskPorts, Inode, SimulatedFile } from './simulated-file.js';
@@ -123,7 +124,8 @@ class MountedDisk implements FileSystem {
   }
 
   async freeBytes(): Promise<number> {
-    return Number.POSITIVE_INFINITY;
+    if (this.ports.hasFault?.('failing')) throw diskError('failing');
+    return this.ports.hasFault?.('full') ? 0 : Number.POSITIVE_INFINITY;
   }
 
   async syncFolder(folder: string): Promise<void> {

@@ -1,4 +1,5 @@
 /** A file on a simulated disk, with its current content and the part that would survive a power loss. */
+import { diskError } from '../../../contracts/faults/disk-rule.js';
 import type { DiskFile, Done } from '../../../server/wal/files/file-system.js';
 
 export interface Write {
@@ -50,6 +51,7 @@ export type DiskOperation = 'open' | 'list' | 'rename' | 'remove' | 'syncFolder'
 export interface DiskPorts {
   /** False after the process has ended; its writes are then ignored. */
   isAlive(): boolean;
+  hasFault?(type: 'full' | 'failing'): boolean;
   /**
    * Called before an operation takes effect. Resolves when it may proceed, rejects with its error, and does
    * neither if the process has ended.
@@ -84,6 +86,8 @@ export class SimulatedFile implements DiskFile {
   /** Ignores writes of a process that has ended. */
   writeSync(data: Uint8Array, position: number): void {
     this.assertOpen();
+    const needsSpace = position + data.length > this.inode.current.length;
+    if (needsSpace && this.ports.hasFault?.('full')) throw diskError('full');
     if (this.ports.isAlive()) this.inode.write({ position, data: data.slice() });
   }
 

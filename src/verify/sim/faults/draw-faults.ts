@@ -5,15 +5,12 @@
  */
 
 import type { Random } from '../../../base/random/random.js';
+import { findKind } from '../../../contracts/faults/catalogue.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Plan } from '../plan.js';
-import { damagedTail } from './damaged-tail.js';
 import { drawMemberChanges } from './draw-member-changes.js';
-import { drawTarget } from './fault.js';
-import { faultKinds } from './fault-kinds.js';
-import { lostDisk } from './lost-disk.js';
-import { members } from './members.js';
 import type { FaultTarget, PlannedFault } from './planned-fault.js';
+import { drawTarget, VARIANT_NAMES, VARIANTS } from './variants.js';
 
 const CALM_AT_START_MS = 500;
 const KINDS_MAX = 8;
@@ -37,9 +34,9 @@ const THEMES: readonly (readonly string[])[] = [
  * Kinds that destroy acknowledged data. They are drawn separately from the others and only in some runs,
  * because they dominate every run in which they occur.
  */
-const DAMAGES: readonly string[] = [damagedTail.name, lostDisk.name];
+const DAMAGES: readonly string[] = ['damaged-tail', 'lost-disk'];
 const DAMAGED_RUNS = 0.3;
-const SEPARATE: readonly string[] = [...DAMAGES, members.name];
+const SEPARATE: readonly string[] = [...DAMAGES, 'members'];
 
 /** Settings shared by all faults of a run. */
 interface Weather {
@@ -56,7 +53,7 @@ interface Period {
 }
 
 /**
- * `allowed`: names of the kinds to draw from; all if undefined. The members change only if there are spare nodes, and
+ * `allowed`: names of variants and of kinds without one; all variants if undefined. The members change only if there are spare nodes, and
  * then always. The result is sorted by start time.
  */
 export function drawFaults(
@@ -65,14 +62,16 @@ export function drawFaults(
   allowed: readonly string[] | undefined,
 ): readonly PlannedFault[] {
   const isAllowed = (name: string): boolean => allowed?.includes(name) ?? true;
-  const usual = [...faultKinds.keys()].filter((name) => isAllowed(name) && !SEPARATE.includes(name));
+  const usual = [...new Set([...VARIANT_NAMES, ...(allowed ?? [])])].filter(
+    (name) => isAllowed(name) && !SEPARATE.includes(name),
+  );
   const isDamaged = allowed !== undefined || random.stream('damages').chance(DAMAGED_RUNS);
   const damages = DAMAGES.filter((name) => isDamaged && isAllowed(name));
   return inOrder([
     ...drawUsual(random, nodes, durationMs, usual),
     ...damages.flatMap((name) => drawTimes(random.stream(name), name, nodes, durationMs)),
     ...(founders < nodes.length
-      ? drawMemberChanges(random.stream(members.name), nodes, founders, durationMs)
+      ? drawMemberChanges(random.stream('members'), nodes, founders, durationMs)
       : []),
   ]);
 }
@@ -158,8 +157,12 @@ function drawFault(
   { atMs, untilMs }: Period,
   shared: FaultTarget | null,
 ): readonly PlannedFault[] {
-  const drawn = faultKinds.get(name)?.draw(random, nodes);
-  if (drawn === undefined || atMs >= durationMs) return [];
+  const drawn = VARIANTS[name]?.draw(random, nodes);
+  if (atMs >= durationMs) return [];
+  if (drawn === undefined) {
+    const words = findKind(name)?.draw?.({ random, nodes, target: () => 'random' }) ?? [];
+    return [{ name, atMs, untilMs, target: [], amount: 0, words: [name, ...words] }];
+  }
   const target = shared === null || isForAll(drawn.target, nodes) ? drawn.target : shared;
   return [{ name, atMs, untilMs, target, amount: drawn.amount }];
 }

@@ -5,7 +5,7 @@
 
 import type { Random } from '../../../base/random/random.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import { DEMOTED, members } from './members.js';
+import { DEMOTED, drawMembers } from './members.js';
 import type { PlannedFault } from './planned-fault.js';
 
 const CALM_AT_START_MS = 500;
@@ -36,14 +36,14 @@ export function drawMemberChanges(
   let spares = nodes.slice(founders);
   let atMs = CALM_AT_START_MS + random.between(0, quietMsMax);
   while (atMs < durationMs) {
-    const { target, amount: drawn } = members.draw(random, [...current, ...spares.slice(0, JOINING_MAX)]);
+    const { target, amount: drawn } = drawMembers(random, [...current, ...spares.slice(0, JOINING_MAX)]);
     const joined = spares.filter((node) => target.includes(node));
     spares = spares.filter((node) => !joined.includes(node));
     const amount = target.length + spares.length < NODES_MIN ? DEMOTED : drawn;
     const stays = (node: NodeId): boolean => target.includes(node) || amount === DEMOTED;
     current = [...current.filter(stays), ...joined];
     const untilMs = Math.min(durationMs, atMs + random.between(LENGTH_MS_MIN, lengthMsMax));
-    planned.push({ name: members.name, atMs, untilMs, target, amount });
+    planned.push({ name: 'members', atMs, untilMs, target, amount });
     atMs = untilMs + random.between(0, quietMsMax);
   }
   return planned;

@@ -19,4 +19,8 @@ export interface PlannedFault extends DrawnFault {
   readonly name: string;
   readonly atMs: number;
   readonly untilMs: number;
+  /** As in a schedule. They take the place of the target and the amount. */
+  readonly words?: readonly string[];
+  /** Only in the steps of a run: why the fault was not possible. */
+  readonly refusal?: string;
 }

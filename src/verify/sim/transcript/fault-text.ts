@@ -1,6 +1,7 @@
 /**
  * Describes faults as clauses and sentences: `power loss at n2`, `from 1.200 s to 3.400 s: power loss at n2`.
  */
+import { faultAt } from '../../../contracts/faults/fault-words.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { leavingOf } from '../faults/members.js';
 import type { PlannedFault } from '../faults/planned-fault.js';
@@ -53,10 +54,12 @@ const clauses: Readonly<Record<string, Clause>> = {
 
 /** `struck`: the nodes that the fault strikes, if known yet. `nodes`: all nodes of the run. */
 export function faultClause(
-  { name: kind, target, amount }: PlannedFault,
+  { name: kind, target, amount, words, refusal }: PlannedFault,
   nodes: readonly NodeId[],
   struck: readonly NodeId[] = typeof target === 'string' ? [] : target,
 ): string {
+  if (refusal !== undefined) return `${words?.join(' ')}: not possible. ${refusal}`;
+  if (words !== undefined) return faultAt(words.join(' '), struck);
   const inOrder = nodes.filter((node) => struck.includes(node));
   const name =
     inOrder.length > 0 ? listText(inOrder) : target === 'new leader' ? 'the new leader' : 'the leader';

@@ -1,18 +1,17 @@
 /** Which faults end or freeze the processes of nodes. */
-import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
 
-/** By the first word of the fault. A node stops by itself if its disk fails. */
-const ENDING: readonly string[] = ['kill', 'stop', 'restart', 'failing-disk'];
+import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
+import { findKind } from '../../../contracts/faults/catalogue.js';
 
 type Named = Pick<FaultPeriod, 'text'>;
 
 export function endsProcesses({ text }: Named): boolean {
-  return ENDING.includes(firstWord(text));
+  return findKind(firstWord(text))?.process === 'ends';
 }
 
 /** Whether the nodes do nothing while the fault lasts. */
 export function stopsNodes(fault: Named): boolean {
-  return endsProcesses(fault) || firstWord(fault.text) === 'pause';
+  return findKind(firstWord(fault.text))?.process !== undefined;
 }
 
 export function firstWord(text: string): string {

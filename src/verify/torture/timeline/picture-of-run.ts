@@ -22,7 +22,9 @@ const WIDTH_MAX = 150;
 
 export function pictureOf(run: TortureRun, incidents: readonly Incident[]): Picture {
   const lanes = new Lanes(run.operations, incidents);
-  const drawn = drawnOperations(run, incidents, lanes);
+  // Some nodes may have joined during the run.
+  const nodes = [...new Set([...run.nodes, ...run.operations.map(({ node }) => node)])];
+  const drawn = drawnOperations({ ...run, nodes }, incidents, lanes);
   const places = new Map([...drawn.keys()].map((operation, place) => [operation, place]));
   const placesOf = (operations: ReadonlySet<RunOperation>): readonly number[] =>
     [...operations].flatMap((operation) => places.get(operation) ?? []);
@@ -31,7 +33,8 @@ export function pictureOf(run: TortureRun, incidents: readonly Incident[]): Pict
     startedAt: run.startedAt,
     // An empty time axis could not be drawn.
     endedMs: Math.max(1, run.endedMs),
-    ...{ nodes: run.nodes, lanes: lanes.names },
+    nodes,
+    lanes: lanes.names,
     operations: [...drawn.values()],
     remainders: remaindersOf(run, drawn, lanes, slices),
     sliceMs: slices.lengthMs,

@@ -40,6 +40,7 @@ describe('the flags of a plan', () => {
     [['--time', '10m'], ' --time 600s'],
     [['--time', '1500ms', '--nodes', '5'], ' --time 1500ms --nodes 5'],
     [['--faults', 'pause, crash,pause'], ' --faults crash,pause'],
+    [['--faults', 'delay,kill,clock,drop'], ' --faults crash,loss,clock-drift,clock-jump,delay'],
     [['--faults', 'none'], ' --faults none'],
     [['--engine', 'raft'], ''],
     [['--engine', 'paxos', '--nodes', '3'], ' --engine paxos --nodes 3'],
@@ -76,8 +77,8 @@ describe('the flags of a plan', () => {
     [['--faults', 'crsh'], 'UNKNOWN_FAULT', /Did you mean crash\?/],
     [['--engine', 'raft', '--bug', 'promise-not-persisted'], 'WRONG_ENGINE', /Leave out --engine/],
     [['--engine', 'paxos', '--bug', 'vote-not-persisted'], 'WRONG_ENGINE', /Leave out --engine/],
-    [['--faults', 'crash,'], 'UNKNOWN_FAULT', /Known: crash, .*none/],
-    [['--faults', 'earthquake'], 'UNKNOWN_FAULT', /Known: crash/],
+    [['--faults', 'crash,'], 'UNKNOWN_FAULT', /Known: kill, .*client/],
+    [['--faults', 'earthquake'], 'UNKNOWN_FAULT', /Known: kill/],
     [['--nodes', '0'], 'BAD_NUMBER', /^$/],
     [['--nodes', '10'], 'BAD_NUMBER', /^$/],
     [['--nodes', 'three'], 'BAD_NUMBER', /^$/],
@@ -181,8 +182,18 @@ describe('a plan file', () => {
     });
   });
 
+  it.each([
+    [1, 'crash'],
+    [2, 'delay'],
+  ])('has version %i with faults of the kind %s', (version, kind) => {
+    const saved = { plan: drawPlan(1, { faults: [kind] }), bug: null, invariant: 'x' };
+    writePlanFile(file, saved);
+    expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(version);
+    expect(readPlanFile(file)).toEqual(saved);
+  });
+
   it('is rejected if it has a newer version or an unknown bug', async () => {
-    writeFileSync(file, '{"version":2}');
+    writeFileSync(file, '{"version":3}');
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'PLAN_TOO_NEW' });
     writePlanFile(file, { plan, bug: 'of-tomorrow', invariant: 'x' });
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'UNKNOWN_BUG' });

@@ -34,6 +34,6 @@ export const promiseNotKept: PlantedBug = {
     'accepts a delayed message with a lower ballot after all. That proposer now has a majority, and the ' +
     'proposer of the higher ballot unknowingly overwrites its value.',
   source: 'Paxos Made Simple, section 2.2 (P1a)',
-  seedsMax: 1,
+  seedsMax: 2,
   makePaxosCore: (options, recovered) => new Core(options, recovered),
 };

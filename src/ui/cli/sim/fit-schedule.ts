@@ -1,0 +1,51 @@
+/** Reads a schedule for the simulator, and finds a cluster that fits it. */
+import { closest, findChoice } from '../../../base/errors/did-you-mean.js';
+import { splitList } from '../../../base/text/list.js';
+import { NODES_MAX } from '../../../cluster/api/clusters.js';
+import { normalSelector, resolveSelector } from '../../../cluster/api/selectors.js';
+import { type CheckedStep, readSchedule } from '../../../cluster/schedule/schedule.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { reasonAgainstName, SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
+import { numberedNodes, type PlanChoices, type PlannedSchedule } from '../../../verify/sim/plan.js';
+
+const NODES_MIN = 3;
+
+/** Without a chosen size, the cluster is the smallest one on which every step is valid. Throws usage errors. */
+export async function fitSchedule(
+  text: string,
+  { engine = 'raft', nodeCount }: PlanChoices,
+): Promise<PlannedSchedule> {
+  const { hasLeader } = ENGINES[engine];
+  const own = await ownNames(text);
+  const read = (members: readonly string[]): Promise<readonly CheckedStep[]> => {
+    const cluster = { cluster: '', engine, members, voters: members, eligible: members, leader: null };
+    const resolve = async (selector: string): Promise<readonly string[]> =>
+      resolveSelector(normalSelector(selector, members), { ...cluster, random: () => 0 });
+    return readSchedule(text, { members, resolve }, hasLeader);
+  };
+  for (let count = nodeCount ?? NODES_MIN; ; count += 1) {
+    const founders = [...numberedNodes(count - own.length), ...own].slice(0, count);
+    try {
+      return { founders, steps: await read(founders) };
+    } catch (error) {
+      if (count === (nodeCount ?? NODES_MAX)) throw error;
+    }
+  }
+}
+
+/** The names in the schedule that only an added node can have, such as `east` or `n12`, without misspelt selectors. */
+async function ownNames(text: string): Promise<readonly string[]> {
+  const members = numberedNodes(NODES_MAX);
+  const own: string[] = [];
+  const resolve = async (selector: string): Promise<readonly string[]> => {
+    const names = splitList(selector);
+    for (const name of names) {
+      const isValid = reasonAgainstName(name, []) === null && closest(name, SELECTOR_WORDS) === null;
+      if (isValid && own.length < NODES_MAX && findChoice(name, [...members, ...own]) === undefined)
+        own.push(name);
+    }
+    return names;
+  };
+  await readSchedule(text, { members, resolve }, true);
+  return own;
+}
