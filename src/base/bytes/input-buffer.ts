@@ -4,14 +4,6 @@
  * bounded number of times. Nothing is overwritten: decoded data may be kept without a copy.
  */
 
-declare global {
-  /** Methods of Node's buffers that its type declarations leave out. */
-  interface Buffer {
-    latin1Slice(start: number, end: number): string;
-    latin1Write(text: string, offset: number, length: number): number;
-  }
-}
-
 const EMPTY = Buffer.alloc(0);
 const GROWN_BYTES_MIN = 64;
 

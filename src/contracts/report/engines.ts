@@ -43,10 +43,6 @@ export const OWN_ENGINE_NAMES = (Object.keys(ENGINES) as readonly EngineName[]).
 
 export const ENGINE_NAMES = Object.keys(ENGINES) as readonly EngineName[];
 
-export function isEngineName(value: unknown): value is EngineName {
-  return typeof value === 'string' && Object.hasOwn(ENGINES, value);
-}
-
 /** How a read is answered: with the newest acknowledged value, or from the state of a single node. */
 export const CONSISTENCIES = ['linearizable', 'stale'] as const;
 export type Consistency = (typeof CONSISTENCIES)[number];

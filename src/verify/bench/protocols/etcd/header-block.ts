@@ -37,7 +37,7 @@ export function statusIn(block: Buffer): string | null {
     if (start < 0) continue;
     // One or two digits are not shorter in Huffman code, so servers send them as they are.
     const at = start + name.length;
-    return block.latin1Slice(at + 1, at + 1 + (block[at] ?? 0));
+    return block.toString('latin1', at + 1, at + 1 + (block[at] ?? 0));
   }
   return null;
 }
