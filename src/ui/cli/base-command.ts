@@ -9,7 +9,7 @@ import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, checkClusterName } from '../../cluster/api/clusters.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
-import type { UsageScene } from './flags/usage-errors.js';
+import type { Usage } from './flags/usage-errors.js';
 import { longDurationFlag, reading, withLenientOptions } from './flags/value-flags.js';
 
 /** Values of the global flags; undefined if neither the command line nor the environment sets them. */
@@ -123,7 +123,7 @@ export abstract class BaseCommand extends Command {
     }
     if (this.argv.some((word) => word.startsWith('--') && word.includes('='))) {
       const { checkSwitches } = await import('./flags/usage-errors.js');
-      checkSwitches(this.scene(), this.switches());
+      checkSwitches(this.usage(), this.switches());
     }
   }
 
@@ -151,7 +151,7 @@ export abstract class BaseCommand extends Command {
     // Loaded only here, because successful commands do not need them.
     const { describeError, formatReport, reportToJson } = await import('./error-report.js');
     const { improveUsageError } = await import('./flags/usage-errors.js');
-    const report = describeError(improveUsageError(error, this.scene()));
+    const report = describeError(improveUsageError(error, this.usage()));
     const interruption = report.code === 'INTERRUPTED' ? this.context.interruption : null;
     this.context.setExitCode(interruption?.exitCode ?? report.exitCode);
     if (interruption?.isSilent === true) return;
@@ -169,7 +169,7 @@ export abstract class BaseCommand extends Command {
     return ['json', 'help', ...flags.filter(([, { type }]) => type === 'boolean').map(([name]) => name)];
   }
 
-  private scene(): UsageScene {
+  private usage(): Usage {
     const flags = { ...this.ctor.baseFlags, ...this.ctor.flags, json: {}, help: {} };
     return { argv: this.argv, flags, arguments: this.ctor.args };
   }

@@ -1,4 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { packageVersion } from '../../../src/base/system/package-version.js';
 import { parseCondition } from '../../../src/cluster/api/condition.js';
 import { stopNodes } from '../../../src/cluster/local/processes/stop-nodes.js';
 import type { ClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
@@ -23,6 +24,7 @@ function node(id: string, report: Partial<NodeReport> | null): ObservedNode {
     lastLogIndex: 5,
     lastLogTerm: 2,
     digest: 'd',
+    conclaveVersion: packageVersion(),
     voters: ['n1', 'n2', 'n3'],
     votersOutgoing: [],
     learners: [],

@@ -23,7 +23,12 @@ interface KnownFlag {
 interface KnownCommand {
   readonly id: string;
   readonly flags: Readonly<Record<string, KnownFlag>>;
-  readonly args: Readonly<Record<string, { readonly required?: boolean; readonly multiple?: boolean }>>;
+  readonly args: Readonly<
+    Record<
+      string,
+      { readonly required?: boolean; readonly multiple?: boolean; readonly options?: readonly string[] }
+    >
+  >;
 }
 
 const commands = (await configInProcess()).commands as unknown as readonly KnownCommand[];
@@ -132,7 +137,9 @@ function casesOf(id: string, command: KnownCommand): Case[] {
     cases.push({ id, argv: [...fewer], names: [name.toUpperCase(), 'missing'] });
   });
   if (!args.some(([, { multiple }]) => multiple === true)) {
-    const words = args.map(([name]) => (['seed', 'count'].includes(name) ? '1' : 'x'));
+    const words = args.map(
+      ([name, { options }]) => options?.[0] ?? (['seed', 'count'].includes(name) ? '1' : 'x'),
+    );
     cases.push({ id, argv: [...words, 'surplus', ...neededFlags(command)], names: ['surplus'] });
   }
   for (const [name, { required }] of Object.entries(command.flags)) {
@@ -215,6 +222,7 @@ test.each([
   ['config:get', ['tiemout'], 'Did you mean timeout?'],
   ['config:reset', ['nodse'], 'Did you mean nodes?'],
   ['config:set', ['engine', 'rafft'], 'Did you mean raft?'],
+  ['autocomplete:script', ['bsah'], 'Did you mean bash?'],
   ['wait', ['--for', 'haelthy'], 'Did you mean healthy?'],
   ['up', ['--engine', 'rafft'], 'Did you mean raft?'],
   ['get', ['k', '--consistency', 'stail'], 'Did you mean stale?'],

@@ -10,17 +10,18 @@ interface KnownFlag {
 }
 
 /** The command line, and what the command accepts. */
-export interface UsageScene {
+export interface Usage {
   readonly argv: readonly string[];
   /** By name without dashes. */
   readonly flags: Readonly<Record<string, KnownFlag>>;
   readonly arguments: Readonly<Record<string, { readonly description?: string | undefined }>>;
 }
 
-type Improve = (error: Error, scene: UsageScene) => Error | null;
+type Improve = (error: Error, usage: Usage) => Error | null;
 
 const IMPROVEMENTS: readonly Improve[] = [
   wrongValue,
+  wrongChoice,
   missingValue,
   missingFlag,
   missingArguments,
@@ -30,16 +31,16 @@ const IMPROVEMENTS: readonly Improve[] = [
 ];
 
 /** Returns other errors unchanged. */
-export function improveUsageError(error: Error, scene: UsageScene): Error {
+export function improveUsageError(error: Error, usage: Usage): Error {
   for (const improve of IMPROVEMENTS) {
-    const better = improve(error, scene);
+    const better = improve(error, usage);
     if (better !== null) return better;
   }
   return error;
 }
 
 /** Throws a usage error if a boolean flag has a value, which the parser would take for an argument. */
-export function checkSwitches({ argv }: UsageScene, switches: readonly string[]): void {
+export function checkSwitches({ argv }: Usage, switches: readonly string[]): void {
   const end = argv.indexOf('--');
   for (const word of end < 0 ? argv : argv.slice(0, end)) {
     const name = /^--(?:no-)?([^=]+)=/.exec(word)?.[1];
@@ -59,7 +60,13 @@ function wrongValue(error: Error): Error | null {
   return message === undefined ? null : new UserError(error.code, message, error.hint, error.kind);
 }
 
-function missingValue({ message }: Error, { argv, flags }: UsageScene): Error | null {
+function wrongChoice({ message }: Error): Error | null {
+  const [, given, choices] = /^Expected (?!--)(.*) to be one of: (.*)\n/.exec(message) ?? [];
+  if (given === undefined || choices === undefined) return null;
+  return usageError('USAGE', `Unknown argument: ${given}.`, suggest(given, choices.split(', ')));
+}
+
+function missingValue({ message }: Error, { argv, flags }: Usage): Error | null {
   const name = /^Flag --(\S+) expects /.exec(message)?.[1] ?? '';
   const flag = flags[name];
   if (flag === undefined) return null;
@@ -67,20 +74,20 @@ function missingValue({ message }: Error, { argv, flags }: UsageScene): Error | 
 }
 
 /** The parser omits the dashes, which makes `--for` hard to recognize. */
-function missingFlag({ message }: Error, { flags }: UsageScene): Error | null {
+function missingFlag({ message }: Error, { flags }: Usage): Error | null {
   const name = /Missing required flag (\S+)/.exec(message)?.[1];
   if (name === undefined) return null;
   return usageError('USAGE', `The flag --${name} is missing.`, flags[name]?.description);
 }
 
-function missingArguments(error: Error, scene: UsageScene): Error | null {
+function missingArguments(error: Error, usage: Usage): Error | null {
   if (!/^Missing \d+ required arg/.test(error.message) || !('args' in error)) return null;
-  const missing = Object.keys(scene.arguments).filter((name) => namesOf(error.args).includes(name));
+  const missing = Object.keys(usage.arguments).filter((name) => namesOf(error.args).includes(name));
   const shown = missing.map((name) => name.toUpperCase()).join(' and ');
   return usageError(
     'USAGE',
     missing.length === 1 ? `The argument ${shown} is missing.` : `The arguments ${shown} are missing.`,
-    missing.map((name) => `${name.toUpperCase()}: ${scene.arguments[name]?.description}`).join('\n'),
+    missing.map((name) => `${name.toUpperCase()}: ${usage.arguments[name]?.description}`).join('\n'),
   );
 }
 
@@ -91,7 +98,7 @@ function namesOf(args: unknown): readonly string[] {
   );
 }
 
-function unknownFlag(error: Error, { flags }: UsageScene): Error | null {
+function unknownFlag(error: Error, { flags }: Usage): Error | null {
   if (!('flags' in error) || !Array.isArray(error.flags) || !('parse' in error)) return null;
   const unknown = error.flags.map(String);
   const [first = ''] = unknown;
@@ -106,10 +113,10 @@ function unknownFlag(error: Error, { flags }: UsageScene): Error | null {
   );
 }
 
-function surplusArguments({ message }: Error, scene: UsageScene): Error | null {
+function surplusArguments({ message }: Error, usage: Usage): Error | null {
   const surplus = /^Unexpected (arguments?: .*)\nSee more help with --help$/s.exec(message)?.[1];
   if (surplus === undefined) return null;
-  const taken = Object.keys(scene.arguments).map((name) => name.toUpperCase());
+  const taken = Object.keys(usage.arguments).map((name) => name.toUpperCase());
   return usageError(
     'USAGE',
     `Unexpected ${surplus}.`,

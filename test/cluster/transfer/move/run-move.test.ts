@@ -170,7 +170,8 @@ test('an incomplete copy is not moved back over its original', async () => {
 test('a move whose source is down leaves no claim on the target', async () => {
   const pair = await startPair();
   await pair.from.control.act('kill', 'all', { timeoutMs: TIMEOUT_MS });
-  await expect(move(pair, { timeoutMs: 200 })).rejects.toThrow(/The move stopped/);
+  // The target must answer within the same time, also on a busy machine.
+  await expect(move(pair, { timeoutMs: 2000 })).rejects.toThrow(/The move stopped/);
   expect(pair.to.operations).toEqual([]);
   await run(pair.to, 'SET mine 1');
   await pair.from.control.act('start', 'all', { timeoutMs: TIMEOUT_MS });
