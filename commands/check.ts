@@ -7,7 +7,7 @@ import { checkHistoryFile } from '../src/ui/cli/check/history-file.js';
 import { parseMemory, usualMemory } from '../src/ui/cli/check/sizes.js';
 import { checkToJson, exitCodeOf } from '../src/ui/cli/check/verdict-json.js';
 import { formatCheck } from '../src/ui/cli/check/verdict-text.js';
-import { longDurationFlag, reading } from '../src/ui/cli/flags/value-flags.js';
+import { durationFlag, reading } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Check extends BaseCommand {
   static override summary = 'Check whether a recorded history is linearizable.';
@@ -30,7 +30,7 @@ Exits with code 0 if there is such an order (Ok), with 1 if there is not (Illega
   };
 
   static override flags = {
-    'time-limit': longDurationFlag({
+    'time-limit': durationFlag({
       default: 60_000,
       defaultHelp: async () => '1m',
       description: 'Give up with the verdict Unknown after this time, such as 10s, 5m or 1h.',

@@ -4,7 +4,7 @@ import { boolean, string as stringFlag } from '@oclif/core/flags';
 import { readStandardInput } from '../src/base/input/standard-input.js';
 import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
-import { longDurationFlag } from '../src/ui/cli/flags/value-flags.js';
+import { durationFlag } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { putKey } from '../src/ui/cli/keys/key-operations.js';
 
@@ -32,7 +32,7 @@ If the command fails with UNKNOWN_OUTCOME, the value may or may not be written. 
 
   static override flags = {
     ...atFlag,
-    ttl: longDurationFlag({
+    ttl: durationFlag({
       description: 'Delete the key after this time, such as 500ms, 10s or 2m.',
       helpValue: 'TIME',
     }),

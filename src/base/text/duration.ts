@@ -39,18 +39,10 @@ export function durationOf(text: string, bareMs = 1000): number {
 
 /** Like `durationOf`, but throws a usage error unless it is at least a millisecond. A plain number means seconds. */
 export function parseDuration(text: string): number {
-  return parseUpTo(text, DURATION_MS_MAX);
-}
-
-/** Like `parseDuration`, for a time that a timer has to wait. */
-export function parseWait(text: string): number {
-  return parseUpTo(text, WAIT_MS_MAX);
-}
-
-function parseUpTo(text: string, msMax: number): number {
   const ms = Math.round(durationOf(text));
-  if (ms >= 1 && ms <= msMax) return ms;
-  const problem = ms > msMax ? `longer than the maximum of ${msMax / DAY_MS} days` : 'not a duration';
+  if (ms >= 1 && ms <= DURATION_MS_MAX) return ms;
+  const problem =
+    ms > DURATION_MS_MAX ? `longer than the maximum of ${DURATION_MS_MAX / DAY_MS} days` : 'not a duration';
   throw usageError('BAD_DURATION', `${quoted(text)} is ${problem}.`, 'Examples: 500ms, 10s, 2m, 1h.');
 }
 

@@ -1,5 +1,6 @@
 /** Draws schedules of faults. The same choices give the same schedule. */
 
+import { usageError } from '../../base/errors/user-error.js';
 import { Random } from '../../base/random/random.js';
 import { splitList } from '../../base/text/list.js';
 import { FAULT_KINDS, requireKind } from '../../contracts/faults/catalogue.js';
@@ -43,6 +44,8 @@ export function parseDrawnKinds(text: string): readonly string[] {
 
 /** Schedules are easier to read with round times. */
 const TIME_MS = 100;
+/** All steps are in memory. This is more than a year at the usual interval. */
+const STEPS_MAX = 10_000_000;
 
 /** The shortest and longest fault, as shares of the average interval. */
 const SHARE_MIN = 0.2;
@@ -51,6 +54,13 @@ const SHARE_MAX = 1.5;
 /** Steps in order of time, each with its duration. */
 export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[] {
   const { durationMs, engine, intervalMs, kinds, seed } = choices;
+  if (durationMs / Math.max(intervalMs, TIME_MS) > STEPS_MAX) {
+    throw usageError(
+      'SCHEDULE_TOO_LONG',
+      `The schedule would have more than ${STEPS_MAX} steps.`,
+      'Use a shorter --time.',
+    );
+  }
   let { nodes } = choices;
   const random = new Random(seed, 'schedule');
   const { hasLeader } = ENGINES[engine];

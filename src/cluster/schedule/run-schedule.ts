@@ -1,7 +1,7 @@
 /** Carries out a schedule on a running cluster. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../base/errors/user-error.js';
+import { longSleep } from '../../base/system/long-sleep.js';
 import type { Backend } from '../api/backend.js';
 import { type BegunAction, beginAction } from './real-executor.js';
 import type { FaultPeriod, ScheduledStep } from './schedule.js';
@@ -39,7 +39,7 @@ export async function runSchedule(run: ScheduleRun): Promise<void> {
   const unlimited: BegunAction[] = [];
   try {
     for (const step of run.steps) {
-      await sleep(Math.max(0, step.atMs - (performance.now() - startedMs)), undefined, { signal });
+      await longSleep(step.atMs - (performance.now() - startedMs), signal);
       run.reached?.(step);
       const begun = await begin(run, step);
       if (begun === null) continue;
@@ -90,7 +90,7 @@ async function endInTime(
 ): Promise<void> {
   const text = textOf(words);
   const fromMs = performance.now() - startedMs;
-  await sleep(forMs ?? 0, undefined, { signal }).catch(() => undefined);
+  await longSleep(forMs ?? 0, signal).catch(() => undefined);
   if (signal.aborted && leavesFaults) return;
   try {
     await end();

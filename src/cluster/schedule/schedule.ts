@@ -8,7 +8,7 @@
 
 import { usageError } from '../../base/errors/user-error.js';
 import { withSource } from '../../base/errors/wrong-value.js';
-import { durationOf, parseWait } from '../../base/text/duration.js';
+import { durationOf, parseDuration } from '../../base/text/duration.js';
 import type { FaultCluster } from '../../contracts/faults/fault-kind.js';
 import { faultWordsOf } from '../../contracts/faults/fault-words.js';
 import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
@@ -59,8 +59,6 @@ export async function readSchedule(
         throw usageError('NO_FAULT', 'The fault is missing.', 'For example: 5s kill leader');
       const plan = await planStep(words, named);
       check?.(plan);
-      // A timer ends the fault of a step.
-      if (plan.forMs !== null) parseWait(formatSeconds(plan.forMs));
       steps.push({ atMs: parseTime(time), words, plan });
     } catch (error) {
       throw withSource(`Line ${place + 1}`, error);
@@ -71,7 +69,7 @@ export async function readSchedule(
 
 export function formatSchedule(steps: readonly ScheduledStep[]): string {
   const times = steps.map(({ atMs }) => formatSeconds(atMs));
-  const width = Math.max(0, ...times.map((time) => time.length));
+  const width = times.reduce((widest, { length }) => Math.max(widest, length), 0);
   return steps.map(({ words }, place) => `${times[place]?.padStart(width)}  ${words.join(' ')}\n`).join('');
 }
 
@@ -92,7 +90,7 @@ function withPlaceholders({ members, resolve }: FaultCluster, hasLeader: boolean
 }
 
 function parseTime(text: string): number {
-  return durationOf(text) === 0 ? 0 : parseWait(text);
+  return durationOf(text) === 0 ? 0 : parseDuration(text);
 }
 
 export interface FaultPeriod {

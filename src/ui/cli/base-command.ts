@@ -10,7 +10,7 @@ import { type Clusters, checkClusterName } from '../../cluster/api/clusters.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
 import type { Usage } from './flags/usage-errors.js';
-import { longDurationFlag, reading, withLenientOptions } from './flags/value-flags.js';
+import { durationFlag, reading, withLenientOptions } from './flags/value-flags.js';
 
 /** Values of the global flags; undefined if neither the command line nor the environment sets them. */
 export interface GlobalFlags {
@@ -43,7 +43,7 @@ export abstract class BaseCommand extends Command {
       helpGroup: 'GLOBAL',
       helpValue: 'NAME',
     }),
-    timeout: longDurationFlag({
+    timeout: durationFlag({
       env: 'CONCLAVE_TIMEOUT',
       description: 'How long to wait for the cluster, such as 500ms or 2m (default: 10s).',
       helpGroup: 'GLOBAL',

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isAbort } from '../../base/system/interruption.js';
+import { longSleep } from '../../base/system/long-sleep.js';
 import { type Backend, controlOf } from '../../cluster/api/backend.js';
 import { runSchedule } from '../../cluster/schedule/run-schedule.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
@@ -173,7 +174,7 @@ class Torture {
     const { signal } = this;
     const earlier = await controlOf(backend).faults.list();
     try {
-      await Promise.all([this.runFaults(), sleep(plan.durationMs, undefined, { signal })]);
+      await Promise.all([this.runFaults(), longSleep(plan.durationMs, signal)]);
     } finally {
       if (isShared || !signal.aborted) this.miss(await endFaults(backend, earlier));
       this.faults.endAll();

@@ -1,7 +1,8 @@
 /** Durations, numbers, sizes, lists and schedules as people type them. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { durationOf, formatUptime, parseDuration, parseWait } from '../../../src/base/text/duration.js';
+import { longSleep } from '../../../src/base/system/long-sleep.js';
+import { durationOf, formatUptime, parseDuration } from '../../../src/base/text/duration.js';
 import { fractionOf, sizeOf, wholeOf } from '../../../src/base/text/numbers.js';
 import type { Backend } from '../../../src/cluster/api/backend.js';
 import { normalSelector } from '../../../src/cluster/api/selectors.js';
@@ -42,9 +43,8 @@ test('a whole number is exact or refused', () => {
   );
 });
 
-test('a wait fits a timer', () => {
-  expect(parseWait('24d')).toBeLessThan(2 ** 31);
-  expect(() => parseWait('25d')).toThrow('maximum of 24 days');
+test('a wait that is too long for one timer does not end at once', async () => {
+  await expect(longSleep(parseDuration('30d'), AbortSignal.timeout(20))).rejects.toThrow('aborted');
 });
 
 test.each(['n1, n2', 'n1\nn2\n', '\ufeff# nodes\r\nn1,\r\n\r\n n2\r'])(
@@ -74,7 +74,6 @@ test.each([
   expect(await parseSchedule(line, NAMES)).toEqual([{ atMs, words: words.split('|') }]);
 });
 
-test.each(['30d kill n1', '0 kill n1 --for 30d', '0 isolate n1 --for 30d'])(
-  '%j would overflow a timer',
-  (line) => expect(parseSchedule(line, NAMES)).rejects.toThrow(/^Line 1: .*24 days/),
+test.each(['30d kill n1', '0 kill n1 --for 30d', '0 isolate n1 --for 30d'])('%j is a valid step', (line) =>
+  expect(parseSchedule(line, NAMES)).resolves.toHaveLength(1),
 );

@@ -6,7 +6,7 @@ import type { FlagInput } from '@oclif/core/interfaces';
 import { parseChoice } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted, withSource } from '../../../base/errors/wrong-value.js';
-import { parseDuration, parseWait, parseWhole } from '../../../base/text/duration.js';
+import { parseDuration, parseWhole } from '../../../base/text/duration.js';
 import { flagSource, type SourceFlag } from './flag-source.js';
 
 /** Throws usage errors. They need not name the flag. */
@@ -23,11 +23,8 @@ export function reading<Value>(read: Read<Value>) {
   };
 }
 
-/** In milliseconds, and short enough for a timer. */
-export const durationFlag = custom<number>({ parse: reading(parseWait) });
-
-/** In milliseconds, up to years. */
-export const longDurationFlag = custom<number>({ parse: reading(parseDuration) });
+/** In milliseconds, up to years: wait for it with `longSleep`. */
+export const durationFlag = custom<number>({ parse: reading(parseDuration) });
 
 /** The same flags, but those with a list of options accept them in any case, which oclif's own check does not. */
 export function withLenientOptions<Flags extends FlagInput>(flags: Flags): Flags {

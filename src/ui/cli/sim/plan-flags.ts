@@ -18,7 +18,7 @@ import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
 import { DEFAULT_DURATION_MS, type Plan, type PlanChoices } from '../../../verify/sim/plan.js';
 import type { CommandContext } from '../command-context.js';
 import { readTextFile } from '../faults/text-file.js';
-import { fileFlag, longDurationFlag, reading, wholeFlag } from '../flags/value-flags.js';
+import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 import { findBug } from './find-bug.js';
 import { fitSchedule } from './fit-schedule.js';
 
@@ -34,7 +34,7 @@ export const planFlags = {
     description: `Consensus engine: ${alternatives(OWN_ENGINE_NAMES)}. Default: raft, or the engine of the planted bug.`,
     helpValue: 'ENGINE',
   })(),
-  time: longDurationFlag({
+  time: durationFlag({
     description: `Virtual length of a run, such as 30s or 10m. Default: ${DEFAULT_DURATION_MS / 1000}s.`,
     helpValue: 'TIME',
   }),
