@@ -1,5 +1,7 @@
 /** What `status` says of a cluster, from the reports of its nodes. */
+
 import { expect, test } from 'vitest';
+import { packageVersion } from '../../../src/base/system/package-version.js';
 import { type ObservedNode, summarize } from '../../../src/cluster/local/state/status.js';
 import type { NodeReport } from '../../../src/contracts/report/node-report.js';
 import { paxosReport, report } from '../../ui/dashboard/cluster.js';
@@ -12,7 +14,9 @@ const record = clusterRecord(IDS.map((id, place) => ({ id, host: '127.0.0.1', cl
 function observed(running: readonly string[], reportOf: (id: string) => object): readonly ObservedNode[] {
   return record.members.map((member) => {
     const isRunning = running.includes(member.id);
-    const answer = isRunning ? (reportOf(member.id) as NodeReport) : null;
+    const answer = isRunning
+      ? ({ ...reportOf(member.id), conclaveVersion: packageVersion() } as NodeReport)
+      : null;
     return { member, process: isRunning ? 'running' : 'stopped', identity: null, report: answer };
   });
 }
