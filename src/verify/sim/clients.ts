@@ -122,10 +122,10 @@ export class Clients {
     const command = session.isReader ? this.source.nextRead() : this.source.next();
     const client = `${session.name}.${session.generation}`;
     const pending: Pending = { client, command, invoked: this.queue.nowMs, isOver: false };
-    const end = (reply: Reply | null): void => {
+    const end = (reply?: Reply): void => {
       if (pending.isOver) return;
       this.finish(pending, reply);
-      this.answered(session, reply);
+      this.answered(session, reply ?? null);
       this.pause(session);
     };
     this.open += 1;
@@ -134,7 +134,7 @@ export class Clients {
     const answered = (reply: Reply): void => node.faults.passReply(connectedMs, () => end(reply));
     node.faults.passRequest(() => this.send(node, command, answered));
     const patienceMs = session.isReader ? this.workload.readerPatienceMs : this.writerPatienceMs;
-    this.queue.after(patienceMs, () => end(null));
+    this.queue.after(patienceMs, () => end());
   }
 
   /** The session's node, or another one if that is down; null if all are down. */
@@ -154,13 +154,14 @@ export class Clients {
     if (this.random.chance(hasFailed ? SWITCH_CHANCE_AFTER_FAILURE : SWITCH_CHANCE)) session.node = null;
   }
 
-  private finish(pending: Pending, reply: Reply | null): void {
+  /** A timeout has no reply. Nil is one: the check must see that a key was missing. */
+  private finish(pending: Pending, reply?: Reply): void {
     const { client, command, invoked } = pending;
     pending.isOver = true;
     this.open -= 1;
-    this.observer.completed(client, command, reply);
-    if (reply !== null && isRefusal(reply)) return;
-    const isKnown = reply !== null && !isUnknown(reply);
+    this.observer.completed(client, command, reply ?? null);
+    if (reply !== undefined && isRefusal(reply)) return;
+    const isKnown = reply !== undefined && !isUnknown(reply);
     const completed = isKnown ? this.queue.nowMs : null;
     this.history.push({ client, command, invoked, completed, response: isKnown ? reply : null });
   }
