@@ -8,10 +8,11 @@ const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
 
 /**
  * Returns the folder of the build, whose program is `bin/run.js`. The first call needs the Git history and the npm registry.
- * Builds are kept in the folder that `CONCLAVE_RELEASES` names, by default in node_modules/.cache.
+ * Builds are kept in the folder that `CONCLAVE_RELEASES` names, by default in .releases. Within node_modules, the
+ * compiler would write no declarations.
  */
 export async function buildRelease(commit: string): Promise<string> {
-  const cache = process.env.CONCLAVE_RELEASES || join(PROJECT, 'node_modules', '.cache', 'conclave-releases');
+  const cache = process.env.CONCLAVE_RELEASES || join(PROJECT, '.releases');
   const folder = join(cache, commit);
   if (existsSync(folder)) return folder;
   const draft = `${folder}.${process.pid}`;

@@ -13,6 +13,8 @@ import { Site } from './site.js';
 const ENGINE = `--engine ${process.env.CONCLAVE_TEST_ENGINE ?? 'raft'}`;
 /** Keys of each database are copied in a step of their own. */
 const WRITES = 'SET a first\nSELECT 1\nSET b second\n';
+/** A case runs about a hundred commands, and may first have to build a release. */
+const TIMEOUT_MS = 600_000;
 
 interface Case {
   readonly kind: Operation['kind'];
@@ -123,4 +125,5 @@ test.each(CASES)(
     }
     expect(unfinished).toBeGreaterThan(2);
   },
+  TIMEOUT_MS,
 );
