@@ -2,7 +2,8 @@
  * Reports a batch of the log as written while it still waits in a buffer in memory. The buffer is
  * flushed every few batches, written and synced in order.
  */
-import type { DiskFile, Done, FileSystem } from '../../../server/wal/files/file-system.js';
+import type { Done, FileSystem } from '../../../server/wal/files/file-system.js';
+import { ForwardingFile, forwardingTo } from '../../../server/wal/files/forwarding.js';
 import type { PlantedBug } from './planted-bug.js';
 
 const BUFFERED_WRITES_MAX = 4;
@@ -13,42 +14,24 @@ interface BufferedWrite {
   readonly isDurable: boolean;
 }
 
-class BufferedFile implements DiskFile {
+class BufferedFile extends ForwardingFile {
   private buffer: BufferedWrite[] = [];
   private flushing: Promise<void> = Promise.resolve();
 
-  constructor(private readonly file: DiskFile) {}
-
-  write(data: Uint8Array, position: number, done: Done): void {
+  override write(data: Uint8Array, position: number, done: Done): void {
     this.add({ data, position, isDurable: false }, done);
   }
 
-  writeDurably(data: Uint8Array, position: number, done: Done): void {
+  override writeDurably(data: Uint8Array, position: number, done: Done): void {
     this.add({ data, position, isDurable: true }, done);
   }
 
-  writeSync(data: Uint8Array, position: number): void {
-    this.file.writeSync(data, position);
-  }
-
-  async sync(): Promise<void> {
+  override async sync(): Promise<void> {
     await this.flush();
     await this.file.sync();
   }
 
-  read(target: Uint8Array, position: number): Promise<number> {
-    return this.file.read(target, position);
-  }
-
-  readSync(target: Uint8Array, position: number): number {
-    return this.file.readSync(target, position);
-  }
-
-  sizeBytes(): Promise<number> {
-    return this.file.sizeBytes();
-  }
-
-  async close(): Promise<void> {
+  override async close(): Promise<void> {
     await this.flush();
     await this.file.close();
   }
@@ -90,16 +73,11 @@ class BufferedFile implements DiskFile {
 /** Buffers only the log: snapshots are written normally. */
 function buffered(disk: FileSystem): FileSystem {
   return {
+    ...forwardingTo(disk),
     open: async (path, mode) => {
       const file = await disk.open(path, mode);
       return path.includes('/log/') ? new BufferedFile(file) : file;
     },
-    list: (folder) => disk.list(folder),
-    rename: (from, to) => disk.rename(from, to),
-    remove: (path) => disk.remove(path),
-    bootId: () => disk.bootId(),
-    freeBytes: (folder) => disk.freeBytes(folder),
-    syncFolder: (folder) => disk.syncFolder(folder),
   };
 }
 

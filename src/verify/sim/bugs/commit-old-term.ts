@@ -1,29 +1,14 @@
 /** Ignores that only entries of the current term are committed by counting replicas, as in Figure 8. */
 import { quorumValue } from '../../../protocols/consensus/quorum.js';
-import { RaftCore } from '../../../protocols/raft/core.js';
-import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import { commitTo } from '../../../protocols/raft/replication/commit.js';
 import type { PlantedBug } from './planted-bug.js';
+import { RecountingCore } from './recounting-core.js';
 
-class CommitsOldTerms extends RaftCore {
-  override step(message: RaftMessage): void {
-    super.step(message);
-    this.count();
-  }
-
-  override persisted(sequence: number): void {
-    super.persisted(sequence);
-    this.count();
-  }
-
-  private count(): void {
+class CommitsOldTerms extends RecountingCore {
+  protected override count(): void {
     const { state } = this;
     if (state.role !== 'leader') return;
-    const index = quorumValue(state.configuration, (voter) => {
-      return voter === state.id
-        ? state.durability.durableIndex
-        : (state.progress.get(voter)?.matchIndex ?? 0);
-    });
+    const index = quorumValue(state.configuration, (voter) => this.reachedBy(voter));
     if (index <= state.commitIndex) return;
     commitTo(state, index);
     state.sendsDue = true;

@@ -1,18 +1,7 @@
 /** Skips the sync of a folder after a file in it was created, renamed or removed. */
-import type { FileSystem } from '../../../server/wal/files/file-system.js';
-import type { PlantedBug } from './planted-bug.js';
 
-function withoutFolderSync(disk: FileSystem): FileSystem {
-  return {
-    open: (path, mode) => disk.open(path, mode),
-    list: (folder) => disk.list(folder),
-    rename: (from, to) => disk.rename(from, to),
-    remove: (path) => disk.remove(path),
-    bootId: () => disk.bootId(),
-    freeBytes: (folder) => disk.freeBytes(folder),
-    syncFolder: async () => {},
-  };
-}
+import { forwardingTo } from '../../../server/wal/files/forwarding.js';
+import type { PlantedBug } from './planted-bug.js';
 
 export const folderNotSynced: PlantedBug = {
   name: 'folder-not-synced',
@@ -23,5 +12,5 @@ export const folderNotSynced: PlantedBug = {
     'lost acknowledged data, or finds a log with gaps.',
   source: 'Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014; fsync(2) of Linux',
   seedsMax: 1,
-  wrapDisk: withoutFolderSync,
+  wrapDisk: (disk) => ({ ...forwardingTo(disk), syncFolder: async () => {} }),
 };

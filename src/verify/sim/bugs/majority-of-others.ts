@@ -1,26 +1,15 @@
 /** Does not count the node itself when it computes the size of a majority. */
 import { votersOf } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import { RaftCore } from '../../../protocols/raft/core.js';
 import { campaign } from '../../../protocols/raft/election.js';
-import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import { commitTo } from '../../../protocols/raft/replication/commit.js';
 import { appendNoop } from '../../../protocols/raft/replication/proposals.js';
 import { becomeLeader } from '../../../protocols/raft/roles.js';
 import type { PlantedBug } from './planted-bug.js';
+import { RecountingCore } from './recounting-core.js';
 
-class CountsTheOthers extends RaftCore {
-  override step(message: RaftMessage): void {
-    super.step(message);
-    this.count();
-  }
-
-  override persisted(sequence: number): void {
-    super.persisted(sequence);
-    this.count();
-  }
-
-  private count(): void {
+class CountsTheOthers extends RecountingCore {
+  protected override count(): void {
     if (this.role === 'candidate') this.countVotes();
     else if (this.role === 'leader') this.countAcknowledgements();
   }
@@ -52,11 +41,6 @@ class CountsTheOthers extends RaftCore {
       commitTo(state, index);
       state.sendsDue = true;
     }
-  }
-
-  private reachedBy(voter: NodeId): number {
-    const { state } = this;
-    return voter === state.id ? state.durability.durableIndex : (state.progress.get(voter)?.matchIndex ?? 0);
   }
 }
 

@@ -1,21 +1,14 @@
 /** Ignores ages, by which acceptors reject messages sent before their proposer cleared its cache. */
 
-import type { Reply } from '../../../../base/resp/reply.js';
 import { Acceptor } from '../../../../protocols/paxos/acceptor.js';
-import { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type { Accept, Prepare } from '../../../../protocols/paxos/messages.js';
 import type { PlantedBug } from '../planted-bug.js';
+import { coreWith } from './core-with.js';
 
 class IgnoresAges extends Acceptor {
   protected override mayAnswer(message: Prepare | Accept): boolean {
     this.state.counter.see(message.ballot);
     return true;
-  }
-}
-
-class Core extends PaxosCore<Reply> {
-  protected override createAcceptor(): Acceptor {
-    return new IgnoresAges(this.state);
   }
 }
 
@@ -28,5 +21,5 @@ export const ageIgnored: PlantedBug = {
     'reject it, and the deleted value comes back.',
   source: 'CASPaxos, section 3.1, step 2c',
   seedsMax: 80,
-  makePaxosCore: (options, recovered) => new Core(options, recovered),
+  makePaxosCore: coreWith({ acceptor: IgnoresAges }),
 };

@@ -1,11 +1,11 @@
 /** Keeps a prepared ballot after an accept with it has timed out. */
 
 import type { Reply } from '../../../../base/resp/reply.js';
-import { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type { FailureReason } from '../../../../protocols/paxos/effects.js';
 import type { Operation } from '../../../../protocols/paxos/operation.js';
 import { type Prepared, Proposer } from '../../../../protocols/paxos/proposer.js';
 import type { PlantedBug } from '../planted-bug.js';
+import { coreWith } from './core-with.js';
 
 class KeepsItsBallot extends Proposer<Reply> {
   private readonly kept = new Map<string, Prepared>();
@@ -25,12 +25,6 @@ class KeepsItsBallot extends Proposer<Reply> {
   }
 }
 
-class Core extends PaxosCore<Reply> {
-  protected override createProposer(): Proposer<Reply> {
-    return new KeepsItsBallot(this.state);
-  }
-}
-
 export const ballotReusedAfterTimeout: PlantedBug = {
   name: 'ballot-reused-after-timeout',
   title: 'a proposer clears its cache of prepared ballots after a conflict, but not after a timeout',
@@ -41,5 +35,5 @@ export const ballotReusedAfterTimeout: PlantedBug = {
     'an acknowledged write is lost.',
   source: 'CASPaxos, section 2.2.1, as implemented in JavaScript: the cache was cleared on conflict only',
   seedsMax: 8,
-  makePaxosCore: (options, recovered) => new Core(options, recovered),
+  makePaxosCore: coreWith({ proposer: KeepsItsBallot }),
 };

@@ -1,11 +1,11 @@
 /** Skips the check whether an earlier attempt of a change has already succeeded. */
 
 import type { Reply } from '../../../../base/resp/reply.js';
-import { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type { Operation, Round } from '../../../../protocols/paxos/operation.js';
 import { Proposer } from '../../../../protocols/paxos/proposer.js';
 import type { RegisterValue } from '../../../../protocols/paxos/register.js';
 import type { PlantedBug } from '../planted-bug.js';
+import { coreWith } from './core-with.js';
 
 class AppliesAgain extends Proposer<Reply> {
   protected override propose(operation: Operation<Reply>, round: Round): void {
@@ -20,12 +20,6 @@ function withoutChangesOf({ state, changes }: RegisterValue, id: string): Regist
   return { state, changes: changes.filter(({ nodeId }) => nodeId !== id) };
 }
 
-class Core extends PaxosCore<Reply> {
-  protected override createProposer(): Proposer<Reply> {
-    return new AppliesAgain(this.state);
-  }
-}
-
 export const changeAppliedTwice: PlantedBug = {
   name: 'change-applied-twice',
   title: 'a proposer that lost a round applies its change again, though another may have adopted it',
@@ -35,5 +29,5 @@ export const changeAppliedTwice: PlantedBug = {
     'incremented the counter twice.',
   source: 'CASPaxos, section 2.2: after a conflict on accept the change may or may not have been made',
   seedsMax: 3,
-  makePaxosCore: (options, recovered) => new Core(options, recovered),
+  makePaxosCore: coreWith({ proposer: AppliesAgain }),
 };

@@ -1,22 +1,15 @@
 /** Skips the copy of all registers that new voters need. */
 
-import type { Reply } from '../../../../base/resp/reply.js';
 import { Acceptor } from '../../../../protocols/paxos/acceptor.js';
-import { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type { Scan } from '../../../../protocols/paxos/messages.js';
 import type { PlantedBug } from '../planted-bug.js';
+import { coreWith } from './core-with.js';
 
 class ListsNothing extends Acceptor {
   override handleScan({ from, page, scan }: Scan): void {
     const { state } = this;
     const listed = { registers: [], next: null, size: 0, counter: state.counter.current };
     state.sendWhenDurable({ ...state.addressed(from), type: 'scanned', scan, page, ...listed });
-  }
-}
-
-class Core extends PaxosCore<Reply> {
-  protected override createAcceptor(): Acceptor {
-    return new ListsNothing(this.state);
   }
 }
 
@@ -28,5 +21,5 @@ export const newVotersLackValues: PlantedBug = {
     'the values. A key that was not written since is missing on one of them, and the client reads an old value or none.',
   source: 'CASPaxos, section 2.3: "rescan"',
   seedsMax: 60,
-  makePaxosCore: (options, recovered) => new Core(options, recovered),
+  makePaxosCore: coreWith({ acceptor: ListsNothing }),
 };

@@ -2,9 +2,9 @@
 
 import type { Reply } from '../../../../base/resp/reply.js';
 import { isQuorum } from '../../../../protocols/consensus/quorum.js';
-import { PaxosCore } from '../../../../protocols/paxos/core.js';
 import { Proposer } from '../../../../protocols/paxos/proposer.js';
 import type { PlantedBug } from '../planted-bug.js';
+import { coreWith } from './core-with.js';
 
 class CountsOldVoters extends Proposer<Reply> {
   protected override isMajority(nodes: number): boolean {
@@ -16,12 +16,6 @@ class CountsOldVoters extends Proposer<Reply> {
   }
 }
 
-class Core extends PaxosCore<Reply> {
-  protected override createProposer(): Proposer<Reply> {
-    return new CountsOldVoters(this.state);
-  }
-}
-
 export const oldMajorityChooses: PlantedBug = {
   name: 'old-majority-chooses',
   title: 'while the members change, a majority of the old voters is enough to choose a value',
@@ -30,5 +24,5 @@ export const oldMajorityChooses: PlantedBug = {
     'accept the write. Then they are switched off. The new nodes still have the value before it.',
   source: 'dissertation, section 4.3: "separate majorities from both the old and new configurations"',
   seedsMax: 46,
-  makePaxosCore: (options, recovered) => new Core(options, recovered),
+  makePaxosCore: coreWith({ proposer: CountsOldVoters }),
 };

@@ -1,11 +1,10 @@
 /** Skips the check of an acceptor's promise before it accepts. */
 
-import type { Reply } from '../../../../base/resp/reply.js';
 import { Acceptor } from '../../../../protocols/paxos/acceptor.js';
-import { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type { Accept } from '../../../../protocols/paxos/messages.js';
 import { Register } from '../../../../protocols/paxos/register.js';
 import type { PlantedBug } from '../planted-bug.js';
+import { coreWith } from './core-with.js';
 
 class AcceptsAnything extends Acceptor {
   override handleAccept(message: Accept): void {
@@ -20,12 +19,6 @@ class AcceptsAnything extends Acceptor {
   }
 }
 
-class Core extends PaxosCore<Reply> {
-  protected override createAcceptor(): Acceptor {
-    return new AcceptsAnything(this.state);
-  }
-}
-
 export const promiseNotKept: PlantedBug = {
   name: 'promise-not-kept',
   title: 'an acceptor checks an accept against the ballot it has accepted, not the one it has promised',
@@ -35,5 +28,5 @@ export const promiseNotKept: PlantedBug = {
     'proposer of the higher ballot unknowingly overwrites its value.',
   source: 'Paxos Made Simple, section 2.2 (P1a)',
   seedsMax: 2,
-  makePaxosCore: (options, recovered) => new Core(options, recovered),
+  makePaxosCore: coreWith({ acceptor: AcceptsAnything }),
 };

@@ -1,9 +1,9 @@
 /** Does not count the node itself when it computes the size of a majority. */
 
 import type { Reply } from '../../../../base/resp/reply.js';
-import { PaxosCore } from '../../../../protocols/paxos/core.js';
 import { Proposer } from '../../../../protocols/paxos/proposer.js';
 import type { PlantedBug } from '../planted-bug.js';
+import { coreWith } from './core-with.js';
 
 /** Half of the other nodes plus this one: correct for 3 and 5 nodes, one too few for 2, 4 and 6. */
 class CountsTheOthers extends Proposer<Reply> {
@@ -12,12 +12,6 @@ class CountsTheOthers extends Proposer<Reply> {
     const others = state.nodes.length - 1;
     const counted = state.nodes.filter((_, place) => (nodes & (1 << place)) !== 0).length;
     return counted - 1 >= Math.floor(others / 2);
-  }
-}
-
-class Core extends PaxosCore<Reply> {
-  protected override createProposer(): Proposer<Reply> {
-    return new CountsTheOthers(this.state);
   }
 }
 
@@ -30,5 +24,5 @@ export const quorumOfOthers: PlantedBug = {
     'common node. Both values are chosen, and neither proposer learns of the other.',
   source: 'Paxos Made Simple, section 2.2: "any two majorities have at least one acceptor in common"',
   seedsMax: 1,
-  makePaxosCore: (options, recovered) => new Core(options, recovered),
+  makePaxosCore: coreWith({ proposer: CountsTheOthers }),
 };

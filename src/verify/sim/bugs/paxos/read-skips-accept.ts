@@ -2,10 +2,10 @@
 
 import type { Reply } from '../../../../base/resp/reply.js';
 import { Announcements } from '../../../../protocols/paxos/announcements.js';
-import { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type { Operation, Round } from '../../../../protocols/paxos/operation.js';
 import { Proposer } from '../../../../protocols/paxos/proposer.js';
 import type { PlantedBug } from '../planted-bug.js';
+import { coreWith } from './core-with.js';
 
 class AnswersReadsAtOnce extends Proposer<Reply> {
   protected override propose(operation: Operation<Reply>, round: Round): void {
@@ -32,12 +32,6 @@ class AnswersReadsAtOnce extends Proposer<Reply> {
   }
 }
 
-class Core extends PaxosCore<Reply> {
-  protected override createProposer(): Proposer<Reply> {
-    return new AnswersReadsAtOnce(this.state);
-  }
-}
-
 export const readSkipsAccept: PlantedBug = {
   name: 'read-skips-accept',
   title: 'reads and failed compare-and-sets are answered from the promises, without an accept phase',
@@ -47,5 +41,5 @@ export const readSkipsAccept: PlantedBug = {
     'see time go backwards.',
   source: 'scylla #6299 (reads and failed compare-and-sets must complete the accept phase)',
   seedsMax: 5,
-  makePaxosCore: (options, recovered) => new Core(options, recovered),
+  makePaxosCore: coreWith({ proposer: AnswersReadsAtOnce }),
 };

@@ -1,20 +1,14 @@
 /** Skips the check whether a promise or acceptance belongs to the current round. */
 
 import type { Reply } from '../../../../base/resp/reply.js';
-import { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type { Operation, Round } from '../../../../protocols/paxos/operation.js';
 import { Proposer } from '../../../../protocols/paxos/proposer.js';
 import type { PlantedBug } from '../planted-bug.js';
+import { coreWith } from './core-with.js';
 
 class CountsLateAnswers extends Proposer<Reply> {
   protected override roundOf(operation: Operation<Reply> | null): Round | null {
     return operation?.round ?? null;
-  }
-}
-
-class Core extends PaxosCore<Reply> {
-  protected override createProposer(): Proposer<Reply> {
-    return new CountsLateAnswers(this.state);
   }
 }
 
@@ -27,5 +21,5 @@ export const stalePromiseCounted: PlantedBug = {
     'since. The proposer believes it has a majority and overwrites a value that it should have adopted.',
   source: 'MyPaxos #18 (stale prepare replies)',
   seedsMax: 2,
-  makePaxosCore: (options, recovered) => new Core(options, recovered),
+  makePaxosCore: coreWith({ proposer: CountsLateAnswers }),
 };
