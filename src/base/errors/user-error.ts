@@ -118,3 +118,8 @@ export function withFileErrors<T>(path: string, operation: () => T): T {
     throw explainFileError(error, path);
   }
 }
+
+/** The message of anything that was thrown. */
+export function errorMessage(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

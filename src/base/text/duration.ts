@@ -78,3 +78,8 @@ export function parseWhole(
   if (Number.isInteger(value) && value >= least && value <= most) return value;
   throw usageError('BAD_NUMBER', `${quoted(text)} is not a whole number from ${least} to ${most}.`);
 }
+
+/** A time since the start: a duration, or 0. */
+export function parseMoment(text: string): number {
+  return durationOf(text) === 0 ? 0 : parseDuration(text);
+}

@@ -39,3 +39,7 @@ export function sizeText(bytes: number): string {
   const [size, unit] = bytes < 2 ** 20 ? [bytes / 1024, 'KiB'] : [bytes / 2 ** 20, 'MiB'];
   return `${size < 10 ? size.toFixed(1) : whole(size)} ${unit}`;
 }
+
+export function roundToThousandth(value: number): number {
+  return Math.round(value * 1000) / 1000;
+}

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { connect as connectPlain, type Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
-import { systemErrorCode, usageError } from '../../base/errors/user-error.js';
+import { errorMessage, systemErrorCode, usageError } from '../../base/errors/user-error.js';
 import type { EtcdAccess } from '../../contracts/configuration/configuration.js';
 
 /** What a client of HTTP/2 sends first: the preface, and an empty frame of settings (RFC 9113, section 3.4). */
@@ -78,7 +78,7 @@ function connectTo({ hostname, port, protocol }: URL, access: EtcdAccess): Socke
     const names = [caFile, certificateFile, keyFile].filter((name) => name !== null).join(', ');
     throw usageError(
       'BAD_CERTIFICATE',
-      `${names}: ${error instanceof Error ? error.message : error}.`,
+      `${names}: ${errorMessage(error)}.`,
       'Each file must be in PEM format, and the key must belong to the certificate.',
     );
   }
@@ -89,7 +89,7 @@ function read(file: string | null): Buffer | undefined {
   try {
     return readFileSync(file);
   } catch (error) {
-    throw usageError('BAD_PATH', `Cannot read ${file}: ${error instanceof Error ? error.message : error}.`);
+    throw usageError('BAD_PATH', `Cannot read ${file}: ${errorMessage(error)}.`);
   }
 }
 

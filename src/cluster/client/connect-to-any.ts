@@ -1,6 +1,8 @@
 /**
  * Connects to the first of several nodes that answers, starting the attempts in order, a short time apart.
  */
+
+import { errorMessage } from '../../base/errors/user-error.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { type ConnectOptions, connectToNode } from './connect-to-node.js';
@@ -88,7 +90,7 @@ function summary(errors: readonly unknown[]): unknown {
   const [first] = errors;
   const informative = errors.find((error) => !(error instanceof ClientError) || error.code !== 'UNREACHABLE');
   if (informative !== undefined || errors.length === 1) return informative ?? first;
-  const reasons = errors.map((error) => (error instanceof Error ? error.message : String(error)));
+  const reasons = errors.map(errorMessage);
   return new ClientError(
     'UNREACHABLE',
     errors.length === 0

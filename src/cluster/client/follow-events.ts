@@ -3,21 +3,16 @@
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ClientError } from '../api/client-error.js';
-import type { EventStream } from '../api/watch.js';
+import { type EventStream, type FollowedEvents } from '../api/watch.js';
 import type { ClusterIdentity } from './connect-to-node.js';
 import { EventMerge, mergeRecent } from './event-merge.js';
 import { NodeEvents, rememberedEvents } from './node-events.js';
 
-export interface FollowOptions {
+export interface FollowOptions extends Omit<FollowedEvents, 'nodes'> {
   readonly members: readonly NodeAddress[];
   /** One char per byte; null: no password. */
   readonly password: string | null;
   readonly cluster?: ClusterIdentity;
-  /** How many of the newest past events to emit first, over all nodes. */
-  readonly recentCount: number;
-  /** Selects the past events to emit; all by default. */
-  readonly accepts?: (event: ClusterEvent) => boolean;
-  readonly onEvent: (event: ClusterEvent) => void;
 }
 
 /** Follows every node. Nodes that are down join when they are back. Ends only with `close`. */

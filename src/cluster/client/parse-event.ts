@@ -1,5 +1,6 @@
 /** Parses what nodes push: JSON in UTF-8. */
 import type { Reply } from '../../base/resp/reply.js';
+import { tryParseJson } from '../../base/text/json.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
 import type { PlacedStep } from '../../contracts/trace/steps.js';
@@ -33,11 +34,7 @@ function parsePushed<Pushed>(reply: Reply | undefined, timeField: string): Pushe
 /** Undefined if it is not JSON. */
 function parseJson(reply: Reply | undefined): unknown {
   if (typeof reply !== 'string') return undefined;
-  try {
-    return JSON.parse(Buffer.from(reply, 'latin1').toString('utf8'));
-  } catch {
-    return undefined;
-  }
+  return tryParseJson(Buffer.from(reply, 'latin1').toString('utf8'));
 }
 
 /** Everything that nodes push has a type, a time, a node and a sequence number. */

@@ -8,7 +8,7 @@
 
 import { usageError } from '../../base/errors/user-error.js';
 import { withSource } from '../../base/errors/wrong-value.js';
-import { durationOf, parseDuration } from '../../base/text/duration.js';
+import { parseMoment } from '../../base/text/duration.js';
 import type { FaultCluster } from '../../contracts/faults/fault-kind.js';
 import { faultWordsOf } from '../../contracts/faults/fault-words.js';
 import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
@@ -59,7 +59,7 @@ export async function readSchedule(
         throw usageError('NO_FAULT', 'The fault is missing.', 'For example: 5s kill leader');
       const plan = await planStep(words, named);
       check?.(plan);
-      steps.push({ atMs: parseTime(time), words, plan });
+      steps.push({ atMs: parseMoment(time), words, plan });
     } catch (error) {
       throw withSource(`Line ${place + 1}`, error);
     }
@@ -87,10 +87,6 @@ function withPlaceholders({ members, resolve }: FaultCluster, hasLeader: boolean
     resolve: async (selector) =>
       isFound(selector.toLowerCase()) ? [`(${selector.toLowerCase()})`] : resolve(selector),
   };
-}
-
-function parseTime(text: string): number {
-  return durationOf(text) === 0 ? 0 : parseDuration(text);
 }
 
 export interface FaultPeriod {

@@ -1,4 +1,5 @@
 /** What a backup says about itself, beside its keys. */
+import { tryParseJson } from '../../base/text/json.js';
 
 /** The content of the first part. */
 export interface ArchiveDescription {
@@ -36,11 +37,7 @@ export function parseKeyCount(content: Buffer): number | null {
 }
 
 function parseObject(content: Buffer): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(content.toString('utf8')));
-  } catch {
-    return {};
-  }
+  return Object(tryParseJson(content.toString('utf8')));
 }
 
 function numberOrNull(value: unknown): number | null {

@@ -8,7 +8,7 @@ import type { Membership } from './membership/membership.js';
 import type { Acceptance, RegisterBallot, RegisterValue } from './register.js';
 import type { RegisterPage } from './registers.js';
 
-interface Addressed {
+export interface Addressed {
   readonly groupId: GroupId;
   readonly from: NodeId;
   readonly to: NodeId;

@@ -2,7 +2,7 @@
 import type { RefusalReason } from '../consensus/effects.js';
 import type { GroupId, LogEntry, LogIndex, NodeId, SnapshotMetadata, Term } from '../consensus/types.js';
 
-interface Addressed {
+export interface Addressed {
   readonly groupId: GroupId;
   readonly from: NodeId;
   readonly to: NodeId;

@@ -3,6 +3,7 @@ import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
+import { errorMessage } from '../../base/errors/user-error.js';
 import { readBounded } from '../../base/input/read-failure.js';
 import { decodeText } from '../../base/input/text-encoding.js';
 import {
@@ -69,7 +70,7 @@ async function readCertificates({ caFile, certificateFile, keyFile }: EtcdAccess
     createSecureContext(certificates);
   } catch (error) {
     const names = files.filter((file) => file !== null).join(', ');
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new FatalError(
       'BAD_CONFIGURATION',
       `Cannot use ${names} to connect to etcd: ${reason}. Each file must be in PEM format, and the key must belong to the certificate.`,
@@ -110,7 +111,7 @@ async function readPassword(file: string): Promise<string> {
 }
 
 function unreadable(file: string, error: unknown): FatalError {
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = errorMessage(error);
   return new FatalError(
     'BAD_CONFIGURATION',
     `Cannot read ${file}, which is needed to connect to etcd: ${reason}`,

@@ -1,5 +1,6 @@
 /** Why a node could not start or keep running, worded for the person who has to repair it. */
 
+import { errorMessage } from '../../base/errors/user-error.js';
 import { NewerFormatError } from '../../contracts/versions/newer-format.js';
 import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
 import { WrongEngineError } from '../replica/data-folder.js';
@@ -53,7 +54,7 @@ export function asFatal(error: unknown): FatalError {
   if (error instanceof NewerFormatError)
     return new FatalError('DATA_TOO_NEW', `${error.message} ${error.hint}`);
   if (isFileError(error)) return new FatalError('DISK_FAILURE', error.message);
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorMessage(error);
   if (/allocation failed|failed to allocate/i.test(message))
     return new FatalError('OUT_OF_MEMORY', 'The node ran out of memory.', error);
   return new FatalError('INTERNAL_ERROR', `The node stopped because of a bug: ${message}`, error);

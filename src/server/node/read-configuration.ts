@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import * as v from 'valibot';
+import { errorMessage } from '../../base/errors/user-error.js';
 import type { NodeConfiguration } from '../../contracts/configuration/configuration.js';
 import { ENGINE_NAMES } from '../../contracts/report/engines.js';
 import { FORMATS } from '../../contracts/versions/formats.js';
@@ -101,7 +102,7 @@ function parseFile(file: string, refuse: (problem: string) => FatalError): Recor
     const parsed: unknown = JSON.parse(readFileSync(file, 'utf8'));
     if (typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)) return { ...parsed };
   } catch (error) {
-    throw refuse(error instanceof Error ? error.message : String(error));
+    throw refuse(errorMessage(error));
   }
   throw refuse('it is not a JSON object');
 }

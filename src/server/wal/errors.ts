@@ -1,4 +1,6 @@
 /** Disk errors, worded for the person who has to fix them. */
+
+import { errorMessage } from '../../base/errors/user-error.js';
 import { REBUILD_REMEDY } from './damage-remedy.js';
 
 /**
@@ -104,8 +106,7 @@ function describeFailure(file: string, operation: string, cause: unknown): strin
   if (isRoomCode(code)) {
     return `The disk is full: could not ${operation} ${file}. Free some space, then start the node again.`;
   }
-  const why = cause instanceof Error ? cause.message : String(cause);
-  return `Disk error: could not ${operation} ${file}: ${why}`;
+  return `Disk error: could not ${operation} ${file}: ${errorMessage(cause)}`;
 }
 
 /** The only node of a cluster may have lost writes that it acknowledged; no other node has them. */

@@ -89,3 +89,8 @@ function entryOf(command: Command.Loadable): CommandEntry {
     })),
   };
 }
+
+/** Only the commands that read or write keys have the flag `--at`. */
+export function worksOnKeys(entry: CommandEntry): boolean {
+  return entry.flags.some((flag) => flag.name === 'at');
+}

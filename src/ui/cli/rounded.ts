@@ -1,6 +1,7 @@
 /** Rounds all numbers of a JSON value to a thousandth, since more digits of a measurement say nothing. */
+import { roundToThousandth } from '../../base/text/figures.js';
 export function rounded(value: unknown): unknown {
-  if (typeof value === 'number') return Math.round(value * 1000) / 1000;
+  if (typeof value === 'number') return roundToThousandth(value);
   if (Array.isArray(value)) return value.map(rounded);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, rounded(one)]));

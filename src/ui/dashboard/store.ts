@@ -5,6 +5,7 @@ import { History, type Past } from './model/history.js';
 import type { Observation } from './model/observation.js';
 import { observe } from './model/observe.js';
 import { isRepetition } from './model/traffic.js';
+import { Observable } from './observable.js';
 import type { DashboardSource } from './source.js';
 
 /** The minimum time between two frames: at most 15 per second. */
@@ -13,17 +14,17 @@ const FRAME_MS = Math.ceil(1000 / 15);
 /** Collects reports that arrive at about the same time into one frame. */
 const GATHER_MS = 10;
 
-export class DashboardStore {
+export class DashboardStore extends Observable {
   private newest: ClusterState;
   private shown: ClusterState;
   private notifiedMs = Number.NEGATIVE_INFINITY;
   private timer: NodeJS.Timeout | undefined;
-  private readonly listeners = new Set<() => void>();
 
   constructor(
     readonly source: DashboardSource,
     private readonly past: Past = new History(),
   ) {
+    super();
     this.newest = emptyState(source.membership);
     this.shown = this.newest;
   }
@@ -65,16 +66,11 @@ export class DashboardStore {
 
   readonly current = (): ClusterState => this.shown;
 
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.listeners.add(listener);
-    return () => this.listeners.delete(listener);
-  };
-
   private readonly notify = (): void => {
     this.timer = undefined;
     this.shown = this.newest;
     this.notifiedMs = performance.now();
-    for (const listener of this.listeners) listener();
+    this.notifyListeners();
   };
 }
 

@@ -1,6 +1,6 @@
 /** Writes to standard output and error, and handles closed pipes and full disks. */
 import { fstatSync, type Stats, writeSync } from 'node:fs';
-import { systemErrorCode } from '../../base/errors/user-error.js';
+import { errorMessage, systemErrorCode } from '../../base/errors/user-error.js';
 import { Interruption } from '../../base/system/interruption.js';
 
 const OUTPUT = 1;
@@ -98,5 +98,5 @@ export function writeLastWords(text: string): void {
 
 function reasonOf(error: unknown): string {
   if (systemErrorCode(error) === 'ENOSPC') return 'no space left on the device';
-  return error instanceof Error ? error.message : String(error);
+  return errorMessage(error);
 }

@@ -1,6 +1,7 @@
 /** Parses the values of a recorded history: words, commands, responses and times. */
 import * as v from 'valibot';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { toBinary } from '../../base/text/binary-text.js';
 import { type CommandWords, type HistoryCommand, HistoryError } from './history.js';
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -13,7 +14,7 @@ const RESPONSE_HINT =
 const TEXT = v.pipe(
   v.string(),
   v.check((text) => !/\p{Surrogate}/u.test(text)),
-  v.transform(binary),
+  v.transform(toBinary),
 );
 const INTEGER = v.pipe(v.number(), v.safeInteger());
 const DIGITS = v.pipe(INTEGER, v.transform(String));
@@ -111,11 +112,6 @@ function readBase64(value: unknown): BinaryString | null {
   const text = objectOf(value)?.base64;
   if (text === undefined) return null;
   return read(BASE64, text, '"base64"', 'Write complete groups of four characters, padded with =.');
-}
-
-/** Returns one character per byte of the UTF-8 encoding. */
-function binary(text: string): BinaryString {
-  return Buffer.from(text, 'utf8').toString('latin1');
 }
 
 const SHOWN_LENGTH_MAX = 60;

@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { explainReadError, UserError } from '../../../base/errors/user-error.js';
+import { UserError } from '../../../base/errors/user-error.js';
 import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../contracts/configuration/configuration.js';
 import { clusterOption } from '../../api/clusters.js';
 import { type ProcessIdentity, signalProcess, stateOf } from '../processes/process-identity.js';
 import { processesOf } from '../processes/stop-nodes.js';
 import type { Home } from '../registry/home.js';
-import { isAbsence } from '../registry/presence.js';
+import { ifPresent } from '../registry/presence.js';
 import { readFaults } from './fault-files.js';
 
 const POLL_MS = 2;
@@ -50,10 +50,5 @@ function isUpToDate(home: Home, cluster: string, node: string): boolean {
 /** The ids of the faults that the running node has in force. */
 function activeIds(home: Home, cluster: string, node: string): readonly string[] {
   const file = join(home.nodeFaultsFolder(cluster, node), FAULTS_ACTIVE_FILE);
-  try {
-    return readFileSync(file, 'utf8').split('\n').filter(Boolean);
-  } catch (error) {
-    if (isAbsence(error)) return [];
-    throw explainReadError(error, file);
-  }
+  return ifPresent(file, () => readFileSync(file, 'utf8').split('\n').filter(Boolean)) ?? [];
 }

@@ -1,7 +1,7 @@
 /** The files in which the nodes keep their faults; see `contracts/faults/saved-fault.ts`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { explainReadError, withFileErrors } from '../../../base/errors/user-error.js';
+import { withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { describeNodeFault } from '../../../contracts/faults/node-fault.js';
 import {
@@ -13,7 +13,7 @@ import {
 } from '../../../contracts/faults/saved-fault.js';
 import { withFormatErrors } from '../../../contracts/versions/file-format.js';
 import type { Home } from '../registry/home.js';
-import { isAbsence, listFolder } from '../registry/presence.js';
+import { ifPresent, listFolder } from '../registry/presence.js';
 import { remove } from '../registry/remove.js';
 import { writeWhole } from '../registry/write-whole.js';
 
@@ -46,10 +46,5 @@ export function removeFault(home: Home, cluster: string, node: string, id: strin
 
 /** Null if the node has just removed it. */
 function readFault(file: string): SavedFault | null {
-  try {
-    return withFormatErrors(() => decodeFault(readFileSync(file, 'utf8'), file));
-  } catch (error) {
-    if (isAbsence(error)) return null;
-    throw explainReadError(error, file);
-  }
+  return ifPresent(file, () => withFormatErrors(() => decodeFault(readFileSync(file, 'utf8'), file)));
 }

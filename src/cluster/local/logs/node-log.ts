@@ -2,9 +2,10 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { explainReadError } from '../../../base/errors/user-error.js';
+import { tryParseJson } from '../../../base/text/json.js';
 import type { LogLevel, LogLine } from '../../api/watch.js';
 import { isObject } from '../registry/cluster-record.js';
-import { isAbsence } from '../registry/presence.js';
+import { ifPresent } from '../registry/presence.js';
 
 const STANDARD_FIELDS = new Set(['level', 'time', 'msg', 'pid', 'hostname', 'node']);
 /** In pino's order, where they are numbered 10, 20 and so on. */
@@ -90,22 +91,13 @@ export class LogFileReader {
 
 /** Null if the file does not exist. Throws `HOME_NOT_READABLE`. */
 function openIfThere(path: string): number | null {
-  try {
-    return openSync(path, 'r');
-  } catch (error) {
-    if (isAbsence(error)) return null;
-    throw explainReadError(error, path);
-  }
+  return ifPresent(path, () => openSync(path, 'r'));
 }
 
 function parseObject(raw: string): Record<string, unknown> | null {
   if (!raw.startsWith('{')) return null;
-  try {
-    const parsed: unknown = JSON.parse(raw);
-    return isObject(parsed) ? parsed : null;
-  } catch {
-    return null;
-  }
+  const parsed = tryParseJson(raw);
+  return isObject(parsed) ? parsed : null;
 }
 
 /** pino writes a name or a number. */

@@ -3,7 +3,7 @@
  * the loopback interface.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { UserError } from '../../../base/errors/user-error.js';
+import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
 import { clientUrl, peerUrl } from '../processes/etcd-settings.js';
@@ -51,7 +51,7 @@ async function renew(record: ClusterRecord, id: string, peerURLs: readonly strin
       await call(url, 'add', { peerURLs });
       return null;
     } catch (error) {
-      failure = error instanceof Error ? error.message : String(error);
+      failure = errorMessage(error);
     }
   }
   return failure;

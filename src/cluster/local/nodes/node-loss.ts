@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { explainReadError, UserError } from '../../../base/errors/user-error.js';
+import { UserError } from '../../../base/errors/user-error.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { isLocked } from '../../../server/wal/files/folder-lock.js';
 import { nodeFileSystem } from '../../../server/wal/files/node-file-system.js';
@@ -13,18 +13,13 @@ import { nodeDataFolder } from '../processes/node-files.js';
 import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { isAbsence } from '../registry/presence.js';
+import { ifPresent } from '../registry/presence.js';
 
 /** Null if it lost nothing. Throws `HOME_NOT_READABLE`, or `DAMAGED_FILE` if the note cannot be parsed. */
 export function readNodeLoss(home: Home, record: ClusterRecord, id: string): Loss | null {
   const file = join(nodeDataFolder(home, record, id), LOSS_FILE);
-  let text: string;
-  try {
-    text = readFileSync(file, 'utf8');
-  } catch (error) {
-    if (isAbsence(error)) return null;
-    throw explainReadError(error, file);
-  }
+  const text = ifPresent(file, () => readFileSync(file, 'utf8'));
+  if (text === null) return null;
   const loss = decodeLoss(text);
   if (loss !== null) return loss;
   throw new UserError('DAMAGED_FILE', `${file} is damaged.`, rebuildHint(record, id));

@@ -1,14 +1,15 @@
 /** The files of one node: its configuration, its data folder and its recorded process. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { explainReadError, withFileErrors } from '../../../base/errors/user-error.js';
+import { withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
+import { tryParseJson } from '../../../base/text/json.js';
 import { ETCD_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { type ClusterRecord, foundersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { nodeLimits } from '../registry/node-limits.js';
-import { isAbsence } from '../registry/presence.js';
+import { ifPresent } from '../registry/presence.js';
 import { remove } from '../registry/remove.js';
 import { writeJson, writeWhole } from '../registry/write-whole.js';
 import { etcdFolder, etcdPart, etcdSettings } from './etcd-settings.js';
@@ -72,13 +73,8 @@ export interface RecordedProcess extends ProcessIdentity {
  */
 export function readNodeProcess(home: Home, cluster: string, node: string): RecordedProcess | null {
   const file = home.nodeProcessFile(cluster, node);
-  try {
-    const parsed: unknown = JSON.parse(readFileSync(file, 'utf8'));
-    return isProcessIdentity(parsed) ? parsed : null;
-  } catch (error) {
-    if (isAbsence(error) || error instanceof SyntaxError) return null;
-    throw explainReadError(error, file);
-  }
+  const parsed = ifPresent(file, () => tryParseJson(readFileSync(file, 'utf8')));
+  return isProcessIdentity(parsed) ? parsed : null;
 }
 
 export function writeNodeProcess(home: Home, cluster: string, node: string, identity: RecordedProcess): void {

@@ -13,6 +13,7 @@ import {
   withFileErrors,
 } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
+import { tryParseJson } from '../../../base/text/json.js';
 import type { Home } from '../registry/home.js';
 import { isAbsence } from '../registry/presence.js';
 import { removeIfEmpty } from '../registry/registry.js';
@@ -206,13 +207,9 @@ function removeOldBreaker(breaker: string): void {
 }
 
 function parseOwner(text: string): LockOwner | null {
-  try {
-    const parsed = JSON.parse(text) as Partial<Record<keyof LockOwner, unknown>>;
-    if (!isProcessIdentity(parsed.process) || typeof parsed.operation !== 'string') return null;
-    return { process: parsed.process, operation: parsed.operation };
-  } catch {
-    return null;
-  }
+  const parsed: Partial<Record<keyof LockOwner, unknown>> = Object(tryParseJson(text));
+  if (!isProcessIdentity(parsed.process) || typeof parsed.operation !== 'string') return null;
+  return { process: parsed.process, operation: parsed.operation };
 }
 
 function isForbidden(error: unknown): boolean {

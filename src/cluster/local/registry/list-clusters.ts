@@ -1,4 +1,6 @@
 /** Lists all clusters of a home folder. */
+
+import { errorMessage } from '../../../base/errors/user-error.js';
 import type { ListedCluster } from '../../api/clusters.js';
 import { stateOf } from '../processes/process-identity.js';
 import { processesOf } from '../processes/stop-nodes.js';
@@ -10,7 +12,7 @@ export function listClusters(home: Home): readonly ListedCluster[] {
     try {
       return describe(home, name);
     } catch (error) {
-      const problem = error instanceof Error ? error.message : String(error);
+      const problem = errorMessage(error);
       return { name, engine: null, nodes: 0, running: 0, paused: 0, ephemeral: false, ports: [], problem };
     }
   });

@@ -14,16 +14,21 @@ export function isThere(path: string): boolean {
 
 /** Names in a folder; empty if it does not exist. Throws `HOME_NOT_READABLE`. */
 export function listFolder(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch (error) {
-    if (isAbsence(error)) return [];
-    throw explainReadError(error, folder);
-  }
+  return ifPresent(folder, () => readdirSync(folder)) ?? [];
 }
 
 /** Whether an error means that the file does not exist, not that it cannot be seen. */
 export function isAbsence(error: unknown): boolean {
   const code = systemErrorCode(error);
   return code === 'ENOENT' || code === 'ENOTDIR';
+}
+
+/** Null if `path` does not exist. Any other failure of `read` is explained and thrown. */
+export function ifPresent<Result>(path: string, read: () => Result): Result | null {
+  try {
+    return read();
+  } catch (error) {
+    if (isAbsence(error)) return null;
+    throw explainReadError(error, path);
+  }
 }

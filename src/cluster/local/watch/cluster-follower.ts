@@ -2,6 +2,8 @@
  * Watches the cluster with a given name, even if its members change, or if it is deleted, created again, moved to other
  * ports, or given another password.
  */
+
+import { errorMessage } from '../../../base/errors/user-error.js';
 import type { Membership, Observation } from '../../api/observation.js';
 import type { Observing } from '../../api/watch.js';
 import { type ClusterRecord, connectionKeyOf, readClusterRecord } from '../registry/cluster-record.js';
@@ -95,7 +97,7 @@ export class ClusterFollower implements Observing {
     try {
       return readClusterRecord(this.home, name) ?? `The cluster "${name}" was deleted.`;
     } catch (error) {
-      return error instanceof Error ? error.message : String(error);
+      return errorMessage(error);
     }
   }
 

@@ -1,5 +1,6 @@
 /** Runs `conclave bench`: starts the rivals, measures, and removes everything that it made, also on Ctrl-C. */
 
+import { errorMessage } from '../../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import { measureSystems } from '../../../verify/bench/measurement/measure-systems.js';
@@ -87,6 +88,6 @@ async function measure(plan: BenchPlan, scene: BenchScene, signal: AbortSignal):
     return run;
   } catch (error) {
     // The results may have taken long, so they are shown all the same.
-    return { ...run, keysLeft: error instanceof Error ? error.message : String(error) };
+    return { ...run, keysLeft: errorMessage(error) };
   }
 }

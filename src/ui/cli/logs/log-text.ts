@@ -1,6 +1,6 @@
 /** Formats log lines: time, node, level, message and other fields. */
 
-import { usageError } from '../../../base/errors/user-error.js';
+import { errorMessage, usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { parseDuration } from '../../../base/text/duration.js';
 import type { Paint, Style } from '../../../base/text/paint.js';
@@ -22,8 +22,7 @@ export function parsePattern(text: string): RegExp {
   try {
     return new RegExp(text);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw usageError('BAD_PATTERN', `${quoted(text)} is not a regular expression: ${reason}.`);
+    throw usageError('BAD_PATTERN', `${quoted(text)} is not a regular expression: ${errorMessage(error)}.`);
   }
 }
 

@@ -8,6 +8,7 @@ import { alternatives } from '../../../base/text/count.js';
 import { formatDuration, parseWhole } from '../../../base/text/duration.js';
 import { splitList } from '../../../base/text/list.js';
 import { shellWord } from '../../../base/text/shell-word.js';
+import { NODES_MAX } from '../../../cluster/api/clusters.js';
 import { FAULT_KINDS, findKind, requireKind } from '../../../contracts/faults/catalogue.js';
 import type { FaultKind } from '../../../contracts/faults/fault-kind.js';
 import { OWN_ENGINE_NAMES, type OwnEngineName } from '../../../contracts/report/engines.js';
@@ -22,7 +23,6 @@ import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags
 import { findBug } from './find-bug.js';
 import { fitSchedule } from './fit-schedule.js';
 
-const NODES_MAX = 9;
 const NO_FAULTS = 'none';
 const WITH_VARIANTS = FAULT_KINDS.filter((kind) => variantsOf(kind).length > 0);
 const ON_REQUEST = FAULT_KINDS.filter((kind) => kind.draw !== undefined && !WITH_VARIANTS.includes(kind));

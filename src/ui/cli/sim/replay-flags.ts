@@ -2,7 +2,7 @@
 import { custom } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
-import { durationOf, parseDuration } from '../../../base/text/duration.js';
+import { parseMoment } from '../../../base/text/duration.js';
 import { fractionOf } from '../../../base/text/numbers.js';
 import { reading } from '../flags/value-flags.js';
 
@@ -10,11 +10,6 @@ const SPEED_MAX = 1000;
 
 export const momentFlag = custom<number>({ parse: reading(parseMoment) });
 export const speedFlag = custom<number>({ parse: reading(parseSpeed) });
-
-/** Time since the start of the run, in milliseconds; may be 0. */
-function parseMoment(text: string): number {
-  return durationOf(text) === 0 ? 0 : parseDuration(text);
-}
 
 function parseSpeed(text: string): number {
   const speed = fractionOf(text.replace(/x$/i, ''));

@@ -5,13 +5,13 @@ import { boolean, custom, option } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
 import { alternatives } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
+import { NODES_MAX } from '../../../cluster/api/clusters.js';
 import { DRAWABLE_KINDS, DRAWN_KINDS, parseDrawnKinds } from '../../../cluster/schedule/draw-schedule.js';
 import { ENGINE_NAMES, ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { TorturePlan } from '../../../verify/torture/plan.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 
 const NODES_MIN = 3;
-const NODES_MAX = 9;
 const NODES = 5;
 const CLIENTS_MAX = 256;
 const KEYS_MAX = 1000;

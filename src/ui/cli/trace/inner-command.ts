@@ -1,7 +1,7 @@
 /** Resolves the command to be traced: a conclave command that works on keys, or any Redis command. */
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
-import type { CommandEntry, CommandTable } from '../command-table.js';
+import { type CommandTable, worksOnKeys } from '../command-table.js';
 
 export interface InnerCommand {
   /** A name in the command table. */
@@ -47,9 +47,4 @@ function rejectTypo(word: string, names: readonly string[]): void {
   const meant = word === word.toLowerCase() ? closest(word, names) : null;
   if (meant === null) return;
   throw usageError('UNKNOWN_COMMAND', `Unknown command "${word}".`, `Did you mean "${meant}"?`);
-}
-
-/** These are the commands that can be sent to a chosen node. */
-function worksOnKeys(entry: CommandEntry): boolean {
-  return entry.flags.some((flag) => flag.name === 'at');
 }

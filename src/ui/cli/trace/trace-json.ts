@@ -1,12 +1,13 @@
 /** A trace as JSON. Times are in milliseconds since the client's first request. */
 import { toText } from '../../../base/text/binary-text.js';
+import { roundToThousandth } from '../../../base/text/figures.js';
 import type { CommandTrace } from '../../../contracts/trace/command/command-trace.js';
 import { itemText } from '../../../contracts/trace/command/item-text.js';
 import { startOf, type TraceItem } from '../../../contracts/trace/command/items.js';
 import { registerText } from '../../../contracts/trace/register-text.js';
 
 export function traceToJson({ items, nodes, startMs }: CommandTrace): object {
-  const since = (ms: number | null): number | null => (ms === null ? null : round(ms - startMs));
+  const since = (ms: number | null): number | null => (ms === null ? null : roundToThousandth(ms - startMs));
   return {
     nodes: nodes.map(({ id, presence }) => ({ id, presence })),
     steps: items.map((item) => readable(itemToJson(item, since))),
@@ -48,8 +49,4 @@ function readable(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(readable);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, readable(each)]));
-}
-
-function round(ms: number): number {
-  return Math.round(ms * 1000) / 1000;
 }

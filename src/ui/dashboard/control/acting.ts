@@ -1,4 +1,6 @@
 /** Acts on the cluster for the keys of the dashboard, and notes each action and its result in the timeline. */
+
+import { errorMessage } from '../../../base/errors/user-error.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { DashboardActions, NodeAction } from '../actions.js';
 import type { NodeState } from '../model/cluster-state.js';
@@ -112,7 +114,7 @@ export class Acting {
     work(show)
       .then(
         (text) => store.logAction(text),
-        (error: unknown) => store.logAction(error instanceof Error ? error.message : String(error), true),
+        (error: unknown) => store.logAction(errorMessage(error), true),
       )
       .finally(() => show(null));
   }

@@ -2,6 +2,7 @@
  * The command line of the dashboard: the line being typed, the scrollback, and the history of typed lines.
  */
 import type { CommandLine } from '../command-line.js';
+import { Observable } from '../observable.js';
 import { type EditedLine, EMPTY_LINE, edit } from './line-editor.js';
 
 export interface ConsoleLine {
@@ -26,7 +27,7 @@ const PAGE = 8;
 /** Limits redrawing while a command prints a lot. */
 const OUTPUT_PAUSE_MS = 30;
 
-export class Console {
+export class Console extends Observable {
   private state: ConsoleState = {
     isOpen: false,
     line: EMPTY_LINE,
@@ -42,19 +43,15 @@ export class Console {
   /** Output since the last line break. */
   private unfinished = '';
   private timer: NodeJS.Timeout | undefined;
-  private readonly listeners = new Set<() => void>();
 
   constructor(
     private readonly commandLine: CommandLine,
     private readonly leave: () => void,
-  ) {}
+  ) {
+    super();
+  }
 
   readonly current = (): ConsoleState => this.state;
-
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.listeners.add(listener);
-    return () => this.listeners.delete(listener);
-  };
 
   open(): void {
     this.change({ isOpen: true });
@@ -174,7 +171,7 @@ export class Console {
     clearTimeout(this.timer);
     this.timer = undefined;
     this.state = { ...this.state, ...changes };
-    for (const listener of this.listeners) listener();
+    this.notifyListeners();
   }
 }
 

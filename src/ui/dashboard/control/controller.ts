@@ -3,6 +3,7 @@ import type { EngineName } from '../../../contracts/report/engines.js';
 import type { DashboardActions } from '../actions.js';
 import type { CommandLine } from '../command-line.js';
 import type { ClusterState } from '../model/cluster-state.js';
+import { Observable } from '../observable.js';
 import { Player } from '../replay/player.js';
 import type { Replay } from '../replay/replay.js';
 import type { DashboardStore } from '../store.js';
@@ -42,7 +43,7 @@ export interface Abilities {
   readonly leaving: string;
 }
 
-export class Controller {
+export class Controller extends Observable {
   /** The command line; null if the dashboard has none. */
   readonly commands: Console | null;
   /** Acts on the cluster; null if the dashboard is read-only. */
@@ -53,9 +54,9 @@ export class Controller {
   readonly player: Player | null;
   private state: ViewState;
   private readonly stopKeepingSelection: () => void;
-  private readonly listeners = new Set<() => void>();
 
   constructor(private readonly parts: ControllerParts) {
+    super();
     const { actions, commandLine, replay = null, store } = parts;
     const view = {
       current: this.current,
@@ -98,11 +99,6 @@ export class Controller {
   }
 
   readonly current = (): ViewState => this.state;
-
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.listeners.add(listener);
-    return () => this.listeners.delete(listener);
-  };
 
   /** Handles keys that work everywhere, the answer to a question, and keys for the line being typed. Returns false for all others. */
   takeKey(key: string): boolean {
@@ -281,6 +277,6 @@ export class Controller {
 
   private change(changes: Partial<ViewState>): void {
     this.state = { ...this.state, ...changes };
-    for (const listener of this.listeners) listener();
+    this.notifyListeners();
   }
 }

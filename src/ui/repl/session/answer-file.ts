@@ -1,7 +1,12 @@
 /** The file of `.output`. It receives answers; errors and remarks stay on the screen. */
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { explainFileError, systemErrorCode, usageError } from '../../../base/errors/user-error.js';
+import {
+  errorMessage,
+  explainFileError,
+  systemErrorCode,
+  usageError,
+} from '../../../base/errors/user-error.js';
 import type { Sink } from './run.js';
 import type { SettingValues } from './settings.js';
 
@@ -33,7 +38,7 @@ export function answerFileBefore(sink: Sink, { output }: SettingValues): Sink {
 
 function notWritable(error: unknown, path: string): unknown {
   if (systemErrorCode(error) === 'ENOSPC') return explainFileError(error, path);
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = errorMessage(error);
   return usageError(
     'FILE_NOT_WRITABLE',
     `Cannot write to ${path}: ${reason}.`,

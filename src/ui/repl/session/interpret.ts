@@ -6,7 +6,7 @@ import { redisSyntax } from '../../../base/resp/catalog/catalog.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toText } from '../../../base/text/binary-text.js';
 import { unknownCommand } from '../../cli/command-not-found.js';
-import type { CommandEntry } from '../../cli/command-table.js';
+import { type CommandEntry, worksOnKeys } from '../../cli/command-table.js';
 import { FoldedArguments } from '../../cli/flags/folded-arguments.js';
 import type { Verbs } from './verbs.js';
 
@@ -77,11 +77,6 @@ function notAVerb(words: readonly BinaryString[], texts: readonly string[], verb
 function asksForHelp(texts: readonly string[]): boolean {
   const end = texts.indexOf('--');
   return texts.slice(0, end < 0 ? texts.length : end).some((text) => HELP_FLAGS.includes(text));
-}
-
-/** Commands on keys are those that have the flag `--at`. */
-function worksOnKeys(entry: CommandEntry): boolean {
-  return entry.flags.some((flag) => flag.name === 'at');
 }
 
 /** Null stands for a word that is not text. */

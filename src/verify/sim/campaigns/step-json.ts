@@ -1,5 +1,6 @@
 /** Converts a step of a run to JSON, as described in docs/SIMULATOR.md. Binary data is left out. */
 
+import { roundToThousandth } from '../../../base/text/figures.js';
 import { replyToJson } from '../../../base/text/reply-text.js';
 import type { HistoryCommand } from '../../check/history.js';
 import type { Transmission } from '../network.js';
@@ -7,7 +8,7 @@ import type { Step } from '../steps.js';
 
 /** Times are in virtual milliseconds, rounded to microseconds. */
 export function stepToJson(step: Step): Record<string, unknown> {
-  const common = { timeMs: rounded(step.timeMs), type: step.type };
+  const common = { timeMs: roundToThousandth(step.timeMs), type: step.type };
   switch (step.type) {
     case 'sent':
     case 'arrived':
@@ -77,8 +78,4 @@ function raftToJson({ groupId: _, from: __, to: ___, ...message }: Raft): Record
 /** A list of commands, each a list of words: a single command, or those of a transaction. */
 function commandWords(command: HistoryCommand): readonly (readonly string[])[] {
   return command.kind === 'single' ? [command.words] : command.commands;
-}
-
-function rounded(timeMs: number): number {
-  return Math.round(timeMs * 1000) / 1000;
 }

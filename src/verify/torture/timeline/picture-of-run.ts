@@ -3,6 +3,7 @@
  * explain most are drawn by themselves, and the others are counted.
  */
 
+import { roundToThousandth } from '../../../base/text/figures.js';
 import { formatReply } from '../../../base/text/reply-text.js';
 import { clipped, formatCommand } from '../../check/operation-text.js';
 import { formatFault } from '../fault-text.js';
@@ -12,7 +13,7 @@ import { embeddedJson } from './embedded.js';
 import type { Incident } from './incidents.js';
 import { Lanes } from './lanes.js';
 import { type DrawnOperation, OUTCOMES, type Period, type Picture, type Remainder } from './picture.js';
-import { rounded, TimeSlices } from './slices.js';
+import { TimeSlices } from './slices.js';
 
 /** The size of the operations that are drawn by themselves. */
 const OPERATIONS_BYTES_MAX = 2_000_000;
@@ -74,7 +75,12 @@ function rowOf(operation: RunOperation, lanes: Lanes, nodes: readonly string[]):
   const lane = lanes.of(operation);
   const name = lanes.nameOf(client);
   const drawn = [
-    ...([lane, nodes.indexOf(node), rounded(invokedMs), rounded(endedMs - invokedMs)] as const),
+    ...([
+      lane,
+      nodes.indexOf(node),
+      roundToThousandth(invokedMs),
+      roundToThousandth(endedMs - invokedMs),
+    ] as const),
     OUTCOMES.indexOf(outcome),
     formatCommand(command, WIDTH_MAX),
     isUnanswered ? 'no response' : clipped(formatReply(response), WIDTH_MAX),
@@ -105,5 +111,9 @@ function remaindersOf(
 }
 
 function period(text: string, { fromMs, untilMs }: Omit<Period, 'text'>): Period {
-  return { text: clipped(text, WIDTH_MAX), fromMs: rounded(fromMs), untilMs: rounded(untilMs) };
+  return {
+    text: clipped(text, WIDTH_MAX),
+    fromMs: roundToThousandth(fromMs),
+    untilMs: roundToThousandth(untilMs),
+  };
 }

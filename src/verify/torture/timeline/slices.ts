@@ -1,4 +1,6 @@
 /** Cuts the run into slices of time, and sums up the operations that ended in each. */
+
+import { roundToThousandth } from '../../../base/text/figures.js';
 import type { RunOperation } from '../run.js';
 import { OUTCOMES, type Slice } from './picture.js';
 
@@ -42,11 +44,7 @@ export class TimeSlices {
 /** Median, 99th percentile and maximum; null for an empty list. */
 export function latencyOf(latenciesMs: readonly number[]): Slice['latencyMs'] {
   const sorted = Float64Array.from(latenciesMs).sort();
-  const at = (fraction: number): number => rounded(sorted[Math.ceil(fraction * sorted.length) - 1] ?? 0);
+  const at = (fraction: number): number =>
+    roundToThousandth(sorted[Math.ceil(fraction * sorted.length) - 1] ?? 0);
   return sorted.length === 0 ? null : [at(0.5), at(0.99), at(1)];
-}
-
-/** To a microsecond, which no clock of a client exceeds. */
-export function rounded(ms: number): number {
-  return Math.round(ms * 1000) / 1000;
 }

@@ -3,6 +3,7 @@
  * this node.
  */
 
+import { errorMessage } from '../../../../base/errors/user-error.js';
 import { type BinaryString, ErrorReply, OK, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { hasEffect } from '../../../../contracts/faults/link-rule.js';
@@ -138,9 +139,7 @@ function change(act: () => void): Reply {
     act();
     return OK;
   } catch (error) {
-    return new ErrorReply(
-      `ERR the faults could not be saved: ${error instanceof Error ? error.message : error}`,
-    );
+    return new ErrorReply(`ERR the faults could not be saved: ${errorMessage(error)}`);
   }
 }
 

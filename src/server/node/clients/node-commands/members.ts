@@ -13,6 +13,7 @@ import { type MemberChange, memberRole, NO_CHANGE } from '../../../../protocols/
 import { membersOf } from '../../../../protocols/consensus/quorum.js';
 import type { Configuration, MemberAddress } from '../../../../protocols/consensus/types.js';
 import type { Answer, Engine } from '../../../replica/engine.js';
+import { SYNTAX_ERROR } from '../../../store/errors.js';
 
 /** For `RAFT HELP`, `PAXOS HELP` and `ETCD HELP`. */
 export const MEMBER_HELP: Readonly<Record<EngineName, readonly string[]>> = {
@@ -32,7 +33,6 @@ export const MEMBER_HELP: Readonly<Record<EngineName, readonly string[]>> = {
   etcd: ['ETCD MEMBERS: the nodes of this cluster with their addresses. Each is a gateway to etcd.'],
 };
 
-const SYNTAX_ERROR = new ErrorReply('ERR syntax error');
 const ADDRESS_ARGUMENTS = 4;
 const PORT_MAX = 65_535;
 

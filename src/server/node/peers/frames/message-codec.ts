@@ -9,6 +9,7 @@ import { decodeConfiguration, encodeConfiguration } from '../../../../protocols/
 import type { RefusalReason } from '../../../../protocols/consensus/effects.js';
 import type { Configuration, LogEntry, NodeId } from '../../../../protocols/consensus/types.js';
 import type {
+  Addressed,
   AppendEntries,
   AppendEntriesResponse,
   InstallSnapshot,
@@ -117,13 +118,6 @@ export function decodeMessage(reader: PayloadReader, from: NodeId, to: NodeId): 
   const message = readFields(reader, type, addressed);
   reader.expectEnd();
   return message;
-}
-
-interface Addressed {
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly groupId: number;
-  readonly term: number;
 }
 
 type SmallType = Exclude<RaftMessage['type'], 'appendEntries' | 'installSnapshot'>;

@@ -7,6 +7,7 @@ import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { Ballot } from '../../../../protocols/paxos/ballot.js';
 import type {
+  Addressed,
   CollectionMessage,
   Configured,
   PaxosMessage,
@@ -163,13 +164,6 @@ export function decodePaxosMessage(reader: PayloadReader, from: NodeId, to: Node
   const message = readFields(reader, type, addressed);
   reader.expectEnd();
   return message;
-}
-
-interface Addressed {
-  readonly groupId: number;
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly version: number;
 }
 
 function readFields(reader: PayloadReader, type: PaxosMessage['type'], addressed: Addressed): PaxosMessage {

@@ -2,10 +2,9 @@
 
 import { registerText } from '../../../../contracts/trace/register-text.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import { type Ballot, compareBallots } from '../../../../protocols/paxos/ballot.js';
+import { type Ballot, ballotText, compareBallots } from '../../../../protocols/paxos/ballot.js';
 import { ViolationError } from '../../violation.js';
 import type { Core, Knowledge, PaxosInvariant, PaxosWatch } from './invariant.js';
-import { ballotName } from './observed.js';
 
 const NAME = 'accepted values are durable';
 
@@ -60,7 +59,7 @@ class Acceptances implements PaxosWatch {
     if (collected !== null && compareBallots(collected, ballot) >= 0) return;
     throw new ViolationError(
       NAME,
-      `${node} restarted without ${registerText(key)} with ballot ${ballotName(ballot)}, which it had accepted`,
+      `${node} restarted without ${registerText(key)} with ballot ${ballotText(ballot)}, which it had accepted`,
     );
   }
 }

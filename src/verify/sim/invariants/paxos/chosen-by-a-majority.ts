@@ -1,8 +1,8 @@
 /** No node announces a value as chosen before a majority has accepted it. */
 import { registerText } from '../../../../contracts/trace/register-text.js';
+import { ballotText } from '../../../../protocols/paxos/ballot.js';
 import { ViolationError } from '../../violation.js';
 import type { PaxosInvariant } from './invariant.js';
-import { ballotName } from './observed.js';
 
 const NAME = 'chosen by a majority';
 
@@ -20,7 +20,7 @@ export const chosenByAMajority: PaxosInvariant = {
         if (core.isQuorum([from, ...others])) continue;
         throw new ViolationError(
           NAME,
-          `${from} considers ${registerText(key)} with ballot ${ballotName(ballot)} chosen, but only ${[from, ...others].join(', ')} of ${nodes.length} nodes can have accepted it`,
+          `${from} considers ${registerText(key)} with ballot ${ballotText(ballot)} chosen, but only ${[from, ...others].join(', ')} of ${nodes.length} nodes can have accepted it`,
         );
       }
     },

@@ -1,10 +1,9 @@
 /** Every later proposal builds on the chosen value. */
 
 import { registerText } from '../../../../contracts/trace/register-text.js';
-import { type Ballot, compareBallots } from '../../../../protocols/paxos/ballot.js';
+import { type Ballot, ballotText, compareBallots } from '../../../../protocols/paxos/ballot.js';
 import { ViolationError } from '../../violation.js';
 import type { Knowledge, PaxosInvariant, PaxosWatch, Proposal } from './invariant.js';
-import { ballotName } from './observed.js';
 
 const NAME = 'chosen values stay chosen';
 
@@ -41,10 +40,10 @@ class ChosenValues implements PaxosWatch {
     if (basis !== null && compareBallots(basis, chosen) >= 0) return;
     const collected = this.knowledge.collected(key);
     if (collected !== null && compareBallots(collected, chosen) >= 0) return;
-    const source = basis === null ? 'no value' : `ballot ${ballotName(basis)}`;
+    const source = basis === null ? 'no value' : `ballot ${ballotText(basis)}`;
     throw new ViolationError(
       NAME,
-      `ballot ${ballotName(ballot)} for ${registerText(key)} builds on ${source}, although ballot ${ballotName(chosen)} was already chosen`,
+      `ballot ${ballotText(ballot)} for ${registerText(key)} builds on ${source}, although ballot ${ballotText(chosen)} was already chosen`,
     );
   }
 }

@@ -1,6 +1,6 @@
 /** Records the messages of a Paxos run for the invariants. */
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import { type Ballot, compareBallots, isSameBallot } from '../../../../protocols/paxos/ballot.js';
+import { type Ballot, ballotText, compareBallots, isSameBallot } from '../../../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../../../protocols/paxos/messages.js';
 import type { RegisterBallot } from '../../../../protocols/paxos/register.js';
 import type { Core, Knowledge, Proposal } from './invariant.js';
@@ -41,7 +41,7 @@ export class Observed implements Knowledge {
   }
 
   proposal(key: string, ballot: Ballot): Proposal | null {
-    return this.byKey.get(key)?.get(ballotName(ballot)) ?? null;
+    return this.byKey.get(key)?.get(ballotText(ballot)) ?? null;
   }
 
   proposals(key: string): readonly Proposal[] {
@@ -59,11 +59,11 @@ export class Observed implements Knowledge {
   private noteProposal({ key, ballot, value }: Extract<PaxosMessage, { type: 'accept' }>, core: Core): void {
     const byBallot = this.byKey.get(key) ?? new Map<string, Proposal>();
     this.byKey.set(key, byBallot);
-    if (byBallot.has(ballotName(ballot))) return;
+    if (byBallot.has(ballotText(ballot))) return;
     const round = core.round(key);
     const isUnderWay = round !== null && isSameBallot(round.ballot, ballot);
     const basis = isUnderWay ? (round.newest?.ballot ?? null) : undefined;
-    byBallot.set(ballotName(ballot), { ballot, value, basis });
+    byBallot.set(ballotText(ballot), { ballot, value, basis });
   }
 
   private noteAcceptor(key: string, ballot: Ballot, node: NodeId): void {
@@ -102,10 +102,6 @@ export class Observed implements Knowledge {
   }
 }
 
-export function ballotName({ counter, nodeId }: Ballot): string {
-  return `${counter}.${nodeId}`;
-}
-
 function nameOf(key: string, ballot: Ballot): string {
-  return `${ballotName(ballot)} ${key}`;
+  return `${ballotText(ballot)} ${key}`;
 }

@@ -1,10 +1,10 @@
 /** A ballot has one value, even if its proposer times out or crashes in between. */
 
 import { registerText } from '../../../../contracts/trace/register-text.js';
+import { ballotText } from '../../../../protocols/paxos/ballot.js';
 import type { RegisterValue } from '../../../../protocols/paxos/register.js';
 import { ViolationError } from '../../violation.js';
 import type { PaxosInvariant } from './invariant.js';
-import { ballotName } from './observed.js';
 
 const NAME = 'one value per ballot';
 
@@ -18,11 +18,11 @@ export const oneValuePerBallot: PaxosInvariant = {
       const { ballot, key, value } = message;
       const before = knowledge.proposal(key, ballot);
       if (before === null || textOf(before.value) === textOf(value)) return;
-      throw new ViolationError(NAME, `ballot ${ballotName(ballot)} has two values for ${registerText(key)}`);
+      throw new ViolationError(NAME, `ballot ${ballotText(ballot)} has two values for ${registerText(key)}`);
     },
   }),
 };
 
 function textOf({ state, changes }: RegisterValue): string {
-  return `${state === null ? '-' : `+${state}`} ${changes.map(ballotName).join(' ')}`;
+  return `${state === null ? '-' : `+${state}`} ${changes.map(ballotText).join(' ')}`;
 }

@@ -2,10 +2,9 @@
 
 import { registerText } from '../../../../contracts/trace/register-text.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import { type Ballot, compareBallots } from '../../../../protocols/paxos/ballot.js';
+import { type Ballot, ballotText, compareBallots } from '../../../../protocols/paxos/ballot.js';
 import { ViolationError } from '../../violation.js';
 import type { Core, Knowledge, PaxosInvariant, PaxosWatch } from './invariant.js';
-import { ballotName } from './observed.js';
 
 const NAME = 'promises are kept';
 
@@ -49,10 +48,10 @@ class BallotWatch implements PaxosWatch {
     if (core.floor !== null && compareBallots(core.floor, ballot) >= 0) return;
     const collected = this.knowledge.collected(key);
     if (collected !== null && compareBallots(collected, ballot) >= 0) return;
-    const now = promised === null ? 'no promise' : ballotName(promised);
+    const now = promised === null ? 'no promise' : ballotText(promised);
     throw new ViolationError(
       NAME,
-      `${node} promised ${ballotName(ballot)} for ${registerText(key)}, but now has ${now}`,
+      `${node} promised ${ballotText(ballot)} for ${registerText(key)}, but now has ${now}`,
     );
   }
 }

@@ -1,0 +1,10 @@
+/** Reads JSON that may be damaged or written by another program. */
+
+/** Undefined if `text` is not JSON. */
+export function tryParseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
