@@ -35,7 +35,11 @@ Exits with code 0 if the cluster kept its promises, with 1 if it did not, and wi
     this.remark(`Seed ${plan.seed}.\n`);
     const { runs } = flags;
     const reports = await runTorture({
-      ...{ clusters: this.clusters, plan, runs, existing, output: flags.output ?? null },
+      clusters: this.clusters,
+      plan,
+      runs,
+      existing,
+      output: flags.output ?? null,
       progress: this.progress(),
       interruptible: this.context.interruptible,
       onFinished: (one) => this.print(formatFinished(one, runs, this.paint)),

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import { whileCatchingUp } from '../../src/cluster/local/members/catching-up.js';
-import { requestScene } from '../../src/cluster/local/members/request-change.js';
+import { requestContext } from '../../src/cluster/local/members/request-change.js';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { parseMembers } from '../../src/contracts/report/member-report.js';
 import { Cluster } from './cluster.js';
@@ -67,7 +67,7 @@ test('a change ends as soon as a node that has to catch up exits', async () => {
   const cluster = await Cluster.up({ nodes: 1 });
   await cluster.command('node', 'add', '--learner');
   const record = requireClusterRecord(cluster.home, 'default');
-  const scene = requestScene(cluster.home, record, { timeoutMs: ANSWER_MS_MAX });
+  const scene = requestContext(cluster.home, record, { timeoutMs: ANSWER_MS_MAX });
   const change = whileCatchingUp(
     scene,
     ['n2'],

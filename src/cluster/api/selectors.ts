@@ -13,7 +13,7 @@ import {
 import { clusterOption } from './clusters.js';
 
 /** What a selector is resolved against. */
-export interface SelectorScene {
+export interface SelectorContext {
   /** The name of the cluster. */
   readonly cluster: string;
   /** All members, in order. */
@@ -63,39 +63,39 @@ export function checkSelector(selector: string, members: readonly string[]): voi
 }
 
 /** The matching nodes, each once, in the order of the members. Throws if no node matches. */
-export function resolveSelector(selector: string, scene: SelectorScene): readonly string[] {
-  checkSelector(selector, scene.members);
-  if (!ENGINES[scene.engine].hasLeader && needsLeader(selector)) {
+export function resolveSelector(selector: string, context: SelectorContext): readonly string[] {
+  checkSelector(selector, context.members);
+  if (!ENGINES[context.engine].hasLeader && needsLeader(selector)) {
     throw leaderlessError('Name nodes, or use random, minority, majority or all.');
   }
-  const chosen = new Set(isSelectorWord(selector) ? resolveWord(selector, scene) : selector.split(','));
-  if (chosen.size > 0) return scene.members.filter((member) => chosen.has(member));
+  const chosen = new Set(isSelectorWord(selector) ? resolveWord(selector, context) : selector.split(','));
+  if (chosen.size > 0) return context.members.filter((member) => chosen.has(member));
   throw new UserError(
     'NO_NODE_MATCHES',
     `No node matches "${selector}" for this action right now.`,
-    `See: conclave status${clusterOption(scene.cluster)}`,
+    `See: conclave status${clusterOption(context.cluster)}`,
   );
 }
 
-function resolveWord(word: SelectorWord, scene: SelectorScene): readonly string[] {
-  const { eligible, voters } = scene;
+function resolveWord(word: SelectorWord, context: SelectorContext): readonly string[] {
+  const { eligible, voters } = context;
   const drawVoters = (count: number): readonly string[] =>
     draw(
       eligible.filter((id) => voters.includes(id)),
       count,
-      scene.random,
+      context.random,
     );
   switch (word) {
     case 'all':
       return eligible;
     case 'leader':
-      return [requireLeader(scene)];
+      return [requireLeader(context)];
     case 'followers': {
-      const leader = requireLeader(scene);
+      const leader = requireLeader(context);
       return eligible.filter((member) => member !== leader);
     }
     case 'random':
-      return draw(eligible, 1, scene.random);
+      return draw(eligible, 1, context.random);
     case 'minority':
       return drawVoters(Math.floor((voters.length - 1) / 2));
     case 'majority':
@@ -103,12 +103,12 @@ function resolveWord(word: SelectorWord, scene: SelectorScene): readonly string[
   }
 }
 
-function requireLeader(scene: SelectorScene): string {
-  if (scene.leader !== null) return scene.leader;
+function requireLeader(context: SelectorContext): string {
+  if (context.leader !== null) return context.leader;
   throw new UserError(
     'NO_LEADER',
     'The cluster has no leader right now.',
-    `Wait for one with: conclave wait --for leader${clusterOption(scene.cluster)}`,
+    `Wait for one with: conclave wait --for leader${clusterOption(context.cluster)}`,
   );
 }
 

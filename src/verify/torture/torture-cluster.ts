@@ -130,9 +130,16 @@ class Torture {
     const { backend, folder, plan } = this.request;
     const reason = 'The run was killed before its end.';
     await folder.writeResult({
-      ...{ verdict: 'Unknown', reason, incomplete: reason, findings: [] },
-      ...{ engine: backend.engine, nodes: backend.nodes.map(({ id }) => id), seed: plan.seed },
-      ...{ startedAt: this.startedAt, healedMs: null, endedMs: null },
+      verdict: 'Unknown',
+      reason,
+      incomplete: reason,
+      findings: [],
+      engine: backend.engine,
+      nodes: backend.nodes.map(({ id }) => id),
+      seed: plan.seed,
+      startedAt: this.startedAt,
+      healedMs: null,
+      endedMs: null,
       leaders: firstLeader === null ? [] : [{ ...firstLeader, fromMs: 0, untilMs: 0 }],
     });
   }

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkSelector, resolveSelector, type SelectorScene } from '../../../src/cluster/api/selectors.js';
+import { checkSelector, resolveSelector, type SelectorContext } from '../../../src/cluster/api/selectors.js';
 
 const members = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-function scene(changes: Partial<SelectorScene> = {}): SelectorScene {
+function scene(changes: Partial<SelectorContext> = {}): SelectorContext {
   const voters = changes.members ?? members;
   return {
     cluster: 'staging',

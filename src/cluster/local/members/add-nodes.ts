@@ -14,7 +14,7 @@ import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-re
 import { awaitCaughtUp, whileCatchingUp } from './catching-up.js';
 import { areVoters, joinNodes } from './join-nodes.js';
 import type { MemberOptions } from './member-options.js';
-import { askForMembers, requestChange, requestScene } from './request-change.js';
+import { askForMembers, requestChange, requestContext } from './request-change.js';
 import { earlierChange, registerVoters } from './save-members.js';
 
 /** Throws a `UserError` after it has removed the new nodes again. */
@@ -32,7 +32,7 @@ export function addNodes(
     const earlier = earlierChange(record, (one) => one.command === command);
     if (earlier === undefined) checkSize(record, request.count);
     const change = earlier ?? { kind: 'node add', command, joining: [], nodes: [] };
-    const asked = requestScene(home, record, options);
+    const asked = requestContext(home, record, options);
     const known = await askForMembers(asked);
     return joinNodes(context, asked, known, { ...request, change }, async (scene, ids) => {
       if (request.asLearners) await awaitCaughtUp(scene, ids, options.onProgress);

@@ -10,34 +10,34 @@ import type { NodeProcessState } from '../../api/status.js';
 import { joiningOf } from '../registry/cluster-record.js';
 import { lastFatalLine } from '../state/can-start.js';
 import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
-import { type RequestScene, stalledHint } from './request-change.js';
+import { type RequestContext, stalledHint } from './request-change.js';
 
 const POLL_MS = 200;
 const ANSWER_MS_MAX = 500;
 
 /**
- * Runs `work`, and reports meanwhile how far `ids` have come. Progress extends the deadline of `scene`. Throws `NODE_ENDED` as soon
+ * Runs `work`, and reports meanwhile how far `ids` have come. Progress extends the deadline of `context`. Throws `NODE_ENDED` as soon
  * as one of them has exited: no command can start it again until the change is over.
  */
 export async function whileCatchingUp<T>(
-  scene: RequestScene,
+  context: RequestContext,
   ids: readonly string[],
   onProgress: OnCatchingUp,
-  work: (scene: RequestScene) => Promise<T>,
+  work: (context: RequestContext) => Promise<T>,
 ): Promise<T> {
   const done = new AbortController();
   const lost = new AbortController();
-  const signal = AbortSignal.any([lost.signal, ...(scene.signal === undefined ? [] : [scene.signal])]);
+  const signal = AbortSignal.any([lost.signal, ...(context.signal === undefined ? [] : [context.signal])]);
   const look = (nodes: readonly ObservedNode[]): void => {
     const ended = nodes.find(({ member, process }) => ids.includes(member.id) && hasEnded(process));
-    if (ended !== undefined) lost.abort(endedError(scene, ended));
+    if (ended !== undefined) lost.abort(endedError(context, ended));
   };
   // The cluster notices only after a while that a node has exited, and may give it a vote until then.
-  look(await observeNodes(scene.home, scene.record, ANSWER_MS_MAX));
+  look(await observeNodes(context.home, context.record, ANSWER_MS_MAX));
   lost.signal.throwIfAborted();
-  const watching = watch(scene, ids, onProgress, look, done.signal);
+  const watching = watch(context, ids, onProgress, look, done.signal);
   try {
-    return await work({ ...scene, signal });
+    return await work({ ...context, signal });
   } catch (error) {
     lost.signal.throwIfAborted();
     throw error;
@@ -51,7 +51,7 @@ function hasEnded(process: NodeProcessState): boolean {
   return process === 'crashed' || process === 'stopped';
 }
 
-function endedError({ home, record }: RequestScene, { member: { id }, process }: ObservedNode): UserError {
+function endedError({ home, record }: RequestContext, { member: { id }, process }: ObservedNode): UserError {
   const fatal = lastFatalLine(home, record, id);
   const what = process === 'crashed' ? 'crashed' : 'was stopped';
   const isNew = joiningOf(record).includes(id);
@@ -66,7 +66,7 @@ function endedError({ home, record }: RequestScene, { member: { id }, process }:
 
 /** Resolves once `ids` have everything that the leader had at some moment since. Throws `TIMEOUT`. */
 export async function awaitCaughtUp(
-  scene: RequestScene,
+  context: RequestContext,
   ids: readonly string[],
   onProgress: OnCatchingUp,
 ): Promise<void> {
@@ -75,16 +75,16 @@ export async function awaitCaughtUp(
     for (const { id, done, all, unit } of progress) if (unit !== 'bytes' && done >= all) behind.delete(id);
     onProgress(progress);
   };
-  await whileCatchingUp(scene, ids, look, async ({ signal }) => {
+  await whileCatchingUp(context, ids, look, async ({ signal }) => {
     while (behind.size > 0) {
       signal?.throwIfAborted();
-      if (scene.deadline.isOver) {
+      if (context.deadline.isOver) {
         const names = [...behind].join(', ');
-        const waited = durationText(scene.deadline.timeoutMs);
+        const waited = durationText(context.deadline.timeoutMs);
         throw new UserError(
           'TIMEOUT',
           `${names} received nothing for ${waited}.`,
-          stalledHint(scene, await observeNodes(scene.home, scene.record, ANSWER_MS_MAX)),
+          stalledHint(context, await observeNodes(context.home, context.record, ANSWER_MS_MAX)),
         );
       }
       await sleep(POLL_MS, undefined, { signal });
@@ -93,7 +93,7 @@ export async function awaitCaughtUp(
 }
 
 async function watch(
-  { home, record, deadline }: RequestScene,
+  { home, record, deadline }: RequestContext,
   ids: readonly string[],
   onProgress: OnCatchingUp,
   look: (nodes: readonly ObservedNode[]) => void,

@@ -14,7 +14,7 @@ import { endOperation, saveOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
 import { areRemoved, areVoters } from './join-nodes.js';
 import type { MemberOptions } from './member-options.js';
-import { askForMembers, leftUnfinished, requestChange, requestScene } from './request-change.js';
+import { askForMembers, leftUnfinished, requestChange, requestContext } from './request-change.js';
 import { earlierChange, forgetMembers, registerVoters } from './save-members.js';
 
 interface Procedure {
@@ -64,7 +64,7 @@ export function changeNodes(
   const { home } = context;
   return withOperationLock(home, cluster, `node ${action}`, options, async () => {
     const record = requireClusterRecord(home, cluster);
-    const scene = requestScene(home, record, options);
+    const scene = requestContext(home, record, options);
     const known = await askForMembers(scene);
     const kind = `node ${action}` as const;
     const earlier = earlierChange(

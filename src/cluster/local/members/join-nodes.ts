@@ -10,7 +10,7 @@ import { stopNodes } from '../processes/stop-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { chooseNames } from './new-members.js';
-import { leftUnfinished, type RequestScene, requestChange, requestScene } from './request-change.js';
+import { leftUnfinished, type RequestContext, requestChange, requestContext } from './request-change.js';
 import { forgetMembers } from './save-members.js';
 import { ROLLBACK_GRACE_MS, startJoining, startNewNodes } from './start-new-nodes.js';
 
@@ -27,10 +27,10 @@ interface Join extends Pick<AddRequest, 'count' | 'name'> {
  */
 export async function joinNodes(
   context: ClusterContext,
-  asked: RequestScene,
+  asked: RequestContext,
   known: readonly MemberReport[],
   { change, count, name }: Join,
-  complete: (scene: RequestScene, ids: readonly string[]) => Promise<void>,
+  complete: (scene: RequestContext, ids: readonly string[]) => Promise<void>,
 ): Promise<readonly NodeActionResult[]> {
   const { home, sent } = asked;
   // The earlier command may have been interrupted while it was taking its nodes out again.
@@ -40,7 +40,7 @@ export async function joinNodes(
   const names = isContinued ? change.joining : chooseNames(asked.record, known, count, name);
   const fresh = isContinued ? null : await startNewNodes(context, asked, { ...change, joining: names });
   const record = fresh?.record ?? asked.record;
-  const scene: RequestScene = { ...asked, record };
+  const scene: RequestContext = { ...asked, record };
   try {
     const started = fresh?.started ?? (await startJoining(context, scene, names));
     const words = record.members
@@ -64,7 +64,7 @@ export async function joinNodes(
   }
 }
 
-async function discard({ home, record }: RequestScene, ids: readonly string[]): Promise<void> {
+async function discard({ home, record }: RequestContext, ids: readonly string[]): Promise<void> {
   await stopNodes(home, record.name, ids, ROLLBACK_GRACE_MS);
   forgetMembers(home, record, ids);
 }
@@ -83,7 +83,7 @@ export function areRemoved(members: readonly MemberReport[], ids: readonly strin
 
 /** Whether a majority confirmed that `ids` are no members. */
 async function leaveCluster(home: Home, record: ClusterRecord, ids: readonly string[]): Promise<boolean> {
-  const scene = requestScene(home, record, { timeoutMs: ROLLBACK_MS_MAX });
+  const scene = requestContext(home, record, { timeoutMs: ROLLBACK_MS_MAX });
   try {
     await requestChange(scene, ['REMOVE', ...ids], (members) => areRemoved(members, ids));
     return true;

@@ -17,7 +17,7 @@ import { endOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
 import { areRemoved, areVoters, joinNodes } from './join-nodes.js';
 import type { MemberOptions } from './member-options.js';
-import { askForMembers, requestChange, requestScene } from './request-change.js';
+import { askForMembers, requestChange, requestContext } from './request-change.js';
 import { earlierChange, forgetMembers, registerVoters, setNodeAside } from './save-members.js';
 
 /** After a failure, the new node is removed again, unless it may have taken the place of the old one. */
@@ -40,7 +40,7 @@ export function replaceNode(
       checkSelector(former, members);
       throw usageError('ONE_NODE_ONLY', `Name one node to replace, such as n2.`);
     }
-    const asked = requestScene(home, record, options);
+    const asked = requestContext(home, record, options);
     const known = await askForMembers(asked);
     const change: MemberChange = earlier ?? {
       kind: 'node replace',

@@ -38,7 +38,7 @@ const TEMPORARY: readonly (string | null)[] = ['TRYAGAIN', 'CLUSTERDOWN', 'UNKNO
 
 const MAY_ANSWER: readonly (Trouble | null)[] = [null, 'silent', 'recovering'];
 
-export interface RequestScene {
+export interface RequestContext {
   readonly home: Home;
   readonly record: ClusterRecord;
   readonly deadline: ProgressDeadline;
@@ -47,7 +47,7 @@ export interface RequestScene {
   readonly sent: Set<string>;
 }
 
-export function requestScene(home: Home, record: ClusterRecord, patience: Patience): RequestScene {
+export function requestContext(home: Home, record: ClusterRecord, patience: Patience): RequestContext {
   return {
     home,
     record,
@@ -61,11 +61,11 @@ export function requestScene(home: Home, record: ClusterRecord, patience: Patien
  * The present and former members, as the cluster knows them. Throws if it has no majority: then nothing can change, and
  * nothing should be started for a change.
  */
-export async function askForMembers(scene: RequestScene): Promise<readonly MemberReport[]> {
-  await requireMajority(scene);
+export async function askForMembers(context: RequestContext): Promise<readonly MemberReport[]> {
+  await requireMajority(context);
   let members: readonly MemberReport[] | null = null;
-  await repeat(scene, async (connection) => {
-    members = await membersFrom(scene.record, connection);
+  await repeat(context, async (connection) => {
+    members = await membersFrom(context.record, connection);
     return members === null ? 'a node sent an invalid list of members' : null;
   });
   return members ?? [];
@@ -76,16 +76,16 @@ export async function askForMembers(scene: RequestScene): Promise<readonly Membe
  * Throws `CHANGE_REFUSED` with the reason of the cluster, and `TIMEOUT`.
  */
 export function requestChange(
-  scene: RequestScene,
+  context: RequestContext,
   words: readonly string[],
   isDone: (members: readonly MemberReport[]) => boolean,
 ): Promise<void> {
-  const { record, sent } = scene;
+  const { record, sent } = context;
   const [subcommand = ''] = words;
-  return repeat(scene, async (connection) => {
+  return repeat(context, async (connection) => {
     const wasSent = sent.has(subcommand);
     sent.add(subcommand);
-    const reply = await connection.call([record.engine.toUpperCase(), ...words], scene.deadline.timeoutMs);
+    const reply = await connection.call([record.engine.toUpperCase(), ...words], context.deadline.timeoutMs);
     if (!(reply instanceof ErrorReply)) return null;
     if (TEMPORARY.includes(reply.code)) {
       if (!wasSent && reply.code !== 'UNKNOWNOUTCOME') sent.delete(subcommand);
@@ -103,7 +103,7 @@ export function requestChange(
 }
 
 /** Waits only for nodes that run, since they may answer a little later. */
-async function requireMajority({ deadline, home, record, signal }: RequestScene): Promise<void> {
+async function requireMajority({ deadline, home, record, signal }: RequestContext): Promise<void> {
   for (;;) {
     const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
     const diagnosis = diagnose(home, record, nodes);
@@ -118,21 +118,21 @@ async function requireMajority({ deadline, home, record, signal }: RequestScene)
 
 /** Calls `attempt` until it returns null. Otherwise it returns why it has to be repeated. */
 async function repeat(
-  scene: RequestScene,
+  context: RequestContext,
   attempt: (connection: NodeConnection) => Promise<string | null>,
 ): Promise<void> {
-  const { deadline, signal } = scene;
+  const { deadline, signal } = context;
   for (;;) {
     signal?.throwIfAborted();
-    const reason = await withRecipient(scene, attempt);
+    const reason = await withRecipient(context, attempt);
     if (reason === null) return;
-    if (deadline.isOver) throw await timeoutError(scene, reason);
+    if (deadline.isOver) throw await timeoutError(context, reason);
     await sleep(POLL_MS, undefined, { signal });
   }
 }
 
 async function withRecipient(
-  { home, record, signal }: RequestScene,
+  { home, record, signal }: RequestContext,
   attempt: (connection: NodeConnection) => Promise<string | null>,
 ): Promise<string | null> {
   const recipient = await findRecipient(home, record);
@@ -173,17 +173,17 @@ async function membersFrom(
   return parseMembers(await connection.call([engine.toUpperCase(), 'MEMBERS'], ANSWER_MS_MAX));
 }
 
-async function timeoutError(scene: RequestScene, reason: string): Promise<UserError> {
-  const { home, record, deadline } = scene;
+async function timeoutError(context: RequestContext, reason: string): Promise<UserError> {
+  const { home, record, deadline } = context;
   const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
   const diagnosis = diagnose(home, record, nodes);
   if (diagnosis !== null) return noMajorityError(record, diagnosis);
   const message = `No progress for ${durationText(deadline.timeoutMs)}: ${reason}.`;
-  return new UserError('TIMEOUT', message, stalledHint(scene, nodes));
+  return new UserError('TIMEOUT', message, stalledHint(context, nodes));
 }
 
 /** A change may need a node or a link that the present majority can do without. */
-export function stalledHint({ home, record }: RequestScene, nodes: readonly ObservedNode[]): string {
+export function stalledHint({ home, record }: RequestContext, nodes: readonly ObservedNode[]): string {
   const groups = groupTroubles(nodes);
   if (groups.length > 0) return describeProblem(home, record, groups).hint;
   return reportsOf(nodes).some(({ faults }) => faults.length > 0)

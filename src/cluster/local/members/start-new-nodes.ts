@@ -8,7 +8,7 @@ import { processesBeforeStart, stopNodes } from '../processes/stop-nodes.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import { portsOf } from '../registry/ports.js';
 import { addressesFor } from './new-members.js';
-import type { RequestScene } from './request-change.js';
+import type { RequestContext } from './request-change.js';
 import { forgetMembers, registerMembers } from './save-members.js';
 
 /** New nodes that are rolled back have nothing to lose. */
@@ -26,7 +26,7 @@ export interface NewNodes {
  */
 export async function startNewNodes(
   context: ClusterContext,
-  scene: RequestScene,
+  scene: RequestContext,
   change: MemberChange,
 ): Promise<NewNodes> {
   const { home, record: known } = scene;
@@ -49,7 +49,7 @@ export async function startNewNodes(
 /** Starts those of the registered nodes that are down. Throws unless all of them run. */
 export async function startJoining(
   context: ClusterContext,
-  { deadline, home, record, signal }: RequestScene,
+  { deadline, home, record, signal }: RequestContext,
   names: readonly string[],
 ): Promise<readonly NodeActionResult[]> {
   const processes = await processesBeforeStart(home, record, names);

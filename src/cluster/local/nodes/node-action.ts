@@ -4,7 +4,7 @@ import type { LockWait } from '../processes/operation-lock.js';
 import type { ProcessIdentity } from '../processes/process-identity.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 
-export interface NodeScene {
+export interface NodeContext {
   readonly context: ClusterContext;
   readonly record: ClusterRecord;
   readonly processes: ReadonlyMap<string, readonly ProcessIdentity[]>;

@@ -21,7 +21,7 @@ import {
   votingMembersOf,
 } from '../registry/cluster-record.js';
 import { findLeader, observeNodes } from '../state/status.js';
-import type { NodeScene } from './node-action.js';
+import type { NodeContext } from './node-action.js';
 import { restart, start } from './start-actions.js';
 
 export type { NodeAction, NodeActionResult } from '../../api/control.js';
@@ -49,7 +49,7 @@ export function actOnNodes(
     const processes = STARTING.includes(action)
       ? await processesBeforeStart(home, record, members)
       : await settledProcessesOf(home, cluster, members);
-    const scene: NodeScene = { context, record, processes, wait };
+    const scene: NodeContext = { context, record, processes, wait };
     const settled = settledMembersOf(record).map(({ id }) => id);
     const eligible = (STARTING.includes(action) ? neededMembersOf(record) : members).filter((id) =>
       isEligible(action, scene.processes.get(id) ?? []),
@@ -90,7 +90,7 @@ function isEligible(action: NodeAction, processes: readonly ProcessIdentity[]): 
 
 async function carryOut(
   action: NodeAction,
-  scene: NodeScene,
+  scene: NodeContext,
   ids: readonly string[],
 ): Promise<readonly NodeActionResult[]> {
   switch (action) {
@@ -113,7 +113,7 @@ async function carryOut(
 
 /** Resolves once the processes are in the state that the signal causes. */
 async function signalAll(
-  scene: NodeScene,
+  scene: NodeContext,
   ids: readonly string[],
   signal: NodeJS.Signals,
   [done, unchanged]: readonly [done: string, unchanged: string],

@@ -4,7 +4,7 @@
  */
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { needsLeader } from '../../../contracts/report/node-names.js';
-import { checkSelector, normalSelector, resolveSelector, type SelectorScene } from '../../api/selectors.js';
+import { checkSelector, normalSelector, resolveSelector, type SelectorContext } from '../../api/selectors.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { readNodeProcess } from '../processes/node-files.js';
 import { type ClusterRecord, settledMembersOf, votingMembersOf } from '../registry/cluster-record.js';
@@ -29,7 +29,7 @@ export async function resolveSelectors(
   const settled = settledMembersOf(record).map(({ id }) => id);
   for (const selector of selectors) checkSelector(selector, members);
   const leader = selectors.some(needsLeader) ? await queryLeader(home, record, timeoutMs) : null;
-  const scene: SelectorScene = {
+  const context: SelectorContext = {
     cluster: record.name,
     members,
     voters: votingMembersOf(record),
@@ -41,7 +41,7 @@ export async function resolveSelectors(
   const chosen = new Set(
     selectors.flatMap((selector) => {
       const eligible = selector === 'random' ? runningOr(settled, home, record) : settled;
-      return resolveSelector(selector, { ...scene, eligible });
+      return resolveSelector(selector, { ...context, eligible });
     }),
   );
   return members.filter((member) => chosen.has(member));
@@ -67,9 +67,9 @@ export function resolveAmong(status: ClusterStatus, selectors: readonly string[]
   const members = status.nodes.map(({ id }) => id);
   const voters = status.nodes.filter(({ role }) => role !== 'learner').map(({ id }) => id);
   const { cluster, engine, leader } = status;
-  const scene = { cluster, members, voters, eligible: members, leader, engine, random: Math.random };
+  const context = { cluster, members, voters, eligible: members, leader, engine, random: Math.random };
   const chosen = new Set(
-    selectors.flatMap((selector) => resolveSelector(normalSelector(selector, members), scene)),
+    selectors.flatMap((selector) => resolveSelector(normalSelector(selector, members), context)),
   );
   return members.filter((member) => chosen.has(member));
 }

@@ -23,7 +23,7 @@ import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { checkDataFolders } from '../registry/data-folders.js';
 import { findEnded, silentNode } from '../state/await-cluster.js';
 import { hasStarted, observeLocalNodes } from '../state/status.js';
-import type { NodeScene } from './node-action.js';
+import type { NodeContext } from './node-action.js';
 
 const POLL_MS = 20;
 const ANSWER_MS_MAX = 500;
@@ -32,13 +32,13 @@ const ANSWER_MS_MAX = 500;
  * Resolves once every started node has answered or exited. Throws if none could be started, or too few for a
  * quorum.
  */
-export function start(scene: NodeScene, ids: readonly string[]): Promise<readonly NodeActionResult[]> {
+export function start(scene: NodeContext, ids: readonly string[]): Promise<readonly NodeActionResult[]> {
   return startAll(scene, ids, [], 'started');
 }
 
 /** Like `start`, but does not stop a running node that could not start again. */
 export async function restart(
-  scene: NodeScene,
+  scene: NodeContext,
   ids: readonly string[],
 ): Promise<readonly NodeActionResult[]> {
   const { context, record, processes } = scene;
@@ -54,7 +54,7 @@ export async function restart(
   return startAll({ ...scene, processes: left }, ids, failed, 'restarted');
 }
 
-function lostData({ context, record }: NodeScene, id: string): readonly FailedNode[] {
+function lostData({ context, record }: NodeContext, id: string): readonly FailedNode[] {
   try {
     checkDataFolders(context.home, record, [id]);
     return [];
@@ -63,7 +63,7 @@ function lostData({ context, record }: NodeScene, id: string): readonly FailedNo
   }
 }
 
-function lacksRoom({ context, record, processes }: NodeScene, id: string): readonly FailedNode[] {
+function lacksRoom({ context, record, processes }: NodeContext, id: string): readonly FailedNode[] {
   const folder = nodeDataFolder(context.home, record, id);
   if ((processes.get(id) ?? []).length === 0 || !isFull(folder)) return [];
   const message = `${id} was not restarted and is still running: the disk that holds ${folder} is full, so it might not start again.`;
@@ -71,7 +71,7 @@ function lacksRoom({ context, record, processes }: NodeScene, id: string): reado
 }
 
 async function startAll(
-  scene: NodeScene,
+  scene: NodeContext,
   ids: readonly string[],
   failedBefore: readonly FailedNode[],
   word: string,
@@ -100,7 +100,7 @@ async function startAll(
 
 /** Resolves with the nodes that failed once each of the others has answered. */
 async function awaitAnswers(
-  { context, record, wait }: NodeScene,
+  { context, record, wait }: NodeContext,
   { launched, failed }: StartedNodes,
 ): Promise<readonly FailedNode[]> {
   const deadline = performance.now() + wait.timeoutMs;

@@ -1,7 +1,7 @@
 /** Settings of a Paxos replica: its place in the cluster, timing and limits. */
 import type { Configuration } from '../../../protocols/consensus/types.js';
 import type { PaxosOptions } from '../../../protocols/paxos/options.js';
-import { type CommonSettings } from '../common-settings.js';
+import type { CommonSettings } from '../common-settings.js';
 
 export interface PaxosReplicaSettings extends CommonSettings {
   /** The one with which the cluster was created, and the current addresses of all members. */

@@ -1,7 +1,7 @@
 /** Settings of a Raft replica: its place in the cluster, timing and limits. */
 import type { Configuration } from '../../../protocols/consensus/types.js';
 import type { RaftOptions } from '../../../protocols/raft/options.js';
-import { type CommonSettings } from '../common-settings.js';
+import type { CommonSettings } from '../common-settings.js';
 
 /** Timing in ticks, and limits, of the Raft core. */
 type RaftTuning = Pick<

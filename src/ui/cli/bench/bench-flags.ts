@@ -124,8 +124,14 @@ export function planOf(flags: BenchFlags): BenchPlan {
   const ratePerSecond = flags.rate ?? null;
   return {
     workload: {
-      ...{ clients, pipeline, valueBytes, keys, putShare: flags.mix },
-      ...{ durationMs, requests, ratePerSecond },
+      clients,
+      pipeline,
+      valueBytes,
+      keys,
+      putShare: flags.mix,
+      durationMs,
+      requests,
+      ratePerSecond,
     },
     isSpread: flags.at === 'any',
     rivals: against,

@@ -24,13 +24,13 @@ export interface BenchRun {
   readonly keysLeft: string | null;
 }
 
-export interface BenchScene extends Omit<ClusterSystemOptions, 'isSpread'> {
+export interface BenchContext extends Omit<ClusterSystemOptions, 'isSpread'> {
   readonly context: CommandContext;
   readonly progress: Progress;
 }
 
 /** Throws `InterruptedError` on Ctrl-C, after cleaning up. */
-export async function runBench(plan: BenchPlan, scene: BenchScene): Promise<BenchRun> {
+export async function runBench(plan: BenchPlan, scene: BenchContext): Promise<BenchRun> {
   const { backend, context, progress, timeoutMs } = scene;
   // Explains why the cluster cannot be measured, if that is so.
   await withKeys({ backend, consistency: 'linearizable', timeoutMs, context }, (keys) => keys.get('bench:'));
@@ -46,7 +46,7 @@ export async function runBench(plan: BenchPlan, scene: BenchScene): Promise<Benc
   }
 }
 
-async function measure(plan: BenchPlan, scene: BenchScene, signal: AbortSignal): Promise<BenchRun> {
+async function measure(plan: BenchPlan, scene: BenchContext, signal: AbortSignal): Promise<BenchRun> {
   const { isSpread, keepsKeys, rivals, rounds, workload } = plan;
   const { progress } = scene;
   const onProgress = (text: string): void => progress.update(text);

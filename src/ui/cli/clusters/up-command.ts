@@ -15,7 +15,7 @@ import { ENGINES } from '../../../contracts/report/engines.js';
 import type { CommandContext } from '../command-context.js';
 import { formatStatus } from './status-text.js';
 
-export interface UpManner {
+export interface UpCommandOptions {
   readonly timeoutMs: number;
   /** Wait longer than `timeoutMs` if elections in this cluster take longer. */
   readonly isPatient: boolean;
@@ -24,13 +24,17 @@ export interface UpManner {
 }
 
 /** On Ctrl-C, throws `InterruptedError` after the rollback. */
-export async function runUp(clusters: Clusters, request: UpRequest, manner: UpManner): Promise<UpResult> {
-  const { progress } = manner;
+export async function runUp(
+  clusters: Clusters,
+  request: UpRequest,
+  options: UpCommandOptions,
+): Promise<UpResult> {
+  const { progress } = options;
   try {
-    return await manner.interruptible((signal) =>
+    return await options.interruptible((signal) =>
       clusters.up(request, {
-        timeoutMs: manner.timeoutMs,
-        isPatient: manner.isPatient,
+        timeoutMs: options.timeoutMs,
+        isPatient: options.isPatient,
         signal,
         onProgress: (status) => progress.update(describeProgress(status)),
         onWait: (operation, pid) => progress.update(`Waiting for "${operation}" (process ${pid}) …`),

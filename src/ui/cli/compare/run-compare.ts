@@ -16,7 +16,7 @@ import type { CompareView } from './compare-text.js';
 const WIDTH_MIN = 80;
 const WIDTH_MAX = 132;
 
-export interface CompareManner {
+export interface CompareOptions {
   readonly progress: Progress;
   readonly interruptible: CommandContext['interruptible'];
 }
@@ -26,7 +26,7 @@ export async function runCompare(
   clusters: Clusters,
   engines: readonly EngineName[],
   plan: ComparePlan,
-  { interruptible, progress }: CompareManner,
+  { interruptible, progress }: CompareOptions,
 ): Promise<readonly EngineRun[]> {
   const onProgress = (text: string): void => progress.update(text);
   try {

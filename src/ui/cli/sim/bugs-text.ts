@@ -3,7 +3,7 @@
 import type { Paint } from '../../../base/text/paint.js';
 import { wrapWords } from '../../../base/text/text-width.js';
 import { plantedBugs } from '../../../verify/sim/bugs/bugs.js';
-import { type PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
+import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
 
 export interface ListedBug extends Pick<PlantedBug, 'name' | 'title' | 'story' | 'source' | 'seedsMax'> {
   /** The command that finds the bug. */

@@ -21,8 +21,15 @@ export interface RunJson
 export function runToJson(run: TortureRun): RunJson {
   const { endedMs, engine, findings, healedMs, leaders, nodes, reason, seed, startedAt, verdict } = run;
   return {
-    ...{ verdict, reason, findings: findings.map(findingToJson) },
-    ...{ engine, nodes, seed, startedAt, healedMs, endedMs },
+    verdict,
+    reason,
+    findings: findings.map(findingToJson),
+    engine,
+    nodes,
+    seed,
+    startedAt,
+    healedMs,
+    endedMs,
     figures: figuresOf(run),
     leaders,
   };

@@ -17,7 +17,7 @@ export interface Sink {
   writeMessage(text: string): void;
 }
 
-export interface RunScene {
+export interface RunContext {
   readonly clusters: Clusters;
   readonly sink: Sink;
   readonly mode: Mode;
@@ -46,7 +46,7 @@ export class Run implements CommandContext {
   readonly progressStream: NodeJS.WriteStream | null;
   private isOver = false;
 
-  constructor(private readonly scene: RunScene) {
+  constructor(private readonly scene: RunContext) {
     this.clusters = scene.clusters;
     this.paint = painter(scene.isColoured);
     this.showsValues = scene.isShown && scene.mode !== 'raw';

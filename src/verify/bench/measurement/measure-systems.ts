@@ -60,7 +60,11 @@ class Measuring {
       await this.load(system, 'writing the keys', {
         clients: FILL_CLIENTS,
         pipeline: Math.max(1, Math.min(FILL_PIPELINE_MAX, Math.floor(FILL_BATCH_BYTES / valueBytes))),
-        ...{ putShare: 1, keyOrder: 'each once', durationMs: null, requests: keys, ratePerSecond: null },
+        putShare: 1,
+        keyOrder: 'each once',
+        durationMs: null,
+        requests: keys,
+        ratePerSecond: null,
       });
     }
     const warmUpMs = Math.min(WARM_UP_MS_MAX, WARM_UP_SHARE * (durationMs ?? WARM_UP_MS_MAX));
@@ -101,8 +105,14 @@ class Measuring {
     const rate = await withAnsweringServer(protocol, workload.valueBytes, signal, async (port) => {
       const task: LoadTask = {
         ...workload,
-        ...{ protocol, servers: [{ host: '127.0.0.1', port }], isSpread: false, password: null },
-        ...{ keyOrder: 'random', requests: null, ratePerSecond: null, durationMs: GENERATOR_WARM_UP_MS },
+        protocol,
+        servers: [{ host: '127.0.0.1', port }],
+        isSpread: false,
+        password: null,
+        keyOrder: 'random',
+        requests: null,
+        ratePerSecond: null,
+        durationMs: GENERATOR_WARM_UP_MS,
       };
       await this.worker.run(task);
       return (await this.worker.run({ ...task, durationMs: GENERATOR_MS })).requestsPerSecond;

@@ -57,7 +57,12 @@ export async function readRun(path: string): Promise<RecordedRun> {
   ]);
   const endedMs = result.endedMs ?? history.endedMs;
   return {
-    ...{ engine, nodes, seed, startedAt, incomplete, endedMs },
+    engine,
+    nodes,
+    seed,
+    startedAt,
+    incomplete,
+    endedMs,
     healedMs: result.healedMs ?? endedMs,
     operations: history.operations,
     faults: faults.toSorted((one, other) => one.fromMs - other.fromMs),

@@ -29,8 +29,11 @@ export function explain(violation: Violation): Explanation {
     (operation) => !contradicting.includes(operation) && keysOf(operation).some((key) => keys.has(key)),
   );
   return {
-    ...{ last, missed: last === null ? null : missedChange(violation, last.operation) },
-    ...{ contradicting, keys: [...keys], order: others.slice(-ORDER_MAX) },
+    last,
+    missed: last === null ? null : missedChange(violation, last.operation),
+    contradicting,
+    keys: [...keys],
+    order: others.slice(-ORDER_MAX),
   };
 }
 

@@ -48,8 +48,12 @@ function violationIn(run: TortureRun, finding: Finding, violation: Violation): I
   const missed = explanation.missed === null ? null : (recorded(explanation.missed) ?? null);
   const before = missed === null ? [] : [missed];
   return {
-    ...{ finding, atMs: violation.prefixEnd, explanation, recorded },
-    ...{ contradicting: new Set(contradicting), missed },
+    finding,
+    atMs: violation.prefixEnd,
+    explanation,
+    recorded,
+    contradicting: new Set(contradicting),
+    missed,
     related: new Set([...before, ...find(order)]),
     ...rangeOf([...before, ...find(order.slice(-SHOWN_BEFORE)), ...contradicting], violation.prefixEnd),
   };
@@ -78,8 +82,13 @@ function wrongValueIn(run: TortureRun, finding: Finding, key: string): readonly 
   const before = onKey.filter((operation) => operation !== last);
   return [
     {
-      ...{ finding, atMs: last.endedMs, explanation: null, recorded: () => undefined },
-      ...{ missed: null, contradicting: new Set([last]), related: new Set(before.slice(-RELATED_MAX)) },
+      finding,
+      atMs: last.endedMs,
+      explanation: null,
+      recorded: () => undefined,
+      missed: null,
+      contradicting: new Set([last]),
+      related: new Set(before.slice(-RELATED_MAX)),
       ...rangeOf([...before.slice(-SHOWN_BEFORE), last], last.endedMs),
     },
   ];

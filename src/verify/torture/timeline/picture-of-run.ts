@@ -45,7 +45,11 @@ export function pictureOf(run: TortureRun, incidents: readonly Incident[]): Pict
       .slice(0, PERIODS_MAX)
       .map(({ leader, term, ...times }) => period(`${leader}, term\u00a0${term}`, times)),
     incidents: incidents.map(({ atMs, fromMs, untilMs, contradicting, missed, related }) => ({
-      ...{ atMs, fromMs, untilMs, contradicting: placesOf(contradicting), related: placesOf(related) },
+      atMs,
+      fromMs,
+      untilMs,
+      contradicting: placesOf(contradicting),
+      related: placesOf(related),
       missed: missed === null ? null : (places.get(missed) ?? null),
     })),
   };

@@ -1,7 +1,7 @@
 /** New nodes whose ports are taken, or that do not start at all. */
 
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { requestScene } from '../../../../src/cluster/local/members/request-change.js';
+import { requestContext } from '../../../../src/cluster/local/members/request-change.js';
 import { startNewNodes } from '../../../../src/cluster/local/members/start-new-nodes.js';
 import { requireClusterRecord } from '../../../../src/cluster/local/registry/cluster-record.js';
 import { adding } from '../cluster-record.js';
@@ -16,7 +16,7 @@ afterEach(() => world.remove());
 test('they get other ports if a program takes one before they open it', async () => {
   const { record } = await world.up({ nodes: 1 });
   world.behave({ n2: 'port taken once' });
-  const scene = requestScene(world.home, record, { timeoutMs: 5000 });
+  const scene = requestContext(world.home, record, { timeoutMs: 5000 });
   const { addresses, started } = await startNewNodes(world.context, scene, adding('n2', 'n3'));
   expect(started.map(({ outcome }) => outcome)).toEqual(['started', 'started']);
   const { members } = requireClusterRecord(world.home, 'default');
@@ -28,7 +28,7 @@ test('they get other ports if a program takes one before they open it', async ()
 test('none is left if one of them cannot start', async () => {
   const { record } = await world.up();
   world.behave({ n5: 'dies' });
-  const scene = requestScene(world.home, record, { timeoutMs: 5000 });
+  const scene = requestContext(world.home, record, { timeoutMs: 5000 });
   await expect(startNewNodes(world.context, scene, adding('n4', 'n5'))).rejects.toMatchObject({
     code: 'NODE_DID_NOT_START',
     message: expect.stringContaining('n5'),
