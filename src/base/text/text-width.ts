@@ -71,3 +71,8 @@ export function padText(text: string, columns: number, alignRight = false): stri
   const blanks = ' '.repeat(Math.max(0, columns - textWidth(text)));
   return alignRight ? blanks + text : text + blanks;
 }
+
+/** By two columns. Empty lines stay empty. */
+export function indent(text: string): string {
+  return text.replace(/^(?=.)/gm, '  ');
+}

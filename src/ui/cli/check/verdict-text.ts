@@ -5,6 +5,7 @@ import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatReply } from '../../../base/text/reply-text.js';
 import { formatTable } from '../../../base/text/table.js';
+import { indent } from '../../../base/text/text-width.js';
 import type { Operation } from '../../../verify/check/history.js';
 import type { ExactTimes } from '../../../verify/check/history-clock.js';
 import { clipped, formatCommand, formatKeys, formatResponse } from '../../../verify/check/operation-text.js';
@@ -107,8 +108,4 @@ function operationCells(operation: Operation, exact: ExactTimes): string[] {
     formatCommand(command),
     formatResponse(operation),
   ];
-}
-
-function indent(text: string): string {
-  return text.replace(/^(?=.)/gm, '  ');
 }

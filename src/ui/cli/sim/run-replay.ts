@@ -66,10 +66,10 @@ export async function runReplay(
   const { paint } = context;
   const { plan, bug, ...saved } = await selectedPlan(seed, flags, context);
   const speed = flags.follow ? (flags.speed ?? SPEED_USUAL) : null;
-  const manner = mannerOf(flags, isJson, paint);
+  const transcript = transcriptOptionsOf(flags, isJson, paint);
   if (!isJson) context.write(formatPlan(plan, bug, paint));
   const write = (line: string): void => context.write(`${line}\n`);
-  const outcome = await replay({ task: { plan, bug, manner }, speed, write, context });
+  const outcome = await replay({ task: { plan, bug, transcript }, speed, write, context });
   if (outcome === null) return null;
   context.write(
     isJson ? `${formatJson(outcomeToJson(outcome))}\n` : formatOutcome(outcome, plan.engine, paint),
@@ -126,7 +126,7 @@ function parseWindow(flags: ReplayFlags): { readonly fromMs: number; readonly to
   return { fromMs, toMs };
 }
 
-function mannerOf(flags: ReplayFlags, isJson: boolean, paint: Paint): TranscriptOptions {
+function transcriptOptionsOf(flags: ReplayFlags, isJson: boolean, paint: Paint): TranscriptOptions {
   return {
     ...parseWindow(flags),
     format: isJson ? 'json' : 'lanes',

@@ -78,7 +78,7 @@ async function shrinkInWorker(
 }
 
 function tryIn(worker: SimulationWorker, bug: string | null): Parameters<typeof shrink>[1] {
-  return async (plan) => (await worker.run({ plan, bug, manner: null })).violation;
+  return async (plan) => (await worker.run({ plan, bug, transcript: null })).violation;
 }
 
 /** Ends with a line break. */

@@ -83,7 +83,7 @@ export async function runSim(request: SimRequest): Promise<SimResult> {
 }
 
 function runnerOf(worker: SimulationWorker, bug: string | null): Parameters<typeof runCampaign>[1][number] {
-  return (plan) => worker.run({ plan, bug, manner: null });
+  return (plan) => worker.run({ plan, bug, transcript: null });
 }
 
 /** Repeats the run, which is identical step by step, this time with a transcript. */
@@ -94,7 +94,7 @@ async function lastEvents(
 ): Promise<readonly string[]> {
   let lines: string[] = [];
   await workers[0]?.run(
-    { plan, bug, manner: SENTENCES },
+    { plan, bug, transcript: SENTENCES },
     {
       onLines: (more) => {
         lines = [...lines, ...more.map((line) => line.text)].slice(-LAST_LINES);

@@ -55,7 +55,7 @@ export class WatchedRun {
     const onSightings = (sightings: readonly Sighting[]): void => {
       for (const sighting of sightings) observe(moved(sighting));
     };
-    this.begin(worker.run({ plan, bug, manner: 'watched' }, { onSightings }));
+    this.begin(worker.run({ plan, bug, transcript: 'watched' }, { onSightings }));
     return () => ending.abort();
   }
 }

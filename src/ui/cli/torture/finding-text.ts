@@ -2,6 +2,7 @@
 
 import { toPrintable } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
+import { indent } from '../../../base/text/text-width.js';
 import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
 import { clipped, formatCommand, formatResponse } from '../../../verify/check/operation-text.js';
 import { faultsAround, formatFault } from '../../../verify/torture/fault-text.js';
@@ -105,8 +106,4 @@ function formatFaults(faults: readonly FaultPeriod[], run: TortureRun): string {
 
 function seconds(ms: number): string {
   return (ms / 1000).toFixed(3);
-}
-
-function indent(text: string): string {
-  return text.replace(/^(?=.)/gm, '  ');
 }

@@ -1,6 +1,8 @@
 /**
  * The command line of the dashboard: the line being typed, the scrollback, and the history of typed lines.
  */
+
+import { commonPrefix } from '../../repl/prompt/candidates.js';
 import type { CommandLine } from '../command-line.js';
 import { Observable } from '../observable.js';
 import { type EditedLine, EMPTY_LINE, edit } from './line-editor.js';
@@ -173,11 +175,4 @@ export class Console extends Observable {
     this.state = { ...this.state, ...changes };
     this.notifyListeners();
   }
-}
-
-function commonPrefix(texts: readonly string[]): string {
-  const [first = ''] = texts;
-  let length = first.length;
-  for (const text of texts) while (!text.startsWith(first.slice(0, length))) length -= 1;
-  return first.slice(0, length);
 }

@@ -23,7 +23,7 @@ export interface RunTask {
   /** Name of a planted bug. */
   readonly bug: string | null;
   /** `watched`: reports for the dashboard. Null: only the outcome. */
-  readonly manner: TranscriptOptions | 'watched' | null;
+  readonly transcript: TranscriptOptions | 'watched' | null;
 }
 
 /** A line without its line break. */

@@ -21,9 +21,10 @@ parentPort?.on('message', (task: RunTask) => {
   });
 });
 
-async function work({ plan, bug, manner }: RunTask): Promise<void> {
-  const writer = manner === null || manner === 'watched' ? null : transcriptWriterFor(plan, manner);
-  const watcher = manner === 'watched' ? new Watcher(plan) : null;
+async function work({ plan, bug, transcript }: RunTask): Promise<void> {
+  const writer =
+    transcript === null || transcript === 'watched' ? null : transcriptWriterFor(plan, transcript);
+  const watcher = transcript === 'watched' ? new Watcher(plan) : null;
   let lines: TimedLine[] = [];
   const send = (): void => {
     if (lines.length > 0) reply({ type: 'lines', lines });
