@@ -138,6 +138,15 @@ const LOST_REPLACEMENT_OF_COMPACTED: Step[] = [
   { kind: 'compact' },
 ];
 
+/** The last batch resets the log to a snapshot before its end. */
+const LOST_RESET: Step[] = [
+  { kind: 'append', back: 0, sizes: [0, 0], vote: null },
+  { kind: 'append', back: 0, sizes: [0, 0, 380], vote: 1 },
+  { kind: 'append', back: 4, sizes: [341], vote: null },
+  { kind: 'reset', ahead: -1 },
+  { kind: 'append', back: 0, sizes: [], vote: null },
+];
+
 describe('an acknowledged log', () => {
   test('with one changed byte or bit: the log is identical, or the loss is detected', async () => {
     const written = await writeLog(SCRIPT);
@@ -222,6 +231,7 @@ describe('an acknowledged log', () => {
         examples: [
           [LOST_REPLACEMENT, [[0, 1781118138, 1]]],
           [LOST_REPLACEMENT_OF_COMPACTED, [[0, 2049, 1]]],
+          [LOST_RESET, [[0, 1253739956, 1]]],
         ],
       },
     );
@@ -292,6 +302,7 @@ describe('an unacknowledged last write torn by a crash', () => {
   test('counts as a possible loss if the mark is damaged', async () => {
     const { path, bytes, start } = await interrupted();
     const disk = new SimulatedDisk();
+    disk.put('/data/log-begun', Buffer.alloc(0));
     disk.put(path, bytes.fill(0, DURABLE_MARK_POSITION, BATCHES_START).fill(0, start));
     const { recovered } = await openOn(disk, null);
     expect(recovered.loss).toEqual({ of: 'segment', reason: expect.stringMatching(/mark .* is damaged/) });
@@ -300,6 +311,7 @@ describe('an unacknowledged last write torn by a crash', () => {
   test('extends a recorded loss of the last write if the mark is damaged too', async () => {
     const { path, bytes, start } = await interrupted();
     const disk = new SimulatedDisk();
+    disk.put('/data/log-begun', Buffer.alloc(0));
     disk.put(path, bytes.fill(0, DURABLE_MARK_POSITION, BATCHES_START).fill(0, start));
     await noteLoss(disk, '/data', { of: 'tail', reason: 'its last write was damaged' });
     for (const _start of [1, 2]) {
@@ -312,6 +324,7 @@ describe('an unacknowledged last write torn by a crash', () => {
   test('does not replace a recorded loss of the whole disk', async () => {
     const { path, bytes, start } = await interrupted();
     const disk = new SimulatedDisk();
+    disk.put('/data/log-begun', Buffer.alloc(0));
     disk.put(path, bytes.fill(0, DURABLE_MARK_POSITION, BATCHES_START).fill(0, start));
     const loss: Loss = { of: 'disk', reason: 'its folder was deleted' };
     await noteLoss(disk, '/data', loss);

@@ -160,5 +160,7 @@ export function connectToSnapshot(
     throw new DamagedLogError(newest.path, BATCHES_START, reason);
   }
   const termHere = image.termAt(index);
-  return index > 0 && termHere !== null && termHere !== term ? { index, term } : null;
+  // That term may be gone with its segment. Terms never decrease, so the next entry can still show a conflict.
+  const conflicts = termHere === null ? (image.termAt(index + 1) ?? term) < term : termHere !== term;
+  return index > 0 && conflicts ? { index, term } : null;
 }
