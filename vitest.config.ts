@@ -24,11 +24,14 @@ const COMMON = {
  */
 const LONG = 'test/**/*.long.test.ts';
 
+/** The size of batches depends on the processor time that nodes get, so this long test runs after the others. */
+const ALONE = 'test/process/write-costs.long.test.ts';
+
 /** All others, and an example that is a test itself. */
 const SHORT = ['test/**/*.test.ts', 'examples/**/*.test.js'];
 
 /**
- * `npm test` runs `short`, and `npm run test:long` runs `long`. Tests start real nodes and commands, so both
+ * `npm test` runs `short`, and `npm run test:long` runs the others. Tests start real nodes and commands, so all
  * need `npm run build` first.
  */
 export default defineConfig({
@@ -39,7 +42,8 @@ export default defineConfig({
     coverage: { include: ['src/**'], reporter: ['text-summary', 'html'] },
     projects: [
       { test: { ...COMMON, name: 'short', include: SHORT, exclude: [LONG] } },
-      { test: { ...COMMON, name: 'long', include: [LONG] } },
+      { test: { ...COMMON, name: 'long', include: [LONG], exclude: [ALONE] } },
+      { test: { ...COMMON, name: 'alone', include: [ALONE], sequence: { groupOrder: 1 } } },
     ],
   },
 });

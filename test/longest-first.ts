@@ -5,6 +5,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** Sorted by duration. All other files take a fraction of the time. */
 const LONGEST = [
   'test/process/redis-suite.long.test.ts',
+  'test/process/operations/every-step.long.test.ts',
   'test/process/kill-rounds-paxos.long.test.ts',
   'test/process/kill-rounds.long.test.ts',
   'test/verify/sim/random-runs.long.test.ts',
