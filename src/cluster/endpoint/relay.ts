@@ -10,6 +10,8 @@ const NO_NODE = '-CLUSTERDOWN No node of the cluster accepts connections. See: c
 
 /** Shared by all connections: allocating a buffer for each read costs more than copying a short reply. */
 const replies = Buffer.allocUnsafe(256 * 1024);
+/** The sockets with bytes to send at the end of this turn of the event loop. */
+const corked: Socket[] = [];
 
 /** `client` must allow half-open connections: it may end its requests and still wait for the replies. */
 export async function relay(client: Socket, router: Router): Promise<void> {
@@ -32,7 +34,7 @@ async function join(client: Socket, { check: { address }, clients }: Route): Pro
     port: address.clientPort,
     noDelay: true,
     // Returning false pauses the node until the client has caught up.
-    onread: { buffer: replies, callback: (bytes) => client.write(Buffer.from(replies.subarray(0, bytes))) },
+    onread: { buffer: replies, callback: (bytes) => send(client, Buffer.from(replies.subarray(0, bytes))) },
   });
   const leave = (): void => {
     clients.delete(client);
@@ -50,6 +52,21 @@ async function join(client: Socket, { check: { address }, clients }: Route): Pro
   }
   client.on('drain', () => node.resume());
   node.on('close', () => client.destroySoon());
-  client.pipe(node);
+  client.on('data', (requests) => send(node, requests) || client.pause());
+  node.on('drain', () => client.resume());
+  if (client.readableEnded) node.end();
+  else client.once('end', () => node.end());
+  client.resume();
   return true;
+}
+
+/** The writes of one turn leave together, so that the receiver wakes once for them. False if the sender should pause. */
+function send(socket: Socket, bytes: Buffer): boolean {
+  socket.cork();
+  if (corked.push(socket) === 1) setImmediate(flush);
+  return socket.write(bytes);
+}
+
+function flush(): void {
+  for (const socket of corked.splice(0)) socket.uncork();
 }
