@@ -139,8 +139,8 @@ terminalTest('w and W write to the selected node, or report why another node was
     terminal.send('W');
     await terminal.waitFor(`continuous writes started through ${chosen}`);
     await terminal.waitFor(`writing through ${chosen}`);
-    const clients = await conclave.output('exec', '--at', chosen, '--', 'CLIENT', 'LIST');
-    expect(clients).toMatch(/cmd=set/);
+    const clients = (): Promise<string> => conclave.output('exec', '--at', chosen, '--', 'CLIENT', 'LIST');
+    await expect.poll(clients).toMatch(/cmd=set/);
     terminal.send('K');
     await terminal.waitFor(new RegExp(`writes now go through n\\d: ${chosen} is unreachable`));
     terminal.send('W');
