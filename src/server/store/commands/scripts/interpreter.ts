@@ -1,0 +1,41 @@
+/** What the script commands need from a Lua interpreter. The module `server/scripting` implements it. */
+import type { BinaryString, ErrorReply, Reply } from '../../../../base/resp/reply.js';
+
+/** A script has exceeded a limit. Whoever ran it must drop its changes and answer with `reply`. */
+export class ScriptAborted extends Error {
+  constructor(readonly reply: ErrorReply) {
+    super(reply.message);
+  }
+}
+
+/** One run of a script. */
+export interface Invocation {
+  /** The whole EVAL command: keys begin at position 3, and the other arguments follow them. */
+  readonly commandArguments: readonly BinaryString[];
+  readonly keyCount: number;
+  /** Runs a command for `redis.call`. Whatever it throws ends the script, even inside `pcall`, and is thrown on. */
+  call(commandArguments: BinaryString[]): Reply;
+}
+
+/** Valid until the next call of `compile` or the next aborted script. */
+export interface CompiledScript {
+  /** The text as it was given to `compile`. */
+  readonly text: BinaryString;
+  /** Lua errors are replies. Throws `ScriptAborted`. */
+  run(invocation: Invocation): Reply;
+}
+
+export interface Interpreter {
+  /**
+   * Runs `work`, and throws `ScriptAborted` if it takes longer than the limit. It is then stopped at any point, without
+   * its `catch` and `finally` blocks, so it may change only state that the caller can drop. Each call starts a thread:
+   * let one cover many scripts.
+   */
+  withinTime<Result>(limitMs: number, work: () => Result): Result;
+  /** The SHA-1 of a text, in lowercase hexadecimal digits. */
+  nameOf(text: BinaryString): string;
+  /** A script that was compiled recently, or null. */
+  find(name: string): CompiledScript | null;
+  /** Skips a first line that begins with `#!`. Throws `ScriptAborted`. */
+  compile(name: string, text: BinaryString): CompiledScript | ErrorReply;
+}
