@@ -33,12 +33,12 @@ import { ClockEntries } from './clock-entries.js';
 import { LinearizableReads } from './linearizable-reads.js';
 import { machineCopy } from './machine-copy.js';
 import { MemberChanges, notLeader } from './member-changes.js';
-import { PendingWrites } from './pending-writes.js';
 import type { RaftParts } from './raft-parts.js';
 import { ReplicaCounts } from './replica-counts.js';
 import { SharedMachine } from './shared-machine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
-import { WriteRouting } from './write-routing.js';
+import { PendingWrites } from './writes/pending-writes.js';
+import { WriteRouting } from './writes/write-routing.js';
 
 /** More terms than fit on a screen of entries. */
 const TERM_RUNS_MAX = 64;

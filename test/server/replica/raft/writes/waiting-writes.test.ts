@@ -2,8 +2,11 @@
  * Writes that wait for a leader keep their order, time out one by one, and are limited in number and size.
  */
 import { expect, it } from 'vitest';
-import { ErrorReply } from '../../../../src/base/resp/reply.js';
-import { type RoutedWrite, WaitingWrites } from '../../../../src/server/replica/raft/waiting-writes.js';
+import { ErrorReply } from '../../../../../src/base/resp/reply.js';
+import {
+  type RoutedWrite,
+  WaitingWrites,
+} from '../../../../../src/server/replica/raft/writes/waiting-writes.js';
 
 const replies: string[] = [];
 

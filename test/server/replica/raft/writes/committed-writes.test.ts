@@ -1,9 +1,9 @@
 /** What the log of a later term shows about writes that were sent to an earlier leader. */
 import { expect, it } from 'vitest';
-import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
-import { CommittedWrites } from '../../../../src/server/replica/raft/committed-writes.js';
-import type { ForwardedWrite } from '../../../../src/server/replica/raft/forwarded-writes.js';
-import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
+import { EntryKind, LogEntry } from '../../../../../src/protocols/consensus/types.js';
+import { CommittedWrites } from '../../../../../src/server/replica/raft/writes/committed-writes.js';
+import type { ForwardedWrite } from '../../../../../src/server/replica/raft/writes/forwarded-writes.js';
+import { encodeCommand } from '../../../../../src/server/store/codec/command-codec.js';
 
 const payload = encodeCommand({ kind: 'single', database: 0, arguments: ['SET', 'k', 'v'] }, 0);
 

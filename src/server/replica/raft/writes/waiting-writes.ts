@@ -2,9 +2,9 @@
  * A bounded queue of writes that cannot be sent yet, because no leader is known or it is transferring
  * leadership.
  */
-import type { Term } from '../../../protocols/consensus/types.js';
-import type { Answer } from '../engine.js';
-import { noLeaderFound, tooManyWaiting } from '../error-replies.js';
+import type { Term } from '../../../../protocols/consensus/types.js';
+import type { Answer } from '../../engine.js';
+import { noLeaderFound, tooManyWaiting } from '../../error-replies.js';
 
 const WAITING_WRITES_MAX = 100_000;
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;

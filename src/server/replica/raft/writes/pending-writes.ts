@@ -1,11 +1,11 @@
 /** Writes that this node proposed as leader, by log index, until their outcome is known. */
 
-import type { Reply } from '../../../base/resp/reply.js';
-import { invariant } from '../../../protocols/consensus/invariant.js';
-import type { LogIndex, Term } from '../../../protocols/consensus/types.js';
-import type { Answer } from '../engine.js';
-import { hiddenBySnapshot, notCommittedInTime, overwritten } from '../error-replies.js';
-import { Queue } from '../queue.js';
+import type { Reply } from '../../../../base/resp/reply.js';
+import { invariant } from '../../../../protocols/consensus/invariant.js';
+import type { LogIndex, Term } from '../../../../protocols/consensus/types.js';
+import type { Answer } from '../../engine.js';
+import { hiddenBySnapshot, notCommittedInTime, overwritten } from '../../error-replies.js';
+import { Queue } from '../../queue.js';
 
 interface PendingWrite {
   readonly index: LogIndex;

@@ -3,10 +3,10 @@
  * the limit is later. The size of the data is known only for applied entries. So the gate estimates what the others
  * add, and lets writes wait while that may exceed the limit: it never rejects a write because of an estimate.
  */
-import type { LogIndex, Term } from '../../../protocols/consensus/types.js';
-import { openCommand } from '../../store/codec/command-codec.js';
-import { estimateGrowth, mayGrow } from '../../store/growth.js';
-import type { RaftParts } from './raft-parts.js';
+import type { LogIndex, Term } from '../../../../protocols/consensus/types.js';
+import { openCommand } from '../../../store/codec/command-codec.js';
+import { estimateGrowth, mayGrow } from '../../../store/growth.js';
+import type { RaftParts } from '../raft-parts.js';
 
 /** Estimates may exceed the limit by this share, so that overwrites just below it still go in batches. */
 const SLACK = 1 / 16;

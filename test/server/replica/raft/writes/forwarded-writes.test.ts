@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { ForwardedWrites } from '../../../../src/server/replica/raft/forwarded-writes.js';
-import type { RoutedWrite } from '../../../../src/server/replica/raft/waiting-writes.js';
+import { ForwardedWrites } from '../../../../../src/server/replica/raft/writes/forwarded-writes.js';
+import type { RoutedWrite } from '../../../../../src/server/replica/raft/writes/waiting-writes.js';
 
 const write: RoutedWrite = {
   payload: new Uint8Array(0),

@@ -6,11 +6,11 @@
  * order.
  */
 
-import { invariant } from '../../../protocols/consensus/invariant.js';
-import { EntryKind, type LogIndex, type NodeId, type Term } from '../../../protocols/consensus/types.js';
-import type { RaftCore } from '../../../protocols/raft/core.js';
-import { setCommandTime } from '../../store/codec/command-codec.js';
-import type { Answer } from '../engine.js';
+import { invariant } from '../../../../protocols/consensus/invariant.js';
+import { EntryKind, type LogIndex, type NodeId, type Term } from '../../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../../protocols/raft/core.js';
+import { setCommandTime } from '../../../store/codec/command-codec.js';
+import type { Answer } from '../../engine.js';
 import {
   asReadReply,
   diskIsFull,
@@ -19,14 +19,14 @@ import {
   OUT_OF_MEMORY,
   stopping,
   tooManyWaiting,
-} from '../error-replies.js';
-import { Gathering, IN_ORDER } from '../gathering.js';
-import type { ForwardOutcome } from '../replica-message.js';
+} from '../../error-replies.js';
+import { Gathering, IN_ORDER } from '../../gathering.js';
+import type { ForwardOutcome } from '../../replica-message.js';
+import type { RaftParts } from '../raft-parts.js';
 import { CommittedWrites } from './committed-writes.js';
 import { ForwardedWrites } from './forwarded-writes.js';
 import { MemoryGate } from './memory-gate.js';
 import type { PendingWrites } from './pending-writes.js';
-import type { RaftParts } from './raft-parts.js';
 import { type RoutedWrite, WaitingWrites } from './waiting-writes.js';
 
 export class WriteRouting {

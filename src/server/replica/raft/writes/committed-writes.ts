@@ -12,8 +12,8 @@
  * A write that is found may be this one or the same command from another client. Entries do not name their
  * request, which would make each of them larger, so the outcome of such a write stays unknown.
  */
-import { EntryKind, type LogEntry, type LogIndex } from '../../../protocols/consensus/types.js';
-import { commandText } from '../../store/codec/command-codec.js';
+import { EntryKind, type LogEntry, type LogIndex } from '../../../../protocols/consensus/types.js';
+import { commandText } from '../../../store/codec/command-codec.js';
 import type { Destination, ForwardedWrite } from './forwarded-writes.js';
 
 /** The part of a log to search, for example that of a `RaftCore`. */

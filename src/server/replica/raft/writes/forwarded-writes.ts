@@ -1,9 +1,9 @@
 /** Writes that this node has forwarded to the leader for its own clients, until their outcome is known. */
 
-import { invariant } from '../../../protocols/consensus/invariant.js';
-import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
-import { leaderLost, notCommittedInTime } from '../error-replies.js';
-import type { Host } from '../host.js';
+import { invariant } from '../../../../protocols/consensus/invariant.js';
+import type { LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
+import { leaderLost, notCommittedInTime } from '../../error-replies.js';
+import type { Host } from '../../host.js';
 import type { RoutedWrite } from './waiting-writes.js';
 
 /** Leaves room to count up within the range of exact integers in a double. */

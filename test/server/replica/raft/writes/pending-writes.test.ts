@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ErrorReply, OK, type Reply } from '../../../../src/base/resp/reply.js';
-import { PendingWrites } from '../../../../src/server/replica/raft/pending-writes.js';
+import { ErrorReply, OK, type Reply } from '../../../../../src/base/resp/reply.js';
+import { PendingWrites } from '../../../../../src/server/replica/raft/writes/pending-writes.js';
 
 function answers(): { list: Reply[]; take: (reply: Reply) => void } {
   const list: Reply[] = [];
