@@ -1,0 +1,216 @@
+/** A leaf of the tree: consecutive entries in one buffer. An entry that is larger than a page has one to itself. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { compareKey, hasKey, readKey, readValue, skipEntries, writeEntry } from './entry.js';
+
+const OFFSET_BITS = 12;
+export const PAGE_BYTES = 1 << OFFSET_BITS;
+/** Room to grow, so that few insertions need a new buffer. */
+const SPARE_BYTES = 768;
+const POOLED_SPARE_BYTES = 128;
+const POOLED_BYTES_MAX = 2048;
+const NO_BYTES = Buffer.alloc(0);
+
+/** Only its owner may change a node of the tree. Anyone else changes a copy. */
+export type Owner = object;
+
+/** Returns false to stop. It must not change the collection. */
+export type Visit = (key: BinaryString, value: BinaryString, rank: number) => unknown;
+
+/** An entry to write, and how many entries it replaces. */
+export interface Put {
+  readonly owner: Owner;
+  readonly key: BinaryString;
+  readonly value: BinaryString;
+  readonly byteLength: number;
+  readonly replaced: 0 | 1;
+}
+
+export class Page {
+  bytes: Buffer = NO_BYTES;
+  size = 0;
+  byteLength = 0;
+  /** The rank and offset of the entry found last. As one number, they agree even if a script is terminated. */
+  private bookmark = 0;
+
+  /**
+   * Most collections are unpacked for one command, so their first page uses Node's pool of buffers. Other pages live
+   * long, and would keep whole pools from being freed.
+   */
+  constructor(
+    private readonly owner: Owner,
+    private readonly isPooled = false,
+  ) {}
+
+  get first(): Page {
+    return this;
+  }
+
+  /** The share of the page that is in use. */
+  get fill(): number {
+    return this.byteLength / PAGE_BYTES;
+  }
+
+  get entries(): Buffer {
+    return this.bytes.subarray(0, this.byteLength);
+  }
+
+  /** Fills a new page with a copy of `size` entries. */
+  load(source: Uint8Array, start: number, end: number, size: number): this {
+    this.size = size;
+    this.byteLength = end - start;
+    this.bytes = this.allocate();
+    copyBytes(source, start, end, this.bytes, 0);
+    return this;
+  }
+
+  keyAt(rank: number): BinaryString {
+    return readKey(this.bytes, this.offsetOf(rank));
+  }
+
+  valueAt(rank: number): BinaryString {
+    return readValue(this.bytes, this.offsetOf(rank));
+  }
+
+  /** The rank of a key among sorted keys, or the complement (~) of the rank that it would have. */
+  search(key: BinaryString): number {
+    const { bytes } = this;
+    let low = 0;
+    let lowOffset = 0;
+    for (let high = this.size; low < high; ) {
+      const middle = (low + high) >> 1;
+      const offset = skipEntries(bytes, lowOffset, middle - low);
+      const order = compareKey(bytes, offset, key);
+      if (order > 0) high = middle;
+      else {
+        this.mark(middle, offset);
+        if (order === 0) return middle;
+        low = middle + 1;
+        lowOffset = skipEntries(bytes, offset, 1);
+      }
+    }
+    return ~low;
+  }
+
+  indexOf(key: BinaryString): number {
+    const { bytes, size } = this;
+    for (let rank = 0, offset = 0; rank < size; rank += 1, offset = skipEntries(bytes, offset, 1)) {
+      if (!hasKey(bytes, offset, key)) continue;
+      this.mark(rank, offset);
+      return rank;
+    }
+    return -1;
+  }
+
+  /** `base` is the rank of this node in the collection. Returns false if the visitor has stopped. */
+  walk(start: number, end: number, base: number, visit: Visit): boolean {
+    const { bytes } = this;
+    let offset = this.offsetOf(start);
+    for (let rank = start; rank < end; rank += 1, offset = skipEntries(bytes, offset, 1)) {
+      if (visit(readKey(bytes, offset), readValue(bytes, offset), base + rank) === false) return false;
+    }
+    return true;
+  }
+
+  walkBackward(start: number, end: number, base: number, visit: Visit): boolean {
+    const { bytes } = this;
+    const offsets: number[] = [];
+    for (let at = this.offsetOf(start); offsets.length < end - start; at = skipEntries(bytes, at, 1)) {
+      offsets.push(at);
+    }
+    for (let rank = end - 1; rank >= start; rank -= 1) {
+      const offset = offsets[rank - start] as number;
+      if (visit(readKey(bytes, offset), readValue(bytes, offset), base + rank) === false) return false;
+    }
+    return true;
+  }
+
+  *pages(): Iterable<Page> {
+    if (this.size > 0) yield this;
+  }
+
+  /** Returns what takes the place of this page. */
+  put(rank: number, put: Put): Page | Page[] {
+    const { byteLength, replaced } = put;
+    const from = this.offsetOf(rank);
+    const to = skipEntries(this.bytes, from, replaced);
+    const fits = this.byteLength - (to - from) + byteLength <= PAGE_BYTES;
+    if (!fits && this.size > replaced) return this.split(rank, put);
+    const page = this.splice(put.owner, from, to, byteLength, this.size + 1 - replaced);
+    writeEntry(page.bytes, from, put.key, put.value);
+    page.mark(rank, from);
+    return page;
+  }
+
+  append(_owner: Owner, page: Page): Page | Page[] {
+    return this.size === 0 ? page : [this, page];
+  }
+
+  /** At least one entry must remain. */
+  remove(owner: Owner, start: number, end: number): Page {
+    const from = this.offsetOf(start);
+    return this.splice(owner, from, this.offsetOf(end), 0, this.size - (end - start));
+  }
+
+  join(owner: Owner, next: Page): Page {
+    const end = this.byteLength;
+    const page = this.splice(owner, end, end, next.byteLength, this.size + next.size);
+    copyBytes(next.bytes, 0, next.byteLength, page.bytes, end);
+    return page;
+  }
+
+  private split(rank: number, put: Put): Page[] {
+    const { owner } = put;
+    // An entry at either end starts a new page, so a collection that grows there has full pages.
+    if (put.replaced === 0 && (rank === 0 || rank === this.size)) {
+      const added = new Page(owner).put(0, put);
+      return (rank === 0 ? [added, this] : [this, added]).flat();
+    }
+    const middle = this.size >> 1;
+    const offset = this.offsetOf(middle);
+    const left = new Page(owner).load(this.bytes, 0, offset, middle);
+    const right = new Page(owner).load(this.bytes, offset, this.byteLength, this.size - middle);
+    return (rank < middle ? [left.put(rank, put), right] : [left, right.put(rank - middle, put)]).flat();
+  }
+
+  /** Replaces the bytes between two offsets with a gap, in this page or in a copy, which then has `size` entries. */
+  private splice(owner: Owner, from: number, to: number, gapBytes: number, size: number): Page {
+    const { bytes, byteLength } = this;
+    const page = owner === this.owner ? this : new Page(owner, this.isPooled);
+    page.size = size;
+    page.byteLength = byteLength - (to - from) + gapBytes;
+    page.bookmark = 0;
+    const spareBytes = page.bytes.length - page.byteLength;
+    if (spareBytes < 0 || spareBytes > 2 * SPARE_BYTES) {
+      page.bytes = page.allocate();
+      copyBytes(bytes, 0, from, page.bytes, 0);
+      copyBytes(bytes, to, byteLength, page.bytes, from + gapBytes);
+    } else if (to < byteLength && from + gapBytes !== to) bytes.copyWithin(from + gapBytes, to, byteLength);
+    return page;
+  }
+
+  private allocate(): Buffer {
+    const { byteLength, size } = this;
+    if (this.isPooled && byteLength <= POOLED_BYTES_MAX)
+      return Buffer.allocUnsafe(byteLength + POOLED_SPARE_BYTES);
+    const hasLongEntries = byteLength > size * SPARE_BYTES;
+    return Buffer.allocUnsafeSlow(
+      hasLongEntries ? byteLength : Math.min(byteLength + SPARE_BYTES, PAGE_BYTES),
+    );
+  }
+
+  private offsetOf(rank: number): number {
+    if (rank === this.size) return this.byteLength;
+    const known = this.bookmark >> OFFSET_BITS <= rank ? this.bookmark : 0;
+    const offset = skipEntries(this.bytes, known % PAGE_BYTES, rank - (known >> OFFSET_BITS));
+    this.mark(rank, offset);
+    return offset;
+  }
+
+  private mark(rank: number, offset: number): void {
+    this.bookmark = (rank << OFFSET_BITS) | offset;
+  }
+}
+
+function copyBytes(source: Uint8Array, start: number, end: number, target: Buffer, offset: number): void {
+  if (start < end) target.set(new Uint8Array(source.buffer, source.byteOffset + start, end - start), offset);
+}
