@@ -17,6 +17,7 @@ const LOST_SHARE = 0.0005;
 const CUT_SHARE = 0.006;
 const CALM_SHARE = 0.015;
 const TICKS_TO_HEAL_MAX = 3_000;
+const STRANDED_LEARNER_SEED = 1_720_721_202;
 
 const address = (id: string) => ({ id, host: id, clientPort: 1, peerPort: 2 });
 
@@ -148,8 +149,8 @@ class MemberChaos extends Chaos {
         this.network.ticks(1);
         this.watch();
       }
-      // A change that no node knew of may have removed it in the meantime.
-      const isRemoved = node.core.configuration.removed.includes(id);
+      // A removed node never learns of its removal if all the members that it knows are lost.
+      const isRemoved = this.newest.removed.includes(id);
       expect(isRemoved || this.network.outcome(id, request)?.type, `${id} reads ${key}`).toBe(
         isRemoved || 'chosen',
       );
@@ -166,7 +167,7 @@ export function expectSoundChanges(runs: number): void {
       expectLinearizable(chaos.run());
       changes += chaos.changes;
     }),
-    { numRuns: runs },
+    { numRuns: runs, examples: [[STRANDED_LEARNER_SEED]] },
   );
   expect(changes).toBeGreaterThan(runs);
 }
