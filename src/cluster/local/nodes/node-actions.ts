@@ -1,4 +1,5 @@
 /** Starts, stops, restarts, kills, pauses and resumes single nodes. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { needsLeader } from '../../../contracts/report/node-names.js';
 import type { NodeAction, NodeActionResult } from '../../api/control.js';
@@ -20,14 +21,14 @@ import {
   settledMembersOf,
   votingMembersOf,
 } from '../registry/cluster-record.js';
-import { findLeader, observeNodes } from '../state/status.js';
+import { observeAfterElection } from '../state/after-election.js';
+import { findLeader } from '../state/status.js';
 import type { NodeContext } from './node-action.js';
 import { restart, start } from './start-actions.js';
 
 export type { NodeAction, NodeActionResult } from '../../api/control.js';
 
 const POLL_MS = 20;
-const ANSWER_MS_MAX = 500;
 const SIGNAL_MS_MAX = 2000;
 const STARTING: readonly NodeAction[] = ['start', 'restart'];
 
@@ -61,7 +62,7 @@ export function actOnNodes(
       // If nothing is left to do, the result says so for every node, as it does for nodes that are named.
       eligible: selector === 'all' && eligible.length === 0 ? settled : eligible,
       leader: needsLeader(selector)
-        ? (findLeader(await observeNodes(home, record, ANSWER_MS_MAX))?.member.id ?? null)
+        ? (findLeader(await observeAfterElection(home, record, wait))?.member.id ?? null)
         : null,
       engine: record.engine,
       random: Math.random,

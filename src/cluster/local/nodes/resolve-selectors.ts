@@ -2,6 +2,7 @@
  * Resolves selectors for commands that only query nodes; `node-actions.ts` does it for commands that change
  * them.
  */
+
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { needsLeader } from '../../../contracts/report/node-names.js';
 import { checkSelector, normalSelector, resolveSelector, type SelectorContext } from '../../api/selectors.js';
@@ -9,10 +10,9 @@ import type { ClusterStatus } from '../../api/status.js';
 import { readNodeProcess } from '../processes/node-files.js';
 import { type ClusterRecord, settledMembersOf, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { findLeader, nodeProcessStateNow, observeNodes } from '../state/status.js';
+import { observeAfterElection } from '../state/after-election.js';
+import { findLeader, nodeProcessStateNow } from '../state/status.js';
 import { noLeaderError } from '../state/trouble.js';
-
-const ANSWER_MS_MAX = 1000;
 
 /**
  * Returns each node once, in the order of the members. Queries the cluster only if a selector needs its
@@ -56,7 +56,7 @@ function runningOr(members: readonly string[], home: Home, { name }: ClusterReco
 }
 
 async function queryLeader(home: Home, record: ClusterRecord, timeoutMs: number): Promise<string | null> {
-  const nodes = await observeNodes(home, record, Math.min(timeoutMs, ANSWER_MS_MAX));
+  const nodes = await observeAfterElection(home, record, { timeoutMs });
   const leader = findLeader(nodes);
   if (leader === null && ENGINES[record.engine].hasLeader) throw noLeaderError(home, record, nodes);
   return leader?.member.id ?? null;
