@@ -100,17 +100,6 @@ export interface Patience {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Faults that can be injected into a node. */
-export type NodeFault = 'kill' | 'pause' | 'isolate';
-
-/** All slow preparation is done, so the fault takes effect as soon as `begin` is called. */
-export interface PreparedFault {
-  begin(): Promise<void>;
-  /** Ends the fault; a killed node stays down. */
-  end(): Promise<void>;
-  close(): void;
-}
-
 /** Every method rejects with a `UserError` that says what was not done and why. */
 export interface Control {
   /** Whether conclave started the nodes. If not, only their leadership can be transferred. */
@@ -118,7 +107,6 @@ export interface Control {
   /** Throws for an unknown node or selector, and if too few nodes start. */
   act(action: NodeAction, selector: string, patience: Patience): Promise<readonly NodeActionResult[]>;
   readonly faults: FaultControl;
-  prepareFault(fault: NodeFault, node: string): Promise<PreparedFault>;
   /**
    * Starts new nodes and returns once they are members. After a failure, they are removed again. For this and the next two,
    * `timeoutMs` counts only while there is no progress.

@@ -18,7 +18,6 @@ export function attachedControl(home: Home, backend: Backend): Control {
     ownsProcesses: false,
     act: refuse,
     faults: { begin: refuse, list: async () => [], heal: async () => [] },
-    prepareFault: refuse,
     add: refuse,
     change: refuse,
     replace: refuse,

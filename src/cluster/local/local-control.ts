@@ -10,11 +10,9 @@ import type {
   MemberAction,
   NodeAction,
   NodeActionResult,
-  NodeFault,
   NodeLoss,
   OnCatchingUp,
   Patience,
-  PreparedFault,
   Survivor,
 } from '../api/control.js';
 import type { FaultControl } from '../api/faults/fault-control.js';
@@ -88,11 +86,6 @@ export class LocalControl implements Control {
     await this.refuseFirstRelease();
     const { replaceNode } = await import('./members/replace-node.js');
     return replaceNode(await this.context(), this.backend.name, node, name, { ...patience, onProgress });
-  }
-
-  async prepareFault(fault: NodeFault, node: string): Promise<PreparedFault> {
-    const { prepareFault } = await import('./nodes/prepare-fault.js');
-    return prepareFault(this.home, requireClusterRecord(this.home, this.backend.name), fault, node);
   }
 
   async examineSurvivor(node: string | null, patience: Patience): Promise<Survivor> {

@@ -32,17 +32,15 @@ export async function measureEngine(measurement: Measurement): Promise<EngineRun
   const { backend, plan, signal } = measurement;
   const load = new MeasuredLoad(backend, plan);
   const counters = await backend.watch.counters();
-  let strike: Strike | null = null;
   try {
     const run = new Run(measurement, load, counters);
     await run.warmUp();
     const oneClient = await run.oneClient();
-    if (plan.fault !== null) strike = await prepareStrike(backend, plan.fault);
+    const strike = plan.fault === null ? null : await prepareStrike(backend, plan.fault);
     const measured = await run.allClients(strike);
     signal.throwIfAborted();
     return { ...measured, oneClient, readBack: await readBack(backend, load.expected, signal) };
   } finally {
-    strike?.close();
     load.clients.close();
     counters.close();
   }
@@ -57,6 +55,8 @@ interface Reading {
 interface Struck {
   readonly strike: Strike;
   readonly beganMs: number;
+  /** Requests that were sent before this may have escaped the fault. */
+  readonly inForceMs: number;
   readonly liftedMs: number | null;
   readonly clientsAtVictim: readonly number[];
 }
@@ -106,12 +106,13 @@ class Run {
     const { liftAtMs } = this.schedule;
     const clientsAtVictim = this.load.clients.clientsOf(strike.victim);
     const beganMs = performance.now();
-    await strike.begin();
-    if (liftAtMs === null) return { strike, beganMs, liftedMs: null, clientsAtVictim };
+    const fault = await strike.begin();
+    const inForceMs = performance.now();
+    if (liftAtMs === null) return { strike, beganMs, inForceMs, liftedMs: null, clientsAtVictim };
     await this.waitUntil(startMs + liftAtMs);
     const liftedMs = performance.now();
-    await strike.end();
-    return { strike, beganMs, liftedMs, clientsAtVictim };
+    await fault.end();
+    return { strike, beganMs, inForceMs, liftedMs, clientsAtVictim };
   }
 
   private report(
@@ -146,7 +147,7 @@ class Run {
         liftedAtMs: struck.liftedMs === null ? null : struck.liftedMs - before.atMs,
         pace: paceOf(completions, window),
         gaps: gapsIn(window),
-        allServedAfterMs: allServedAfterMs(completions, clients, beganAtMs),
+        allServedAfterMs: allServedAfterMs(completions, clients, struck.inForceMs - before.atMs),
       };
     };
     return {

@@ -1,16 +1,18 @@
 /** The fault of a measurement: it strikes one node and, for some kinds, is lifted later. */
 
 import { UserError } from '../../base/errors/user-error.js';
-import { type Backend, controlOf } from '../../cluster/api/backend.js';
-import type { PreparedFault } from '../../cluster/api/control.js';
+import type { Backend } from '../../cluster/api/backend.js';
+import { type BegunAction, beginAction } from '../../cluster/schedule/real-executor.js';
 import type { CompareFault } from './plan.js';
 
 const ANSWER_MS_MAX = 2000;
 
-export interface Strike extends PreparedFault {
+export interface Strike {
   readonly victim: string;
   /** Whether the victim led the cluster; false for engines without a leader. */
   readonly wasLeader: boolean;
+  /** Resolves once the fault has taken effect. */
+  begin(): Promise<BegunAction>;
 }
 
 /** Strikes the leader or, for engines without one, the first node. */
@@ -18,8 +20,12 @@ export async function prepareStrike(backend: Backend, fault: CompareFault): Prom
   const leader = await leaderOf(backend);
   const victim = leader ?? backend.nodes[0]?.id;
   if (victim === undefined) throw new UserError('NOT_RUNNING', 'The cluster has no nodes.');
-  const prepared = await controlOf(backend).prepareFault(fault === 'kill-leader' ? 'kill' : fault, victim);
-  return { victim, wasLeader: leader !== null, ...prepared };
+  const words = [fault === 'kill-leader' ? 'kill' : fault, victim];
+  return {
+    victim,
+    wasLeader: leader !== null,
+    begin: () => beginAction(backend, words, { timeoutMs: ANSWER_MS_MAX }),
+  };
 }
 
 /** Null for engines without a leader. Throws `NO_LEADER` if a cluster that needs a leader has none. */

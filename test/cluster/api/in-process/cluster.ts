@@ -16,10 +16,8 @@ import type {
   MemberAction,
   NodeAction,
   NodeActionResult,
-  NodeFault,
   OnCatchingUp,
   Patience,
-  PreparedFault,
 } from '../../../../src/cluster/api/control.js';
 import type { Keys, KeysOptions } from '../../../../src/cluster/api/keys.js';
 import type { Operation, OperationState } from '../../../../src/cluster/api/operation.js';
@@ -146,11 +144,14 @@ export class ClusterInProcess implements Backend {
     act: (action: NodeAction, selector: string) => this.act(action, selector),
     add: (_: AddRequest, patience: Patience, onProgress: OnCatchingUp) => this.add(patience, onProgress),
     change: (_: MemberAction, selector: string) => this.remove(selector),
-    prepareFault: async (fault: NodeFault, node: string) => this.prepareFault(fault, this.node(node)),
   } satisfies Partial<Control> as unknown as Control;
 
   private async act(action: NodeAction, selector: string): Promise<readonly NodeActionResult[]> {
     const ids = await this.resolve([selector]);
+    if (action === 'pause' || action === 'resume') {
+      for (const id of ids) this.node(id)[action]();
+      return ids.map((id) => ({ id, outcome: `${action}d`, pid: process.pid }));
+    }
     for (const id of ids) await (action === 'start' ? this.node(id).start() : this.node(id).stop());
     this.updateLeadership();
     const outcome = action === 'start' ? 'started' : 'killed';
@@ -175,17 +176,6 @@ export class ClusterInProcess implements Backend {
     }
     this.updateLeadership();
     return ids.map((id) => ({ id, outcome: 'removed', pid: null }));
-  }
-
-  private prepareFault(fault: NodeFault, node: NodeInProcess): PreparedFault {
-    return {
-      begin: async () => {
-        if (fault === 'kill') await this.act('kill', node.id);
-        else node.pause();
-      },
-      end: async () => node.resume(),
-      close: () => undefined,
-    };
   }
 
   private get hasQuorum(): boolean {

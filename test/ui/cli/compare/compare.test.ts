@@ -101,13 +101,13 @@ describe('the measurement', () => {
 describe('the command', () => {
   test('shows both engines, one after the other', async () => {
     const { session, clusters } = await openTestSession();
-    const { output, exitCode } = await session.run('compare -d 1s --clients 2 --fault isolate');
+    const { output, exitCode } = await session.run('compare -d 1s --clients 2 --fault pause');
     expect(exitCode).toBe(0);
     expect(output).toMatch(/^3 nodes, 2 clients, writes, 1 s, seed 1\.\n/);
     expect(output).toMatch(
-      /^raft {2}n1 \(the leader\) isolated from 0\.\d s to 0\.\d s, with 1 of 2 clients$/m,
+      /^raft {2}n1 \(the leader\) paused from 0\.\d s to 0\.\d s, with 1 of 2 clients$/m,
     );
-    expect(output).toMatch(/^paxos {2}n1 \(no leader\) isolated/m);
+    expect(output).toMatch(/^paxos {2}n1 \(no leader\) paused/m);
     expect(output).toMatch(/^kept raft: all \d+ keys hold.*\nkept paxos: all \d+ keys/m);
     expect(clusters.ephemeral).toEqual([]);
   });
