@@ -1,4 +1,7 @@
-/** Runs before each test file and gives it its own ports, because files run in parallel. */
+/** Runs before each test file. Gives it the seed, and its own ports, because files run in parallel. */
+import fc from 'fast-check';
 import { takePortBlock } from './cluster/local/free-ports.js';
+import { TEST_SEED } from './seed.js';
 
+fc.configureGlobal({ seed: TEST_SEED });
 await takePortBlock();

@@ -1,7 +1,9 @@
 /** Repeatedly kills and restarts nodes under load. No acknowledged write may be lost. */
+
 import { relative } from 'node:path';
 import { expect } from 'vitest';
 import { Generator } from '../protocols/raft/generator.js';
+import { TEST_SEED } from '../seed.js';
 import { Cluster } from './cluster.js';
 import { Load } from './load.js';
 
@@ -42,9 +44,9 @@ export async function killPaxosNodes({
 
 /** Returns the stopped load with its record of acknowledged writes. */
 async function killInRounds(cluster: Cluster, { rounds, victimsMax, first }: Rounds): Promise<Load> {
-  const seed = Number(process.env.KILL_SEED ?? Date.now() % 1_000_000);
+  const seed = TEST_SEED;
   const file = relative(process.cwd(), expect.getState().testPath ?? '');
-  console.log(`seed ${seed}; replay: KILL_SEED=${seed} npx vitest run ${file}`);
+  console.log(`seed ${seed}; replay: TEST_SEED=${seed} npx vitest run ${file}`);
   const generator = new Generator(seed);
   const load = new Load(cluster);
   let victim = first ?? generator.pick(cluster.ids);

@@ -1,5 +1,5 @@
 /**
- * Many rounds of killing nodes. `KILL_SEED=7 npx vitest run test/process/kill-rounds.long.test.ts` kills the
+ * Many rounds of killing nodes. `TEST_SEED=7 npx vitest run test/process/kill-rounds.long.test.ts` kills the
  * same nodes again, but the timing of the processes still varies.
  */
 import { test } from 'vitest';

@@ -1,8 +1,10 @@
 /** Clusters whose members change under load, with real processes that are killed meanwhile. */
+
 import { rmSync } from 'node:fs';
 import { relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { Generator } from '../protocols/raft/generator.js';
+import { TEST_SEED } from '../seed.js';
 import { Cluster } from './cluster.js';
 import { HistoryClients } from './history-clients.js';
 import { Load } from './load.js';
@@ -29,9 +31,9 @@ async function changeAndKill(
 test(
   'a cluster grows from 3 to 7 nodes and shrinks to 3, loses no acknowledged write and stays linearizable',
   async () => {
-    const seed = Number(process.env.MEMBER_SEED ?? Date.now() % 1_000_000);
+    const seed = TEST_SEED;
     const file = relative(process.cwd(), expect.getState().testPath ?? '');
-    console.log(`seed ${seed}; replay: MEMBER_SEED=${seed} npx vitest run ${file}`);
+    console.log(`seed ${seed}; replay: TEST_SEED=${seed} npx vitest run ${file}`);
     const generator = new Generator(seed);
     const cluster = await Cluster.up({ nodes: 3 });
     const load = new Load(cluster);

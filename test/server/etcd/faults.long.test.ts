@@ -1,9 +1,11 @@
 /** Gateways keep their promises while members of etcd, and gateways themselves, are killed and paused. */
+
 import { afterEach, beforeEach, describe, it } from 'vitest';
 import { HistoryClients } from '../../process/history-clients.js';
 import { Load } from '../../process/load.js';
 import type { ObservedCluster } from '../../process/target.js';
 import { Generator } from '../../protocols/raft/generator.js';
+import { TEST_SEED } from '../../seed.js';
 import { EtcdCluster, hasEtcd } from './etcd-cluster.js';
 import { connectTo, portsFor, ready } from './ready-gateways.js';
 
@@ -22,8 +24,8 @@ describe.skipIf(!hasEtcd)('gateways under faults (needs etcd)', () => {
   let seed: number;
 
   beforeEach(async () => {
-    seed = Number(process.env.KILL_SEED ?? Date.now() % 1_000_000);
-    console.log(`seed ${seed}; replay: KILL_SEED=${seed}`);
+    seed = TEST_SEED;
+    console.log(`seed ${seed}; replay: TEST_SEED=${seed}`);
     generator = new Generator(seed);
     cluster = EtcdCluster.start(await portsFor(3));
     cluster.startGateways();

@@ -2,13 +2,13 @@
  * Random runs of the simulator that must not violate any invariant. A violation prints its seed, which
  * repeats the run.
  */
-import { randomInt } from 'node:crypto';
+
 import { expect, it } from 'vitest';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
 import { simulate } from '../../../src/verify/sim/simulation.js';
+import { TEST_SEED } from '../../seed.js';
 
-const SEEDS_END = 2 ** 47;
 const RUNS_MS_MAX = 600_000;
 
 interface Counts {
@@ -23,7 +23,7 @@ export function itViolatesNoInvariant(engine: Plan['engine'], { fixed, fresh }: 
   if (fixed !== undefined)
     it(`in ${fixed} fixed runs`, () => expectNoViolation(engine, 1, fixed), RUNS_MS_MAX);
 
-  const base = randomInt(SEEDS_END);
+  const base = TEST_SEED;
   it(`in ${fresh} fresh runs, seeds from ${base}`, () => expectNoViolation(engine, base, fresh), RUNS_MS_MAX);
 }
 
