@@ -14,6 +14,8 @@ export type ErrorCode =
   | 'TRYAGAIN'
   /** The engine of this cluster does not support the command. */
   | 'NOTSUPPORTED'
+  /** The key holds another type of value than the command needs. */
+  | 'WRONGTYPE'
   /** The disk is full. */
   | 'MISCONF'
   /** The data has reached its limit on memory. */

@@ -21,7 +21,7 @@ export function replyBytesMax(reply: Reply): number {
   if (reply instanceof BytesReply) return FRAME_BYTES + reply.bytes.length;
   if (reply instanceof SimpleString || reply instanceof VerbatimReply) return FRAME_BYTES + reply.text.length;
   if (reply instanceof ErrorReply) return FRAME_BYTES + reply.message.length;
-  if (reply instanceof MapReply) return sum(reply.entries.flat());
+  if (reply instanceof MapReply) return sum(reply.entries);
   return sum(reply instanceof SetReply || reply instanceof PushReply ? reply.items : reply);
 }
 

@@ -9,7 +9,9 @@ import {
   DoubleReply,
   ErrorReply,
   MapReply,
+  NestedMapReply,
   OK,
+  PairsReply,
   PushReply,
   type Reply,
   SetReply,
@@ -121,6 +123,10 @@ export class ReplyWriter {
 
   private writeMap(reply: MapReply, protocol: ProtocolVersion): void {
     const { entries } = reply;
+    if (reply instanceof (protocol === 3 ? PairsReply : NestedMapReply)) {
+      this.writeItems(ASTERISK, entries, protocol);
+      return;
+    }
     this.writeHeader(
       protocol === 3 ? PERCENT : ASTERISK,
       protocol === 3 ? entries.length : 2 * entries.length,

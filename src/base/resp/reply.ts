@@ -51,6 +51,16 @@ export class MapReply {
   constructor(readonly entries: ReadonlyArray<readonly [Reply, Reply]>) {}
 }
 
+/** An array of pairs in RESP3, a flat array in RESP2: members with their scores, for example. */
+export class PairsReply extends MapReply {
+  declare readonly kind: 'pairs';
+}
+
+/** A map in RESP3, an array of pairs in RESP2, as XREAD answers. */
+export class NestedMapReply extends MapReply {
+  declare readonly kind: 'nested map';
+}
+
 /** A set in RESP3, an array in RESP2. */
 export class SetReply {
   constructor(readonly items: readonly Reply[]) {}

@@ -18,7 +18,8 @@ export const FORMATS = {
   log: { version: 1, title: 'log segment', code: 'DATA_TOO_NEW', magic: 'CONCLOG' },
   durableMark: { version: 2, title: 'durable mark', code: 'DATA_TOO_NEW', magic: 'DRB' },
   snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW', magic: 'CONCSNP' },
-  store: { version: 1, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
+  /** A store that has only strings is still written as version 1. */
+  store: { version: 2, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
   registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
   /** Saved before a node starts. It keeps out releases before 0.2.0, which do not check the cluster version. */
   cluster: { version: 2, title: 'cluster record', code: 'HOME_TOO_NEW' },
@@ -37,7 +38,7 @@ export const FORMATS = {
   plan: { version: 2, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
   // Raise it for every new kind of entry or register state: see `server/node/peers/cluster-version.ts`.
-  clusterVersion: { version: 2, title: 'cluster version', code: 'DATA_TOO_NEW' },
+  clusterVersion: { version: 3, title: 'cluster version', code: 'DATA_TOO_NEW' },
   peerProtocol: { version: 3, title: 'peer protocol', code: 'PEER_TOO_NEW' },
 } as const satisfies Record<string, Format>;
 

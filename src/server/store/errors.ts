@@ -4,6 +4,7 @@ import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
 
 export const SYNTAX_ERROR = new ErrorReply('ERR syntax error');
 export const NOT_AN_INTEGER = new ErrorReply('ERR value is not an integer or out of range');
+export const WRONG_TYPE = new ErrorReply('WRONGTYPE Operation against a key holding the wrong kind of value');
 export const NO_SUCH_KEY = new ErrorReply('ERR no such key');
 export const SAME_OBJECT = new ErrorReply('ERR source and destination objects are the same');
 export const DATABASE_OUT_OF_RANGE = new ErrorReply('ERR DB index is out of range');

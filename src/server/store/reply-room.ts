@@ -6,7 +6,7 @@ import type { BinaryString } from '../../base/resp/reply.js';
 import { replyBytesMax } from '../../base/resp/reply-size.js';
 import type { SingleCommand } from './command.js';
 import { commandTable } from './commands/command-table.js';
-import type { KeyRecord } from './keyspace/key-record.js';
+import { isCollection, type KeyRecord } from './keyspace/key-record.js';
 import { DATABASE_COUNT } from './keyspace/keyspace.js';
 
 /** A read changes nothing, so its reply can be replaced afterwards. */
@@ -25,5 +25,5 @@ export function wouldExceed(
     name === 'SET' ? words.length > 3 : name === 'GETSET' || name === 'GETDEL' || name === 'GETEX';
   if (!mayAnswerValue || database >= DATABASE_COUNT) return false;
   const old = find(database, key);
-  return old !== null && replyBytesMax(old.reply) > bytesMax;
+  return old !== null && !isCollection(old.encoding) && replyBytesMax(old.reply) > bytesMax;
 }

@@ -1,24 +1,25 @@
 /**
  * Runs single-key commands on one key, for engines that replicate each key separately. The state of a key is
- * one binary string: a byte for the encoding and whether the key expires, the expiry time if it does (8
+ * one binary string: its head (`codec/record-head.ts`), the expiry time if it does (8
  * bytes, float64, big-endian), and the value. A key without a state does not exist.
  *
  * Versions are deliberately left out, because there is no WATCH without transactions.
  */
 
+import { keysOf } from '../../base/resp/catalog/command-keys.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import { upperCase } from '../../base/resp/upper-case.js';
 import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
+import { encodingIn, expiresIn, recordHead } from './codec/record-head.js';
 import type { SingleCommand } from './command.js';
 import { checkArity, unknownCommand } from './commands/arity.js';
 import { commandTable } from './commands/command-table.js';
 import { Execution } from './commands/execution.js';
 import { RECORD_READ, readRecord } from './commands/internal-reads.js';
-import { Encoding, isDue, type KeyRecord } from './keyspace/key-record.js';
-import { Keyspace } from './keyspace/keyspace.js';
+import { isDue, type KeyRecord } from './keyspace/key-record.js';
+import type { Keys } from './keyspace/keys.js';
+import { SingleRecord } from './keyspace/single-record.js';
 
-const ENCODING_MASK = 3;
-const EXPIRES_FLAG = 4;
 const TIME_BYTES = 8;
 
 const scratch = new Float64Array(1);
@@ -35,15 +36,12 @@ export interface SingleKeyResult {
  * databases.
  */
 export function singleKeyOf(commandArguments: readonly BinaryString[]): BinaryString | null {
-  const [name = '', second = '', third] = commandArguments;
+  const [name = '', second = ''] = commandArguments;
   if (name === RECORD_READ) return second;
-  const { description, keys } = commandTable.get(name)?.specification ?? {};
-  if (description?.hasKeyBehindSubcommand === true) return third ?? null;
-  if (keys?.first !== 1 || name === 'MOVE') return null;
-  const { step } = keys;
-  const last = keys.last < 0 ? commandArguments.length + keys.last : keys.last;
-  // The last argument of MSET is a value.
-  return last < 1 + step ? second : null;
+  const description = commandTable.get(name)?.specification.description;
+  if (description === undefined || name === 'MOVE') return null;
+  const keys = keysOf(description, commandArguments);
+  return keys.length === 1 ? (keys[0] ?? null) : null;
 }
 
 /** Whether a command uses no keys, so its answer needs no consensus. */
@@ -52,66 +50,35 @@ export function isWithoutKeys([name = '', second = '']: readonly BinaryString[])
   return name === 'FUNCTION' || (name === 'OBJECT' && upperCase(second) === 'HELP');
 }
 
-/** What a key holds that is not in the memory of a database. */
-export class SingleRecord implements KeyRecord {
-  constructor(
-    readonly value: BinaryString,
-    readonly encoding: Encoding,
-    readonly expiresAtMs: number | null,
-  ) {}
-
-  get valueLength(): number {
-    return this.value.length;
-  }
-
-  get reply(): BinaryString {
-    return this.value;
-  }
-
-  part(start: number, end: number): BinaryString {
-    return this.value.slice(start, end);
-  }
-}
-
-/** Runs commands on one record instead of a database. */
-class SingleKeyExecution extends Execution {
+/** Whatever key a command names, it gets this record. */
+class OneKey implements Keys {
   record: SingleRecord | null = null;
 
-  constructor() {
-    super(new Keyspace());
-  }
-
-  override find(): KeyRecord | null {
+  find(): SingleRecord | null {
     return this.record;
   }
 
-  override put(
-    _key: BinaryString,
-    value: BinaryString,
-    expiresAtMs: number | null = null,
-    encoding: Encoding = Encoding.Automatic,
-  ): void {
-    this.record = isDue(expiresAtMs, this.nowMs) ? null : new SingleRecord(value, encoding, expiresAtMs);
+  put(_database: number, _key: BinaryString, record: SingleRecord | null): void {
+    this.record = record;
   }
 
-  override remove(): boolean {
-    const existed = this.record !== null;
-    this.record = null;
-    return existed;
+  version(): number {
+    return 0;
   }
 }
 
 export class SingleKeyMachine {
-  private readonly execution = new SingleKeyExecution();
+  private readonly key = new OneKey();
+  private readonly execution = new Execution(this.key);
 
   /** Runs a command on its key, which does not exist if it has expired at `nowMs`. */
   run(state: BinaryString | null, command: SingleCommand, nowMs: number): SingleKeyResult {
     const { execution } = this;
     execution.nowMs = Math.floor(nowMs);
     const before = state === null ? null : decodeState(state);
-    execution.record = isDue(before?.expiresAtMs ?? null, execution.nowMs) ? null : before;
+    this.key.record = isDue(before?.expiresAtMs ?? null, execution.nowMs) ? null : before;
     const reply = this.reply(command);
-    const after = execution.record;
+    const after = this.key.record;
     if (after === before && before !== null) return { state, reply };
     return { state: after === null ? null : encodeState(after), reply };
   }
@@ -128,7 +95,7 @@ export class SingleKeyMachine {
 
 /** When the key expires, in milliseconds since the epoch; Infinity if it does not. */
 export function expiryOf(state: BinaryString): number {
-  if ((state.charCodeAt(0) & EXPIRES_FLAG) === 0) return Number.POSITIVE_INFINITY;
+  if (!expires(state)) return Number.POSITIVE_INFINITY;
   for (let at = 0; at < TIME_BYTES; at += 1) scratchBytes[TIME_BYTES - 1 - at] = state.charCodeAt(1 + at);
   return scratch[0] ?? 0;
 }
@@ -138,21 +105,20 @@ export function contentOf(state: BinaryString): BinaryString {
 }
 
 function expires(state: BinaryString): boolean {
-  return (state.charCodeAt(0) & EXPIRES_FLAG) !== 0;
+  return expiresIn(state.charCodeAt(0));
 }
 
 function decodeState(state: BinaryString): SingleRecord {
   const head = state.charCodeAt(0);
-  const encoding = (head & ENCODING_MASK) as Encoding;
-  if (!(head <= EXPIRES_FLAG + 2) || encoding > 2)
-    throw new UnknownEntryError(`unknown kind of value ${head}`);
+  const encoding = encodingIn(head);
+  if (encoding === null) throw new UnknownEntryError(`unknown kind of value ${head}`);
   return new SingleRecord(contentOf(state), encoding, expires(state) ? expiryOf(state) : null);
 }
 
 function encodeState({ encoding, expiresAtMs, value }: KeyRecord): BinaryString {
-  if (expiresAtMs === null) return String.fromCharCode(encoding) + value;
+  if (expiresAtMs === null) return String.fromCharCode(recordHead(encoding, false)) + value;
   scratch[0] = expiresAtMs;
   let time = '';
   for (let at = TIME_BYTES - 1; at >= 0; at -= 1) time += String.fromCharCode(scratchBytes[at] ?? 0);
-  return String.fromCharCode(encoding | EXPIRES_FLAG) + time + value;
+  return String.fromCharCode(recordHead(encoding, true)) + time + value;
 }

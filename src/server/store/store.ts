@@ -4,7 +4,7 @@
  * these times, unless an entry sets it back. Keys that are due by that clock are removed before an entry is
  * applied, so they expire at the same log position on every replica.
  *
- * Deliberately left out: data types other than strings, eviction, blocking commands and access control.
+ * Deliberately left out: eviction and access control.
  */
 
 import { REPLY_BYTES_MAX } from '../../base/resp/limits.js';
@@ -35,6 +35,7 @@ import { longHandlers, longReads } from './commands/long-handlers.js';
 import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from './errors.js';
 import { Encoding, type KeyRecord } from './keyspace/key-record.js';
 import { DATABASE_COUNT, Keyspace } from './keyspace/keyspace.js';
+import { StoredKeys } from './keyspace/stored-keys.js';
 import { finish, type LongTask } from './long-task.js';
 import { isRead, wouldExceed } from './reply-room.js';
 
@@ -48,7 +49,8 @@ const COMMANDS_BETWEEN_PAUSES = 128;
 
 export class Store {
   private keyspace = new Keyspace();
-  private execution = new Execution(this.keyspace);
+  private stored = new StoredKeys(this.keyspace);
+  private readonly execution = new Execution(this.stored);
   private readonly random = new SeededRandom();
   private appliedIndex: LogIndex = 0;
   private clockMs = 0;
@@ -160,7 +162,8 @@ export class Store {
   /** Replaces everything by a machine that was loaded from a snapshot. */
   replace({ keyspace, lastApplied, timeMs }: RestoredMachine): void {
     this.keyspace = keyspace;
-    this.execution = new Execution(keyspace);
+    this.stored = new StoredKeys(keyspace);
+    this.execution.keys = this.stored;
     this.appliedIndex = lastApplied;
     this.clockMs = timeMs;
   }
@@ -188,7 +191,7 @@ export class Store {
 
   private prepareRead({ database }: ReadCommand, nowMs: number): void {
     this.execution.nowMs = Math.max(this.clockMs, Math.floor(nowMs));
-    this.execution.version = this.appliedIndex;
+    this.stored.index = this.appliedIndex;
     if (database < DATABASE_COUNT) this.execution.select(database);
   }
 
@@ -198,7 +201,7 @@ export class Store {
     this.passTime(timeMs, command.kind === 'clock' ? EXPIRED_BY_CLOCK_ENTRY_MAX : EXPIRED_BY_ENTRY_MAX);
     const { execution } = this;
     execution.nowMs = this.clockMs;
-    execution.version = index;
+    this.stored.index = index;
     execution.random = this.random.next;
     this.random.restart(index);
     return command;

@@ -10,7 +10,7 @@ import { WriteBatch } from '../../../src/server/etcd/writes/write-batch.js';
 import { WritePreparation } from '../../../src/server/etcd/writes/write-preparation.js';
 import { FetchedKeysMachine } from '../../../src/server/store/fetched-keys.js';
 import { Encoding } from '../../../src/server/store/keyspace/key-record.js';
-import { SingleRecord } from '../../../src/server/store/single-key.js';
+import { SingleRecord } from '../../../src/server/store/keyspace/single-record.js';
 
 const NOW_MS = 1_700_000_000_000;
 const names = new KeyNames('p/');

@@ -93,7 +93,7 @@ describe('the state of a key', () => {
   });
 
   it('is rejected if it is invalid', () => {
-    expect(() => new SingleKeyMachine().run('\x0f', single('GET', 'k'), NOW)).toThrow(
+    expect(() => new SingleKeyMachine().run('\x10', single('GET', 'k'), NOW)).toThrow(
       'unknown kind of value',
     );
   });

@@ -14,6 +14,8 @@ export interface KeyPositions {
   readonly step: number;
 }
 
+export type KeyFinder = (commandArguments: readonly string[]) => readonly string[];
+
 interface DescribedCommand {
   /** Upper case. */
   readonly name: string;
@@ -23,6 +25,8 @@ interface DescribedCommand {
   readonly flags: readonly string[];
   /** Omitted if no argument is a key, or only one after a subcommand, which Redis does not describe. */
   readonly keys?: KeyPositions;
+  /** Finds the keys that have no fixed position. Such a command has the flag `movablekeys`. */
+  readonly movableKeys?: KeyFinder;
   /** Whether a subcommand is followed by a key. */
   readonly hasKeyBehindSubcommand?: true;
   /** Arity of each subcommand by its upper-case name, counted with both names. */
@@ -67,3 +71,14 @@ export const FIRST_ARGUMENT: KeyPositions = { first: 1, last: 1, step: 1 };
 export const FIRST_TWO_ARGUMENTS: KeyPositions = { first: 1, last: 2, step: 1 };
 export const ALL_ARGUMENTS: KeyPositions = { first: 1, last: -1, step: 1 };
 export const EVERY_OTHER_ARGUMENT: KeyPositions = { first: 1, last: -1, step: 2 };
+
+/** The cluster version that introduced collections, scripts and messages. */
+export const APPLICATIONS_VERSION = 3;
+
+/** For keys that follow their number, which is at `position`. */
+export function countedKeys(position: number): KeyFinder {
+  return (commandArguments) => {
+    const end = position + 1 + Number(commandArguments[position]);
+    return end > position && end <= commandArguments.length ? commandArguments.slice(position + 1, end) : [];
+  };
+}

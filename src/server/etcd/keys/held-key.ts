@@ -2,7 +2,7 @@
 
 import type { KeyValue } from '../../../contracts/etcd/messages.js';
 import { Encoding } from '../../store/keyspace/key-record.js';
-import { SingleRecord } from '../../store/single-key.js';
+import { SingleRecord } from '../../store/keyspace/single-record.js';
 import { expiryOf } from './lease-ids.js';
 
 export interface HeldKey {

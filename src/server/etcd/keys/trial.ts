@@ -5,9 +5,10 @@
 import { createHash } from 'node:crypto';
 import { NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
 import type { SingleCommand, TransactionCommand } from '../../store/command.js';
-import type { FetchedKeys, FetchedKeysMachine } from '../../store/fetched-keys.js';
+import type { FetchedKeysMachine } from '../../store/fetched-keys.js';
 import { isDue } from '../../store/keyspace/key-record.js';
-import type { SingleRecord } from '../../store/single-key.js';
+import type { Keys } from '../../store/keyspace/keys.js';
+import type { SingleRecord } from '../../store/keyspace/single-record.js';
 import { ABSENT, type HeldKey } from './held-key.js';
 import type { KeyNames } from './key-names.js';
 
@@ -16,7 +17,7 @@ export type KeyCommand = SingleCommand | TransactionCommand;
 /** The revision of a key that another command of the same call has changed. */
 export const TO_BE_DECIDED = -1;
 
-export class Trial implements FetchedKeys {
+export class Trial implements Keys {
   /** Keys whose state made a difference. */
   readonly looked = new Map<string, HeldKey>();
   /** What keys hold afterwards; null if they do not exist. */

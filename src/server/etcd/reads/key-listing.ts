@@ -18,6 +18,7 @@ import { DATABASE_OUT_OF_RANGE } from '../../store/errors.js';
 import { KeyBytes } from '../../store/keyspace/key-bytes.js';
 import { Encoding } from '../../store/keyspace/key-record.js';
 import { DATABASE_COUNT, Keyspace } from '../../store/keyspace/keyspace.js';
+import { StoredKeys } from '../../store/keyspace/stored-keys.js';
 import type { LongTask } from '../../store/long-task.js';
 import type { ExpiryClock } from '../keys/expiry-clock.js';
 import type { KeyNames } from '../keys/key-names.js';
@@ -145,7 +146,7 @@ export class KeyListing {
   }
 
   private executionOn(keyspace: Keyspace, database: number): Execution {
-    const execution = new Execution(keyspace);
+    const execution = new Execution(new StoredKeys(keyspace));
     execution.nowMs = this.clock.nowMs();
     execution.random = this.host.random;
     execution.select(database);

@@ -14,7 +14,7 @@ import {
   type TransactionAnswer,
   VALUE,
 } from '../../../contracts/etcd/messages.js';
-import type { SingleRecord } from '../../store/single-key.js';
+import type { SingleRecord } from '../../store/keyspace/single-record.js';
 import { ABSENT, type HeldKey, heldKeyOf, isSame } from '../keys/held-key.js';
 import { TO_BE_DECIDED, type Trial } from '../keys/trial.js';
 import type { Write } from './write.js';

@@ -22,6 +22,7 @@ import { KeyBytes } from '../../store/keyspace/key-bytes.js';
 import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
 import { Encoding } from '../../store/keyspace/key-record.js';
 import { DATABASE_COUNT, Keyspace } from '../../store/keyspace/keyspace.js';
+import { StoredKeys } from '../../store/keyspace/stored-keys.js';
 import type { Answer } from '../engine.js';
 import { noMajorityAnswered } from '../error-replies.js';
 import type { SurveyParts } from './paxos-parts.js';
@@ -179,7 +180,7 @@ export class KeySurvey {
     const [name = ''] = commandArguments;
     const run = commandTable.get(name)?.run ?? internalReads.get(name);
     if (run === undefined) return null;
-    const execution = new Execution(keyspace);
+    const execution = new Execution(new StoredKeys(keyspace));
     execution.nowMs = this.parts.host.wallMs();
     execution.random = this.parts.host.random;
     execution.select(database);

@@ -2,10 +2,12 @@
  * A 64-bit fingerprint of the machine. It adds up the hashes of all records, so their order does not matter. It
  * detects replicas that differ by mistake; it does not protect against forgery.
  */
-import type { RecordMemory } from '../keyspace/record-memory.js';
+
+import { LONG_VALUE_BYTES_MIN, type RecordMemory } from '../keyspace/record-memory.js';
 import type { Address } from '../keyspace/slabs.js';
 import type { LongTask } from '../long-task.js';
 import { deletionsOf, type FrozenDatabase, type FrozenMachine } from './frozen-machine.js';
+import { recordHead } from './record-head.js';
 
 const LOW_SEED = 0x243f6a88;
 const HIGH_SEED = 0x13198a2e;
@@ -60,12 +62,31 @@ export function* digestOf(machine: FrozenMachine): LongTask<string> {
 function* addRecords(lanes: Lanes, { records }: FrozenDatabase): LongTask<void> {
   let low = 0;
   let high = 0;
-  const add = (memory: RecordMemory, address: Address): void => {
-    const record = hashRecord(memory, address);
+  const add = (record: Lanes): void => {
     low = (low + record.low) | 0;
     high = (high + record.high) | 0;
   };
-  while (records.read(SLICE_BYTES, add)) yield;
+  const postponed: { record: Lanes; pieces: Iterable<Uint8Array> }[] = [];
+  const visit = (memory: RecordMemory, address: Address): void => {
+    const record = hashRecord(memory, address);
+    const large = memory.largeCollection(address);
+    if (large === null) add(record);
+    else {
+      record.addWord(large.layout);
+      postponed.push({ record, pieces: large.pieces() });
+    }
+  };
+  while (records.read(SLICE_BYTES, visit)) {
+    for (const { record, pieces } of postponed.splice(0)) {
+      for (const piece of pieces) {
+        // Replicas cut the pieces differently, so each byte counts by itself.
+        for (let at = 0; at < piece.length; at += 1) record.addWord(piece[at] as number);
+        yield;
+      }
+      add(record);
+    }
+    yield;
+  }
   lanes.addNumber(records.size);
   lanes.addWord(low);
   lanes.addWord(high);
@@ -83,12 +104,13 @@ function hashRecord(memory: RecordMemory, address: Address): Lanes {
   const lanes = new Lanes();
   const expiresAtMs = memory.expiresAtMs(address);
   lanes.addWord(memory.keyLength(address));
-  lanes.addWord(memory.valueLength(address));
-  lanes.addWord(memory.encoding(address) + (expiresAtMs === null ? 0 : 4));
+  const valueLength = memory.valueLength(address);
+  lanes.addWord(valueLength);
+  lanes.addWord(recordHead(memory.encoding(address), expiresAtMs !== null));
   lanes.addNumber(expiresAtMs ?? 0);
   lanes.addNumber(memory.version(address));
   const long = memory.longValue(address);
-  const contentBytes = memory.keyLength(address) + (long === null ? memory.valueLength(address) : 0);
+  const contentBytes = memory.keyLength(address) + (valueLength < LONG_VALUE_BYTES_MIN ? valueLength : 0);
   lanes.addBytes(memory.bytes(address), memory.keyStart(address), contentBytes);
   if (long !== null) lanes.addBytes(long, 0, long.length);
   return lanes;

@@ -12,6 +12,7 @@ export interface FrozenDatabase {
 export interface FrozenMachine {
   readonly lastApplied: number;
   readonly timeMs: number;
+  readonly hasOnlyStrings: boolean;
   /** Those that were ever used. */
   readonly databases: readonly FrozenDatabase[];
 }
@@ -27,7 +28,8 @@ export function freeze(keyspace: Keyspace, timeMs: number, lastApplied: number):
     const records = keys.freeze(lastApplied);
     databases.push({ number, swappedAtVersion, deletionVersions: deletionVersions.slice(), records });
   }
-  return { lastApplied, timeMs, databases };
+  const hasOnlyStrings = keyspace.databases.every(({ keys }) => keys.collectionCount === 0);
+  return { lastApplied, timeMs, hasOnlyStrings, databases };
 }
 
 /** The keys of a database that were deleted, as pairs of a position and a version. */

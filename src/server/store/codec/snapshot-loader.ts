@@ -8,13 +8,14 @@ import {
   TruncatedBytesError,
 } from '../../../base/bytes/payload-reader.js';
 import { PiecewiseReader } from '../../../base/bytes/piecewise-reader.js';
+import { CollectionReader } from '../collections/collection-reader.js';
 import { type Database, DELETION_VERSION_COUNT } from '../keyspace/database.js';
 import { KeyBytes } from '../keyspace/key-bytes.js';
-import { Encoding } from '../keyspace/key-record.js';
+import { isCollection } from '../keyspace/key-record.js';
+import type { NewRecord } from '../keyspace/key-table.js';
 import { DATABASE_COUNT, Keyspace } from '../keyspace/keyspace.js';
-import { ENCODING_MASK, END_OF_DATABASES, EXPIRES_FLAG, SNAPSHOT_MARK } from './snapshot-format.js';
-
-const ENCODINGS: readonly Encoding[] = [Encoding.Automatic, Encoding.Plain, Encoding.Raw];
+import { encodingIn, expiresIn } from './record-head.js';
+import { END_OF_DATABASES, SNAPSHOT_MARK, STRINGS_SNAPSHOT_MARK } from './snapshot-format.js';
 
 export interface RestoredMachine {
   readonly keyspace: Keyspace;
@@ -51,7 +52,9 @@ export class SnapshotLoader {
   }
 
   private readBeginning(reader: PayloadReader): void {
-    if (reader.readString() !== SNAPSHOT_MARK) reader.fail('it is not a snapshot of this machine');
+    const mark = reader.readString();
+    if (mark !== SNAPSHOT_MARK && mark !== STRINGS_SNAPSHOT_MARK)
+      reader.fail('it is not a snapshot of this machine');
     this.lastApplied = readWhole(reader);
     this.timeMs = readWhole(reader);
     this.readPart = this.readDatabase;
@@ -90,23 +93,42 @@ export class SnapshotLoader {
 
   private readonly readRecord = (reader: PayloadReader): void => {
     const head = reader.readByte();
-    const encoding = ENCODINGS[head & ENCODING_MASK];
-    if (encoding === undefined || head > EXPIRES_FLAG + ENCODING_MASK)
-      throw new MalformedBytesError('a record has an unknown kind', reader.position);
+    const encoding = encodingIn(head) ?? reader.fail('a record has an unknown kind');
     const version = this.readVersion(reader);
-    const expiresAtMs = head >= EXPIRES_FLAG ? readTime(reader) : null;
+    const expiresAtMs = expiresIn(head) ? readTime(reader) : null;
     const { bytes } = reader;
     const keyLength = reader.readCount();
     const key = new KeyBytes(bytes, reader.pass(keyLength), keyLength);
+    if (isCollection(encoding)) {
+      this.beginCollection(reader, key, { encoding, expiresAtMs, version });
+      return;
+    }
     const length = reader.readCount();
     const value = { bytes, start: reader.pass(length), length };
+    this.put(reader, key, { value, encoding, expiresAtMs, version });
+  };
+
+  private beginCollection(beginning: PayloadReader, key: KeyBytes, record: Omit<NewRecord, 'value'>): void {
+    const collection = new CollectionReader(beginning, readWhole(beginning));
+    const ownKey = new KeyBytes(
+      Buffer.from(key.bytes.subarray(key.start, key.start + key.length)),
+      0,
+      key.length,
+    );
+    this.readPart = (reader) => {
+      const value = collection.readPage(reader);
+      if (value !== null) this.put(reader, ownKey, { ...record, value });
+    };
+  }
+
+  private put(reader: PayloadReader, key: KeyBytes, record: NewRecord): void {
     const { keys } = this.keyspace.database(this.number);
     const { size } = keys;
-    keys.put(key, { value, encoding, expiresAtMs, version });
+    keys.put(key, record);
     if (keys.size === size) reader.fail('a key is duplicated');
     this.recordsLeft -= 1;
-    if (this.recordsLeft === 0) this.readPart = this.readDatabase;
-  };
+    this.readPart = this.recordsLeft === 0 ? this.readDatabase : this.readRecord;
+  }
 
   private readVersion(reader: PayloadReader): number {
     const version = readWhole(reader);

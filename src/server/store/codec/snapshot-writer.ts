@@ -1,30 +1,60 @@
 /** Writes a snapshot of a frozen machine, in slices. */
+
 import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
+import { isCollection } from '../keyspace/key-record.js';
 import type { RecordMemory } from '../keyspace/record-memory.js';
 import type { Address } from '../keyspace/slabs.js';
 import { deletionsOf, type FrozenDatabase, type FrozenMachine } from './frozen-machine.js';
-import { END_OF_DATABASES, EXPIRES_FLAG, SNAPSHOT_MARK } from './snapshot-format.js';
+import { recordHead } from './record-head.js';
+import { END_OF_DATABASES, SNAPSHOT_MARK, STRINGS_SNAPSHOT_MARK } from './snapshot-format.js';
 
 const SLICE_BYTES = 64 * 1024;
 
 /** Yields the bytes in slices of about 64 KiB. */
 export function* serialise(machine: FrozenMachine): Generator<Uint8Array, void, undefined> {
   const output = new OutputBuffer();
-  output.writeString(SNAPSHOT_MARK);
+  output.writeString(machine.hasOnlyStrings ? STRINGS_SNAPSHOT_MARK : SNAPSHOT_MARK);
   output.writeFloat64(machine.lastApplied);
   output.writeFloat64(machine.timeMs);
   try {
     for (const database of machine.databases) {
       writeHeader(output, database);
-      while (database.records.read(SLICE_BYTES, (memory, address) => writeRecord(output, memory, address))) {
-        yield* slicesOf(output);
-      }
+      yield* writeRecords(output, database);
     }
   } finally {
     for (const { records } of machine.databases) records.end();
   }
   output.writeByte(END_OF_DATABASES);
   yield* slicesOf(output);
+}
+
+/** A large collection takes many slices, so it follows the other records of the slice in which it was found. */
+function* writeRecords(
+  output: OutputBuffer,
+  { records }: FrozenDatabase,
+): Generator<Uint8Array, void, undefined> {
+  const postponed: { beginning: Buffer; pieces: Iterable<Uint8Array> }[] = [];
+  const aside = new OutputBuffer();
+  const visit = (memory: RecordMemory, address: Address): void => {
+    const large = memory.largeCollection(address);
+    writeKey(large === null ? output : aside, memory, address);
+    if (large === null) writeValue(output, memory, address);
+    else {
+      aside.writeFloat64(large.packedBytes);
+      aside.writeByte(large.layout);
+      postponed.push({ beginning: Buffer.concat(aside.take()), pieces: large.pieces() });
+    }
+  };
+  while (records.read(SLICE_BYTES, visit)) {
+    for (const { beginning, pieces } of postponed.splice(0)) {
+      output.writeLastingBytes(beginning);
+      for (const piece of pieces) {
+        output.writeLastingBytes(piece);
+        if (output.length >= SLICE_BYTES) yield* slicesOf(output);
+      }
+    }
+    yield* slicesOf(output);
+  }
 }
 
 /** Long values are cut, so that no slice takes long to write. */
@@ -46,9 +76,9 @@ function writeHeader(output: OutputBuffer, database: FrozenDatabase): void {
   output.writeCount(database.records.size);
 }
 
-function writeRecord(output: OutputBuffer, memory: RecordMemory, address: Address): void {
+function writeKey(output: OutputBuffer, memory: RecordMemory, address: Address): void {
   const expiresAtMs = memory.expiresAtMs(address);
-  output.writeByte(memory.encoding(address) + (expiresAtMs === null ? 0 : EXPIRES_FLAG));
+  output.writeByte(recordHead(memory.encoding(address), expiresAtMs !== null));
   output.writeFloat64(memory.version(address));
   if (expiresAtMs !== null) output.writeFloat64(expiresAtMs);
   const bytes = memory.bytes(address);
@@ -56,8 +86,12 @@ function writeRecord(output: OutputBuffer, memory: RecordMemory, address: Addres
   const valueStart = keyStart + memory.keyLength(address);
   output.writeCount(valueStart - keyStart);
   output.writeRange(bytes, keyStart, valueStart);
-  output.writeCount(memory.valueLength(address));
-  const long = memory.longValue(address);
-  if (long === null) output.writeRange(bytes, valueStart, valueStart + memory.valueLength(address));
-  else output.writeLastingBytes(long);
+}
+
+function writeValue(output: OutputBuffer, memory: RecordMemory, address: Address): void {
+  const { bytes, length, start } = memory.valueRange(address);
+  if (isCollection(memory.encoding(address))) output.writeFloat64(length);
+  else output.writeCount(length);
+  if (memory.longValue(address) === null) output.writeRange(bytes, start, start + length);
+  else output.writeLastingBytes(bytes);
 }

@@ -23,7 +23,7 @@ function setbit(execution: Execution, [, key = '', at = '', bit = '']: readonly 
   const wanted = parseInteger(bit);
   if (wanted !== 0 && wanted !== 1) return BAD_BIT;
   const index = Math.floor(offset / 8);
-  const record = execution.find(key);
+  const record = execution.findString(key);
   const value = record?.value ?? '';
   const old = bitAt(value, offset);
   // As in Redis, setting a bit to its current value is not a change and does not affect WATCH.
@@ -39,7 +39,7 @@ function getbit(execution: Execution, [, key = '', at = '']: readonly BinaryStri
   const offset = parseBitOffset(at);
   if (offset === null) return BAD_OFFSET;
   const index = Math.floor(offset / 8);
-  return bitAt(execution.find(key)?.part(index, index + 1) ?? '', offset % 8);
+  return bitAt(execution.findString(key)?.part(index, index + 1) ?? '', offset % 8);
 }
 
 function parseBitOffset(text: BinaryString): number | null {

@@ -2,6 +2,7 @@
  * All commands of the replicated machine, with their descriptions and handlers. The node adds its own
  * commands.
  */
+
 import { bitCommands } from '../../../base/resp/catalog/bits.js';
 import { counterCommands } from '../../../base/resp/catalog/counters.js';
 import { databaseCommands } from '../../../base/resp/catalog/databases.js';
@@ -14,6 +15,7 @@ import { type CommandSpecification, specify } from '../../../base/resp/catalog/s
 import { stringCommands } from '../../../base/resp/catalog/strings.js';
 import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
+import { Refusal } from '../refusal.js';
 import { checkArity, unknownCommand } from './arity.js';
 import { bitHandlers } from './bits.js';
 import { counterHandlers } from './counters.js';
@@ -56,8 +58,19 @@ function define<Name extends string>(
   return descriptions.map((description) => ({
     specification: specify(description),
     kind: description.kind,
-    run: handlers[description.name],
+    run: answeringRefusals(handlers[description.name]),
   }));
+}
+
+function answeringRefusals(handler: Handler): Handler {
+  return (execution, commandArguments) => {
+    try {
+      return handler(execution, commandArguments);
+    } catch (thrown) {
+      if (thrown instanceof Refusal) return thrown.reply;
+      throw thrown;
+    }
+  };
 }
 
 type MachineDescription = Extract<CommandDescription, { readonly kind: 'read' | 'write' }>;

@@ -41,7 +41,7 @@ function decrby(execution: Execution, [, key = '', by = '']: readonly BinaryStri
 }
 
 function add(execution: Execution, key: BinaryString, increment: Integer): Reply {
-  const record = execution.find(key);
+  const record = execution.findString(key);
   const current = record === null ? 0 : parseInteger(record.value);
   if (current === null) return NOT_AN_INTEGER;
   const sum = addIntegers(current, increment);
@@ -51,7 +51,7 @@ function add(execution: Execution, key: BinaryString, increment: Integer): Reply
 }
 
 function incrbyfloat(execution: Execution, [, key = '', by = '']: readonly BinaryString[]): Reply {
-  const record = execution.find(key);
+  const record = execution.findString(key);
   const current = parseLongDouble(record?.value ?? '0');
   const increment = parseLongDouble(by);
   if (current === null || increment === null) return NOT_A_FLOAT;

@@ -1,11 +1,24 @@
-/** The context of a running command: its database, its time and its log index. */
+/** The context of a running command: its keys, its database and its time. */
 import type { CommandDescription, NameIn } from '../../../base/resp/catalog/description.js';
-import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import type { Collection, ReadonlyCollection } from '../collections/collection.js';
+import { WRONG_TYPE } from '../errors.js';
 import type { Database } from '../keyspace/database.js';
-import { KeyBytes } from '../keyspace/key-bytes.js';
-import { Encoding, isDue, type KeyRecord } from '../keyspace/key-record.js';
+import {
+  type CollectionEncoding,
+  type Content,
+  Encoding,
+  isCollection,
+  isDue,
+  type KeyRecord,
+} from '../keyspace/key-record.js';
+import type { Keys } from '../keyspace/keys.js';
 import type { Keyspace } from '../keyspace/keyspace.js';
-import { NO_RECORD } from '../keyspace/slabs.js';
+import { SingleRecord } from '../keyspace/single-record.js';
+import { StoredKeys } from '../keyspace/stored-keys.js';
+import { refuse } from '../refusal.js';
+
+const NO_DATABASES = new ErrorReply('NOTSUPPORTED a command on a whole database cannot run here');
 
 /** Runs one command; the number of its arguments has been checked. */
 export type Handler = (execution: Execution, commandArguments: readonly BinaryString[]) => Reply;
@@ -17,55 +30,100 @@ export type Handlers<Descriptions extends readonly CommandDescription[]> = Reado
 
 /** A machine reuses one object for all its commands. */
 export class Execution {
-  database: Database;
   databaseNumber = 0;
   /** Milliseconds since the epoch; the same for all commands of a transaction. */
   nowMs = 0;
-  /** The log index, which becomes the version of changed records. */
-  version = 0;
   /** Returns numbers in [0, 1). */
   random: () => number = () => 0;
 
-  constructor(readonly keyspace: Keyspace) {
-    this.database = keyspace.database(0);
+  constructor(public keys: Keys) {}
+
+  /** For commands on whole databases, which need a node's own memory. */
+  get keyspace(): Keyspace {
+    return this.stored.keyspace;
+  }
+
+  get database(): Database {
+    return this.keyspace.database(this.databaseNumber);
+  }
+
+  /** The log index. */
+  get version(): number {
+    return this.stored.index;
   }
 
   select(databaseNumber: number): void {
     this.databaseNumber = databaseNumber;
-    this.database = this.keyspace.database(databaseNumber);
   }
 
-  /** The record of an existing key, or null. Read it before any change. */
-  find(key: BinaryString): KeyRecord | null {
-    return this.database.recordAt(key, this.nowMs);
+  /** The record of an existing key of any type, or null. Read it before any change. */
+  find(key: BinaryString, database: number = this.databaseNumber): KeyRecord | null {
+    const record = this.keys.find(database, key);
+    return record === null || isDue(record.expiresAtMs, this.nowMs) ? null : record;
+  }
+
+  /** Like `find`, but refuses the command if the key holds a collection. */
+  findString(key: BinaryString): KeyRecord | null {
+    const record = this.find(key);
+    return record !== null && isCollection(record.encoding) ? refuse(WRONG_TYPE) : record;
+  }
+
+  /** The collection at a key, or null. Refuses the command if the key holds another type. */
+  read(key: BinaryString, encoding: CollectionEncoding): ReadonlyCollection | null {
+    return this.findOfType(key, encoding)?.read() ?? null;
   }
 
   /**
-   * Creates or overwrites a key. If the key has already expired, it is deleted, which also counts as a
-   * change.
+   * Like `read`, for changes. They may take effect at once, so check everything first, and call `save` after the last
+   * one. Open each key only once.
    */
+  edit(key: BinaryString, encoding: CollectionEncoding): Collection | null {
+    return this.findOfType(key, encoding)?.edit() ?? null;
+  }
+
+  /** Stores a new or edited collection, and keeps the expiry time of its key. An empty one deletes the key. */
+  save(key: BinaryString, encoding: CollectionEncoding, collection: Collection): void {
+    if (collection.size === 0) this.remove(key);
+    else this.put(key, collection, this.find(key)?.expiresAtMs ?? null, encoding);
+  }
+
+  /** Like `save`, but replaces any value and its expiry time. */
+  replace(key: BinaryString, encoding: CollectionEncoding, collection: Collection): void {
+    if (collection.size === 0) this.remove(key);
+    else this.put(key, collection, null, encoding);
+  }
+
+  /** Creates or overwrites a key. If the key has already expired, it is deleted, which also counts as a change. */
   put(
     key: BinaryString,
-    value: BinaryString,
+    content: Content,
     expiresAtMs: number | null = null,
     encoding: Encoding = Encoding.Automatic,
-    database: Database = this.database,
+    database: number = this.databaseNumber,
   ): void {
-    database.keys.put(KeyBytes.of(key), { value, encoding, expiresAtMs, version: this.version });
-    if (isDue(expiresAtMs, this.nowMs)) database.remove(database.keys.find(KeyBytes.of(key)), this.version);
+    const record = isDue(expiresAtMs, this.nowMs) ? null : new SingleRecord(content, encoding, expiresAtMs);
+    this.keys.put(database, key, record);
   }
 
   /** Changes the expiry time of a key, whose record is given. */
   expireAt(key: BinaryString, record: KeyRecord, expiresAtMs: number | null): void {
-    this.put(key, record.value, expiresAtMs, record.encoding);
+    this.put(key, record.copy(), expiresAtMs, record.encoding);
   }
 
   /** Returns whether the key existed. */
-  remove(key: BinaryString, database: Database = this.database): boolean {
-    const address = database.keys.find(KeyBytes.of(key));
-    if (address === NO_RECORD || isDue(database.keys.memory.expiresAtMs(address), this.nowMs)) return false;
-    database.remove(address, this.version);
+  remove(key: BinaryString, database: number = this.databaseNumber): boolean {
+    if (this.find(key, database) === null) return false;
+    this.keys.put(database, key, null);
     return true;
+  }
+
+  private findOfType(key: BinaryString, encoding: CollectionEncoding): KeyRecord | null {
+    const record = this.find(key);
+    return record === null || record.encoding === encoding ? record : refuse(WRONG_TYPE);
+  }
+
+  private get stored(): StoredKeys {
+    return this.keys instanceof StoredKeys ? this.keys : refuse(NO_DATABASES);
   }
 }
 

@@ -24,7 +24,8 @@ const keyspaceFigures: Handler = ({ database, keyspace, nowMs }) => {
   ];
 };
 
-const version: Handler = (execution, [, key = '']) => execution.database.watch(key, execution.nowMs);
+const version: Handler = (execution, [, key = '']) =>
+  execution.keys.version(execution.databaseNumber, key, execution.nowMs);
 
 export const readRecord: Handler = (execution, [, key = '']) => {
   const found = execution.find(key);

@@ -3,8 +3,7 @@ import type { keyCommands } from '../../../base/resp/catalog/keys.js';
 import { type BinaryString, ErrorReply, OK, type Reply, SimpleString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { NO_SUCH_KEY, SAME_OBJECT, SYNTAX_ERROR } from '../errors.js';
-import type { Database } from '../keyspace/database.js';
-import type { KeyRecord } from '../keyspace/key-record.js';
+import { type KeyRecord, typeName } from '../keyspace/key-record.js';
 import { databaseNumberOf } from './databases.js';
 import type { Execution, Handlers } from './execution.js';
 import { atOnce, deleteKeys } from './long-handlers.js';
@@ -23,9 +22,6 @@ export const keyHandlers: Handlers<typeof keyCommands> = {
   UNLINK: atOnce(deleteKeys),
 };
 
-const STRING = new SimpleString('string');
-const NONE = new SimpleString('none');
-
 /** EXISTS and TOUCH. A key given twice counts twice. */
 function exists(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
   let found = 0;
@@ -36,13 +32,14 @@ function exists(execution: Execution, commandArguments: readonly BinaryString[])
 }
 
 function type(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
-  return execution.find(key) === null ? NONE : STRING;
+  const record = execution.find(key);
+  return new SimpleString(record === null ? 'none' : typeName(record.encoding));
 }
 
 function rename(execution: Execution, [, source = '', target = '']: readonly BinaryString[]): Reply {
   const record = execution.find(source);
   if (record === null) return NO_SUCH_KEY;
-  if (source !== target) moveRecord(execution, source, record, target, execution.database);
+  if (source !== target) moveRecord(execution, source, record, target, execution.databaseNumber);
   return OK;
 }
 
@@ -50,7 +47,7 @@ function renamenx(execution: Execution, [, source = '', target = '']: readonly B
   const record = execution.find(source);
   if (record === null) return NO_SUCH_KEY;
   if (execution.find(target) !== null) return 0;
-  moveRecord(execution, source, record, target, execution.database);
+  moveRecord(execution, source, record, target, execution.databaseNumber);
   return 1;
 }
 
@@ -59,9 +56,8 @@ function move(execution: Execution, [, key = '', number = '']: readonly BinarySt
   if (targetNumber instanceof ErrorReply) return targetNumber;
   if (targetNumber === execution.databaseNumber) return SAME_OBJECT;
   const record = execution.find(key);
-  const target = execution.keyspace.database(targetNumber);
-  if (record === null || target.recordAt(key, execution.nowMs) !== null) return 0;
-  moveRecord(execution, key, record, key, target);
+  if (record === null || execution.find(key, targetNumber) !== null) return 0;
+  moveRecord(execution, key, record, key, targetNumber);
   return 1;
 }
 
@@ -72,9 +68,9 @@ function copy(execution: Execution, commandArguments: readonly BinaryString[]): 
   if (options.databaseNumber === execution.databaseNumber && source === target) return SAME_OBJECT;
   const record = execution.find(source);
   if (record === null) return 0;
-  const database = execution.keyspace.database(options.databaseNumber);
-  if (!options.replaces && database.recordAt(target, execution.nowMs) !== null) return 0;
-  execution.put(target, record.value, record.expiresAtMs, record.encoding, database);
+  const database = options.databaseNumber;
+  if (!options.replaces && execution.find(target, database) !== null) return 0;
+  execution.put(target, record.copy(), record.expiresAtMs, record.encoding, database);
   return 1;
 }
 
@@ -110,8 +106,8 @@ function moveRecord(
   source: BinaryString,
   record: KeyRecord,
   target: BinaryString,
-  database: Database,
+  database: number,
 ): void {
-  execution.put(target, record.value, record.expiresAtMs, record.encoding, database);
+  execution.put(target, record.copy(), record.expiresAtMs, record.encoding, database);
   execution.remove(source);
 }

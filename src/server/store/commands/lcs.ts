@@ -1,11 +1,14 @@
 /** LCS: the longest common subsequence of two values, computed with the usual table of lengths. */
+
 import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../errors.js';
+import { isCollection } from '../keyspace/key-record.js';
 import type { Execution } from './execution.js';
 import { parseInteger } from './integers.js';
 
+const NOT_STRINGS = new ErrorReply('ERR The specified keys must contain string values');
 const LENGTH_AND_INDEXES = new ErrorReply(
   'ERR If you want both the length and indexes, please just use IDX.',
 );
@@ -31,6 +34,8 @@ interface Match {
 
 export function lcs(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
   const [, firstKey = '', secondKey = ''] = commandArguments;
+  const isString = (key: BinaryString): boolean => !isCollection(execution.find(key)?.encoding ?? 0);
+  if (!isString(firstKey) || !isString(secondKey)) return NOT_STRINGS;
   const first = execution.find(firstKey)?.value ?? '';
   const second = execution.find(secondKey)?.value ?? '';
   const options = parseOptions(commandArguments);

@@ -18,11 +18,11 @@ export const rangeHandlers: Handlers<typeof rangeCommands> = {
 };
 
 function strlen(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
-  return execution.find(key)?.valueLength ?? 0;
+  return execution.findString(key)?.valueLength ?? 0;
 }
 
 function append(execution: Execution, [, key = '', suffix = '']: readonly BinaryString[]): Reply {
-  const record = execution.find(key);
+  const record = execution.findString(key);
   if (record === null) {
     execution.put(key, suffix);
     return suffix.length;
@@ -37,7 +37,7 @@ function getrange(execution: Execution, [, key = '', from = '', to = '']: readon
   const first = parseInteger(from);
   const last = parseInteger(to);
   if (first === null || last === null) return NOT_AN_INTEGER;
-  const record = execution.find(key);
+  const record = execution.findString(key);
   if (record === null || (first < 0 && last < 0 && first > last)) return '';
   const { valueLength } = record;
   // A position above 2^53 is beyond the end of any value, so rounding it is harmless.
@@ -56,7 +56,7 @@ function setrange(
   const parsed = parseInteger(at);
   if (parsed === null) return NOT_AN_INTEGER;
   if (parsed < 0) return OFFSET_OUT_OF_RANGE;
-  const record = execution.find(key);
+  const record = execution.findString(key);
   const value = record?.value ?? '';
   if (replacement.length === 0) return value.length;
   const offset = Number(parsed);

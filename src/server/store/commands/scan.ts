@@ -8,7 +8,7 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/re
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, upToZero } from '../errors.js';
 import { HASH_LIMIT } from '../keyspace/key-hash.js';
-import { isDue } from '../keyspace/key-record.js';
+import { type Encoding, isDue, typeName } from '../keyspace/key-record.js';
 import type { Execution, Handlers } from './execution.js';
 import { matchesGlob } from './glob.js';
 import { parseInteger } from './integers.js';
@@ -79,13 +79,13 @@ function scan(execution: Execution, commandArguments: readonly BinaryString[]): 
     lastHash = hash;
     if (isDue(keys.memory.expiresAtMs(address), execution.nowMs)) continue;
     const key = keys.memory.keyText(address);
-    if (isWanted(key, options)) found.push(key);
+    if (isWanted(key, keys.memory.encoding(address) as Encoding, options)) found.push(key);
   }
   return ['0', found];
 }
 
-function isWanted(key: BinaryString, { pattern, type }: ScanOptions): boolean {
-  if (type !== null && type !== 'STRING') return false;
+function isWanted(key: BinaryString, encoding: Encoding, { pattern, type }: ScanOptions): boolean {
+  if (type !== null && type !== upperCase(typeName(encoding))) return false;
   return pattern === '*' || matchesGlob(pattern, key);
 }
 

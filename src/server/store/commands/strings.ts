@@ -5,7 +5,7 @@ import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/res
 import { replyBytesMax } from '../../../base/resp/reply-size.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.js';
-import type { KeyRecord } from '../keyspace/key-record.js';
+import { isCollection, type KeyRecord } from '../keyspace/key-record.js';
 import type { Execution, Handlers } from './execution.js';
 import { atOnce, createKeys, setKeys } from './long-handlers.js';
 import { positiveExpiry, TIME_OPTIONS, type TimeUnit } from './time-arguments.js';
@@ -28,7 +28,7 @@ const SECONDS_FROM_NOW: TimeUnit = { inSeconds: true, fromNow: true };
 const MILLISECONDS_FROM_NOW: TimeUnit = { inSeconds: false, fromNow: true };
 
 function get(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
-  return execution.find(key)?.reply ?? null;
+  return execution.findString(key)?.reply ?? null;
 }
 
 function set(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
@@ -58,7 +58,8 @@ function setWithOptions(execution: Execution, commandArguments: readonly BinaryS
     if (parsed instanceof ErrorReply) return parsed;
     expiresAtMs = parsed;
   }
-  const old = execution.find(key);
+  const needsValue = options.returnsOld || options.condition === 'IFEQ';
+  const old = needsValue ? execution.findString(key) : execution.find(key);
   const allowed = conditionHolds(options, old);
   const oldValue = options.returnsOld ? (old?.reply ?? null) : null;
   if (allowed) {
@@ -160,13 +161,13 @@ function setWithTime(
 }
 
 function getset(execution: Execution, [, key = '', value = '']: readonly BinaryString[]): Reply {
-  const old = execution.find(key)?.reply ?? null;
+  const old = execution.findString(key)?.reply ?? null;
   execution.put(key, value);
   return old;
 }
 
 function getdel(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
-  const old = execution.find(key)?.reply ?? null;
+  const old = execution.findString(key)?.reply ?? null;
   if (old !== null) execution.remove(key);
   return old;
 }
@@ -175,7 +176,7 @@ function getex(execution: Execution, commandArguments: readonly BinaryString[]):
   const options = parseGetexOptions(commandArguments);
   if (options === null) return SYNTAX_ERROR;
   const key = commandArguments[1] ?? '';
-  const record = execution.find(key);
+  const record = execution.findString(key);
   if (record === null) return null;
   const { reply } = record;
   if (options.timeUnit !== null) {
@@ -219,7 +220,8 @@ function mget(execution: Execution, commandArguments: readonly BinaryString[]): 
   const values: Reply[] = [];
   let bytes = 0;
   for (let at = 1; at < commandArguments.length; at += 1) {
-    const value = execution.find(commandArguments[at] ?? '')?.reply ?? null;
+    const record = execution.find(commandArguments[at] ?? '');
+    const value = record === null || isCollection(record.encoding) ? null : record.reply;
     bytes += replyBytesMax(value);
     if (bytes > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
     values.push(value);

@@ -39,7 +39,7 @@ export class Database {
     const { keys } = this;
     const address = keys.find(KeyBytes.of(key));
     if (address === NO_RECORD || isDue(keys.memory.expiresAtMs(address), nowMs)) return null;
-    return new StoredRecord(keys.memory, address);
+    return new StoredRecord(keys, address);
   }
 
   /** The version that WATCH remembers, for comparison when the transaction is applied. */
@@ -71,8 +71,14 @@ export class Database {
     return since <= version && this.keys.find(bytes) === NO_RECORD ? this.versionAt(key, 0) : version;
   }
 
-  /** Deletes a record, so that its key gets the version `version`. */
-  remove(address: Address, version: number): void {
+  /** Deletes a key, which then has the version `version` even if it did not exist. */
+  delete(key: KeyBytes, version: number): void {
+    const address = this.keys.find(key);
+    if (address === NO_RECORD) this.markDeleted(key.hash, version);
+    else this.remove(address, version);
+  }
+
+  private remove(address: Address, version: number): void {
     this.markDeleted(this.keys.memory.hash(address), version);
     this.keys.remove(address);
   }

@@ -30,10 +30,15 @@ export class FrozenTable {
     private readonly ended: () => void,
   ) {}
 
+  /** Whether a record of the table has yet to be read. */
+  needs(address: Address): boolean {
+    return this.memory.hash(address) >= this.position && this.memory.version(address) <= this.version;
+  }
+
   /** Call it before a record is replaced or removed. */
   keep(address: Address): void {
     const { kept, memory } = this;
-    if (memory.hash(address) < this.position || memory.version(address) > this.version) return;
+    if (!this.needs(address)) return;
     const copy = kept.copy(memory, address);
     kept.setNext(copy, this.lastKept);
     this.lastKept = copy;

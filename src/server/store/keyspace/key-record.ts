@@ -1,21 +1,54 @@
 /** The data stored for a key, as commands see it. */
 import type { BinaryString, BytesReply } from '../../../base/resp/reply.js';
+import type { Collection, ReadonlyCollection } from '../collections/collection.js';
 
 /**
- * How Redis would store the value, for OBJECT ENCODING. `Plain` values are not checked for being integers;
- * `Raw` ones were changed in place. The numbers are stored in snapshots: never renumber.
+ * The type of a value and, for a string, how Redis would store it. `Plain` strings are not checked for being integers;
+ * `Raw` ones were changed in place. The numbers are stored: never renumber.
  */
-export const Encoding = { Automatic: 0, Plain: 1, Raw: 2 } as const;
+export const Encoding = {
+  Automatic: 0,
+  Plain: 1,
+  Raw: 2,
+  Hash: 3,
+  List: 4,
+  Set: 5,
+  SortedSet: 6,
+  Stream: 7,
+} as const;
 export type Encoding = (typeof Encoding)[keyof typeof Encoding];
+export type CollectionEncoding = Exclude<Encoding, 0 | 1 | 2>;
+
+const TYPE_NAMES = ['string', 'string', 'string', 'hash', 'list', 'set', 'zset', 'stream'] as const;
+
+/** As TYPE answers it. */
+export type TypeName = (typeof TYPE_NAMES)[number];
+
+export function typeName(encoding: Encoding): TypeName {
+  return TYPE_NAMES[encoding];
+}
+
+export function isCollection(encoding: number): encoding is CollectionEncoding {
+  return encoding > Encoding.Raw;
+}
+
+/** A string, or a collection, which may be packed. */
+export type Content = BinaryString | Collection;
 
 export interface KeyRecord {
-  /** Copied each time it is read. For the length alone, `valueLength` costs less. */
+  /** A string, or a packed collection. Copied each time it is read. For the length alone, `valueLength` costs less. */
   readonly value: BinaryString;
   readonly valueLength: number;
   /** The value for a client. A long one is not copied. */
   readonly reply: BinaryString | BytesReply;
   /** The value from `start` up to but not including `end`, as by `slice`; neither may be negative. */
   part(start: number, end: number): BinaryString;
+  /** An independent copy of the value, for another record. That of a large collection takes constant time. */
+  copy(): Content;
+  /** Only if the value is a collection. */
+  read(): ReadonlyCollection;
+  /** Only if the value is a collection. The result may be the stored collection itself: save it after any change. */
+  edit(): Collection;
   readonly encoding: Encoding;
   /** Milliseconds since the epoch; null if the key does not expire. */
   readonly expiresAtMs: number | null;

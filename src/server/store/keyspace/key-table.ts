@@ -2,13 +2,19 @@
  * The keys of a database: records in memory outside the JavaScript heap, found by hash and by expiry time. No
  * change visits more than a few records, regardless of their number.
  */
-import type { BinaryString } from '../../../base/resp/reply.js';
+import { Collection } from '../collections/collection.js';
 import { ExpiryHeap } from './expiry-heap.js';
 import { FrozenTable } from './frozen-table.js';
 import { HashIndex } from './hash-index.js';
-import type { ByteRange, KeyBytes } from './key-bytes.js';
-import type { Encoding } from './key-record.js';
-import { RecordMemory, type RecordShape } from './record-memory.js';
+import type { KeyBytes } from './key-bytes.js';
+import { type Encoding, isCollection } from './key-record.js';
+import {
+  LONG_VALUE_BYTES_MIN,
+  RecordMemory,
+  type RecordShape,
+  type RecordValue,
+  storedLength,
+} from './record-memory.js';
 import { type Address, NO_RECORD } from './slabs.js';
 
 /**
@@ -21,7 +27,8 @@ const INDEXED_BYTES = 16;
 
 /** What is stored for a key. */
 export interface NewRecord {
-  readonly value: BinaryString | ByteRange;
+  /** A collection may be packed. If it is not, the table takes it over. */
+  readonly value: RecordValue;
   readonly encoding: Encoding;
   /** Milliseconds since the epoch; null if the key does not expire. */
   readonly expiresAtMs: number | null;
@@ -33,6 +40,8 @@ export class KeyTable {
   readonly memory = new RecordMemory();
   readonly expiry = new ExpiryHeap(this.memory);
   private readonly index = new HashIndex(this.memory);
+  /** The number of keys that hold a collection. */
+  collectionCount = 0;
   /** Frozen copies that are still being read. */
   private frozen: readonly FrozenTable[] = [];
 
@@ -54,16 +63,23 @@ export class KeyTable {
   }
 
   /** Creates or replaces the record of a key. */
-  put(key: KeyBytes, { encoding, expiresAtMs, value, version }: NewRecord): void {
+  put(key: KeyBytes, { encoding, expiresAtMs, value: given, version }: NewRecord): void {
     const { hash, length: keyLength } = key;
-    const shape = { hash, keyLength, valueLength: value.length, encoding, expiresAtMs, version };
+    const value = isCollection(encoding) ? storedForm(given) : given;
+    const shape = { hash, keyLength, valueLength: storedLength(value), encoding, expiresAtMs, version };
     const existing = this.find(key);
+    if (isCollection(encoding)) this.collectionCount += 1;
     if (existing === NO_RECORD) this.insert(key, value, shape);
     else this.replace(existing, key, value, shape);
   }
 
+  /** Whether a frozen copy has yet to read a record. Its collection must not change in place then. */
+  isFrozen(address: Address): boolean {
+    return this.frozen.some((each) => each.needs(address));
+  }
+
   remove(address: Address): void {
-    this.keepForFrozen(address);
+    this.retire(address);
     if (this.memory.expiresAtMs(address) !== null) this.expiry.remove(address);
     this.index.remove(address);
     this.release(address);
@@ -86,16 +102,17 @@ export class KeyTable {
     return this.index.inOrder(fromHash);
   }
 
-  private insert(key: KeyBytes, value: NewRecord['value'], shape: RecordShape): void {
+  private insert(key: KeyBytes, value: RecordValue, shape: RecordShape): void {
     const address = this.add(key, value, shape);
     this.index.add(address);
     if (shape.expiresAtMs !== null) this.expiry.add(address);
   }
 
-  private replace(existing: Address, key: KeyBytes, value: NewRecord['value'], shape: RecordShape): void {
+  private replace(existing: Address, key: KeyBytes, value: RecordValue, shape: RecordShape): void {
     const { expiry, memory } = this;
-    this.keepForFrozen(existing);
+    this.retire(existing);
     if (memory.fits(existing, shape)) {
+      memory.dropLongValue(existing);
       memory.describe(existing, shape);
       memory.write(existing, key, value);
       if (shape.expiresAtMs !== null) expiry.update(existing);
@@ -108,13 +125,15 @@ export class KeyTable {
     this.release(existing);
   }
 
-  private add(key: KeyBytes, value: NewRecord['value'], shape: RecordShape): Address {
+  private add(key: KeyBytes, value: RecordValue, shape: RecordShape): Address {
     const address = this.memory.add(shape);
     this.memory.write(address, key, value);
     return address;
   }
 
-  private keepForFrozen(address: Address): void {
+  /** Call it before a record is replaced or removed. */
+  private retire(address: Address): void {
+    if (isCollection(this.memory.encoding(address))) this.collectionCount -= 1;
     for (const each of this.frozen) each.keep(address);
   }
 
@@ -136,4 +155,10 @@ export class KeyTable {
     if (memory.expiresAtMs(moved) !== null) this.expiry.update(moved);
     memory.release(address);
   };
+}
+
+/** A small collection is stored packed, and a large one as a tree. Its size alone decides, so all replicas agree. */
+function storedForm(value: RecordValue): RecordValue {
+  if (value instanceof Collection) return value.packedBytes < LONG_VALUE_BYTES_MIN ? value.pack() : value;
+  return value.length < LONG_VALUE_BYTES_MIN ? value : Collection.unpack(value);
 }

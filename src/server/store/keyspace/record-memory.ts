@@ -10,9 +10,12 @@
  * | the rest        | the key, then the value; unused bytes at the end are zero                     |
  *
  * A long value has a buffer of its own, and its record has the number of that buffer instead (32 bits). The
- * buffer never changes, so replies and snapshots refer to it without a copy.
+ * buffer never changes, so replies and snapshots refer to it without a copy. A large collection is held in the same way,
+ * and has the memory that it takes in place of a length.
  */
+
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { Collection } from '../collections/collection.js';
 import type { ByteRange, KeyBytes } from './key-bytes.js';
 import { type Address, NO_RECORD, Slabs, UNIT_BYTES, WITHIN_SLAB } from './slabs.js';
 
@@ -20,19 +23,22 @@ const HEADER_UNITS = 3;
 const EXPIRY_UNITS = 2;
 const KEY_LENGTH_MASK = 0xff_ffff;
 const ENCODING_SHIFT = 24;
-const ENCODING_MASK = 3;
-const EXPIRES = 1 << 26;
-const RELEASED = 1 << 27;
+const ENCODING_MASK = 7;
+const EXPIRES = 1 << 27;
+const RELEASED = 1 << 28;
+const LENGTH_MAX = 2 ** 31 - 1;
 /** Longer parts are copied by the runtime, shorter ones one by one. */
 const SHORT_WORDS_MAX = 128;
 const SHORT_BYTES_MAX = 128;
+
+export type RecordValue = BinaryString | ByteRange | Collection;
 
 /** A record without its content. */
 export interface RecordShape {
   readonly hash: number;
   readonly keyLength: number;
   readonly valueLength: number;
-  /** 0 to 3. */
+  /** 0 to 7. */
   readonly encoding: number;
   /** Milliseconds since the epoch; null if it does not expire. */
   readonly expiresAtMs: number | null;
@@ -46,7 +52,7 @@ const EMPTY = Buffer.alloc(0);
 
 export class RecordMemory extends Slabs {
   /** By number; empty if the number is free. */
-  private readonly longValues: Buffer[] = [];
+  private readonly longValues: (Buffer | Collection)[] = [];
   private readonly freeLongNumbers: number[] = [];
   /** Increases whenever a record may have changed or moved. */
   changes = 0;
@@ -68,7 +74,6 @@ export class RecordMemory extends Slabs {
 
   /** Whether a record of this shape can take the place of the one at `address`. */
   fits(address: Address, shape: RecordShape): boolean {
-    if (shape.valueLength >= LONG_VALUE_BYTES_MIN || this.hasLongValue(address)) return false;
     const expires = (this.word(address, 4) & EXPIRES) !== 0;
     return expires === (shape.expiresAtMs !== null) && this.units(address) === unitsOf(shape);
   }
@@ -88,11 +93,12 @@ export class RecordMemory extends Slabs {
   }
 
   /** Writes the content of a record whose shape it has. */
-  write(address: Address, key: ByteRange, value: BinaryString | ByteRange): void {
+  write(address: Address, key: ByteRange, value: RecordValue): void {
     const bytes = this.bytes(address);
     const start = this.keyStart(address);
     copyRange(bytes, start, key);
-    if (value.length >= LONG_VALUE_BYTES_MIN) this.keepLongValue(address, bytesOf(value));
+    if (value instanceof Collection) this.keepLongValue(address, value);
+    else if (value.length >= LONG_VALUE_BYTES_MIN) this.keepLongValue(address, bytesOf(value));
     else if (typeof value !== 'string') copyRange(bytes, start + key.length, value);
     else if (value.length > 0) bytes.write(value, start + key.length, value.length, 'latin1');
   }
@@ -107,20 +113,24 @@ export class RecordMemory extends Slabs {
     const { words } = this.slabAt(copied);
     if (2 * units > SHORT_WORDS_MAX) words.set(sourceWords.subarray(from, from + 2 * units), to);
     else for (let at = 0; at < 2 * units; at += 1) words[to + at] = sourceWords[from + at] as number;
-    const long = source.longValue(address);
+    const long = source.outside(address);
     if (long !== null) this.keepLongValue(copied, long);
     return copied;
+  }
+
+  /** Call it before a record gets another value. */
+  dropLongValue(address: Address): void {
+    if (!this.hasLongValue(address)) return;
+    const number = this.longNumber(address);
+    this.longBytes -= this.valueLength(address);
+    this.longValues[number] = EMPTY;
+    this.freeLongNumbers.push(number);
   }
 
   /** The record is no longer needed. */
   release(address: Address): void {
     this.changes += 1;
-    if (this.hasLongValue(address)) {
-      const number = this.longNumber(address);
-      this.longBytes -= this.valueLength(address);
-      this.longValues[number] = EMPTY;
-      this.freeLongNumbers.push(number);
-    }
+    this.dropLongValue(address);
     this.setWord(address, 4, this.word(address, 4) | RELEASED);
     this.giveBack(address, this.units(address));
   }
@@ -226,7 +236,14 @@ export class RecordMemory extends Slabs {
 
   /** The buffer of a long value, which must not be changed; null if the record has its value itself. */
   longValue(address: Address): Buffer | null {
-    return this.hasLongValue(address) ? (this.longValues[this.longNumber(address)] as Buffer) : null;
+    const value = this.outside(address);
+    return value instanceof Collection ? null : value;
+  }
+
+  /** Null for a string or a packed collection. The methods for the bytes of a value do not apply to a large one. */
+  largeCollection(address: Address): Collection | null {
+    const value = this.outside(address);
+    return value instanceof Collection ? value : null;
   }
 
   /** Where the value is; valid until the next change of the memory. It must not be changed. */
@@ -261,10 +278,14 @@ export class RecordMemory extends Slabs {
     return this.valueLength(address) >= LONG_VALUE_BYTES_MIN;
   }
 
-  private keepLongValue(address: Address, value: Buffer): void {
+  private outside(address: Address): Buffer | Collection | null {
+    return this.hasLongValue(address) ? (this.longValues[this.longNumber(address)] ?? null) : null;
+  }
+
+  private keepLongValue(address: Address, value: Buffer | Collection): void {
     const number = this.freeLongNumbers.pop() ?? this.longValues.length;
     this.longValues[number] = value;
-    this.longBytes += value.length;
+    this.longBytes += this.valueLength(address);
     this.bytes(address).writeUInt32LE(number, this.keyStart(address) + this.keyLength(address));
   }
 
@@ -281,6 +302,11 @@ export class RecordMemory extends Slabs {
   private setWord(address: Address, offset: number, value: number): void {
     this.slabAt(address).words[2 * (address & WITHIN_SLAB) + offset] = value;
   }
+}
+
+/** The `valueLength` of a record with this value. */
+export function storedLength(value: RecordValue): number {
+  return value instanceof Collection ? Math.min(value.memoryBytes, LENGTH_MAX) : value.length;
 }
 
 function unitsOf({ expiresAtMs, keyLength, valueLength }: RecordShape): number {

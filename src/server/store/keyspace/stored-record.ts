@@ -2,23 +2,27 @@
 
 import { type BinaryString, BytesReply } from '../../../base/resp/reply.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
-import type { Encoding, KeyRecord } from './key-record.js';
+import { Collection, type ReadonlyCollection } from '../collections/collection.js';
+import type { Content, Encoding, KeyRecord } from './key-record.js';
+import type { KeyTable } from './key-table.js';
 import type { RecordMemory } from './record-memory.js';
 import type { Address } from './slabs.js';
 
 export class StoredRecord implements KeyRecord {
+  private readonly memory: RecordMemory;
   private readonly changes: number;
 
   /** Valid until the next change of the memory; reading it later throws `InvariantError`. */
   constructor(
-    private readonly memory: RecordMemory,
+    private readonly table: KeyTable,
     readonly address: Address,
   ) {
-    this.changes = memory.changes;
+    this.memory = table.memory;
+    this.changes = table.memory.changes;
   }
 
   get value(): BinaryString {
-    return this.part(0, this.valueLength);
+    return this.large?.pack() ?? this.part(0, this.valueLength);
   }
 
   get reply(): BinaryString | BytesReply {
@@ -31,7 +35,21 @@ export class StoredRecord implements KeyRecord {
   }
 
   get valueLength(): number {
-    return this.memory.valueLength(this.current);
+    return this.large?.packedBytes ?? this.memory.valueLength(this.current);
+  }
+
+  copy(): Content {
+    return this.large?.fork() ?? this.value;
+  }
+
+  read(): ReadonlyCollection {
+    return this.large ?? this.unpack();
+  }
+
+  edit(): Collection {
+    const { large } = this;
+    if (large === null) return this.unpack();
+    return this.table.isFrozen(this.address) ? large.fork() : large;
   }
 
   get encoding(): Encoding {
@@ -40,6 +58,14 @@ export class StoredRecord implements KeyRecord {
 
   get expiresAtMs(): number | null {
     return this.memory.expiresAtMs(this.current);
+  }
+
+  private get large(): Collection | null {
+    return this.memory.largeCollection(this.current);
+  }
+
+  private unpack(): Collection {
+    return Collection.unpack(this.memory.valueRange(this.current));
   }
 
   private get current(): Address {

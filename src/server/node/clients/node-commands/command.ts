@@ -2,6 +2,8 @@
  * COMMAND [COUNT | INFO | DOCS | LIST | GETKEYS]: the commands of this server. INFO leaves out hints for
  * proxies and key specifications: keys are always found from the first position to the last, in steps.
  */
+
+import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
 import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import {
   type BinaryString,
@@ -18,7 +20,6 @@ import { SYNTAX_ERROR } from '../../../store/errors.js';
 import { categoriesOf } from '../catalog/command-categories.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import { documentedArguments } from '../catalog/syntax-arguments.js';
-import { keysOf } from '../requests/request-checks.js';
 import type { CommandCatalog } from '../server-context.js';
 
 export const commandCommand: NodeBehaviour = {
@@ -142,6 +143,6 @@ function getKeys(catalog: CommandCatalog, commandArguments: readonly BinaryStrin
   if (commandArguments.length > 1 && isUnknown) return new ErrorReply('ERR Invalid command specified');
   if (checkArity(specification, commandArguments) !== null)
     return new ErrorReply('ERR Invalid number of arguments specified for command');
-  const keys = keysOf(specification, commandArguments);
+  const keys = keysOf(specification.description, commandArguments);
   return keys.length === 0 ? new ErrorReply('ERR The command has no key arguments') : keys;
 }

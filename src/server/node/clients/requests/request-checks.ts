@@ -1,4 +1,5 @@
 /** Checks that requests must pass before they reach the store or the log. */
+import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
 import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import { KEY_BYTES_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
@@ -25,22 +26,9 @@ export function checkSizes(
   let longest = 0;
   for (const argument of commandArguments) longest = Math.max(longest, argument.length);
   if (longest <= KEY_BYTES_MAX) return null;
-  const tooLong = keysOf(specification, commandArguments).find((key) => key.length > KEY_BYTES_MAX);
+  const tooLong = keysOf(specification.description, commandArguments).find(
+    (key) => key.length > KEY_BYTES_MAX,
+  );
   if (tooLong === undefined) return null;
   return new ErrorReply(`ERR a key of ${tooLong.length} bytes is too long; the limit is ${KEY_BYTES_MAX}`);
-}
-
-export function keysOf(
-  { description, keys: positions }: CommandSpecification,
-  commandArguments: readonly BinaryString[],
-): readonly BinaryString[] {
-  if (description.hasKeyBehindSubcommand === true) return commandArguments.slice(2, 3);
-  if (positions === null) return [];
-  const { first, step } = positions;
-  const last = positions.last < 0 ? commandArguments.length + positions.last : positions.last;
-  const keys: BinaryString[] = [];
-  for (let at = first; at <= last && at < commandArguments.length; at += step) {
-    keys.push(commandArguments[at] ?? '');
-  }
-  return keys;
 }

@@ -9,7 +9,9 @@ import {
   DoubleReply,
   ErrorReply,
   MapReply,
+  NestedMapReply,
   NULL_ARRAY,
+  PairsReply,
   PushReply,
   type Reply,
   SetReply,
@@ -39,6 +41,9 @@ const TAGS = {
   set: 12,
   push: 13,
   map: 14,
+  // Only commands of cluster version 3 have these replies.
+  pairs: 15,
+  nestedMap: 16,
 } as const;
 
 export function encodeReply(output: OutputBuffer, reply: Reply): void {
@@ -64,6 +69,8 @@ function encodeObject(output: OutputBuffer, reply: Extract<Reply, object>): void
     output.writeFloat64(reply.value);
   } else if (reply instanceof SetReply) writeItems(output, TAGS.set, reply.items);
   else if (reply instanceof PushReply) writeItems(output, TAGS.push, reply.items);
+  else if (reply instanceof PairsReply) writeItems(output, TAGS.pairs, reply.entries.flat());
+  else if (reply instanceof NestedMapReply) writeItems(output, TAGS.nestedMap, reply.entries.flat());
   else if (reply instanceof MapReply) writeItems(output, TAGS.map, reply.entries.flat());
   else writeItems(output, TAGS.array, reply);
 }
@@ -119,6 +126,10 @@ export function decodeReply(reader: PayloadReader, depth = 0): Reply {
       return new PushReply(readItems(reader, depth));
     case TAGS.map:
       return new MapReply(readPairs(reader, depth));
+    case TAGS.pairs:
+      return new PairsReply(readPairs(reader, depth));
+    case TAGS.nestedMap:
+      return new NestedMapReply(readPairs(reader, depth));
     default:
       throw new MalformedFrameError('unknown kind of reply');
   }

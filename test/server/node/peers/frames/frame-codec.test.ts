@@ -579,7 +579,7 @@ describe('a frame', () => {
   });
 
   it.each<[string, number[], RegExp]>([
-    ['has an unknown kind', [15], /unknown kind of reply/],
+    ['has an unknown kind', [255], /unknown kind of reply/],
     ['is a map that lacks a value', [14, 1, 0], /lacks a value/],
     ['is an invalid integer', [5, 127, 240, 0, 0, 0, 0, 0, 0], /not an integer/],
     ['is a number without digits', [6, 1, 45], /invalid number in its reply/],

@@ -1,0 +1,31 @@
+/** The keys in a node's own memory. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { KeyBytes } from './key-bytes.js';
+import type { KeyRecord } from './key-record.js';
+import type { Keys } from './keys.js';
+import type { Keyspace } from './keyspace.js';
+import type { SingleRecord } from './single-record.js';
+
+export class StoredKeys implements Keys {
+  /** The log index, which becomes the version of changed records. */
+  index = 0;
+
+  constructor(readonly keyspace: Keyspace) {}
+
+  find(database: number, key: BinaryString): KeyRecord | null {
+    return this.keyspace.database(database).recordAt(key, Number.NEGATIVE_INFINITY);
+  }
+
+  put(database: number, key: BinaryString, record: SingleRecord | null): void {
+    const target = this.keyspace.database(database);
+    if (record === null) target.delete(KeyBytes.of(key), this.index);
+    else {
+      const { content, encoding, expiresAtMs } = record;
+      target.keys.put(KeyBytes.of(key), { value: content, encoding, expiresAtMs, version: this.index });
+    }
+  }
+
+  version(database: number, key: BinaryString, nowMs: number): number {
+    return this.keyspace.database(database).watch(key, nowMs);
+  }
+}
