@@ -153,7 +153,8 @@ describe.skipIf(!hasEtcd)('a gateway (needs etcd)', () => {
     const etcd = await Etcd.start(`--max-txn-ops=${limit}`);
     const { ask, conclave } = await attach(etcd);
     const reader = await attach(etcd);
-    const keys = numbered(60);
+    // Enough for several calls. Many more would test the speed of the disk, since calls follow each other.
+    const keys = numbered(4 * limit);
     const all = (value: unknown): unknown[] => keys.map(() => value);
     expect(await Promise.all(keys.map((key) => ask(`SET ${key} 1`)))).toEqual(all('OK'));
     expect(await Promise.all(keys.map((key) => reader.ask(`GET ${key}`)))).toEqual(all('1'));
