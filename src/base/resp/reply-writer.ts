@@ -3,6 +3,7 @@
  * they become pieces of their own. The buffers that `take` returns are never overwritten, so a socket may keep them.
  */
 import { UNCOPIED_BYTES_MIN } from '../bytes/output-buffer.js';
+import { formatDouble } from './double.js';
 import {
   type BinaryString,
   BytesReply,
@@ -249,11 +250,4 @@ export class ReplyWriter {
 /** As in Redis, a line must not contain line breaks: the text after one would be read as another reply. */
 function withoutLineBreaks(text: string): string {
   return text.includes('\n') || text.includes('\r') ? text.replace(/[\r\n]/g, ' ') : text;
-}
-
-function formatDouble(value: number): string {
-  if (value === Number.POSITIVE_INFINITY) return 'inf';
-  if (value === Number.NEGATIVE_INFINITY) return '-inf';
-  if (Number.isNaN(value)) return 'nan';
-  return Object.is(value, -0) ? '-0' : String(value);
 }
