@@ -1,4 +1,5 @@
 /** One sample of each byte layout, encoded by this build. Neighbouring fields differ, so that a swap changes the bytes. */
+
 import { crc32 } from 'node:zlib';
 import { OutputBuffer } from '../../src/base/bytes/output-buffer.js';
 import { ArchiveWriter } from '../../src/contracts/archive/archive-writer.js';
@@ -6,10 +7,13 @@ import { beginRecord } from '../../src/contracts/archive/record.js';
 import { EntryKind, LogEntry } from '../../src/protocols/consensus/types.js';
 import type { PaxosMessage } from '../../src/protocols/paxos/messages.js';
 import type { RaftMessage } from '../../src/protocols/raft/messages.js';
+import { encodeValue } from '../../src/server/etcd/keys/stored-value.js';
 import { encodedFrame } from '../../src/server/node/peers/frames/frame-codec.js';
 import { encodeRecords } from '../../src/server/replica/paxos/register-codec.js';
 import type { SurveyMessage } from '../../src/server/replica/paxos/survey-messages.js';
 import type { ReplicaMessage } from '../../src/server/replica/replica-message.js';
+import { Encoding } from '../../src/server/store/keyspace/key-record.js';
+import { SingleRecord } from '../../src/server/store/keyspace/single-record.js';
 import { SingleKeyMachine } from '../../src/server/store/single-key.js';
 import { encodeBatch } from '../../src/server/wal/log/batch.js';
 import { DurableMarkEncoder } from '../../src/server/wal/log/durable-mark.js';
@@ -185,6 +189,10 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
     { type: 'copied', key, ballot, value: { state: null, changes: [] } },
     { type: 'configured', membership },
   ]),
+  'collection in etcd': Buffer.from(
+    encodeValue('conclave/0/key', new SingleRecord('\x00\x03\x01fv', Encoding.Hash, null)),
+    'latin1',
+  ),
   backup: backup(),
   ...Object.fromEntries(
     FRAMES.map((frame) => [

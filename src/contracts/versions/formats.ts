@@ -31,6 +31,8 @@ export const FORMATS = {
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
   backup: { version: 1, title: 'backup', code: 'BACKUP_TOO_NEW' },
   etcdKeys: { version: 1, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
+  // Version 1 has only strings. Its gateways see the bytes of a collection: see `server/etcd/keys/stored-value.ts`.
+  etcdValues: { version: 2, title: 'values in etcd', code: 'DATA_TOO_NEW' },
   // A lease of a later format counts as that of another program: see `server/etcd/keys/lease-ids.ts`.
   etcdLease: { version: 2, title: 'lease id in etcd', code: 'DATA_TOO_NEW' },
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },

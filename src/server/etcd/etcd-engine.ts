@@ -16,6 +16,7 @@ import type { Host } from '../replica/host.js';
 import type { KeyCopy } from '../replica/key-copy.js';
 import { RequestGathering } from '../replica/request-gathering.js';
 import { Turns } from '../replica/turns.js';
+import { scanByType } from '../replica/typed-scan.js';
 import type { ReadCommand, SingleCommand, WriteCommand } from '../store/command.js';
 import { FetchedKeysMachine, isAboutDatabases } from '../store/fetched-keys.js';
 import { EtcdClient } from './client/etcd-client.js';
@@ -140,7 +141,8 @@ export class EtcdEngine implements EtcdNodeEngine {
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     if (isAboutDatabases(command)) {
-      this.listing.read(command, consistency, answer);
+      if (!scanByType(command, (part, done) => this.read(part, consistency, done), answer))
+        this.listing.read(command, consistency, answer);
       return;
     }
     const nowMs = this.clock.nowMs();

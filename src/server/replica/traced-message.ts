@@ -6,7 +6,7 @@ import { ballotText } from '../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../protocols/paxos/messages.js';
 import type { RegisterBallot, RegisterValue } from '../../protocols/paxos/register.js';
 import type { AppendEntries, RaftMessage } from '../../protocols/raft/messages.js';
-import { contentOf } from '../store/single-key.js';
+import { shownContent } from '../store/single-key.js';
 import type { ReplicaMessage } from './replica-message.js';
 
 /** Null for messages that no command caused. */
@@ -107,5 +107,5 @@ export function tracedRegister({ ballot, key }: RegisterBallot): TracedRegister 
 }
 
 function shownValue({ state }: RegisterValue): string | null {
-  return state === null ? null : shortText(contentOf(state));
+  return state === null ? null : shortText(shownContent(state));
 }

@@ -7,7 +7,7 @@
  */
 
 import { keysOf } from '../../base/resp/catalog/command-keys.js';
-import type { BinaryString, Reply } from '../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import { upperCase } from '../../base/resp/upper-case.js';
 import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
 import { encodingIn, expiresIn, recordHead } from './codec/record-head.js';
@@ -16,11 +16,17 @@ import { checkArity, unknownCommand } from './commands/arity.js';
 import { commandTable } from './commands/command-table.js';
 import { Execution } from './commands/execution.js';
 import { RECORD_READ, readRecord } from './commands/internal-reads.js';
-import { isDue, type KeyRecord } from './keyspace/key-record.js';
+import { isCollection, isDue, type KeyRecord, typeName } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
 import { SingleRecord } from './keyspace/single-record.js';
 
 const TIME_BYTES = 8;
+/** Every command sends the whole state to all acceptors, and each of them writes it to its disk. */
+export const COLLECTION_BYTES_MAX = 1024 * 1024;
+
+const COLLECTION_TOO_LARGE = new ErrorReply(
+  `NOTSUPPORTED under Paxos a collection may have at most ${COLLECTION_BYTES_MAX} bytes, because each command replicates it whole; nothing was done. Use several keys, or Raft`,
+);
 
 const scratch = new Float64Array(1);
 const scratchBytes = new Uint8Array(scratch.buffer);
@@ -47,7 +53,11 @@ export function singleKeyOf(commandArguments: readonly BinaryString[]): BinarySt
 /** Whether a command uses no keys, so its answer needs no consensus. */
 export function isWithoutKeys([name = '', second = '']: readonly BinaryString[]): boolean {
   // Functions are not supported, so flushing them twice is harmless.
-  return name === 'FUNCTION' || (name === 'OBJECT' && upperCase(second) === 'HELP');
+  if (name === 'FUNCTION') return true;
+  return (
+    commandTable.get(name)?.specification.description.hasKeyBehindSubcommand === true &&
+    upperCase(second) === 'HELP'
+  );
 }
 
 /** Whatever key a command names, it gets this record. */
@@ -71,6 +81,11 @@ export class SingleKeyMachine {
   private readonly key = new OneKey();
   private readonly execution = new Execution(this.key);
 
+  /** `random` returns numbers in [0, 1). */
+  constructor(random: () => number = () => 0) {
+    this.execution.random = random;
+  }
+
   /** Runs a command on its key, which does not exist if it has expired at `nowMs`. */
   run(state: BinaryString | null, command: SingleCommand, nowMs: number): SingleKeyResult {
     const { execution } = this;
@@ -80,6 +95,9 @@ export class SingleKeyMachine {
     const reply = this.reply(command);
     const after = this.key.record;
     if (after === before && before !== null) return { state, reply };
+    if (after !== null && isCollection(after.encoding) && after.valueLength > COLLECTION_BYTES_MAX) {
+      return { state, reply: COLLECTION_TOO_LARGE };
+    }
     return { state: after === null ? null : encodeState(after), reply };
   }
 
@@ -100,7 +118,16 @@ export function expiryOf(state: BinaryString): number {
   return scratch[0] ?? 0;
 }
 
-export function contentOf(state: BinaryString): BinaryString {
+/** For people: a string as it is, and the type and size of a collection. */
+export function shownContent(state: BinaryString): BinaryString {
+  const encoding = encodingIn(state.charCodeAt(0));
+  const content = contentOf(state);
+  return encoding !== null && isCollection(encoding)
+    ? `(${typeName(encoding)} of ${content.length} bytes)`
+    : content;
+}
+
+function contentOf(state: BinaryString): BinaryString {
   return state.slice(1 + (expires(state) ? TIME_BYTES : 0));
 }
 

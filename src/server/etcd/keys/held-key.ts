@@ -1,9 +1,10 @@
 /** A key as etcd holds it. */
 
 import type { KeyValue } from '../../../contracts/etcd/messages.js';
-import { Encoding } from '../../store/keyspace/key-record.js';
+import { typeName } from '../../store/keyspace/key-record.js';
 import { SingleRecord } from '../../store/keyspace/single-record.js';
 import { expiryOf } from './lease-ids.js';
+import { decodeValue } from './stored-value.js';
 
 export interface HeldKey {
   /** Null if etcd does not have the key. One that has expired may still be there. */
@@ -30,10 +31,15 @@ export function isSame(one: HeldKey, other: HeldKey | undefined): boolean {
   return (
     one.modRevision === other?.modRevision &&
     one.lease === other.lease &&
+    typeOf(one) === typeOf(other) &&
     one.record?.value === other.record?.value
   );
 }
 
-export function heldKeyOf({ lease, modRevision, value }: KeyValue): HeldKey {
-  return { record: new SingleRecord(value, Encoding.Automatic, expiryOf(lease)), modRevision, lease };
+export function heldKeyOf({ key, lease, modRevision, value }: KeyValue): HeldKey {
+  return { record: decodeValue(key, value, expiryOf(lease)), modRevision, lease };
+}
+
+function typeOf({ record }: HeldKey): string | null {
+  return record && typeName(record.encoding);
 }

@@ -3,6 +3,7 @@
  * carries out a write only if the guess is right.
  */
 
+import { isCollection } from '../../store/keyspace/key-record.js';
 import type { HeldKey } from './held-key.js';
 import { isForeign } from './lease-ids.js';
 
@@ -45,5 +46,7 @@ export class KeyCache {
 }
 
 function bytesOf(name: string, { record }: HeldKey): number {
-  return ENTRY_BYTES + name.length + (record?.value.length ?? 0);
+  // A collection is kept both packed and unpacked.
+  const copies = record !== null && isCollection(record.encoding) ? 2 : 1;
+  return ENTRY_BYTES + name.length + copies * (record?.valueLength ?? 0);
 }

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
 import type { SingleCommand, TransactionCommand } from '../../store/command.js';
 import type { FetchedKeysMachine } from '../../store/fetched-keys.js';
-import { isDue } from '../../store/keyspace/key-record.js';
+import { isDue, typeName } from '../../store/keyspace/key-record.js';
 import type { Keys } from '../../store/keyspace/keys.js';
 import type { SingleRecord } from '../../store/keyspace/single-record.js';
 import { ABSENT, type HeldKey } from './held-key.js';
@@ -66,7 +66,7 @@ export class Trial implements Keys {
     const { lease, modRevision, record } = held;
     if (record === null || isDue(record.expiresAtMs, this.nowMs)) return 0;
     return createHash('sha256')
-      .update(`${modRevision} ${lease} `)
+      .update(`${modRevision} ${lease} ${typeName(record.encoding)} `)
       .update(record.value, 'latin1')
       .digest()
       .readUIntBE(0, 6);

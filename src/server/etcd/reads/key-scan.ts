@@ -90,17 +90,12 @@ export class KeyScan {
     return this.reply(page, 0, scan, nowMs);
   }
 
-  private reply(
-    page: Page,
-    position: number,
-    { count, database, pattern, type }: Scan,
-    nowMs: number,
-  ): Reply {
+  private reply(page: Page, position: number, { count, database, pattern }: Scan, nowMs: number): Reply {
     const keys = page.keyValues
       .slice(position, position + count)
       .filter((one) => !this.clock.hasExpired(one.key, one, nowMs))
       .map(({ key }) => this.names.keyIn(database, key))
-      .filter((key) => (type ?? 'STRING') === 'STRING' && (pattern === '*' || matchesGlob(pattern, key)));
+      .filter((key) => pattern === '*' || matchesGlob(pattern, key));
     const left = page.count - position - count;
     if (left <= 0) return ['0', keys];
     this.kept.delete(page);

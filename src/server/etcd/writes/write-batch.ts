@@ -3,6 +3,7 @@
  * if their keys are still as this gateway believes. Each unit is a transaction of its own within that of the call, so one
  * that fails does not affect the others.
  */
+
 import type { Reply } from '../../../base/resp/reply.js';
 import {
   LEASE,
@@ -16,6 +17,7 @@ import {
 } from '../../../contracts/etcd/messages.js';
 import type { SingleRecord } from '../../store/keyspace/single-record.js';
 import { ABSENT, type HeldKey, heldKeyOf, isSame } from '../keys/held-key.js';
+import { encodeValue, hasOneForm } from '../keys/stored-value.js';
 import { TO_BE_DECIDED, type Trial } from '../keys/trial.js';
 import type { Write } from './write.js';
 
@@ -139,7 +141,7 @@ export class WriteBatch {
     );
     const longest = Math.max(this.longest, operations);
     const isTooMuch = operationsOf(this.units.length + 1 - units.size, longest) > this.operationsMax;
-    const bytes = this.bytes + bytesOf(names, trial);
+    const bytes = this.bytes + bytesOf(names, trial, unit);
     if (!this.isEmpty && (isTooMuch || bytes > BYTES_MAX || this.writeCount === WRITES_MAX)) {
       this.isFull = true;
       return false;
@@ -185,7 +187,8 @@ export class WriteBatch {
   private comparesContent({ record }: HeldKey, keyCount: number): boolean {
     return (
       record !== null &&
-      record.value.length <= COMPARED_BYTES_MAX &&
+      record.valueLength <= COMPARED_BYTES_MAX &&
+      hasOneForm(record) &&
       COMPARES_PER_KEY * keyCount <= this.operationsMax
     );
   }
@@ -196,7 +199,7 @@ export class WriteBatch {
       : [];
     if (expected?.record && this.comparesContent(expected, keyCount)) {
       compare.push(
-        { target: VALUE, key, value: expected.record.value },
+        { target: VALUE, key, value: encodeValue(key, expected.record) },
         { target: LEASE, key, lease: expected.lease },
       );
     }
@@ -213,10 +216,16 @@ function newUnit(): Unit {
   return { keys: new Map(), writes: [], operations: 0 };
 }
 
-function bytesOf(names: readonly string[], { changes, looked }: Trial): number {
+/** What a write adds to the call. Of several values of a key, only the last one is sent. */
+function bytesOf(names: readonly string[], { changes, looked }: Trial, { keys }: Unit): number {
   let bytes = 0;
-  for (const name of names) bytes += KEY_BYTES + name.length + (changes.get(name)?.value.length ?? 0);
-  for (const { record } of looked.values()) bytes += Math.min(COMPARED_BYTES_MAX, record?.value.length ?? 0);
+  for (const name of names) {
+    const key = keys.get(name);
+    if (changes.has(name)) bytes += (changes.get(name)?.valueLength ?? 0) - (key?.after?.valueLength ?? 0);
+    if (key !== undefined) continue;
+    bytes +=
+      KEY_BYTES + name.length + Math.min(COMPARED_BYTES_MAX, looked.get(name)?.record?.valueLength ?? 0);
+  }
   return bytes;
 }
 
@@ -240,7 +249,7 @@ function transactionOf({ keys }: Unit): SentTransaction {
     }
     if (key.after === null) success.push({ deleteRange: { key: name } });
     else if (key.after !== undefined) {
-      success.push({ put: { key: name, value: key.after.value, lease: key.lease } });
+      success.push({ put: { key: name, value: encodeValue(name, key.after), lease: key.lease } });
     }
   }
   return { compare, success, failure };

@@ -38,6 +38,7 @@ import {
 } from '../error-replies.js';
 import type { KeyCopy } from '../key-copy.js';
 import { RequestGathering } from '../request-gathering.js';
+import { scanByType } from '../typed-scan.js';
 import { ExpirySweep } from './expiry-sweep.js';
 import { KeySurvey } from './key-survey.js';
 import type { PaxosParts } from './paxos-parts.js';
@@ -71,7 +72,7 @@ interface PendingRequest extends PendingChange {
 export class PaxosEngine implements PaxosNodeEngine {
   readonly kind = 'paxos';
   private readonly core: PaxosCore<Reply>;
-  private readonly machine = new SingleKeyMachine();
+  private readonly machine: SingleKeyMachine;
   private readonly sweep: ExpirySweep;
   private readonly gathering: RequestGathering;
   private readonly pending = new Map<number, PendingRequest>();
@@ -82,6 +83,7 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   constructor(private readonly parts: PaxosEngineParts) {
     this.core = parts.core;
+    this.machine = new SingleKeyMachine(parts.host.random);
     this.sweep = new ExpirySweep(parts.registers, parts.core, parts.host.random);
     this.gathering = new RequestGathering(parts.host, parts.turns.wake);
   }
@@ -102,7 +104,8 @@ export class PaxosEngine implements PaxosNodeEngine {
     const [name = ''] = command.arguments;
     if (KeySurvey.answers(name)) {
       if (name !== KEYSPACE_READ) this.sweep.takeAll();
-      this.parts.surveys.read(command, consistency, answer);
+      if (!scanByType(command, (part, done) => this.read(part, consistency, done), answer))
+        this.parts.surveys.read(command, consistency, answer);
     } else if (consistency === 'linearizable' || !this.answerStale(command, answer))
       this.request(command, answer);
   }

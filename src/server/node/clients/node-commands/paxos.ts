@@ -7,7 +7,7 @@ import { PAXOS_FIELDS, REGISTER_FIELDS } from '../../../../contracts/report/paxo
 import { ballotText } from '../../../../protocols/paxos/ballot.js';
 import type { Acceptance } from '../../../../protocols/paxos/register.js';
 import type { InspectedAcceptor } from '../../../replica/engine.js';
-import { contentOf } from '../../../store/single-key.js';
+import { shownContent } from '../../../store/single-key.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 import { answerAboutMembers, MEMBER_HELP } from './members.js';
 import { processReport } from './process-report.js';
@@ -64,5 +64,5 @@ function describeAcceptor({ node, said }: InspectedAcceptor): Reply {
 
 function shownValue(accepted: Acceptance | null): BinaryString | null {
   const state = accepted?.value.state ?? null;
-  return state === null ? null : contentOf(state);
+  return state === null ? null : shownContent(state);
 }
