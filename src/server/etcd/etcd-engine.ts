@@ -19,6 +19,8 @@ import { Turns } from '../replica/turns.js';
 import { scanByType } from '../replica/typed-scan.js';
 import type { ReadCommand, SingleCommand, WriteCommand } from '../store/command.js';
 import { FetchedKeysMachine, isAboutDatabases } from '../store/fetched-keys.js';
+import { Keyspace } from '../store/keyspace/keyspace.js';
+import { StoredKeys } from '../store/keyspace/stored-keys.js';
 import { EtcdClient } from './client/etcd-client.js';
 import { ClockSkew } from './clock-skew.js';
 import { describeGateway } from './describe-gateway.js';
@@ -292,11 +294,9 @@ export class EtcdEngine implements EtcdNodeEngine {
   private flushedBy(command: SingleCommand): readonly NameRange[] | ErrorReply {
     const [name = ''] = command.arguments;
     // Without keys, this only checks the arguments.
-    const reply: Reply = this.machine.run(command, NOTHING_FETCHED, 0);
+    const reply: Reply = this.machine.run(command, new StoredKeys(new Keyspace()), 0);
     if (reply instanceof ErrorReply) return reply;
     if (name === 'SWAPDB') return notSupported('etcd cannot exchange all keys of two databases at once');
     return name === 'FLUSHALL' ? this.names.databases : [this.names.rangeOf(command.database)];
   }
 }
-
-const NOTHING_FETCHED = { find: () => null, put: () => undefined, version: () => 0 };
