@@ -65,8 +65,8 @@ test('a typed U+FFFD is a normal character, and empty input is an empty value', 
 });
 
 test('an unsupported Redis command is not treated as a typo', () => {
-  const { status, stderr } = shell('conclave exec -- HSET k f v');
+  const { status, stderr } = shell('conclave exec -- PFADD k v');
   expect(status).toBe(1);
-  expect(stderr).toContain('only strings');
+  expect(stderr).toContain('does not support');
   expect(stderr).toContain('conclave exec -- COMMAND LIST');
 });

@@ -12,7 +12,7 @@ import {
 } from './reply.js';
 
 /** The longest header with its line break, and the line break after the text. */
-const FRAME_BYTES = 26;
+export const FRAME_BYTES = 26;
 
 /** Never less than the encoded length, and little more. */
 export function replyBytesMax(reply: Reply): number {

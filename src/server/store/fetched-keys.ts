@@ -52,6 +52,7 @@ export class FetchedKeysMachine {
       const isTooLong = wouldExceed(command, bytesLeft, (database, key) =>
         this.execution.find(key, database),
       );
+      this.execution.replyBytesLeft = bytesLeft;
       const reply = isTooLong ? REPLY_TOO_LONG : this.carryOut(command);
       const shown = isRead(command) && replyBytesMax(reply) > bytesLeft ? REPLY_TOO_LONG : reply;
       bytesLeft -= replyBytesMax(shown);
@@ -61,6 +62,7 @@ export class FetchedKeysMachine {
 
   private begin(keys: Keys, nowMs: number): void {
     this.execution.keys = keys;
+    this.execution.replyBytesLeft = REPLY_BYTES_MAX;
     this.execution.nowMs = Math.floor(nowMs);
   }
 

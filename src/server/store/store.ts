@@ -250,9 +250,11 @@ export class Store {
     for (const command of commands) {
       const isLong = longHandlers.has(command.arguments[0] ?? '');
       let reply: Reply = REPLY_TOO_LONG;
+      this.execution.replyBytesLeft = bytesLeft;
       // A command whose reply would be too long is rejected and does nothing.
       if (!wouldExceed(command, bytesLeft, this.findOld))
         reply = isLong ? yield* this.runLong(command) : this.run(command);
+      this.execution.replyBytesLeft = REPLY_BYTES_MAX;
       if (isRead(command) && replyBytesMax(reply) > bytesLeft) reply = REPLY_TOO_LONG;
       bytesLeft -= replyBytesMax(reply);
       replies.push(reply);

@@ -1,4 +1,5 @@
 /** Every command that clients may send, by name, wherever it runs. */
+
 import { upperCase } from '../upper-case.js';
 import { bitCommands } from './bits.js';
 import { connectionCommands } from './connections.js';
@@ -6,10 +7,13 @@ import { counterCommands } from './counters.js';
 import { databaseCommands } from './databases.js';
 import type { CommandDescription } from './description.js';
 import { expiryCommands } from './expiry.js';
+import { hashCommands } from './hashes.js';
 import { keyCommands } from './keys.js';
+import { listCommands } from './lists.js';
 import { rangeCommands } from './ranges.js';
 import { scanCommands } from './scan.js';
 import { serverCommands } from './server.js';
+import { setCommands } from './sets.js';
 import { stringCommands } from './strings.js';
 import { transactionCommands } from './transactions.js';
 
@@ -19,10 +23,13 @@ const ALL: readonly CommandDescription[] = [
   ...counterCommands,
   ...databaseCommands,
   ...expiryCommands,
+  ...hashCommands,
   ...keyCommands,
+  ...listCommands,
   ...rangeCommands,
   ...scanCommands,
   ...serverCommands,
+  ...setCommands,
   ...stringCommands,
   ...transactionCommands,
 ];

@@ -15,7 +15,7 @@ const MEMORY_PER_BYTE = 1.25;
 const EMPTY_MEMORY_BYTES = 400;
 
 export type ReadonlyCollection = Readonly<
-  Omit<Collection, 'appendPacked' | 'insertAt' | 'setAt' | 'removeRange' | 'set' | 'delete'>
+  Omit<Collection, 'appendPacked' | 'insertAt' | 'setAt' | 'removeRange' | 'removeRanks' | 'set' | 'delete'>
 >;
 
 export class Collection {
@@ -135,6 +135,16 @@ export class Collection {
     const to = Math.min(end, this.size);
     if (to - from === this.size) this.root = new Page(this.owner, true);
     else if (from < to) this.setRoot(this.root.remove(this.owner, from, to));
+  }
+
+  /** The ranks are ascending and different. Neighbors are removed together. */
+  removeRanks(ranks: readonly number[]): void {
+    for (let last = ranks.length - 1, first = last; last >= 0; first -= 1) {
+      const start = ranks[first] as number;
+      if (first > 0 && ranks[first - 1] === start - 1) continue;
+      this.removeRange(start, start + last - first + 1);
+      last = first - 1;
+    }
   }
 
   /** Returns whether the key is new. */

@@ -8,9 +8,12 @@ import { counterCommands } from '../../../base/resp/catalog/counters.js';
 import { databaseCommands } from '../../../base/resp/catalog/databases.js';
 import type { CommandDescription } from '../../../base/resp/catalog/description.js';
 import { expiryCommands } from '../../../base/resp/catalog/expiry.js';
+import { hashCommands } from '../../../base/resp/catalog/hashes.js';
 import { keyCommands } from '../../../base/resp/catalog/keys.js';
+import { listCommands } from '../../../base/resp/catalog/lists.js';
 import { rangeCommands } from '../../../base/resp/catalog/ranges.js';
 import { scanCommands } from '../../../base/resp/catalog/scan.js';
+import { setCommands } from '../../../base/resp/catalog/sets.js';
 import { type CommandSpecification, specify } from '../../../base/resp/catalog/specification.js';
 import { stringCommands } from '../../../base/resp/catalog/strings.js';
 import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
@@ -22,9 +25,12 @@ import { counterHandlers } from './counters.js';
 import { databaseHandlers } from './databases.js';
 import type { Handler } from './execution.js';
 import { expiryHandlers } from './expiry.js';
+import { hashHandlers } from './hashes/hashes.js';
 import { keyHandlers } from './keys.js';
+import { listHandlers } from './lists/lists.js';
 import { rangeHandlers } from './ranges.js';
 import { scanHandlers } from './scan.js';
+import { setHandlers } from './sets/sets.js';
 import { stringHandlers } from './strings.js';
 
 export interface StoreCommand {
@@ -41,9 +47,12 @@ export const commandTable: ReadonlyMap<string, StoreCommand> = new Map(
     ...define(counterCommands, counterHandlers),
     ...define(databaseCommands, databaseHandlers),
     ...define(expiryCommands, expiryHandlers),
+    ...define(hashCommands, hashHandlers),
     ...define(keyCommands, keyHandlers),
+    ...define(listCommands, listHandlers),
     ...define(rangeCommands, rangeHandlers),
     ...define(scanCommands, scanHandlers),
+    ...define(setCommands, setHandlers),
     ...define(stringCommands, stringHandlers),
   ]
     .map((command) => [command.specification.name, command] as const)

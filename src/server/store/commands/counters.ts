@@ -15,10 +15,10 @@ export const counterHandlers: Handlers<typeof counterCommands> = {
   INCRBYFLOAT: incrbyfloat,
 };
 
-const WOULD_OVERFLOW = new ErrorReply('ERR increment or decrement would overflow');
+export const WOULD_OVERFLOW = new ErrorReply('ERR increment or decrement would overflow');
 const DECREMENT_WOULD_OVERFLOW = new ErrorReply('ERR decrement would overflow');
-const NOT_A_FLOAT = new ErrorReply('ERR value is not a valid float');
-const NOT_FINITE = new ErrorReply('ERR increment would produce NaN or Infinity');
+export const NOT_A_FLOAT = new ErrorReply('ERR value is not a valid float');
+export const NOT_FINITE = new ErrorReply('ERR increment would produce NaN or Infinity');
 
 function incr(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
   return add(execution, key, 1);

@@ -1,5 +1,7 @@
 /** The context of a running command: its keys, its database and its time. */
+
 import type { CommandDescription, NameIn } from '../../../base/resp/catalog/description.js';
+import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { Collection, ReadonlyCollection } from '../collections/collection.js';
 import { WRONG_TYPE } from '../errors.js';
@@ -35,6 +37,8 @@ export class Execution {
   nowMs = 0;
   /** Returns numbers in [0, 1). */
   random: () => number = () => 0;
+  /** How long the reply may be. The commands of a transaction share the limit. */
+  replyBytesLeft: number = REPLY_BYTES_MAX;
 
   constructor(public keys: Keys) {}
 

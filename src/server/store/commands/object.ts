@@ -1,7 +1,9 @@
 /** OBJECT: how Redis would store a value. */
+
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { Encoding, type KeyRecord } from '../keyspace/key-record.js';
+import { Layout } from './elements/dictionary.js';
 import type { Execution } from './execution.js';
 import { parseInteger } from './integers.js';
 
@@ -18,7 +20,7 @@ const FREQUENCY_NOT_TRACKED = new ErrorReply(
 const HELP: readonly Reply[] = [
   'OBJECT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
   'ENCODING <key>',
-  '    Return how Redis would store the value of <key>: int, embstr or raw.',
+  '    Return how Redis would store the value of <key>, such as int or listpack.',
   'FREQ <key>',
   '    Access frequency of <key>; not tracked, so always an error.',
   'IDLETIME <key>',
@@ -45,7 +47,24 @@ function referenceCount(record: KeyRecord): number {
   return shared ? SHARED_REFERENCES : 1;
 }
 
-function encodingName(record: KeyRecord): 'int' | 'embstr' | 'raw' {
+function encodingName(record: KeyRecord): string {
+  switch (record.encoding) {
+    case Encoding.Hash:
+      return record.read().layout === Layout.Hashed ? 'hashtable' : 'listpack';
+    case Encoding.List:
+      return 'quicklist';
+    case Encoding.Set:
+      return record.read().layout === Layout.Hashed ? 'hashtable' : 'intset';
+    case Encoding.SortedSet:
+      return 'skiplist';
+    case Encoding.Stream:
+      return 'stream';
+    default:
+      return stringEncodingName(record);
+  }
+}
+
+function stringEncodingName(record: KeyRecord): 'int' | 'embstr' | 'raw' {
   if (record.encoding === Encoding.Raw) return 'raw';
   if (record.valueLength > EMBEDDED_BYTES_MAX) return 'raw';
   return record.encoding === Encoding.Automatic && parseInteger(record.value) !== null ? 'int' : 'embstr';

@@ -20,7 +20,7 @@ export const scanHandlers: Handlers<typeof scanCommands> = {
   SCAN: scan,
 };
 
-const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
+export const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
 const CURSOR = /^[+-]?\d+$/;
 const CURSOR_MAX = 2n ** 64n - 1n;
 const COUNT_DEFAULT = 10;
@@ -90,7 +90,8 @@ function isWanted(key: BinaryString, encoding: Encoding, { pattern, type }: Scan
 }
 
 /** Parses like C's `strtoul`. Values above the largest hash wrap around, as Redis masks them. */
-function parseCursor(text: BinaryString): number | null {
+export function parseCursor(argument: BinaryString): number | null {
+  const text = upToZero(argument);
   if (text === '') return 0;
   if (!CURSOR.test(text)) return null;
   const negative = text.startsWith('-');
@@ -101,12 +102,16 @@ function parseCursor(text: BinaryString): number | null {
 
 /** Parses the arguments of SCAN, or returns Redis's error. */
 export function parseScan(commandArguments: readonly BinaryString[]): ScanOptions | ErrorReply {
-  const cursor = parseCursor(upToZero(commandArguments[1] ?? ''));
-  if (cursor === null) return INVALID_CURSOR;
+  const cursor = parseCursor(commandArguments[1] ?? '');
+  return cursor === null ? INVALID_CURSOR : parseScanOptions(cursor, commandArguments.slice(2));
+}
+
+/** Parses the arguments after a cursor, or returns Redis's error. */
+export function parseScanOptions(cursor: number, words: readonly BinaryString[]): ScanOptions | ErrorReply {
   const options: ScanOptions = { cursor, count: COUNT_DEFAULT, pattern: '*', type: null };
-  for (let at = 2; at < commandArguments.length; at += 2) {
-    const option = upperCase(commandArguments[at] ?? '');
-    const value = commandArguments[at + 1];
+  for (let at = 0; at < words.length; at += 2) {
+    const option = upperCase(words[at] ?? '');
+    const value = words[at + 1];
     if (value === undefined) return SYNTAX_ERROR;
     if (option === 'COUNT') {
       const count = parseInteger(value);

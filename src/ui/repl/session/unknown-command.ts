@@ -20,7 +20,7 @@ export function explainOtherCommand(error: unknown, [name = '']: readonly Binary
 }
 
 function notOffered(name: BinaryString): string {
-  return `conclave does not support the Redis command "${name}"; it stores only strings.`;
+  return `conclave does not support the Redis command "${name}".`;
 }
 
 /** Replaces the error of a node that does not know the command `words`. Returns other errors unchanged. */

@@ -4,6 +4,11 @@ import type { CommandSpecification } from '../../../../base/resp/catalog/specifi
 const BY_GROUP: Readonly<Record<string, string>> = {
   string: 'string',
   bitmap: 'bitmap',
+  hash: 'hash',
+  list: 'list',
+  set: 'set',
+  'sorted-set': 'sortedset',
+  stream: 'stream',
   generic: 'keyspace',
   connection: 'connection',
   transactions: 'transaction',
@@ -15,11 +20,17 @@ const ORDER: readonly string[] = [
   'keyspace',
   'read',
   'write',
+  'set',
+  'sortedset',
+  'list',
+  'hash',
   'string',
   'bitmap',
+  'stream',
   'admin',
   'fast',
   'slow',
+  'blocking',
   'dangerous',
   'connection',
   'transaction',
@@ -33,6 +44,7 @@ export function categoriesOf({ description, flags }: CommandSpecification): read
   if (flags.includes('write')) found.add('write');
   if (flags.includes('readonly')) found.add('read');
   if (flags.includes('admin')) found.add('admin').add('dangerous');
+  if (flags.includes('blocking')) found.add('blocking');
   found.add(flags.includes('fast') ? 'fast' : 'slow');
   return ORDER.filter((category) => found.has(category));
 }

@@ -1,7 +1,7 @@
 /**
  * Parses the syntax of a command (`key value [EX seconds|PX milliseconds]`) into the `arguments` of COMMAND
  * DOCS, from which redis-cli makes its hints. Words in capitals are typed literally, brackets mark optional
- * parts, bars separate alternatives, and `…` repeats everything before it.
+ * parts, bars separate alternatives, and `…` repeats the argument or the pair before it.
  */
 import { MapReply, type Reply, SetReply, SimpleString } from '../../../../base/resp/reply.js';
 
@@ -68,9 +68,10 @@ function block(parts: readonly Argument[], name: string): Argument {
   return only !== undefined && others.length === 0 ? only : { ...plain(name, 'block', null), parts };
 }
 
-/** Marks everything so far as repeatable. */
+/** Marks the last argument as repeatable, or the last two if they are a pair. */
 function repeat(found: Argument[]): void {
-  const parts = found.splice(0);
+  const isPair = found.at(-1)?.name === 'value' || found.at(-2)?.name === 'score';
+  const parts = found.splice(isPair ? -2 : -1);
   found.push({ ...block(parts, 'data'), isMultiple: true });
 }
 

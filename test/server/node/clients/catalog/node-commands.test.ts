@@ -302,7 +302,7 @@ describe('COMMAND', () => {
       'COMMAND LIST FILTERBY PATTERN',
     );
     expect(lists).toEqual([
-      ['msetnx', 'renamenx', 'setnx'],
+      ['hsetnx', 'msetnx', 'renamenx', 'setnx'],
       ['discard', 'exec', 'multi', 'watch', 'unwatch'],
       [],
       '-ERR syntax error',

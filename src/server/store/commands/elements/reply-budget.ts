@@ -1,0 +1,26 @@
+/** Bounds a reply while it is built, and with it the work. A write builds its reply before it changes anything. */
+import type { BinaryString } from '../../../../base/resp/reply.js';
+import { FRAME_BYTES } from '../../../../base/resp/reply-size.js';
+import { REPLY_TOO_LONG } from '../../errors.js';
+import { refuse } from '../../refusal.js';
+import type { Execution } from '../execution.js';
+
+/** Each method refuses the command if the reply would be too long. */
+export class ReplyBudget {
+  private bytesLeft: number;
+
+  constructor(execution: Execution) {
+    this.bytesLeft = execution.replyBytesLeft;
+  }
+
+  /** Counts one item of the reply, and returns it. */
+  take(text: BinaryString): BinaryString {
+    this.bytesLeft -= FRAME_BYTES + text.length;
+    return this.bytesLeft < 0 ? refuse(REPLY_TOO_LONG) : text;
+  }
+
+  /** Saves the work if so many items cannot fit, however short they are. It counts nothing. */
+  expect(itemCount: number): this {
+    return itemCount * FRAME_BYTES > this.bytesLeft ? refuse(REPLY_TOO_LONG) : this;
+  }
+}

@@ -1,0 +1,51 @@
+/** Chooses elements at random, by rank. Ranks depend on the elements alone, so all replicas choose the same. */
+import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../errors.js';
+import { refuse } from '../../refusal.js';
+import type { Execution } from '../execution.js';
+import { INTEGER_MAX, INTEGER_MIN, parseInteger } from '../integers.js';
+import { ReplyBudget } from './reply-budget.js';
+
+const OUT_OF_RANGE = new ErrorReply('ERR value is out of range');
+const NOT_NEGATABLE = new ErrorReply(
+  `ERR value is out of range, value must between ${-INTEGER_MAX} and ${INTEGER_MAX}`,
+);
+
+export interface Sample {
+  /** If negative, elements may repeat. */
+  readonly count: number;
+  readonly withValues: boolean;
+}
+
+/** Parses `count [option]` after the key. The option is WITHVALUES or WITHSCORES. */
+export function sampleArguments([, , text = '', ...rest]: readonly BinaryString[], option: string): Sample {
+  const count = parseInteger(text) ?? refuse(NOT_AN_INTEGER);
+  if (count === INTEGER_MIN) refuse(NOT_NEGATABLE);
+  const withValues = rest.length > 0;
+  if (rest.length > 1 || (withValues && upperCase(rest[0] ?? '') !== option)) refuse(SYNTAX_ERROR);
+  if (withValues && (count > INTEGER_MAX / 2n || count < -INTEGER_MAX / 2n)) refuse(OUT_OF_RANGE);
+  return { count: Number(count), withValues };
+}
+
+export function randomRank(execution: Execution, size: number): number {
+  return Math.floor(execution.random() * size);
+}
+
+/**
+ * Up to `count` different ranks in ascending order, or exactly `-count` ranks that may repeat. Refuses the command if no
+ * reply can have so many items.
+ */
+export function sampleRanks(execution: Execution, size: number, count: number): number[] {
+  const length = count < 0 ? -count : Math.min(count, size);
+  new ReplyBudget(execution).expect(length);
+  if (count < 0) return Array.from({ length }, () => randomRank(execution, size));
+  if (length === size) return Array.from({ length }, (_, rank) => rank);
+  // Floyd's algorithm draws once for each result.
+  const chosen = new Set<number>();
+  for (let last = size - length; last < size; last += 1) {
+    const rank = randomRank(execution, last + 1);
+    chosen.add(chosen.has(rank) ? last : rank);
+  }
+  return Array.from(Uint32Array.from(chosen).sort());
+}
