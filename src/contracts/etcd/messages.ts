@@ -6,6 +6,8 @@ export type KeyValue = Received['KeyValue'];
 export type RangeAnswer = Received['RangeResponse'];
 export type OperationAnswer = Received['ResponseOp'];
 export type TransactionAnswer = Received['TxnResponse'];
+export type WatchAnswer = Received['WatchResponse'];
+export type WatchEvent = Received['Event'];
 export type Member = Received['Member'];
 export type MemberStatus = Received['StatusResponse'];
 export type SentCompare = Sent['Compare'];
@@ -16,6 +18,9 @@ export type SentTransaction = Sent['TxnRequest'];
 export const MOD_REVISION = 2;
 export const VALUE = 3;
 export const LEASE = 4;
+
+/** The type of the event that a key was deleted. */
+export const DELETED = 1;
 
 /** The type of the alarm that the database is full. */
 export const NO_SPACE = 1;
@@ -35,6 +40,8 @@ export const METHODS = {
   put: method('KV/Put', 'PutRequest', 'PutResponse'),
   deleteRange: method('KV/DeleteRange', 'DeleteRangeRequest', 'DeleteRangeResponse'),
   transaction: method('KV/Txn', 'TxnRequest', 'TxnResponse'),
+  /** A stream of answers. */
+  watch: method('Watch/Watch', 'WatchRequest', 'WatchResponse'),
   leaseGrant: method('Lease/LeaseGrant', 'LeaseGrantRequest', 'LeaseGrantResponse'),
   leaseRevoke: method('Lease/LeaseRevoke', 'LeaseRevokeRequest', 'Empty'),
   leaseTimeToLive: method('Lease/LeaseTimeToLive', 'LeaseTimeToLiveRequest', 'LeaseTimeToLiveResponse'),

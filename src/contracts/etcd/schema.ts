@@ -64,6 +64,27 @@ export const SCHEMA = {
   },
   TxnResponse: { header, succeeded: [2, 'bool'], answers: [3, 'ResponseOp', 'repeated'] },
 
+  WatchRequest: { create: [1, 'WatchCreateRequest'] },
+  WatchCreateRequest: {
+    key: [1, 'bytes'],
+    rangeEnd: [2, 'bytes'],
+    startRevision: [3, 'number'],
+    /** Asks for an answer without events now and then, with the revision that has been reached. */
+    progressNotify: [4, 'bool'],
+    /** Asks for what each event replaces. */
+    previous: [6, 'bool'],
+  },
+  WatchResponse: {
+    header,
+    created: [3, 'bool'],
+    canceled: [4, 'bool'],
+    /** Not 0 if the next revision has been compacted. */
+    compactRevision: [5, 'number'],
+    reason: [6, 'string'],
+    events: [11, 'Event', 'repeated'],
+  },
+  Event: { type: [1, 'number'], keyValue: [2, 'KeyValue'], previous: [3, 'KeyValue'] },
+
   LeaseGrantRequest: { ttlSeconds: [1, 'number'], id: [2, 'id'] },
   LeaseGrantResponse: { header },
   LeaseRevokeRequest: { id: [1, 'id'] },

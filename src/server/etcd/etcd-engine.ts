@@ -21,6 +21,7 @@ import type { ReadCommand, SingleCommand, WriteCommand } from '../store/command.
 import { FetchedKeysMachine, isAboutDatabases } from '../store/fetched-keys.js';
 import { Keyspace } from '../store/keyspace/keyspace.js';
 import { StoredKeys } from '../store/keyspace/stored-keys.js';
+import { ChangeWatch } from './change-watch.js';
 import { EtcdClient } from './client/etcd-client.js';
 import { ClockSkew } from './clock-skew.js';
 import { describeGateway } from './describe-gateway.js';
@@ -51,6 +52,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly kind = 'etcd';
   /** Writes of a key always keep their order. */
   readonly orderedTerm = 0;
+  readonly changes: ChangeWatch;
   private readonly client: EtcdClient;
   private readonly clock: ExpiryClock;
   private readonly skew: ClockSkew;
@@ -75,6 +77,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.names = new KeyNames(access.prefix);
     this.machine = new FetchedKeysMachine(host.random);
     this.client = new EtcdClient(access, settings.pin, host);
+    this.changes = new ChangeWatch(this.client, this.names, host);
     this.skew = new ClockSkew(access.certificates, host);
     const leases = new ExpiryLeases(this.client, host, timeoutMs, (lease) =>
       this.collector.add(lease, timeoutMs),
@@ -233,6 +236,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     if (endpoint === null) this.listing.scan.forget();
     void this.skew.measureIfDue(endpoint);
     this.clock.tick();
+    this.changes.tick();
     this.collector.tick();
     this.listing.tick();
     this.turns.wake();

@@ -13,6 +13,7 @@ import type { MemberChange } from '../../protocols/consensus/member-change.js';
 import type { Configuration, LogEntry, LogIndex, NodeId, Term } from '../../protocols/consensus/types.js';
 import type { Ballot } from '../../protocols/paxos/ballot.js';
 import type { Acceptance } from '../../protocols/paxos/register.js';
+import type { ChangeFeed } from '../store/changes/change.js';
 import type { ReadCommand, WriteCommand } from '../store/command.js';
 import type { KeyCopy } from './key-copy.js';
 
@@ -36,6 +37,8 @@ interface ReplicatedMachine {
    */
   write(command: WriteCommand, answer: Answer): void;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
+  /** The committed changes of all keys, through whichever node. Null under Paxos, where no node learns of every change. */
+  readonly changes: ChangeFeed | null;
   /** Left out by an engine without data of its own. */
   readonly memory?: DataMemory;
   /** The members in force. */

@@ -13,6 +13,9 @@ import { replyBytesMax } from '../../base/resp/reply-size.js';
 import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
 import { invariant } from '../../protocols/consensus/invariant.js';
 import type { LogIndex } from '../../protocols/consensus/types.js';
+import type { ChangeFeed } from './changes/change.js';
+import { ChangeListeners } from './changes/change-listeners.js';
+import { ChangeRecorder } from './changes/change-recorder.js';
 import {
   commandTime,
   openCommand,
@@ -54,6 +57,9 @@ export class Store {
   private readonly random = new SeededRandom();
   private appliedIndex: LogIndex = 0;
   private clockMs = 0;
+  private readonly listeners = new ChangeListeners(true);
+  /** The changes of each entry, reported as soon as all of it is applied. */
+  readonly changes: ChangeFeed = this.listeners;
 
   /** Index of the newest entry that was applied or skipped; initially 0. */
   get lastApplied(): LogIndex {
@@ -90,7 +96,8 @@ export class Store {
    */
   apply(index: LogIndex, payload: Uint8Array, start = 0, end = payload.length): Reply {
     if (setsClock(payload, start)) return finish(this.applyLong(index, payload.subarray(start, end)));
-    const set = plainSetIn(payload, start, end);
+    // The short way of a plain SET makes no texts, which listeners need.
+    const set = this.startRecording() ? null : plainSetIn(payload, start, end);
     const reply =
       set === null ? this.run(this.begin(index, payload.subarray(start, end))) : this.applySet(set, index);
     this.advance(index);
@@ -102,6 +109,7 @@ export class Store {
    * neither read nor freeze it.
    */
   *applyLong(index: LogIndex, payload: Uint8Array): LongTask<Reply> {
+    this.startRecording();
     if (setsClock(payload, 0)) yield* this.setClockBack(-commandTime(payload));
     const reply = yield* this.runLong(this.begin(index, payload));
     this.advance(index);
@@ -115,6 +123,10 @@ export class Store {
       () => `entry ${index} cannot follow entry ${this.appliedIndex}`,
     );
     this.appliedIndex = index;
+    const { recorder } = this.keyspace;
+    if (recorder === null) return;
+    this.keyspace.recorder = null;
+    if (recorder.changes.length > 0) this.listeners.changed({ revision: index, changes: recorder.changes });
   }
 
   /** Like `read`, for a command that visits every key. Entries may be applied before it ends. */
@@ -166,6 +178,14 @@ export class Store {
     this.execution.keys = this.stored;
     this.appliedIndex = lastApplied;
     this.clockMs = timeMs;
+    this.listeners.missed();
+  }
+
+  /** Returns false if no one listens. */
+  private startRecording(): boolean {
+    if (this.listeners.isEmpty) return false;
+    this.keyspace.recorder = new ChangeRecorder();
+    return true;
   }
 
   private applySet({ database, key, timeMs, value }: PlainSet, version: LogIndex): Reply {
@@ -235,6 +255,7 @@ export class Store {
     if (refusal !== null) return refusal;
     if (command.database >= DATABASE_COUNT) return DATABASE_OUT_OF_RANGE;
     this.execution.select(command.database);
+    this.keyspace.recorder?.running(command, this.clockMs);
     return null;
   }
 

@@ -3,12 +3,19 @@
  * caller knows whether that is harmless.
  */
 
-import { METHODS, type MemberStatus, type Method, OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
+import {
+  type Header,
+  METHODS,
+  type MemberStatus,
+  type Method,
+  OPERATIONS_MAX,
+} from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/host.js';
 import type { ClusterPin, EtcdAccess } from '../settings.js';
 import { type CallError, type CallFailure, failureOf, isAboutUser } from './call-failure.js';
 import { type Endpoint, Endpoints } from './endpoints.js';
 import { identify, type Login } from './identify.js';
+import { UNREADABLE } from './member-connection.js';
 
 /** After a failure, other members are preferred for this long. */
 const AVOIDED_MS = 1000;
@@ -21,6 +28,12 @@ export interface CallRequest {
   /** Whether an answer from a member without a leader is good enough. */
   readonly mayBeStale?: boolean;
   readonly isProbe?: boolean;
+}
+
+export interface OpenStream {
+  /** False once its member has stopped answering, which the stream itself would not show. */
+  isUsable(): boolean;
+  cancel(): void;
 }
 
 export class EtcdClient {
@@ -95,6 +108,43 @@ export class EtcdClient {
     const options = { timeoutMs, mayBeStale: true, isProbe: true };
     if (member === undefined || !this.endpoints.isUsable(member)) this.host.defer(() => failed(UNREACHABLE));
     else this.callMember(member, method, request, options, done, failed);
+  }
+
+  /**
+   * Opens a stream at the best member; null if there is none. It does not log in, so make a call first. `ended` gets whether the
+   * reason is an answer that cannot be read, which another member would send again.
+   */
+  stream<Request, Answer extends { readonly header: Header | null }>(
+    method: Method<Request, Answer>,
+    request: Request,
+    received: (answer: Answer) => void,
+    ended: (isUnreadable: boolean) => void,
+  ): OpenStream | null {
+    const member = this.choose();
+    if (member === null) return null;
+    const { connection } = member;
+    const { generation } = connection;
+    const cancel = connection.stream(
+      method,
+      request,
+      this.token,
+      (answer) => {
+        const clusterId = answer.header?.clusterId;
+        if (!clusterId || this.endpoints.confirm(member, clusterId)) received(answer);
+        else {
+          cancel();
+          ended(false);
+        }
+      },
+      (error) => {
+        if (error !== UNREADABLE) member.avoidedUntilMs = this.host.nowMs() + AVOIDED_MS;
+        ended(error === UNREADABLE);
+      },
+    );
+    return {
+      cancel,
+      isUsable: () => connection.generation === generation && this.endpoints.isUsable(member),
+    };
   }
 
   /** True for an endpoint that this client does not use, because nothing speaks against it. */

@@ -11,12 +11,18 @@ const CONNECT_MS_MAX = 20_000;
 const SILENCE_MS_MAX = 5000;
 /** A longer one was probably a pause of the member. */
 const ROUND_TRIP_MS_MAX = 2000;
+/** Decoding a longer answer of a stream would hold up the event loop. */
+const STREAMED_BYTES_MAX = 16 * 1024 * 1024;
 /** Serves as a ping: it needs neither a leader nor a user, and an error is an answer, too. */
 const HEALTH_CHECK = '/grpc.health.v1.Health/Check';
 /** How the library reports a call that the member has certainly not seen. */
 const UNSENT = /^(No connection established|Stream refused by server|Channel closed before call started)/;
 const UNREACHABLE: CallError = { status: status.UNAVAILABLE, text: 'there is no connection', isUnsent: true };
-const UNREADABLE: CallError = { status: status.INTERNAL, text: 'the answer cannot be read', isUnsent: false };
+export const UNREADABLE: CallError = {
+  status: status.INTERNAL,
+  text: 'the answer cannot be read',
+  isUnsent: false,
+};
 
 export interface CallOptions {
   /** For the work of the member. The time on the network is added. */
@@ -87,6 +93,44 @@ export class MemberConnection {
     });
   }
 
+  /**
+   * Opens a stream of answers, which a member without a leader ends. The connection must be ready. After `ended`, or a call of the
+   * returned function, nothing more is reported.
+   */
+  stream<Request, Answer>(
+    { answer, path, request }: Method<Request, Answer>,
+    sent: Request,
+    token: string | null,
+    received: (answer: Answer) => void,
+    ended: (error: CallError) => void,
+  ): () => void {
+    const call = this.channel.createCall(path, Number.POSITIVE_INFINITY, null, null, null);
+    const cancel = (): void => {
+      if (this.calls.delete(call)) call.cancelWithStatus(status.CANCELLED, 'the stream is no longer needed');
+    };
+    this.calls.add(call);
+    call.start(metadataOf(true, token), {
+      onReceiveMetadata: () => undefined,
+      onReceiveMessage: (message: Buffer) => {
+        if (!this.calls.has(call)) return;
+        const decoded = message.length > STREAMED_BYTES_MAX ? null : decodedBy(answer, message);
+        if (decoded === null) {
+          cancel();
+          ended(UNREADABLE);
+          return;
+        }
+        received(decoded);
+        call.startRead();
+      },
+      onReceiveStatus: (result) => {
+        if (this.calls.delete(call)) ended(errorOf(result));
+      },
+    });
+    call.startRead();
+    call.sendMessageWithContext({}, request.encode(sent));
+    return cancel;
+  }
+
   close(): void {
     this.isClosed = true;
     this.generation += 1;
@@ -105,9 +149,6 @@ export class MemberConnection {
     { isProbe, needsLeader, timeoutMs, token }: CallOptions,
     ended: (result: StatusObject, message: Buffer | null) => void,
   ): void {
-    const metadata = new Metadata();
-    if (needsLeader) metadata.set('hasleader', 'true');
-    if (token) metadata.set('token', token);
     const sentMs = performance.now();
     const call = this.channel.createCall(
       path,
@@ -118,7 +159,7 @@ export class MemberConnection {
     );
     this.calls.add(call);
     let message: Buffer | null = null;
-    call.start(metadata, {
+    call.start(metadataOf(needsLeader, token), {
       onReceiveMetadata: () => undefined,
       onReceiveMessage: (received: Buffer) => {
         message = received;
@@ -178,6 +219,13 @@ export class MemberConnection {
     channel.close();
     this.connectSoon(this.channel);
   }
+}
+
+function metadataOf(needsLeader: boolean, token: string | null): Metadata {
+  const metadata = new Metadata();
+  if (needsLeader) metadata.set('hasleader', 'true');
+  if (token) metadata.set('token', token);
+  return metadata;
 }
 
 function errorOf({ code, details }: StatusObject): CallError {

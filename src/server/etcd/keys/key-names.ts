@@ -11,6 +11,9 @@ export interface NameRange {
 export class KeyNames {
   /** One range for each database. Other names under the prefix may belong to someone else. */
   readonly databases: readonly NameRange[];
+  /** Everything under the prefix. */
+  readonly all: NameRange;
+  private readonly prefixLength: number;
   private readonly beginnings: readonly string[];
 
   /** `prefix` is as people write it, in UTF-8. */
@@ -18,6 +21,13 @@ export class KeyNames {
     const beginning = Buffer.from(prefix).toString('latin1');
     this.beginnings = Array.from({ length: DATABASE_COUNT }, (_, database) => `${beginning}${database}/`);
     this.databases = this.beginnings.map(namesAfter);
+    this.prefixLength = beginning.length;
+    // UTF-8 has no byte 255, so the last one can be raised. To etcd, a zero byte at both ends means all names.
+    const next = String.fromCharCode(beginning.charCodeAt(beginning.length - 1) + 1);
+    this.all =
+      beginning === ''
+        ? { key: '\0', rangeEnd: '\0' }
+        : { key: beginning, rangeEnd: beginning.slice(0, -1) + next };
   }
 
   nameOf(database: number, key: BinaryString): string {
@@ -26,6 +36,16 @@ export class KeyNames {
 
   keyIn(database: number, name: string): BinaryString {
     return name.slice(this.beginningOf(database).length);
+  }
+
+  /** Null if the name is in no database. */
+  placeOf(name: string): { readonly database: number; readonly key: BinaryString } | null {
+    const database = this.beginnings.findIndex((beginning) => name.startsWith(beginning));
+    return database < 0 ? null : { database, key: this.keyIn(database, name) };
+  }
+
+  withoutPrefix(name: string): string {
+    return name.slice(this.prefixLength);
   }
 
   rangeOf(database: number): NameRange {

@@ -71,13 +71,13 @@ interface PendingRequest extends PendingChange {
 
 export class PaxosEngine implements PaxosNodeEngine {
   readonly kind = 'paxos';
+  readonly changes = null;
   private readonly core: PaxosCore<Reply>;
   private readonly machine: SingleKeyMachine;
   private readonly sweep: ExpirySweep;
   private readonly gathering: RequestGathering;
   private readonly pending = new Map<number, PendingRequest>();
-  /** Changes of the members. */
-  private readonly changes = new Map<number, PendingChange>();
+  private readonly memberChanges = new Map<number, PendingChange>();
   private requests = 0;
   private isStopping = false;
 
@@ -163,15 +163,15 @@ export class PaxosEngine implements PaxosNodeEngine {
       return;
     }
     this.requests += 1;
-    this.changes.set(this.requests, { answer, startedMs: this.parts.host.nowMs() });
+    this.memberChanges.set(this.requests, { answer, startedMs: this.parts.host.nowMs() });
     this.core.changeMembers(this.requests, change);
     this.parts.turns.wake();
   }
 
   /** Called with the outcome of a change of the members. */
   membersChanged({ request, outcome }: MembersAnswer): void {
-    const change = this.changes.get(request);
-    this.changes.delete(request);
+    const change = this.memberChanges.get(request);
+    this.memberChanges.delete(request);
     change?.answer(replyToChange(outcome, this.parts.host.nowMs() - change.startedMs));
   }
 

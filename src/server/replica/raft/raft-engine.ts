@@ -21,6 +21,7 @@ import {
   type Term,
 } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
+import type { ChangeFeed } from '../../store/changes/change.js';
 import { encodeCommand } from '../../store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
 import { VERSION_READ } from '../../store/commands/internal-reads.js';
@@ -60,6 +61,7 @@ interface PendingTransfer {
 
 export class RaftEngine implements RaftNodeEngine {
   readonly kind = 'raft';
+  readonly changes: ChangeFeed;
   readonly writes: WriteRouting;
   readonly replicaCounts: ReplicaCounts;
   private readonly core: RaftCore;
@@ -81,6 +83,7 @@ export class RaftEngine implements RaftNodeEngine {
     const { core, host, store, turns } = parts;
     this.core = core;
     this.store = store;
+    this.changes = store.changes;
     this.machine = new SharedMachine(store, host);
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);

@@ -1,5 +1,6 @@
 /** All databases and the expiry of their keys. Every change to a key is made here. */
 import { invariant } from '../../../protocols/consensus/invariant.js';
+import type { ChangeRecorder } from '../changes/change-recorder.js';
 import { Database } from './database.js';
 import { KeyTable } from './key-table.js';
 import { NO_RECORD } from './slabs.js';
@@ -8,6 +9,8 @@ export const DATABASE_COUNT = 16;
 
 export class Keyspace {
   readonly databases: readonly Database[] = Array.from({ length: DATABASE_COUNT }, () => new Database());
+  /** Null unless an entry is being applied whose changes someone listens to. */
+  recorder: ChangeRecorder | null = null;
 
   /** When the next key expires, in milliseconds since the epoch; Infinity if no key does. */
   get nextExpiryMs(): number {
@@ -33,6 +36,11 @@ export class Keyspace {
       const { expiry } = database.keys;
       for (let due = expiry.firstDue(nowMs); due !== NO_RECORD; due = expiry.firstDue(nowMs)) {
         if (count === countMax) return count;
+        this.recorder?.add({
+          kind: 'expire',
+          database: this.databases.indexOf(database),
+          key: database.keys.memory.keyText(due),
+        });
         database.removeExpired(due);
         count += 1;
       }
@@ -42,6 +50,8 @@ export class Keyspace {
 
   /** Removes all keys of one database. */
   flush(database: Database, version: number): void {
+    if (database.keys.size > 0)
+      this.recorder?.add({ kind: 'flush', database: this.databases.indexOf(database) });
     database.markAllDeleted(database.keys, version);
     database.keys = new KeyTable();
   }
@@ -51,6 +61,12 @@ export class Keyspace {
    * changed.
    */
   swap(first: Database, second: Database, version: number): void {
+    const { databases } = this;
+    this.recorder?.add({
+      kind: 'swap',
+      database: databases.indexOf(first),
+      other: databases.indexOf(second),
+    });
     const { keys } = first;
     for (const database of [first, second]) {
       database.markAllDeleted(keys, version);

@@ -3,7 +3,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { KeyBytes } from './key-bytes.js';
 import type { KeyRecord } from './key-record.js';
 import type { Keys } from './keys.js';
-import type { Keyspace } from './keyspace.js';
+import { DATABASE_COUNT, type Keyspace } from './keyspace.js';
 import type { SingleRecord } from './single-record.js';
 
 export class StoredKeys implements Keys {
@@ -17,6 +17,8 @@ export class StoredKeys implements Keys {
   }
 
   put(database: number, key: BinaryString, record: SingleRecord | null): void {
+    if (database < DATABASE_COUNT)
+      this.keyspace.recorder?.replacing(database, key, this.find(database, key), record);
     const target = this.keyspace.database(database);
     if (record === null) target.delete(KeyBytes.of(key), this.index);
     else {

@@ -17,6 +17,7 @@ import {
 import type { Answer, RaftNodeEngine, ReplicaCount } from '../../../../src/server/replica/engine.js';
 import type { KeyCopy } from '../../../../src/server/replica/key-copy.js';
 import { machineCopy } from '../../../../src/server/replica/raft/machine-copy.js';
+import type { ChangeFeed } from '../../../../src/server/store/changes/change.js';
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../../../src/server/store/command.js';
 import { finish } from '../../../../src/server/store/long-task.js';
@@ -31,7 +32,7 @@ export class LocalEngine implements RaftNodeEngine {
   /** Replaces the answers of the store. */
   refusal: Reply | null = null;
   readonly transfers: NodeId[] = [];
-  readonly changes: MemberChange[] = [];
+  readonly memberChanges: MemberChange[] = [];
   configuration = newConfiguration(['n1', 'n2', 'n3']);
   statusChanges: Partial<RaftStatus> = {};
   /** Null unless a test sets it: reads then wait for earlier writes. */
@@ -56,12 +57,16 @@ export class LocalEngine implements RaftNodeEngine {
     readonly store = new Store(),
   ) {}
 
+  get changes(): ChangeFeed {
+    return this.store.changes;
+  }
+
   get open(): number {
     return this.waiting.length;
   }
 
   changeMembers(change: MemberChange, answer: Answer): void {
-    this.changes.push(change);
+    this.memberChanges.push(change);
     answer(OK);
   }
 

@@ -11,7 +11,7 @@ test.each([
 ])('%s is a syntax error, and changes nothing', async (command) => {
   const host = await startHost();
   expect(await (await host.connect()).ask(command)).toEqual(['-ERR syntax error']);
-  expect(host.engine.changes).toEqual([]);
+  expect(host.engine.memberChanges).toEqual([]);
 });
 
 test.each([
@@ -23,7 +23,7 @@ test.each([
   const host = await startHost();
   const [reply] = await (await host.connect()).ask(`RAFT ADD ${name} 127.0.0.1 7404 7504`);
   expect(reply).toMatch(reason);
-  expect(host.engine.changes).toEqual([]);
+  expect(host.engine.memberChanges).toEqual([]);
 });
 
 test('a new node needs two different ports', async () => {

@@ -1,0 +1,168 @@
+/**
+ * The feed of changes on etcd: one watch stream on the prefix, open while there are listeners. When its member fails, it continues
+ * at another one with the revision after the last that it has reported, so each change is reported once.
+ */
+import {
+  DELETED,
+  type Header,
+  METHODS,
+  type WatchAnswer,
+  type WatchEvent,
+} from '../../contracts/etcd/messages.js';
+import type { Host } from '../replica/host.js';
+import type { Change, ChangeFeed, ChangeListener } from '../store/changes/change.js';
+import { ChangeListeners } from '../store/changes/change-listeners.js';
+import { isDue } from '../store/keyspace/key-record.js';
+import type { EtcdClient, OpenStream } from './client/etcd-client.js';
+import { heldKeyOf } from './keys/held-key.js';
+import type { KeyNames } from './keys/key-names.js';
+import { expiryOf } from './keys/lease-ids.js';
+
+/** A worker that blocks again and again keeps its stream. */
+const LINGER_MS = 5000;
+const OPEN_MS_MAX = 2000;
+const RETRY_MS = 100;
+
+/** How far the feed has come. */
+type Position = Pick<Header, 'revision' | 'raftTerm'>;
+
+export class ChangeWatch implements ChangeFeed {
+  private readonly listeners = new ChangeListeners(false);
+  /** Null if the next stream starts at the present. */
+  private position: Position | null = null;
+  private stream: OpenStream | null = null;
+  private isAsking = false;
+  /** When the stream must have been confirmed; Infinity once it is. */
+  private deadlineMs = Number.POSITIVE_INFINITY;
+  private retryMs = 0;
+  private neededMs = 0;
+  private hasMissed = false;
+
+  constructor(
+    private readonly client: Pick<EtcdClient, 'call' | 'stream'>,
+    private readonly names: KeyNames,
+    private readonly host: Pick<Host, 'log' | 'nowMs' | 'wallMs'>,
+  ) {}
+
+  subscribe(listener: ChangeListener): () => void {
+    const end = this.listeners.subscribe(listener);
+    this.tick();
+    return end;
+  }
+
+  /** Call it regularly: it opens the stream, leaves a member that does not answer, and closes a stream without listeners. */
+  tick(): void {
+    const nowMs = this.host.nowMs();
+    const { listeners, stream } = this;
+    if (!listeners.isEmpty) this.neededMs = nowMs;
+    if (stream !== null) {
+      if (!stream.isUsable() || nowMs > this.deadlineMs || nowMs - this.neededMs > LINGER_MS) this.close();
+    } else if (listeners.isEmpty) this.position = null;
+    else if (!this.isAsking && nowMs >= this.retryMs) this.askRevision();
+  }
+
+  /** A linearizable read shows the present revision. A member's own may be old, which would look like a restored etcd. */
+  private askRevision(): void {
+    this.isAsking = true;
+    this.client.call(
+      METHODS.range,
+      { key: this.names.rangeOf(0).key, keysOnly: true },
+      { timeoutMs: OPEN_MS_MAX },
+      ({ header }) => {
+        this.isAsking = false;
+        if (header === null) this.close();
+        else this.open(header);
+      },
+      () => {
+        this.isAsking = false;
+        this.close();
+      },
+    );
+  }
+
+  private open(present: Position): void {
+    const last = this.position ?? present;
+    // etcd was restored from a snapshot, and would wait silently for a revision that it uses for other changes.
+    const isRestored = present.revision < last.revision || present.raftTerm < last.raftTerm;
+    this.hasMissed ||= isRestored;
+    const { revision } = isRestored ? present : last;
+    this.position = { revision, raftTerm: present.raftTerm };
+    this.deadlineMs = this.host.nowMs() + OPEN_MS_MAX;
+    const create = { ...this.names.all, startRevision: revision + 1, previous: true, progressNotify: true };
+    this.stream = this.client.stream(
+      METHODS.watch,
+      { create },
+      (answer) => this.receive(answer),
+      (isUnreadable) => (isUnreadable ? this.skip() : this.close()),
+    );
+  }
+
+  private receive({ canceled, compactRevision, created, events, header, reason }: WatchAnswer): void {
+    if (compactRevision > 0) this.skip();
+    else if (canceled) {
+      this.host.log.warn({ reason }, 'etcd refuses to watch the prefix');
+      this.close();
+      this.retryMs += OPEN_MS_MAX;
+    } else if (created) this.confirmed();
+    else if (events.length > 0) this.report(events);
+    // A report of progress, which keeps a quiet prefix ahead of compaction.
+    else if (header !== null) this.advance(header.revision);
+  }
+
+  private confirmed(): void {
+    const { hasMissed } = this;
+    this.hasMissed = false;
+    this.deadlineMs = Number.POSITIVE_INFINITY;
+    // Only now, so that listeners who read their keys again miss nothing after that.
+    if (hasMissed) this.listeners.missed();
+    this.listeners.setLive(true);
+  }
+
+  /** etcd never divides the events of one revision among answers. */
+  private report(events: readonly WatchEvent[]): void {
+    let changes: Change[] = [];
+    for (const [at, event] of events.entries()) {
+      const revision = event.keyValue?.modRevision ?? 0;
+      changes.push(...this.changesOf(event));
+      if (events[at + 1]?.keyValue?.modRevision === revision) continue;
+      this.advance(revision);
+      if (changes.length > 0) this.listeners.changed({ revision, changes });
+      changes = [];
+    }
+  }
+
+  private changesOf({ keyValue, previous, type }: WatchEvent): readonly Change[] {
+    if (keyValue === null) return [];
+    const place = this.names.placeOf(keyValue.key);
+    if (place === null) {
+      const name = this.names.withoutPrefix(keyValue.key);
+      return type === DELETED ? [] : [{ kind: 'note', name, value: keyValue.value }];
+    }
+    // etcd keeps an expired key until its lease ends, or until it is overwritten.
+    const hasExpired = previous !== null && isDue(expiryOf(previous.lease), this.host.wallMs());
+    const expiry: Change[] = hasExpired ? [{ kind: 'expire', ...place }] : [];
+    const record = type === DELETED ? null : heldKeyOf(keyValue).record;
+    if (record === null) return hasExpired ? expiry : [{ kind: 'delete', ...place, cause: null }];
+    const isNew = hasExpired || keyValue.createRevision === keyValue.modRevision;
+    return [...expiry, { kind: 'put', ...place, record, isNew, cause: null }];
+  }
+
+  private advance(revision: number): void {
+    if (this.position !== null && revision > this.position.revision)
+      this.position = { ...this.position, revision };
+  }
+
+  /** Continues at the present, because the next changes cannot be had. */
+  private skip(): void {
+    this.position = null;
+    this.hasMissed = true;
+    this.close();
+  }
+
+  private close(): void {
+    this.stream?.cancel();
+    this.stream = null;
+    this.retryMs = this.host.nowMs() + RETRY_MS;
+    this.listeners.setLive(false);
+  }
+}

@@ -1,0 +1,71 @@
+/** The committed changes of keys, as blocking commands and notifications see them on every engine that has them. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { SingleCommand } from '../command.js';
+import type { KeyRecord } from '../keyspace/key-record.js';
+
+interface AboutKey {
+  readonly database: number;
+  readonly key: BinaryString;
+}
+
+interface Caused {
+  /** The same object for all changes of one command, also within a transaction. Null on etcd, which does not keep it. */
+  readonly cause: SingleCommand | null;
+}
+
+interface Put extends AboutKey, Caused {
+  readonly kind: 'put';
+  /** Read it at once: a large collection changes in place, and may already show later changes of the same commit. */
+  readonly record: KeyRecord;
+  readonly isNew: boolean;
+}
+
+interface Delete extends AboutKey, Caused {
+  readonly kind: 'delete';
+}
+
+/** Reported when the key is removed, which may be a little after it has ceased to exist for commands. */
+interface Expire extends AboutKey {
+  readonly kind: 'expire';
+}
+
+/** All keys of a database that had any. etcd reports the deletion of each key instead. */
+interface Flush {
+  readonly kind: 'flush';
+  readonly database: number;
+}
+
+interface Swap {
+  readonly kind: 'swap';
+  readonly database: number;
+  readonly other: number;
+}
+
+/** On etcd, a value that was put under the prefix but outside the databases. The name is without the prefix. */
+interface Note {
+  readonly kind: 'note';
+  readonly name: string;
+  readonly value: BinaryString;
+}
+
+export type Change = Put | Delete | Expire | Flush | Swap | Note;
+
+/** The changes of one log entry, or of one revision of etcd, in their order. There is at least one. */
+export interface Commit {
+  /** It rises from commit to commit, except across `missed`. */
+  readonly revision: number;
+  readonly changes: readonly Change[];
+}
+
+export interface ChangeListener {
+  changed(commit: Commit): void;
+  /** Any key may have changed unreported: a snapshot was installed, or etcd was compacted or restored. */
+  missed(): void;
+  /** Every change from now on will be reported. On etcd, this is called whenever the watch stream has opened. */
+  live?(): void;
+}
+
+export interface ChangeFeed {
+  /** The returned function ends the subscription. A feed without listeners costs nothing. */
+  subscribe(listener: ChangeListener): () => void;
+}
