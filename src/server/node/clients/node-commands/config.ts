@@ -1,10 +1,12 @@
 /**
  * CONFIG GET pattern…, with the names of Redis, for monitoring tools. The settings of a node are those of its
- * cluster and cannot be changed: CONFIG SET accepts only values that already apply.
+ * cluster and cannot be changed: CONFIG SET accepts only values that already apply, and ignores hints.
  */
+
 import { VALUE_BYTES_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { LISTED_BYTES_MAX, SMALL_SIZE_MAX } from '../../../store/commands/elements/dictionary.js';
 import { matchesGlob } from '../../../store/commands/glob.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
@@ -14,6 +16,21 @@ const IMMUTABLE = "can't set immutable config";
 /** Redis rejects these before it checks the other arguments. */
 const FIXED_IN_REDIS: ReadonlySet<string> = new Set(['cluster-enabled', 'daemonize', 'databases']);
 const NO_FILE = new ErrorReply('ERR The server is running without a config file');
+
+/** These only tune how Redis arranges collections in memory. Programs may set them, which has no effect here. */
+const LAYOUT_HINTS: ReadonlyMap<string, string> = new Map([
+  ...['listpack', 'ziplist'].flatMap((form): [string, string][] => [
+    [`hash-max-${form}-entries`, String(SMALL_SIZE_MAX)],
+    [`hash-max-${form}-value`, String(LISTED_BYTES_MAX)],
+    [`list-max-${form}-size`, '-2'],
+    [`zset-max-${form}-entries`, '128'],
+    [`zset-max-${form}-value`, '64'],
+  ]),
+  ['list-compress-depth', '0'],
+  ['set-max-intset-entries', String(SMALL_SIZE_MAX)],
+  ['stream-node-max-bytes', '4096'],
+  ['stream-node-max-entries', '100'],
+]);
 
 export const configCommand: NodeBehaviour = {
   inTransaction: true,
@@ -55,6 +72,7 @@ function settings(client: Client): readonly (readonly [string, string])[] {
     ['slowlog-log-slower-than', '-1'],
     ['slowlog-max-len', '128'],
     ['timeout', '0'],
+    ...LAYOUT_HINTS,
   ];
 }
 
@@ -80,6 +98,7 @@ function set(client: Client, pairs: readonly BinaryString[]): Reply {
   const chosenLimit = String(client.server.configuration.dataBytesMax ?? 0);
   const isChanged = (name: string, at: number): boolean => {
     const value = pairs[2 * at + 1];
+    if (LAYOUT_HINTS.has(name)) return !/^-?\d+([kmg]b?)?$/i.test(value ?? '');
     return value !== known.get(name) && !(name === 'maxmemory' && value === chosenLimit);
   };
   for (const [at, name] of names.entries()) {
