@@ -9,6 +9,9 @@ const MEBIBYTE = 1024 * KIBIBYTE;
 
 export const KEY_BYTES_MAX = 64 * KIBIBYTE;
 
+/** Also of a pattern. Comparing the two may take the product of their lengths. */
+export const CHANNEL_BYTES_MAX = KIBIBYTE;
+
 /** Redis calls it `proto-max-bulk-len`. */
 export const VALUE_BYTES_MAX = 16 * MEBIBYTE;
 
@@ -25,6 +28,9 @@ export const REQUEST_ARGUMENTS_MAX = 256 * KIBIBYTE;
 export const REPLY_BYTES_MAX = 64 * MEBIBYTE;
 
 export const STRING_TOO_LONG = new ErrorReply('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
+export const CHANNEL_TOO_LONG = new ErrorReply(
+  `ERR a channel or pattern may have at most ${CHANNEL_BYTES_MAX} bytes`,
+);
 export const TOO_MANY_ARGUMENTS = new ErrorReply(
   `ERR a request may have at most ${REQUEST_ARGUMENTS_MAX} arguments; split it up`,
 );

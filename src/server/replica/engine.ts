@@ -15,6 +15,7 @@ import type { Ballot } from '../../protocols/paxos/ballot.js';
 import type { Acceptance } from '../../protocols/paxos/register.js';
 import type { ChangeFeed } from '../store/changes/change.js';
 import type { ReadCommand, WriteCommand } from '../store/command.js';
+import type { Audience } from '../store/publication.js';
 import type { KeyCopy } from './key-copy.js';
 
 /** Called exactly once, in the turn in which the reply is known. */
@@ -29,6 +30,14 @@ export interface DataMemory {
   readonly dataBytesMax: number;
 }
 
+/** The messages of publish/subscribe, as they reach this node. */
+export interface MessageSource {
+  /** Call this once. */
+  listen(audience: Audience): void;
+  /** Calls `done` once the audience has every message whose PUBLISH was answered before, on any node. */
+  catchUp(done: (failure: ErrorReply | null) => void): void;
+}
+
 /** What every engine does for clients: it provides one replicated machine. */
 interface ReplicatedMachine {
   /**
@@ -41,6 +50,8 @@ interface ReplicatedMachine {
   readonly changes: ChangeFeed | null;
   /** Left out by an engine without data of its own. */
   readonly memory?: DataMemory;
+  /** Left out by an engine that cannot order messages. */
+  readonly messages?: MessageSource;
   /** The members in force. */
   readonly configuration: Configuration;
   /**

@@ -27,7 +27,9 @@ export function isAboutDatabases({ arguments: [name = ''] }: SingleCommand): boo
   if (specification === undefined) return DATABASE_READS.has(name);
 
   // There are no functions, so flushing them needs no keys.
-  return !hasKeys(specification.description) && name !== 'FUNCTION';
+  return (
+    !hasKeys(specification.description) && name !== 'FUNCTION' && specification.description.group !== 'pubsub'
+  );
 }
 
 export class FetchedKeysMachine {

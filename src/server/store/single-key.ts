@@ -16,9 +16,11 @@ import { checkArity, unknownCommand } from './commands/arity.js';
 import { commandTable } from './commands/command-table.js';
 import { Execution } from './commands/execution.js';
 import { RECORD_READ, readRecord } from './commands/internal-reads.js';
+import { NO_MESSAGES } from './commands/publish.js';
 import { isCollection, isDue, type KeyRecord, typeName } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
 import { SingleRecord } from './keyspace/single-record.js';
+import { refuse } from './refusal.js';
 
 const TIME_BYTES = 8;
 /** Every command sends the whole state to all acceptors, and each of them writes it to its disk. */
@@ -74,6 +76,10 @@ class OneKey implements Keys {
 
   version(): number {
     return 0;
+  }
+
+  publish(): void {
+    refuse(NO_MESSAGES);
   }
 }
 

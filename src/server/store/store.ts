@@ -40,6 +40,7 @@ import { Encoding, type KeyRecord } from './keyspace/key-record.js';
 import { DATABASE_COUNT, Keyspace } from './keyspace/keyspace.js';
 import { StoredKeys } from './keyspace/stored-keys.js';
 import { finish, type LongTask } from './long-task.js';
+import type { Audience, Publication } from './publication.js';
 import { isRead, wouldExceed } from './reply-room.js';
 
 /**
@@ -51,8 +52,11 @@ const EXPIRED_BY_CLOCK_ENTRY_MAX = 512;
 const COMMANDS_BETWEEN_PAUSES = 128;
 
 export class Store {
+  /** Gets the messages of the entries that are applied. */
+  audience: Audience | null = null;
+  private readonly publish = (publication: Publication): void => this.audience?.deliver(publication);
   private keyspace = new Keyspace();
-  private stored = new StoredKeys(this.keyspace);
+  private stored = new StoredKeys(this.keyspace, this.publish);
   private readonly execution = new Execution(this.stored);
   private readonly random = new SeededRandom();
   private appliedIndex: LogIndex = 0;
@@ -174,10 +178,11 @@ export class Store {
   /** Replaces everything by a machine that was loaded from a snapshot. */
   replace({ keyspace, lastApplied, timeMs }: RestoredMachine): void {
     this.keyspace = keyspace;
-    this.stored = new StoredKeys(keyspace);
+    this.stored = new StoredKeys(keyspace, this.publish);
     this.execution.keys = this.stored;
     this.appliedIndex = lastApplied;
     this.clockMs = timeMs;
+    this.audience?.missed();
     this.listeners.missed();
   }
 

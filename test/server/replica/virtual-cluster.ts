@@ -38,6 +38,8 @@ export class VirtualCluster {
   clusterVersion = 2;
   /** Applies from the next restart. */
   dataBytesMax = 1e9;
+  /** A node that gets no messages. */
+  cutOff: string | null = null;
   readonly nodes: readonly SimulatedNode[];
   private readonly queue = new EventQueue();
 
@@ -49,7 +51,7 @@ export class VirtualCluster {
           random: new Random(1, id),
           recoversFrom: [],
           send: (from, to, message) => {
-            this.queue.after(0.1, () => this.node(to).receive(from, message));
+            if (to !== this.cutOff) this.queue.after(0.1, () => this.node(to).receive(from, message));
             return true;
           },
           record: () => {},

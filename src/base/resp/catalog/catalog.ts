@@ -10,6 +10,7 @@ import { expiryCommands } from './expiry.js';
 import { hashCommands } from './hashes.js';
 import { keyCommands } from './keys.js';
 import { listCommands } from './lists.js';
+import { publishCommands, subscriptionCommands } from './pubsub.js';
 import { rangeCommands } from './ranges.js';
 import { scanCommands } from './scan.js';
 import { serverCommands } from './server.js';
@@ -26,11 +27,13 @@ const ALL: readonly CommandDescription[] = [
   ...hashCommands,
   ...keyCommands,
   ...listCommands,
+  ...publishCommands,
   ...rangeCommands,
   ...scanCommands,
   ...serverCommands,
   ...setCommands,
   ...stringCommands,
+  ...subscriptionCommands,
   ...transactionCommands,
 ];
 

@@ -24,8 +24,8 @@ export function specify(description: CommandDescription): CommandSpecification {
   };
 }
 
-/** As in Redis, a command that only groups subcommands neither reads nor writes itself. */
+/** As in Redis, a command that only groups subcommands, or publishes, neither reads nor writes. */
 function flagsOf({ flags, kind, subcommands }: CommandDescription): readonly string[] {
-  if (kind === 'node' || subcommands !== undefined) return flags;
+  if (kind === 'node' || subcommands !== undefined || flags.includes('pubsub')) return flags;
   return [kind === 'write' ? 'write' : 'readonly', ...flags];
 }

@@ -19,6 +19,7 @@ import type { ClientMemory } from './connections/client-memory.js';
 import type { ClientPause } from './connections/client-pause.js';
 import type { FollowedFeeds } from './connections/followed-feeds.js';
 import type { HeldCopy } from './connections/held-copy.js';
+import type { Receiver, Subscriptions } from './pubsub/subscriptions.js';
 import type { ReplyMode } from './replies/reply-mode.js';
 import type { TurnShare } from './requests/turn-share.js';
 
@@ -79,13 +80,14 @@ export interface ServerContext {
   /** The memory that all connections hold together. */
   readonly memory: ClientMemory;
   readonly turnShare: TurnShare;
+  readonly subscriptions: Subscriptions;
   clients(): Iterable<Client>;
   /** Call this when a long request is arriving: the node may be busy with it for a while. */
   expectLongWork(): void;
 }
 
 /** One connected client, as commands see it. */
-export interface Client {
+export interface Client extends Receiver {
   readonly id: number;
   readonly server: ServerContext;
   /** `host:port` of the client, and of this node's end. */
@@ -109,6 +111,7 @@ export interface Client {
   readonly feeds: FollowedFeeds;
   readonly heldCopy: HeldCopy;
   readonly replyMode: ReplyMode;
+  readonly isClosed: boolean;
   /** EXEC is running its commands: none of them may wait for others. */
   isExecuting: boolean;
   /** Ends the command that is blocking; null if nothing is blocking. */

@@ -28,10 +28,11 @@ import { VERSION_READ } from '../../store/commands/internal-reads.js';
 import { isLongRead } from '../../store/commands/long-handlers.js';
 import type { LongTask } from '../../store/long-task.js';
 import type { Store } from '../../store/store.js';
-import type { Answer, DataMemory, DigestAnswer, RaftNodeEngine } from '../engine.js';
+import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine } from '../engine.js';
 import type { KeyCopy } from '../key-copy.js';
 import { ClockEntries } from './clock-entries.js';
 import { LinearizableReads } from './linearizable-reads.js';
+import { logMessages } from './log-messages.js';
 import { machineCopy } from './machine-copy.js';
 import { MemberChanges, notLeader } from './member-changes.js';
 import type { RaftParts } from './raft-parts.js';
@@ -64,6 +65,7 @@ export class RaftEngine implements RaftNodeEngine {
   readonly changes: ChangeFeed;
   readonly writes: WriteRouting;
   readonly replicaCounts: ReplicaCounts;
+  readonly messages: MessageSource;
   private readonly core: RaftCore;
   private readonly store: Store;
   private readonly pending: PendingWrites;
@@ -85,6 +87,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.store = store;
     this.changes = store.changes;
     this.machine = new SharedMachine(store, host);
+    this.messages = logMessages(this, store);
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
     this.writes = new WriteRouting(parts, this.pending, settings.requestMs);

@@ -11,6 +11,7 @@ import { expiryCommands } from '../../../base/resp/catalog/expiry.js';
 import { hashCommands } from '../../../base/resp/catalog/hashes.js';
 import { keyCommands } from '../../../base/resp/catalog/keys.js';
 import { listCommands } from '../../../base/resp/catalog/lists.js';
+import { publishCommands } from '../../../base/resp/catalog/pubsub.js';
 import { rangeCommands } from '../../../base/resp/catalog/ranges.js';
 import { scanCommands } from '../../../base/resp/catalog/scan.js';
 import { setCommands } from '../../../base/resp/catalog/sets.js';
@@ -28,6 +29,7 @@ import { expiryHandlers } from './expiry.js';
 import { hashHandlers } from './hashes/hashes.js';
 import { keyHandlers } from './keys.js';
 import { listHandlers } from './lists/lists.js';
+import { publishHandlers } from './publish.js';
 import { rangeHandlers } from './ranges.js';
 import { scanHandlers } from './scan.js';
 import { setHandlers } from './sets/sets.js';
@@ -50,6 +52,7 @@ export const commandTable: ReadonlyMap<string, StoreCommand> = new Map(
     ...define(hashCommands, hashHandlers),
     ...define(keyCommands, keyHandlers),
     ...define(listCommands, listHandlers),
+    ...define(publishCommands, publishHandlers),
     ...define(rangeCommands, rangeHandlers),
     ...define(scanCommands, scanHandlers),
     ...define(setCommands, setHandlers),

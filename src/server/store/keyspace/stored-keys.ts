@@ -1,5 +1,7 @@
 /** The keys in a node's own memory. */
+
 import type { BinaryString } from '../../../base/resp/reply.js';
+import type { Publication } from '../publication.js';
 import { KeyBytes } from './key-bytes.js';
 import type { KeyRecord } from './key-record.js';
 import type { Keys } from './keys.js';
@@ -10,7 +12,10 @@ export class StoredKeys implements Keys {
   /** The log index, which becomes the version of changed records. */
   index = 0;
 
-  constructor(readonly keyspace: Keyspace) {}
+  constructor(
+    readonly keyspace: Keyspace,
+    readonly publish: (publication: Publication) => void = () => undefined,
+  ) {}
 
   find(database: number, key: BinaryString): KeyRecord | null {
     return this.keyspace.database(database).recordAt(key, Number.NEGATIVE_INFINITY);

@@ -14,8 +14,14 @@ import {
   type LogIndex,
   type NodeId,
 } from '../../../../src/protocols/consensus/types.js';
-import type { Answer, RaftNodeEngine, ReplicaCount } from '../../../../src/server/replica/engine.js';
+import type {
+  Answer,
+  MessageSource,
+  RaftNodeEngine,
+  ReplicaCount,
+} from '../../../../src/server/replica/engine.js';
 import type { KeyCopy } from '../../../../src/server/replica/key-copy.js';
+import { logMessages } from '../../../../src/server/replica/raft/log-messages.js';
 import { machineCopy } from '../../../../src/server/replica/raft/machine-copy.js';
 import type { ChangeFeed } from '../../../../src/server/store/changes/change.js';
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
@@ -45,6 +51,8 @@ export class LocalEngine implements RaftNodeEngine {
   /** Counts that were started and not ended. */
   openCounts = 0;
 
+  readonly messages: MessageSource;
+
   private readonly entries: LogEntry[] = [];
   private readonly waiting: (() => void)[] = [];
 
@@ -55,7 +63,9 @@ export class LocalEngine implements RaftNodeEngine {
   constructor(
     public answers: 'at once' | 'soon' | 'manually' | number = 'soon',
     readonly store = new Store(),
-  ) {}
+  ) {
+    this.messages = logMessages(this, store);
+  }
 
   get changes(): ChangeFeed {
     return this.store.changes;

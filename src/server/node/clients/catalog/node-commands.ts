@@ -1,6 +1,8 @@
 /** All commands that a node answers itself, by upper-case name. */
+
 import { connectionCommands } from '../../../../base/resp/catalog/connections.js';
 import type { NameIn } from '../../../../base/resp/catalog/description.js';
+import { subscriptionCommands } from '../../../../base/resp/catalog/pubsub.js';
 import { serverCommands } from '../../../../base/resp/catalog/server.js';
 import { specify } from '../../../../base/resp/catalog/specification.js';
 import { acl } from '../node-commands/acl.js';
@@ -32,9 +34,11 @@ import { time } from '../node-commands/time.js';
 import { trace } from '../node-commands/trace.js';
 import { unwatch } from '../node-commands/unwatch.js';
 import { wait } from '../node-commands/wait.js';
+import { pubsub } from '../pubsub/pubsub.js';
+import { subscribe, unsubscribe } from '../pubsub/subscribe.js';
 import { type NodeBehaviour, type NodeCommand, withHelp } from './node-command.js';
 
-const DESCRIPTIONS = [...connectionCommands, ...serverCommands];
+const DESCRIPTIONS = [...connectionCommands, ...serverCommands, ...subscriptionCommands];
 
 /** One entry for each described command; the compiler checks that none is missing. */
 const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = {
@@ -54,6 +58,9 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   LATENCY: latency,
   PAXOS: paxos,
   PING: ping,
+  PSUBSCRIBE: subscribe('pattern'),
+  PUBSUB: pubsub,
+  PUNSUBSCRIBE: unsubscribe('pattern'),
   QUIT: quit,
   RAFT: raft,
   READONLY: readOnly,
@@ -65,8 +72,12 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   SHUTDOWN: shutdown,
   SLOWLOG: slowlog,
   SNAPSHOT: snapshot,
+  SSUBSCRIBE: subscribe('sharded'),
+  SUBSCRIBE: subscribe('channel'),
+  SUNSUBSCRIBE: unsubscribe('sharded'),
   TIME: time,
   TRACE: trace,
+  UNSUBSCRIBE: unsubscribe('channel'),
   UNWATCH: unwatch,
   WAIT: wait,
 };

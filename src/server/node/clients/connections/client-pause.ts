@@ -54,9 +54,8 @@ export class ClientPause {
    */
   holds(name: string, writes: boolean): boolean {
     if (this.mode === null || NEVER_PAUSED.has(name)) return false;
-    return (
-      this.mode === 'ALL' || writes || commandTable.get(name)?.specification.flags.includes('write') === true
-    );
+    const flags = commandTable.get(name)?.specification.flags ?? [];
+    return this.mode === 'ALL' || writes || flags.includes('write') || flags.includes('may_replicate');
   }
 
   private wait(): void {

@@ -1,8 +1,10 @@
 /** Serves clients: accepts connections up to a limit, and closes those that send half a request and stop. */
+
 import type { Socket } from 'node:net';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
+import { Subscriptions } from '../pubsub/subscriptions.js';
 import { TurnShare } from '../requests/turn-share.js';
 import type { ServerContext, ServerStatistics } from '../server-context.js';
 import { ClientMemory } from './client-memory.js';
@@ -20,7 +22,7 @@ const REJECTION = `-${TOO_MANY_CLIENTS}\r\n`;
 
 export type ClientServerOptions = Omit<
   ServerContext,
-  'statistics' | 'clients' | 'catalog' | 'pause' | 'memory' | 'turnShare'
+  'statistics' | 'clients' | 'catalog' | 'pause' | 'memory' | 'turnShare' | 'subscriptions'
 >;
 
 export class ClientServer {
@@ -49,8 +51,10 @@ export class ClientServer {
       }),
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
       turnShare: new TurnShare(),
+      subscriptions: new Subscriptions(options.log),
       clients: () => this.sessions,
     };
+    options.engine.messages?.listen(this.context.subscriptions);
     options.clientFaults.changed = () => this.faultsChanged();
   }
 

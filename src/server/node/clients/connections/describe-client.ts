@@ -4,6 +4,7 @@ import type { Client } from '../server-context.js';
 /** Without a line break. `fd` is -1, since the runtime does not expose the descriptors of sockets. */
 export function describeClient(client: Client): string {
   const { inputBytes, outputBytes, queuedBytes } = client;
+  const { subscriptions } = client.server;
   const freeBytes = Math.max(0, client.inputRoomBytes - inputBytes);
   const nowMs = performance.now();
   const seconds = (sinceMs: number): number => Math.floor((nowMs - sinceMs) / 1000);
@@ -17,7 +18,9 @@ export function describeClient(client: Client): string {
     ['idle', seconds(client.lastRequestMs)],
     ['flags', flagsOf(client)],
     ['db', client.database],
-    ...(['sub', 'psub', 'ssub'] as const).map((name) => [name, 0] as const),
+    ['sub', subscriptions.namesOf(client, 'channel').size],
+    ['psub', subscriptions.namesOf(client, 'pattern').size],
+    ['ssub', subscriptions.namesOf(client, 'sharded').size],
     ['multi', client.queuedCommands],
     ['qbuf', inputBytes],
     ['qbuf-free', freeBytes],
@@ -41,6 +44,7 @@ export function describeClient(client: Client): string {
 
 function flagsOf(client: Client): string {
   const flags = [
+    client.server.subscriptions.has(client) ? 'P' : '',
     client.blocked === null ? '' : 'b',
     client.stale ? 'r' : '',
     client.queuedCommands >= 0 ? 'x' : '',

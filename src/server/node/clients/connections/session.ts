@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { ProtocolError } from '../../../../base/resp/protocol-error.js';
-import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
 import { isForApplications, isToolCommand } from '../catalog/tool-commands.js';
 import { ClientOutput } from '../replies/client-output.js';
@@ -56,7 +56,7 @@ export class Session implements Client, InputHolder {
   private inputEnded = false;
   /** No more requests are taken. */
   private closing = false;
-  private closed = false;
+  isClosed = false;
 
   constructor(
     readonly id: number,
@@ -168,6 +168,10 @@ export class Session implements Client, InputHolder {
     this.closeWhenAnswered();
   }
 
+  push(items: readonly Reply[]): void {
+    this.runner.push(items);
+  }
+
   discardTransaction(): void {
     this.interpreter.discardTransaction();
   }
@@ -203,7 +207,7 @@ export class Session implements Client, InputHolder {
 
   /** Takes requests as long as they may start. */
   private pump(): void {
-    if (this.isPumping || this.closed) return;
+    if (this.isPumping || this.isClosed) return;
     this.isPumping = true;
     this.awaitsTurn = false;
     while (!this.closing && !this.isFull && !this.runner.isBlocked) {
@@ -295,8 +299,8 @@ export class Session implements Client, InputHolder {
   }
 
   private cleanUp(): void {
-    if (this.closed) return;
-    this.closed = true;
+    if (this.isClosed) return;
+    this.isClosed = true;
     this.closing = true;
     this.held = null;
     this.blocked?.('TIMEOUT');
@@ -306,6 +310,7 @@ export class Session implements Client, InputHolder {
     this.note();
     this.output.close();
     this.feeds.stop();
+    this.server.subscriptions.removeAll(this);
     this.heldCopy.close();
     this.ended();
   }

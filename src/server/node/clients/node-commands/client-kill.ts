@@ -3,7 +3,7 @@ import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import type { Client } from '../server-context.js';
-import { clientType } from './client-list.js';
+import { clientType, typeOf } from './client-list.js';
 
 interface Filter {
   id: number | null;
@@ -41,8 +41,7 @@ function matches(each: Client, filter: Filter, self: Client): boolean {
   if (filter.address !== null && each.address !== filter.address) return false;
   if (filter.localAddress !== null && each.localAddress !== filter.localAddress) return false;
   if (filter.id !== null && each.id !== filter.id) return false;
-  // All clients are of type normal.
-  if (filter.type !== null && filter.type !== 'normal') return false;
+  if (filter.type !== null && filter.type !== typeOf(each)) return false;
   return each !== self || !filter.skipsSelf;
 }
 

@@ -6,7 +6,7 @@ import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import { describeClient } from '../connections/describe-client.js';
 import type { Client } from '../server-context.js';
 
-/** Types that Redis knows. All clients here are normal. */
+/** Types that Redis knows. Clients here are normal, or have subscriptions. */
 const CLIENT_TYPES: ReadonlySet<string> = new Set(['normal', 'master', 'replica', 'slave', 'pubsub']);
 
 export function clientInformation(client: Client): Reply {
@@ -19,7 +19,7 @@ export function clientList(client: Client, [option, ...values]: readonly BinaryS
   const name = upperCase(option);
   if (name === 'TYPE' && values.length === 1) {
     const type = clientType(values[0] ?? '');
-    return type instanceof ErrorReply ? type : listed(type === 'normal' ? all : []);
+    return type instanceof ErrorReply ? type : listed(all.filter((each) => typeOf(each) === type));
   }
   if (name !== 'ID' || values.length === 0) return SYNTAX_ERROR;
   const ids = values.map(parseInteger);
@@ -31,6 +31,10 @@ export function clientList(client: Client, [option, ...values]: readonly BinaryS
 export function clientType(text: BinaryString): string | ErrorReply {
   const type = text.toLowerCase();
   return CLIENT_TYPES.has(type) ? type : new ErrorReply(`ERR Unknown client type '${upToZero(text)}'`);
+}
+
+export function typeOf(client: Client): string {
+  return client.server.subscriptions.has(client) ? 'pubsub' : 'normal';
 }
 
 function listed(clients: readonly Client[]): Reply {

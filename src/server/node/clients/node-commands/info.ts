@@ -150,7 +150,7 @@ function memoryFields({ server }: Client): readonly Field[] {
 }
 
 function statisticsFields({ server }: Client): readonly Field[] {
-  const { statistics } = server;
+  const { statistics, subscriptions } = server;
   return [
     ['total_connections_received', statistics.connectionsReceived],
     ['rejected_connections', statistics.connectionsRejected],
@@ -159,8 +159,9 @@ function statisticsFields({ server }: Client): readonly Field[] {
     ['total_net_output_bytes', statistics.bytesSent],
     ['total_writes_processed', statistics.writes],
     ['evicted_keys', 0],
-    ['pubsub_channels', 0],
-    ['pubsub_patterns', 0],
+    ['pubsub_channels', subscriptions.byName('channel').size],
+    ['pubsub_patterns', subscriptions.byName('pattern').size],
+    ['pubsubshard_channels', subscriptions.byName('sharded').size],
     ['evicted_clients', server.memory.evictions],
     ['eventloop_longest_pause_ms', server.information.longestPauseMs()],
   ];

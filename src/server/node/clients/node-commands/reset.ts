@@ -10,6 +10,7 @@ export const reset: NodeBehaviour = {
   run: immediately((client) => {
     client.discardTransaction();
     client.feeds.stop();
+    client.server.subscriptions.removeAll(client);
     client.heldCopy.end();
     client.replyMode.turnOn();
     client.database = 0;

@@ -2,10 +2,13 @@
  * Sends replies to a client in the order of its requests: one write for all replies of a turn, in pieces that
  * show whether a slow client still reads. A client that reads nothing is disconnected.
  */
+
 import type { Socket } from 'node:net';
+import type { Reply } from '../../../../base/resp/reply.js';
+import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
 import type { OutputHolder } from '../connections/client-memory.js';
 import type { ServerContext } from '../server-context.js';
-import { ReplyQueue } from './reply-queue.js';
+import { ReplyQueue, type Withhold } from './reply-queue.js';
 
 /** Above this many unread bytes, no more requests are taken from the client and no more replies encoded. */
 const UNREAD_BYTES_PAUSE = 1024 * 1024;
@@ -70,6 +73,19 @@ export class ClientOutput implements OutputHolder {
     if (this.socket.writableLength === 0) return;
     this.isHurried = true;
     this.socket.setTimeout(unreadMs);
+  }
+
+  /** Messages cannot wait for room as replies do. If all connections hold too much, those that are behind end. */
+  pushInOrder(items: readonly Reply[], protocol: ProtocolVersion, withhold: Withhold | null): void {
+    const { configuration, memory } = this.server;
+    if (memory.outputBytes > configuration.limits.outputBytesTotalMax && this.isUnread) {
+      memory.evictions += 1;
+      this.dropped('has unread messages while the memory for replies is used up');
+      return;
+    }
+    this.replies.pushInOrder(items, protocol, withhold);
+    if (this.isUnread) this.note();
+    this.flushSoon();
   }
 
   /** Flushes at the end of this turn, with all replies that are ready by then. */

@@ -29,12 +29,16 @@ export class ReplySlot {
   builtBytes = 0;
 }
 
+export type Withhold = (slot: ReplySlot) => void;
+
 export class ReplyQueue {
   private readonly writer = new ReplyWriter();
   private readonly slots = new Queue<ReplySlot>();
   /** Of replies that are known but not encoded, without the values that they refer to. */
   private heldBytes = 0;
   private overflowed = false;
+  /** The newest slot that holds a message, until it is encoded. */
+  private lastMessage: ReplySlot | null = null;
 
   /**
    * `bytesMax` limits replies that are built but not encoded, and out-of-band data. If more than
@@ -105,6 +109,24 @@ export class ReplyQueue {
     else this.writer.write(reply, protocol);
   }
 
+  /**
+   * Like `push`, but overtakes only requests that still run, and never an earlier message. `withhold` may hold it
+   * back.
+   */
+  pushInOrder(items: readonly Reply[], protocol: ProtocolVersion, withhold: Withhold | null): void {
+    if (this.overflowed) return;
+    if (withhold === null && this.lastMessage === null && this.slots.first?.reply === undefined) {
+      this.push(items, protocol);
+      return;
+    }
+    const reply = new PushReply(items);
+    this.overflowed = this.bytes + replyBytesMax(reply) > this.bytesMax;
+    if (this.overflowed) return;
+    this.lastMessage = this.reserve();
+    withhold?.(this.lastMessage);
+    this.fill(this.lastMessage, reply, protocol);
+  }
+
   /** The next bytes that may be sent now; then encodes waiting replies. Empty if there is nothing to send. */
   take(): Buffer {
     const taken = this.writer.take();
@@ -113,6 +135,7 @@ export class ReplyQueue {
 
   clear(): void {
     this.slots.clear();
+    this.lastMessage = null;
     this.heldBytes = 0;
     this.writer.clear();
   }
@@ -133,6 +156,7 @@ export class ReplyQueue {
       const { builtBytes, encodedBytesMax, protocol, reply } = slot;
       if (reply === undefined || slot.isWithheld || !this.hasRoom(encodedBytesMax)) break;
       this.heldBytes -= builtBytes;
+      if (slot === this.lastMessage) this.lastMessage = null;
       this.writer.write(reply, protocol);
       this.slots.shift();
     }

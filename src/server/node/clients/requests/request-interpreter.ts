@@ -8,10 +8,12 @@ import type { WatchedKey } from '../../../store/command.js';
 import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import { VERSION_READ } from '../../../store/commands/internal-reads.js';
+import { NO_MESSAGES } from '../../../store/commands/publish.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
 import type { NodeCommand } from '../catalog/node-command.js';
 import { nodeCommands } from '../catalog/node-commands.js';
 import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
+import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
 import type { Client } from '../server-context.js';
 import { answered, type Request } from './request.js';
 import { checkSizes, checkVersion, NO_AUTHENTICATION } from './request-checks.js';
@@ -118,7 +120,13 @@ export class RequestInterpreter {
     if (!authenticated && command?.beforeAuthentication !== true) return NO_AUTHENTICATION;
     if (!ENGINES[server.engine.kind].hasTransactions && isAboutTransactions(name))
       return noTransactions(name);
-    return checkVersion(specification, server.information.clusterVersion()) ?? checkSizes(specification, raw);
+    if (specification.description.group === 'pubsub' && server.engine.messages === undefined)
+      return NO_MESSAGES;
+    return (
+      checkSubscriberMode(this.client, specification, raw) ??
+      checkVersion(specification, server.information.clusterVersion()) ??
+      checkSizes(specification, raw)
+    );
   }
 
   private nodeRequest(command: NodeCommand, commandArguments: readonly BinaryString[]): Request {

@@ -2,13 +2,15 @@
 
 import type { BinaryString, ErrorReply, Reply } from '../../../../base/resp/reply.js';
 import type { Answer } from '../../../replica/engine.js';
+import type { SingleCommand } from '../../../store/command.js';
 import { isForApplications } from '../catalog/tool-commands.js';
+import { isPublishing, withReceivers } from '../pubsub/pubsub.js';
 import type { ClientOutput } from '../replies/client-output.js';
 import { ReplyMode } from '../replies/reply-mode.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
 import { WithheldReplies } from '../replies/withheld-replies.js';
 import type { Client } from '../server-context.js';
-import type { Request } from './request.js';
+import { NO_REPLY, type Request } from './request.js';
 import { RunningRequests } from './running-requests.js';
 
 /** Requests that are not answered at once. */
@@ -66,6 +68,14 @@ export class RequestRunner {
     if (!this.replyMode.isSilent) this.fill(this.output.replies.reserve(), error, '');
   }
 
+  /** Sends a message. Injected faults hold it back like a reply, but CLIENT REPLY does not silence it. */
+  push(items: readonly Reply[]): void {
+    if (this.isClosed) return;
+    const { protocol, server } = this.client;
+    const withhold = server.clientFaults.isActive ? (slot: ReplySlot) => this.withheld.add(slot) : null;
+    this.output.pushInOrder(items, protocol, withhold);
+  }
+
   /** Call this when the injected faults of clients have changed. */
   faultsChanged(): void {
     this.withheld.update();
@@ -89,7 +99,8 @@ export class RequestRunner {
         this.answeredLate();
         return;
       }
-      if (slot.isSilent ?? this.replyMode.isSilent) this.output.replies.leaveOut(slot);
+      if (reply === NO_REPLY || (slot.isSilent ?? this.replyMode.isSilent))
+        this.output.replies.leaveOut(slot);
       else this.fill(slot, reply, lastCommand, type === 'read');
       this.output.flushSoon();
     };
@@ -113,10 +124,17 @@ export class RequestRunner {
 
   private carryOut(request: RunningRequest, answer: Answer, followsWrites: boolean): void {
     const { engine } = this.client.server;
-    if (request.type === 'write') engine.write(request.command, answer);
+    if (request.type === 'write') this.write(request.command, answer);
     else if (request.type !== 'read') request.run(answer);
     else if (followsWrites && 'readInOrder' in engine) engine.readInOrder(request.command, answer);
     else engine.read(request.command, request.consistency, answer);
+  }
+
+  private write(command: SingleCommand, answer: Answer): void {
+    const { engine, subscriptions } = this.client.server;
+    const words = command.arguments;
+    if (!isPublishing(words[0] ?? '')) engine.write(command, answer);
+    else engine.write(command, (reply) => answer(withReceivers(subscriptions, words, reply)));
   }
 
   /** The name of the last command as the client sent it, without the subcommand that `CLIENT LIST` adds. */

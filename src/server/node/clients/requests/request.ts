@@ -1,9 +1,12 @@
 /** The kinds of requests. The kind determines what may run at the same time on one connection. */
 
-import type { Reply } from '../../../../base/resp/reply.js';
+import { type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { SingleCommand } from '../../../store/command.js';
+
+/** The answer to a request that has sent all it has to say as out-of-band data. */
+export const NO_REPLY: Reply = new SimpleString('');
 
 /** The answer is already known. */
 interface AnsweredRequest {

@@ -9,6 +9,7 @@ import { commandTable } from '../../../store/commands/command-table.js';
 import { databaseNumberOf } from '../../../store/commands/databases.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import type { NodeCommand } from '../catalog/node-command.js';
+import { withReceivers } from '../pubsub/pubsub.js';
 import type { Client } from '../server-context.js';
 
 const NOT_IN_TRANSACTION = new ErrorReply('ERR Command not allowed inside a transaction');
@@ -86,7 +87,8 @@ export class Transaction {
       // stack.
       for (let next = this.queued[replies.length]; next !== undefined; next = this.queued[replies.length]) {
         if (next.command === null || bytesLeft < 0) {
-          replies.push(next.command === null ? (left.next().value ?? null) : REPLY_TOO_LONG);
+          const reply = next.command === null ? (left.next().value ?? null) : REPLY_TOO_LONG;
+          replies.push(withReceivers(client.server.subscriptions, next.arguments, reply));
           continue;
         }
         let isAtOnce = true;

@@ -1,0 +1,106 @@
+/** Commands of publish/subscribe. Messages go through the cluster like writes; each node keeps its own subscriptions. */
+import { APPLICATIONS_VERSION, type CommandDescription } from './description.js';
+
+const PUBLISHING = ['pubsub', 'loading', 'stale', 'fast', 'may_replicate'];
+const SUBSCRIBING = ['pubsub', 'noscript', 'loading', 'stale'];
+
+export const publishCommands = [
+  {
+    name: 'PUBLISH',
+    kind: 'write',
+    arity: 3,
+    flags: PUBLISHING,
+    clusterVersion: APPLICATIONS_VERSION,
+    syntax: 'channel message',
+    group: 'pubsub',
+    since: '2.0.0',
+    summary: 'Sends a message to the subscribers on all nodes',
+  },
+  {
+    name: 'SPUBLISH',
+    kind: 'write',
+    arity: 3,
+    flags: PUBLISHING,
+    clusterVersion: APPLICATIONS_VERSION,
+    syntax: 'shardchannel message',
+    group: 'pubsub',
+    since: '7.0.0',
+    summary: 'Sends a message to the subscribers of a sharded channel',
+  },
+] as const satisfies readonly CommandDescription[];
+
+export const subscriptionCommands = [
+  {
+    name: 'PSUBSCRIBE',
+    kind: 'node',
+    arity: -2,
+    flags: SUBSCRIBING,
+    syntax: 'pattern [pattern …]',
+    group: 'pubsub',
+    since: '2.0.0',
+    summary: 'Receives the messages of channels that match patterns',
+  },
+  {
+    name: 'PUBSUB',
+    kind: 'node',
+    arity: -2,
+    flags: [],
+    categories: [],
+    subcommands: { CHANNELS: -2, NUMPAT: 2, NUMSUB: -2, SHARDCHANNELS: -2, SHARDNUMSUB: -2 },
+    changesNothing: true,
+    syntax: 'CHANNELS|NUMSUB|NUMPAT|SHARDCHANNELS|SHARDNUMSUB [argument …]',
+    group: 'pubsub',
+    since: '2.8.0',
+    summary: 'Shows the subscriptions on this node',
+  },
+  {
+    name: 'PUNSUBSCRIBE',
+    kind: 'node',
+    arity: -1,
+    flags: SUBSCRIBING,
+    syntax: '[pattern …]',
+    group: 'pubsub',
+    since: '2.0.0',
+    summary: 'Ends subscriptions to patterns',
+  },
+  {
+    name: 'SSUBSCRIBE',
+    kind: 'node',
+    arity: -2,
+    flags: SUBSCRIBING,
+    syntax: 'shardchannel [shardchannel …]',
+    group: 'pubsub',
+    since: '7.0.0',
+    summary: 'Receives the messages of sharded channels',
+  },
+  {
+    name: 'SUBSCRIBE',
+    kind: 'node',
+    arity: -2,
+    flags: SUBSCRIBING,
+    syntax: 'channel [channel …]',
+    group: 'pubsub',
+    since: '2.0.0',
+    summary: 'Receives the messages of channels',
+  },
+  {
+    name: 'SUNSUBSCRIBE',
+    kind: 'node',
+    arity: -1,
+    flags: SUBSCRIBING,
+    syntax: '[shardchannel …]',
+    group: 'pubsub',
+    since: '7.0.0',
+    summary: 'Ends subscriptions to sharded channels',
+  },
+  {
+    name: 'UNSUBSCRIBE',
+    kind: 'node',
+    arity: -1,
+    flags: SUBSCRIBING,
+    syntax: '[channel …]',
+    group: 'pubsub',
+    since: '2.0.0',
+    summary: 'Ends subscriptions to channels',
+  },
+] as const satisfies readonly CommandDescription[];

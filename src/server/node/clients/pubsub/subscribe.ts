@@ -1,0 +1,57 @@
+/**
+ * SUBSCRIBE and UNSUBSCRIBE, for channels, patterns and sharded channels. Each waits until this node has delivered
+ * all that was published before. Otherwise a node that lags behind would give old messages to a new subscriber, and
+ * withhold them from one that leaves.
+ */
+import type { BinaryString } from '../../../../base/resp/reply.js';
+import type { NodeBehaviour } from '../catalog/node-command.js';
+import { NO_REPLY } from '../requests/request.js';
+import type { Client } from '../server-context.js';
+import type { SubscriptionKind } from './subscriptions.js';
+
+export function subscribe(kind: SubscriptionKind): NodeBehaviour {
+  return {
+    waitsForEarlier: true,
+    run: (client, [command = '', ...names], answer) => {
+      const { engine, subscriptions } = client.server;
+      engine.messages?.catchUp((failure) => {
+        const refusal = failure ?? subscriptions.refusalOf(client, kind, names);
+        if (refusal === null && !client.isClosed) {
+          for (const name of names) {
+            subscriptions.add(client, kind, name);
+            confirm(client, command, kind, name);
+          }
+        }
+        answer(refusal ?? NO_REPLY);
+      });
+    },
+  };
+}
+
+/** Succeeds also if the node cannot catch up. */
+export function unsubscribe(kind: SubscriptionKind): NodeBehaviour {
+  return {
+    waitsForEarlier: true,
+    run: (client, [command = '', ...given], answer) => {
+      const { engine, subscriptions } = client.server;
+      const end = (): void => {
+        const names = given.length > 0 ? given : [...subscriptions.namesOf(client, kind)];
+        if (names.length === 0) confirm(client, command, kind, null);
+        for (const name of names) {
+          subscriptions.remove(client, kind, name);
+          confirm(client, command, kind, name);
+        }
+        answer(NO_REPLY);
+      };
+      if (subscriptions.has(client)) engine.messages?.catchUp(end);
+      else end();
+    },
+  };
+}
+
+/** As in Redis, channels and patterns are counted together, and sharded channels separately. */
+function confirm(client: Client, command: string, kind: SubscriptionKind, name: BinaryString | null): void {
+  const countOf = (each: SubscriptionKind): number => client.server.subscriptions.namesOf(client, each).size;
+  const count = kind === 'sharded' ? countOf(kind) : countOf('channel') + countOf('pattern');
+  client.push([command.toLowerCase(), name, count]);
+}

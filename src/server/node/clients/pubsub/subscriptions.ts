@@ -1,0 +1,153 @@
+/** The subscriptions of all connections of this node, and the delivery of messages to them. */
+
+import { UNCOPIED_BYTES_MIN } from '../../../../base/bytes/output-buffer.js';
+import { CHANNEL_BYTES_MAX, CHANNEL_TOO_LONG } from '../../../../base/resp/limits.js';
+import { type BinaryString, BytesReply, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { matchesGlob } from '../../../store/commands/glob.js';
+import type { Audience, Publication } from '../../../store/publication.js';
+import type { NodeLog } from '../../node-log.js';
+
+export const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'sharded'] as const;
+export type SubscriptionKind = (typeof SUBSCRIPTION_KINDS)[number];
+
+const SUBSCRIPTIONS_MAX = 100_000;
+/** Of the names of all subscriptions. */
+const NAME_BYTES_MAX = 16 * 1024 * 1024;
+/** Of all different patterns. Every message is compared with each of them. */
+const PATTERN_BYTES_MAX = 64 * 1024;
+
+const TOO_MANY = new ErrorReply(
+  `ERR a node may have at most ${SUBSCRIPTIONS_MAX} subscriptions, with ${NAME_BYTES_MAX} bytes of names; end some, or use another node`,
+);
+const TOO_MANY_PATTERNS = new ErrorReply(
+  `ERR the patterns on a node may have at most ${PATTERN_BYTES_MAX} bytes in total; subscribe to channels instead`,
+);
+
+/** A connection, as far as messages are concerned. */
+export interface Receiver {
+  /** Sends out-of-band data, after all that was pushed before. */
+  push(items: readonly Reply[]): void;
+  destroy(): void;
+}
+
+type ByKind<Value> = Readonly<Record<SubscriptionKind, Value>>;
+
+const NO_NAMES: ReadonlySet<BinaryString> = new Set();
+
+export class Subscriptions implements Audience {
+  private readonly receivers: ByKind<Map<BinaryString, Set<Receiver>>> = {
+    channel: new Map(),
+    pattern: new Map(),
+    sharded: new Map(),
+  };
+  /** Only of connections that have a subscription. */
+  private readonly names = new Map<Receiver, ByKind<Set<BinaryString>>>();
+  private count = 0;
+  private nameBytes = 0;
+  private patternBytes = 0;
+
+  constructor(private readonly log: NodeLog) {}
+
+  /** Whether a connection has any subscription. */
+  has(receiver: Receiver): boolean {
+    return this.count > 0 && this.names.has(receiver);
+  }
+
+  namesOf(receiver: Receiver, kind: SubscriptionKind): ReadonlySet<BinaryString> {
+    return this.names.get(receiver)?.[kind] ?? NO_NAMES;
+  }
+
+  /** The subscribers of each name that has any. */
+  byName(kind: SubscriptionKind): ReadonlyMap<BinaryString, ReadonlySet<Receiver>> {
+    return this.receivers[kind];
+  }
+
+  /** Null if there is room for all of these subscriptions. */
+  refusalOf(receiver: Receiver, kind: SubscriptionKind, names: readonly BinaryString[]): ErrorReply | null {
+    if (names.some((name) => name.length > CHANNEL_BYTES_MAX)) return CHANNEL_TOO_LONG;
+    const own = this.namesOf(receiver, kind);
+    const added = [...new Set(names)].filter((name) => !own.has(name));
+    if (this.count + added.length > SUBSCRIPTIONS_MAX) return TOO_MANY;
+    if (this.nameBytes + bytesOf(added) > NAME_BYTES_MAX) return TOO_MANY;
+    const patterns = kind === 'pattern' ? added.filter((name) => !this.receivers.pattern.has(name)) : [];
+    return this.patternBytes + bytesOf(patterns) > PATTERN_BYTES_MAX ? TOO_MANY_PATTERNS : null;
+  }
+
+  add(receiver: Receiver, kind: SubscriptionKind, name: BinaryString): void {
+    const own = this.names.get(receiver) ?? { channel: new Set(), pattern: new Set(), sharded: new Set() };
+    if (own[kind].has(name)) return;
+    own[kind].add(name);
+    this.names.set(receiver, own);
+    const receivers = this.receivers[kind].get(name) ?? new Set();
+    if (kind === 'pattern' && receivers.size === 0) this.patternBytes += name.length;
+    this.receivers[kind].set(name, receivers.add(receiver));
+    this.count += 1;
+    this.nameBytes += name.length;
+  }
+
+  remove(receiver: Receiver, kind: SubscriptionKind, name: BinaryString): void {
+    const own = this.names.get(receiver);
+    if (own === undefined || !own[kind].delete(name)) return;
+    if (SUBSCRIPTION_KINDS.every((each) => own[each].size === 0)) this.names.delete(receiver);
+    this.count -= 1;
+    this.nameBytes -= name.length;
+    const receivers = this.receivers[kind].get(name);
+    receivers?.delete(receiver);
+    if (receivers?.size !== 0) return;
+    this.receivers[kind].delete(name);
+    if (kind === 'pattern') this.patternBytes -= name.length;
+  }
+
+  removeAll(receiver: Receiver): void {
+    for (const kind of SUBSCRIPTION_KINDS) {
+      for (const name of this.namesOf(receiver, kind)) this.remove(receiver, kind, name);
+    }
+  }
+
+  /** How many times this node delivers a message of that channel. */
+  deliveriesOf(channel: BinaryString, isSharded: boolean): number {
+    let count = 0;
+    for (const [, receivers] of this.matches(channel, isSharded)) count += receivers.size;
+    return count;
+  }
+
+  deliver({ channel, isSharded, payload }: Publication): void {
+    if (this.count === 0) return;
+    let shared: Reply | undefined;
+    for (const [head, receivers] of this.matches(channel, isSharded)) {
+      // All receivers refer to the same bytes of a long message.
+      shared ??=
+        payload.length < UNCOPIED_BYTES_MIN ? payload : new BytesReply(Buffer.from(payload, 'latin1'));
+      const items: readonly Reply[] = [...head, channel, shared];
+      for (const receiver of receivers) receiver.push(items);
+    }
+  }
+
+  /** Only the end of its connection tells a subscriber of a gap. */
+  missed(): void {
+    const subscribers = this.names.size;
+    if (subscribers > 0)
+      this.log.warn({ subscribers }, 'closed all subscribers, because this node has missed messages');
+    for (const receiver of this.names.keys()) {
+      this.removeAll(receiver);
+      receiver.destroy();
+    }
+  }
+
+  /** The receivers of a channel, with the items that precede the channel in their message. */
+  private *matches(
+    channel: BinaryString,
+    isSharded: boolean,
+  ): Iterable<readonly [head: readonly BinaryString[], receivers: ReadonlySet<Receiver>]> {
+    const direct = this.receivers[isSharded ? 'sharded' : 'channel'].get(channel);
+    if (direct !== undefined) yield [[isSharded ? 'smessage' : 'message'], direct];
+    if (isSharded) return;
+    for (const [pattern, receivers] of this.receivers.pattern) {
+      if (matchesGlob(pattern, channel)) yield [['pmessage', pattern], receivers];
+    }
+  }
+}
+
+function bytesOf(names: readonly BinaryString[]): number {
+  return names.reduce((bytes, name) => bytes + name.length, 0);
+}
