@@ -16,6 +16,10 @@ export type ErrorCode =
   | 'NOTSUPPORTED'
   /** The key holds another type of value than the command needs. */
   | 'WRONGTYPE'
+  /** The script is not in the cache. */
+  | 'NOSCRIPT'
+  /** There is no script to kill. */
+  | 'NOTBUSY'
   /** The disk is full. */
   | 'MISCONF'
   /** The data has reached its limit on memory. */

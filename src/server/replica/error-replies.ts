@@ -64,9 +64,6 @@ export function diskIsFull(node: NodeId): ErrorReply {
   );
 }
 
-/** In the words of Redis. */
-export const OUT_OF_MEMORY = new ErrorReply("OOM command not allowed when used memory > 'maxmemory'.");
-
 export function stopping(): ErrorReply {
   return new ErrorReply('TRYAGAIN this node is stopping; nothing was done');
 }

@@ -5,6 +5,7 @@
 
 import type { ReplicaEvent } from '../../contracts/trace/events.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
+import type { Interpreter } from '../store/commands/scripts/interpreter.js';
 import type { FileSystem } from '../wal/files/file-system.js';
 import type { ReplicaMessage } from './replica-message.js';
 import type { StepFeed } from './step-feed.js';
@@ -19,6 +20,8 @@ interface ReplicaLog {
 export interface Host {
   readonly fileSystem: FileSystem;
   readonly log: ReplicaLog;
+  /** Without one, scripts are refused. */
+  readonly interpreter?: Interpreter;
   /** Monotonic milliseconds. */
   nowMs(): number;
   /** Milliseconds since the epoch; may jump. */

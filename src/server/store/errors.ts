@@ -17,6 +17,8 @@ export function invalidExpireTime(command: string): ErrorReply {
 export const REPLY_TOO_LONG = new ErrorReply(
   `ERR the reply would exceed ${REPLY_BYTES_MAX} bytes; request less data at a time`,
 );
+export const NO_INTERPRETER = new ErrorReply('NOTSUPPORTED scripts cannot run here');
+export const OUT_OF_MEMORY = new ErrorReply("OOM command not allowed when used memory > 'maxmemory'.");
 export const OFFSET_OUT_OF_RANGE = new ErrorReply('ERR offset is out of range');
 
 /** Redis treats some arguments as C strings, which end at the first zero byte. */

@@ -5,6 +5,7 @@
  * Commands on whole databases are deliberately left out: only the engine can list keys.
  */
 import { hasKeys } from '../../base/resp/catalog/command-keys.js';
+import { isScriptCommand } from '../../base/resp/catalog/scripts.js';
 import { REPLY_BYTES_MAX } from '../../base/resp/limits.js';
 import type { Reply } from '../../base/resp/reply.js';
 import { replyBytesMax } from '../../base/resp/reply-size.js';
@@ -12,8 +13,11 @@ import type { SingleCommand } from './command.js';
 import { checkArity, unknownCommand } from './commands/arity.js';
 import { commandTable } from './commands/command-table.js';
 import { Execution } from './commands/execution.js';
-import { internalReads, KEYSPACE_READ } from './commands/internal-reads.js';
+import { internalCommands } from './commands/internal-commands.js';
+import { KEYSPACE_READ } from './commands/internal-reads.js';
 import { COUNT_KEYS_IN_SLOT_READ } from './commands/long-handlers.js';
+import type { Effects } from './commands/scripts/effects.js';
+import { type ScriptRequest, Scripts } from './commands/scripts/scripts.js';
 import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from './errors.js';
 import { type Keys, NO_KEYS } from './keyspace/keys.js';
 import { DATABASE_COUNT } from './keyspace/keyspace.js';
@@ -26,18 +30,21 @@ export function isAboutDatabases({ arguments: [name = ''] }: SingleCommand): boo
   const specification = commandTable.get(name)?.specification;
   if (specification === undefined) return DATABASE_READS.has(name);
 
-  // There are no functions, so flushing them needs no keys.
-  return (
-    !hasKeys(specification.description) && name !== 'FUNCTION' && specification.description.group !== 'pubsub'
-  );
+  const { description } = specification;
+  return !hasKeys(description) && description.group !== 'scripting' && description.group !== 'pubsub';
 }
 
 export class FetchedKeysMachine {
   private readonly execution = new Execution(NO_KEYS);
+  private effects: Effects | null = null;
 
   /** `random` returns numbers in [0, 1). */
-  constructor(random: () => number) {
-    this.execution.random = random;
+  constructor(private readonly random: () => number) {}
+
+  /** From now on, commands may be scripts, and throw `ScriptAborted`. All writes are recorded as effects. */
+  allowScripts(request: ScriptRequest): void {
+    this.effects = request.effects;
+    this.execution.runScript = new Scripts(request).run;
   }
 
   /** Keys that have expired at `nowMs` do not exist. */
@@ -65,18 +72,20 @@ export class FetchedKeysMachine {
   private begin(keys: Keys, nowMs: number): void {
     this.execution.keys = keys;
     this.execution.replyBytesLeft = REPLY_BYTES_MAX;
+    this.execution.random = this.random;
     this.execution.nowMs = Math.floor(nowMs);
   }
 
   private carryOut({ arguments: words, database }: SingleCommand): Reply {
     const [name = ''] = words;
     const known = commandTable.get(name);
-    const run = known?.run ?? internalReads.get(name);
+    const run = known?.run ?? internalCommands.get(name);
     if (run === undefined) return unknownCommand(words);
     const refusal = known === undefined ? null : checkArity(known.specification, words);
     if (refusal !== null) return refusal;
     if (database >= DATABASE_COUNT) return DATABASE_OUT_OF_RANGE;
     this.execution.select(database);
-    return run(this.execution, words);
+    const effects = known?.kind === 'write' && !isScriptCommand(name) ? this.effects : null;
+    return effects === null ? run(this.execution, words) : effects.write(this.execution, run, words);
   }
 }

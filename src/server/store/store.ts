@@ -33,10 +33,11 @@ import type { ReadCommand, SingleCommand, WatchedKey } from './command.js';
 import { checkArity } from './commands/arity.js';
 import { commandTable } from './commands/command-table.js';
 import { Execution, SeededRandom } from './commands/execution.js';
-import { internalReads } from './commands/internal-reads.js';
+import { internalCommands } from './commands/internal-commands.js';
 import { longHandlers, longReads } from './commands/long-handlers.js';
 import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from './errors.js';
 import { Encoding, type KeyRecord } from './keyspace/key-record.js';
+import type { Keys } from './keyspace/keys.js';
 import { DATABASE_COUNT, Keyspace } from './keyspace/keyspace.js';
 import { StoredKeys } from './keyspace/stored-keys.js';
 import { finish, type LongTask } from './long-task.js';
@@ -83,6 +84,11 @@ export class Store {
   /** The memory that all keys and values take. */
   get dataBytes(): number {
     return this.keyspace.databases.reduce((bytes, { keys }) => bytes + keys.dataBytes, 0);
+  }
+
+  /** The keys at `lastApplied`, only to be read, and only until the next entry is applied. */
+  get appliedKeys(): Keys {
+    return this.stored;
   }
 
   /** The same watch, with the current version if only other keys have changed that: see `Database`. */
@@ -172,7 +178,7 @@ export class Store {
 
   /** The keys at `lastApplied`, frozen before this returns. The caller reads them to the end, or ends them. */
   keys(): FrozenKeys {
-    return new FrozenKeys(freeze(this.keyspace, this.clockMs, this.appliedIndex));
+    return new FrozenKeys(freeze(this.keyspace, this.clockMs, this.appliedIndex, DATABASE_COUNT - 1));
   }
 
   /** Replaces everything by a machine that was loaded from a snapshot. */
@@ -236,7 +242,7 @@ export class Store {
     if (command.kind === 'clock') return null;
     if (command.kind === 'transaction') return finish(this.runTransaction(command));
     const name = command.arguments[0] ?? '';
-    const run = commandTable.get(name)?.run ?? internalReads.get(name);
+    const run = commandTable.get(name)?.run ?? internalCommands.get(name);
     return this.refusalOf(command) ?? run?.(this.execution, command.arguments) ?? null;
   }
 
@@ -251,7 +257,7 @@ export class Store {
   private refusalOf(command: SingleCommand): ErrorReply | null {
     const name = command.arguments[0] ?? '';
     const known = commandTable.get(name);
-    if (known === undefined && !internalReads.has(name)) {
+    if (known === undefined && !internalCommands.has(name)) {
       throw new UnknownEntryError(
         `unknown command ${JSON.stringify(name)} at index ${this.appliedIndex + 1}`,
       );

@@ -1,6 +1,6 @@
 /** The limit on the memory that data takes. */
 import { describe, expect, it } from 'vitest';
-import { OUT_OF_MEMORY } from '../../../src/server/replica/error-replies.js';
+import { OUT_OF_MEMORY } from '../../../src/server/store/errors.js';
 import { single, VirtualCluster } from './virtual-cluster.js';
 
 const LIMIT = 100_000;

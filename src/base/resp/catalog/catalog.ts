@@ -13,6 +13,7 @@ import { listCommands } from './lists.js';
 import { publishCommands, subscriptionCommands } from './pubsub.js';
 import { rangeCommands } from './ranges.js';
 import { scanCommands } from './scan.js';
+import { scriptCommands } from './scripts.js';
 import { serverCommands } from './server.js';
 import { setCommands } from './sets.js';
 import { stringCommands } from './strings.js';
@@ -30,6 +31,7 @@ const ALL: readonly CommandDescription[] = [
   ...publishCommands,
   ...rangeCommands,
   ...scanCommands,
+  ...scriptCommands,
   ...serverCommands,
   ...setCommands,
   ...stringCommands,

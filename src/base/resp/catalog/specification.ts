@@ -24,8 +24,9 @@ export function specify(description: CommandDescription): CommandSpecification {
   };
 }
 
-/** As in Redis, a command that only groups subcommands, or publishes, neither reads nor writes. */
-function flagsOf({ flags, kind, subcommands }: CommandDescription): readonly string[] {
+/** As in Redis, a command that only groups subcommands, publishes or runs a script neither reads nor writes itself. */
+function flagsOf({ flags, group, kind, name, subcommands }: CommandDescription): readonly string[] {
   if (kind === 'node' || subcommands !== undefined || flags.includes('pubsub')) return flags;
+  if (group === 'scripting') return name.endsWith('_RO') ? ['readonly', ...flags] : flags;
   return [kind === 'write' ? 'write' : 'readonly', ...flags];
 }

@@ -15,7 +15,7 @@ import type { PaxosCore } from '../../../protocols/paxos/core.js';
 import type { Answer as CoreAnswer, MembersAnswer, Outcome } from '../../../protocols/paxos/effects.js';
 import type { ReadCommand, SingleCommand, WriteCommand } from '../../store/command.js';
 import { KEYSPACE_READ } from '../../store/commands/internal-reads.js';
-import { DATABASE_OUT_OF_RANGE } from '../../store/errors.js';
+import { DATABASE_OUT_OF_RANGE, OUT_OF_MEMORY } from '../../store/errors.js';
 import { mayGrow } from '../../store/growth.js';
 import { DATABASE_COUNT } from '../../store/keyspace/keyspace.js';
 import {
@@ -27,15 +27,7 @@ import {
 } from '../../store/single-key.js';
 import type { WriteAheadLog } from '../../wal/log/write-ahead-log.js';
 import type { Answer, DataMemory, InspectedAcceptor, PaxosNodeEngine } from '../engine.js';
-import {
-  diskIsFull,
-  notSupported,
-  OUT_OF_MEMORY,
-  refusalOf,
-  replyToChange,
-  stopping,
-  unknownOf,
-} from '../error-replies.js';
+import { diskIsFull, notSupported, refusalOf, replyToChange, stopping, unknownOf } from '../error-replies.js';
 import type { KeyCopy } from '../key-copy.js';
 import { RequestGathering } from '../request-gathering.js';
 import { scanByType } from '../typed-scan.js';

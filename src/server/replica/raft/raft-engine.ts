@@ -90,7 +90,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.messages = logMessages(this, store);
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
-    this.writes = new WriteRouting(parts, this.pending, settings.requestMs);
+    this.writes = new WriteRouting(parts, this.pending, settings.requestMs, settings.electionMs);
     this.replicaCounts = new ReplicaCounts(core, host, turns);
     this.memberChanges = new MemberChanges(core, host, settings.requestMs);
     this.reads = new LinearizableReads(

@@ -15,6 +15,9 @@ export interface RaftParts {
   readonly clock: LogClock;
   /** Infinity if the data may take any amount of memory. */
   readonly dataBytesMax: number;
-  readonly host: Pick<Host, 'after' | 'defer' | 'nowMs' | 'random' | 'steps' | 'wallMs'>;
+  readonly host: Pick<
+    Host,
+    'after' | 'clusterVersion' | 'defer' | 'interpreter' | 'nowMs' | 'random' | 'steps' | 'wallMs'
+  >;
   readonly turns: Pick<Turns, 'send' | 'wake'>;
 }

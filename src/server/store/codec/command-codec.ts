@@ -76,6 +76,17 @@ export function commandText(payload: Uint8Array): string {
   return `${length} ${beginning}${textOf(payload, length - TEXT_PART_BYTES, length)}`;
 }
 
+/** A hash of the same parts as `commandText`: 32-bit FNV-1a. */
+export function commandHash(payload: Uint8Array): number {
+  const { length } = payload;
+  let hash = 0x811c9dc5 ^ length;
+  for (let at = TIME_BYTES; at < length; at += 1) {
+    if (at === TIME_BYTES + TEXT_PART_BYTES) at = Math.max(at, length - TEXT_PART_BYTES);
+    hash = Math.imul(hash ^ (payload[at] ?? 0), 0x01000193);
+  }
+  return hash >>> 0;
+}
+
 function textOf(bytes: Uint8Array, from: number, to: number): string {
   return String.fromCharCode(...bytes.subarray(from, to));
 }

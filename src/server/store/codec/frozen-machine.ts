@@ -1,6 +1,6 @@
 /** The machine at one moment, to be read in slices while entries are applied. */
 import type { FrozenTable } from '../keyspace/frozen-table.js';
-import type { Keyspace } from '../keyspace/keyspace.js';
+import { INTERNAL_DATABASE, type Keyspace } from '../keyspace/keyspace.js';
 
 export interface FrozenDatabase {
   readonly number: number;
@@ -21,14 +21,21 @@ export interface FrozenMachine {
  * Freezes the machine at index `lastApplied`; later changes do not affect the copy. Does not visit any keys. Call
  * `end` for the records of each database that is not read to the end.
  */
-export function freeze(keyspace: Keyspace, timeMs: number, lastApplied: number): FrozenMachine {
+export function freeze(
+  keyspace: Keyspace,
+  timeMs: number,
+  lastApplied: number,
+  lastDatabase: number = INTERNAL_DATABASE,
+): FrozenMachine {
   const databases: FrozenDatabase[] = [];
   for (const [number, { deletionVersions, keys, swappedAtVersion }] of keyspace.databases.entries()) {
-    if (keys.size + deletionVersions.length + swappedAtVersion === 0) continue;
+    if (number > lastDatabase || keys.size + deletionVersions.length + swappedAtVersion === 0) continue;
     const records = keys.freeze(lastApplied);
     databases.push({ number, swappedAtVersion, deletionVersions: deletionVersions.slice(), records });
   }
-  const hasOnlyStrings = keyspace.databases.every(({ keys }) => keys.collectionCount === 0);
+  const hasOnlyStrings =
+    databases.at(-1)?.number !== INTERNAL_DATABASE &&
+    keyspace.databases.every(({ keys }) => keys.collectionCount === 0);
   return { lastApplied, timeMs, hasOnlyStrings, databases };
 }
 

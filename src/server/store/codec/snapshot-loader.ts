@@ -13,7 +13,7 @@ import { type Database, DELETION_VERSION_COUNT } from '../keyspace/database.js';
 import { KeyBytes } from '../keyspace/key-bytes.js';
 import { isCollection } from '../keyspace/key-record.js';
 import type { NewRecord } from '../keyspace/key-table.js';
-import { DATABASE_COUNT, Keyspace } from '../keyspace/keyspace.js';
+import { INTERNAL_DATABASE, Keyspace } from '../keyspace/keyspace.js';
 import { encodingIn, expiresIn } from './record-head.js';
 import { END_OF_DATABASES, SNAPSHOT_MARK, STRINGS_SNAPSHOT_MARK } from './snapshot-format.js';
 
@@ -66,7 +66,8 @@ export class SnapshotLoader {
       this.readPart = null;
       return;
     }
-    if (number >= DATABASE_COUNT || number <= this.number) reader.fail(`database ${number} is out of place`);
+    if (number > INTERNAL_DATABASE || number <= this.number)
+      reader.fail(`database ${number} is out of place`);
     const database = this.keyspace.database(number);
     database.swappedAtVersion = this.readVersion(reader);
     this.readDeletionVersions(reader, database);

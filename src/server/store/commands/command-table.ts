@@ -14,6 +14,7 @@ import { listCommands } from '../../../base/resp/catalog/lists.js';
 import { publishCommands } from '../../../base/resp/catalog/pubsub.js';
 import { rangeCommands } from '../../../base/resp/catalog/ranges.js';
 import { scanCommands } from '../../../base/resp/catalog/scan.js';
+import { scriptCommands } from '../../../base/resp/catalog/scripts.js';
 import { setCommands } from '../../../base/resp/catalog/sets.js';
 import { type CommandSpecification, specify } from '../../../base/resp/catalog/specification.js';
 import { stringCommands } from '../../../base/resp/catalog/strings.js';
@@ -32,6 +33,7 @@ import { listHandlers } from './lists/lists.js';
 import { publishHandlers } from './publish.js';
 import { rangeHandlers } from './ranges.js';
 import { scanHandlers } from './scan.js';
+import { scriptHandlers } from './scripts/handlers.js';
 import { setHandlers } from './sets/sets.js';
 import { stringHandlers } from './strings.js';
 
@@ -56,6 +58,7 @@ export const commandTable: ReadonlyMap<string, StoreCommand> = new Map(
     ...define(rangeCommands, rangeHandlers),
     ...define(scanCommands, scanHandlers),
     ...define(setCommands, setHandlers),
+    ...define(scriptCommands, scriptHandlers),
     ...define(stringCommands, stringHandlers),
   ]
     .map((command) => [command.specification.name, command] as const)

@@ -24,18 +24,18 @@ const INVALID_SECOND = new ErrorReply('ERR invalid second DB index');
 const BAD_FUNCTION_FLUSH = new ErrorReply('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
 
 function dbsize(execution: Execution): Reply {
-  return execution.keyspace.countAt(execution.database, execution.nowMs);
+  return execution.databases.count(execution.databaseNumber, execution.nowMs);
 }
 
 function flushdb(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
   if (!flushOptionsFit(commandArguments)) return SYNTAX_ERROR;
-  execution.keyspace.flush(execution.database, execution.version);
+  execution.databases.flush(execution.databaseNumber);
   return OK;
 }
 
 function flushall(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
   if (!flushOptionsFit(commandArguments)) return SYNTAX_ERROR;
-  for (const database of execution.keyspace.databases) execution.keyspace.flush(database, execution.version);
+  for (let database = 0; database < DATABASE_COUNT; database += 1) execution.databases.flush(database);
   return OK;
 }
 
@@ -52,8 +52,7 @@ function swapdb(execution: Execution, [, one = '', other = '']: readonly BinaryS
   if (second instanceof ErrorReply) return second;
   if (first instanceof ErrorReply) return first;
   if (first === second) return OK;
-  const { keyspace, version } = execution;
-  keyspace.swap(keyspace.database(first), keyspace.database(second), version);
+  execution.databases.swap(first, second);
   return OK;
 }
 

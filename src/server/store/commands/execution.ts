@@ -4,7 +4,7 @@ import type { CommandDescription, NameIn } from '../../../base/resp/catalog/desc
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { Collection, ReadonlyCollection } from '../collections/collection.js';
-import { WRONG_TYPE } from '../errors.js';
+import { NO_INTERPRETER, WRONG_TYPE } from '../errors.js';
 import type { Database } from '../keyspace/database.js';
 import {
   type CollectionEncoding,
@@ -14,13 +14,15 @@ import {
   isDue,
   type KeyRecord,
 } from '../keyspace/key-record.js';
-import type { Keys } from '../keyspace/keys.js';
+import type { Databases, Keys } from '../keyspace/keys.js';
 import type { Keyspace } from '../keyspace/keyspace.js';
 import { SingleRecord } from '../keyspace/single-record.js';
 import { StoredKeys } from '../keyspace/stored-keys.js';
 import { refuse } from '../refusal.js';
 
-const NO_DATABASES = new ErrorReply('NOTSUPPORTED a command on a whole database cannot run here');
+const NO_DATABASES = new ErrorReply(
+  'NOTSUPPORTED on this engine, a command on a whole database cannot be combined with others',
+);
 
 /** Runs one command; the number of its arguments has been checked. */
 export type Handler = (execution: Execution, commandArguments: readonly BinaryString[]) => Reply;
@@ -39,10 +41,17 @@ export class Execution {
   random: () => number = () => 0;
   /** How long the reply may be. The commands of a transaction share the limit. */
   replyBytesLeft: number = REPLY_BYTES_MAX;
+  /** Runs EVAL and its relatives. A log has only their effects, so applying it needs no interpreter. */
+  runScript: Handler = () => NO_INTERPRETER;
 
   constructor(public keys: Keys) {}
 
-  /** For commands on whole databases, which need a node's own memory. */
+  /** Refuses the command where keys are fetched one by one. */
+  get databases(): Databases {
+    return this.keys.databases ?? refuse(NO_DATABASES);
+  }
+
+  /** For commands that need a node's own memory. */
   get keyspace(): Keyspace {
     return this.stored.keyspace;
   }

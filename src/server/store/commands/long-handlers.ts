@@ -2,6 +2,7 @@
  * Commands on very many keys. They pause now and then, so that a node can do other work meanwhile. Those that read
  * use a frozen copy of their database.
  */
+
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../base/resp/reply-size.js';
@@ -10,6 +11,7 @@ import { REPLY_TOO_LONG } from '../errors.js';
 import { isDue } from '../keyspace/key-record.js';
 import { keySlot } from '../keyspace/key-slot.js';
 import { DATABASE_COUNT } from '../keyspace/keyspace.js';
+import { StoredKeys } from '../keyspace/stored-keys.js';
 import { finish, type LongTask } from '../long-task.js';
 import { wrongArity } from './arity.js';
 import type { Execution, Handler } from './execution.js';
@@ -117,6 +119,27 @@ export const longHandlers: ReadonlyMap<string, LongHandler> = new Map([
 ]);
 
 function visitKeys(
+  execution: Execution,
+  visit: (key: BinaryString) => void,
+  reply: () => Reply,
+): LongTask<Reply> {
+  return (execution.keys instanceof StoredKeys ? visitFrozenKeys : visitListedKeys)(execution, visit, reply);
+}
+
+/** For the keys of a script, which nothing else changes meanwhile. */
+function* visitListedKeys(
+  { databaseNumber, databases, nowMs }: Execution,
+  visit: (key: BinaryString) => void,
+  reply: () => Reply,
+): LongTask<Reply> {
+  for (const { expiresAtMs, key } of databases.inOrder(databaseNumber, 0)) {
+    if (!isDue(expiresAtMs, nowMs)) visit(key);
+    yield;
+  }
+  return reply();
+}
+
+function visitFrozenKeys(
   { database, nowMs, version }: Execution,
   visit: (key: BinaryString) => void,
   reply: () => Reply,

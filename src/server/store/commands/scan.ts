@@ -44,11 +44,10 @@ function randomkey(execution: Execution): Reply {
 /** Adds keys whose hash is at least `from` and less than `to`, up to the limit. */
 function collectCandidates(execution: Execution, from: number, to: number, candidates: BinaryString[]): void {
   if (candidates.length >= RANDOM_CANDIDATES) return;
-  const { keys } = execution.database;
-  for (const address of keys.inOrder(from)) {
-    if (keys.memory.hash(address) >= to) return;
-    if (isDue(keys.memory.expiresAtMs(address), execution.nowMs)) continue;
-    candidates.push(keys.memory.keyText(address));
+  for (const { expiresAtMs, hash, key } of execution.databases.inOrder(execution.databaseNumber, from)) {
+    if (hash >= to) return;
+    if (isDue(expiresAtMs, execution.nowMs)) continue;
+    candidates.push(key);
     if (candidates.length >= RANDOM_CANDIDATES) return;
   }
 }
@@ -69,17 +68,14 @@ function scan(execution: Execution, commandArguments: readonly BinaryString[]): 
   let seen = 0;
   let bytes = 0;
   let lastHash = -1;
-  const { keys } = execution.database;
-  for (const address of keys.inOrder(options.cursor)) {
-    const hash = keys.memory.hash(address);
+  const { databaseNumber, databases, nowMs } = execution;
+  for (const { encoding, expiresAtMs, hash, key } of databases.inOrder(databaseNumber, options.cursor)) {
     // A cursor cannot split keys that have the same hash.
     if ((seen >= options.count || bytes >= PAGE_BYTES_MAX) && hash !== lastHash) return [String(hash), found];
     seen += 1;
-    bytes += keys.memory.keyLength(address);
+    bytes += key.length;
     lastHash = hash;
-    if (isDue(keys.memory.expiresAtMs(address), execution.nowMs)) continue;
-    const key = keys.memory.keyText(address);
-    if (isWanted(key, keys.memory.encoding(address) as Encoding, options)) found.push(key);
+    if (!isDue(expiresAtMs, nowMs) && isWanted(key, encoding, options)) found.push(key);
   }
   return ['0', found];
 }

@@ -5,7 +5,7 @@
 
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { Publication } from '../publication.js';
-import type { KeyRecord } from './key-record.js';
+import type { Encoding, KeyRecord } from './key-record.js';
 import type { SingleRecord } from './single-record.js';
 
 export interface Keys {
@@ -17,6 +17,25 @@ export interface Keys {
   version(database: number, key: BinaryString, nowMs: number): number;
   /** Sends a message if the changes are committed, and only then. Left out for a run whose changes are discarded. */
   publish?(publication: Publication): void;
+  /** Left out where keys are fetched one by one. */
+  readonly databases?: Databases;
+}
+
+export interface ListedKey {
+  readonly key: BinaryString;
+  readonly hash: number;
+  readonly encoding: Encoding;
+  readonly expiresAtMs: number | null;
+}
+
+/** What commands on whole databases need. */
+export interface Databases {
+  /** The number of keys that exist at `nowMs`. */
+  count(database: number, nowMs: number): number;
+  /** The keys whose hash is at least `fromHash`, ordered by hash. They may have expired. Change nothing meanwhile. */
+  inOrder(database: number, fromHash: number): Iterable<ListedKey>;
+  flush(database: number): void;
+  swap(first: number, second: number): void;
 }
 
 export const NO_KEYS: Keys = { find: () => null, put: () => undefined, version: () => 0 };

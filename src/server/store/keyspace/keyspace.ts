@@ -5,12 +5,19 @@ import { Database } from './database.js';
 import { KeyTable } from './key-table.js';
 import { NO_RECORD } from './slabs.js';
 
+/** The databases that clients see. */
 export const DATABASE_COUNT = 16;
+/** One more, for replicated state that is not a client's key, such as scripts. Only internal commands change it. */
+export const INTERNAL_DATABASE = DATABASE_COUNT;
 
 export class Keyspace {
-  readonly databases: readonly Database[] = Array.from({ length: DATABASE_COUNT }, () => new Database());
   /** Null unless an entry is being applied whose changes someone listens to. */
   recorder: ChangeRecorder | null = null;
+  /** With the internal one. */
+  readonly databases: readonly Database[] = Array.from(
+    { length: INTERNAL_DATABASE + 1 },
+    () => new Database(),
+  );
 
   /** When the next key expires, in milliseconds since the epoch; Infinity if no key does. */
   get nextExpiryMs(): number {
@@ -19,7 +26,7 @@ export class Keyspace {
     return nextMs;
   }
 
-  /** `number` must be below `DATABASE_COUNT`. */
+  /** `number` must be at most `INTERNAL_DATABASE`. */
   database(number: number): Database {
     const database = this.databases[number];
     invariant(database !== undefined, () => `database ${number} does not exist`);

@@ -3,12 +3,13 @@
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { Publication } from '../publication.js';
 import { KeyBytes } from './key-bytes.js';
-import type { KeyRecord } from './key-record.js';
-import type { Keys } from './keys.js';
+import type { Encoding, KeyRecord } from './key-record.js';
+import type { Databases, Keys, ListedKey } from './keys.js';
 import { DATABASE_COUNT, type Keyspace } from './keyspace.js';
 import type { SingleRecord } from './single-record.js';
 
-export class StoredKeys implements Keys {
+export class StoredKeys implements Keys, Databases {
+  readonly databases: Databases = this;
   /** The log index, which becomes the version of changed records. */
   index = 0;
 
@@ -34,5 +35,30 @@ export class StoredKeys implements Keys {
 
   version(database: number, key: BinaryString, nowMs: number): number {
     return this.keyspace.database(database).watch(key, nowMs);
+  }
+
+  count(database: number, nowMs: number): number {
+    return this.keyspace.countAt(this.keyspace.database(database), nowMs);
+  }
+
+  *inOrder(database: number, fromHash: number): Iterable<ListedKey> {
+    const { keys } = this.keyspace.database(database);
+    const { memory } = keys;
+    for (const address of keys.inOrder(fromHash)) {
+      yield {
+        key: memory.keyText(address),
+        hash: memory.hash(address),
+        encoding: memory.encoding(address) as Encoding,
+        expiresAtMs: memory.expiresAtMs(address),
+      };
+    }
+  }
+
+  flush(database: number): void {
+    this.keyspace.flush(this.keyspace.database(database), this.index);
+  }
+
+  swap(first: number, second: number): void {
+    this.keyspace.swap(this.keyspace.database(first), this.keyspace.database(second), this.index);
   }
 }

@@ -82,6 +82,7 @@ class Rig {
       nowMs: () => this.nowMs,
       wallMs: () => 1_000_000 + this.nowMs,
       random: () => 0,
+      clusterVersion: () => 2,
       after: (_delayMs: number, action: () => void) => this.startTimer(action),
       defer: (action: () => void) => action(),
     };
@@ -90,7 +91,7 @@ class Rig {
         core: this.core,
         store: this.store,
         wal: this.disk,
-        clock: new LogClock({ ...host, clusterVersion: () => 2 }, this.store),
+        clock: new LogClock(host, this.store),
         dataBytesMax: Number.POSITIVE_INFINITY,
         host,
         turns: { wake: () => undefined, send: (to, message) => this.send(to, message) },

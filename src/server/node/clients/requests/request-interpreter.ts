@@ -6,6 +6,7 @@ import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { WatchedKey } from '../../../store/command.js';
 import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
+import { checkSizes, checkVersion } from '../../../store/commands/command-checks.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import { VERSION_READ } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
@@ -16,9 +17,9 @@ import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-co
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
 import type { Client } from '../server-context.js';
 import { answered, type Request } from './request.js';
-import { checkSizes, checkVersion, NO_AUTHENTICATION } from './request-checks.js';
 import { Transaction } from './transaction.js';
 
+const NO_AUTHENTICATION = new ErrorReply('NOAUTH Authentication required.');
 /** Limited, because all watched keys are written to the log with the transaction. */
 const WATCHED_KEYS_MAX = 1024;
 const WATCHED_BYTES_MAX = 1024 * 1024;

@@ -11,9 +11,18 @@
  *
  * A write that is found may be this one or the same command from another client. Entries do not name their
  * request, which would make each of them larger, so the outcome of such a write stays unknown.
+ *
+ * A request with scripts is not in the log itself, but its effects are, with its fingerprint. One without effects is
+ * never found, and running it again does no harm.
  */
+
 import { EntryKind, type LogEntry, type LogIndex } from '../../../../protocols/consensus/types.js';
 import { commandText } from '../../../store/codec/command-codec.js';
+import {
+  encodesScripts,
+  fingerprintIn,
+  fingerprintOf,
+} from '../../../store/commands/scripts/script-entries.js';
 import type { Destination, ForwardedWrite } from './forwarded-writes.js';
 
 /** The part of a log to search, for example that of a `RaftCore`. */
@@ -35,13 +44,15 @@ export class CommittedWrites {
     const from = Math.min(...writes.map(({ afterIndex }) => afterIndex)) + 1;
     for (const entry of log.committedEntries(from)) {
       if (entry.kind !== EntryKind.Command) continue;
-      this.newest.set(`${entry.term} ${commandText(entry.data)}`, entry.index);
+      this.newest.set(`${entry.term} ${fingerprintIn(entry.data) ?? commandText(entry.data)}`, entry.index);
     }
   }
 
   /** False if the write is not committed and never will be. */
   mayHold({ afterIndex, term, write }: ForwardedWrite): boolean {
     if (afterIndex + 1 < this.log.firstLogIndex) return true;
-    return (this.newest.get(`${term} ${commandText(write.payload)}`) ?? 0) > afterIndex;
+    const { payload } = write;
+    const text = encodesScripts(payload) ? fingerprintOf(payload) : commandText(payload);
+    return (this.newest.get(`${term} ${text}`) ?? 0) > afterIndex;
   }
 }

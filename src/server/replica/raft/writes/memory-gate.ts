@@ -11,6 +11,8 @@ import type { RaftParts } from '../raft-parts.js';
 /** Estimates may exceed the limit by this share, so that overwrites just below it still go in batches. */
 const SLACK = 1 / 16;
 
+type Decision = 'admit' | 'wait' | 'reject';
+
 export class MemoryGate {
   private term: Term = 0;
   private dataBytes = 0;
@@ -33,14 +35,20 @@ export class MemoryGate {
     this.dataBytes = store.dataBytes;
   }
 
-  decide(payload: Uint8Array): 'admit' | 'wait' | 'reject' {
+  decide(payload: Uint8Array): Decision {
+    const decision = this.decideGrowth();
+    return decision === 'admit' || mayGrow(openCommand(payload).command) ? decision : 'admit';
+  }
+
+  /** For a write that may add data. */
+  decideGrowth(): Decision {
     const {
       dataBytes,
       parts: { dataBytesMax },
       reservedBytes,
     } = this;
     const fits = dataBytes <= dataBytesMax && dataBytes + reservedBytes <= dataBytesMax * (1 + SLACK);
-    if (fits || !mayGrow(openCommand(payload).command)) return 'admit';
+    if (fits) return 'admit';
     return reservedBytes > 0 ? 'wait' : 'reject';
   }
 

@@ -6,17 +6,19 @@
  * order.
  */
 
+import { ErrorReply } from '../../../../base/resp/reply.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
 import { EntryKind, type LogIndex, type NodeId, type Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import { setCommandTime } from '../../../store/codec/command-codec.js';
+import { encodesScripts } from '../../../store/commands/scripts/script-entries.js';
+import { OUT_OF_MEMORY } from '../../../store/errors.js';
 import type { Answer } from '../../engine.js';
 import {
   asReadReply,
   diskIsFull,
   leaderChanged,
   leaderLost,
-  OUT_OF_MEMORY,
   stopping,
   tooManyWaiting,
 } from '../../error-replies.js';
@@ -27,6 +29,7 @@ import { CommittedWrites } from './committed-writes.js';
 import { ForwardedWrites } from './forwarded-writes.js';
 import { MemoryGate } from './memory-gate.js';
 import type { PendingWrites } from './pending-writes.js';
+import { ScriptedWrites } from './scripted-writes.js';
 import { type RoutedWrite, WaitingWrites } from './waiting-writes.js';
 
 export class WriteRouting {
@@ -37,7 +40,8 @@ export class WriteRouting {
   /** Where the newest batch ends. */
   private proposedIndex: LogIndex = 0;
   private readonly memory: MemoryGate;
-  /** Writes that wait at the memory gate, and those behind them. */
+  private readonly scripts: ScriptedWrites;
+  /** Writes that wait at the memory gate or for their scripts to run, and those behind them. */
   private held: readonly RoutedWrite[] = [];
   private arrivals = 0;
   /** A tick has passed since the last turn. */
@@ -49,6 +53,7 @@ export class WriteRouting {
     /** Takes over the proposed writes. */
     private readonly pending: PendingWrites,
     private readonly requestTimeoutMs: number,
+    electionMs: number,
   ) {
     const { core, host, turns } = parts;
     this.core = core;
@@ -56,6 +61,7 @@ export class WriteRouting {
     this.waiting = new WaitingWrites(requestTimeoutMs);
     this.gathering = new Gathering(host, turns.wake, IN_ORDER);
     this.memory = new MemoryGate(parts);
+    this.scripts = new ScriptedWrites(parts, electionMs);
   }
 
   /** Routes a write from a client of this node. */
@@ -215,6 +221,7 @@ export class WriteRouting {
     this.held = [];
     const timeMs = this.parts.clock.stamp(core.term);
     memory.measure();
+    this.scripts.begin(writes);
     let count = 0;
     for (const write of writes) {
       if (!this.pass(write, timeMs)) break;
@@ -226,17 +233,30 @@ export class WriteRouting {
     this.gathering.started(count);
   }
 
-  /** Proposes, rejects or redirects a write. Returns false if it has to wait at the memory gate. */
+  /** Proposes, rejects or redirects a write. Returns false if it has to wait. */
   private pass(write: RoutedWrite, timeMs: number): boolean {
-    const decision = this.mayPropose(write) ? this.memory.decide(write.payload) : 'redirect';
-    if (decision === 'admit' && this.proposeHere(write, timeMs)) return true;
-    if (decision === 'wait') {
+    const outcome = this.mayPropose(write) ? this.admit(write, timeMs) : undefined;
+    if (outcome === null) {
       if (this.parts.host.nowMs() - write.startedMs < this.requestTimeoutMs) return false;
       write.answer(tooManyWaiting());
-    } else if (decision === 'reject') write.answer(OUT_OF_MEMORY);
+    } else if (outcome instanceof ErrorReply) write.answer(outcome);
+    else if (outcome !== undefined && this.proposeHere(outcome, timeMs)) return true;
     else if (write.refuse === null) this.forward(write);
     else write.refuse();
     return true;
+  }
+
+  /** What to append for a write, or its error; null if it has to wait. */
+  private admit(write: RoutedWrite, timeMs: number): RoutedWrite | ErrorReply | null {
+    const { memory, scripts } = this;
+    if (!encodesScripts(write.payload)) {
+      const decision = memory.decide(write.payload);
+      if (decision === 'wait') return null;
+      return decision === 'admit' ? write : OUT_OF_MEMORY;
+    }
+    const decision = memory.decideGrowth();
+    if (decision === 'wait' && !scripts.isPrepared(write)) return null;
+    return scripts.resolve(write, timeMs, decision === 'reject');
   }
 
   /** Returns false if this node cannot accept the write now; nothing was done. */

@@ -1,10 +1,8 @@
-/** Checks that requests must pass before they reach the store or the log. */
-import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
-import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
-import { KEY_BYTES_MAX } from '../../../../base/resp/limits.js';
-import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
-
-export const NO_AUTHENTICATION = new ErrorReply('NOAUTH Authentication required.');
+/** Checks that commands of clients and scripts must pass before they reach the store or the log. */
+import { keysOf } from '../../../base/resp/catalog/command-keys.js';
+import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
+import { KEY_BYTES_MAX } from '../../../base/resp/limits.js';
+import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 
 /** Null, or the error if some member might not understand the command. */
 export function checkVersion(

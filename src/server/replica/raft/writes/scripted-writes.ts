@@ -1,0 +1,170 @@
+/**
+ * Turns requests with scripts into entries with their effects. Only the leader runs a script, and before anything
+ * enters the log, so no script can make replicas differ or keep them from starting. A whole batch runs on one
+ * `Speculation`, so scripts on the same key share a round trip.
+ *
+ * A script first gets a time that is too short for an election. If it needs more, the leader announces long work to its
+ * followers, and then runs it again with the full limit.
+ */
+import { ErrorReply } from '../../../../base/resp/reply.js';
+import { EntryKind, type LogIndex } from '../../../../protocols/consensus/types.js';
+import { commandTime, encodeCommand } from '../../../store/codec/command-codec.js';
+import { type Interpreter, ScriptAborted } from '../../../store/commands/scripts/interpreter.js';
+import { encodesScripts } from '../../../store/commands/scripts/script-entries.js';
+import { Speculation } from '../../../store/commands/scripts/speculation.js';
+import { SCRIPT_MS_MAX } from '../../../store/commands/scripts/time-limit.js';
+import { NO_INTERPRETER } from '../../../store/errors.js';
+import type { RaftParts } from '../raft-parts.js';
+import type { RoutedWrite } from './waiting-writes.js';
+
+/** No further script starts in a turn after this time, or after this much was written. */
+const TURN_MS = 10;
+const TURN_BYTES = 1024 * 1024;
+const FIRST_ATTEMPT_MS_MAX = 100;
+/** With more entries that are not applied, waiting for them is cheaper than running them twice. */
+const FOLLOWED_ENTRIES_MAX = 512;
+const FOLLOWED_BYTES_MAX = 256 * 1024;
+
+interface Prepared {
+  /** The effects are valid at this place in the log only. */
+  readonly index: LogIndex;
+  readonly outcome: RoutedWrite | ErrorReply;
+}
+
+export class ScriptedWrites {
+  private readonly firstAttemptMs: number;
+  private readonly lastAttemptMs: number;
+  private batch: readonly RoutedWrite[] = [];
+  private readonly prepared = new Map<RoutedWrite, Prepared>();
+  private turnEndMs: number | null = null;
+  /** No script runs until this entry is applied. */
+  private awaitedIndex: LogIndex = 0;
+  private awaitedTerm = 0;
+  /** The request that needs the full limit, and when the followers will know of that. */
+  private slow: { readonly write: RoutedWrite; readonly readyMs: number } | null = null;
+  private running: RoutedWrite | null = null;
+
+  constructor(
+    private readonly parts: RaftParts,
+    electionMs: number,
+  ) {
+    this.firstAttemptMs = Math.ceil(Math.min(FIRST_ATTEMPT_MS_MAX, electionMs / 3));
+    // After an announcement, followers wait for at least seven times their shortest timeout.
+    this.lastAttemptMs = Math.min(SCRIPT_MS_MAX, 4 * electionMs);
+  }
+
+  /** These writes are about to be proposed in this order. */
+  begin(batch: readonly RoutedWrite[]): void {
+    this.batch = batch;
+    this.turnEndMs = null;
+    if (this.prepared.size > 0) this.prepared.clear();
+  }
+
+  /**
+   * The write to append now in place of one of the batch; an error if it has failed without effects; null if it has to
+   * wait.
+   */
+  resolve(write: RoutedWrite, timeMs: number, isOutOfMemory: boolean): RoutedWrite | ErrorReply | null {
+    const { core, host } = this.parts;
+    if (host.interpreter === undefined) return NO_INTERPRETER;
+    if (!this.isPrepared(write) && this.mayRun(write, timeMs))
+      this.prepare(host.interpreter, this.batch.indexOf(write), timeMs, isOutOfMemory);
+    const prepared = this.prepared.get(write);
+    return prepared?.index === core.lastLogIndex + 1 ? prepared.outcome : null;
+  }
+
+  /** Whether a request has run, and everything before it was appended as it assumed. */
+  isPrepared(write: RoutedWrite): boolean {
+    return this.prepared.get(write)?.index === this.parts.core.lastLogIndex + 1;
+  }
+
+  private mayRun(write: RoutedWrite, timeMs: number): boolean {
+    const { clock, core, host, store, turns } = this.parts;
+    const nowMs = host.nowMs();
+    if (timeMs < 0) {
+      // Setting the clock back removes keys, so that must be applied first.
+      const proposed = core.propose(EntryKind.Command, encodeCommand({ kind: 'clock' }, timeMs));
+      if ('index' in proposed) clock.appended(timeMs, proposed.term);
+      return false;
+    }
+    if (this.slow?.write === write) {
+      core.noteActivity(core.id);
+      if (nowMs < this.slow.readyMs) return false;
+    }
+    const awaited = Math.max(core.commitIndex, this.awaitedTerm === core.term ? this.awaitedIndex : 0);
+    if (store.lastApplied < Math.max(awaited, core.lastLogIndex - FOLLOWED_ENTRIES_MAX)) return false;
+    this.turnEndMs ??= nowMs + TURN_MS;
+    if (nowMs < this.turnEndMs) return true;
+    turns.wake();
+    return false;
+  }
+
+  private prepare(interpreter: Interpreter, from: number, timeMs: number, isOutOfMemory: boolean): void {
+    const { core, host, store } = this.parts;
+    const isSlow = this.slow !== null && this.slow.write === this.batch[from];
+    const limitMs = isSlow ? this.lastAttemptMs : this.firstAttemptMs;
+    const writes = this.batch.slice(from, isSlow ? from + 1 : undefined);
+    const speculation = new Speculation(store.appliedKeys, store.lastApplied, store.timeMs, host.random);
+    const startedMs = host.nowMs();
+    this.prepared.clear();
+    this.slow = null;
+    try {
+      interpreter.withinTime(limitMs, () => {
+        if (this.followLog(speculation)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);
+      });
+    } catch (thrown) {
+      if (!(thrown instanceof ScriptAborted)) throw thrown;
+      const isOutOfTime = host.nowMs() - startedMs >= limitMs - 1;
+      this.aborted(thrown.reply, isOutOfTime && !isSlow, writes);
+    }
+    if (this.prepared.size > 0 || this.slow !== null) return;
+    this.awaitedIndex = core.lastLogIndex;
+    this.awaitedTerm = core.term;
+  }
+
+  private aborted(reply: ErrorReply, hasAnotherAttempt: boolean, writes: readonly RoutedWrite[]): void {
+    const { core, host } = this.parts;
+    const write = this.running;
+    this.running = null;
+    if (write === null) return;
+    if (hasAnotherAttempt) this.slow = { write, readyMs: host.nowMs() + this.firstAttemptMs };
+    else this.prepared.set(write, { index: core.lastLogIndex + 1 + writes.indexOf(write), outcome: reply });
+  }
+
+  /** Includes the entries that are not applied yet. Returns false if they have to be applied first. */
+  private followLog(speculation: Speculation): boolean {
+    const { core } = this.parts;
+    let bytes = 0;
+    for (const { data, kind } of core.entries(speculation.index + 1, core.lastLogIndex)) {
+      bytes += data.length;
+      if (kind !== EntryKind.Command || bytes > FOLLOWED_BYTES_MAX) return false;
+      if (!speculation.follow(data, commandTime(data))) return false;
+    }
+    return speculation.index === core.lastLogIndex;
+  }
+
+  /** It may be stopped at any point, so it changes nothing but `prepared` and `running`. */
+  private runAll(
+    interpreter: Interpreter,
+    speculation: Speculation,
+    writes: readonly RoutedWrite[],
+    timeMs: number,
+    isOutOfMemory: boolean,
+  ): void {
+    const { host } = this.parts;
+    const conditions = { interpreter, isOutOfMemory, clusterVersion: host.clusterVersion() };
+    const last = writes.findLastIndex(({ payload }) => encodesScripts(payload));
+    for (const write of writes.slice(0, last + 1)) {
+      if (encodesScripts(write.payload)) {
+        this.running = write;
+        const { payload, reply } = speculation.run(write.payload, timeMs, conditions);
+        // An entry of effects cannot fail, so an error means that it was not committed, or not in time.
+        const answer: RoutedWrite['answer'] = (own) => write.answer(own instanceof ErrorReply ? own : reply);
+        this.prepared.set(write, { index: speculation.index, outcome: { ...write, payload, answer } });
+        this.running = null;
+      } else if (isOutOfMemory || write.payload.length > FOLLOWED_BYTES_MAX) return;
+      else if (!speculation.follow(write.payload, timeMs)) return;
+      if (speculation.bytes > TURN_BYTES || host.nowMs() >= (this.turnEndMs ?? 0)) return;
+    }
+  }
+}

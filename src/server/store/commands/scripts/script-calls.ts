@@ -1,0 +1,94 @@
+/** `redis.call` during one run of a script: which commands it may use, and how they run. */
+import { describedCommand } from '../../../../base/resp/catalog/catalog.js';
+import { isScriptCommand } from '../../../../base/resp/catalog/scripts.js';
+import {
+  REQUEST_ARGUMENTS_MAX,
+  STRING_TOO_LONG,
+  TOO_MANY_ARGUMENTS,
+  VALUE_BYTES_MAX,
+} from '../../../../base/resp/limits.js';
+import { type BinaryString, ErrorReply, OK, type Reply, SimpleString } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { OUT_OF_MEMORY } from '../../errors.js';
+import { checkArity } from '../arity.js';
+import { checkSizes, checkVersion } from '../command-checks.js';
+import { commandTable, type StoreCommand } from '../command-table.js';
+import { databaseNumberOf } from '../databases.js';
+import type { Execution, Handler } from '../execution.js';
+import type { Effects } from './effects.js';
+import type { Invocation } from './interpreter.js';
+
+const UNKNOWN_COMMAND = new ErrorReply('ERR Unknown Redis command called from script');
+const WRONG_ARITY = new ErrorReply('ERR Wrong number of args calling Redis command from script');
+const NOT_ALLOWED = new ErrorReply('ERR This Redis command is not allowed from script');
+const READ_ONLY = new ErrorReply('ERR Write commands are not allowed from read-only scripts.');
+const PONG = new SimpleString('PONG');
+
+/** The commands of a connection that also make sense in a script. Its time stands still, as it does for expiry. */
+const CONNECTION_COMMANDS = new Map<string, Handler>([
+  ['ECHO', (_, [, message = '']) => message],
+  ['PING', (_, words) => (words.length > 2 ? WRONG_ARITY : (words[1] ?? PONG))],
+  ['SELECT', select],
+  ['TIME', ({ nowMs }) => [String(Math.floor(nowMs / 1000)), String((nowMs % 1000) * 1000)]],
+]);
+
+export interface Permissions {
+  readonly mayWrite: boolean;
+  /** Whether the first write may be one that adds data. As in Redis, later ones always may. */
+  readonly mayGrow: boolean;
+  readonly clusterVersion: number;
+}
+
+export class ScriptCalls implements Invocation {
+  private hasWritten = false;
+
+  constructor(
+    readonly commandArguments: readonly BinaryString[],
+    readonly keyCount: number,
+    private readonly execution: Execution,
+    private readonly effects: Effects,
+    private readonly permissions: Permissions,
+  ) {}
+
+  call(words: BinaryString[]): Reply {
+    const name = upperCase(words[0] ?? '');
+    words[0] = name;
+    const command = commandTable.get(name);
+    if (command === undefined) return this.callOutsideTable(name, words);
+    const refusal = this.refusalOf(command, words);
+    if (refusal !== null) return refusal;
+    if (command.kind === 'read') return command.run(this.execution, words);
+    this.hasWritten = true;
+    return this.effects.write(this.execution, command.run, words);
+  }
+
+  private callOutsideTable(name: string, words: readonly BinaryString[]): Reply {
+    const description = describedCommand(name);
+    if (description === undefined) return UNKNOWN_COMMAND;
+    if (checkArity({ name, arity: description.arity, subcommands: null }, words) !== null) return WRONG_ARITY;
+    return CONNECTION_COMMANDS.get(name)?.(this.execution, words) ?? NOT_ALLOWED;
+  }
+
+  private refusalOf(
+    { kind, specification }: StoreCommand,
+    words: readonly BinaryString[],
+  ): ErrorReply | null {
+    const { clusterVersion, mayGrow, mayWrite } = this.permissions;
+    const { flags, name } = specification;
+    const unfit = checkArity(specification, words);
+    if (unfit !== null) return unfit.message.includes('unknown subcommand') ? UNKNOWN_COMMAND : WRONG_ARITY;
+    if (isScriptCommand(name) || name === 'FUNCTION') return NOT_ALLOWED;
+    if (kind === 'write' && !mayWrite) return READ_ONLY;
+    if (!mayGrow && !this.hasWritten && flags.includes('denyoom')) return OUT_OF_MEMORY;
+    if (words.length > REQUEST_ARGUMENTS_MAX) return TOO_MANY_ARGUMENTS;
+    for (const word of words) if (word.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
+    return checkVersion(specification, clusterVersion) ?? checkSizes(specification, words);
+  }
+}
+
+function select(execution: Execution, [, number = '']: readonly BinaryString[]): Reply {
+  const database = databaseNumberOf(number);
+  if (typeof database !== 'number') return database;
+  execution.select(database);
+  return OK;
+}

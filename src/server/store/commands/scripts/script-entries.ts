@@ -1,0 +1,44 @@
+/** Encoded requests with scripts, and the log entries that take their place. */
+import { isScriptCommand } from '../../../../base/resp/catalog/scripts.js';
+import { commandHash, commandName, encodeCommand, openCommand } from '../../codec/command-codec.js';
+import type { SingleCommand, WriteCommand } from '../../command.js';
+import { EFFECTS_MARK } from '../internal-commands.js';
+
+/** Whether a command, or one in a transaction, needs the interpreter or the cache of scripts. */
+export function hasScripts(command: WriteCommand): boolean {
+  if (command.kind === 'transaction') return command.commands.some(hasScripts);
+  return command.kind === 'single' && isScriptCommand(command.arguments[0] ?? '');
+}
+
+/** Like `hasScripts`. Most commands need no decoding for it. */
+export function encodesScripts(payload: Uint8Array): boolean {
+  const name = commandName(payload);
+  if (name !== null) return isScriptCommand(name);
+  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
+  if (!bytes.includes('EVAL') && !bytes.includes('SCRIPT')) return false;
+  const { command } = openCommand(payload);
+  if (command.kind !== 'transaction') return hasScripts(command);
+  for (const each of command.commands) if (hasScripts(each)) return true;
+  return false;
+}
+
+/** The same for equal requests, and rarely for different ones. */
+export function fingerprintOf(request: Uint8Array): string {
+  return commandHash(request).toString(36);
+}
+
+/** A request without effects still needs an entry: only its commit shows that the leader's keys were current. */
+export function encodeEffects(request: Uint8Array, effects: readonly SingleCommand[]): Uint8Array {
+  if (effects.length === 0) return encodeCommand({ kind: 'clock' }, 0);
+  const mark = { kind: 'single', database: 0, arguments: [EFFECTS_MARK, fingerprintOf(request)] } as const;
+  return encodeCommand({ kind: 'transaction', watched: [], commands: [mark, ...effects] }, 0);
+}
+
+/** The fingerprint of the request whose effects an entry has; null for any other entry. */
+export function fingerprintIn(entry: Uint8Array): string | null {
+  if (commandName(entry) !== null) return null;
+  const { command } = openCommand(entry);
+  if (command.kind !== 'transaction') return null;
+  const [first] = command.commands;
+  return first?.arguments[0] === EFFECTS_MARK ? (first.arguments[1] ?? null) : null;
+}

@@ -1,0 +1,132 @@
+/** EVAL and its relatives, and SCRIPT. They run on keys whose changes can be dropped, because a script may be aborted. */
+import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../../base/resp/reply.js';
+import { replyBytesMax } from '../../../../base/resp/reply-size.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { REPLY_TOO_LONG } from '../../errors.js';
+import { refuse } from '../../refusal.js';
+import { integerArgument } from '../arguments.js';
+import type { Execution, Handler } from '../execution.js';
+import type { Effects } from './effects.js';
+import { type CompiledScript, type Interpreter, ScriptAborted } from './interpreter.js';
+import {
+  DROP_SCRIPTS,
+  dropScripts,
+  findScript,
+  hasScript,
+  KEEP_SCRIPT,
+  keepScript,
+  Origin,
+  SCRIPT_BYTES_MAX,
+  SHARE_KEYS,
+} from './script-cache.js';
+import { type Permissions, ScriptCalls } from './script-calls.js';
+import { flagsOf } from './shebang.js';
+
+const NO_SCRIPT = new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
+const NOT_BUSY = new ErrorReply('NOTBUSY No scripts in execution right now.');
+const TOO_MANY_KEYS = new ErrorReply("ERR Number of keys can't be greater than number of args");
+const NEGATIVE_KEYS = new ErrorReply("ERR Number of keys can't be negative");
+const BAD_FLUSH = new ErrorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
+const WRITE_FLAG = new ErrorReply('ERR Can not execute a script with write flag using *_ro command.');
+const NO_OOM_FLAG = new ErrorReply(
+  "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'",
+);
+const SCRIPT_TOO_LONG = new ErrorReply(
+  `ERR a script may have at most ${SCRIPT_BYTES_MAX} bytes; pass data as arguments`,
+);
+const HELP = [
+  'SCRIPT <subcommand> [<argument> ...]. Subcommands are:',
+  'EXISTS <sha1> [<sha1> ...]',
+  '    Report which of these scripts are in the cache.',
+  'FLUSH [ASYNC|SYNC]',
+  '    Empty the cache.',
+  'KILL',
+  '    Do nothing: a script that runs too long is aborted anyway.',
+  'LOAD <script>',
+  '    Add a script to the cache, without running it.',
+  'HELP',
+  '    Print this help.',
+].map((line) => new SimpleString(line));
+
+/** What the scripts of one request share. */
+export interface ScriptRequest {
+  readonly interpreter: Interpreter;
+  readonly effects: Effects;
+  readonly isOutOfMemory: boolean;
+  readonly clusterVersion: number;
+}
+
+export class Scripts {
+  constructor(private readonly request: ScriptRequest) {}
+
+  /** Throws `ScriptAborted`. */
+  readonly run: Handler = (execution, words) =>
+    words[0] === 'SCRIPT' ? this.manage(execution, words) : this.evaluate(execution, words);
+
+  private evaluate(execution: Execution, words: readonly BinaryString[]): Reply {
+    const [command = '', source = '', count] = words;
+    const keyCount = integerArgument(count);
+    if (keyCount > words.length - 3) return TOO_MANY_KEYS;
+    if (keyCount < 0) return NEGATIVE_KEYS;
+    const script = command.startsWith('EVALSHA')
+      ? this.find(execution, source.toLowerCase())
+      : this.load(execution, source, Origin.Evaluated).script;
+    const permissions = this.permissionsOf(script.text, command.endsWith('_RO'));
+    const { databaseNumber } = execution;
+    const reply = script.run(new ScriptCalls(words, keyCount, execution, this.request.effects, permissions));
+    execution.select(databaseNumber);
+    if (replyBytesMax(reply) > execution.replyBytesLeft) throw new ScriptAborted(REPLY_TOO_LONG);
+    return reply;
+  }
+
+  private permissionsOf(text: BinaryString, isReadOnly: boolean): Permissions {
+    const { clusterVersion, isOutOfMemory } = this.request;
+    const flags = flagsOf(text);
+    if (flags === null) return { mayWrite: !isReadOnly, mayGrow: !isOutOfMemory, clusterVersion };
+    const mayWrite = !flags.includes('no-writes');
+    if (mayWrite && isReadOnly) refuse(WRITE_FLAG);
+    if (mayWrite && isOutOfMemory && !flags.includes('allow-oom')) refuse(NO_OOM_FLAG);
+    return { mayWrite, mayGrow: true, clusterVersion };
+  }
+
+  private manage(execution: Execution, [, subcommand = '', ...rest]: readonly BinaryString[]): Reply {
+    switch (upperCase(subcommand)) {
+      case 'LOAD':
+        return this.load(execution, rest[0] ?? '', Origin.Loaded).name;
+      case 'EXISTS':
+        return rest.map((name) => Number(hasScript(execution, name.toLowerCase())));
+      case 'FLUSH':
+        if (!/^(A?SYNC)?$/i.test(rest.join(' '))) return BAD_FLUSH;
+        return this.request.effects.write(execution, dropScripts, [DROP_SCRIPTS, ...SHARE_KEYS]);
+      case 'KILL':
+        return NOT_BUSY;
+      default:
+        return HELP;
+    }
+  }
+
+  private find(execution: Execution, name: string): CompiledScript {
+    if (!hasScript(execution, name)) refuse(NO_SCRIPT);
+    return this.request.interpreter.find(name) ?? this.compile(name, findScript(execution, name) ?? '');
+  }
+
+  private load(
+    execution: Execution,
+    text: BinaryString,
+    origin: Origin,
+  ): { name: string; script: CompiledScript } {
+    const { effects, interpreter } = this.request;
+    if (text.length > SCRIPT_BYTES_MAX) refuse(SCRIPT_TOO_LONG);
+    const name = interpreter.nameOf(text);
+    const script = interpreter.find(name) ?? this.compile(name, text);
+    if (origin === Origin.Loaded || !hasScript(execution, name))
+      effects.write(execution, keepScript, [KEEP_SCRIPT, name, origin, text]);
+    return { name, script };
+  }
+
+  private compile(name: string, text: BinaryString): CompiledScript {
+    flagsOf(text);
+    const compiled = this.request.interpreter.compile(name, text);
+    return compiled instanceof ErrorReply ? refuse(compiled) : compiled;
+  }
+}

@@ -1,0 +1,117 @@
+/** Changes on top of other keys, which stay as they are. Those must not change while the overlay is used. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { hashText } from './key-hash.js';
+import { isCollection, isDue, type KeyRecord } from './key-record.js';
+import type { Databases, Keys, ListedKey } from './keys.js';
+import { SingleRecord } from './single-record.js';
+
+/** No watched key has this version. */
+const CHANGED = -1;
+
+/** One database. */
+interface Layer {
+  /** The database of the base that shows through; null after a flush. */
+  readonly source: number | null;
+  readonly changes: Map<BinaryString, SingleRecord | null>;
+  /** A stored collection may be edited in place, so commands get a copy. */
+  readonly copies: Map<BinaryString, SingleRecord>;
+}
+
+export class Overlay implements Keys {
+  /** The size of the strings that it holds. Collections share most of their memory with their originals. */
+  bytes = 0;
+  readonly databases?: Databases;
+  private readonly layers: Layer[] = [];
+  /** Databases that were flushed or swapped: all their keys count as changed. */
+  private readonly replaced = new Set<number>();
+
+  constructor(
+    private readonly base: Keys,
+    /** Called with `bytes` after each change. */
+    private readonly checkBytes: (bytes: number) => void,
+  ) {
+    const { databases } = base;
+    if (databases === undefined) return;
+    this.databases = {
+      count: (database, nowMs) => this.count(databases, this.layer(database), nowMs),
+      inOrder: (database, fromHash) => inOrder(databases, this.layer(database), fromHash),
+      flush: (database) => this.replace(database, newLayer(null)),
+      swap: (first, second) => {
+        const layer = this.layer(first);
+        this.replace(first, this.layer(second));
+        this.replace(second, layer);
+      },
+    };
+  }
+
+  find(database: number, key: BinaryString): KeyRecord | null {
+    const { changes, copies, source } = this.layer(database);
+    const changed = changes.get(key);
+    if (changed !== undefined || source === null) return changed ?? null;
+    const record = copies.get(key) ?? this.base.find(source, key);
+    if (record === null || record instanceof SingleRecord || !isCollection(record.encoding)) return record;
+    const copy = new SingleRecord(record.copy(), record.encoding, record.expiresAtMs);
+    copies.set(key, copy);
+    return copy;
+  }
+
+  put(database: number, key: BinaryString, record: SingleRecord | null): void {
+    const { changes } = this.layer(database);
+    this.bytes += bytesOf(record) - bytesOf(changes.get(key) ?? null);
+    changes.set(key, record);
+    this.checkBytes(this.bytes);
+  }
+
+  version(database: number, key: BinaryString, nowMs: number): number {
+    const isChanged = this.replaced.has(database) || this.layer(database).changes.has(key);
+    return isChanged ? CHANGED : this.base.version(database, key, nowMs);
+  }
+
+  private layer(database: number): Layer {
+    this.layers[database] ??= newLayer(database);
+    return this.layers[database];
+  }
+
+  private replace(database: number, layer: Layer): void {
+    this.layers[database] = layer;
+    this.replaced.add(database);
+  }
+
+  private count(databases: Databases, { changes, source }: Layer, nowMs: number): number {
+    const countOf = (record: KeyRecord | null): number =>
+      Number(record !== null && !isDue(record.expiresAtMs, nowMs));
+    let count = source === null ? 0 : databases.count(source, nowMs);
+    for (const [key, record] of changes) {
+      count += countOf(record) - (source === null ? 0 : countOf(this.base.find(source, key)));
+    }
+    return count;
+  }
+}
+
+function newLayer(source: number | null): Layer {
+  return { source, changes: new Map(), copies: new Map() };
+}
+
+/** Merges the changed keys with the others. */
+function* inOrder(databases: Databases, { changes, source }: Layer, fromHash: number): Iterable<ListedKey> {
+  const changed: ListedKey[] = [];
+  for (const [key, record] of changes) {
+    const hash = hashText(key);
+    if (record !== null && hash >= fromHash)
+      changed.push({ key, hash, encoding: record.encoding, expiresAtMs: record.expiresAtMs });
+  }
+  changed.sort((one, other) => one.hash - other.hash);
+  let at = 0;
+  for (const listed of source === null ? [] : databases.inOrder(source, fromHash)) {
+    for (let next = changed[at]; next !== undefined && next.hash <= listed.hash; next = changed[at]) {
+      at += 1;
+      yield next;
+    }
+    if (!changes.has(listed.key)) yield listed;
+  }
+  yield* changed.slice(at);
+}
+
+function bytesOf(record: SingleRecord | null): number {
+  return typeof record?.content === 'string' ? record.content.length : 0;
+}
