@@ -32,6 +32,7 @@ const LAYERS = {
   },
   server: {
     store: PURE,
+    scripting: NODE,
     wal: NODE,
     replica: PURE,
     etcd: nodeWith('@grpc/grpc-js'),

@@ -2,6 +2,7 @@
  * HELLO [protocol [AUTH user password] [SETNAME name]]: describes the server and selects the protocol
  * version.
  */
+import { REDIS_VERSION } from '../../../../base/resp/redis-version.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { parseInteger } from '../../../store/commands/integers.js';
@@ -10,9 +11,6 @@ import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import type { Client } from '../server-context.js';
 import { checkPassword } from './auth.js';
 import { setName } from './client.js';
-
-/** The version of Redis whose behaviour the commands follow. Client libraries check it. */
-export const REDIS_VERSION = '7.0.15';
 
 const UNSUPPORTED = new ErrorReply('NOPROTO unsupported protocol version');
 const NEEDS_AUTHENTICATION = new ErrorReply(

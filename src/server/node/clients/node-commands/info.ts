@@ -3,6 +3,7 @@
  * or `# Etcd`.
  */
 import { totalmem } from 'node:os';
+import { REDIS_VERSION } from '../../../../base/resp/redis-version.js';
 import { VerbatimReply } from '../../../../base/resp/reply.js';
 import { ETCD_FIELDS } from '../../../../contracts/report/etcd-report.js';
 import { infoFields } from '../../../../contracts/report/fields.js';
@@ -11,7 +12,6 @@ import { RAFT_FIELDS } from '../../../../contracts/report/raft-report.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 import { connectedMembers } from '../connected-members.js';
 import type { Client } from '../server-context.js';
-import { REDIS_VERSION } from './hello.js';
 import { keyspaceFields } from './info-keyspace.js';
 import { wallMicroseconds } from './time.js';
 

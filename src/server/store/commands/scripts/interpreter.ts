@@ -17,7 +17,6 @@ export interface Invocation {
   call(commandArguments: BinaryString[]): Reply;
 }
 
-/** Valid until the next call of `compile` or the next aborted script. */
 export interface CompiledScript {
   /** The text as it was given to `compile`. */
   readonly text: BinaryString;

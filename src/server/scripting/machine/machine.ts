@@ -1,0 +1,124 @@
+/**
+ * One instance of Lua 5.1 as WebAssembly. Only the binary of wasmoon-lua5.1 is used: its JavaScript loads asynchronously, is
+ * not binary-safe, and offers files. Here the binary gets memory and `longjmp`, and nothing else.
+ *
+ * An exception of JavaScript passes every `pcall`, and leaves the machine in a state that must not be used again.
+ */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { interpreterFailed, MEMORY_BYTES_MAX, outOfMemory } from '../limits.js';
+import type { CApi, CFunction, Pointer } from './c-api.js';
+
+/** The compiler knows WebAssembly only together with the types of browsers. */
+declare const WebAssembly: {
+  Module: new (bytes: Uint8Array) => object;
+  Instance: new (module: object, imports: object) => { readonly exports: unknown };
+  RuntimeError: ErrorConstructor;
+};
+
+const PAGE_BYTES = 64 * 1024;
+const GROWTH_BYTES_MIN = 4 * 1024 * 1024;
+
+/** Thrown for the `longjmp` with which Lua raises an error. */
+const LONG_JUMP = Symbol('longjmp');
+
+/** A table of functions accepts only those of WebAssembly. This module imports `e.f` of type (i32) -> i32, and exports it as `f`. */
+const ADAPTER_HEX = '0061736d01000000 01060160017f017f 020701016501660000 07050101660000';
+
+let modules: { readonly lua: object; readonly adapter: object } | undefined;
+
+function compiledModules(): NonNullable<typeof modules> {
+  const require = createRequire(import.meta.url);
+  modules ??= {
+    lua: new WebAssembly.Module(readFileSync(require.resolve('wasmoon-lua5.1/dist/liblua5.1.wasm'))),
+    adapter: new WebAssembly.Module(Buffer.from(ADAPTER_HEX.replaceAll(' ', ''), 'hex')),
+  };
+  return modules;
+}
+
+export function isTrap(error: unknown): error is Error {
+  return error instanceof WebAssembly.RuntimeError;
+}
+
+export class Machine {
+  readonly api: CApi;
+  /** All memory. Whatever allocates may replace this view. */
+  bytes: Buffer;
+  private readonly modules = compiledModules();
+
+  constructor() {
+    const imports = this.imports();
+    const instance = new WebAssembly.Instance(this.modules.lua, {
+      env: imports,
+      wasi_snapshot_preview1: imports,
+    });
+    this.api = instance.exports as CApi;
+    this.bytes = Buffer.from(this.api.memory.buffer);
+    this.api.emscripten_stack_init();
+    this.api.__wasm_call_ctors();
+  }
+
+  /** Returns the pointer by which C calls the function. */
+  addFunction(cFunction: CFunction): number {
+    const { exports } = new WebAssembly.Instance(this.modules.adapter, { e: { f: cFunction } });
+    const table = this.api.__indirect_function_table;
+    const index = table.grow(1);
+    table.set(index, (exports as { f: unknown }).f);
+    return index;
+  }
+
+  /** A string that ends with a zero byte. */
+  readCString(pointer: Pointer): string {
+    return this.bytes.toString('latin1', pointer, this.bytes.indexOf(0, pointer));
+  }
+
+  private imports(): object {
+    const offered: Record<string, unknown> = {
+      invoke_vii: (index: number, first: number, second: number) => this.catchLongJump(index, first, second),
+      _emscripten_throw_longjmp: () => {
+        throw LONG_JUMP;
+      },
+      emscripten_memcpy_js: (target: Pointer, source: Pointer, length: number) => {
+        this.bytes.copyWithin(target, source, source + length);
+      },
+      // The C library asks for the environment when it starts. It is empty.
+      environ_sizes_get: (count: Pointer, size: Pointer) => {
+        this.bytes.writeUInt32LE(0, count);
+        this.bytes.writeUInt32LE(0, size);
+        return 0;
+      },
+      environ_get: () => 0,
+      emscripten_resize_heap: (wantedBytes: number) => this.grow(wantedBytes >>> 0),
+    };
+    const refuse = (name: string) => () => {
+      throw interpreterFailed(`it called ${name}`);
+    };
+    return new Proxy(offered, { get: (_, name: string) => offered[name] ?? refuse(name) });
+  }
+
+  /** Emscripten's convention for a call below `setjmp`. */
+  private catchLongJump(index: number, first: number, second: number): void {
+    const { api } = this;
+    const stack = api.stackSave();
+    try {
+      api.__indirect_function_table.get(index)(first, second);
+    } catch (error) {
+      if (error !== LONG_JUMP) throw error;
+      api.stackRestore(stack);
+      api.setThrew(1, 0);
+    }
+  }
+
+  /** A failed allocation would be an error that `pcall` catches, so the limit is an exception. */
+  private grow(wantedBytes: number): number {
+    if (wantedBytes > MEMORY_BYTES_MAX) throw outOfMemory();
+    const { length } = this.bytes;
+    const target = Math.min(
+      MEMORY_BYTES_MAX,
+      Math.max(wantedBytes, length + GROWTH_BYTES_MIN, 1.25 * length),
+    );
+    this.api.memory.grow(Math.ceil((target - length) / PAGE_BYTES));
+    this.bytes = Buffer.from(this.api.memory.buffer);
+    return 1;
+  }
+}

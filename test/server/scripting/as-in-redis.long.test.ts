@@ -1,0 +1,130 @@
+/** The language and its libraries beside those of a real redis-server. */
+import fc from 'fast-check';
+import { Redis } from 'ioredis';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { ErrorReply, type Reply, SimpleString } from '../../../src/base/resp/reply.js';
+import { createInterpreter } from '../../../src/server/scripting/interpreter.js';
+import { freePort } from '../../cluster/local/free-ports.js';
+import { hasProgram } from '../../process/cluster.js';
+import { startRedis } from '../../process/redis-comparison/comparison.js';
+import { TEST_SEED } from '../../seed.js';
+import { evaluate } from './evaluate.js';
+import { SCRIPTS } from './scripts.js';
+
+const interpreter = createInterpreter();
+let redis: Redis;
+let stopRedis: () => Promise<void>;
+
+function plain(reply: unknown): unknown {
+  if (Array.isArray(reply)) return reply.map(plain);
+  if (reply instanceof Error || reply instanceof ErrorReply) return { error: reply.message.trimEnd() };
+  if (reply instanceof SimpleString) return reply.text;
+  if (Buffer.isBuffer(reply)) return reply.toString('latin1');
+  return reply === null ? null : String(reply);
+}
+
+async function compare(text: string, values: readonly string[] = []): Promise<[unknown, unknown]> {
+  const bytes = values.map((value) => Buffer.from(value, 'latin1'));
+  const expected = await redis.callBuffer('EVAL', text, 0, ...bytes).catch((error: unknown) => error);
+  const actual: Reply = evaluate(interpreter, text, values);
+  return [plain(actual), plain(expected)];
+}
+
+async function holdsFor(text: string, inputs: fc.Arbitrary<string[]>): Promise<void> {
+  const property = fc.asyncProperty(inputs, async (values) => {
+    const [actual, expected] = await compare(text, values);
+    expect(actual).toEqual(expected);
+  });
+  await fc.assert(property, { seed: TEST_SEED, numRuns: 300 });
+}
+
+const utf8 = (text: string): string => Buffer.from(text).toString('latin1');
+const piecesOf = (pieces: string[]): fc.Arbitrary<string> =>
+  fc.array(fc.constantFrom(...pieces), { maxLength: 8 }).map((chosen) => chosen.join(''));
+const number = fc
+  .oneof(
+    fc.double({ noNaN: true, noDefaultInfinity: true }),
+    fc.maxSafeInteger(),
+    fc.integer().map((value) => value / 8),
+    fc
+      .tuple(fc.nat(64), fc.integer({ min: -1, max: 1 }), fc.constantFrom(1, -1))
+      .map(([power, step, sign]) => sign * 2 ** power + step),
+  )
+  .map(String);
+
+/** Shows a value in a form that does not depend on the order of keys. */
+const SHOW = `local function show(v)
+  if type(v) == 'number' then return v ~= v and 'nan' or string.format('%.17g', v) end
+  if type(v) ~= 'table' then return type(v) == 'userdata' and 'null' or type(v) .. tostring(v) end
+  local parts = {}
+  for key, item in pairs(v) do parts[#parts + 1] = show(key) .. '=' .. show(item) end
+  table.sort(parts)
+  return '{' .. table.concat(parts, ',') .. '}'
+end `;
+
+describe.skipIf(!hasProgram('redis-server'))('beside redis-server (needs redis-server)', () => {
+  beforeAll(async () => {
+    const port = await freePort();
+    stopRedis = await startRedis(port);
+    redis = new Redis({ port, host: '127.0.0.1', stringNumbers: true });
+  });
+
+  afterAll(async () => {
+    redis.disconnect();
+    await stopRedis();
+  });
+
+  test('scripts give the replies and errors that they give in Redis', async () => {
+    for (const text of SCRIPTS) {
+      const [actual, expected] = await compare(text);
+      expect.soft(actual, text).toEqual(expected);
+    }
+  });
+
+  test('numbers are converted, printed and packed as in Redis', () =>
+    holdsFor(
+      `local n = tonumber(ARGV[1])
+     return {tostring(n), redis.call('ECHO', n), cjson.encode(n), cmsgpack.pack(n), bit.tobit(n), bit.tohex(n),
+       string.format('%d|%20d|%-20i|%+020d|%.15d|%5.2f', n, n, n, n, n, n % 1000),
+       math.abs(n) < 2^63 and {n, string.format('%x|%#X|%o|%u', n, n, n, n), struct.pack('>lI3<hdf', n, n, n, n, n)}}`,
+      fc.tuple(number),
+    ));
+
+  test('JSON is decoded, encoded and packed as in Redis', () =>
+    holdsFor(
+      `${SHOW} local value = cjson.decode(ARGV[1])
+     return {show(value), #cjson.encode(value), show(cjson.decode(cjson.encode(value))), show(cmsgpack.unpack(cmsgpack.pack(value)))}`,
+      fc.tuple(fc.json({ stringUnit: 'binary', maxDepth: 3 }).map(utf8)),
+    ));
+
+  test('malformed JSON gives the errors of Redis', () =>
+    holdsFor(
+      `${SHOW} return show({pcall(cjson.decode, ARGV[1])})`,
+      fc.tuple(
+        piecesOf([
+          ...'{}[],:" \\-+.e01\0n',
+          '"a"',
+          'true',
+          'null',
+          'nan',
+          'Inf',
+          '\\u00e9',
+          '\\ud83d',
+          '\\ude00',
+        ]),
+      ),
+    ));
+
+  test('any bytes are unpacked as in Redis', () =>
+    holdsFor(
+      `${SHOW} return {show({pcall(cmsgpack.unpack, ARGV[1])}), show({pcall(cmsgpack.unpack_limit, ARGV[1], 2, 1)}), cjson.encode(ARGV[1])}`,
+      fc.tuple(fc.uint8Array({ maxLength: 12 }).map((bytes) => Buffer.from(bytes).toString('latin1'))),
+    ));
+
+  test('any format of struct works as in Redis', () =>
+    holdsFor(
+      `${SHOW} return {show({pcall(struct.pack, ARGV[1], 1, -2, 300, 4, 5, 6, 7, 8)}), show({pcall(struct.size, ARGV[1])}),
+       show({pcall(struct.unpack, ARGV[1], '\\2\\1\\255\\0abcdefg\\0\\200hijklmnop')})}`,
+      fc.tuple(piecesOf([...'bBhHlLTiIfdxcs<>! z', 'i3', 'I8', 'c0', 'c2', '!4', '!3'])),
+    ));
+});

@@ -1,0 +1,109 @@
+/** Scripts whose replies must be those of Redis. The only command that they call is ECHO. */
+export const SCRIPTS: readonly string[] = String.raw`
+return {1, 2.9, -2.9, -0.5, 'a', true, false, {1, {2}}, nil, 3}
+return {2^53, -2^53 - 2, 2^63, 0/0, 1/0}
+return {ok = 'a\r\nb'}
+return {err = 'MINE a\nb'}
+return {1, {err = 'ERR inner'}, {ok = 'fine'}, {err = 1}}
+return {{big_number = '12\r\n3'}}
+return _G
+return setmetatable({}, {__index = function() error('no') end})
+return (10 / 2) .. '|' .. 1e15 .. '|' .. 2^53 .. '|' .. 0.1
+return redis.call('ECHO', 'a\0\255b')
+return redis.call()
+return redis.pcall()
+return redis.call('ECHO', {})
+return {pcall(redis.call, 'ECHO', true)}
+return {xpcall(function() redis.call() end, function(e) return type(e) end)}
+return {pcall(error, {err = 'mine'})}
+return {pcall(function() return 1, {err = 'kept'} end)}
+return {pcall(function() return missing end)}
+return redis.error_reply('one')
+return redis.error_reply('-CODE two words\r\n')
+return redis.error_reply('')
+return redis.error_reply(1)
+return redis.status_reply('FINE')
+return redis.status_reply()
+return {redis.sha1hex(''), redis.sha1hex('\255'), redis.sha1hex(12)}
+redis.sha1hex()
+redis.log(1)
+redis.log('x', 'y')
+redis.log(9, 'y')
+return redis.log(redis.LOG_DEBUG, 'a', 1)
+redis.setresp(4)
+redis.setresp()
+redis.set_repl(12345)
+return {redis.replicate_commands(), redis.REPL_ALL, redis.REPL_REPLICA, redis.LOG_WARNING, redis.REDIS_VERSION_NUM > 0x70000}
+error('plain')
+error('no place', 0)
+error({err = 'MINE table'})
+error()
+error(12)
+error(true)
+local t = nil; return t.x
+return 1 +
+return 'a' --comment
+return missing
+created = 1
+redis = 1
+_G = {}
+redis.call = 1
+cjson.encode = 1
+string.rep = 1
+getmetatable(_G).__index = {}
+return os.time()
+return io
+return debug
+return require('os')
+loadfile('x')
+dofile('x')
+print('x')
+return loadstring(string.dump(function() return 1 end))()
+return loadstring('return 1 + 1')()
+return {loadstring('+')}
+local parts = {'return ', '7'}; return load(function() return table.remove(parts, 1) end)()
+return {type(rawget(_G, 'redis')), type(rawget(_G, 'missing')), type(redis), _VERSION, ('x'):rep(2)}
+KEYS[1] = 'k'; ARGV[2] = 'v'; return {KEYS, #ARGV}
+table.insert(nil, 1)
+local t = {}; table.insert(t, 'b'); table.insert(t, 1, 'a'); return t
+local next = coroutine.wrap(function() coroutine.yield(cjson.encode({redis.call('ECHO', 1)})); cjson.decode('{') end); return {next(), pcall(next)}
+math.randomseed(10); return {tostring(math.random()), math.random(100), math.random(-5, 5)}
+math.randomseed(-3); return math.random(1000000)
+math.random(0)
+return {tonumber('ffffffffff', 16), tonumber(' 0x1F ', 16), tonumber('zz', 36), tonumber('12', 10), tonumber('8', 8) or 'nil'}
+return string.format('%5s|%%|%d|%q|%c|%g', 'a', '1700000000000', 'a\n', 65, 2^40)
+return string.format('%d')
+return string.format('%d %d', 2^40, 'x')
+return {bit.band(0xff, 0x0f, 7), bit.bor(1, 2^31), bit.bxor(5, 1), bit.bnot(0), bit.bswap(0x12345678), bit.tobit(2.5)}
+return {bit.lshift(1, 33), bit.rshift(-1, 0), bit.rshift(-1, 4), bit.arshift(-256, 4), bit.rol(0x80000001, 1), bit.ror(1, 0)}
+return {bit.tohex(255, -4), bit.tohex(-1, 20), bit.tohex(1, 0)}
+bit.band('x')
+return {cjson.encode({}), cjson.encode({1, nil, 3}), cjson.encode({a = {cjson.null}}), cjson.encode({[1.5] = true})}
+return cjson.encode({[1000] = 1})
+return cjson.encode({[true] = 1})
+return cjson.encode(type)
+return cjson.encode(1/0)
+return cjson.encode()
+local t = {}; t[1] = t; return cjson.encode(t)
+return cjson.decode(string.rep('[', 1001))
+return {cjson.decode('0x1F'), cjson.decode(' -012 '), cjson.decode('null') == cjson.null}
+return {cjson.encode_max_depth(), cjson.encode_invalid_numbers(), cjson.encode_sparse_array()}
+cjson.encode_number_precision(3); local s = cjson.encode({1.2345, 1225, 0.5}); cjson.encode_number_precision(14); return s
+cjson.encode_invalid_numbers('null'); local s = cjson.encode({1/0}); cjson.encode_invalid_numbers(false); return s
+cjson.encode_number_precision(15)
+cjson.encode_keep_buffer('maybe')
+return cmsgpack.pack(nil, true, {}, {1, 2}, {a = 1}, {[2] = 1}, 1.5, 1/0, type)
+return cmsgpack.pack(string.rep('x', 31), string.rep('x', 32), string.rep('x', 256), string.rep('x', 65536))
+local t = {}; for i = 1, 65536 do t[i] = i end; return {redis.sha1hex(cmsgpack.pack(t)), #cmsgpack.unpack(cmsgpack.pack(t))}
+local a = {y = 5}; a.x = {x = a}; return cmsgpack.pack(a)
+return #cmsgpack.unpack('\149\1\192\3\192\5')
+return {cmsgpack.unpack_one('\1\2', 1)}
+cmsgpack.unpack_one('\1', 2)
+cmsgpack.pack()
+return {struct.unpack('Bc0s', '\2abcd\0')}
+struct.pack('c5', 'abc')
+struct.pack('i')
+struct.unpack('b', 'a', 0)
+`
+  .trim()
+  .split('\n');
