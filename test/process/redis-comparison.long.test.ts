@@ -2,14 +2,24 @@
  * Sends the same scripts to a `redis-server` of version 7 and to a Raft follower, and expects the same bytes
  * in reply.
  */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Random } from '../../src/base/random/random.js';
 import { freePort } from '../cluster/local/free-ports.js';
+import { TEST_SEED } from '../seed.js';
 import { Cluster, hasProgram } from './cluster.js';
-import { differencesIn, startRedis } from './redis-comparison/comparison.js';
+import { differencesBetween, differencesIn, startRedis } from './redis-comparison/comparison.js';
+import { playAtOnce } from './redis-comparison/conversation.js';
 import { INTENDED_DIFFERENCES } from './redis-comparison/meant-differences.js';
+import { FAMILIES } from './redis-comparison/random/families.js';
+import { playInProcess } from './redis-comparison/random/in-process.js';
+import { randomScript } from './redis-comparison/random/random-script.js';
 import { readThemes } from './redis-comparison/script.js';
 
 const HOST = '127.0.0.1';
+/** Random scripts for each family and protocol. The first also runs on the cluster. */
+const RANDOM_SCRIPTS = Number(process.env.RANDOM_SCRIPTS || 2);
+const RANDOM_SCRIPT_LINES = 1000;
 const used = new Set<string>();
 
 describe.skipIf(!hasProgram('redis-server'))(
@@ -44,6 +54,22 @@ describe.skipIf(!hasProgram('redis-server'))(
         });
       });
     }
+
+    describe.each(FAMILIES)(`random $name (TEST_SEED=${TEST_SEED})`, (family) => {
+      it.each([2, 3] as const)('in RESP%i', async (protocol) => {
+        const random = new Random(TEST_SEED, `${family.name} ${protocol}`);
+        for (let round = 0; round < RANDOM_SCRIPTS; round += 1) {
+          const script = randomScript(family, random, RANDOM_SCRIPT_LINES);
+          const expected = await playAtOnce(script, redis, protocol);
+          const played = [playInProcess(script, protocol)];
+          if (round === 0) played.push(await playAtOnce(script, follower, protocol));
+          for (const actual of played) {
+            const found = differencesBetween(script, expected, actual, used, family.differences ?? []);
+            expect(found.slice(0, 3).map((text) => text.slice(0, 2000))).toEqual([]);
+          }
+        }
+      });
+    });
 
     it('every intended difference occurs', () => {
       const unseen = INTENDED_DIFFERENCES.filter(({ isRare, why }) => isRare !== true && !used.has(why)).map(

@@ -26,6 +26,17 @@ export async function differencesIn(
   further: readonly IntendedDifference[] = [],
 ): Promise<string[]> {
   const [expected, actual] = await Promise.all([play(script, redis, protocol), play(script, node, protocol)]);
+  return differencesBetween(script, expected, actual, used, further);
+}
+
+/** Like `differencesIn`, for replies that have been recorded. */
+export function differencesBetween(
+  script: Script,
+  expected: readonly string[],
+  actual: readonly string[],
+  used: Set<string>,
+  further: readonly IntendedDifference[],
+): string[] {
   const found: string[] = [];
   for (let at = 0; at < Math.max(expected.length, actual.length); at += 1) {
     const line = script.lines[at]?.source ?? '(after the last line)';

@@ -8,6 +8,8 @@ import type { Script } from './script.js';
 const CLOSED = '<closed>';
 /** Marks a missing reply. */
 const NO_REPLY = '<no reply>';
+/** Separates the replies to pipelined lines. */
+const SEPARATOR = '<next line>';
 /** Long, since replies may be late on a busy machine. */
 const REPLY_MS_MAX = 20_000;
 const LIMITS = { replyBytesMax: 1 << 28, depthMax: 32 };
@@ -39,6 +41,25 @@ export async function play(
     return answers;
   } finally {
     for (const connection of connections.values()) connection.destroy();
+  }
+}
+
+/** Like `play`, but much faster: it pipelines all lines on one connection. Each must have one reply. */
+export async function playAtOnce(
+  script: Script,
+  address: { readonly host: string; readonly port: number },
+  protocol: 2 | 3,
+): Promise<readonly string[]> {
+  const connection = await Connection.open(address);
+  try {
+    await connection.ask(encodeRequest(['HELLO', String(protocol)]));
+    await connection.ask(encodeRequest(['FLUSHALL']));
+    const separator = encodeRequest(['ECHO', SEPARATOR]);
+    const requests = script.lines.flatMap(({ bytes }) => [bytes, separator]);
+    const received = await connection.ask(Buffer.concat(requests), requests.length);
+    return received.split(`$${SEPARATOR.length}\r\n${SEPARATOR}\r\n`).slice(0, -1);
+  } finally {
+    connection.destroy();
   }
 }
 

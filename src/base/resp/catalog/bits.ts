@@ -1,7 +1,64 @@
-/** Commands for single bits of a value. */
-import { type CommandDescription, FIRST_ARGUMENT } from './description.js';
+/** Commands for the bits of a value. */
+import { APPLICATIONS_VERSION, type CommandDescription, FIRST_ARGUMENT } from './description.js';
+
+const BITMAP = { group: 'bitmap', clusterVersion: APPLICATIONS_VERSION } as const;
 
 export const bitCommands = [
+  {
+    ...BITMAP,
+    name: 'BITCOUNT',
+    kind: 'read',
+    arity: -2,
+    flags: [],
+    keys: FIRST_ARGUMENT,
+    syntax: 'key [start end] [BYTE|BIT]',
+    since: '2.6.0',
+    summary: 'Counts the bits that are set',
+  },
+  {
+    ...BITMAP,
+    name: 'BITFIELD',
+    kind: 'write',
+    arity: -2,
+    flags: ['denyoom'],
+    keys: FIRST_ARGUMENT,
+    syntax: 'key [GET type offset] [SET type offset value] [INCRBY type offset increment] [OVERFLOW mode]',
+    since: '3.2.0',
+    summary: 'Reads and writes integers of any width within a value',
+  },
+  {
+    ...BITMAP,
+    name: 'BITFIELD_RO',
+    kind: 'read',
+    arity: -2,
+    flags: ['fast'],
+    keys: FIRST_ARGUMENT,
+    syntax: 'key [GET type offset]',
+    since: '6.0.0',
+    summary: 'Reads integers of any width within a value',
+  },
+  {
+    ...BITMAP,
+    name: 'BITOP',
+    kind: 'write',
+    arity: -4,
+    flags: ['denyoom'],
+    keys: { first: 2, last: -1, step: 1 },
+    syntax: 'AND|OR|XOR|NOT destination key …',
+    since: '2.6.0',
+    summary: 'Combines values bit by bit',
+  },
+  {
+    ...BITMAP,
+    name: 'BITPOS',
+    kind: 'read',
+    arity: -3,
+    flags: [],
+    keys: FIRST_ARGUMENT,
+    syntax: 'key bit [start] [end] [BYTE|BIT]',
+    since: '2.8.7',
+    summary: 'Finds the first bit that is set or clear',
+  },
   {
     name: 'GETBIT',
     kind: 'read',

@@ -22,7 +22,7 @@ import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { Refusal } from '../refusal.js';
 import { checkArity, unknownCommand } from './arity.js';
-import { bitHandlers } from './bits.js';
+import { bitHandlers } from './bits/bits.js';
 import { counterHandlers } from './counters.js';
 import { databaseHandlers } from './databases.js';
 import type { Handler } from './execution.js';

@@ -1,25 +1,31 @@
-/** SETBIT and GETBIT. Bit 0 is the highest bit of the first byte. */
-import type { bitCommands } from '../../../base/resp/catalog/bits.js';
-import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
-import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
-import { Encoding } from '../keyspace/key-record.js';
-import type { Execution, Handlers } from './execution.js';
-import { parseInteger } from './integers.js';
-import { overwrite } from './ranges.js';
+/** Commands for the bits of a string. */
+
+import type { bitCommands } from '../../../../base/resp/catalog/bits.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { Encoding } from '../../keyspace/key-record.js';
+import type { Execution, Handlers } from '../execution.js';
+import { parseInteger } from '../integers.js';
+import { overwrite } from '../ranges.js';
+import { byteAt, checkWritable, offsetArgument } from './bit-offset.js';
+import { bitcount, bitpos } from './bit-ranges.js';
+import { bitfield } from './bitfield.js';
+import { bitop } from './bitop.js';
 
 export const bitHandlers: Handlers<typeof bitCommands> = {
+  BITCOUNT: bitcount,
+  BITFIELD: bitfield,
+  BITFIELD_RO: bitfield,
+  BITOP: bitop,
+  BITPOS: bitpos,
   GETBIT: getbit,
   SETBIT: setbit,
 };
 
-/** The same limit as in Redis; GETBIT also accepts offsets beyond the longest possible value. */
-const OFFSET_LIMIT = 2 ** 32;
-const BAD_OFFSET = new ErrorReply('ERR bit offset is not an integer or out of range');
 const BAD_BIT = new ErrorReply('ERR bit is not an integer or out of range');
 
 function setbit(execution: Execution, [, key = '', at = '', bit = '']: readonly BinaryString[]): Reply {
-  const offset = parseBitOffset(at);
-  if (offset === null || offset >= 8 * VALUE_BYTES_MAX) return BAD_OFFSET;
+  const offset = offsetArgument(at);
+  checkWritable(offset + 1);
   const wanted = parseInteger(bit);
   if (wanted !== 0 && wanted !== 1) return BAD_BIT;
   const index = Math.floor(offset / 8);
@@ -36,22 +42,11 @@ function setbit(execution: Execution, [, key = '', at = '', bit = '']: readonly 
 }
 
 function getbit(execution: Execution, [, key = '', at = '']: readonly BinaryString[]): Reply {
-  const offset = parseBitOffset(at);
-  if (offset === null) return BAD_OFFSET;
+  const offset = offsetArgument(at);
   const index = Math.floor(offset / 8);
   return bitAt(execution.findString(key)?.part(index, index + 1) ?? '', offset % 8);
 }
 
-function parseBitOffset(text: BinaryString): number | null {
-  const offset = parseInteger(text);
-  if (offset === null || offset < 0 || offset >= OFFSET_LIMIT) return null;
-  return Number(offset);
-}
-
 function bitAt(value: BinaryString, offset: number): 0 | 1 {
   return (byteAt(value, Math.floor(offset / 8)) & (128 >> (offset % 8))) === 0 ? 0 : 1;
-}
-
-function byteAt(value: BinaryString, index: number): number {
-  return index < value.length ? value.charCodeAt(index) : 0;
 }

@@ -1,0 +1,5 @@
+/** The families of commands that random scripts are made of. */
+import { BITS, HASHES, LISTS, SETS } from './basic-types.js';
+import type { Family } from './random-script.js';
+
+export const FAMILIES: readonly Family[] = [BITS, HASHES, LISTS, SETS];
