@@ -20,6 +20,10 @@ export type ErrorCode =
   | 'NOSCRIPT'
   /** There is no script to kill. */
   | 'NOTBUSY'
+  /** The stream or its consumer group does not exist. */
+  | 'NOGROUP'
+  /** The consumer group exists already. */
+  | 'BUSYGROUP'
   /** The disk is full. */
   | 'MISCONF'
   /** The data has reached its limit on memory. */

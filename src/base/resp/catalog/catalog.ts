@@ -16,6 +16,9 @@ import { scanCommands } from './scan.js';
 import { scriptCommands } from './scripts.js';
 import { serverCommands } from './server.js';
 import { setCommands } from './sets.js';
+import { sortedSetRangeCommands } from './sorted-set-ranges.js';
+import { sortedSetCommands } from './sorted-sets.js';
+import { streamCommands } from './streams.js';
 import { stringCommands } from './strings.js';
 import { transactionCommands } from './transactions.js';
 
@@ -34,6 +37,9 @@ const ALL: readonly CommandDescription[] = [
   ...scriptCommands,
   ...serverCommands,
   ...setCommands,
+  ...sortedSetCommands,
+  ...sortedSetRangeCommands,
+  ...streamCommands,
   ...stringCommands,
   ...subscriptionCommands,
   ...transactionCommands,

@@ -16,7 +16,10 @@ import { rangeCommands } from '../../../base/resp/catalog/ranges.js';
 import { scanCommands } from '../../../base/resp/catalog/scan.js';
 import { scriptCommands } from '../../../base/resp/catalog/scripts.js';
 import { setCommands } from '../../../base/resp/catalog/sets.js';
+import { sortedSetRangeCommands } from '../../../base/resp/catalog/sorted-set-ranges.js';
+import { sortedSetCommands } from '../../../base/resp/catalog/sorted-sets.js';
 import { type CommandSpecification, specify } from '../../../base/resp/catalog/specification.js';
+import { streamCommands } from '../../../base/resp/catalog/streams.js';
 import { stringCommands } from '../../../base/resp/catalog/strings.js';
 import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
@@ -35,6 +38,9 @@ import { rangeHandlers } from './ranges.js';
 import { scanHandlers } from './scan.js';
 import { scriptHandlers } from './scripts/handlers.js';
 import { setHandlers } from './sets/sets.js';
+import { sortedSetHandlers } from './sorted-sets/members.js';
+import { sortedSetRangeHandlers } from './sorted-sets/ranges.js';
+import { streamHandlers } from './streams/streams.js';
 import { stringHandlers } from './strings.js';
 
 export interface StoreCommand {
@@ -59,6 +65,9 @@ export const commandTable: ReadonlyMap<string, StoreCommand> = new Map(
     ...define(scanCommands, scanHandlers),
     ...define(setCommands, setHandlers),
     ...define(scriptCommands, scriptHandlers),
+    ...define(sortedSetCommands, sortedSetHandlers),
+    ...define(sortedSetRangeCommands, sortedSetRangeHandlers),
+    ...define(streamCommands, streamHandlers),
     ...define(stringCommands, stringHandlers),
   ]
     .map((command) => [command.specification.name, command] as const)

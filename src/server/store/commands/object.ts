@@ -6,6 +6,7 @@ import { Encoding, type KeyRecord } from '../keyspace/key-record.js';
 import { Layout } from './elements/dictionary.js';
 import type { Execution } from './execution.js';
 import { parseInteger } from './integers.js';
+import { isSmallSortedSet } from './sorted-sets/members.js';
 
 /** Redis shares the objects of smaller integers and reports an infinite reference count for them. */
 const SHARED_INTEGERS = 10_000;
@@ -56,7 +57,7 @@ function encodingName(record: KeyRecord): string {
     case Encoding.Set:
       return record.read().layout === Layout.Hashed ? 'hashtable' : 'intset';
     case Encoding.SortedSet:
-      return 'skiplist';
+      return isSmallSortedSet(record.read()) ? 'listpack' : 'skiplist';
     case Encoding.Stream:
       return 'stream';
     default:

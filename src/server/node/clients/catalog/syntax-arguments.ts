@@ -57,6 +57,8 @@ function isToken(word: string): boolean {
 
 /** Alternatives separated by bars, or without a bar a single argument or a block of several. */
 function oneOf(text: string): Argument {
+  const [, token, words] = /^([A-Z]+) ([A-Z]+\|[A-Z|]+)$/.exec(text) ?? [];
+  if (token !== undefined && words !== undefined) return { ...oneOf(words), token };
   const alternatives = text.split('|').map((each) => block(sequence(each), 'options'));
   const [only, ...others] = alternatives;
   if (only !== undefined && others.length === 0) return only;

@@ -13,9 +13,9 @@ export class ReplyBudget {
     this.bytesLeft = execution.replyBytesLeft;
   }
 
-  /** Counts one item of the reply, and returns it. */
-  take(text: BinaryString): BinaryString {
-    this.bytesLeft -= FRAME_BYTES + text.length;
+  /** Counts one item of the reply, and returns it. `extraBytes` are those of numbers and arrays that go with it. */
+  take(text: BinaryString, extraBytes = 0): BinaryString {
+    this.bytesLeft -= FRAME_BYTES + text.length + extraBytes;
     return this.bytesLeft < 0 ? refuse(REPLY_TOO_LONG) : text;
   }
 

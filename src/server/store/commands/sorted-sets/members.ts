@@ -1,0 +1,98 @@
+/** Commands on single members of a sorted set. */
+import type { sortedSetCommands } from '../../../../base/resp/catalog/sorted-sets.js';
+import { formatDouble } from '../../../../base/resp/double.js';
+import { type BinaryString, DoubleReply, type Reply } from '../../../../base/resp/reply.js';
+import type { ReadonlyCollection } from '../../collections/collection.js';
+import { Encoding } from '../../keyspace/key-record.js';
+import { type Scanner, scanElements } from '../elements/element-scan.js';
+import { randomRank, sampleArguments, sampleRanks } from '../elements/sampling.js';
+import type { Execution, Handler, Handlers } from '../execution.js';
+import { zadd, zincrby } from './additions.js';
+import { MemberList } from './member-list.js';
+import { blockingPop, bzmpop, pop, zmpop } from './pops.js';
+import {
+  forEachByHash,
+  forEachMember,
+  type MemberVisit,
+  memberAt,
+  memberCount,
+  rankOfMember,
+  removeMember,
+  scoreOf,
+} from './sorted-set.js';
+
+/** Redis's default for `zset-max-listpack-entries`. Up to it, ZSCAN returns all members in the order of their scores. */
+const SMALL_MEMBERS_MAX = 128;
+const SMALL_BYTES_MAX = 32 * 1024;
+
+const scanner: Scanner = {
+  encoding: Encoding.SortedSet,
+  isSmall: isSmallSortedSet,
+  walk(set, prefix, visit): void {
+    const visitMember: MemberVisit = (member, score) => visit(member, formatDouble(score));
+    if (isSmallSortedSet(set)) forEachMember(set, { start: 0, end: memberCount(set) }, visitMember);
+    else forEachByHash(set, prefix, visitMember);
+  },
+};
+
+export const sortedSetHandlers: Handlers<typeof sortedSetCommands> = {
+  BZMPOP: bzmpop,
+  BZPOPMAX: blockingPop('MAX'),
+  BZPOPMIN: blockingPop('MIN'),
+  ZADD: zadd,
+  ZCARD: (execution, [, key = '']) => memberCount(execution.read(key, Encoding.SortedSet)),
+  ZINCRBY: zincrby,
+  ZMPOP: zmpop,
+  ZMSCORE(execution, [, key = '', ...members]): Reply {
+    const set = execution.read(key, Encoding.SortedSet);
+    return members.map((member) => scoreReply(set, member));
+  },
+  ZPOPMAX: pop('MAX'),
+  ZPOPMIN: pop('MIN'),
+  ZRANDMEMBER: zrandmember,
+  ZRANK: rank(false),
+  ZREM: zrem,
+  ZREVRANK: rank(true),
+  ZSCAN: (execution, commandArguments) => scanElements(execution, commandArguments, scanner),
+  ZSCORE: (execution, [, key = '', member = '']) =>
+    scoreReply(execution.read(key, Encoding.SortedSet), member),
+};
+
+/** About those that Redis keeps in a listpack. */
+export function isSmallSortedSet(set: ReadonlyCollection): boolean {
+  return memberCount(set) <= SMALL_MEMBERS_MAX && set.packedBytes <= SMALL_BYTES_MAX;
+}
+
+function scoreReply(set: ReadonlyCollection | null, member: BinaryString): Reply {
+  const score = scoreOf(set, member);
+  return score === null ? null : new DoubleReply(score);
+}
+
+function rank(isReverse: boolean): Handler {
+  return (execution, [, key = '', member = '']) => {
+    const set = execution.read(key, Encoding.SortedSet);
+    const found = set === null ? null : rankOfMember(set, member);
+    return found !== null && isReverse ? memberCount(set) - 1 - found : found;
+  };
+}
+
+function zrem(execution: Execution, [, key = '', ...members]: readonly BinaryString[]): Reply {
+  const set = execution.edit(key, Encoding.SortedSet);
+  if (set === null) return 0;
+  let removed = 0;
+  for (const member of members) if (removeMember(set, member)) removed += 1;
+  if (removed > 0) execution.save(key, Encoding.SortedSet, set);
+  return removed;
+}
+
+function zrandmember(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+  const sample = commandArguments.length > 2 ? sampleArguments(commandArguments, 'WITHSCORES') : null;
+  const set = execution.read(commandArguments[1] ?? '', Encoding.SortedSet);
+  if (set === null) return sample === null ? null : [];
+  if (sample === null) return memberAt(set, randomRank(execution, memberCount(set)));
+  const list = new MemberList(execution, sample.withValues);
+  for (const start of sampleRanks(execution, memberCount(set), sample.count)) {
+    forEachMember(set, { start, end: start + 1 }, list.add);
+  }
+  return list.reply;
+}

@@ -1,0 +1,63 @@
+/** Commands that pop the members with the lowest or highest scores. None of them waits: that is up to the node. */
+import { type BinaryString, NULL_ARRAY, type Reply } from '../../../../base/resp/reply.js';
+import { SYNTAX_ERROR } from '../../errors.js';
+import { Encoding } from '../../keyspace/key-record.js';
+import { countArgument } from '../arguments.js';
+import { type MultiplePop, multiplePopArguments, timeoutArgument } from '../elements/pop-arguments.js';
+import type { Execution, Handler } from '../execution.js';
+import { MemberList } from './member-list.js';
+import { forEachMember, memberCount, removeMembers } from './sorted-set.js';
+
+const ENDS = ['MIN', 'MAX'] as const;
+type End = (typeof ENDS)[number];
+
+export function pop(end: End): Handler {
+  return (execution, [, key = '', text, extra]) => {
+    if (extra !== undefined) return SYNTAX_ERROR;
+    const popped = popFrom(execution, key, end, text === undefined ? 1 : countArgument(text));
+    return (text === undefined ? popped?.pairs[0] : popped?.reply) ?? [];
+  };
+}
+
+export function blockingPop(end: End): Handler {
+  return (execution, commandArguments) => {
+    timeoutArgument(commandArguments.at(-1));
+    for (const key of commandArguments.slice(1, -1)) {
+      const pair = popFrom(execution, key, end, 1)?.pairs[0];
+      if (pair !== undefined) return [key, ...pair];
+    }
+    return NULL_ARRAY;
+  };
+}
+
+export function zmpop(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+  return popFirst(execution, multiplePopArguments(commandArguments, 1, ENDS));
+}
+
+export function bzmpop(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+  const request = multiplePopArguments(commandArguments, 2, ENDS);
+  timeoutArgument(commandArguments[1]);
+  return popFirst(execution, request);
+}
+
+function popFirst(execution: Execution, { count, end, keys }: MultiplePop<End>): Reply {
+  for (const key of keys) {
+    const popped = popFrom(execution, key, end, count);
+    if (popped !== null) return [key, popped.pairs];
+  }
+  return NULL_ARRAY;
+}
+
+/** Null if nothing was popped. */
+function popFrom(execution: Execution, key: BinaryString, end: End, wanted: number): MemberList | null {
+  const set = execution.edit(key, Encoding.SortedSet);
+  if (set === null || wanted === 0) return null;
+  const size = memberCount(set);
+  const count = Math.min(wanted, size);
+  const ranks = end === 'MIN' ? { start: 0, end: count } : { start: size - count, end: size };
+  const popped = new MemberList(execution, true).expect(count);
+  forEachMember(set, ranks, popped.add, end === 'MAX');
+  removeMembers(set, ranks);
+  execution.save(key, Encoding.SortedSet, set);
+  return popped;
+}

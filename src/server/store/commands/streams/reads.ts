@@ -1,0 +1,119 @@
+/** XREAD and XREADGROUP. Neither waits: that is up to the node. If they find nothing, they change nothing. */
+import {
+  type BinaryString,
+  ErrorReply,
+  NestedMapReply,
+  NULL_ARRAY,
+  type Reply,
+} from '../../../../base/resp/reply.js';
+import { FRAME_BYTES } from '../../../../base/resp/reply-size.js';
+import { refuse } from '../../refusal.js';
+import { ReplyBudget } from '../elements/reply-budget.js';
+import type { Execution } from '../execution.js';
+import { addIntegers } from '../integers.js';
+import { entryReply, rangeReply } from './entry-replies.js';
+import { noSuchKeyOrGroup } from './errors.js';
+import { type EditedGroup, findGroup, PAST_IDS, type Pending } from './group.js';
+import { advance } from './progress.js';
+import { parseStreamRead, type StreamRead } from './read-arguments.js';
+import { EditedStream, editStream, readStream } from './stream.js';
+import { idArgument, justAfter, LAST_ID, type StreamId } from './stream-id.js';
+
+const NEW_WITHOUT_GROUP = new ErrorReply(
+  'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
+);
+const LAST_WITH_GROUP = new ErrorReply(
+  'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.',
+);
+
+export function xread(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+  const { count, ids, keys } = parseStreamRead(commandArguments);
+  const afterIds = keys.map((key, at) => {
+    readStream(execution, key);
+    if (ids[at] === '>') refuse(NEW_WITHOUT_GROUP);
+    return ids[at] === '$' ? LAST_ID : idArgument(ids[at]);
+  });
+  const budget = new ReplyBudget(execution);
+  const found: [Reply, Reply][] = [];
+  for (const [at, key] of keys.entries()) {
+    const stream = readStream(execution, key);
+    const start = stream?.positionOf(justAfter(afterIds[at] ?? LAST_ID)) ?? 0;
+    if (stream === null || start === stream.length) continue;
+    const entries = rangeReply(budget, stream, start, Math.min(start + count, stream.length));
+    found.push([budget.take(key, 2 * FRAME_BYTES), entries]);
+  }
+  return found.length === 0 ? NULL_ARRAY : new NestedMapReply(found);
+}
+
+export function xreadgroup(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+  const read = parseStreamRead(commandArguments);
+  const groups = new Map<BinaryString, EditedGroup>();
+  const requests = read.keys.map((key, at) => {
+    const group = groups.get(key) ?? openGroup(execution, key, read);
+    groups.set(key, group);
+    const id = read.ids[at];
+    if (id === '$') refuse(LAST_WITH_GROUP);
+    return { key, group, after: id === '>' ? LAST_ID : idArgument(id) };
+  });
+  const budget = new ReplyBudget(execution);
+  for (const key of read.keys) budget.take(key, 2 * FRAME_BYTES);
+  const found: [BinaryString, Reply][] = [];
+  for (const { after, group, key } of requests) {
+    const delivery = { budget, group, nowMs: execution.nowMs, read };
+    const entries = after === LAST_ID ? deliverNew(delivery) : deliverAgain(delivery, after);
+    if (entries !== null) found.push([key, entries]);
+  }
+  for (const key of new Set(found.map(([served]) => served))) groups.get(key)?.stream.save(execution, key);
+  return found.length === 0 ? NULL_ARRAY : new NestedMapReply(found);
+}
+
+interface Delivery {
+  readonly budget: ReplyBudget;
+  readonly group: EditedGroup;
+  readonly nowMs: number;
+  readonly read: StreamRead;
+}
+
+/** With several keys, changes go to a copy, since the entries of a later key can make the reply too long. */
+function openGroup(execution: Execution, key: BinaryString, { group, keys }: StreamRead): EditedGroup {
+  const stream = editStream(execution, key);
+  const opened = stream !== null && keys.length > 1 ? new EditedStream(stream.elements.fork()) : stream;
+  return findGroup(opened, group) ?? refuse(noSuchKeyOrGroup(key, group, ' in XREADGROUP with GROUP option'));
+}
+
+/** Null if there are none. */
+function deliverNew({ budget, group, nowMs, read }: Delivery): Reply | null {
+  const { stream } = group;
+  const start = stream.positionOf(justAfter(group.lastId));
+  if (start === stream.length) return null;
+  const end = Math.min(start + read.count, stream.length);
+  const entries = rangeReply(budget, stream, start, end);
+  const owner = group.meet(read.consumer, nowMs).number;
+  for (let position = start; position < end; position += 1) {
+    const id = stream.idAt(position);
+    advance(group, id);
+    if (read.needsAcknowledgment) group.assign({ id, owner, deliveredMs: nowMs, deliveries: 1 });
+  }
+  group.store();
+  return entries;
+}
+
+/** The entries that are pending for the consumer. */
+function deliverAgain({ budget, group, nowMs, read }: Delivery, after: StreamId): Reply {
+  const entries: Reply[] = [];
+  const delivered: Pending[] = [];
+  const consumer = group.consumer(read.consumer);
+  if (consumer !== null) {
+    group.forEachPending(consumer, justAfter(after), PAST_IDS, (pending) => {
+      const fields = group.stream.fieldsOf(pending.id);
+      if (fields !== null) delivered.push(pending);
+      return entries.push(entryReply(budget, pending.id, fields)) < read.count;
+    });
+  }
+  group.meet(read.consumer, nowMs);
+  for (const pending of delivered) {
+    const deliveries = addIntegers(pending.deliveries, 1) ?? pending.deliveries;
+    group.assign({ ...pending, deliveredMs: nowMs, deliveries });
+  }
+  return entries;
+}
