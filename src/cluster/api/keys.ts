@@ -48,6 +48,14 @@ interface SentCall {
  */
 export type CallWatcher = (call: SentCall) => (reply: Reply) => void;
 
+/** A command that keeps sending, on a connection of its own. */
+export interface Following {
+  readonly node: string;
+  /** Resolves when the connection has ended, for any reason. It is not opened again. */
+  readonly ended: Promise<void>;
+  close(): void;
+}
+
 /** Every engine can change so many keys with one command. etcd accepts at most 128 changes at once. */
 export const KEYS_TOGETHER_MAX = 100;
 
@@ -80,6 +88,11 @@ export interface Keys {
   read(keys: readonly BinaryString[]): Promise<readonly ReadKey[]>;
   /** Sends a command unchanged. */
   send(command: readonly BinaryString[], options?: CallOptions): Promise<Reply>;
+  /**
+   * Sends SUBSCRIBE, another form of it, or MONITOR, and resolves once a node has confirmed it. `onReply` gets all
+   * that the node sends, from that confirmation on: a message is a `PushReply`. Closing the keys ends it too.
+   */
+  follow(command: readonly BinaryString[], onReply: (reply: Reply) => void): Promise<Following>;
   /** Rejects pending operations and all later ones. */
   close(): void;
 }

@@ -2,15 +2,17 @@
  * Runs commands on any live node of a cluster. A command is sent to another node only if it certainly had no
  * effect on the first, so nothing ever happens twice.
  */
+
 import { setMaxListeners } from 'node:events';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
-import type { CallOptions, CallWatcher } from '../api/keys.js';
+import type { CallOptions, CallWatcher, Following } from '../api/keys.js';
 import { connectToAny } from './connect-to-any.js';
 import type { ClusterIdentity } from './connect-to-node.js';
 import { firstAnswer } from './first-answer.js';
+import { followCommand } from './follow-command.js';
 import type { NodeConnection } from './node-connection.js';
 import { quorumRead } from './quorum-read.js';
 import { changesNothing, readsKeys } from './read-commands.js';
@@ -110,6 +112,16 @@ export class ClusterClient {
     if (attempt.remainingMs() > patienceMs + PATIENCE_MARGIN_MS) return null;
     const outcome = await ask(connection, quorumRead(cluster?.().engine), attempt.remainingMs());
     return outcome instanceof ClientError ? outcome : null;
+  }
+
+  /** See `Keys.follow`. */
+  async follow(command: readonly BinaryString[], onReply: (reply: Reply) => void): Promise<Following> {
+    const attempt = new Attempt(this.options.members, this.options.timeoutMs);
+    const connection = await this.open(attempt, attempt.left);
+    // So that closing the client closes it.
+    this.retired.push(connection);
+    if (this.isClosed) connection.close();
+    return followCommand(connection, command, attempt.remainingMs(), onReply);
   }
 
   /** Rejects all pending and later calls. */

@@ -36,11 +36,12 @@ export class NodeConnection {
   private receivedMs = performance.now();
   private ended = false;
   private isRetired = false;
+  private follower: ((reply: Reply) => void) | null = null;
 
   private constructor(
     readonly address: NodeAddress,
     private readonly socket: Socket,
-    private readonly handlers: ConnectionHandlers,
+    private handlers: ConnectionHandlers,
   ) {
     socket.on('data', (chunk) => this.receive(chunk));
     socket.on('error', (error) => this.end(error.message));
@@ -120,6 +121,15 @@ export class NodeConnection {
     });
   }
 
+  /** Sends the last command of this connection. From then on, everything that arrives goes to `received`. */
+  follow(command: readonly BinaryString[], received: (reply: Reply) => void, closed: () => void): void {
+    this.follower = received;
+    this.handlers = { closed };
+    this.socket.ref();
+    if (this.ended) closed();
+    else this.write(encodeRequest(command));
+  }
+
   /** Requests of the same turn are sent together: a system call for each would take longer than the request. */
   private write(request: Buffer): void {
     if (this.socket.writableCorked === 0) {
@@ -154,6 +164,10 @@ export class NodeConnection {
   }
 
   private deliver(reply: Reply): void {
+    if (this.follower !== null) {
+      this.follower(reply);
+      return;
+    }
     if (reply instanceof PushReply) {
       this.handlers.push?.(reply.items);
       return;

@@ -1,6 +1,7 @@
 /** Checks whether one node can serve, with a read that needs a majority. */
 
 import { ErrorReply, MapReply } from '../../base/resp/reply.js';
+import { PROBE_NAME } from '../../contracts/report/probe-name.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { type ClusterIdentity, connectToNode } from '../client/connect-to-node.js';
@@ -68,7 +69,7 @@ export class NodeCheck {
     if (!this.connection?.isOpen)
       this.connection = await connectToNode(this.address, { cluster, password, timeoutMs });
     // A status would also show the role, but a gateway asks every member of etcd for that.
-    const hello = await this.connection.call(['HELLO', '3'], timeoutMs);
+    const hello = await this.connection.call(['HELLO', '3', 'SETNAME', PROBE_NAME], timeoutMs);
     this.silentMs = null;
     this.leads = hello instanceof MapReply && new Map(hello.entries).get('role') === 'master';
     if ((await this.connection.call(quorumRead(cluster.engine), timeoutMs)) instanceof ErrorReply) return;

@@ -4,7 +4,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { EngineTraits } from '../../../contracts/report/engines.js';
-import type { CallOptions, CallWatcher, Keys, PutOptions, ReadKey } from '../../api/keys.js';
+import type { CallOptions, CallWatcher, Following, Keys, PutOptions, ReadKey } from '../../api/keys.js';
 import { ClusterClient, type ClusterClientOptions } from '../../client/cluster-client.js';
 
 /** Keys per round trip. */
@@ -87,6 +87,10 @@ export class ClusterKeys implements Keys {
     const reply = await this.client.call(command, options);
     if (reply instanceof ErrorReply) throw refusedBy(reply, command[0] ?? '');
     return reply;
+  }
+
+  follow(command: readonly BinaryString[], onReply: (reply: Reply) => void): Promise<Following> {
+    return this.client.follow(command, onReply);
   }
 
   close(): void {

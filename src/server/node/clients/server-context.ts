@@ -15,6 +15,7 @@ import type { NodeFaults } from '../faults/node-faults.js';
 import type { MessageFeed } from '../message-feed.js';
 import type { NodeLog } from '../node-log.js';
 import type { PeerTraffic } from '../peers/peer-traffic.js';
+import type { CommandStatistics, Tally } from './activity/command-statistics.js';
 import type { ClientMemory } from './connections/client-memory.js';
 import type { ClientPause } from './connections/client-pause.js';
 import type { FollowedFeeds } from './connections/followed-feeds.js';
@@ -81,6 +82,9 @@ export interface ServerContext {
   readonly memory: ClientMemory;
   readonly turnShare: TurnShare;
   readonly subscriptions: Subscriptions;
+  /** The connections that have sent MONITOR. */
+  readonly monitors: Set<Client>;
+  readonly commandStatistics: CommandStatistics;
   clients(): Iterable<Client>;
   /** Call this when a long request is arriving: the node may be busy with it for a while. */
   expectLongWork(): void;
@@ -97,6 +101,8 @@ export interface Client extends Receiver {
   readonly lastRequestMs: number;
   /** Name of the last command that was taken, and of its subcommand. */
   lastCommand: BinaryString;
+  /** Where the last command is counted; null if it was rejected or only queued. */
+  lastTally: Tally | null;
   /** Bytes of requests that are not finished, including the running one, as Redis counts them. */
   readonly inputBytes: number;
   /** Memory that recent input has taken, in bytes; 0 if the connection is idle. */

@@ -1,6 +1,6 @@
 /** Runs the lines of a session. */
 
-import type { BinaryString } from '../../../base/resp/reply.js';
+import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { replyToJson } from '../../../base/text/reply-text.js';
 import { resolveOne } from '../../../cluster/api/backend.js';
 import type { Access } from '../../cli/cluster-access.js';
@@ -8,6 +8,7 @@ import { lookForLeader } from '../prompt/leader-watch.js';
 import { answerFileBefore } from './answer-file.js';
 import { Capture } from './capture.js';
 import { changeSetting } from './change-setting.js';
+import { followLine, isFollowed } from './follow-line.js';
 import { describeHelp } from './help.js';
 import { interpret, type Request } from './interpret.js';
 import { OpenKeys } from './open-keys.js';
@@ -122,6 +123,8 @@ export class LineRunner {
 
   private async askRedis(run: Run, words: readonly BinaryString[]): Promise<void> {
     const route = this.redis.boundTo ?? (await this.route(run));
+    if (isFollowed(words) && !this.redis.inTransaction)
+      return followLine(run, route, words, (reply) => this.show(run, reply));
     const startedMs = performance.now();
     const reply = await run
       .whileQuerying(
@@ -133,6 +136,10 @@ export class LineRunner {
         const explained = await backend.explain(error, options.nodes, performance.now() - startedMs);
         throw explainUnknownCommand(explained, words, this.verbs);
       });
+    this.show(run, reply);
+  }
+
+  private show(run: Run, reply: Reply): void {
     const { mode } = this.options.settings;
     if (mode === 'json') run.writeJson({ reply: replyToJson(reply) });
     else run.write(formatRedisReply(reply, mode));

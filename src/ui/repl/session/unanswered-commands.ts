@@ -6,6 +6,9 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 const UNANSWERED: readonly (readonly [start: string, reason: string, hint: string])[] = [
   ['EVENTS FOLLOW', 'has a reply that never ends', 'Use: conclave events --follow'],
   ['TRACE FOLLOW', 'has a reply that never ends', 'Use: conclave trace COMMAND'],
+  ...['UNSUBSCRIBE', 'PUNSUBSCRIBE', 'SUNSUBSCRIBE'].map(
+    (name) => [name, 'has nothing to end here', 'Ctrl-C ends a subscription.'] as const,
+  ),
   ['CLIENT REPLY OFF', 'turns off replies', 'Use it in a client that does not wait for replies.'],
   ['CLIENT REPLY SKIP', 'turns off replies', 'Use it in a client that does not wait for replies.'],
 ];

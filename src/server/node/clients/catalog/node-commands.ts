@@ -5,6 +5,7 @@ import type { NameIn } from '../../../../base/resp/catalog/description.js';
 import { subscriptionCommands } from '../../../../base/resp/catalog/pubsub.js';
 import { serverCommands } from '../../../../base/resp/catalog/server.js';
 import { specify } from '../../../../base/resp/catalog/specification.js';
+import { monitor } from '../activity/monitor.js';
 import { acl } from '../node-commands/acl.js';
 import { authenticate } from '../node-commands/auth.js';
 import { backup } from '../node-commands/backup.js';
@@ -36,6 +37,7 @@ import { unwatch } from '../node-commands/unwatch.js';
 import { wait } from '../node-commands/wait.js';
 import { pubsub } from '../pubsub/pubsub.js';
 import { subscribe, unsubscribe } from '../pubsub/subscribe.js';
+import { sentinel } from '../sentinel/sentinel.js';
 import { type NodeBehaviour, type NodeCommand, withHelp } from './node-command.js';
 
 const DESCRIPTIONS = [...connectionCommands, ...serverCommands, ...subscriptionCommands];
@@ -56,6 +58,7 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   HELLO: hello,
   INFO: info,
   LATENCY: latency,
+  MONITOR: monitor,
   PAXOS: paxos,
   PING: ping,
   PSUBSCRIBE: subscribe('pattern'),
@@ -69,6 +72,7 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   ROLE: role,
   SAVE: save,
   SELECT: select,
+  SENTINEL: sentinel,
   SHUTDOWN: shutdown,
   SLOWLOG: slowlog,
   SNAPSHOT: snapshot,

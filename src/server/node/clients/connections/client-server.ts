@@ -3,9 +3,11 @@
 import type { Socket } from 'node:net';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
+import { CommandStatistics } from '../activity/command-statistics.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
 import { Subscriptions } from '../pubsub/subscriptions.js';
 import { TurnShare } from '../requests/turn-share.js';
+import { announceFailovers } from '../sentinel/failover-news.js';
 import type { ServerContext, ServerStatistics } from '../server-context.js';
 import { ClientMemory } from './client-memory.js';
 import { ClientPause } from './client-pause.js';
@@ -22,7 +24,15 @@ const REJECTION = `-${TOO_MANY_CLIENTS}\r\n`;
 
 export type ClientServerOptions = Omit<
   ServerContext,
-  'statistics' | 'clients' | 'catalog' | 'pause' | 'memory' | 'turnShare' | 'subscriptions'
+  | 'statistics'
+  | 'clients'
+  | 'catalog'
+  | 'pause'
+  | 'memory'
+  | 'turnShare'
+  | 'subscriptions'
+  | 'monitors'
+  | 'commandStatistics'
 >;
 
 export class ClientServer {
@@ -52,9 +62,12 @@ export class ClientServer {
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
       turnShare: new TurnShare(),
       subscriptions: new Subscriptions(options.log),
+      monitors: new Set(),
+      commandStatistics: new CommandStatistics(),
       clients: () => this.sessions,
     };
     options.engine.messages?.listen(this.context.subscriptions);
+    announceFailovers(this.context);
     options.clientFaults.changed = () => this.faultsChanged();
   }
 

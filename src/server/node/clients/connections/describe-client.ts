@@ -44,6 +44,7 @@ export function describeClient(client: Client): string {
 
 function flagsOf(client: Client): string {
   const flags = [
+    client.server.monitors.has(client) ? 'O' : '',
     client.server.subscriptions.has(client) ? 'P' : '',
     client.blocked === null ? '' : 'b',
     client.stale ? 'r' : '',

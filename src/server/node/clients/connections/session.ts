@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { ProtocolError } from '../../../../base/resp/protocol-error.js';
-import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
 import { isForApplications, isToolCommand } from '../catalog/tool-commands.js';
 import { ClientOutput } from '../replies/client-output.js';
@@ -36,6 +36,7 @@ export class Session implements Client, InputHolder {
   readonly localAddress: string;
   readonly connectedMs = performance.now();
   lastCommand: BinaryString = 'NULL';
+  lastTally: Client['lastTally'] = null;
 
   private readonly input: ClientInput;
   private readonly interpreter: RequestInterpreter;
@@ -75,7 +76,7 @@ export class Session implements Client, InputHolder {
     );
     this.runner = new RequestRunner(this, this.output, () => this.note());
     this.feeds = new FollowedFeeds(server, (items) => {
-      this.output.replies.push(items, this.protocol);
+      this.output.replies.push(new PushReply(items), this.protocol);
       this.output.flushSoon();
     });
     this.address = `${socket.remoteAddress}:${socket.remotePort}`;
@@ -168,8 +169,8 @@ export class Session implements Client, InputHolder {
     this.closeWhenAnswered();
   }
 
-  push(items: readonly Reply[]): void {
-    this.runner.push(items);
+  push(reply: Reply): void {
+    this.runner.push(reply);
   }
 
   discardTransaction(): void {
@@ -311,6 +312,7 @@ export class Session implements Client, InputHolder {
     this.output.close();
     this.feeds.stop();
     this.server.subscriptions.removeAll(this);
+    this.server.monitors.delete(this);
     this.heldCopy.close();
     this.ended();
   }

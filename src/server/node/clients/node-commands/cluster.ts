@@ -42,7 +42,7 @@ function describe(client: Client, subcommand: string, argument: BinaryString): R
 }
 
 /** Forty hexadecimal digits, as clients of a Redis cluster expect them. */
-function nodeHash(client: Client, id: string): string {
+export function nodeHash(client: Client, id: string): string {
   const { clusterId } = client.server.configuration;
   return createHash('sha256').update(`${clusterId}\0${id}`).digest('hex').slice(0, ID_DIGITS);
 }
@@ -69,7 +69,7 @@ function masterOf({ server }: Client): NodeId {
   return last !== undefined && (last.connected || cut.includes(last)) ? last.id : self;
 }
 
-function masterFirst(client: Client): readonly MemberAddress[] {
+export function masterFirst(client: Client): readonly MemberAddress[] {
   const master = masterOf(client);
   const members = client.server.information.members();
   return [
@@ -112,19 +112,19 @@ function shards(client: Client): Reply {
 }
 
 /** The epoch is the leader's term. Paxos has no number that all nodes share. */
-function epochOf({ server }: Client): number {
+export function epochOf({ server }: Client): number {
   const status = server.engine.status();
   return status.engine === 'paxos' ? 0 : status.term;
 }
 
 /** Whether there is a leader or, under Paxos, a connected majority. */
-function canServe({ server }: Client): boolean {
+export function canServe({ server }: Client): boolean {
   const status = server.engine.status();
   if (status.engine !== 'paxos') return status.leader !== null;
   return 1 + connectedMembers(server.information).length >= majorityOf(status.nodes.length);
 }
 
-function isReachable(client: Client, id: string): boolean {
+export function isReachable(client: Client, id: string): boolean {
   const { configuration, information } = client.server;
   if (id === configuration.nodeId) return true;
   return information.peers().some((peer) => peer.id === id && peer.connected);

@@ -120,7 +120,8 @@ function refused(name: string, reason: string): ErrorReply {
 }
 
 function resetStatistics(client: Client): void {
-  const { statistics } = client.server;
+  const { commandStatistics, statistics } = client.server;
+  commandStatistics.reset();
   statistics.commandsProcessed = 0;
   statistics.connectionsReceived = 0;
   statistics.connectionsRejected = 0;

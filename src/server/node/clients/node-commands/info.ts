@@ -16,7 +16,9 @@ import { keyspaceFields } from './info-keyspace.js';
 import { wallMicroseconds } from './time.js';
 
 const KIBIBYTE = 1024;
-const EVERYTHING = new Set(['all', 'default', 'everything']);
+const EVERYTHING = ['all', 'everything'];
+/** As in Redis, it is long and shown only on request. */
+const COMMANDS_TITLE = 'Commandstats';
 
 type Field = readonly [name: string, value: string | number];
 
@@ -30,9 +32,9 @@ export const info: NodeBehaviour = {
   run: (client, [, ...names], answer) => {
     const wanted = new Set(names.map((name) => name.toLowerCase()));
     const isWanted = (title: string): boolean =>
-      wanted.size === 0 ||
       wanted.has(title.toLowerCase()) ||
-      names.some((name) => EVERYTHING.has(name.toLowerCase()));
+      EVERYTHING.some((name) => wanted.has(name)) ||
+      (title !== COMMANDS_TITLE && (wanted.size === 0 || wanted.has('default')));
     const sections = [...SECTIONS, engineSection(client)];
     const text = sections.filter(({ title }) => isWanted(title)).map((section) => render(section, client));
     if (!isWanted('Keyspace')) answer(new VerbatimReply(text.join('\r\n')));
@@ -63,6 +65,8 @@ const SECTIONS: readonly Section[] = [
   { title: 'Replication', fields: replicationFields },
   { title: 'Peers', fields: peerFields },
   { title: 'CPU', fields: processorFields },
+  { title: COMMANDS_TITLE, fields: ({ server }) => server.commandStatistics.commandFields() },
+  { title: 'Errorstats', fields: ({ server }) => server.commandStatistics.errorFields() },
   { title: 'Cluster', fields: () => [['cluster_enabled', 1]] },
 ];
 
@@ -158,6 +162,7 @@ function statisticsFields({ server }: Client): readonly Field[] {
     ['total_net_input_bytes', statistics.bytesReceived],
     ['total_net_output_bytes', statistics.bytesSent],
     ['total_writes_processed', statistics.writes],
+    ['total_error_replies', server.commandStatistics.errorReplies],
     ['evicted_keys', 0],
     ['pubsub_channels', subscriptions.byName('channel').size],
     ['pubsub_patterns', subscriptions.byName('pattern').size],

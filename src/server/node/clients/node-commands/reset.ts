@@ -11,6 +11,7 @@ export const reset: NodeBehaviour = {
     client.discardTransaction();
     client.feeds.stop();
     client.server.subscriptions.removeAll(client);
+    client.server.monitors.delete(client);
     client.heldCopy.end();
     client.replyMode.turnOn();
     client.database = 0;

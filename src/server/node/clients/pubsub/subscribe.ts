@@ -3,18 +3,22 @@
  * all that was published before. Otherwise a node that lags behind would give old messages to a new subscriber, and
  * withhold them from one that leaves.
  */
-import type { BinaryString } from '../../../../base/resp/reply.js';
+
+import { type BinaryString, type ErrorReply, isError, PushReply } from '../../../../base/resp/reply.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 import { NO_REPLY } from '../requests/request.js';
+import { isSentinelName } from '../sentinel/failover-news.js';
 import type { Client } from '../server-context.js';
 import type { SubscriptionKind } from './subscriptions.js';
+
+const RETRY_MS = 50;
 
 export function subscribe(kind: SubscriptionKind): NodeBehaviour {
   return {
     waitsForEarlier: true,
     run: (client, [command = '', ...names], answer) => {
-      const { engine, subscriptions } = client.server;
-      engine.messages?.catchUp((failure) => {
+      const { subscriptions } = client.server;
+      const begin = (failure: ErrorReply | null): void => {
         const refusal = failure ?? subscriptions.refusalOf(client, kind, names);
         if (refusal === null && !client.isClosed) {
           for (const name of names) {
@@ -23,9 +27,32 @@ export function subscribe(kind: SubscriptionKind): NodeBehaviour {
           }
         }
         answer(refusal ?? NO_REPLY);
-      });
+      };
+      // Clients of Sentinel subscribe on every node, and would wait for one that is cut off.
+      if (names.every(isSentinelName)) begin(null);
+      else catchUpPatiently(client, begin);
     },
   };
+}
+
+/**
+ * Waits for a majority for as long as the client does. Libraries subscribe again after reconnecting, and expect no
+ * error there: they would crash, or stay without messages for good.
+ */
+function catchUpPatiently(client: Client, done: (failure: ErrorReply | null) => void): void {
+  let isWaiting = true;
+  client.blocked = () => {
+    isWaiting = false;
+  };
+  const attempt = (): void =>
+    client.server.engine.messages?.catchUp((failure) => {
+      if (isWaiting && isError(failure, 'CLUSTERDOWN')) setTimeout(attempt, RETRY_MS).unref();
+      else {
+        client.blocked = null;
+        done(failure);
+      }
+    });
+  attempt();
 }
 
 /** Succeeds also if the node cannot catch up. */
@@ -53,5 +80,5 @@ export function unsubscribe(kind: SubscriptionKind): NodeBehaviour {
 function confirm(client: Client, command: string, kind: SubscriptionKind, name: BinaryString | null): void {
   const countOf = (each: SubscriptionKind): number => client.server.subscriptions.namesOf(client, each).size;
   const count = kind === 'sharded' ? countOf(kind) : countOf('channel') + countOf('pattern');
-  client.push([command.toLowerCase(), name, count]);
+  client.push(new PushReply([command.toLowerCase(), name, count]));
 }

@@ -2,7 +2,13 @@
 
 import { UNCOPIED_BYTES_MIN } from '../../../../base/bytes/output-buffer.js';
 import { CHANNEL_BYTES_MAX, CHANNEL_TOO_LONG } from '../../../../base/resp/limits.js';
-import { type BinaryString, BytesReply, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import {
+  type BinaryString,
+  BytesReply,
+  ErrorReply,
+  PushReply,
+  type Reply,
+} from '../../../../base/resp/reply.js';
 import { matchesGlob } from '../../../store/commands/glob.js';
 import type { Audience, Publication } from '../../../store/publication.js';
 import type { NodeLog } from '../../node-log.js';
@@ -26,7 +32,7 @@ const TOO_MANY_PATTERNS = new ErrorReply(
 /** A connection, as far as messages are concerned. */
 export interface Receiver {
   /** Sends out-of-band data, after all that was pushed before. */
-  push(items: readonly Reply[]): void;
+  push(reply: Reply): void;
   destroy(): void;
 }
 
@@ -111,15 +117,17 @@ export class Subscriptions implements Audience {
     return count;
   }
 
-  deliver({ channel, isSharded, payload }: Publication): void {
+  /** `isMeant` may leave out some of the patterns that match. */
+  deliver({ channel, isSharded, payload }: Publication, isMeant?: (pattern: BinaryString) => boolean): void {
     if (this.count === 0) return;
     let shared: Reply | undefined;
     for (const [head, receivers] of this.matches(channel, isSharded)) {
+      if (head[1] !== undefined && isMeant?.(head[1]) === false) continue;
       // All receivers refer to the same bytes of a long message.
       shared ??=
         payload.length < UNCOPIED_BYTES_MIN ? payload : new BytesReply(Buffer.from(payload, 'latin1'));
-      const items: readonly Reply[] = [...head, channel, shared];
-      for (const receiver of receivers) receiver.push(items);
+      const message = new PushReply([...head, channel, shared]);
+      for (const receiver of receivers) receiver.push(message);
     }
   }
 

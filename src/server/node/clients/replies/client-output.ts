@@ -76,14 +76,14 @@ export class ClientOutput implements OutputHolder {
   }
 
   /** Messages cannot wait for room as replies do. If all connections hold too much, those that are behind end. */
-  pushInOrder(items: readonly Reply[], protocol: ProtocolVersion, withhold: Withhold | null): void {
+  pushInOrder(reply: Reply, protocol: ProtocolVersion, withhold: Withhold | null): void {
     const { configuration, memory } = this.server;
     if (memory.outputBytes > configuration.limits.outputBytesTotalMax && this.isUnread) {
       memory.evictions += 1;
       this.dropped('has unread messages while the memory for replies is used up');
       return;
     }
-    this.replies.pushInOrder(items, protocol, withhold);
+    this.replies.pushInOrder(reply, protocol, withhold);
     if (this.isUnread) this.note();
     this.flushSoon();
   }

@@ -3,7 +3,7 @@
  * memory for unread replies is bounded. A long value of the store is copied only once there is room for it.
  */
 
-import { BytesReply, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';
+import { BytesReply, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import { type ProtocolVersion, ReplyWriter } from '../../../../base/resp/reply-writer.js';
 import { Queue } from '../../../replica/queue.js';
@@ -103,8 +103,7 @@ export class ReplyQueue {
   }
 
   /** Out-of-band data. It may be sent before the replies to earlier requests. */
-  push(items: readonly Reply[], protocol: ProtocolVersion): void {
-    const reply = new PushReply(items);
+  push(reply: Reply, protocol: ProtocolVersion): void {
     if (this.writer.length + replyBytesMax(reply) > this.bytesMax) this.overflowed = true;
     else this.writer.write(reply, protocol);
   }
@@ -113,13 +112,12 @@ export class ReplyQueue {
    * Like `push`, but overtakes only requests that still run, and never an earlier message. `withhold` may hold it
    * back.
    */
-  pushInOrder(items: readonly Reply[], protocol: ProtocolVersion, withhold: Withhold | null): void {
+  pushInOrder(reply: Reply, protocol: ProtocolVersion, withhold: Withhold | null): void {
     if (this.overflowed) return;
     if (withhold === null && this.lastMessage === null && this.slots.first?.reply === undefined) {
-      this.push(items, protocol);
+      this.push(reply, protocol);
       return;
     }
-    const reply = new PushReply(items);
     this.overflowed = this.bytes + replyBytesMax(reply) > this.bytesMax;
     if (this.overflowed) return;
     this.lastMessage = this.reserve();

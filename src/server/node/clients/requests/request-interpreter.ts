@@ -1,8 +1,10 @@
 /** Interprets a request in the context of earlier ones on the same connection: MULTI, WATCH, READONLY. */
 
+import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply, isError, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
+import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { WatchedKey } from '../../../store/command.js';
 import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
@@ -11,6 +13,7 @@ import { commandTable } from '../../../store/commands/command-table.js';
 import { VERSION_READ } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
+import { showToMonitors } from '../activity/monitor.js';
 import type { NodeCommand } from '../catalog/node-command.js';
 import { nodeCommands } from '../catalog/node-commands.js';
 import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
@@ -83,12 +86,28 @@ export class RequestInterpreter {
   interpret(raw: readonly BinaryString[], unfit: ErrorReply | null): Request {
     const name = upperCase(raw[0] ?? '');
     const command = nodeCommands.get(name) ?? null;
-    const refusal = this.refusalOf(name, raw, command) ?? unfit;
-    if (refusal !== null) return answered(this.refuse(name, refusal));
+    const specification =
+      command?.specification ?? transactionCommands.get(name) ?? commandTable.get(name)?.specification;
+    const { client } = this;
+    client.lastTally = null;
+    if (specification === undefined) {
+      return answered(this.refuse(name, client.authenticated ? unknownCommand(raw) : NO_AUTHENTICATION));
+    }
+    const tally = client.server.commandStatistics.tallyOf(specification, raw);
+    const refusal = this.refusalOf(specification, raw, command) ?? unfit;
+    if (refusal !== null) {
+      tally.rejected += 1;
+      return answered(this.refuse(name, refusal));
+    }
     const commandArguments = name === raw[0] ? raw : [name, ...raw.slice(1)];
     if (this.transaction !== null && !CONTROL_COMMANDS.has(name)) {
-      return answered(this.transaction.enqueue(command, commandArguments));
+      return answered(this.transaction.enqueue({ command, arguments: commandArguments, raw, tally }));
     }
+    if (client.name !== PROBE_NAME) {
+      client.lastTally = tally;
+      if (name !== 'EXEC') showToMonitors(client, raw);
+    }
+    if (name === 'EXEC') return this.execute(raw);
     if (command !== null) return this.nodeRequest(command, commandArguments);
     if (transactionCommands.has(name)) return this.transactionRequest(name, commandArguments);
     return this.machineRequest(name, commandArguments);
@@ -108,14 +127,12 @@ export class RequestInterpreter {
   }
 
   private refusalOf(
-    name: string,
+    specification: CommandSpecification,
     raw: readonly BinaryString[],
     command: NodeCommand | null,
   ): ErrorReply | null {
     const { authenticated, server } = this.client;
-    const specification =
-      command?.specification ?? transactionCommands.get(name) ?? commandTable.get(name)?.specification;
-    if (specification === undefined) return authenticated ? unknownCommand(raw) : NO_AUTHENTICATION;
+    const { name } = specification;
     const refusal = checkArity(specification, raw);
     if (refusal !== null) return refusal;
     if (!authenticated && command?.beforeAuthentication !== true) return NO_AUTHENTICATION;
@@ -157,8 +174,6 @@ export class RequestInterpreter {
     switch (name) {
       case 'MULTI':
         return answered(this.begin());
-      case 'EXEC':
-        return this.execute();
       case 'DISCARD':
         return answered(this.discard());
       default:
@@ -178,8 +193,10 @@ export class RequestInterpreter {
     return OK;
   }
 
-  private execute(): Request {
+  /** Monitors see EXEC after the commands that it has run. */
+  private execute(raw: readonly BinaryString[]): Request {
     const { client, transaction, watched } = this;
+    if (transaction === null || transaction.isAborted) showToMonitors(client, raw);
     if (transaction === null) return answered(new ErrorReply('ERR EXEC without MULTI'));
     this.discardTransaction();
     if (transaction.isAborted) {
@@ -189,7 +206,11 @@ export class RequestInterpreter {
     const needsMachine = command.commands.length > 0 || watched.length > 0;
     return {
       type: 'alone',
-      run: (answer) => {
+      run: (answerClient) => {
+        const answer: Answer = (reply) => {
+          showToMonitors(client, raw);
+          answerClient(reply);
+        };
         if (!needsMachine) transaction.merge(client, [], answer);
         else {
           client.server.engine.write(command, (reply) => {

@@ -49,6 +49,7 @@ export class RequestRunner {
     server.statistics.commandsProcessed += 1;
     this.replyMode.next();
     if (request.type === 'answered') {
+      server.commandStatistics.answered(this.client.lastTally, request.reply, 0);
       if (!this.replyMode.isSilent) this.answerNow(request.reply);
       return;
     }
@@ -69,11 +70,11 @@ export class RequestRunner {
   }
 
   /** Sends a message. Injected faults hold it back like a reply, but CLIENT REPLY does not silence it. */
-  push(items: readonly Reply[]): void {
+  push(reply: Reply): void {
     if (this.isClosed) return;
     const { protocol, server } = this.client;
     const withhold = server.clientFaults.isActive ? (slot: ReplySlot) => this.withheld.add(slot) : null;
-    this.output.pushInOrder(items, protocol, withhold);
+    this.output.pushInOrder(reply, protocol, withhold);
   }
 
   /** Call this when the injected faults of clients have changed. */
@@ -91,8 +92,10 @@ export class RequestRunner {
    * in memory until the cluster has decided it.
    */
   private answerTo(type: RunningRequest['type'], requestBytes: number, slot: ReplySlot): Answer {
-    const { lastCommand } = this.client;
+    const { lastCommand, lastTally } = this.client;
+    const startedMs = performance.now();
     return (reply) => {
+      this.client.server.commandStatistics.answered(lastTally, reply, performance.now() - startedMs);
       this.running.end(type);
       this.runningBytes -= requestBytes;
       if (this.isClosed) {

@@ -8,6 +8,8 @@ import type { SingleCommand, TransactionCommand, WatchedKey } from '../../../sto
 import { commandTable } from '../../../store/commands/command-table.js';
 import { databaseNumberOf } from '../../../store/commands/databases.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
+import type { Tally } from '../activity/command-statistics.js';
+import { showToMonitors } from '../activity/monitor.js';
 import type { NodeCommand } from '../catalog/node-command.js';
 import { withReceivers } from '../pubsub/pubsub.js';
 import type { Client } from '../server-context.js';
@@ -21,6 +23,9 @@ const ARGUMENT_BYTES = 16;
 interface QueuedCommand {
   readonly command: NodeCommand | null;
   readonly arguments: readonly BinaryString[];
+  /** As the client sent it. */
+  readonly raw: readonly BinaryString[];
+  readonly tally: Tally;
 }
 
 export class Transaction {
@@ -52,13 +57,14 @@ export class Transaction {
   }
 
   /** Queues a command. If the command is rejected, the whole transaction is. */
-  enqueue(command: NodeCommand | null, commandArguments: readonly BinaryString[]): Reply {
-    const refusal = this.refusalOf(command, commandArguments);
+  enqueue(queued: QueuedCommand): Reply {
+    const refusal = this.refusalOf(queued.command, queued.arguments);
     if (refusal !== null) {
+      queued.tally.rejected += 1;
       this.isAborted = true;
       return refusal;
     }
-    if (!this.isAborted) this.queued.push({ command, arguments: commandArguments });
+    if (!this.isAborted) this.queued.push(queued);
     return QUEUED;
   }
 
@@ -82,20 +88,26 @@ export class Transaction {
     const replies: Reply[] = [];
     let bytesLeft = REPLY_BYTES_MAX;
     client.isExecuting = true;
+    const add = ({ raw, tally }: QueuedCommand, reply: Reply): void => {
+      client.server.commandStatistics.answered(tally, reply, 0);
+      showToMonitors(client, raw);
+      replies.push(reply);
+    };
     const run = (): void => {
       // Commands that answer at once run in this loop. With recursion, a long transaction would overflow the
       // stack.
       for (let next = this.queued[replies.length]; next !== undefined; next = this.queued[replies.length]) {
         if (next.command === null || bytesLeft < 0) {
           const reply = next.command === null ? (left.next().value ?? null) : REPLY_TOO_LONG;
-          replies.push(withReceivers(client.server.subscriptions, next.arguments, reply));
+          add(next, withReceivers(client.server.subscriptions, next.arguments, reply));
           continue;
         }
         let isAtOnce = true;
         const place = replies.length;
+        const running = next;
         next.command.run(client, next.arguments, (reply) => {
           bytesLeft -= replyBytesMax(reply);
-          replies.push(reply);
+          add(running, reply);
           if (!isAtOnce) run();
         });
         isAtOnce = false;

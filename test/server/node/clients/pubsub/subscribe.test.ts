@@ -98,14 +98,17 @@ describe('on a node that lags behind', () => {
     ]);
   });
 
-  it('rejects SUBSCRIBE without a majority, but not UNSUBSCRIBE', async () => {
+  it('lets SUBSCRIBE wait for a majority, but not UNSUBSCRIBE', async () => {
     const { host, subscriber } = await pair();
     await subscriber.call('SUBSCRIBE a');
     host.engine.refusal = new ErrorReply('CLUSTERDOWN no majority');
-    expect(await subscriber.ask('SUBSCRIBE b', 'UNSUBSCRIBE')).toEqual([
-      '-CLUSTERDOWN no majority',
-      ['unsubscribe', 'a', 0],
-    ]);
+    expect(await subscriber.call('UNSUBSCRIBE')).toEqual(['unsubscribe', 'a', 0]);
+    const asked = host.engine.asked.length;
+    subscriber.send('SUBSCRIBE b');
+    await until(() => host.engine.asked.length >= asked + 2);
+    expect(subscriber.replies).toHaveLength(2);
+    host.engine.refusal = null;
+    expect(await subscriber.next(1)).toEqual([['subscribe', 'b', 1]]);
   });
 
   it('keeps no subscription of a client that has left meanwhile', async () => {

@@ -84,9 +84,9 @@ describe('a queue of replies', () => {
 
   it('overflows when too much out-of-band data is not taken', () => {
     const queue = new ReplyQueue(1000, 1000);
-    queue.push(['x'.repeat(500)], 3);
+    queue.push(new PushReply(['x'.repeat(500)]), 3);
     expect(queue.hasOverflowed).toBe(false);
-    queue.push(['x'.repeat(500)], 3);
+    queue.push(new PushReply(['x'.repeat(500)]), 3);
     expect(queue.hasOverflowed).toBe(true);
   });
 

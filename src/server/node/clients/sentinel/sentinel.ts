@@ -1,0 +1,96 @@
+/**
+ * SENTINEL, for clients that find their master that way. Every node acts as a sentinel of one master, which is the
+ * leader and has the name of the cluster.
+ */
+import { ErrorReply, MapReply, NULL_ARRAY, type Reply, SimpleString } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { ENGINES } from '../../../../contracts/report/engines.js';
+import { majorityOf } from '../../../../protocols/consensus/quorum.js';
+import type { MemberAddress } from '../../../../protocols/consensus/types.js';
+import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { canServe, epochOf, isReachable, masterFirst, nodeHash } from '../node-commands/cluster.js';
+import type { Client } from '../server-context.js';
+
+const NO_LEADER = new ErrorReply(
+  'NOTSUPPORTED Sentinel needs a leader, and Paxos has none. Connect to any node',
+);
+const NO_SUCH_MASTER = new ErrorReply('ERR No such master with that name');
+const NO_FAILOVER = new ErrorReply(
+  'NOTSUPPORTED the nodes elect their leader. To change it, run: conclave leader transfer',
+);
+
+type Fields = readonly (readonly [name: string, value: string | number])[];
+
+export const sentinel: NodeBehaviour = {
+  run: immediately((client, [, given = '', name]) => {
+    const { configuration, engine } = client.server;
+    const subcommand = upperCase(given);
+    if (!ENGINES[engine.kind].hasLeader) return NO_LEADER;
+    if (subcommand === 'MYID') return nodeHash(client, configuration.nodeId);
+    const isKnown = name === undefined || name === configuration.clusterName;
+    if (isKnown) return answerAbout(client, subcommand);
+    return subcommand === 'GET-MASTER-ADDR-BY-NAME' ? NULL_ARRAY : NO_SUCH_MASTER;
+  }),
+};
+
+function answerAbout(client: Client, subcommand: string): Reply {
+  const members = masterFirst(client);
+  const [master, ...replicas] = members;
+  if (master === undefined) return NO_SUCH_MASTER;
+  switch (subcommand) {
+    case 'GET-MASTER-ADDR-BY-NAME':
+      return [master.host, String(master.clientPort)];
+    case 'MASTER':
+      return describeMaster(client, master, replicas.length);
+    case 'MASTERS':
+      return [describeMaster(client, master, replicas.length)];
+    case 'SENTINELS':
+      return members
+        .filter(({ id }) => id !== client.server.configuration.nodeId)
+        .map((member) => describe(client, member, 'sentinel', nodeHash(client, member.id), []));
+    case 'CKQUORUM':
+      return canServe(client)
+        ? new SimpleString('OK a majority of the nodes has elected a leader')
+        : new ErrorReply('CLUSTERDOWN this node knows no leader');
+    case 'FAILOVER':
+      return NO_FAILOVER;
+    default:
+      return replicas.map((replica) => describeReplica(client, replica, master));
+  }
+}
+
+function describeMaster(client: Client, master: MemberAddress, others: number): Reply {
+  const { configuration, engine } = client.server;
+  return describe(client, master, 'master', configuration.clusterName, [
+    ['role-reported', 'master'],
+    ['config-epoch', epochOf(client)],
+    ['num-slaves', others],
+    ['num-other-sentinels', others],
+    ['quorum', majorityOf(engine.configuration.voters.length)],
+    ['down-after-milliseconds', configuration.electionTimeoutMs],
+  ]);
+}
+
+function describeReplica(client: Client, replica: MemberAddress, master: MemberAddress): Reply {
+  return describe(client, replica, 'slave', `${replica.host}:${replica.clientPort}`, [
+    ['role-reported', 'slave'],
+    ['master-link-status', isReachable(client, replica.id) ? 'ok' : 'err'],
+    ['master-host', master.host],
+    ['master-port', master.clientPort],
+    ['slave-priority', 100],
+  ]);
+}
+
+/** A master is never shown as down: a node that is cut off names one that its clients may still reach. */
+function describe(client: Client, member: MemberAddress, role: string, name: string, more: Fields): Reply {
+  const isUp = role === 'master' || isReachable(client, member.id);
+  const fields: Fields = [
+    ['name', name],
+    ['ip', member.host],
+    ['port', member.clientPort],
+    ['runid', nodeHash(client, member.id)],
+    ['flags', isUp ? role : `s_down,${role},disconnected`],
+    ...more,
+  ];
+  return new MapReply(fields.map(([field, value]) => [field, String(value)]));
+}

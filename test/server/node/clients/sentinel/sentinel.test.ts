@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { ErrorReply } from '../../../../../src/base/resp/reply.js';
+import { startHost } from '../harness.js';
+
+it('describes the leader as the master, and the other nodes as replicas and sentinels', async () => {
+  const host = await startHost();
+  host.engine.statusChanges = { role: 'follower', leader: 'n2' };
+  const client = await host.connect();
+  await client.call('HELLO 3');
+  expect(
+    await client.ask(
+      'SENTINEL get-master-addr-by-name test',
+      'SENTINEL MASTERS',
+      'SENTINEL REPLICAS test',
+      'SENTINEL SENTINELS test',
+      'SENTINEL get-master-addr-by-name other',
+      'SENTINEL MASTER other',
+    ),
+  ).toMatchObject([
+    ['127.0.0.1', '7402'],
+    [{ name: 'test', port: '7402', flags: 'master', 'num-other-sentinels': '2' }],
+    [
+      { port: String(host.port), flags: 'slave', 'master-port': '7402' },
+      { port: '7403', flags: 's_down,slave,disconnected' },
+    ],
+    [{ port: '7402', flags: 'sentinel' }, { port: '7403' }],
+    null,
+    '-ERR No such master with that name',
+  ]);
+});
+
+it('announces another leader to clients of Sentinel, which subscribe without a majority, and to no others', async () => {
+  const host = await startHost();
+  const [listener, application] = [await host.connect(), await host.connect()];
+  await application.call('PSUBSCRIBE *');
+  host.engine.refusal = new ErrorReply('CLUSTERDOWN no majority');
+  await listener.call('SUBSCRIBE +switch-master');
+  for (const leader of ['n2', null, 'n2', null, 'n3'])
+    host.events.record({ type: 'leaderChanged', term: 4, leader });
+  expect(await listener.ask('PING', 'PING')).toEqual([
+    ['message', '+switch-master', 'test 127.0.0.1 7402 127.0.0.1 7403'],
+    ['pong', ''],
+  ]);
+  expect(await application.call('PING')).toEqual(['pong', '']);
+});
