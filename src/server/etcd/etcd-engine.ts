@@ -15,10 +15,13 @@ import { asReadReply, stopping } from '../replica/error-replies.js';
 import type { Host } from '../replica/host.js';
 import type { KeyCopy } from '../replica/key-copy.js';
 import { RequestGathering } from '../replica/request-gathering.js';
+import { SharedScripts } from '../replica/shared-scripts.js';
 import { Turns } from '../replica/turns.js';
 import { scanByType } from '../replica/typed-scan.js';
 import type { ReadCommand, SingleCommand, WriteCommand } from '../store/command.js';
-import { FetchedKeysMachine, isAboutDatabases } from '../store/fetched-keys.js';
+import { LocalScripts } from '../store/commands/scripts/local-scripts.js';
+import { hasScripts } from '../store/commands/scripts/script-entries.js';
+import { isAboutDatabases } from '../store/fetched-keys.js';
 import { Keyspace } from '../store/keyspace/keyspace.js';
 import { StoredKeys } from '../store/keyspace/stored-keys.js';
 import { ChangeWatch } from './change-watch.js';
@@ -58,7 +61,8 @@ export class EtcdEngine implements EtcdNodeEngine {
   private readonly skew: ClockSkew;
   private readonly collector: LeaseCollector;
   private readonly names: KeyNames;
-  private readonly machine: FetchedKeysMachine;
+  private readonly machine: LocalScripts;
+  private readonly scripts: SharedScripts;
   private readonly readers: Readonly<Record<Consistency, KeyReader>>;
   private readonly copyParts: CopyParts;
   private readonly listing: KeyListing;
@@ -75,7 +79,9 @@ export class EtcdEngine implements EtcdNodeEngine {
   ) {
     const { access, requestTimeoutMs: timeoutMs } = settings;
     this.names = new KeyNames(access.prefix);
-    this.machine = new FetchedKeysMachine(host.random);
+    this.machine = new LocalScripts(host);
+    const run = (command: KeyCommand, answer: Answer): void => this.enqueue(command, null, answer);
+    this.scripts = new SharedScripts(host, { share: (_key, command, answer) => run(command, answer), run });
     this.client = new EtcdClient(access, settings.pin, host);
     this.changes = new ChangeWatch(this.client, this.names, host);
     this.skew = new ClockSkew(access.certificates, host);
@@ -135,6 +141,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     else {
       const deletes = this.deletedBy(command);
       if (deletes instanceof ErrorReply) answer(deletes);
+      else if (hasScripts(command)) this.scripts.write(command, answer);
       else this.enqueue(command, deletes, answer);
     }
   }

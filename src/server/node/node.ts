@@ -19,6 +19,7 @@ import type { Host } from '../replica/host.js';
 import type { NodeReplica } from '../replica/node-replica.js';
 import type { ReplicaMessage } from '../replica/replica-message.js';
 import { StepFeed } from '../replica/step-feed.js';
+import { createInterpreter } from '../scripting/interpreter.js';
 import { countSyncs } from '../wal/files/counted-syncs.js';
 import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
 import { nodeFileSystem } from '../wal/files/node-file-system.js';
@@ -169,14 +170,19 @@ export class ClusterNode {
     await lock?.release();
   }
 
+  private get versionInForce(): number {
+    return this.hasPeers ? this.clusterVersion.inForce : OWN_OFFER.clusterVersion;
+  }
+
   private host(): Host {
     const { clock, disk, diskFaults, events, failed, log, messages, pauses, steps, transport } = this;
     return {
       fileSystem: countSyncs(diskFaults.wrap(nodeFileSystem), disk),
       log,
+      interpreter: createInterpreter({ log: (level, text) => log[level]({ text }, 'a script logs') }),
       nowMs: clock.nowMs,
       wallMs: clock.wallMs,
-      clusterVersion: () => this.clusterVersion.inForce,
+      clusterVersion: () => this.versionInForce,
       random: Math.random,
       randomBytes,
       defer: setImmediate,
@@ -318,7 +324,7 @@ export class ClusterNode {
         runId: randomBytes(RUN_ID_BYTES).toString('hex'),
         startedMs,
         version: packageVersion(),
-        clusterVersion: () => (this.hasPeers ? this.clusterVersion.inForce : OWN_OFFER.clusterVersion),
+        clusterVersion: () => this.versionInForce,
         address: self,
         members: () => replica.configuration.addresses,
         peers: () => reachedMembers(replica.engine) ?? transport.peers,

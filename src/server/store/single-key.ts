@@ -7,6 +7,7 @@
  */
 
 import { keysOf } from '../../base/resp/catalog/command-keys.js';
+import { isScriptCommand } from '../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import { upperCase } from '../../base/resp/upper-case.js';
 import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
@@ -15,8 +16,11 @@ import type { SingleCommand } from './command.js';
 import { checkArity, unknownCommand } from './commands/arity.js';
 import { commandTable } from './commands/command-table.js';
 import { Execution } from './commands/execution.js';
-import { RECORD_READ, readRecord } from './commands/internal-reads.js';
+import { internalCommands } from './commands/internal-commands.js';
+import { RECORD_READ } from './commands/internal-reads.js';
 import { NO_MESSAGES } from './commands/publish.js';
+import { ScriptAborted } from './commands/scripts/interpreter.js';
+import type { LocalScripts } from './commands/scripts/local-scripts.js';
 import { isCollection, isDue, type KeyRecord, typeName } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
 import { SingleRecord } from './keyspace/single-record.js';
@@ -28,6 +32,10 @@ export const COLLECTION_BYTES_MAX = 1024 * 1024;
 
 const COLLECTION_TOO_LARGE = new ErrorReply(
   `NOTSUPPORTED under Paxos a collection may have at most ${COLLECTION_BYTES_MAX} bytes, because each command replicates it whole; nothing was done. Use several keys, or Raft`,
+);
+
+const OTHER_KEY = new ErrorReply(
+  'NOTSUPPORTED under Paxos a script may use only the one key that it declares, because each key is replicated separately; nothing was done',
 );
 
 const scratch = new Float64Array(1);
@@ -53,13 +61,14 @@ export function singleKeyOf(commandArguments: readonly BinaryString[]): BinarySt
 }
 
 /** Whether a command uses no keys, so its answer needs no consensus. */
-export function isWithoutKeys([name = '', second = '']: readonly BinaryString[]): boolean {
+export function isWithoutKeys(commandArguments: readonly BinaryString[]): boolean {
+  const [name = '', second = ''] = commandArguments;
+  const description = commandTable.get(name)?.specification.description;
+  if (description !== undefined && isScriptCommand(name))
+    return keysOf(description, commandArguments).length === 0;
   // Functions are not supported, so flushing them twice is harmless.
   if (name === 'FUNCTION') return true;
-  return (
-    commandTable.get(name)?.specification.description.hasKeyBehindSubcommand === true &&
-    upperCase(second) === 'HELP'
-  );
+  return description?.hasKeyBehindSubcommand === true && upperCase(second) === 'HELP';
 }
 
 /** Whatever key a command names, it gets this record. */
@@ -83,12 +92,33 @@ class OneKey implements Keys {
   }
 }
 
+/** A script can name any key, but only the one that it has declared is there. */
+function confined(keys: OneKey, { arguments: words, database: ownDatabase }: SingleCommand): Keys {
+  const ownKey = singleKeyOf(words);
+  const check = (database: number, key: BinaryString): void => {
+    if (database !== ownDatabase || key !== ownKey) throw new ScriptAborted(OTHER_KEY);
+  };
+  return {
+    find: (database, key) => {
+      check(database, key);
+      return keys.find();
+    },
+    put: (database, key, record) => keys.put(database, key, record),
+    checkKey: check,
+    version: () => 0,
+    publish: () => refuse(NO_MESSAGES),
+  };
+}
+
 export class SingleKeyMachine {
   private readonly key = new OneKey();
   private readonly execution = new Execution(this.key);
 
   /** `random` returns numbers in [0, 1). */
-  constructor(random: () => number = () => 0) {
+  constructor(
+    random: () => number = () => 0,
+    private readonly scripts: LocalScripts | null = null,
+  ) {
     this.execution.random = random;
   }
 
@@ -110,9 +140,11 @@ export class SingleKeyMachine {
   /** Runs a command that uses no keys. */
   reply(command: SingleCommand): Reply {
     const [name = ''] = command.arguments;
-    if (name === RECORD_READ) return readRecord(this.execution, command.arguments);
+    if (this.scripts !== null && isScriptCommand(name))
+      return this.scripts.run(command, confined(this.key, command), this.execution.nowMs);
     const known = commandTable.get(name);
-    if (known === undefined) return unknownCommand(command.arguments);
+    if (known === undefined && !internalCommands.has(name)) return unknownCommand(command.arguments);
+    if (known === undefined) return internalCommands.get(name)?.(this.execution, command.arguments) ?? null;
     return checkArity(known.specification, command.arguments) ?? known.run(this.execution, command.arguments);
   }
 }

@@ -49,7 +49,7 @@ export const scriptCommands = [
     arity: -2,
     flags: [],
     subcommands: { EXISTS: -3, FLUSH: -2, HELP: 2, KILL: 2, LOAD: 3 },
-    syntax: 'LOAD script | EXISTS sha1 … | FLUSH | KILL',
+    syntax: 'LOAD|EXISTS|FLUSH|KILL [argument …]',
     group: 'scripting',
     categories: [],
     since: '2.6.0',

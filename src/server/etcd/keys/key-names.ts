@@ -1,6 +1,6 @@
 /** The names of keys in etcd: the prefix of the cluster, the number of the database, a slash and the key. */
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { DATABASE_COUNT } from '../../store/keyspace/keyspace.js';
+import { DATABASE_COUNT, INTERNAL_DATABASE } from '../../store/keyspace/keyspace.js';
 
 /** All names from `key` up to but not including `rangeEnd`. */
 export interface NameRange {
@@ -14,12 +14,14 @@ export class KeyNames {
   /** Everything under the prefix. */
   readonly all: NameRange;
   private readonly prefixLength: number;
+  private readonly internalBeginning: string;
   private readonly beginnings: readonly string[];
 
   /** `prefix` is as people write it, in UTF-8. */
   constructor(prefix: string) {
     const beginning = Buffer.from(prefix).toString('latin1');
     this.beginnings = Array.from({ length: DATABASE_COUNT }, (_, database) => `${beginning}${database}/`);
+    this.internalBeginning = `${beginning}internal/`;
     this.databases = this.beginnings.map(namesAfter);
     this.prefixLength = beginning.length;
     // UTF-8 has no byte 255, so the last one can be raised. To etcd, a zero byte at both ends means all names.
@@ -53,7 +55,7 @@ export class KeyNames {
   }
 
   private beginningOf(database: number): string {
-    return this.beginnings[database] ?? '';
+    return database === INTERNAL_DATABASE ? this.internalBeginning : (this.beginnings[database] ?? '');
   }
 }
 

@@ -4,11 +4,15 @@
  */
 import { createHash } from 'node:crypto';
 import { NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
+import { OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
 import type { SingleCommand, TransactionCommand } from '../../store/command.js';
-import type { FetchedKeysMachine } from '../../store/fetched-keys.js';
+import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
+import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
+import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import { isDue, typeName } from '../../store/keyspace/key-record.js';
 import type { Keys } from '../../store/keyspace/keys.js';
 import type { SingleRecord } from '../../store/keyspace/single-record.js';
+import { tooManyKeys } from '../error-replies.js';
 import { ABSENT, type HeldKey } from './held-key.js';
 import type { KeyNames } from './key-names.js';
 
@@ -25,15 +29,17 @@ export class Trial implements Keys {
   /** Keys that are needed but not known. If there are any, everything else is void. */
   readonly missing = new Set<string>();
   readonly reply: Reply;
+  private readonly hasScripts: boolean;
 
   /** `find` returns undefined for a key that is not known. */
   constructor(
     command: KeyCommand,
     private readonly nowMs: number,
-    machine: FetchedKeysMachine,
+    machine: Pick<LocalScripts, 'run' | 'runAll'>,
     private readonly names: KeyNames,
     private readonly findHeld: (name: string) => HeldKey | undefined,
   ) {
+    this.hasScripts = hasScripts(command);
     if (command.kind === 'single') this.reply = machine.run(command, this, nowMs);
     else if (this.isWatchBroken(command)) this.reply = NULL_ARRAY;
     else this.reply = machine.runAll(command.commands, this, nowMs);
@@ -45,9 +51,22 @@ export class Trial implements Keys {
     return [...new Set([...this.looked.keys(), ...this.changes.keys(), ...this.missing])];
   }
 
+  /**
+   * Lets the changes of a script be sent on the condition that its unknown keys do not exist. Scripts build names
+   * from counters, so reading each new name first would take a round trip, during which the counter may move on.
+   */
+  assumeMissing(): void {
+    if (!this.hasScripts || this.changes.size === 0) return;
+    for (const name of this.missing) this.looked.set(name, ABSENT);
+    this.missing.clear();
+  }
+
   find(database: number, key: string): SingleRecord | null {
     const name = this.names.nameOf(database, key);
     const changed = this.changes.get(name);
+    // Otherwise a script could ask for names without end.
+    const count = this.looked.size + this.missing.size;
+    if (this.hasScripts && count > OPERATIONS_MAX) throw new ScriptAborted(tooManyKeys(count));
     return changed === undefined ? (this.look(name)?.record ?? null) : changed;
   }
 

@@ -1,7 +1,9 @@
 /** What a write may need before it can be sent: the keys that it depends on, and leases for those that expire. */
+
 import type { ErrorReply } from '../../../base/resp/reply.js';
-import type { FetchedKeysMachine } from '../../store/fetched-keys.js';
-import { noMajority } from '../error-replies.js';
+import type { Host } from '../../replica/host.js';
+import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
+import { noMajority, writtenByOthers } from '../error-replies.js';
 import type { ExpiryClock } from '../keys/expiry-clock.js';
 import type { ExpiryLeases } from '../keys/expiry-leases.js';
 import { ABSENT, type HeldKey } from '../keys/held-key.js';
@@ -13,12 +15,14 @@ import type { Write } from './write.js';
 import type { WriteBatch } from './write-batch.js';
 
 export interface PreparationParts {
-  readonly machine: FetchedKeysMachine;
+  readonly machine: LocalScripts;
   readonly names: KeyNames;
   readonly cache: KeyCache;
   readonly clock: ExpiryClock;
   readonly leases: ExpiryLeases;
   readonly reader: KeyReader;
+  readonly host: Pick<Host, 'nowMs'>;
+  readonly timeoutMs: number;
 }
 
 /** The queue that a write leaves meanwhile. */
@@ -40,13 +44,15 @@ export class WritePreparation {
   /** Runs a write on keys as `find` knows them, after the writes that `earlier` has. */
   try({ command, nowMs }: Write, find: (name: string) => HeldKey | undefined, earlier?: WriteBatch): Trial {
     const { clock, machine, names } = this.parts;
-    return new Trial(
+    const trial = new Trial(
       command,
       nowMs,
       machine,
       names,
       (name) => earlier?.find(name) ?? clock.view(name, find(name), nowMs),
     );
+    trial.assumeMissing();
+    return trial;
   }
 
   /**
@@ -97,14 +103,17 @@ export class WritePreparation {
         names,
         (states) => {
           const trial = this.try(write, (name) => states.get(name));
-          if (trial.missing.size > 0) {
+          // A script may ask for other names each time.
+          const isOverdue = this.parts.host.nowMs() - write.startedMs > this.parts.timeoutMs;
+          if (trial.missing.size > 0 && !isOverdue) {
             read([...new Set([...names, ...trial.missing])]);
             return;
           }
           release();
           write.known = states;
           for (const name of names) this.parts.cache.put(name, states.get(name) ?? ABSENT);
-          if (trial.changes.size === 0) write.answer(trial.reply);
+          if (trial.missing.size > 0) write.answer(writtenByOthers());
+          else if (trial.changes.size === 0) write.answer(trial.reply);
           else this.queue.resume([write]);
         },
         (reply, waitedMs) => {

@@ -15,9 +15,11 @@ import type { PaxosCore } from '../../../protocols/paxos/core.js';
 import type { Answer as CoreAnswer, MembersAnswer, Outcome } from '../../../protocols/paxos/effects.js';
 import type { ReadCommand, SingleCommand, WriteCommand } from '../../store/command.js';
 import { KEYSPACE_READ } from '../../store/commands/internal-reads.js';
+import { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
+import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import { DATABASE_OUT_OF_RANGE, OUT_OF_MEMORY } from '../../store/errors.js';
 import { mayGrow } from '../../store/growth.js';
-import { DATABASE_COUNT } from '../../store/keyspace/keyspace.js';
+import { DATABASE_COUNT, INTERNAL_DATABASE } from '../../store/keyspace/keyspace.js';
 import {
   expiryOf,
   isWithoutKeys,
@@ -30,6 +32,7 @@ import type { Answer, DataMemory, InspectedAcceptor, PaxosNodeEngine } from '../
 import { diskIsFull, notSupported, refusalOf, replyToChange, stopping, unknownOf } from '../error-replies.js';
 import type { KeyCopy } from '../key-copy.js';
 import { RequestGathering } from '../request-gathering.js';
+import { SharedScripts } from '../shared-scripts.js';
 import { scanByType } from '../typed-scan.js';
 import { ExpirySweep } from './expiry-sweep.js';
 import { KeySurvey } from './key-survey.js';
@@ -66,6 +69,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   readonly changes = null;
   private readonly core: PaxosCore<Reply>;
   private readonly machine: SingleKeyMachine;
+  private readonly scripts: SharedScripts;
   private readonly sweep: ExpirySweep;
   private readonly gathering: RequestGathering;
   private readonly pending = new Map<number, PendingRequest>();
@@ -75,7 +79,15 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   constructor(private readonly parts: PaxosEngineParts) {
     this.core = parts.core;
-    this.machine = new SingleKeyMachine(parts.host.random);
+    this.machine = new SingleKeyMachine(
+      parts.host.random,
+      new LocalScripts(parts.host, () => this.isOutOfMemory),
+    );
+    this.scripts = new SharedScripts(parts.host, {
+      share: (key, command, answer) => this.decide(registerOf(INTERNAL_DATABASE, key), command, answer),
+      run: (command, answer) =>
+        command.kind === 'single' ? this.request(command, answer) : answer(notSupported('MULTI')),
+    });
     this.sweep = new ExpirySweep(parts.registers, parts.core, parts.host.random);
     this.gathering = new RequestGathering(parts.host, parts.turns.wake);
   }
@@ -85,8 +97,9 @@ export class PaxosEngine implements PaxosNodeEngine {
     if (this.isStopping) answer(stopping());
     else if (this.parts.wal.isShortOfRoom) answer(diskIsFull(this.core.id));
     else if (this.lacksMemoryFor(command)) answer(OUT_OF_MEMORY);
-    else if (command.kind === 'single') this.request(command, answer);
-    else answer(notSupported('MULTI'));
+    else if (command.kind !== 'single') answer(notSupported('MULTI'));
+    else if (hasScripts(command)) this.scripts.write(command, answer);
+    else this.request(command, answer);
   }
 
   /**
@@ -198,21 +211,22 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   private request(command: SingleCommand, answer: Answer): void {
     const key = singleKeyOf(command.arguments);
-    if (isWithoutKeys(command.arguments)) answer(this.machine.reply(command));
+    if (isWithoutKeys(command.arguments)) answer(this.change(null, command).reply);
     else if (key === null) answer(notSupported(command.arguments[0] ?? ''));
     else if (command.database >= DATABASE_COUNT) answer(DATABASE_OUT_OF_RANGE);
-    else {
-      this.requests += 1;
-      this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isGathered: true });
-      const register = registerOf(command.database, key);
-      const { steps } = this.parts.host;
-      steps.requestStarted(steps.origin, register, this.requests);
-      const request = this.requests;
-      this.gathering.add(() => {
-        this.core.request(request, register, (state) => this.change(state, command));
-      });
-      this.parts.turns.wake();
-    }
+    else this.decide(registerOf(command.database, key), command, answer);
+  }
+
+  private decide(register: string, command: SingleCommand, answer: Answer): void {
+    this.requests += 1;
+    this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isGathered: true });
+    const { steps } = this.parts.host;
+    steps.requestStarted(steps.origin, register, this.requests);
+    const request = this.requests;
+    this.gathering.add(() => {
+      this.core.request(request, register, (state) => this.change(state, command));
+    });
+    this.parts.turns.wake();
   }
 
   /** Memory and time are those of this moment: both may have changed while the request waited. */
@@ -222,7 +236,11 @@ export class PaxosEngine implements PaxosNodeEngine {
   }
 
   private lacksMemoryFor(command: WriteCommand): boolean {
-    return this.parts.registers.dataBytes > this.parts.dataBytesMax && mayGrow(command);
+    return this.isOutOfMemory && mayGrow(command);
+  }
+
+  private get isOutOfMemory(): boolean {
+    return this.parts.registers.dataBytes > this.parts.dataBytesMax;
   }
 
   private answerStale(command: ReadCommand, answer: Answer): boolean {

@@ -1,7 +1,9 @@
 /** Lists and counts the keys of an acceptor, for commands that scan a database. */
+
 import type { Reply } from '../../../base/resp/reply.js';
 import { PAGE_BYTES_MAX, PAGE_KEYS_MAX } from '../../store/commands/scan.js';
 import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
+import { DATABASE_COUNT } from '../../store/keyspace/keyspace.js';
 import type { RegisterDatabase, RegisterTable } from './register-table.js';
 import { type KeyPage, type ListedKey, type ListKeys, TOMBSTONE } from './survey-messages.js';
 
@@ -10,7 +12,9 @@ export class RegisterIndex {
 
   /** Number of keys in all databases that exist at `nowMs`. */
   countAt(nowMs: number): number {
-    return this.registers.databases.reduce((sum, database) => sum + countKeys(database, nowMs), 0);
+    return this.registers.databases
+      .filter(({ number }) => number < DATABASE_COUNT)
+      .reduce((sum, database) => sum + countKeys(database, nowMs), 0);
   }
 
   /** Number of keys in one database that exist at `nowMs`. */

@@ -3,10 +3,11 @@
  * has raised its floor, this node copies, page by page, what each peer has accepted and it has not. Then it
  * deletes the record of its loss.
  */
+import { APPLICATIONS_VERSION } from '../../../base/resp/catalog/description.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { type Ballot, isBefore } from '../../../protocols/paxos/ballot.js';
 import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
-import { DATABASE_COUNT } from '../../store/keyspace/keyspace.js';
+import { DATABASE_COUNT, INTERNAL_DATABASE } from '../../store/keyspace/keyspace.js';
 import { forgetLoss } from '../../wal/loss.js';
 import type { InspectedRegister } from '../engine.js';
 import type { PaxosParts } from './paxos-parts.js';
@@ -67,7 +68,7 @@ export class RegisterRecovery {
     if (peer === undefined) {
       this.core.endCopying();
       this.parts.turns.wake();
-    } else if (database >= DATABASE_COUNT) this.copyFrom(later, 0, 0);
+    } else if (database > this.lastDatabase) this.copyFrom(later, 0, 0);
     else {
       this.list(peer, { database, fromHash, countMax: PAGE_KEYS }, (page) => {
         const missing = page.keys
@@ -79,6 +80,11 @@ export class RegisterRecovery {
         });
       });
     }
+  }
+
+  /** Nodes of earlier cluster versions have no internal database, and reject a request for it. */
+  private get lastDatabase(): number {
+    return this.parts.host.clusterVersion() >= APPLICATIONS_VERSION ? INTERNAL_DATABASE : DATABASE_COUNT - 1;
   }
 
   private isNewer(ballot: Ballot, key: string): boolean {

@@ -17,6 +17,8 @@ export interface Keys {
   version(database: number, key: BinaryString, nowMs: number): number;
   /** Sends a message if the changes are committed, and only then. Left out for a run whose changes are discarded. */
   publish?(publication: Publication): void;
+  /** Throws if `put` would not accept the key. For those who collect changes first. */
+  checkKey?(database: number, key: BinaryString): void;
   /** Left out where keys are fetched one by one. */
   readonly databases?: Databases;
 }

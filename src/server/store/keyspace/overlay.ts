@@ -1,5 +1,7 @@
 /** Changes on top of other keys, which stay as they are. Those must not change while the overlay is used. */
+
 import type { BinaryString } from '../../../base/resp/reply.js';
+import type { Publication } from '../publication.js';
 import { hashText } from './key-hash.js';
 import { isCollection, isDue, type KeyRecord } from './key-record.js';
 import type { Databases, Keys, ListedKey } from './keys.js';
@@ -22,6 +24,7 @@ export class Overlay implements Keys {
   bytes = 0;
   readonly databases?: Databases;
   private readonly layers: Layer[] = [];
+  private readonly publications: Publication[] = [];
   /** Databases that were flushed or swapped: all their keys count as changed. */
   private readonly replaced = new Set<number>();
 
@@ -57,6 +60,7 @@ export class Overlay implements Keys {
 
   put(database: number, key: BinaryString, record: SingleRecord | null): void {
     const { changes } = this.layer(database);
+    this.base.checkKey?.(database, key);
     this.bytes += bytesOf(record) - bytesOf(changes.get(key) ?? null);
     changes.set(key, record);
     this.checkBytes(this.bytes);
@@ -65,6 +69,18 @@ export class Overlay implements Keys {
   version(database: number, key: BinaryString, nowMs: number): number {
     const isChanged = this.replaced.has(database) || this.layer(database).changes.has(key);
     return isChanged ? CHANGED : this.base.version(database, key, nowMs);
+  }
+
+  publish(publication: Publication): void {
+    this.publications.push(publication);
+  }
+
+  /** Passes everything on to a base without `databases`. Messages come first, because the base may refuse them. */
+  writeThrough(): void {
+    for (const publication of this.publications) this.base.publish?.(publication);
+    this.layers.forEach(({ changes }, database) => {
+      for (const [key, record] of changes) this.base.put(database, key, record);
+    });
   }
 
   private layer(database: number): Layer {

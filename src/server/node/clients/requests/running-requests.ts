@@ -5,8 +5,10 @@
  *
  * On a Raft leader and on a gateway to etcd, most reads need not wait for earlier writes: they follow them in order.
  */
+
 import type { Term } from '../../../../protocols/consensus/types.js';
 import type { Engine } from '../../../replica/engine.js';
+import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
 import type { ReadRequest, Request } from './request.js';
 
 /**
@@ -33,9 +35,9 @@ export class RunningRequests {
   }
 
   mayStart(request: Request): boolean {
-    const { type } = request;
+    const type = this.typeOf(request);
     if (this.count === 0 || type === 'answered' || type === 'free') return true;
-    return type === this.type || (type === 'read' && this.mayFollowWrites(request));
+    return type === this.type || (request.type === 'read' && this.mayFollowWrites(request));
   }
 
   /**
@@ -45,7 +47,7 @@ export class RunningRequests {
     if (request.type === 'free' || request.type === 'answered') return false;
     if (request.type === 'write') this.noteOrder();
     const followsWrites = request.type === 'read' && this.count > 0 && this.type === 'write';
-    if (!followsWrites) this.type = request.type;
+    if (!followsWrites) this.type = this.typeOf(request);
     this.count += 1;
     return followsWrites;
   }
@@ -53,6 +55,13 @@ export class RunningRequests {
   /** Call this once the request is answered. */
   end(type: Request['type']): void {
     if (type !== 'free') this.count -= 1;
+  }
+
+  /** Only one log orders a script with other writes. Other engines order by key, and a script may use any. */
+  private typeOf(request: Request): Request['type'] {
+    const isUnordered =
+      request.type === 'write' && this.engine.kind !== 'raft' && hasScripts(request.command);
+    return isUnordered ? 'alone' : request.type;
   }
 
   private mayFollowWrites(request: ReadRequest): boolean {

@@ -12,7 +12,7 @@ import {
 } from '../../../replica/paxos/register-codec.js';
 import type { KeyPage, ListedKey, SurveyMessage } from '../../../replica/paxos/survey-messages.js';
 import { HASH_LIMIT } from '../../../store/keyspace/key-hash.js';
-import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
+import { INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 
 /** The numbers are on the wire: never renumber. */
@@ -67,7 +67,7 @@ function readFields(reader: PayloadReader, type: SurveyMessage['type'], request:
     case 'listKeys': {
       const version = reader.readCount();
       const database = reader.readByte();
-      if (database >= DATABASE_COUNT) throw new MalformedFrameError(`${database} is not a database`);
+      if (database > INTERNAL_DATABASE) throw new MalformedFrameError(`${database} is not a database`);
       const fromHash = readHash(reader);
       const countMax = reader.readCount();
       if (countMax === 0) throw new MalformedFrameError('it requests no keys');

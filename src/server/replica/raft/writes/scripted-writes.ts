@@ -152,7 +152,12 @@ export class ScriptedWrites {
     isOutOfMemory: boolean,
   ): void {
     const { host } = this.parts;
-    const conditions = { interpreter, isOutOfMemory, clusterVersion: host.clusterVersion() };
+    const conditions = {
+      interpreter,
+      isOutOfMemory,
+      clusterVersion: host.clusterVersion(),
+      keepsEvaluated: true,
+    };
     const last = writes.findLastIndex(({ payload }) => encodesScripts(payload));
     for (const write of writes.slice(0, last + 1)) {
       if (encodesScripts(write.payload)) {

@@ -12,6 +12,8 @@ import type { Execution, Handler } from '../execution.js';
 
 /** Followed by the name, the origin and the text. */
 export const KEEP_SCRIPT = '#KEEPSCRIPT';
+/** Followed by the name. It answers the text, or null. */
+export const FIND_SCRIPT = '#FINDSCRIPT';
 /** Followed by the keys of the shares to delete. */
 export const DROP_SCRIPTS = '#DROPSCRIPTS';
 
@@ -41,7 +43,17 @@ export function findScript(execution: Execution, name: string): BinaryString | n
   return share === null || rank < 0 ? null : share.valueAt(rank).slice(1);
 }
 
+/** Whether keeping a script would change nothing. */
+export function isKept(execution: Execution, name: string, origin: string): boolean {
+  const share = shareOf(execution, name);
+  const rank = share?.indexOf(name) ?? -1;
+  return (
+    share !== null && rank >= 0 && (origin === Origin.Evaluated || share.valueAt(rank).startsWith(origin))
+  );
+}
+
 export const keepScript: Handler = (execution, [, name = '', origin = '', text = '']) => {
+  if (isKept(execution, name, origin)) return name;
   const share = shareOf(execution, name)?.fork() ?? new Collection();
   const rank = share.indexOf(name);
   if (rank >= 0) share.removeRange(rank, rank + 1);
@@ -54,7 +66,7 @@ export const keepScript: Handler = (execution, [, name = '', origin = '', text =
 };
 
 export const dropScripts: Handler = (execution, commandArguments) => {
-  for (const key of commandArguments.slice(1)) execution.keys.put(INTERNAL_DATABASE, key, null);
+  for (const key of commandArguments.slice(1)) execution.remove(key, INTERNAL_DATABASE);
   return OK;
 };
 

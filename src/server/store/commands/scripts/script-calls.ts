@@ -7,7 +7,14 @@ import {
   TOO_MANY_ARGUMENTS,
   VALUE_BYTES_MAX,
 } from '../../../../base/resp/limits.js';
-import { type BinaryString, ErrorReply, OK, type Reply, SimpleString } from '../../../../base/resp/reply.js';
+import {
+  type BinaryString,
+  ErrorReply,
+  isError,
+  OK,
+  type Reply,
+  SimpleString,
+} from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { OUT_OF_MEMORY } from '../../errors.js';
 import { checkArity } from '../arity.js';
@@ -16,7 +23,7 @@ import { commandTable, type StoreCommand } from '../command-table.js';
 import { databaseNumberOf } from '../databases.js';
 import type { Execution, Handler } from '../execution.js';
 import type { Effects } from './effects.js';
-import type { Invocation } from './interpreter.js';
+import { type Invocation, ScriptAborted } from './interpreter.js';
 
 const UNKNOWN_COMMAND = new ErrorReply('ERR Unknown Redis command called from script');
 const WRONG_ARITY = new ErrorReply('ERR Wrong number of args calling Redis command from script');
@@ -51,6 +58,13 @@ export class ScriptCalls implements Invocation {
   ) {}
 
   call(words: BinaryString[]): Reply {
+    const reply = this.carryOut(words);
+    // This error promises that nothing was done, so the earlier writes of the script must go, too.
+    if (isError(reply, 'NOTSUPPORTED')) throw new ScriptAborted(reply as ErrorReply);
+    return reply;
+  }
+
+  private carryOut(words: BinaryString[]): Reply {
     const name = upperCase(words[0] ?? '');
     words[0] = name;
     const command = commandTable.get(name);

@@ -13,6 +13,7 @@ import {
   dropScripts,
   findScript,
   hasScript,
+  isKept,
   KEEP_SCRIPT,
   keepScript,
   Origin,
@@ -22,7 +23,7 @@ import {
 import { type Permissions, ScriptCalls } from './script-calls.js';
 import { flagsOf } from './shebang.js';
 
-const NO_SCRIPT = new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
+export const NO_SCRIPT = new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
 const NOT_BUSY = new ErrorReply('NOTBUSY No scripts in execution right now.');
 const TOO_MANY_KEYS = new ErrorReply("ERR Number of keys can't be greater than number of args");
 const NEGATIVE_KEYS = new ErrorReply("ERR Number of keys can't be negative");
@@ -54,6 +55,8 @@ export interface ScriptRequest {
   readonly effects: Effects;
   readonly isOutOfMemory: boolean;
   readonly clusterVersion: number;
+  /** False if the engine has already put the texts of EVAL into the cache. */
+  readonly keepsEvaluated: boolean;
 }
 
 export class Scripts {
@@ -89,14 +92,15 @@ export class Scripts {
     return { mayWrite, mayGrow: true, clusterVersion };
   }
 
-  private manage(execution: Execution, [, subcommand = '', ...rest]: readonly BinaryString[]): Reply {
+  private manage(execution: Execution, words: readonly BinaryString[]): Reply {
+    const [, subcommand = '', ...rest] = words;
     switch (upperCase(subcommand)) {
       case 'LOAD':
         return this.load(execution, rest[0] ?? '', Origin.Loaded).name;
       case 'EXISTS':
         return rest.map((name) => Number(hasScript(execution, name.toLowerCase())));
       case 'FLUSH':
-        if (!/^(A?SYNC)?$/i.test(rest.join(' '))) return BAD_FLUSH;
+        if (!isFlush(words)) return BAD_FLUSH;
         return this.request.effects.write(execution, dropScripts, [DROP_SCRIPTS, ...SHARE_KEYS]);
       case 'KILL':
         return NOT_BUSY;
@@ -106,27 +110,36 @@ export class Scripts {
   }
 
   private find(execution: Execution, name: string): CompiledScript {
+    const { interpreter } = this.request;
     if (!hasScript(execution, name)) refuse(NO_SCRIPT);
-    return this.request.interpreter.find(name) ?? this.compile(name, findScript(execution, name) ?? '');
+    return interpreter.find(name) ?? compileText(interpreter, findScript(execution, name) ?? '').script;
   }
 
-  private load(
-    execution: Execution,
-    text: BinaryString,
-    origin: Origin,
-  ): { name: string; script: CompiledScript } {
-    const { effects, interpreter } = this.request;
-    if (text.length > SCRIPT_BYTES_MAX) refuse(SCRIPT_TOO_LONG);
-    const name = interpreter.nameOf(text);
-    const script = interpreter.find(name) ?? this.compile(name, text);
-    if (origin === Origin.Loaded || !hasScript(execution, name))
+  private load(execution: Execution, text: BinaryString, origin: Origin): NamedScript {
+    const { effects, interpreter, keepsEvaluated } = this.request;
+    const named = compileText(interpreter, text);
+    const { name } = named;
+    if ((origin === Origin.Loaded || keepsEvaluated) && !isKept(execution, name, origin))
       effects.write(execution, keepScript, [KEEP_SCRIPT, name, origin, text]);
-    return { name, script };
+    return named;
   }
+}
 
-  private compile(name: string, text: BinaryString): CompiledScript {
-    flagsOf(text);
-    const compiled = this.request.interpreter.compile(name, text);
-    return compiled instanceof ErrorReply ? refuse(compiled) : compiled;
-  }
+interface NamedScript {
+  readonly name: string;
+  readonly script: CompiledScript;
+}
+
+/** Refuses the command if the text is no valid script. Throws `ScriptAborted`. */
+export function compileText(interpreter: Interpreter, text: BinaryString): NamedScript {
+  if (text.length > SCRIPT_BYTES_MAX) refuse(SCRIPT_TOO_LONG);
+  flagsOf(text);
+  const name = interpreter.nameOf(text);
+  const script = interpreter.find(name) ?? interpreter.compile(name, text);
+  return script instanceof ErrorReply ? refuse(script) : { name, script };
+}
+
+/** Whether a command is a valid SCRIPT FLUSH. */
+export function isFlush([name, ...rest]: readonly BinaryString[]): boolean {
+  return name === 'SCRIPT' && rest.length <= 2 && /^FLUSH( A?SYNC)?$/i.test(rest.join(' '));
 }

@@ -1,0 +1,96 @@
+/**
+ * Runs commands on fetched keys, and scripts too, for engines without a leader that would. The keys get the changes of
+ * a script only if it was not aborted. The engine then replicates them like those of any command.
+ */
+import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import type { SingleCommand } from '../../command.js';
+import { NO_INTERPRETER } from '../../errors.js';
+import { FetchedKeysMachine } from '../../fetched-keys.js';
+import type { Keys } from '../../keyspace/keys.js';
+import { Overlay } from '../../keyspace/overlay.js';
+import { Refusal } from '../../refusal.js';
+import { Effects, limitOverlay } from './effects.js';
+import { type Interpreter, ScriptAborted } from './interpreter.js';
+import { hasScripts } from './script-entries.js';
+import { SCRIPT_MS_MAX } from './time-limit.js';
+
+const JUST_STOPPED = new ErrorReply(
+  'TRYAGAIN another call of this script has just exceeded its time; nothing was done',
+);
+
+export interface ScriptHost {
+  readonly interpreter?: Interpreter;
+  clusterVersion(): number;
+  nowMs(): number;
+  random(): number;
+}
+
+/** A request that has exceeded its time. */
+interface Runaway {
+  readonly script: SingleCommand;
+  readonly reply: ErrorReply;
+  readonly untilMs: number;
+}
+
+export class LocalScripts {
+  private readonly plain: FetchedKeysMachine;
+  /** For a while, its script does not run again, or many calls of it would stop the node for minutes. */
+  private runaway: Runaway | null = null;
+
+  constructor(
+    private readonly host: ScriptHost,
+    private readonly isOutOfMemory: () => boolean = () => false,
+  ) {
+    this.plain = new FetchedKeysMachine(host.random);
+  }
+
+  run(command: SingleCommand, keys: Keys, nowMs: number): Reply {
+    if (!hasScripts(command)) return this.plain.run(command, keys, nowMs);
+    return this.attempt(command, keys, (machine, overlay) => machine.run(command, overlay, nowMs));
+  }
+
+  /** The replies of the commands of a transaction, or the error of an aborted script. */
+  runAll(commands: readonly SingleCommand[], keys: Keys, nowMs: number): Reply {
+    const script = commands.find(hasScripts);
+    if (script === undefined) return this.plain.runAll(commands, keys, nowMs);
+    return this.attempt(script, keys, (machine, overlay) => machine.runAll(commands, overlay, nowMs));
+  }
+
+  private attempt(
+    script: SingleCommand,
+    keys: Keys,
+    work: (machine: FetchedKeysMachine, overlay: Keys) => Reply,
+  ): Reply {
+    const { host, runaway } = this;
+    const { interpreter } = host;
+    const startedMs = host.nowMs();
+    if (interpreter === undefined) return NO_INTERPRETER;
+    if (runaway?.script === script) return runaway.reply;
+    if (runaway !== null && startedMs < runaway.untilMs && textOf(runaway.script) === textOf(script))
+      return JUST_STOPPED;
+    const machine = new FetchedKeysMachine(host.random);
+    const overlay = new Overlay(keys, limitOverlay);
+    machine.allowScripts({
+      interpreter,
+      effects: new Effects(host.random),
+      isOutOfMemory: this.isOutOfMemory(),
+      clusterVersion: host.clusterVersion(),
+      keepsEvaluated: false,
+    });
+    try {
+      const reply = interpreter.withinTime(SCRIPT_MS_MAX, () => work(machine, overlay));
+      overlay.writeThrough();
+      return reply;
+    } catch (thrown) {
+      if (!(thrown instanceof ScriptAborted || thrown instanceof Refusal)) throw thrown;
+      const nowMs = host.nowMs();
+      if (nowMs - startedMs >= SCRIPT_MS_MAX - 1)
+        this.runaway = { script, reply: thrown.reply, untilMs: nowMs + SCRIPT_MS_MAX };
+      return thrown.reply;
+    }
+  }
+}
+
+function textOf(script: SingleCommand): BinaryString | undefined {
+  return script.arguments[1];
+}
