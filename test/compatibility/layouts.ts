@@ -3,7 +3,8 @@
 import { crc32 } from 'node:zlib';
 import { OutputBuffer } from '../../src/base/bytes/output-buffer.js';
 import { ArchiveWriter } from '../../src/contracts/archive/archive-writer.js';
-import { beginRecord } from '../../src/contracts/archive/record.js';
+import { packElement } from '../../src/contracts/archive/elements.js';
+import { beginRecord, writeRecord } from '../../src/contracts/archive/record.js';
 import { EntryKind, LogEntry } from '../../src/protocols/consensus/types.js';
 import type { PaxosMessage } from '../../src/protocols/paxos/messages.js';
 import type { RaftMessage } from '../../src/protocols/raft/messages.js';
@@ -75,6 +76,13 @@ function backup(): Buffer {
     ...writer.add({ keyCount: 1, bytes: Buffer.concat(record.take()) }),
     ...writer.end(),
   ]);
+}
+
+function collectionPart(): Buffer {
+  const output = new OutputBuffer();
+  const part = { type: 'zset', isFirst: true, isLast: false } as const;
+  writeRecord(output, { database: 3, key, expiresAtMs: null, value: packElement(['1.5', 'm']), part });
+  return Buffer.concat(output.take());
 }
 
 const raft = { groupId: 1, from: 'n1', to: 'n2', term: 7 };
@@ -194,6 +202,7 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
     'latin1',
   ),
   backup: backup(),
+  'collection in a backup': collectionPart(),
   ...Object.fromEntries(
     FRAMES.map((frame) => [
       `message ${('message' in frame ? frame.message : frame).type}`,

@@ -1,7 +1,9 @@
 /** Reads the file of a backup and checks every byte. Anything that the writer did not write is an `ArchiveError`. */
+
 import { MalformedBytesError } from '../../base/bytes/payload-reader.js';
 import { ArchiveError } from './archive-error.js';
 import { type ArchiveDescription, parseDescription, parseKeyCount } from './description.js';
+import { unpackElements } from './elements.js';
 import {
   BEGINNING_BYTES,
   type Checksum,
@@ -12,7 +14,7 @@ import {
   PartKind,
   versionIn,
 } from './format.js';
-import { type ArchivedKey, readRecords } from './record.js';
+import { type ArchivedKey, beginsKey, endsKey, readRecords } from './record.js';
 
 /** Returns the next `length` bytes of the file, or fewer at its end. */
 export type ReadBytes = (length: number) => Promise<Buffer>;
@@ -28,6 +30,8 @@ export class ArchiveReader {
   private offset = 0;
   private parts = 0;
   private keys = 0;
+  /** The latest record of a collection that has not ended. */
+  private unfinished: ArchivedKey | null = null;
 
   constructor(
     private readonly read: ReadBytes,
@@ -54,8 +58,8 @@ export class ArchiveReader {
     if (beginning.length < BEGINNING_BYTES) throw cutShort(beginning.length);
     const version = versionIn(beginning, this.checksum);
     if (version === null) throw damaged('its first 16 bytes have a wrong checksum');
-    if (version !== FORMAT_VERSION) {
-      const reason = `it has format ${version}, but this version of conclave reads format ${FORMAT_VERSION}`;
+    if (version < 1 || version > FORMAT_VERSION) {
+      const reason = `it has format ${version}, but this version of conclave reads formats 1 to ${FORMAT_VERSION}`;
       throw new ArchiveError('newer', reason);
     }
     this.offset = BEGINNING_BYTES;
@@ -69,6 +73,7 @@ export class ArchiveReader {
     const part = await this.nextPart();
     if (part.kind === PartKind.Records) return this.recordsOf(part);
     if (part.kind !== PartKind.End) this.refuse(part, `its kind ${part.kind} is unknown`);
+    if (this.unfinished !== null) this.refuse(part, 'the last collection has no end');
     const expected = parseKeyCount(part.content);
     if (expected !== this.keys) this.refuse(part, `it counts ${expected} keys, but there are ${this.keys}`);
     if ((await this.read(1)).length > 0) throw damaged(`it continues after its end at byte ${this.offset}`);
@@ -78,12 +83,21 @@ export class ArchiveReader {
   private recordsOf(part: Part): readonly ArchivedKey[] {
     try {
       const records = readRecords(part.content);
-      this.keys += records.length;
+      for (const record of records) this.check(record, part);
       return records;
     } catch (error) {
       if (error instanceof MalformedBytesError) this.refuse(part, error.message);
       throw error;
     }
+  }
+
+  private check(record: ArchivedKey, part: Part): void {
+    const { unfinished } = this;
+    const isInOrder = unfinished === null ? beginsKey(record) : continues(record, unfinished);
+    if (!isInOrder) this.refuse(part, 'the records of a collection are out of order');
+    if (record.part !== undefined) unpackElements(record.part.type, record.value);
+    this.unfinished = endsKey(record) ? null : record;
+    if (endsKey(record)) this.keys += 1;
   }
 
   private async nextPart(): Promise<Part> {
@@ -106,6 +120,11 @@ export class ArchiveReader {
   private refuse({ offset }: Part, reason: string): never {
     throw damaged(`part ${this.parts - 1} at byte ${offset} is invalid: ${reason}`);
   }
+}
+
+function continues(record: ArchivedKey, before: ArchivedKey): boolean {
+  const isSameKey = record.key === before.key && record.database === before.database;
+  return isSameKey && !beginsKey(record) && record.part?.type === before.part?.type;
 }
 
 function damaged(reason: string): ArchiveError {

@@ -29,7 +29,8 @@ export const FORMATS = {
   endpoint: { version: 1, title: 'endpoint', code: 'HOME_TOO_NEW' },
   fault: { version: 1, title: 'fault', code: 'HOME_TOO_NEW' },
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
-  backup: { version: 1, title: 'backup', code: 'BACKUP_TOO_NEW' },
+  /** Version 1 has only strings. */
+  backup: { version: 2, title: 'backup', code: 'BACKUP_TOO_NEW' },
   etcdKeys: { version: 1, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
   // Version 1 has only strings. Its gateways see the bytes of a collection: see `server/etcd/keys/stored-value.ts`.
   etcdValues: { version: 2, title: 'values in etcd', code: 'DATA_TOO_NEW' },

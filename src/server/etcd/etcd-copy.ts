@@ -5,11 +5,10 @@
  * copy therefore reads long pages of names first, and then the values in ranges that end after some of those names.
  */
 
-import { OutputBuffer } from '../../base/bytes/output-buffer.js';
 import type { ErrorReply } from '../../base/resp/reply.js';
 import type { ArchivedPiece } from '../../contracts/archive/record.js';
-import { beginRecord } from '../../contracts/archive/record.js';
 import type { KeyCopy } from '../replica/key-copy.js';
+import { KeyArchiver } from '../store/codec/key-archiver.js';
 import type { ExpiryClock } from './keys/expiry-clock.js';
 import { heldKeyOf, type States } from './keys/held-key.js';
 import type { KeyNames, NameRange } from './keys/key-names.js';
@@ -34,6 +33,8 @@ interface Part {
 }
 
 export class EtcdCopy implements KeyCopy {
+  private readonly archiver = new KeyArchiver();
+
   private constructor(
     private readonly parts: CopyParts,
     private readonly nowMs: number,
@@ -65,9 +66,12 @@ export class EtcdCopy implements KeyCopy {
   }
 
   /** etcd holds nothing for the copy. */
-  end(): void {}
+  end(): void {
+    this.archiver.end();
+  }
 
-  private async nextPiece(): Promise<ArchivedPiece | null> {
+  private async nextPiece(): Promise<ArchivedPiece | ErrorReply | null> {
+    if (!this.archiver.isIdle) return this.archiver.take();
     const { foreign, pages } = this.parts;
     const [part] = this.left;
     if (part === undefined) return null;
@@ -89,17 +93,12 @@ export class EtcdCopy implements KeyCopy {
     return this.pieceOf(database, states);
   }
 
-  private pieceOf(database: number, states: States): ArchivedPiece {
+  private pieceOf(database: number, states: States): ArchivedPiece | ErrorReply {
     const { clock, names } = this.parts;
-    const output = new OutputBuffer();
-    let keyCount = 0;
     for (const [name, held] of states) {
       if (held.record === null || clock.hasExpired(name, held, this.nowMs)) continue;
-      beginRecord(output, database, held.record.expiresAtMs);
-      output.writeString(names.keyIn(database, name));
-      output.writeString(held.record.value);
-      keyCount += 1;
+      this.archiver.add(database, names.keyIn(database, name), held.record);
     }
-    return { keyCount, bytes: Buffer.concat(output.take()) };
+    return this.archiver.take();
   }
 }

@@ -1,4 +1,5 @@
 /** Backups: what is written is read again, and no damage gets through. */
+
 import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -7,7 +8,8 @@ import { ArchiveError } from '../../../src/contracts/archive/archive-error.js';
 import { ArchiveReader } from '../../../src/contracts/archive/archive-reader.js';
 import { ArchiveWriter } from '../../../src/contracts/archive/archive-writer.js';
 import type { ArchiveDescription } from '../../../src/contracts/archive/description.js';
-import { type ArchivedKey, beginRecord } from '../../../src/contracts/archive/record.js';
+import { packElement } from '../../../src/contracts/archive/elements.js';
+import { type ArchivedKey, endsKey, writeRecord } from '../../../src/contracts/archive/record.js';
 
 const DESCRIPTION: ArchiveDescription = {
   cluster: 'default',
@@ -29,12 +31,10 @@ function archiveOf(parts: readonly (readonly ArchivedKey[])[]): Buffer {
   const pieces = [...writer.begin(DESCRIPTION)];
   for (const part of parts) {
     const output = new OutputBuffer();
-    for (const { database, expiresAtMs, key, value } of part) {
-      beginRecord(output, database, expiresAtMs);
-      output.writeString(key);
-      output.writeString(value);
-    }
-    pieces.push(...writer.add({ keyCount: part.length, bytes: Buffer.concat(output.take()) }));
+    for (const record of part) writeRecord(output, record);
+    pieces.push(
+      ...writer.add({ keyCount: part.filter(endsKey).length, bytes: Buffer.concat(output.take()) }),
+    );
   }
   return Buffer.concat([...pieces, ...writer.end()]);
 }
@@ -48,7 +48,7 @@ async function read(bytes: Buffer): Promise<{ description: ArchiveDescription; k
   const description = await reader.open();
   const keys: ArchivedKey[] = [];
   for (let part = await reader.next(); part !== null; part = await reader.next()) keys.push(...part);
-  expect(reader.keyCount).toBe(keys.length);
+  expect(reader.keyCount).toBe(keys.filter(endsKey).length);
   return { description, keys };
 }
 
@@ -119,10 +119,25 @@ it('rejects parts that are missing, repeated, exchanged or added', async () => {
 
 it('names the format of a newer file, and other files', async () => {
   const newer = archiveOf(PARTS);
-  newer.writeUInt32LE(2, 8);
+  newer.writeUInt32LE(3, 8);
   newer.writeUInt32LE(crc32(newer.subarray(0, 12)), 12);
   const { fault, reason } = await faultOf(newer);
   expect(fault).toBe('newer');
-  expect(reason).toBe('it has format 2, but this version of conclave reads format 1');
+  expect(reason).toBe('it has format 3, but this version of conclave reads formats 1 to 2');
   expect((await faultOf(Buffer.from('{"version": 1}'))).fault).toBe('foreign');
+});
+
+it('accepts a collection only with all its parts in a row, and with elements of its type', async () => {
+  const head = { database: 1, key: 'list', expiresAtMs: null, value: packElement(['element']) };
+  const first = { ...head, part: { type: 'list', isFirst: true, isLast: false } } as const;
+  const last = { ...head, part: { type: 'list', isFirst: false, isLast: true } } as const;
+  expect((await read(archiveOf([[first], [last]]))).keys).toEqual([first, last]);
+  const wrong = [
+    [first],
+    [last],
+    [first, head, last],
+    [first, { ...last, key: 'other' }],
+    [first, { ...last, value: packElement(['a', 'b']) }],
+  ];
+  for (const records of wrong) expect((await faultOf(archiveOf([records]))).fault).toBe('damaged');
 });

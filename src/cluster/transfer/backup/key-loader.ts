@@ -1,18 +1,23 @@
 /** Writes copied keys into a cluster. Only a few groups are on their way at a time, so memory stays bounded. */
 
 import { sentence, UserError } from '../../../base/errors/user-error.js';
+import { replyText } from '../../../base/resp/reply-text.js';
 import { markStep } from '../../../base/system/step.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { toPrintable } from '../../../base/text/printable.js';
-import type { ArchivedKey } from '../../../contracts/archive/record.js';
+import { type ArchivedKey, byWholeKeys, endsKey } from '../../../contracts/archive/record.js';
 import type { EngineTraits } from '../../../contracts/report/engines.js';
 import { ClientError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
-import { deleteCommands, loadCommands } from './load-commands.js';
+import { CollectionLoader, type LoadOptions } from './collection-loader.js';
+import { deleteCommands, fillCommands, loadCommands } from './load-commands.js';
+import type { PartialKey } from './partial-keys.js';
 
 /** More would save little time, and make the turns of the nodes longer. */
 const GROUP_KEYS = 500;
 const GROUPS_AT_ONCE = 4;
+/** For one collection. Without transactions, the engine may be Paxos, which unpacks the collection for each command. */
+const COMMANDS_AT_ONCE = { withTransactions: 1000, without: 25 };
 /** Every engine accepts shorter values. */
 const LONG_VALUE_BYTES = 512 * 1024;
 
@@ -24,24 +29,47 @@ export class LoadCounts {
   expired = 0;
 }
 
+export type LoadTraits = Pick<EngineTraits, 'hasTransactions'>;
+
 export class KeyLoader {
   /** Groups that are not acknowledged yet, oldest first. */
   private readonly sent: Promise<unknown>[] = [];
   private database: number | null = null;
+  private readonly collections: CollectionLoader;
+  private readonly isAlive = byWholeKeys(({ expiresAtMs }) => {
+    if (expiresAtMs === null || expiresAtMs > Date.now()) return true;
+    this.counts.expired += 1;
+    return false;
+  });
 
   constructor(
-    private readonly keys: Keys,
-    private readonly traits: EngineTraits,
+    private readonly keys: Pick<Keys, 'send'>,
+    private readonly traits: LoadTraits,
     readonly counts = new LoadCounts(),
-    private readonly writeCommands: typeof loadCommands = loadCommands,
-  ) {}
+    private readonly options: LoadOptions = {},
+  ) {
+    const atOnce = COMMANDS_AT_ONCE[traits.hasTransactions ? 'withTransactions' : 'without'];
+    this.collections = new CollectionLoader(keys, atOnce, options);
+  }
 
-  /** Resolves once there is room for the next part. */
-  async load(part: readonly ArchivedKey[]): Promise<void> {
-    const nowMs = Date.now();
-    const alive = part.filter(({ expiresAtMs }) => expiresAtMs === null || expiresAtMs > nowMs);
-    this.counts.expired += part.length - alive.length;
-    await this.send(alive, 'written');
+  /** Deletes the collections that an interrupted loader may have left incomplete. Call it first. */
+  async discardPartial(): Promise<void> {
+    const partial = (await this.options.partial?.read()) ?? [];
+    for (const database of new Set(partial.map((key) => key.database))) {
+      await this.select(database);
+      const discard = async ({ key, type }: PartialKey): Promise<void> => {
+        // A key of another type was written by a client.
+        const found = await this.keys.send(['TYPE', key], { isBound: true });
+        if (replyText(found) === type) await this.keys.send(['DEL', key], { isBound: true });
+      };
+      await Promise.all(partial.filter((key) => key.database === database).map(discard));
+    }
+    this.options.partial?.clear();
+  }
+
+  /** Resolves once there is room for more. Pass all parts of a collection, in their order. */
+  async load(records: readonly ArchivedKey[]): Promise<void> {
+    await this.send(records.filter(this.isAlive), 'written');
   }
 
   /** Like `load`, but deletes the keys. */
@@ -49,16 +77,17 @@ export class KeyLoader {
     await this.send(part, 'deleted');
   }
 
-  /** Resolves once everything is acknowledged. */
+  /** Resolves once everything is acknowledged. Call it only after the last part of a collection. */
   async finish(): Promise<void> {
     await Promise.all(this.sent.splice(0));
+    this.options.partial?.clear();
   }
 
   /** All commands depend on this connection, since another one would use database 0. */
   private async select(database: number): Promise<void> {
-    await this.finish();
+    await Promise.all(this.sent.splice(0));
     // A read moves on to another node if the first one has lost its majority; writes on this connection could not.
-    if (this.database === null) await this.keys.get('');
+    if (this.database === null) await this.keys.send(['EXISTS', '']);
     await this.keys.send(['SELECT', String(database)]);
     this.database = database;
   }
@@ -77,23 +106,34 @@ export class KeyLoader {
     }
   }
 
-  private async sendGroup(
+  private async sendGroup(records: readonly ArchivedKey[], effect: 'written' | 'deleted'): Promise<void> {
+    if (effect === 'deleted') await this.sendCommands(records, deleteCommands);
+    else {
+      const strings = records.filter(({ part }) => part === undefined);
+      await Promise.all([
+        this.sendCommands(strings, this.options.keepsExisting ? fillCommands : loadCommands),
+        strings.length < records.length && this.collections.load(records),
+      ]);
+    }
+    this.counts[effect] += records.filter(endsKey).length;
+    markStep();
+  }
+
+  private async sendCommands(
     keys: readonly ArchivedKey[],
-    effect: 'written' | 'deleted',
+    commandsFor: typeof loadCommands,
     traits = this.traits,
   ): Promise<void> {
-    const commands = (effect === 'written' ? this.writeCommands : deleteCommands)(keys, traits);
+    const commands = commandsFor(keys, traits);
     try {
       await Promise.all(commands.map((command) => this.keys.send(command, { isBound: true })));
     } catch (error) {
       // An etcd may be configured to change fewer keys at once.
       if (traits.hasTransactions && error instanceof ClientError && error.code === 'NOT_SUPPORTED') {
-        return this.sendGroup(keys, effect, { ...traits, hasTransactions: false });
+        return this.sendCommands(keys, commandsFor, { hasTransactions: false });
       }
       throw nameLongValue(error, keys);
     }
-    this.counts[effect] += keys.length;
-    markStep();
   }
 }
 

@@ -1,4 +1,4 @@
-/** The commands that write or delete copied keys, as few as the engine allows. */
+/** The commands that write copied strings or delete keys, as few as the engine allows. */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
@@ -6,7 +6,7 @@ import type { EngineTraits } from '../../../contracts/report/engines.js';
 import { KEYS_TOGETHER_MAX } from '../../api/keys.js';
 
 /** Enough to make the cost of a command small beside that of its keys, and few enough for a short turn of each node. */
-const COMMAND_BYTES = 16 * 1024;
+export const COMMAND_BYTES = 16 * 1024;
 /** The latest time that a command accepts. A later one was rounded up from it. */
 const EXPIRY_MS_MAX = 2n ** 63n - 1n;
 
@@ -53,7 +53,7 @@ export function deleteCommands(
   return commands;
 }
 
-function expiryText(expiresAtMs: number): string {
+export function expiryText(expiresAtMs: number): string {
   const exact = BigInt(expiresAtMs);
   return String(exact < EXPIRY_MS_MAX ? exact : EXPIRY_MS_MAX);
 }

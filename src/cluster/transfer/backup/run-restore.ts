@@ -21,8 +21,8 @@ import type { Patience } from '../../api/control.js';
 import { type Operation, operationOf } from '../../api/operation.js';
 import { ArchiveFile, type CheckedArchive } from './archive-file.js';
 import { KeyLoader, LoadCounts } from './key-loader.js';
-import { fillCommands, loadCommands } from './load-commands.js';
 import { withOwnKeys } from './own-keys.js';
+import { PartialKeys } from './partial-keys.js';
 
 /** How long the removal of a cluster waits for another command on it. */
 const REMOVAL_MS_MAX = 10_000;
@@ -79,12 +79,11 @@ export async function runRestore(
         signal,
         async (keys) => {
           // What clients have written since the first attempt is newer than the backup.
-          const loader = new KeyLoader(
-            keys,
-            backend.traits,
-            counts,
-            existing === null ? loadCommands : fillCommands,
-          );
+          const loader = new KeyLoader(keys, backend.traits, counts, {
+            keepsExisting: existing !== null,
+            partial: new PartialKeys(backend.moveJournalFile, ''),
+          });
+          await loader.discardPartial();
           await file.read(async (part) => {
             await loader.load(part);
             progress.update(`Loaded ${formatNumber(counts.written)} of ${formatNumber(archive.keys)} keys`);

@@ -8,7 +8,7 @@ import type { Backend } from '../../api/backend.js';
 import { clusterOption } from '../../api/clusters.js';
 import { requireRestored } from '../../api/operation.js';
 import { withOwnKeys } from '../backup/own-keys.js';
-import { readLiveKeys } from './live-keys.js';
+import { clusterSource, fingerprintsOf, readLiveKeys } from './live-keys.js';
 import { addToJournal, refuseNewerJournal } from './move-journal.js';
 
 export interface MoveRequest {
@@ -36,9 +36,13 @@ export async function claimTarget(request: MoveRequest, signal: AbortSignal): Pr
   if (isContinued && !wipe) return;
   let count = 0;
   await withOwnKeys(to, { nodes: null, timeoutMs: request.timeoutMs }, signal, async (keys) => {
-    for await (const part of readLiveKeys(keys, prefix, () => undefined)) {
-      if (wipe) addToJournal(to.moveJournalFile, part);
-      else count += part.length;
+    for await (const part of readLiveKeys(
+      clusterSource(keys),
+      ({ key }) => key.startsWith(prefix),
+      () => undefined,
+    )) {
+      if (wipe) addToJournal(to.moveJournalFile, fingerprintsOf(part));
+      else count += fingerprintsOf(part).length;
     }
   });
   if (count > 0) throw targetNotEmpty(request, count, '. Nothing was done.');

@@ -5,20 +5,25 @@
 
 import { crc32 } from 'node:zlib';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import type { ArchivedKey } from '../../../contracts/archive/record.js';
-import type { Keys } from '../../api/keys.js';
+import { beginsKey } from '../../../contracts/archive/record.js';
 import type { KeyLoader } from '../backup/key-loader.js';
-import { fingerprintOf, KeyDigest } from './fingerprint.js';
+import { KeyDigest } from './fingerprint.js';
 import { FingerprintTable } from './fingerprint-table.js';
-import { readLiveKeys } from './live-keys.js';
+import {
+  fingerprintsOf,
+  type KeyChoice,
+  type KeySource,
+  type LiveRecord,
+  readLiveKeys,
+} from './live-keys.js';
 import { addToJournal, readJournal } from './move-journal.js';
 
 /** The largest number of keys that are named. */
 const NAMES_MAX = 10;
 
 export interface Sides {
-  readonly source: Keys;
-  readonly target: Keys;
+  readonly source: KeySource;
+  readonly target: KeySource;
   /** Writes to the target, on a connection of its own. */
   readonly loader: KeyLoader;
   /** See `move-journal.ts`. */
@@ -48,6 +53,7 @@ export interface Compared {
 
 export async function equalize(sides: Sides, options: PassOptions): Promise<Compared> {
   const compared = { source: new KeyDigest(), target: new KeyDigest(), names: [] };
+  await sides.loader.discardPartial();
   for (let slice = 0; slice < options.slices; slice += 1) {
     await new SliceOfKeys(sides, options, slice, compared).equalize();
   }
@@ -77,10 +83,10 @@ class SliceOfKeys {
 
   private async readTarget(): Promise<void> {
     for await (const keys of this.read('target')) {
-      for (const key of keys) {
-        const fingerprint = fingerprintOf(key);
+      for (const { fingerprint, record } of keys) {
+        if (fingerprint === null) continue;
         this.compared.target.add(fingerprint);
-        this.unmatched.add(fingerprint, key.expiresAtMs);
+        this.unmatched.add(fingerprint, record.expiresAtMs);
       }
     }
   }
@@ -95,49 +101,65 @@ class SliceOfKeys {
     for await (const keys of this.read('source')) {
       addToJournal(
         this.sides.journal,
-        keys.filter((key) => foreign.take(fingerprintOf(key))),
+        fingerprintsOf(keys).filter((fingerprint) => foreign.take(fingerprint)),
       );
     }
     foreign.takeExpired(Date.now(), () => undefined);
     if (foreign.size > 0) throw refusal(foreign.size);
   }
 
+  /** Whether a collection of several parts differs shows only at its end. It does not fit in memory, so it is read again. */
   private async copyMissing(): Promise<void> {
-    const { loader } = this.sides;
+    const isTargetEmpty = this.unmatched.size === 0;
+    const postponed = new Set<string>();
     for await (const keys of this.read('source')) {
-      const missing = keys.filter((key) => {
-        const fingerprint = fingerprintOf(key);
-        this.compared.source.add(fingerprint);
-        return !this.unmatched.take(fingerprint);
+      const missing = keys.filter(({ fingerprint, record }) => {
+        if (fingerprint !== null) this.compared.source.add(fingerprint);
+        if (isTargetEmpty) return true;
+        if (fingerprint === null || this.unmatched.take(fingerprint)) return false;
+        if (!beginsKey(record)) postponed.add(`${record.database} ${record.key}`);
+        return beginsKey(record);
       });
-      this.name(missing);
-      addToJournal(this.sides.journal, missing);
-      await loader.load(missing);
+      await this.copy(missing);
     }
-    await loader.finish();
+    if (postponed.size > 0) {
+      const isPostponed: KeyChoice = ({ database, key }) => postponed.has(`${database} ${key}`);
+      for await (const keys of this.read('source', isPostponed)) await this.copy(keys);
+    }
+    await this.sides.loader.finish();
+  }
+
+  private async copy(keys: readonly LiveRecord[]): Promise<void> {
+    this.name(keys);
+    addToJournal(this.sides.journal, fingerprintsOf(keys));
+    await this.sides.loader.load(keys.map(({ record }) => record));
   }
 
   /** A key that is still unmatched has just been overwritten, or does not exist in the source. */
   private async deleteSurplus(): Promise<void> {
     const { loader } = this.sides;
     for await (const keys of this.read('target')) {
-      const surplus = keys.filter((key) => this.unmatched.take(fingerprintOf(key)));
+      const surplus = keys.filter(
+        ({ fingerprint }) => fingerprint !== null && this.unmatched.take(fingerprint),
+      );
       this.name(surplus);
-      await loader.delete(surplus);
+      await loader.delete(surplus.map(({ record }) => record));
     }
     await loader.finish();
   }
 
-  private async *read(side: 'source' | 'target'): AsyncGenerator<readonly ArchivedKey[], void> {
-    const { onRead, prefix, slices } = this.options;
-    const parts = readLiveKeys(this.sides[side], prefix, (read, about) => onRead(side, read, about));
-    for await (const keys of parts) {
-      yield slices === 1 ? keys : keys.filter(({ key }) => crc32(key) % slices === this.slice);
-    }
+  private read(side: 'source' | 'target', isWanted = this.isInSlice): AsyncIterable<readonly LiveRecord[]> {
+    return readLiveKeys(this.sides[side], isWanted, (read, about) => this.options.onRead(side, read, about));
   }
 
-  private name(keys: readonly ArchivedKey[]): void {
+  private readonly isInSlice: KeyChoice = ({ key }) => {
+    const { prefix, slices } = this.options;
+    return key.startsWith(prefix) && (slices === 1 || crc32(key) % slices === this.slice);
+  };
+
+  private name(keys: readonly LiveRecord[]): void {
     const { names } = this.compared;
-    names.push(...keys.slice(0, NAMES_MAX - names.length).map(({ key }) => key));
+    const ended = keys.filter(({ fingerprint }) => fingerprint !== null);
+    names.push(...ended.slice(0, NAMES_MAX - names.length).map(({ record }) => record.key));
   }
 }

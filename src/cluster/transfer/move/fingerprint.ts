@@ -1,5 +1,11 @@
 /** Fingerprints of keys, and a digest of many that does not depend on their order. */
 import { hash } from 'node:crypto';
+import {
+  type CollectionType,
+  type Element,
+  packElement,
+  unpackElements,
+} from '../../../contracts/archive/elements.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
 
 /** 64 bits of a SHA-256 of everything that is copied of a key. */
@@ -8,9 +14,38 @@ export interface Fingerprint {
   readonly high: number;
 }
 
+/** Of a string. */
 export function fingerprintOf({ database, expiresAtMs, key, value }: ArchivedKey): Fingerprint {
   // The length keeps the key and the value apart.
-  const bytes = hash('sha256', `${database} ${expiresAtMs} ${key.length} ${key}${value}`, 'binary');
+  return hashOf(`${database} ${expiresAtMs} ${key.length} ${key}${value}`);
+}
+
+/** That of a collection depends neither on where its parts are cut, nor on the order in which a scan finds its elements. */
+export class Fingerprinter {
+  private elements = new KeyDigest();
+
+  /** Call it with the records in their order. Null until the last part of a key. */
+  add(record: ArchivedKey): Fingerprint | null {
+    const { database, expiresAtMs, key, part, value } = record;
+    if (part === undefined) return fingerprintOf(record);
+    if (part.isFirst) this.elements = new KeyDigest();
+    const { elements } = this;
+    for (const element of unpackElements(part.type, value)) {
+      elements.add(hashOf(comparedText(part.type, element, elements.keys)));
+    }
+    if (!part.isLast) return null;
+    return hashOf(`${part.type} ${database} ${expiresAtMs} ${elements.keys} ${elements.text} ${key}`);
+  }
+}
+
+/** The time of a delivery is left out: Redis reports it only relative to its own clock. */
+function comparedText(type: CollectionType, element: Element, position: number): string {
+  if (type === 'list') return `${position} ${element[0]}`;
+  return packElement(type === 'stream' && element[0] === 'pending' ? element.slice(0, -1) : element);
+}
+
+function hashOf(text: string): Fingerprint {
+  const bytes = hash('sha256', text, 'binary');
   return { low: wordAt(bytes, 0), high: wordAt(bytes, 4) };
 }
 

@@ -1,27 +1,68 @@
 /** Reads the keys of a running cluster that belong to a move. */
 
-import type { BinaryString } from '../../../base/resp/reply.js';
-import { type ArchivedKey, readRecords } from '../../../contracts/archive/record.js';
+import {
+  type ArchivedKey,
+  byWholeKeys,
+  type KeyHead,
+  readRecords,
+} from '../../../contracts/archive/record.js';
+import { BACKUP_FIELDS } from '../../../contracts/report/backup-report.js';
+import { readFields } from '../../../contracts/report/fields.js';
 import type { Keys } from '../../api/keys.js';
 import { copyKeys } from '../backup/copied-keys.js';
+import { type Fingerprint, Fingerprinter } from './fingerprint.js';
 
 /** `read`: keys so far, and roughly how many there are. */
 export type OnRead = (read: number, about: number) => void;
+export type KeyChoice = (name: Pick<KeyHead, 'database' | 'key'>) => boolean;
 
-/** Part by part, without keys that have expired or do not start with `prefix`. */
+export interface SourceRecord extends ArchivedKey {
+  /** The name of a type that conclave lacks. The value is then empty. */
+  readonly unknownType?: string;
+}
+
+/** One side of a move. Read it to its end before the next reading begins. */
+export interface KeySource {
+  /** Roughly how many keys there are. */
+  count(): Promise<number>;
+  read(isWanted: KeyChoice, onRead: OnRead): AsyncIterable<readonly SourceRecord[]>;
+}
+
+export interface LiveRecord {
+  readonly record: SourceRecord;
+  /** Of the whole key; null until its last part. */
+  readonly fingerprint: Fingerprint | null;
+}
+
+export function clusterSource(keys: Keys): KeySource {
+  return {
+    count: async () => readFields(BACKUP_FIELDS, await keys.send(['BACKUP', 'BEGIN'])).keyCount,
+    async *read(isWanted, onRead) {
+      const { pieces, report } = await copyKeys(keys);
+      let read = 0;
+      for await (const { bytes, keyCount } of pieces) {
+        yield readRecords(bytes).filter(isWanted);
+        read += keyCount;
+        onRead(read, Math.max(read, report.keyCount));
+      }
+    },
+  };
+}
+
+/** A few at a time, without keys that have expired. */
 export async function* readLiveKeys(
-  keys: Keys,
-  prefix: BinaryString,
+  source: KeySource,
+  isWanted: KeyChoice,
   onRead: OnRead,
-): AsyncGenerator<readonly ArchivedKey[], void> {
-  const { pieces, report } = await copyKeys(keys);
-  let read = 0;
-  for await (const { bytes, keyCount } of pieces) {
-    const nowMs = Date.now();
-    yield readRecords(bytes).filter(
-      ({ expiresAtMs, key }) => key.startsWith(prefix) && (expiresAtMs === null || expiresAtMs > nowMs),
-    );
-    read += keyCount;
-    onRead(read, Math.max(read, report.keyCount));
+): AsyncGenerator<readonly LiveRecord[], void> {
+  const isAlive = byWholeKeys(({ expiresAtMs }) => expiresAtMs === null || expiresAtMs > Date.now());
+  const fingerprinter = new Fingerprinter();
+  for await (const records of source.read(isWanted, onRead)) {
+    yield records.filter(isAlive).map((record) => ({ record, fingerprint: fingerprinter.add(record) }));
   }
+}
+
+/** Of the keys that end in these records. */
+export function fingerprintsOf(records: readonly LiveRecord[]): readonly Fingerprint[] {
+  return records.flatMap(({ fingerprint }) => fingerprint ?? []);
 }

@@ -5,9 +5,8 @@
 import { appendFileSync, createReadStream, existsSync, readdirSync, statSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { withFileErrors } from '../../../base/errors/user-error.js';
-import type { ArchivedKey } from '../../../contracts/archive/record.js';
 import { refuseNewer } from '../../../contracts/versions/newer-format.js';
-import { type Fingerprint, fingerprintOf } from './fingerprint.js';
+import type { Fingerprint } from './fingerprint.js';
 
 const ENTRY_BYTES = 8;
 
@@ -19,14 +18,13 @@ export function refuseNewerJournal(file: string): void {
   }
 }
 
-export function addToJournal(file: string, keys: readonly ArchivedKey[]): void {
+export function addToJournal(file: string, keys: readonly Fingerprint[]): void {
   if (keys.length === 0) return;
   withFileErrors(file, () => {
     // Fills up an entry that a killed command left incomplete.
     let at = -(statSync(file, { throwIfNoEntry: false })?.size ?? 0) & (ENTRY_BYTES - 1);
     const entries = Buffer.alloc(at + keys.length * ENTRY_BYTES);
-    for (const { high, low } of keys.map(fingerprintOf))
-      at = entries.writeUInt32LE(high, entries.writeUInt32LE(low, at));
+    for (const { high, low } of keys) at = entries.writeUInt32LE(high, entries.writeUInt32LE(low, at));
     appendFileSync(file, entries, { mode: 0o600 });
   });
 }

@@ -7,15 +7,15 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import { formatCount, formatNumber } from '../../../base/text/count.js';
-import { BACKUP_FIELDS } from '../../../contracts/report/backup-report.js';
-import { readFields } from '../../../contracts/report/fields.js';
 import { ClientError, explainClientError } from '../../api/client-error.js';
 import type { Operation } from '../../api/operation.js';
 import { moveCommand } from '../../api/operation-commands.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
 import { withOwnKeys } from '../backup/own-keys.js';
+import { PartialKeys } from '../backup/partial-keys.js';
 import { claimTarget, type MoveRequest, targetNotEmpty } from './claim-target.js';
 import { type Compared, equalize, type Sides } from './equalize.js';
+import { clusterSource } from './live-keys.js';
 
 /** Enough for a source that is written to, unless it changes faster than it can be copied. */
 const PASSES_MAX = 5;
@@ -111,10 +111,12 @@ class Move {
       withOwnKeys(to, options, this.signal, (target) =>
         withOwnKeys(to, options, this.signal, (keys) =>
           work({
-            source,
-            target,
+            source: clusterSource(source),
+            target: clusterSource(target),
             journal: to.moveJournalFile,
-            loader: new KeyLoader(keys, to.traits, this.counts),
+            loader: new KeyLoader(keys, to.traits, this.counts, {
+              partial: new PartialKeys(to.moveJournalFile, this.request.prefix),
+            }),
           }),
         ),
       ),
@@ -141,8 +143,7 @@ class Move {
 }
 
 async function sliceCount({ source, target }: Sides): Promise<number> {
-  const reports = await Promise.all([source, target].map((keys) => keys.send(['BACKUP', 'BEGIN'])));
-  const counts = reports.map((report) => readFields(BACKUP_FIELDS, report).keyCount);
+  const counts = await Promise.all([source.count(), target.count()]);
   return Math.max(1, Math.ceil(Math.max(...counts) / SLICE_KEYS_MAX));
 }
 

@@ -7,14 +7,15 @@
  * one of the acceptors that answered would have listed it.
  */
 
-import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { ArchivedPiece } from '../../../contracts/archive/record.js';
-import { beginRecord } from '../../../contracts/archive/record.js';
 import { isSameBallot } from '../../../protocols/paxos/ballot.js';
+import { KeyArchiver } from '../../store/codec/key-archiver.js';
 import { RECORD_READ } from '../../store/commands/internal-reads.js';
 import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
+import type { Encoding } from '../../store/keyspace/key-record.js';
 import { DATABASE_COUNT } from '../../store/keyspace/keyspace.js';
+import { SingleRecord } from '../../store/keyspace/single-record.js';
 import type { PaxosNodeEngine } from '../engine.js';
 import type { KeyCopy } from '../key-copy.js';
 import type { KeyList, KeyPlace } from './key-survey.js';
@@ -36,6 +37,7 @@ export class RegisterCopy implements KeyCopy {
   private database = 0;
   private keys: readonly BinaryString[] = [];
   private agreed: KeyList['agreed'] = new Map();
+  private readonly archiver = new KeyArchiver();
 
   constructor(
     private readonly engine: Pick<PaxosNodeEngine, 'read'>,
@@ -49,7 +51,8 @@ export class RegisterCopy implements KeyCopy {
 
   read(answer: PieceAnswer): void {
     const { database, fromHash } = this.next;
-    if (this.keys.length > 0) this.readKeys(answer);
+    if (!this.archiver.isIdle) answer(this.archiver.take());
+    else if (this.keys.length > 0) this.readKeys(answer);
     else if (database === DATABASE_COUNT) answer(null);
     else {
       const refuse = (reply: Reply): void => {
@@ -66,8 +69,9 @@ export class RegisterCopy implements KeyCopy {
     }
   }
 
-  /** Nothing is held for the copy between two pieces. */
-  end(): void {}
+  end(): void {
+    this.archiver.end();
+  }
 
   private readKeys(answer: PieceAnswer): void {
     const { database } = this;
@@ -105,20 +109,16 @@ export class RegisterCopy implements KeyCopy {
 
   /** If one read failed, the keys stay to be read. */
   private pieceOf(keys: readonly BinaryString[], records: readonly Reply[]): ArchivedPiece | ErrorReply {
-    const output = new OutputBuffer();
-    let keyCount = 0;
+    const refusal = records.find((record) => record instanceof ErrorReply);
+    if (refusal !== undefined) return refusal;
     for (const [place, key] of keys.entries()) {
       const record = records[place];
-      if (record instanceof ErrorReply) return record;
       // The key was deleted or has expired.
       if (!Array.isArray(record)) continue;
-      const [value, expiresAtMs] = record;
-      beginRecord(output, this.database, typeof expiresAtMs === 'number' ? expiresAtMs : null);
-      output.writeString(key);
-      output.writeString(String(value));
-      keyCount += 1;
+      const [value, expiresAtMs, encoding] = record as [BinaryString, number | null, Encoding];
+      this.archiver.add(this.database, key, new SingleRecord(value, encoding, expiresAtMs));
     }
     this.keys = this.keys.slice(keys.length);
-    return { keyCount, bytes: Buffer.concat(output.take()) };
+    return this.archiver.take();
   }
 }

@@ -1,21 +1,22 @@
 /** The keys of a frozen machine, as a backup stores them: read piece by piece while entries are applied. */
 
-import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
+import type { ErrorReply } from '../../../base/resp/reply.js';
 import type { ArchivedPiece } from '../../../contracts/archive/record.js';
 import { beginRecord } from '../../../contracts/archive/record.js';
-import { isDue } from '../keyspace/key-record.js';
+import { isCollection, isDue } from '../keyspace/key-record.js';
 import type { RecordMemory } from '../keyspace/record-memory.js';
+import { SingleRecord } from '../keyspace/single-record.js';
 import type { Address } from '../keyspace/slabs.js';
 import type { FrozenMachine } from './frozen-machine.js';
+import { KeyArchiver } from './key-archiver.js';
 
 /** Read in about a millisecond. */
 const PIECE_BYTES = 256 * 1024;
 
 export class FrozenKeys {
-  private readonly output = new OutputBuffer();
+  private readonly archiver = new KeyArchiver();
   /** Position of the database that is being read. */
   private at = 0;
-  private keyCount = 0;
 
   constructor(private readonly machine: FrozenMachine) {}
 
@@ -30,11 +31,11 @@ export class FrozenKeys {
   }
 
   /** The next keys, about 256 KiB or one longer value; null after the last ones. A piece may be empty. */
-  read(): ArchivedPiece | null {
+  read(): ArchivedPiece | ErrorReply | null {
+    if (!this.archiver.isIdle) return this.archiver.take();
     for (const { number, records } of this.machine.databases.slice(this.at)) {
-      this.keyCount = 0;
       if (records.read(PIECE_BYTES, (memory, address) => this.write(number, memory, address))) {
-        return { keyCount: this.keyCount, bytes: Buffer.concat(this.output.take()) };
+        return this.archiver.take();
       }
       this.at += 1;
     }
@@ -45,13 +46,21 @@ export class FrozenKeys {
   end(): void {
     for (const { records } of this.machine.databases.slice(this.at)) records.end();
     this.at = this.machine.databases.length;
+    this.archiver.end();
   }
 
   private write(database: number, memory: RecordMemory, address: Address): void {
     const expiresAtMs = memory.expiresAtMs(address);
     if (isDue(expiresAtMs, this.machine.timeMs)) return;
-    const { output } = this;
-    this.keyCount += 1;
+    const encoding = memory.encoding(address);
+    if (isCollection(encoding)) {
+      const content =
+        memory.largeCollection(address)?.fork() ?? memory.valueText(address, 0, memory.valueLength(address));
+      this.archiver.add(database, memory.keyText(address), new SingleRecord(content, encoding, expiresAtMs));
+      return;
+    }
+    const { output } = this.archiver;
+    this.archiver.keyCount += 1;
     beginRecord(output, database, expiresAtMs);
     const bytes = memory.bytes(address);
     const keyStart = memory.keyStart(address);

@@ -12,7 +12,7 @@ export const VERSION_READ = '#VERSION';
  */
 export const KEYSPACE_READ = '#KEYSPACE';
 
-/** Used by backups on engines that replicate each key separately: its value and expiry time, or null. */
+/** Used by backups on engines that replicate each key separately: its value, expiry time and encoding, or null. */
 export const RECORD_READ = '#RECORD';
 
 const keyspaceFigures: Handler = ({ database, keyspace, nowMs }) => {
@@ -29,7 +29,7 @@ const version: Handler = (execution, [, key = '']) =>
 
 export const readRecord: Handler = (execution, [, key = '']) => {
   const found = execution.find(key);
-  return found === null ? null : [found.value, found.expiresAtMs];
+  return found === null ? null : [found.value, found.expiresAtMs, found.encoding];
 };
 
 export const internalReads: ReadonlyMap<string, Handler> = new Map([

@@ -21,6 +21,7 @@ function recordingKeys(refusal: UserError | null = null): {
   const sent: Sent[] = [];
   let [open, openMax] = [0, 0];
   const send = async (command: readonly BinaryString[], options?: CallOptions): Promise<null> => {
+    if (command[0] === 'EXISTS') return null;
     sent.push({ command, isBound: options?.isBound === true });
     open += 1;
     openMax = Math.max(open, openMax);
@@ -29,7 +30,7 @@ function recordingKeys(refusal: UserError | null = null): {
     if (refusal !== null && command[0] !== 'SELECT') throw refusal;
     return null;
   };
-  return { keys: { send, get: async () => null } as unknown as Keys, sent, openMax: () => openMax };
+  return { keys: { send } as unknown as Keys, sent, openMax: () => openMax };
 }
 
 function keysIn(database: number, count: number, value = 'v'): ArchivedKey[] {

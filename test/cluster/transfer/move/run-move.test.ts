@@ -1,4 +1,5 @@
 /** Moves between clusters in this process. */
+
 import { writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { ErrorReply, type Reply } from '../../../../src/base/resp/reply.js';
@@ -7,6 +8,7 @@ import type { Keys } from '../../../../src/cluster/api/keys.js';
 import { KeyLoader } from '../../../../src/cluster/transfer/backup/key-loader.js';
 import type { MoveRequest } from '../../../../src/cluster/transfer/move/claim-target.js';
 import { equalize, type Sides } from '../../../../src/cluster/transfer/move/equalize.js';
+import { clusterSource } from '../../../../src/cluster/transfer/move/live-keys.js';
 import { type Moved, runMove } from '../../../../src/cluster/transfer/move/run-move.js';
 import { eventually } from '../../../eventually.js';
 import { ClusterInProcess } from '../../api/in-process/cluster.js';
@@ -269,7 +271,12 @@ async function openSides({ from, to }: Pair): Promise<Sides> {
   const options = { nodes: null, consistency: 'linearizable', timeoutMs: TIMEOUT_MS } as const;
   const [source, target, writer] = [await from.keys(options), await to.keys(options), await to.keys(options)];
   onTestFinished(() => [source, target, writer].forEach((keys) => void keys.close()));
-  return { source, target, journal: to.moveJournalFile, loader: new KeyLoader(writer, to.traits) };
+  return {
+    source: clusterSource(source),
+    target: clusterSource(target),
+    journal: to.moveJournalFile,
+    loader: new KeyLoader(writer, to.traits),
+  };
 }
 
 test('a key that expires while the source is read makes no difference', async () => {

@@ -1,17 +1,31 @@
 /** A copy of all keys for a backup shows one moment, whatever is applied while it is read. */
+
 import { expect, it, vi } from 'vitest';
-import { type ArchivedKey, readRecords } from '../../../../src/contracts/archive/record.js';
+import { ErrorReply } from '../../../../src/base/resp/reply.js';
+import { unpackElements } from '../../../../src/contracts/archive/elements.js';
+import {
+  type ArchivedKey,
+  type ArchivedPiece,
+  endsKey,
+  readRecords,
+} from '../../../../src/contracts/archive/record.js';
 import { FrozenKeys } from '../../../../src/server/store/codec/frozen-keys.js';
 import { freeze } from '../../../../src/server/store/codec/frozen-machine.js';
 import { KeyBytes } from '../../../../src/server/store/keyspace/key-bytes.js';
 import { Keyspace } from '../../../../src/server/store/keyspace/keyspace.js';
 import { Machine, START_MS } from '../machine.js';
 
+function next(keys: FrozenKeys): ArchivedPiece | null {
+  const piece = keys.read();
+  if (piece instanceof ErrorReply) throw new Error(piece.message);
+  return piece;
+}
+
 function readAll(keys: FrozenKeys, between: () => void = () => {}): readonly ArchivedKey[] {
   const found: ArchivedKey[] = [];
-  for (let piece = keys.read(); piece !== null; piece = keys.read()) {
+  for (let piece = next(keys); piece !== null; piece = next(keys)) {
     const records = readRecords(piece.bytes);
-    expect(records).toHaveLength(piece.keyCount);
+    expect(records.filter(endsKey)).toHaveLength(piece.keyCount);
     found.push(...records);
     between();
   }
@@ -56,12 +70,25 @@ it('leaves out keys that have expired, and keeps long values and times', () => {
   ]);
 });
 
+it('contains a large collection as it was, in short consecutive parts', () => {
+  const machine = new Machine();
+  const elements = Array.from({ length: 20_000 }, (_, number) => `element ${number}`);
+  for (const key of ['one', 'other']) machine.call('RPUSH', key, ...elements);
+  const found = readAll(machine.store.keys(), () => machine.execute([], 'RPOP one', 'LPUSH other new'));
+  expect(Math.max(...found.map(({ value }) => value.length))).toBeLessThan(70_000);
+  expect(found.flatMap(({ value }) => unpackElements('list', value).flat())).toEqual([
+    ...elements,
+    ...elements,
+  ]);
+  expect(found.filter(endsKey)).toHaveLength(2);
+});
+
 it('sends long values in pieces of bounded size', () => {
   const machine = new Machine();
   for (let number = 0; number < 100; number += 1) machine.run(`SET key${number} ${'x'.repeat(20_000)}`);
   const keys = machine.store.keys();
   const sizes: number[] = [];
-  for (let piece = keys.read(); piece !== null; piece = keys.read()) sizes.push(piece.bytes.length);
+  for (let piece = next(keys); piece !== null; piece = next(keys)) sizes.push(piece.bytes.length);
   expect(sizes.reduce((sum, size) => sum + size, 0)).toBeGreaterThan(2_000_000);
   expect(Math.max(...sizes)).toBeLessThan(300_000);
 });
