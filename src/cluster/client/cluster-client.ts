@@ -9,6 +9,7 @@ import type { Consistency } from '../../contracts/report/engines.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import type { CallOptions, CallWatcher, Following } from '../api/keys.js';
+import { blockingMsOf } from './blocking-time.js';
 import { connectToAny } from './connect-to-any.js';
 import type { ClusterIdentity } from './connect-to-node.js';
 import { firstAnswer } from './first-answer.js';
@@ -35,6 +36,9 @@ const RETRY_TIME_FACTOR = 1.25;
 /** For the round trip to the node on a busy machine. */
 const PATIENCE_MARGIN_MS = 300;
 
+/** The longest delay of a timer: 24 days. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
 export interface ClusterClientOptions {
   /** The members at this moment, in the order in which they are tried. Called whenever another node is needed. */
   readonly members: () => readonly NodeAddress[];
@@ -44,7 +48,7 @@ export interface ClusterClientOptions {
   readonly cluster?: () => ClusterIdentity;
   /** `stale`: the node that is asked answers reads from its own state. */
   readonly consistency: Consistency;
-  /** For one command in total: connecting, waiting for the answer, and trying other nodes. */
+  /** For one command in total: connecting, waiting for the answer, and trying other nodes. Blocking comes on top. */
   readonly timeoutMs: number;
   /** How long a node may take to report a missing quorum; 0 by default. */
   readonly patienceMs?: number;
@@ -85,7 +89,7 @@ export class ClusterClient {
       const ask = (): Promise<Reply | ClientError> => this.ask(connection, commandArguments, attempt);
       const askOther = (): Promise<Reply | ClientError | null> =>
         this.askOther(connection, commandArguments, attempt);
-      const mayAskOther = !isBound && readsKeys(commandArguments);
+      const mayAskOther = !isBound && readsKeys(commandArguments) && blockingMsOf(commandArguments) === 0;
       const failure = isBound ? null : await this.quorumFailure(connection, commandArguments, attempt);
       const outcome =
         failure ?? (mayAskOther ? await firstAnswer(ask(), READ_PATIENCE_MS, askOther) : await ask());
@@ -169,7 +173,8 @@ export class ClusterClient {
       client: connection.localAddress,
       command: commandArguments,
     });
-    return ask(connection, commandArguments, attempt.remainingMs(), watched);
+    const timeoutMs = Math.min(attempt.remainingMs() + blockingMsOf(commandArguments), TIMER_MS_MAX);
+    return ask(connection, commandArguments, timeoutMs, watched);
   }
 
   /** Tries a node other than that of `silent`, and keeps using it if it answers. */

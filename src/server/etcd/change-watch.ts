@@ -44,6 +44,10 @@ export class ChangeWatch implements ChangeFeed {
     private readonly host: Pick<Host, 'log' | 'nowMs' | 'wallMs'>,
   ) {}
 
+  get isLive(): boolean {
+    return this.listeners.isLive;
+  }
+
   subscribe(listener: ChangeListener): () => void {
     const end = this.listeners.subscribe(listener);
     this.tick();

@@ -135,14 +135,14 @@ export class EtcdEngine implements EtcdNodeEngine {
     return this.unanswered;
   }
 
-  write(command: WriteCommand, answer: Answer): void {
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
     if (this.isStopping) answer(stopping());
     else if (command.kind === 'clock') answer(null);
     else {
       const deletes = this.deletedBy(command);
       if (deletes instanceof ErrorReply) answer(deletes);
       else if (hasScripts(command)) this.scripts.write(command, answer);
-      else this.enqueue(command, deletes, answer);
+      else this.enqueue(command, deletes, answer, isWanted);
     }
   }
 
@@ -262,10 +262,16 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   /** Writes that start together run at the same time, so keys with the same time to live share a lease. */
-  private enqueue(command: KeyCommand, deletes: readonly NameRange[] | null, answer: Answer): void {
+  private enqueue(
+    command: KeyCommand,
+    deletes: readonly NameRange[] | null,
+    answer: Answer,
+    isWanted?: () => boolean,
+  ): void {
     const write = {
       command,
       deletes,
+      isWanted,
       answer: this.gathered(answer),
       startedMs: this.host.nowMs(),
       names: [],

@@ -42,9 +42,9 @@ export interface MessageSource {
 interface ReplicatedMachine {
   /**
    * Replicates a command and answers with the machine's reply, or with `CLUSTERDOWN`, `TRYAGAIN`,
-   * `UNKNOWNOUTCOME` or `NOTSUPPORTED`.
+   * `UNKNOWNOUTCOME` or `NOTSUPPORTED`. A write that has had to wait, as for a leader, is dropped if `isWanted` returns false.
    */
-  write(command: WriteCommand, answer: Answer): void;
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
   /** The committed changes of all keys, through whichever node. Null under Paxos, where no node learns of every change. */
   readonly changes: ChangeFeed | null;

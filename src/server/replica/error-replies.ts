@@ -68,6 +68,12 @@ export function stopping(): ErrorReply {
   return new ErrorReply('TRYAGAIN this node is stopping; nothing was done');
 }
 
+export const WITHDRAWN = new ErrorReply('TRYAGAIN the client no longer wants the write; nothing was done');
+
+export function changesUnseen(): ErrorReply {
+  return new ErrorReply('CLUSTERDOWN this node cannot watch etcd for changes; see its log. Nothing was done');
+}
+
 /** Under Paxos, each key is a separate register. */
 export function notSupported(name: string): ErrorReply {
   return new ErrorReply(

@@ -41,6 +41,10 @@ export class VirtualCluster {
   /** A node that gets no messages. */
   cutOff: string | null = null;
   readonly nodes: readonly SimulatedNode[];
+  /** Nodes whose messages are lost in both directions. */
+  readonly isolated = new Set<string>();
+  /** What each node's replica was last opened with. */
+  readonly hosts = new Map<string, Host>();
   private readonly queue = new EventQueue();
 
   constructor(private readonly engine: 'raft' | 'paxos') {
@@ -51,6 +55,7 @@ export class VirtualCluster {
           random: new Random(1, id),
           recoversFrom: [],
           send: (from, to, message) => {
+            if (this.isolated.has(from) || this.isolated.has(to)) return true;
             if (to !== this.cutOff) this.queue.after(0.1, () => this.node(to).receive(from, message));
             return true;
           },
@@ -126,6 +131,7 @@ export class VirtualCluster {
 
   private open(id: string, simulated: Host): Promise<RaftReplica | PaxosReplica> {
     const host = { ...simulated, clusterVersion: () => this.clusterVersion };
+    this.hosts.set(id, host);
     const settings = {
       id,
       dataFolder: `/${id}`,

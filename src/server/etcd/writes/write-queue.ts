@@ -8,7 +8,7 @@
 
 import { type ErrorReply, OK } from '../../../base/resp/reply.js';
 import { METHODS, OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
-import { tooManyWaiting } from '../../replica/error-replies.js';
+import { tooManyWaiting, WITHDRAWN } from '../../replica/error-replies.js';
 import type { Host } from '../../replica/host.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
@@ -116,6 +116,10 @@ export class WriteQueue {
 
   /** Returns false if the write has to wait. */
   private place(write: Write, batch: WriteBatch, isBlocked: (name: string) => boolean): boolean {
+    if (write.isWanted?.() === false) {
+      write.answer(WITHDRAWN);
+      return true;
+    }
     const { cache } = this.parts;
     const trial = this.preparation.try(write, (name) => cache.find(name) ?? write.known.get(name), batch);
     write.names = trial.used;

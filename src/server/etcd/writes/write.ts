@@ -9,6 +9,8 @@ export interface Write {
   /** Not null for a command that deletes every key in these ranges, whatever it is. */
   readonly deletes: readonly NameRange[] | null;
   readonly answer: Answer;
+  /** See `Engine.write`. */
+  readonly isWanted?: (() => boolean) | undefined;
   /** In milliseconds since the epoch. The command runs at this time, however often it is repeated. */
   readonly nowMs: number;
   /** When it arrived, on the monotonic clock. */

@@ -6,6 +6,7 @@ import type { ProtocolVersion } from '../../../base/resp/reply-writer.js';
 import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
 import type { MemberAddress } from '../../../protocols/consensus/types.js';
+import type { BlockedClients } from '../../replica/blocking/blocked-clients.js';
 import type { Engine } from '../../replica/engine.js';
 import type { StepFeed } from '../../replica/step-feed.js';
 import type { SyncCount } from '../../wal/files/counted-syncs.js';
@@ -78,6 +79,7 @@ export interface ServerContext {
   readonly log: NodeLog;
   readonly catalog: CommandCatalog;
   readonly pause: ClientPause;
+  readonly blockedClients: BlockedClients;
   /** The memory that all connections hold together. */
   readonly memory: ClientMemory;
   readonly turnShare: TurnShare;
@@ -129,6 +131,8 @@ export interface Client extends Receiver {
   authenticated: boolean;
   /** This node answers reads from its own state (READONLY). */
   stale: boolean;
+  /** Continues with its requests and its input, as far as it may. */
+  resume(): void;
   /** Leaves MULTI and forgets the watched keys. */
   discardTransaction(): void;
   /** Ends the connection once everything received so far is answered. */

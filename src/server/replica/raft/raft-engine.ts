@@ -110,12 +110,12 @@ export class RaftEngine implements RaftNodeEngine {
     );
   }
 
-  write(command: WriteCommand, answer: Answer): void {
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
     const canRenew = command.kind === 'transaction' && this.machine.isWhole;
     const renewed = canRenew
       ? { ...command, watched: command.watched.map((key) => this.store.renew(key)) }
       : command;
-    this.writes.write(encodeCommand(renewed, 0), answer);
+    this.writes.write(encodeCommand(renewed, 0), answer, isWanted);
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {

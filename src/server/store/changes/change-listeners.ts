@@ -5,7 +5,7 @@ export class ChangeListeners implements ChangeFeed {
   private readonly listeners = new Set<ChangeListener>();
 
   /** `isLive`: whether the source already reports every change. */
-  constructor(private isLive: boolean) {}
+  constructor(public isLive: boolean) {}
 
   get isEmpty(): boolean {
     return this.listeners.size === 0;

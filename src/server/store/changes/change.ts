@@ -66,6 +66,8 @@ export interface ChangeListener {
 }
 
 export interface ChangeFeed {
+  /** Whether changes are arriving. On etcd, false while the watch stream is not open. */
+  readonly isLive: boolean;
   /** The returned function ends the subscription. A feed without listeners costs nothing. */
   subscribe(listener: ChangeListener): () => void;
 }

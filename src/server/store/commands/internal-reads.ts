@@ -3,6 +3,7 @@
  */
 import type { Handler } from './execution.js';
 import { atOnce, COUNT_KEYS_IN_SLOT_READ, countKeysInSlot } from './long-handlers.js';
+import { readSupply, SUPPLY_READ } from './supply.js';
 
 /** Used by WATCH: the version of a key. */
 export const VERSION_READ = '#VERSION';
@@ -37,4 +38,5 @@ export const internalReads: ReadonlyMap<string, Handler> = new Map([
   [COUNT_KEYS_IN_SLOT_READ, atOnce(countKeysInSlot)],
   [KEYSPACE_READ, keyspaceFigures],
   [RECORD_READ, readRecord],
+  [SUPPLY_READ, readSupply],
 ]);

@@ -3,6 +3,7 @@
 import type { Socket } from 'node:net';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
+import { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
 import { CommandStatistics } from '../activity/command-statistics.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
 import { Subscriptions } from '../pubsub/subscriptions.js';
@@ -22,6 +23,15 @@ const POLL_MS = 5;
 const REFUSAL_MS = 1000;
 const REJECTION = `-${TOO_MANY_CLIENTS}\r\n`;
 
+const TIMERS = {
+  nowMs: (): number => performance.now(),
+  defer: setImmediate,
+  after: (delayMs: number, action: () => void): (() => void) => {
+    const timer = setTimeout(action, delayMs);
+    return () => clearTimeout(timer);
+  },
+};
+
 export type ClientServerOptions = Omit<
   ServerContext,
   | 'statistics'
@@ -33,6 +43,7 @@ export type ClientServerOptions = Omit<
   | 'subscriptions'
   | 'monitors'
   | 'commandStatistics'
+  | 'blockedClients'
 >;
 
 export class ClientServer {
@@ -58,6 +69,11 @@ export class ClientServer {
       catalog: commandCatalog,
       pause: new ClientPause(() => {
         for (const session of this.sessions) session.resume();
+        this.context.blockedClients.resume();
+      }),
+      blockedClients: new BlockedClients(options.engine, TIMERS, {
+        requestTimeoutMs: options.configuration.limits.requestTimeoutMs,
+        isPaused: (name) => this.context.pause.holds(name, false),
       }),
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
       turnShare: new TurnShare(),

@@ -89,6 +89,7 @@ export class Session implements Client, InputHolder {
         this.destroy();
         return;
       }
+      this.interpreter.blocking.leave();
       // Only the client could end the wait, and usually it can no longer read the answer.
       this.blocked?.('TIMEOUT');
       this.output.flushSoon();
@@ -129,7 +130,7 @@ export class Session implements Client, InputHolder {
     return this.input.roomBytes;
   }
 
-  /** Call this when a pause is over, or the next turn has come. */
+  /** Call this when a pause is over, a command has blocked, or the next turn has come. */
   resume(): void {
     this.pump();
   }
@@ -180,6 +181,7 @@ export class Session implements Client, InputHolder {
   closeWhenAnswered(): void {
     this.closing = true;
     this.held = null;
+    this.interpreter.blocking.leave();
     this.socket.pause();
     this.output.flushSoon();
   }
@@ -229,11 +231,11 @@ export class Session implements Client, InputHolder {
 
   /**
    * Unread bytes stay in the buffers of the operating system, which slows the client down. While a fault cuts the
-   * connection, everything is read, to notice when the client gives up.
+   * connection or a blocking command waits, everything is read, to notice when the client gives up.
    */
   private regulateInput(): void {
     const isBusy = this.isHolding || this.awaitsTurn || this.isFull || this.runner.isBlocked;
-    const isBlocked = isBusy && !this.server.clientFaults.isCut;
+    const isBlocked = isBusy && !this.server.clientFaults.isCut && !this.interpreter.blocking.isWaiting;
     if (isBlocked && (this.input.pendingBytes > WAITING_BYTES_PAUSE || this.output.isUnread))
       this.socket.pause();
     else if (this.socket.isPaused()) this.socket.resume();
@@ -304,6 +306,7 @@ export class Session implements Client, InputHolder {
     this.isClosed = true;
     this.closing = true;
     this.held = null;
+    this.interpreter.blocking.leave();
     this.blocked?.('TIMEOUT');
     this.runner.close();
     this.input.close();

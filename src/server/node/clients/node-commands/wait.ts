@@ -3,6 +3,7 @@
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../../protocols/consensus/types.js';
+import { UNBLOCKED } from '../../../replica/blocking/blocked-clients.js';
 import type { Answer, RaftNodeEngine } from '../../../replica/engine.js';
 import { type Integer, parseInteger } from '../../../store/commands/integers.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
@@ -11,7 +12,6 @@ import type { Client } from '../server-context.js';
 import { timeoutOf } from './timeout-argument.js';
 
 const POLL_MS = 5;
-const UNBLOCKED = new ErrorReply('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 
 export const wait: NodeBehaviour = {
   waitsForEarlier: true,

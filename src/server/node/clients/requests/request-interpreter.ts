@@ -5,6 +5,7 @@ import { type BinaryString, ErrorReply, isError, OK, type Reply } from '../../..
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
+import { waitOf } from '../../../replica/blocking/parse-wait.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { WatchedKey } from '../../../store/command.js';
 import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
@@ -19,6 +20,7 @@ import { nodeCommands } from '../catalog/node-commands.js';
 import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
 import type { Client } from '../server-context.js';
+import { BlockingRequests } from './blocking-requests.js';
 import { answered, type Request } from './request.js';
 import { Transaction } from './transaction.js';
 
@@ -43,11 +45,14 @@ function discarded(refusal: ErrorReply): ErrorReply {
 }
 
 export class RequestInterpreter {
+  readonly blocking: BlockingRequests;
   private transaction: Transaction | null = null;
   private watched: WatchedKey[] = [];
   private watchedBytes = 0;
 
-  constructor(private readonly client: Client) {}
+  constructor(private readonly client: Client) {
+    this.blocking = new BlockingRequests(client);
+  }
 
   /** The approximate size of queued commands and watched keys, in bytes. */
   get heldBytes(): number {
@@ -100,6 +105,7 @@ export class RequestInterpreter {
       return answered(this.refuse(name, refusal));
     }
     const commandArguments = name === raw[0] ? raw : [name, ...raw.slice(1)];
+    this.blocking.note(commandArguments);
     if (this.transaction !== null && !CONTROL_COMMANDS.has(name)) {
       return answered(this.transaction.enqueue({ command, arguments: commandArguments, raw, tally }));
     }
@@ -162,12 +168,15 @@ export class RequestInterpreter {
     const { database, stale } = this.client;
     const command = { kind: 'single', database, arguments: commandArguments } as const;
     const known = commandTable.get(name);
+    const wait = waitOf(command);
+    if (wait !== null) return this.blocking.request(wait);
     if (known?.kind === 'write') return { type: 'write', command };
     const isFast = known?.specification.flags.includes('fast') === true;
     // A gateway lists the keys of a database only on request, so such a read cannot take its place between writes.
     const hasKeys = ENGINES[this.client.server.engine.kind].hasOwnData || !isAboutDatabases(command);
     const mayBeLogged = !stale && isFast && hasKeys;
-    return { type: 'read', command, consistency: stale ? 'stale' : 'linearizable', mayBeLogged };
+    const consistency = stale ? 'stale' : 'linearizable';
+    return this.blocking.afterWaiters({ type: 'read', command, consistency, mayBeLogged });
   }
 
   private transactionRequest(name: string, commandArguments: readonly BinaryString[]): Request {

@@ -14,6 +14,8 @@ export interface RoutedWrite {
   /** Encoded by `encodeCommand`; the leader adds the time. */
   readonly payload: Uint8Array;
   readonly answer: Answer;
+  /** See `Engine.write`. */
+  readonly isWanted?: (() => boolean) | undefined;
   /**
    * Reports that this node is not the leader and did nothing. Null if the write may be sent to another
    * leader.

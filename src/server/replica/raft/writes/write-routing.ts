@@ -21,6 +21,7 @@ import {
   leaderLost,
   stopping,
   tooManyWaiting,
+  WITHDRAWN,
 } from '../../error-replies.js';
 import { Gathering, IN_ORDER } from '../../gathering.js';
 import type { ForwardOutcome } from '../../replica-message.js';
@@ -65,9 +66,9 @@ export class WriteRouting {
   }
 
   /** Routes a write from a client of this node. */
-  write(payload: Uint8Array, answer: Answer): void {
+  write(payload: Uint8Array, answer: Answer, isWanted?: () => boolean): void {
     if (this.stopped) answer(stopping());
-    else this.send(this.arrive(payload, answer));
+    else this.send(this.arrive(payload, answer, isWanted));
   }
 
   /**
@@ -131,7 +132,10 @@ export class WriteRouting {
   /** Called when a new leader may be known. */
   retryWaiting(): void {
     if (this.waiting.isEmpty || this.isInDoubt) return;
-    for (const write of this.waiting.takeAll()) this.send(write);
+    for (const write of this.waiting.takeAll()) {
+      if (write.isWanted?.() === false) write.answer(WITHDRAWN);
+      else this.send(write);
+    }
   }
 
   /** The connection to `peer` broke. */
@@ -177,11 +181,20 @@ export class WriteRouting {
     this.held = [];
   }
 
-  private arrive(payload: Uint8Array, answer: Answer): RoutedWrite {
+  private arrive(payload: Uint8Array, answer: Answer, isWanted?: () => boolean): RoutedWrite {
     this.arrivals += 1;
     const { origin } = this.parts.host.steps;
     const startedMs = this.parts.host.nowMs();
-    return { payload, answer, refuse: null, onlyInTerm: null, startedMs, arrival: this.arrivals, origin };
+    return {
+      payload,
+      answer,
+      isWanted,
+      refuse: null,
+      onlyInTerm: null,
+      startedMs,
+      arrival: this.arrivals,
+      origin,
+    };
   }
 
   /**

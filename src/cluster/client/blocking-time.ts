@@ -1,0 +1,26 @@
+/** How long a command may block on a node, so that a client does not take that for a failure. */
+import { describedCommand } from '../../base/resp/catalog/catalog.js';
+import { upperCase } from '../../base/resp/upper-case.js';
+
+/** In milliseconds: 0 if it does not block, Infinity if it has no limit. */
+export function blockingMsOf([name = '', ...rest]: readonly string[]): number {
+  const command = describedCommand(name);
+  if (command === undefined || !command.flags.includes('blocking')) return 0;
+  const timeoutMs =
+    command.group === 'stream'
+      ? Number(blockOption(rest))
+      : 1000 * Number(command.syntax.startsWith('timeout') ? rest[0] : rest.at(-1));
+  if (timeoutMs === 0) return Number.POSITIVE_INFINITY;
+  return Number.isNaN(timeoutMs) ? 0 : Math.max(0, timeoutMs);
+}
+
+/** The names of a group and a consumer may look like options. */
+function blockOption(words: readonly string[]): string | undefined {
+  for (let at = 0; at < words.length; at += 1) {
+    const option = upperCase(words[at] ?? '');
+    if (option === 'BLOCK') return words[at + 1];
+    if (option === 'STREAMS') break;
+    if (option === 'GROUP') at += 2;
+  }
+  return undefined;
+}

@@ -1,0 +1,89 @@
+/** The blocking commands of one connection, and its reads that follow a push to which other clients have a claim. */
+import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
+import type { BinaryString } from '../../../../base/resp/reply.js';
+import type { EndWait } from '../../../replica/blocking/blocked-clients.js';
+import { isNothing, type Wait } from '../../../replica/blocking/wait.js';
+import type { Answer } from '../../../replica/engine.js';
+import { WITHDRAWN } from '../../../replica/error-replies.js';
+import { commandTable } from '../../../store/commands/command-table.js';
+import type { Client } from '../server-context.js';
+import { NO_REPLY, type ReadRequest, type Request } from './request.js';
+
+const PUSHED_KEYS_MAX = 16;
+
+export class BlockingRequests {
+  /** Null unless a blocking command is running. */
+  private end: EndWait | null = null;
+  private hasLeft = false;
+  /** Keys with blocked clients that the connection has written since its last read. */
+  private pushed: (readonly [database: number, key: BinaryString])[] = [];
+
+  constructor(private readonly client: Client) {}
+
+  /** Whether a blocking command has found nothing and waits. */
+  get isWaiting(): boolean {
+    return this.end !== null && this.client.blocked !== null;
+  }
+
+  request(wait: Wait): Request {
+    return { type: 'alone', run: (answer) => this.run(wait, answer) };
+  }
+
+  /** The client sends nothing more, and may be gone. As in Redis, a blocking command then ends the connection without a reply. */
+  leave(): void {
+    if (this.hasLeft) return;
+    this.hasLeft = true;
+    if (this.end === null) return;
+    this.client.closeWhenAnswered();
+    this.end('LEFT');
+  }
+
+  /** Call it for each command of the machine, also for one that MULTI queues. */
+  note(commandArguments: readonly BinaryString[]): void {
+    const { database, server } = this.client;
+    if (server.blockedClients.isEmpty) return;
+    const known = commandTable.get(commandArguments[0] ?? '');
+    if (known?.kind !== 'write' || known.specification.description.group === 'string') return;
+    for (const key of keysOf(known.specification.description, commandArguments)) {
+      if (this.pushed.length === PUSHED_KEYS_MAX) return;
+      if (server.blockedClients.isAwaited(database, key)) this.pushed.push([database, key]);
+    }
+  }
+
+  /** In Redis, whoever pushes finds the element taken by a blocked client. So such a read lets those of this node go first. */
+  afterWaiters(read: ReadRequest): Request {
+    const { pushed } = this;
+    if (pushed.length === 0 || read.consistency === 'stale') return read;
+    this.pushed = [];
+    const { blockedClients, engine } = this.client.server;
+    const run = (answer: Answer): void =>
+      blockedClients.afterServing(pushed, (error) => {
+        if (error !== null) answer(error);
+        else engine.read(read.command, read.consistency, answer);
+      });
+    return { type: 'alone', run };
+  }
+
+  private run(wait: Wait, answer: Answer): void {
+    const { client } = this;
+    if (this.hasLeft) {
+      client.closeWhenAnswered();
+      answer(NO_REPLY);
+      return;
+    }
+    let isAnswered = false;
+    const end = client.server.blockedClients.add(wait, {
+      blocked: () => {
+        client.blocked = end;
+        client.resume();
+      },
+      answer: (reply) => {
+        isAnswered = true;
+        this.end = null;
+        client.blocked = null;
+        answer(reply === WITHDRAWN || (this.hasLeft && isNothing(reply)) ? NO_REPLY : reply);
+      },
+    });
+    if (!isAnswered) this.end = end;
+  }
+}
