@@ -13,7 +13,6 @@ import { blockingPop, bzmpop, pop, zmpop } from './pops.js';
 import {
   forEachByHash,
   forEachMember,
-  type MemberVisit,
   memberAt,
   memberCount,
   rankOfMember,
@@ -29,9 +28,10 @@ const scanner: Scanner = {
   encoding: Encoding.SortedSet,
   isSmall: isSmallSortedSet,
   walk(set, prefix, visit): void {
-    const visitMember: MemberVisit = (member, score) => visit(member, formatDouble(score));
-    if (isSmallSortedSet(set)) forEachMember(set, { start: 0, end: memberCount(set) }, visitMember);
-    else forEachByHash(set, prefix, visitMember);
+    if (isSmallSortedSet(set)) {
+      const ranks = { start: 0, end: memberCount(set) };
+      forEachMember(set, ranks, (member, score) => visit(member, formatListed(score)));
+    } else forEachByHash(set, prefix, (member, score) => visit(member, formatDouble(score)));
   },
 };
 
@@ -61,6 +61,11 @@ export const sortedSetHandlers: Handlers<typeof sortedSetCommands> = {
 /** About those that Redis keeps in a listpack. */
 export function isSmallSortedSet(set: ReadonlyCollection): boolean {
   return memberCount(set) <= SMALL_MEMBERS_MAX && set.packedBytes <= SMALL_BYTES_MAX;
+}
+
+/** A listpack has whole scores as integers, and ZSCAN shows them so. */
+function formatListed(score: number): BinaryString {
+  return Number.isInteger(score) && Math.abs(score) <= 2 ** 62 ? String(BigInt(score)) : formatDouble(score);
 }
 
 function scoreReply(set: ReadonlyCollection | null, member: BinaryString): Reply {
