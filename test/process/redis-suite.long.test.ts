@@ -1,113 +1,63 @@
 /**
- * Runs Redis's own tests (7.0, external mode) against a node. They need the source code of Redis and `tclsh`:
+ * Runs Redis's own tests (7.0, external mode) against nodes. They need the source code of Redis and `tclsh`:
  * `CONCLAVE_REDIS_SOURCE=/path/to/redis-7.0 npx vitest run test/process/redis-suite.long.test.ts`
+ * `CONCLAVE_REDIS_UNITS=type/hash,scan` chooses units, and `CONCLAVE_REDIS_SLOW=1` adds the slow tests.
  */
-import { spawn } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { otherPorts } from '../cluster/local/free-ports.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
-import { Cluster, findProgram, hasProgram } from './cluster.js';
+import { Cluster, hasProgram } from './cluster.js';
+import { runUnit, SOURCE, SUITE_MS_MAX } from './redis-suite/run-unit.js';
+import { UNITS, type Unit } from './redis-suite/units.js';
 
-const SOURCE = process.env.CONCLAVE_REDIS_SOURCE ?? '';
-const DENYLIST = fileURLToPath(new URL('redis-suite-denylist.txt', import.meta.url));
-const ETCD_DENYLIST = fileURLToPath(new URL('../server/etcd/redis-suite-denylist.txt', import.meta.url));
-const UNITS = [
-  ...['unit/type/string', 'unit/type/incr', 'unit/keyspace', 'unit/expire'],
-  ...['unit/scan', 'unit/protocol', 'unit/multi', 'unit/other', 'unit/introspection', 'unit/querybuf'],
-];
-/** Tests that inspect a Redis process or its files. */
-const DENIED_TAGS = '-needs:debug -needs:save -needs:repl -needs:config-maxmemory';
-const SUITE_MS_MAX = 1_500_000;
-/** The number of tests that a store of strings can pass, and etcd five fewer. */
-const PASSED_MIN = 234;
-/** How many ports the processes of one suite need for communication. */
-const SUITE_PORT_COUNT = 50;
-/** How many of these ports are below the one passed to the suite. */
-const SUITE_PORTS_BELOW = 32;
+/** The first ports for other programs are those of etcd. */
+const FIRST_OWN_PORT = 50;
+const PORTS_PER_LANE = 4;
+/** The suite would fail if the leader changed, and a busy machine must not cause that. */
+const PATIENT = ['--election-timeout', '3000'];
+const CHOSEN = process.env.CONCLAVE_REDIS_UNITS?.split(',');
 
-const runsSuite = SOURCE !== '' && hasProgram('tclsh');
+/** A cluster that takes units from a queue. Lanes run in parallel, since the suite waits much of the time. */
+interface Lane {
+  readonly engine: 'etcd' | 'raft';
+  readonly nodes: number;
+  readonly queue: Unit[];
+}
 
-// Both clusters run in parallel, since the suites mostly wait for replies and for keys to expire.
-test.skipIf(!runsSuite)(
-  "Redis's own tests pass against the leader of 1 and of 3 (needs CONCLAVE_REDIS_SOURCE and tclsh)",
+test.skipIf(SOURCE === '' || !hasProgram('tclsh'))(
+  "Redis's own tests pass on one node, on three, and on etcd if it is installed (needs CONCLAVE_REDIS_SOURCE and tclsh)",
   async () => {
-    // The suite would fail if the leader changed, and a busy machine must not cause that.
-    const flags = ['--election-timeout', '3000'];
-    const clusters = [await Cluster.up({ nodes: 1, flags }), await Cluster.up({ nodes: 3, flags })];
-    await Promise.all(
-      clusters.map((cluster, number) => passesSuite(cluster, otherPorts() + number * SUITE_PORT_COUNT)),
-    );
+    const all = UNITS.filter(({ name }) => CHOSEN?.includes(name) ?? true);
+    const basic = all.filter(({ isBasic }) => isBasic);
+    const others = all.filter(({ isBasic }) => !isBasic);
+    const lanes: Lane[] = [
+      { engine: 'raft', nodes: 1, queue: others },
+      { engine: 'raft', nodes: 1, queue: others },
+      { engine: 'raft', nodes: 3, queue: [...basic] },
+      { engine: 'etcd', nodes: 1, queue: hasEtcd ? [...basic] : [] },
+    ];
+    const used = lanes.filter(({ queue }) => queue.length > 0);
+    expect(used).not.toEqual([]);
+    const outcomes = await Promise.allSettled(used.map(runLane));
+    expect(outcomes.filter(({ status }) => status === 'rejected')).toEqual([]);
   },
   SUITE_MS_MAX + 60_000,
 );
 
-test.skipIf(!runsSuite || !hasEtcd)(
-  "Redis's own tests pass against a gateway to etcd (needs CONCLAVE_REDIS_SOURCE, tclsh and etcd)",
-  async () => {
-    const cluster = await Cluster.up({ nodes: 3, flags: ['--engine', 'etcd', '--election-timeout', '3000'] });
-    // The first of these ports are those of etcd.
-    await passes(cluster.member('n1').clientPort, otherPorts() + SUITE_PORT_COUNT, ETCD_DENYLIST);
-  },
-  SUITE_MS_MAX + 60_000,
-);
-
-async function passesSuite(cluster: Cluster, ownPorts: number): Promise<void> {
-  const leader = await cluster.leader();
-  await passes(cluster.member(leader.id).clientPort, ownPorts);
-  await cluster.converged();
-}
-
-/** `denylists`: files with the names of further tests to skip. */
-async function passes(port: number, ownPorts: number, ...denylists: string[]): Promise<void> {
-  const report = await runSuite(port, ownPorts, denylists);
-  const failures = report.split('\n').filter((line) => /^\[(err|exception|timeout)\]/.test(line));
-  expect(failures, report.slice(-4000)).toEqual([]);
-  expect(report).toContain('All tests passed without errors');
-  const passed = report.split('\n').filter((line) => line.startsWith('[ok]'));
-  expect(passed.length).toBeGreaterThanOrEqual(PASSED_MIN);
-  console.log(`${passed.length} tests of Redis passed`);
-}
-
-/**
- * Returns the output of the suite without colours. Runs a copy of the suite, since it writes next to its own
- * files.
- */
-async function runSuite(port: number, ownPorts: number, denylists: readonly string[]): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-redis-suite-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  cpSync(join(SOURCE, 'tests'), join(folder, 'tests'), { recursive: true });
-  mkdirSync(join(folder, 'src'));
-  const denylist = join(folder, 'denylist');
-  writeFileSync(denylist, [DENYLIST, ...denylists].map((file) => readFileSync(file, 'utf8')).join('\n'));
-  for (const name of ['redis-cli', 'redis-server', 'redis-benchmark']) {
-    const program = findProgram(name);
-    if (program !== null) symlinkSync(program, join(folder, 'src', name));
+async function runLane({ engine, nodes, queue }: Lane, number: number): Promise<void> {
+  const cluster = await Cluster.up({ nodes, flags: [...PATIENT, '--engine', engine] });
+  const isEtcd = engine === 'etcd';
+  const { clientPort } = cluster.member(isEtcd ? 'n1' : (await cluster.leader()).id);
+  const ownPort = otherPorts() + FIRST_OWN_PORT + PORTS_PER_LANE * number;
+  for (let unit = queue.shift(); unit !== undefined; unit = queue.shift()) {
+    const report = await runUnit(unit, { clientPort, ownPort, isEtcd });
+    const title = `${unit.name} on ${engine}`;
+    const passed = report.match(/^\[ok\]/gm)?.length ?? 0;
+    expect
+      .soft(report.includes('All tests passed without errors'), `${title}:\n${report.slice(-4000)}`)
+      .toBe(true);
+    expect.soft(passed, title).toBeGreaterThanOrEqual((isEtcd ? unit.passedOnEtcd : null) ?? unit.passed);
+    console.log(`${title}: ${passed} tests of Redis passed`);
   }
-  const child = spawn(
-    'tclsh',
-    [
-      'tests/test_helper.tcl',
-      ...['--host', '127.0.0.1', '--port', String(port)],
-      ...[
-        '--baseport',
-        String(ownPorts + SUITE_PORTS_BELOW),
-        '--portcount',
-        String(SUITE_PORT_COUNT - SUITE_PORTS_BELOW),
-      ],
-      ...['--tags', DENIED_TAGS, '--skipfile', denylist],
-      ...UNITS.flatMap((unit) => ['--single', unit]),
-    ],
-    { cwd: folder, timeout: SUITE_MS_MAX, killSignal: 'SIGKILL', stdio: ['ignore', 'pipe', 'pipe'] },
-  );
-  const chunks: Buffer[] = [];
-  child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
-  child.stderr.on('data', (chunk: Buffer) => chunks.push(chunk));
-  await new Promise((resolve, reject) => child.on('close', resolve).on('error', reject));
-  return Buffer.concat(chunks)
-    .toString('utf8')
-    .replaceAll(new RegExp(`${String.fromCharCode(27)}\\[[0-9;]*m`, 'g'), '');
+  if (!isEtcd) await cluster.converged();
 }
