@@ -7,12 +7,38 @@ import { commandTable } from './commands/command-table.js';
 /** A short key takes several times its size in the log. */
 const MEMORY_PER_LOG_BYTE = 4;
 
-/** Commands that can add much more than their own size, with the most that they add. */
-const EXPANDING = new Map<string, (offset: number) => number>([
-  ['COPY', () => VALUE_BYTES_MAX],
-  ['SETBIT', (offset) => offset / 8],
-  ['SETRANGE', (offset) => offset],
+/** They make a collection out of others, of any size. */
+export const COMBINING_COMMANDS: ReadonlySet<string> = new Set([
+  ...['SDIFFSTORE', 'SINTERSTORE', 'SUNIONSTORE'],
+  ...['ZDIFFSTORE', 'ZINTERSTORE', 'ZRANGESTORE', 'ZUNIONSTORE'],
 ]);
+
+type Growth = (commandArguments: readonly string[]) => number;
+
+/** Commands that can add much more than their own size, with the most that they add. */
+const EXPANDING = new Map<string, Growth>([
+  ...['COPY', ...COMBINING_COMMANDS].map((name) => [name, () => Number.POSITIVE_INFINITY] as const),
+  [
+    'BITFIELD',
+    (words) => words.reduce((most, word, at) => Math.max(most, fieldBytes(words[at - 1], word)), 0),
+  ],
+  ['BITOP', () => VALUE_BYTES_MAX],
+  ['SETBIT', ([, , offset]) => valueBytes(Number(offset) / 8)],
+  ['SETRANGE', ([, , offset]) => valueBytes(Number(offset))],
+]);
+
+/** The name of each expanding command contains one of these. */
+const NAME_PARTS = ['BIT', 'COPY', 'SETRANGE', 'STORE'];
+
+function valueBytes(length: number): number {
+  return Math.min(Math.abs(length) || 0, VALUE_BYTES_MAX);
+}
+
+/** An offset follows a type, and after `#` it counts fields of up to 8 bytes. */
+function fieldBytes(previous: string | undefined, word: string): number {
+  if (!/^[iu]\d+$/.test(previous ?? '')) return 0;
+  return valueBytes(word.startsWith('#') ? 8 * Number(word.slice(1)) : Number(word) / 8);
+}
 
 /** Whether Redis rejects the command when its memory is full. */
 export function mayGrow(command: StoredCommand): boolean {
@@ -28,10 +54,8 @@ export function mayGrow(command: StoredCommand): boolean {
 export function estimateGrowth(payload: Uint8Array): number {
   let bytes = MEMORY_PER_LOG_BYTE * payload.length;
   if (!mayExpand(payload)) return bytes;
-  for (const {
-    arguments: [name = '', , offset],
-  } of singlesOf(openCommand(payload).command)) {
-    bytes += Math.min(EXPANDING.get(name)?.(Math.abs(Number(offset))) || 0, VALUE_BYTES_MAX);
+  for (const { arguments: words } of singlesOf(openCommand(payload).command)) {
+    bytes += EXPANDING.get(words[0] ?? '')?.(words) ?? 0;
   }
   return bytes;
 }
@@ -40,7 +64,7 @@ function mayExpand(payload: Uint8Array): boolean {
   const name = commandName(payload);
   if (name !== null) return EXPANDING.has(name);
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
-  return [...EXPANDING.keys()].some((each) => bytes.includes(each));
+  return NAME_PARTS.some((each) => bytes.includes(each));
 }
 
 function singlesOf(command: StoredCommand): Iterable<SingleCommand> {

@@ -31,10 +31,10 @@ import type { RestoredMachine } from './codec/snapshot-loader.js';
 import { serialise } from './codec/snapshot-writer.js';
 import type { ReadCommand, SingleCommand, WatchedKey } from './command.js';
 import { checkArity } from './commands/arity.js';
-import { commandTable } from './commands/command-table.js';
+import { commandTable, longHandlerOf } from './commands/command-table.js';
 import { Execution, SeededRandom } from './commands/execution.js';
 import { internalCommands } from './commands/internal-commands.js';
-import { longHandlers, longReads } from './commands/long-handlers.js';
+import { longReads } from './commands/long-handlers.js';
 import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from './errors.js';
 import { Encoding, type KeyRecord } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
@@ -248,8 +248,8 @@ export class Store {
 
   private *runLong(command: StoredCommand): LongTask<Reply> {
     if (command.kind === 'transaction') return yield* this.runTransaction(command);
-    const handler = command.kind === 'single' ? longHandlers.get(command.arguments[0] ?? '') : undefined;
-    if (command.kind === 'clock' || handler === undefined) return this.run(command);
+    const handler = command.kind === 'single' ? longHandlerOf(command.arguments[0] ?? '') : null;
+    if (command.kind === 'clock' || handler === null) return this.run(command);
     return this.refusalOf(command) ?? (yield* handler(this.execution, command.arguments));
   }
 
@@ -280,7 +280,7 @@ export class Store {
     let bytesLeft = REPLY_BYTES_MAX;
     const replies: Reply[] = [];
     for (const command of commands) {
-      const isLong = longHandlers.has(command.arguments[0] ?? '');
+      const isLong = longHandlerOf(command.arguments[0] ?? '') !== null;
       let reply: Reply = REPLY_TOO_LONG;
       this.execution.replyBytesLeft = bytesLeft;
       // A command whose reply would be too long is rejected and does nothing.

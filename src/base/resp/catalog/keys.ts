@@ -1,6 +1,7 @@
 /** Commands for keys, whatever their values are. */
 import {
   ALL_ARGUMENTS,
+  APPLICATIONS_VERSION,
   type CommandDescription,
   FIRST_ARGUMENT,
   FIRST_TWO_ARGUMENTS,
@@ -39,6 +40,20 @@ export const keyCommands = [
     group: 'generic',
     since: '1.0.0',
     summary: 'Counts how many of the given keys exist',
+  },
+  {
+    name: 'MEMORY',
+    kind: 'read',
+    arity: -2,
+    flags: [],
+    subcommands: { HELP: 2, USAGE: -3 },
+    hasKeyBehindSubcommand: true,
+    syntax: 'USAGE key [SAMPLES count]',
+    group: 'server',
+    categories: [],
+    since: '4.0.0',
+    clusterVersion: APPLICATIONS_VERSION,
+    summary: 'Estimates the bytes that a key takes',
   },
   {
     name: 'MOVE',

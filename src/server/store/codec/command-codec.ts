@@ -53,9 +53,9 @@ export function setsClock(bytes: Uint8Array, start: number): boolean {
 }
 
 /** The name of an encoded single command with a few arguments, without decoding it; else null. */
-export function commandName(payload: Uint8Array): string | null {
-  const countAt = TIME_BYTES + 2;
-  if (payload[TIME_BYTES] !== KIND_SINGLE || (payload[countAt] ?? 0) >= HIGH_BIT) return null;
+export function commandName(payload: Uint8Array, start = 0): string | null {
+  const countAt = start + TIME_BYTES + 2;
+  if (payload[start + TIME_BYTES] !== KIND_SINGLE || (payload[countAt] ?? 0) >= HIGH_BIT) return null;
   return nameAt(payload, countAt + 2, countAt + 2 + (payload[countAt + 1] ?? 0));
 }
 

@@ -7,7 +7,7 @@ import { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { ByteRange } from '../keyspace/key-bytes.js';
 import { Branch, type TreeNode } from './branch.js';
-import { checkEntry, entryBytes } from './entry.js';
+import { checkEntry, countEntries, entryBytes } from './entry.js';
 import { type Owner, PAGE_BYTES, Page, type Visit } from './page.js';
 
 /** Accounts for the spare room in pages and for the objects of the tree. */
@@ -25,15 +25,20 @@ export class Collection {
   private root: TreeNode = new Page(this.owner, true);
 
   /** Copies what `pack` has made. Throws MalformedBytesError for anything else. */
-  static unpack(packed: BinaryString | ByteRange): Collection {
-    const reader = new PayloadReader(
-      typeof packed === 'string'
-        ? Buffer.from(packed, 'latin1')
-        : packed.bytes.subarray(packed.start, packed.start + packed.length),
-    );
+  static unpack(packed: BinaryString): Collection {
+    const reader = new PayloadReader(Buffer.from(packed, 'latin1'));
     const collection = new Collection();
     collection.layout = reader.readByte();
     collection.appendFrom(reader);
+    return collection;
+  }
+
+  /** Like `unpack`, but faster, for at most a page that this process has packed or checked. */
+  static unpackTrusted({ bytes, start, length }: ByteRange): Collection {
+    const collection = new Collection();
+    const end = start + length;
+    collection.layout = bytes[start] as number;
+    collection.root.first.load(bytes, start + 1, end, countEntries(bytes as Buffer, start + 1, end));
     return collection;
   }
 

@@ -47,6 +47,12 @@ export function skipEntries(bytes: Buffer, offset: number, count: number): numbe
   return at;
 }
 
+export function countEntries(bytes: Buffer, start: number, end: number): number {
+  let count = 0;
+  for (let at = start; at < end; at = skipEntries(bytes, at, 1)) count += 1;
+  return count;
+}
+
 export function readKey(bytes: Buffer, offset: number): BinaryString {
   const { keyStart, valueStart } = locate(bytes, offset);
   return readText(bytes, keyStart, valueStart);

@@ -7,7 +7,8 @@ export const PAGE_BYTES = 1 << OFFSET_BITS;
 /** Room to grow, so that few insertions need a new buffer. */
 const SPARE_BYTES = 768;
 const POOLED_SPARE_BYTES = 128;
-const POOLED_BYTES_MAX = 2048;
+/** Node takes buffers of less than 4 KiB from its pool. */
+const POOLED_BYTES_MAX = 4095 - POOLED_SPARE_BYTES;
 const NO_BYTES = Buffer.alloc(0);
 
 /** Only its owner may change a node of the tree. Anyone else changes a copy. */

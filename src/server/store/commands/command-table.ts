@@ -33,6 +33,7 @@ import { expiryHandlers } from './expiry.js';
 import { hashHandlers } from './hashes/hashes.js';
 import { keyHandlers } from './keys.js';
 import { listHandlers } from './lists/lists.js';
+import { type LongHandler, longReads } from './long-handlers.js';
 import { publishHandlers } from './publish.js';
 import { rangeHandlers } from './ranges.js';
 import { scanHandlers } from './scan.js';
@@ -48,6 +49,8 @@ export interface StoreCommand {
   /** A write goes through the log; a read is answered by `Store.read`. */
   readonly kind: 'read' | 'write';
   readonly run: Handler;
+  /** The same with pauses, if it may take long. */
+  readonly runLong: LongHandler | null;
 }
 
 /** Keys are uppercase names, sorted. */
@@ -83,6 +86,7 @@ function define<Name extends string>(
     specification: specify(description),
     kind: description.kind,
     run: answeringRefusals(handlers[description.name]),
+    runLong: longFormOf(handlers[description.name]),
   }));
 }
 
@@ -95,6 +99,23 @@ function answeringRefusals(handler: Handler): Handler {
       throw thrown;
     }
   };
+}
+
+function longFormOf({ withPauses }: Handler & { readonly withPauses?: LongHandler }): LongHandler | null {
+  if (withPauses === undefined) return null;
+  return function* (execution, commandArguments) {
+    try {
+      return yield* withPauses(execution, commandArguments);
+    } catch (thrown) {
+      if (thrown instanceof Refusal) return thrown.reply;
+      throw thrown;
+    }
+  };
+}
+
+/** Null if the command never pauses. */
+export function longHandlerOf(name: string): LongHandler | null {
+  return commandTable.get(name)?.runLong ?? longReads.get(name) ?? null;
 }
 
 type MachineDescription = Extract<CommandDescription, { readonly kind: 'read' | 'write' }>;

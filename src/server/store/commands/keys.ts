@@ -7,12 +7,13 @@ import { type KeyRecord, typeName } from '../keyspace/key-record.js';
 import { databaseNumberOf } from './databases.js';
 import type { Execution, Handlers } from './execution.js';
 import { atOnce, deleteKeys } from './long-handlers.js';
-import { object } from './object.js';
+import { memoryUsage, object } from './object.js';
 
 export const keyHandlers: Handlers<typeof keyCommands> = {
   COPY: copy,
   DEL: atOnce(deleteKeys),
   EXISTS: exists,
+  MEMORY: memoryUsage,
   MOVE: move,
   OBJECT: object,
   RENAME: rename,

@@ -20,16 +20,20 @@ import { matchesGlob } from './glob.js';
 /** Visited between two pauses. */
 const SLICE_BYTES = 64 * 1024;
 /** Arguments handled between two pauses. */
-const SLICE_ARGUMENTS = 256;
+export const SLICE_ARGUMENTS = 256;
 
 /** Used by CLUSTER COUNTKEYSINSLOT. */
 export const COUNT_KEYS_IN_SLOT_READ = '#COUNTKEYSINSLOT';
 
-type LongHandler = (execution: Execution, commandArguments: readonly BinaryString[]) => LongTask<Reply>;
+export type LongHandler = (
+  execution: Execution,
+  commandArguments: readonly BinaryString[],
+) => LongTask<Reply>;
 
-/** Runs a command without pauses. */
-export function atOnce(handler: LongHandler): Handler {
-  return (execution, commandArguments) => finish(handler(execution, commandArguments));
+/** Runs a command without pauses. The machine of a node finds the original in `withPauses`. */
+export function atOnce(handler: LongHandler): Handler & { readonly withPauses: LongHandler } {
+  const run: Handler = (execution, commandArguments) => finish(handler(execution, commandArguments));
+  return Object.assign(run, { withPauses: handler });
 }
 
 /** DEL and UNLINK. */
@@ -108,14 +112,6 @@ export function isLongRead({ arguments: [name = ''], database }: ReadCommand): b
 export const longReads: ReadonlyMap<string, LongHandler> = new Map([
   ['KEYS', listKeys],
   [COUNT_KEYS_IN_SLOT_READ, countKeysInSlot],
-]);
-
-export const longHandlers: ReadonlyMap<string, LongHandler> = new Map([
-  ...longReads,
-  ['DEL', deleteKeys],
-  ['MSET', setKeys],
-  ['MSETNX', createKeys],
-  ['UNLINK', deleteKeys],
 ]);
 
 function visitKeys(

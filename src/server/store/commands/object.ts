@@ -1,8 +1,10 @@
-/** OBJECT: how Redis would store a value. */
+/** OBJECT and MEMORY USAGE: how Redis would store a value, and how much memory it takes here. */
 
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
+import { SYNTAX_ERROR } from '../errors.js';
 import { Encoding, type KeyRecord } from '../keyspace/key-record.js';
+import { integerArgument } from './arguments.js';
 import { Layout } from './elements/dictionary.js';
 import type { Execution } from './execution.js';
 import { parseInteger } from './integers.js';
@@ -13,6 +15,9 @@ const SHARED_INTEGERS = 10_000;
 const SHARED_REFERENCES = 2 ** 31 - 1;
 /** Redis stores longer values in a separate block of memory. */
 const EMBEDDED_BYTES_MAX = 44;
+
+/** Roughly what a key takes beside its name and its value. */
+const RECORD_BYTES = 40;
 
 const FREQUENCY_NOT_TRACKED = new ErrorReply(
   'ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.',
@@ -32,6 +37,14 @@ const HELP: readonly Reply[] = [
   '    Prints this help.',
 ].map((line) => new SimpleString(line));
 
+const MEMORY_HELP: readonly Reply[] = [
+  'MEMORY <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+  'USAGE <key> [SAMPLES <count>]',
+  '    Estimate the bytes that <key> and its value take.',
+  'HELP',
+  '    Prints this help.',
+].map((line) => new SimpleString(line));
+
 export function object(execution: Execution, [, subcommand = '', key = '']: readonly BinaryString[]): Reply {
   const name = upperCase(subcommand);
   if (name === 'HELP') return HELP;
@@ -40,6 +53,20 @@ export function object(execution: Execution, [, subcommand = '', key = '']: read
   if (name === 'ENCODING') return encodingName(record);
   if (name === 'REFCOUNT') return referenceCount(record);
   return name === 'FREQ' ? FREQUENCY_NOT_TRACKED : 0;
+}
+
+/** Nothing is sampled, so SAMPLES is only checked. */
+export function memoryUsage(
+  execution: Execution,
+  [, subcommand = '', key = '', ...options]: readonly BinaryString[],
+): Reply {
+  if (upperCase(subcommand) === 'HELP') return MEMORY_HELP;
+  for (let at = 0; at < options.length; at += 2) {
+    const isSamples = upperCase(options[at] ?? '') === 'SAMPLES' && at + 1 < options.length;
+    if (!isSamples || integerArgument(options[at + 1]) < 0) return SYNTAX_ERROR;
+  }
+  const record = execution.find(key);
+  return record === null ? null : RECORD_BYTES + key.length + record.valueLength;
 }
 
 function referenceCount(record: KeyRecord): number {

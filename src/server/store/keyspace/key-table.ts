@@ -160,5 +160,5 @@ export class KeyTable {
 /** A small collection is stored packed, and a large one as a tree. Its size alone decides, so all replicas agree. */
 function storedForm(value: RecordValue): RecordValue {
   if (value instanceof Collection) return value.packedBytes < LONG_VALUE_BYTES_MIN ? value.pack() : value;
-  return value.length < LONG_VALUE_BYTES_MIN ? value : Collection.unpack(value);
+  return typeof value === 'string' && value.length >= LONG_VALUE_BYTES_MIN ? Collection.unpack(value) : value;
 }

@@ -65,7 +65,7 @@ export class StoredRecord implements KeyRecord {
   }
 
   private unpack(): Collection {
-    return Collection.unpack(this.memory.valueRange(this.current));
+    return Collection.unpackTrusted(this.memory.valueRange(this.current));
   }
 
   private get current(): Address {

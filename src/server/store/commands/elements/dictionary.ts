@@ -60,12 +60,12 @@ export function nameAt(dictionary: ReadonlyCollection, rank: number): BinaryStri
 /** Visits all names, or those of a range of ranks, until `visit` returns false. */
 export function forEachName(
   dictionary: ReadonlyCollection,
-  visit: (name: BinaryString, value: BinaryString) => unknown,
+  visit: (name: BinaryString, value: BinaryString, rank: number) => unknown,
   start = 0,
   end: number = dictionary.size,
 ): void {
   const skipped = prefixBytes(dictionary);
-  dictionary.forEach(start, end, (key, value) => visit(key.slice(skipped), value));
+  dictionary.forEach(start, end, (key, value, rank) => visit(key.slice(skipped), value, rank));
 }
 
 /** Returns whether the name is new. */
@@ -82,14 +82,11 @@ export function setName(dictionary: Collection, name: BinaryString, value: Binar
   return dictionary.set(hashedKey(name), value);
 }
 
-/** Returns how many of the names existed. */
-export function deleteNames(dictionary: Collection, names: readonly BinaryString[]): number {
-  const { size } = dictionary;
-  for (const name of names) {
-    const rank = findName(dictionary, name);
-    if (rank >= 0) dictionary.removeRange(rank, rank + 1);
-  }
-  return size - dictionary.size;
+/** Returns whether the name existed. */
+export function deleteName(dictionary: Collection, name: BinaryString): boolean {
+  const rank = findName(dictionary, name);
+  if (rank >= 0) dictionary.removeRange(rank, rank + 1);
+  return rank >= 0;
 }
 
 function prefixBytes({ layout }: ReadonlyCollection): number {

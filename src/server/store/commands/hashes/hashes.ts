@@ -1,4 +1,5 @@
 /** Commands for hashes. Their fields are the names of a dictionary. */
+
 import type { hashCommands } from '../../../../base/resp/catalog/hashes.js';
 import {
   type BinaryString,
@@ -11,11 +12,12 @@ import {
 import type { Collection } from '../../collections/collection.js';
 import { NOT_AN_INTEGER } from '../../errors.js';
 import { Encoding } from '../../keyspace/key-record.js';
+import type { LongTask } from '../../long-task.js';
 import { refuse } from '../../refusal.js';
 import { wrongArity } from '../arity.js';
 import { NOT_A_FLOAT, NOT_FINITE, WOULD_OVERFLOW } from '../counters.js';
+import { deletingNames } from '../elements/deleting-names.js';
 import {
-  deleteNames,
   forEachName,
   hasName,
   Layout,
@@ -30,9 +32,10 @@ import { randomRank, sampleArguments, sampleRanks } from '../elements/sampling.j
 import type { Execution, Handlers } from '../execution.js';
 import { addIntegers, parseInteger } from '../integers.js';
 import { addLongDoubles, formatLongDouble, parseLongDouble } from '../long-double.js';
+import { atOnce, SLICE_ARGUMENTS } from '../long-handlers.js';
 
 export const hashHandlers: Handlers<typeof hashCommands> = {
-  HDEL: hdel,
+  HDEL: deletingNames(Encoding.Hash),
   HEXISTS: (execution, [, key = '', field = '']) =>
     Number(hasName(execution.read(key, Encoding.Hash), field)),
   HGET: hget,
@@ -43,10 +46,10 @@ export const hashHandlers: Handlers<typeof hashCommands> = {
   HKEYS: (execution, [, key = '']) => readAll(execution, key, (budget, field) => budget.take(field)),
   HLEN: (execution, [, key = '']) => execution.read(key, Encoding.Hash)?.size ?? 0,
   HMGET: hmget,
-  HMSET: hmset,
+  HMSET: atOnce(hmset),
   HRANDFIELD: hrandfield,
   HSCAN: (execution, commandArguments) => scanElements(execution, commandArguments, SCANNER),
-  HSET: hset,
+  HSET: atOnce(hset),
   HSETNX: hsetnx,
   HSTRLEN: (execution, commandArguments) => hget(execution, commandArguments)?.length ?? 0,
   HVALS: (execution, [, key = '']) => readAll(execution, key, (budget, _field, value) => budget.take(value)),
@@ -61,20 +64,21 @@ function editOrCreate(execution: Execution, key: BinaryString): Collection {
   return execution.edit(key, Encoding.Hash) ?? newDictionary(Layout.Listed);
 }
 
-function hset(execution: Execution, commandArguments: readonly BinaryString[]): number {
+function* hset(execution: Execution, commandArguments: readonly BinaryString[]): LongTask<number> {
   const [name = '', key = ''] = commandArguments;
   if (commandArguments.length % 2 === 1) refuse(wrongArity(name.toLowerCase()));
   const hash = editOrCreate(execution, key);
   const { size } = hash;
   for (let at = 2; at < commandArguments.length; at += 2) {
     setName(hash, commandArguments[at] ?? '', commandArguments[at + 1] ?? '');
+    if (at % SLICE_ARGUMENTS === 0) yield;
   }
   execution.save(key, Encoding.Hash, hash);
   return hash.size - size;
 }
 
-function hmset(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
-  hset(execution, commandArguments);
+function* hmset(execution: Execution, commandArguments: readonly BinaryString[]): LongTask<Reply> {
+  yield* hset(execution, commandArguments);
   return OK;
 }
 
@@ -84,13 +88,6 @@ function hsetnx(execution: Execution, [, key = '', field = '', value = '']: read
   setName(hash, field, value);
   execution.save(key, Encoding.Hash, hash);
   return 1;
-}
-
-function hdel(execution: Execution, [, key = '', ...fields]: readonly BinaryString[]): Reply {
-  const hash = editOrCreate(execution, key);
-  const deleted = deleteNames(hash, fields);
-  if (deleted > 0) execution.save(key, Encoding.Hash, hash);
-  return deleted;
 }
 
 function hincrby(execution: Execution, [, key = '', field = '', by = '']: readonly BinaryString[]): Reply {

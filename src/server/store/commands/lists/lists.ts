@@ -1,13 +1,16 @@
 /** Commands for lists. The elements are the keys of a collection, and its values are empty. */
+
 import type { listCommands } from '../../../../base/resp/catalog/lists.js';
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { Collection, type ReadonlyCollection } from '../../collections/collection.js';
 import { NO_SUCH_KEY } from '../../errors.js';
 import { Encoding } from '../../keyspace/key-record.js';
+import type { LongTask } from '../../long-task.js';
 import { integerArgument, rankRange } from '../arguments.js';
 import { wordArgument } from '../elements/pop-arguments.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
 import type { Execution, Handler, Handlers } from '../execution.js';
+import { atOnce, SLICE_ARGUMENTS } from '../long-handlers.js';
 import { blmpop, blockingPop, type End, lmove, lmpop, pop, pushTo, rpoplpush } from './pops.js';
 import { lpos, lrem } from './searches.js';
 
@@ -39,14 +42,17 @@ export const listHandlers: Handlers<typeof listCommands> = {
 const INDEX_OUT_OF_RANGE = new ErrorReply('ERR index out of range');
 
 function push(end: End, ifMissing: 'create' | 'skip'): Handler {
-  return (execution, commandArguments) => {
+  return atOnce(function* (execution, commandArguments): LongTask<Reply> {
     const key = commandArguments[1] ?? '';
     const list = execution.edit(key, Encoding.List) ?? new Collection();
     if (list.size === 0 && ifMissing === 'skip') return 0;
-    for (let at = 2; at < commandArguments.length; at += 1) pushTo(list, end, commandArguments[at] ?? '');
+    for (let at = 2; at < commandArguments.length; at += 1) {
+      pushTo(list, end, commandArguments[at] ?? '');
+      if (at % SLICE_ARGUMENTS === 0) yield;
+    }
     execution.save(key, Encoding.List, list);
     return list.size;
-  };
+  });
 }
 
 function lindex(execution: Execution, [, key = '', index]: readonly BinaryString[]): Reply {

@@ -1,59 +1,81 @@
 /** The union, intersection and difference of sets. A missing key is an empty set. */
+
 import { type BinaryString, ErrorReply, type Reply, SetReply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { Collection, type ReadonlyCollection } from '../../collections/collection.js';
+import type { Collection, ReadonlyCollection } from '../../collections/collection.js';
 import { SYNTAX_ERROR } from '../../errors.js';
 import { Encoding } from '../../keyspace/key-record.js';
+import { finish, type LongTask } from '../../long-task.js';
 import { countArgument } from '../arguments.js';
-import { deleteNames, forEachName, hasName, Layout, newDictionary, setName } from '../elements/dictionary.js';
+import {
+  deleteName,
+  forEachName,
+  hasName,
+  Layout,
+  newDictionary,
+  SMALL_SIZE_MAX,
+  setName,
+} from '../elements/dictionary.js';
 import { keyCountArgument } from '../elements/pop-arguments.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
 import type { Execution, Handler } from '../execution.js';
+import { atOnce } from '../long-handlers.js';
 
 const TOO_FEW_KEYS = new ErrorReply("ERR Number of keys can't be greater than number of args");
 const NEGATIVE_LIMIT = new ErrorReply("ERR LIMIT can't be negative");
-const EMPTY: ReadonlyCollection = new Collection();
+const EMPTY: ReadonlyCollection = newDictionary(Layout.Integers);
+/** Members that are visited between two pauses. */
+const SLICE_MEMBERS = 256;
 
-/** Visits each member of the result once, until `visit` returns false. */
-type Operation = (sets: readonly ReadonlyCollection[], visit: (member: BinaryString) => unknown) => void;
+/** The result may share its pages with one of the sets. */
+type Operation = (sets: readonly ReadonlyCollection[]) => LongTask<Collection>;
 
-export const intersection: Operation = (sets, visit) => {
-  const [smallest = EMPTY, ...others] = [...new Set(sets)].sort((one, other) => one.size - other.size);
-  forEachName(smallest, (member) => !others.every((set) => hasName(set, member)) || visit(member));
+export const intersection: Operation = function* (sets) {
+  const [smallest = EMPTY, ...others] = bySize(sets);
+  const result = smallest.fork();
+  for (const other of others) yield* removeWhere(result, (member) => !hasName(other, member));
+  return result;
 };
 
-export const union: Operation = (sets, visit) => {
-  const result = newDictionary(Layout.Integers);
-  for (const set of new Set(sets)) forEachName(set, (member) => void setName(result, member, ''));
-  forEachName(result, visit);
+export const union: Operation = function* (sets) {
+  const [largest = EMPTY, ...others] = bySize(sets).reverse();
+  const result = largest.fork();
+  for (const other of others) yield* visitAll(other, (member) => setName(result, member, ''));
+  return result;
 };
 
-export const difference: Operation = ([first = EMPTY, ...others], visit) => {
+export const difference: Operation = function* ([first = EMPTY, ...others]) {
   const result = first.fork();
   for (const other of new Set(others)) {
     // Walking the smaller of the two keeps the work within the total size of the sets.
-    const walked = other.size < result.size ? other : result.fork();
-    forEachName(walked, (member) => (hasName(other, member) ? deleteNames(result, [member]) : 0));
+    if (other.size < result.size) yield* visitAll(other, (member) => deleteName(result, member));
+    else yield* removeWhere(result, (member) => hasName(other, member));
   }
-  forEachName(result, visit);
+  return result;
 };
 
 export function listing(operation: Operation): Handler {
   return (execution, [, ...keys]) => {
-    const budget = new ReplyBudget(execution);
+    const result = finish(operation(readSets(execution, keys)));
+    const budget = new ReplyBudget(execution).expect(result.size);
     const members: BinaryString[] = [];
-    operation(readSets(execution, keys), (member) => members.push(budget.take(member)));
+    forEachName(result, (member) => members.push(budget.take(member)));
     return new SetReply(members);
   };
 }
 
 export function storing(operation: Operation): Handler {
-  return (execution, [, destination = '', ...keys]) => {
-    const result = newDictionary(Layout.Integers);
-    operation(readSets(execution, keys), (member) => setName(result, member, ''));
+  return atOnce(function* (execution, [, destination = '', ...keys]) {
+    let result = yield* operation(readSets(execution, keys));
+    if (result.size <= SMALL_SIZE_MAX) {
+      // Like any new set, a small one of integers is sorted.
+      const small = newDictionary(Layout.Integers);
+      yield* visitAll(result, (member) => setName(small, member, ''));
+      result = small;
+    }
     execution.replace(destination, Encoding.Set, result);
     return result.size;
-  };
+  });
 }
 
 export function sintercard(execution: Execution, [, text, ...rest]: readonly BinaryString[]): Reply {
@@ -65,9 +87,10 @@ export function sintercard(execution: Execution, [, text, ...rest]: readonly Bin
     limit = countArgument(rest[at + 1], NEGATIVE_LIMIT);
   }
   let count = 0;
-  intersection(readSets(execution, rest.slice(0, keyCount)), () => {
-    count += 1;
-    return count !== limit;
+  const [smallest = EMPTY, ...others] = bySize(readSets(execution, rest.slice(0, keyCount)));
+  forEachName(smallest, (member) => {
+    if (others.every((set) => hasName(set, member))) count += 1;
+    return limit === 0 || count < limit;
   });
   return count;
 }
@@ -76,4 +99,25 @@ export function sintercard(execution: Execution, [, text, ...rest]: readonly Bin
 function readSets(execution: Execution, keys: readonly BinaryString[]): ReadonlyCollection[] {
   const sets = new Map([...new Set(keys)].map((key) => [key, execution.read(key, Encoding.Set)]));
   return keys.map((key) => sets.get(key) ?? EMPTY);
+}
+
+function bySize(sets: readonly ReadonlyCollection[]): ReadonlyCollection[] {
+  return [...new Set(sets)].sort((one, other) => one.size - other.size);
+}
+
+function* visitAll(set: ReadonlyCollection, visit: (member: BinaryString) => void): LongTask<void> {
+  for (let start = 0; start < set.size; start += SLICE_MEMBERS) {
+    forEachName(set, (member) => void visit(member), start, start + SLICE_MEMBERS);
+    yield;
+  }
+}
+
+function* removeWhere(set: Collection, isRemoved: (member: BinaryString) => boolean): LongTask<void> {
+  for (let end = set.size; end > 0; end -= SLICE_MEMBERS) {
+    const start = Math.max(end - SLICE_MEMBERS, 0);
+    const ranks: number[] = [];
+    forEachName(set, (member, _value, rank) => !isRemoved(member) || ranks.push(rank), start, end);
+    set.removeRanks(ranks);
+    yield;
+  }
 }

@@ -1,19 +1,23 @@
 /** Commands for sets. Their members are the names of a dictionary. */
+
 import type { setCommands } from '../../../../base/resp/catalog/sets.js';
 import { type BinaryString, type Reply, SetReply } from '../../../../base/resp/reply.js';
 import type { Collection, ReadonlyCollection } from '../../collections/collection.js';
 import { SYNTAX_ERROR } from '../../errors.js';
 import { Encoding } from '../../keyspace/key-record.js';
+import type { LongTask } from '../../long-task.js';
 import { countArgument } from '../arguments.js';
-import { deleteNames, hasName, Layout, nameAt, newDictionary, setName } from '../elements/dictionary.js';
+import { deletingNames } from '../elements/deleting-names.js';
+import { deleteName, hasName, Layout, nameAt, newDictionary, setName } from '../elements/dictionary.js';
 import { dictionaryScanner, scanElements } from '../elements/element-scan.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
 import { randomRank, sampleArguments, sampleRanks } from '../elements/sampling.js';
 import type { Execution, Handlers } from '../execution.js';
+import { atOnce, SLICE_ARGUMENTS } from '../long-handlers.js';
 import { difference, intersection, listing, sintercard, storing, union } from './algebra.js';
 
 export const setHandlers: Handlers<typeof setCommands> = {
-  SADD: sadd,
+  SADD: atOnce(sadd),
   SCARD: (execution, [, key = '']) => execution.read(key, Encoding.Set)?.size ?? 0,
   SDIFF: listing(difference),
   SDIFFSTORE: storing(difference),
@@ -27,7 +31,7 @@ export const setHandlers: Handlers<typeof setCommands> = {
   SMOVE: smove,
   SPOP: spop,
   SRANDMEMBER: srandmember,
-  SREM: srem,
+  SREM: deletingNames(Encoding.Set),
   SSCAN: (execution, commandArguments) => scanElements(execution, commandArguments, SCANNER),
   SUNION: listing(union),
   SUNIONSTORE: storing(union),
@@ -39,20 +43,16 @@ function editOrCreate(execution: Execution, key: BinaryString): Collection {
   return execution.edit(key, Encoding.Set) ?? newDictionary(Layout.Integers);
 }
 
-function sadd(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+function* sadd(execution: Execution, commandArguments: readonly BinaryString[]): LongTask<Reply> {
   const key = commandArguments[1] ?? '';
   const set = editOrCreate(execution, key);
   const { size } = set;
-  for (let at = 2; at < commandArguments.length; at += 1) setName(set, commandArguments[at] ?? '', '');
+  for (let at = 2; at < commandArguments.length; at += 1) {
+    setName(set, commandArguments[at] ?? '', '');
+    if (at % SLICE_ARGUMENTS === 0) yield;
+  }
   if (set.size > size) execution.save(key, Encoding.Set, set);
   return set.size - size;
-}
-
-function srem(execution: Execution, [, key = '', ...members]: readonly BinaryString[]): Reply {
-  const set = editOrCreate(execution, key);
-  const deleted = deleteNames(set, members);
-  if (deleted > 0) execution.save(key, Encoding.Set, set);
-  return deleted;
 }
 
 function smismember(execution: Execution, [, key = '', ...members]: readonly BinaryString[]): Reply {
@@ -68,7 +68,7 @@ function smove(
   const set = editOrCreate(execution, source);
   if (source === destination) return Number(hasName(set, member));
   const target = editOrCreate(execution, destination);
-  if (deleteNames(set, [member]) === 0) return 0;
+  if (!deleteName(set, member)) return 0;
   execution.save(source, Encoding.Set, set);
   if (setName(target, member, '')) execution.save(destination, Encoding.Set, target);
   return 1;
