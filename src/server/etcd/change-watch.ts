@@ -48,6 +48,11 @@ export class ChangeWatch implements ChangeFeed {
     return this.listeners.isLive;
   }
 
+  /** Everything up to this revision was reported, or came before the feed began. -1 until it has begun. */
+  get reachedRevision(): number {
+    return this.position?.revision ?? -1;
+  }
+
   subscribe(listener: ChangeListener): () => void {
     const end = this.listeners.subscribe(listener);
     this.tick();

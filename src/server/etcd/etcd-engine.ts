@@ -44,6 +44,7 @@ import { KeyListing } from './reads/key-listing.js';
 import { KeyReader } from './reads/key-reader.js';
 import { RangePages } from './reads/range-pages.js';
 import type { EtcdSettings } from './settings.js';
+import { WatchedMessages } from './watched-messages.js';
 import { LeaseCollector } from './writes/lease-collector.js';
 import { WriteQueue } from './writes/write-queue.js';
 
@@ -56,6 +57,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   /** Writes of a key always keep their order. */
   readonly orderedTerm = 0;
   readonly changes: ChangeWatch;
+  readonly messages: WatchedMessages;
   private readonly client: EtcdClient;
   private readonly clock: ExpiryClock;
   private readonly skew: ClockSkew;
@@ -107,6 +109,13 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.collector = new LeaseCollector(client, this.readers.linearizable, host, (lease) =>
       leases.retire(lease),
     );
+    this.messages = new WatchedMessages({
+      changes: this.changes,
+      reader: this.readers.linearizable,
+      names,
+      host,
+      timeoutMs,
+    });
     const pages = new RangePages(client, host, timeoutMs);
     this.copyParts = { pages, names, foreign, clock };
     this.listing = new KeyListing(pages, names, clock, host);
@@ -243,6 +252,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     if (endpoint === null) this.listing.scan.forget();
     void this.skew.measureIfDue(endpoint);
     this.clock.tick();
+    this.messages.tick();
     this.changes.tick();
     this.collector.tick();
     this.listing.tick();

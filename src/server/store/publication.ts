@@ -10,6 +10,8 @@ export interface Publication {
 
 /** Gets the committed messages, each once, in the same order on every node. */
 export interface Audience {
+  /** While this is true, an engine may stop fetching messages, until it is asked to catch up. */
+  readonly isEmpty?: boolean;
   deliver(publication: Publication): void;
   /** This node has skipped messages, and will never get them. */
   missed(): void;

@@ -1,9 +1,12 @@
 /** What gateways promise, each tested where leaving out a rule would break it. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ErrorReply, type Reply } from '../../../src/base/resp/reply.js';
+
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { ErrorReply, PushReply, type Reply } from '../../../src/base/resp/reply.js';
+import { followCommand } from '../../../src/cluster/client/follow-command.js';
 import type { NodeConnection } from '../../../src/cluster/client/node-connection.js';
+import { eventually } from '../../eventually.js';
 import { plain } from '../store/machine.js';
-import { EtcdCluster, hasEtcd } from './etcd-cluster.js';
+import { EtcdCluster, type EtcdNode, hasEtcd } from './etcd-cluster.js';
 import { connectTo, portsFor, ready } from './ready-gateways.js';
 
 const ANSWER_MS_MAX = 20_000;
@@ -37,6 +40,37 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
     );
     expect(new Set(replies).size).toBe(count);
     expect(await ask(first, 'GET shared')).toBe(String(count));
+  });
+
+  it('deliver committed messages of all gateways, in the order of each, from SUBSCRIBE on', async () => {
+    const subscribe = async (): Promise<Reply[]> => {
+      const payloads: Reply[] = [];
+      const connection = await connectTo(cluster.nodes[2] as EtcdNode);
+      onTestFinished(() => connection.close());
+      await followCommand(connection, ['SUBSCRIBE', 'news'], ANSWER_MS_MAX, (reply) => {
+        if (reply instanceof PushReply && reply.items[0] === 'message') payloads.push(reply.items[2] ?? null);
+      });
+      return payloads;
+    };
+    await ask(first, 'PUBLISH news old');
+    const early = await subscribe();
+    const numbered = (name: string): string[] => Array.from({ length: 100 }, (_, at) => `${name}:${at}`);
+    await Promise.all([
+      ...numbered('first').map((text) => ask(first, `PUBLISH news ${text}`)),
+      ...numbered('second').map((text) => ask(second, `PUBLISH news ${text}`)),
+    ]);
+    const late = await subscribe();
+    // The first gateway runs this transaction twice, because what it knows of the key is out of date.
+    await ask(first, 'SET edition 1');
+    await ask(second, 'SET edition 2');
+    for (const text of ['MULTI', 'INCR edition', 'PUBLISH news once', 'EXEC']) await ask(first, text);
+    for (const text of ['WATCH edition', 'DEL edition', 'MULTI', 'PUBLISH news never', 'EXEC'])
+      await ask(first, text);
+    await first.call(['EVAL', 'redis.call("PUBLISH", "news", "script")', '0'], ANSWER_MS_MAX);
+    await eventually(async () => expect(late).toEqual(['once', 'script']));
+    await eventually(async () => expect(early).toHaveLength(202));
+    for (const name of ['first', 'second'])
+      expect(early.filter((text) => String(text).startsWith(name))).toEqual(numbered(name));
   });
 
   it('do not answer from what they have seen earlier', async () => {

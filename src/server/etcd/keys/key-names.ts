@@ -1,6 +1,8 @@
 /** The names of keys in etcd: the prefix of the cluster, the number of the database, a slash and the key. */
+
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { DATABASE_COUNT, INTERNAL_DATABASE } from '../../store/keyspace/keyspace.js';
+import { MESSAGES_NAME } from './message-list.js';
 
 /** All names from `key` up to but not including `rangeEnd`. */
 export interface NameRange {
@@ -13,6 +15,8 @@ export class KeyNames {
   readonly databases: readonly NameRange[];
   /** Everything under the prefix. */
   readonly all: NameRange;
+  /** The key that carries the messages of publish/subscribe. */
+  readonly messages: string;
   private readonly prefixLength: number;
   private readonly internalBeginning: string;
   private readonly beginnings: readonly string[];
@@ -23,6 +27,7 @@ export class KeyNames {
     this.beginnings = Array.from({ length: DATABASE_COUNT }, (_, database) => `${beginning}${database}/`);
     this.internalBeginning = `${beginning}internal/`;
     this.databases = this.beginnings.map(namesAfter);
+    this.messages = beginning + MESSAGES_NAME;
     this.prefixLength = beginning.length;
     // UTF-8 has no byte 255, so the last one can be raised. To etcd, a zero byte at both ends means all names.
     const next = String.fromCharCode(beginning.charCodeAt(beginning.length - 1) + 1);

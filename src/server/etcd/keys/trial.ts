@@ -2,6 +2,7 @@
  * A command or transaction that runs on keys as this gateway knows them. It shows which keys are needed and how they change;
  * etcd decides later whether that happens.
  */
+
 import { createHash } from 'node:crypto';
 import { NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
 import { OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
@@ -9,12 +10,14 @@ import type { SingleCommand, TransactionCommand } from '../../store/command.js';
 import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
 import { hasScripts } from '../../store/commands/scripts/script-entries.js';
-import { isDue, typeName } from '../../store/keyspace/key-record.js';
+import { Encoding, isDue, typeName } from '../../store/keyspace/key-record.js';
 import type { Keys } from '../../store/keyspace/keys.js';
-import type { SingleRecord } from '../../store/keyspace/single-record.js';
+import { SingleRecord } from '../../store/keyspace/single-record.js';
+import type { Publication } from '../../store/publication.js';
 import { tooManyKeys } from '../error-replies.js';
 import { ABSENT, type HeldKey } from './held-key.js';
 import type { KeyNames } from './key-names.js';
+import { encodeMessage } from './message-list.js';
 
 export type KeyCommand = SingleCommand | TransactionCommand;
 
@@ -72,6 +75,18 @@ export class Trial implements Keys {
 
   put(database: number, key: string, record: SingleRecord | null): void {
     this.changes.set(this.names.nameOf(database, key), record);
+  }
+
+  /**
+   * Appends to the messages that leave with the same call. What etcd has in that key does not matter, so gateways
+   * never conflict over it; and since a key is in one call at a time, those of this gateway keep their order.
+   */
+  publish(publication: Publication): void {
+    const name = this.names.messages;
+    const held = this.findHeld(name);
+    const earlier = this.changes.get(name) ?? (held?.modRevision === TO_BE_DECIDED ? held.record : null);
+    const list = (earlier?.value ?? '') + encodeMessage(publication);
+    this.changes.set(name, new SingleRecord(list, Encoding.Automatic, null));
   }
 
   /**
