@@ -21,6 +21,7 @@ import type { ClientMemory } from './connections/client-memory.js';
 import type { ClientPause } from './connections/client-pause.js';
 import type { FollowedFeeds } from './connections/followed-feeds.js';
 import type { HeldCopy } from './connections/held-copy.js';
+import type { KeyspaceNotifications } from './pubsub/keyspace-notifications.js';
 import type { Receiver, Subscriptions } from './pubsub/subscriptions.js';
 import type { ReplyMode } from './replies/reply-mode.js';
 import type { TurnShare } from './requests/turn-share.js';
@@ -84,6 +85,7 @@ export interface ServerContext {
   readonly memory: ClientMemory;
   readonly turnShare: TurnShare;
   readonly subscriptions: Subscriptions;
+  readonly notifications: KeyspaceNotifications;
   /** The connections that have sent MONITOR. */
   readonly monitors: Set<Client>;
   readonly commandStatistics: CommandStatistics;

@@ -6,6 +6,7 @@ import { ErrorReply } from '../../../../base/resp/reply.js';
 import { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
 import { CommandStatistics } from '../activity/command-statistics.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
+import { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import { Subscriptions } from '../pubsub/subscriptions.js';
 import { TurnShare } from '../requests/turn-share.js';
 import { announceFailovers } from '../sentinel/failover-news.js';
@@ -41,6 +42,7 @@ export type ClientServerOptions = Omit<
   | 'memory'
   | 'turnShare'
   | 'subscriptions'
+  | 'notifications'
   | 'monitors'
   | 'commandStatistics'
   | 'blockedClients'
@@ -63,6 +65,7 @@ export class ClientServer {
       bytesSent: 0,
       writes: 0,
     };
+    const subscriptions = new Subscriptions(options.log);
     this.context = {
       ...options,
       statistics,
@@ -77,12 +80,13 @@ export class ClientServer {
       }),
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
       turnShare: new TurnShare(),
-      subscriptions: new Subscriptions(options.log),
+      subscriptions,
+      notifications: new KeyspaceNotifications(options.engine, subscriptions),
       monitors: new Set(),
       commandStatistics: new CommandStatistics(),
       clients: () => this.sessions,
     };
-    options.engine.messages?.listen(this.context.subscriptions);
+    options.engine.messages?.listen(subscriptions);
     announceFailovers(this.context);
     options.clientFaults.changed = () => this.faultsChanged();
   }

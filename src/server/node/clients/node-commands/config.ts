@@ -1,6 +1,7 @@
 /**
  * CONFIG GET pattern…, with the names of Redis, for monitoring tools. The settings of a node are those of its
- * cluster and cannot be changed: CONFIG SET accepts only values that already apply, and ignores hints.
+ * cluster and cannot be changed: CONFIG SET accepts only values that already apply, and ignores hints. The only
+ * exception is `notify-keyspace-events`.
  */
 
 import { VALUE_BYTES_MAX } from '../../../../base/resp/limits.js';
@@ -15,6 +16,7 @@ import type { Client } from '../server-context.js';
 const IMMUTABLE = "can't set immutable config";
 /** Redis rejects these before it checks the other arguments. */
 const FIXED_IN_REDIS: ReadonlySet<string> = new Set(['cluster-enabled', 'daemonize', 'databases']);
+const NOTIFICATIONS = 'notify-keyspace-events';
 const NO_FILE = new ErrorReply('ERR The server is running without a config file');
 
 /** These only tune how Redis arranges collections in memory. Programs may set them, which has no effect here. */
@@ -64,7 +66,7 @@ function settings(client: Client): readonly (readonly [string, string])[] {
     ['maxclients', String(configuration.limits.connectionsMax)],
     ['maxmemory', String(engine.memory?.dataBytesMax ?? 0)],
     ['maxmemory-policy', 'noeviction'],
-    ['notify-keyspace-events', ''],
+    [NOTIFICATIONS, client.server.notifications.setting],
     ['port', String(information.address.clientPort)],
     ['proto-max-bulk-len', String(VALUE_BYTES_MAX)],
     ['requirepass', configuration.password === null ? '' : '(set)'],
@@ -98,6 +100,7 @@ function set(client: Client, pairs: readonly BinaryString[]): Reply {
   const chosenLimit = String(client.server.configuration.dataBytesMax ?? 0);
   const isChanged = (name: string, at: number): boolean => {
     const value = pairs[2 * at + 1];
+    if (name === NOTIFICATIONS) return false;
     if (LAYOUT_HINTS.has(name)) return !/^-?\d+([kmg]b?)?$/i.test(value ?? '');
     return value !== known.get(name) && !(name === 'maxmemory' && value === chosenLimit);
   };
@@ -112,7 +115,16 @@ function set(client: Client, pairs: readonly BinaryString[]): Reply {
     if (names.indexOf(name) < at) return refused(shown, 'duplicate parameter');
   }
   const changed = given.find((_, at) => isChanged(names[at] ?? '', at));
-  return changed === undefined ? OK : refused(changed, IMMUTABLE);
+  if (changed !== undefined) return refused(changed, IMMUTABLE);
+  const at = names.indexOf(NOTIFICATIONS);
+  return at < 0 ? OK : setNotifications(client, pairs[2 * at + 1] ?? '');
+}
+
+function setNotifications({ server: { notifications } }: Client, setting: BinaryString): Reply {
+  const reason = notifications.refusalOf(setting);
+  if (reason !== null) return refused(NOTIFICATIONS, reason);
+  notifications.change(setting);
+  return OK;
 }
 
 function refused(name: string, reason: string): ErrorReply {

@@ -54,6 +54,10 @@ export class Subscriptions implements Audience {
 
   constructor(private readonly log: NodeLog) {}
 
+  get isEmpty(): boolean {
+    return this.count === 0;
+  }
+
   /** Whether a connection has any subscription. */
   has(receiver: Receiver): boolean {
     return this.count > 0 && this.names.has(receiver);

@@ -4,7 +4,8 @@ import type { MemberAddress } from '../../../../protocols/consensus/types.js';
 import type { ServerContext } from '../server-context.js';
 
 /** The channels of Sentinel, and the patterns that its clients use for them. */
-const SENTINEL_NAME = /^(\+\*|([-+*]|\[-\+\])?(switch-master|[so]down|sentinel|slave|slave-reconf-done))$/;
+const SENTINEL_NAME =
+  /^(\+\*|switch-master|([-+*]|\[-\+\])(switch-master|[so]down|sentinel|slave|slave-reconf-done))$/;
 
 export function isSentinelName(name: BinaryString): boolean {
   return SENTINEL_NAME.test(name);

@@ -1,0 +1,127 @@
+/** The events that Redis announces for a change of a key, derived from the command that has caused it. */
+import type { BinaryString } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import type { Change } from '../../../store/changes/change.js';
+import { commandTable } from '../../../store/commands/command-table.js';
+
+/** The letter of its class in `notify-keyspace-events`, and its name. */
+export type KeyEvent = readonly [eventClass: string, name: string];
+
+type Words = readonly BinaryString[];
+type Write = Extract<Change, { readonly kind: 'put' | 'delete' }>;
+
+const DELETED: KeyEvent = ['g', 'del'];
+const COLLECTION_CLASSES: Readonly<Record<string, string>> = {
+  list: 'l',
+  set: 's',
+  hash: 'h',
+  'sorted-set': 'z',
+  stream: 't',
+};
+
+/** The commands of each event that is not simply named after its command. Those of '' have none. */
+const RENAMED: Readonly<Record<string, string>> = {
+  '': 'XACK XAUTOCLAIM XCLAIM XREADGROUP',
+  copy_to: 'COPY',
+  expire: 'EXPIREAT PEXPIRE PEXPIREAT',
+  hset: 'HMSET HSETNX',
+  incrby: 'DECR DECRBY INCR',
+  lpop: 'BLPOP',
+  lpush: 'LPUSHX',
+  rpop: 'BRPOP',
+  rpush: 'RPUSHX',
+  set: 'BITOP GETSET MSET MSETNX PSETEX SETEX SETNX',
+  setbit: 'BITFIELD',
+  zincr: 'ZINCRBY',
+  zpopmax: 'BZPOPMAX',
+  zpopmin: 'BZPOPMIN',
+};
+const EVENT_OF: ReadonlyMap<string, string> = new Map(
+  Object.entries(RENAMED).flatMap(([event, names]) => names.split(' ').map((name) => [name, event] as const)),
+);
+
+export function eventsOf(change: Write): readonly KeyEvent[] {
+  const words = change.cause?.arguments ?? [];
+  const [name = ''] = words;
+  const group = commandTable.get(name)?.specification.description.group;
+  if (group === undefined) return [];
+  const collectionClass = COLLECTION_CLASSES[group];
+  const eventClass = collectionClass ?? (group === 'generic' || name === 'GETEX' ? 'g' : '$');
+  const own = namesOf(words, change).map((event): KeyEvent => [eventClass, event]);
+  if (change.kind === 'put') {
+    const expires = change.record.expiresAtMs !== null && setsExpiry(words);
+    return [
+      ...(change.isNew ? [['n', 'new'] as const] : []),
+      ...own,
+      ...(expires ? [['g', 'expire'] as const] : []),
+    ];
+  }
+  if (/^(RENAME(NX)?|MOVE)$/.test(name)) return own;
+  // The last element was removed, unless the key was to be replaced by an empty result.
+  return collectionClass === undefined || name.endsWith('STORE') ? [DELETED] : [...own, DELETED];
+}
+
+function namesOf(words: Words, change: Write): readonly string[] {
+  const [name = '', first = ''] = words;
+  const end = change.kind === 'put' ? 'to' : 'from';
+  switch (name) {
+    case 'RENAME':
+    case 'RENAMENX':
+      return [`rename_${end}`];
+    case 'MOVE':
+      return [`move_${end}`];
+    case 'GETEX':
+      return [upperCase(words[2] ?? '') === 'PERSIST' ? 'persist' : 'expire'];
+    case 'SMOVE':
+      return [change.key === first ? 'srem' : 'sadd'];
+    case 'RPOPLPUSH':
+    case 'BRPOPLPUSH':
+      return moved(words, change.key, 'r', 'l');
+    case 'LMOVE':
+    case 'BLMOVE':
+      return moved(words, change.key, sideOf(words[3]), sideOf(words[4]));
+    case 'LMPOP':
+    case 'BLMPOP':
+      return [`${sideOf(poppedEnd(words))}pop`];
+    case 'ZMPOP':
+    case 'BZMPOP':
+      return [`zpop${poppedEnd(words).toLowerCase()}`];
+    case 'ZADD':
+      return [isIncrement(words) ? 'zincr' : 'zadd'];
+    case 'XGROUP':
+      return [`xgroup-${first.toLowerCase()}`];
+    default:
+      return [EVENT_OF.get(name) ?? name.toLowerCase()].filter((event) => event !== '');
+  }
+}
+
+function moved(
+  [, source, destination]: Words,
+  key: BinaryString,
+  from: string,
+  to: string,
+): readonly string[] {
+  return [...(key === destination ? [`${to}push`] : []), ...(key === source ? [`${from}pop`] : [])];
+}
+
+/** `l` for LEFT, `r` for RIGHT. */
+function sideOf(word = ''): string {
+  return word.charAt(0).toLowerCase();
+}
+
+/** The word after the keys of LMPOP and its relatives, which only COUNT may follow. */
+function poppedEnd(words: Words): BinaryString {
+  return words.at(/^\d+$/.test(words.at(-1) ?? '') ? -3 : -1) ?? '';
+}
+
+/** ZADD with INCR has one member, so all before its score are options. */
+function isIncrement(words: Words): boolean {
+  const options = words.slice(2, Math.min(8, words.length - 2)).map(upperCase);
+  return options.includes('INCR') && options.every((option) => /^(NX|XX|GT|LT|CH|INCR)$/.test(option));
+}
+
+function setsExpiry(words: Words): boolean {
+  const [name] = words;
+  if (name === 'SET') return !words.slice(3).some((word) => /^KEEPTTL$/i.test(word));
+  return name === 'SETEX' || name === 'PSETEX';
+}
