@@ -10,6 +10,7 @@ export type KeyEvent = readonly [eventClass: string, name: string];
 type Words = readonly BinaryString[];
 type Write = Extract<Change, { readonly kind: 'put' | 'delete' }>;
 
+const MOVING: ReadonlySet<string> = new Set(['MOVE', 'RENAME', 'RENAMENX']);
 const DELETED: KeyEvent = ['g', 'del'];
 const COLLECTION_CLASSES: Readonly<Record<string, string>> = {
   list: 'l',
@@ -40,6 +41,17 @@ const EVENT_OF: ReadonlyMap<string, string> = new Map(
   Object.entries(RENAMED).flatMap(([event, names]) => names.split(' ').map((name) => [name, event] as const)),
 );
 
+/** Redis announces the old name of a moved key before its new one. */
+export function inAnnouncedOrder(changes: readonly Change[]): readonly Change[] {
+  const ordered = [...changes];
+  for (const [at, change] of changes.entries()) {
+    const before = changes[at - 1];
+    if (change.kind !== 'delete' || before?.kind !== 'put' || before.cause !== change.cause) continue;
+    if (MOVING.has(change.cause?.arguments[0] ?? '')) ordered.splice(at - 1, 2, change, before);
+  }
+  return ordered;
+}
+
 export function eventsOf(change: Write): readonly KeyEvent[] {
   const words = change.cause?.arguments ?? [];
   const [name = ''] = words;
@@ -56,7 +68,7 @@ export function eventsOf(change: Write): readonly KeyEvent[] {
       ...(expires ? [['g', 'expire'] as const] : []),
     ];
   }
-  if (/^(RENAME(NX)?|MOVE)$/.test(name)) return own;
+  if (MOVING.has(name)) return own;
   // The last element was removed, unless the key was to be replaced by an empty result.
   return collectionClass === undefined || name.endsWith('STORE') ? [DELETED] : [...own, DELETED];
 }

@@ -7,7 +7,7 @@ import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { Engine } from '../../../replica/engine.js';
 import type { Change } from '../../../store/changes/change.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
-import { eventsOf, type KeyEvent } from './key-events.js';
+import { eventsOf, inAnnouncedOrder, type KeyEvent } from './key-events.js';
 import type { Subscriptions } from './subscriptions.js';
 
 /** The classes that `A` stands for, and the other letters, in the order in which Redis shows them. */
@@ -45,7 +45,8 @@ export class KeyspaceNotifications {
     if (this.engine.changes === null || !/[KE]/.test(this.letters)) return;
     this.stopListening = this.engine.changes.subscribe({
       changed: ({ changes }) => {
-        if (!this.subscriptions.isEmpty) for (const change of changes) this.announce(change);
+        if (!this.subscriptions.isEmpty)
+          for (const change of inAnnouncedOrder(changes)) this.announce(change);
       },
       // The engine reports that to the subscriptions itself.
       missed: () => undefined,

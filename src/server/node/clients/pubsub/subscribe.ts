@@ -61,8 +61,10 @@ export function unsubscribe(kind: SubscriptionKind): NodeBehaviour {
     waitsForEarlier: true,
     run: (client, [command = '', ...given], answer) => {
       const { engine, subscriptions } = client.server;
+      const names = given.length > 0 ? given : [...subscriptions.namesOf(client, kind)];
+      subscriptions.ending.set(client, { kind, names: new Set(names) });
       const end = (): void => {
-        const names = given.length > 0 ? given : [...subscriptions.namesOf(client, kind)];
+        subscriptions.ending.delete(client);
         if (names.length === 0) confirm(client, command, kind, null);
         for (const name of names) {
           subscriptions.remove(client, kind, name);

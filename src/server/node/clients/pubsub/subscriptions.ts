@@ -48,6 +48,11 @@ export class Subscriptions implements Audience {
   };
   /** Only of connections that have a subscription. */
   private readonly names = new Map<Receiver, ByKind<Set<BinaryString>>>();
+  /** Subscriptions that only wait for earlier messages before they end. Later ones do not count them. */
+  readonly ending = new Map<
+    Receiver,
+    { readonly kind: SubscriptionKind; readonly names: ReadonlySet<BinaryString> }
+  >();
   private count = 0;
   private nameBytes = 0;
   private patternBytes = 0;
@@ -117,7 +122,14 @@ export class Subscriptions implements Audience {
   /** How many times this node delivers a message of that channel. */
   deliveriesOf(channel: BinaryString, isSharded: boolean): number {
     let count = 0;
-    for (const [, receivers] of this.matches(channel, isSharded)) count += receivers.size;
+    for (const [[, pattern], receivers] of this.matches(channel, isSharded)) {
+      const kind = isSharded ? 'sharded' : pattern === undefined ? 'channel' : 'pattern';
+      count += receivers.size;
+      for (const [receiver, ending] of this.ending) {
+        if (ending.kind === kind && ending.names.has(pattern ?? channel) && receivers.has(receiver))
+          count -= 1;
+      }
+    }
     return count;
   }
 

@@ -98,6 +98,16 @@ describe('on a node that lags behind', () => {
     ]);
   });
 
+  it('no longer counts a subscription that is about to end', async () => {
+    const { host, publisher, subscriber } = await pair();
+    await subscriber.ask('SUBSCRIBE a', 'SUBSCRIBE b');
+    host.engine.answers = 'manually';
+    subscriber.send('UNSUBSCRIBE a');
+    await until(() => host.engine.open === 1);
+    host.engine.answers = 'at once';
+    expect(await publisher.ask('PUBLISH a 1', 'PUBLISH b 1')).toEqual([0, 1]);
+  });
+
   it('lets SUBSCRIBE wait for a majority, but not UNSUBSCRIBE', async () => {
     const { host, subscriber } = await pair();
     await subscriber.call('SUBSCRIBE a');
