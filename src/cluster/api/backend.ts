@@ -44,8 +44,9 @@ export interface Backend {
   leader(timeoutMs: number): Promise<{ readonly leader: string; readonly term: number }>;
   /**
    * The nodes that match any of the selectors. Queries the cluster only if a selector is not a plain name.
+   * Waits for the result of an election, unless `atOnce` is set.
    */
-  resolve(selectors: readonly string[], timeoutMs: number): Promise<readonly string[]>;
+  resolve(selectors: readonly string[], timeoutMs: number, atOnce?: boolean): Promise<readonly string[]>;
   /** The caller closes it. */
   keys(options: KeysOptions): Promise<Keys>;
   /**

@@ -91,13 +91,13 @@ export class LocalBackend implements Backend {
     return confirmedLeader(this.home, this.record, timeoutMs);
   }
 
-  async resolve(selectors: readonly string[], timeoutMs: number): Promise<readonly string[]> {
+  async resolve(selectors: readonly string[], timeoutMs: number, atOnce = false): Promise<readonly string[]> {
     const { record } = this;
     const names = record.members.map(({ id }) => id);
     const isPlain = selectors.every((selector) => names.includes(selector));
     if (isPlain) return names.filter((name) => selectors.includes(name));
     const { resolveSelectors } = await import('./nodes/resolve-selectors.js');
-    return resolveSelectors(this.home, record, selectors, timeoutMs);
+    return resolveSelectors(this.home, record, selectors, timeoutMs, atOnce);
   }
 
   get patienceMs(): number {

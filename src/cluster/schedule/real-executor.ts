@@ -96,7 +96,8 @@ export async function beginAction(
 ): Promise<BegunAction> {
   const control = controlOf(backend);
   const toTheEnd = { timeoutMs: patience.timeoutMs };
-  const step = await planStep(words, faultCluster(backend, patience.timeoutMs));
+  // A step that waited for an election would delay all later ones.
+  const step = await planStep(words, faultCluster(backend, patience.timeoutMs, true));
   if ('parts' in step) return beginRules(control, step, step.kind.process === 'ends', toTheEnd);
   const { action, forMs, nodes } = step;
   const begun = await realExecutorOf(action)({ backend, control, forMs, nodes, patience, toTheEnd });

@@ -5,11 +5,11 @@ import { planFault } from '../../../contracts/faults/plan-fault.js';
 import { type Backend, controlOf } from '../backend.js';
 import type { ClusterFault } from './fault-control.js';
 
-/** `timeoutMs`: how long to wait for the leader if a selector needs it. */
-export function faultCluster(backend: Backend, timeoutMs: number): FaultCluster {
+/** `timeoutMs`: how long to wait for the leader if a selector needs it. See `Backend.resolve`. */
+export function faultCluster(backend: Backend, timeoutMs: number, atOnce = false): FaultCluster {
   return {
     members: backend.nodes.map(({ id }) => id),
-    resolve: (selector) => backend.resolve([selector], timeoutMs),
+    resolve: (selector) => backend.resolve([selector], timeoutMs, atOnce),
   };
 }
 

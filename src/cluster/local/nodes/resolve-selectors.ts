@@ -23,12 +23,13 @@ export async function resolveSelectors(
   record: ClusterRecord,
   typed: readonly string[],
   timeoutMs: number,
+  atOnce = false,
 ): Promise<readonly string[]> {
   const members = record.members.map((member) => member.id);
   const selectors = typed.map((selector) => normalSelector(selector, members));
   const settled = settledMembersOf(record).map(({ id }) => id);
   for (const selector of selectors) checkSelector(selector, members);
-  const leader = selectors.some(needsLeader) ? await queryLeader(home, record, timeoutMs) : null;
+  const leader = selectors.some(needsLeader) ? await queryLeader(home, record, timeoutMs, atOnce) : null;
   const context: SelectorContext = {
     cluster: record.name,
     members,
@@ -55,8 +56,13 @@ function runningOr(members: readonly string[], home: Home, { name }: ClusterReco
   return running.length === 0 ? members : running;
 }
 
-async function queryLeader(home: Home, record: ClusterRecord, timeoutMs: number): Promise<string | null> {
-  const nodes = await observeAfterElection(home, record, { timeoutMs });
+async function queryLeader(
+  home: Home,
+  record: ClusterRecord,
+  timeoutMs: number,
+  atOnce: boolean,
+): Promise<string | null> {
+  const nodes = await observeAfterElection(home, record, { timeoutMs }, atOnce);
   const leader = findLeader(nodes);
   if (leader === null && ENGINES[record.engine].hasLeader) throw noLeaderError(home, record, nodes);
   return leader?.member.id ?? null;

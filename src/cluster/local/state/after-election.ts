@@ -11,11 +11,12 @@ const POLL_MS = 50;
 /** A cluster that needs longer is probably partitioned. */
 const ELECTION_TIMEOUTS_MAX = 10;
 
-/** The nodes once one of them leads, too few run to elect one, or time is up. */
+/** The nodes once one of them leads, too few run to elect one, or time is up. With `atOnce`, as they are now. */
 export async function observeAfterElection(
   home: Home,
   record: ClusterRecord,
   { signal, timeoutMs }: Patience,
+  atOnce = false,
 ): Promise<readonly ObservedNode[]> {
   const deadline = performance.now() + Math.min(timeoutMs, ELECTION_TIMEOUTS_MAX * record.electionTimeoutMs);
   const voters = votingMembersOf(record);
@@ -25,7 +26,7 @@ export async function observeAfterElection(
       ({ member, process }) => process === 'running' && voters.includes(member.id),
     );
     const canElect = ENGINES[record.engine].hasLeader && 2 * running.length > voters.length;
-    if (findLeader(nodes) !== null || !canElect || performance.now() >= deadline) return nodes;
+    if (atOnce || findLeader(nodes) !== null || !canElect || performance.now() >= deadline) return nodes;
     await sleep(POLL_MS, undefined, { signal });
   }
 }
