@@ -60,6 +60,13 @@ function machine(): Machine {
   return sample;
 }
 
+/** The stored value of the key `k`. */
+function valueAfter(...texts: string[]): Buffer {
+  const sample = new Machine();
+  for (const text of texts) sample.run(text);
+  return Buffer.from(sample.store.appliedKeys.find(0, 'k')!.value, 'latin1');
+}
+
 function registerState(): Buffer {
   const command = { kind: 'single', database: 0, arguments: ['SET', key, 'value', 'EX', '100'] } as const;
   return Buffer.from(String(new SingleKeyMachine().run(null, command, START_MS).state), 'latin1');
@@ -197,6 +204,17 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
     { type: 'copied', key, ballot, value: { state: null, changes: [] } },
     { type: 'configured', membership },
   ]),
+  'sorted set': valueAfter('ZADD k -1.5 a 0 b inf c'),
+  stream: valueAfter(
+    'XADD k 1-2 f v',
+    'XADD k 3-18446744073709551615 g w',
+    'XADD k 4 g x',
+    `XADD k * ${'n'.repeat(1024)} y`,
+    'XDEL k 4',
+    'XGROUP CREATE k group 0 ENTRIESREAD 7',
+    'XGROUP CREATE k other $',
+    'XCLAIM k group consumer 0 1-2 FORCE IDLE 5 RETRYCOUNT 6',
+  ),
   'collection in etcd': Buffer.from(
     encodeValue('conclave/0/key', new SingleRecord('\x00\x03\x01fv', Encoding.Hash, null)),
     'latin1',

@@ -1,5 +1,6 @@
 /** Whether a command can add data, and how much, for the limit on memory. */
 import { VALUE_BYTES_MAX } from '../../base/resp/limits.js';
+import { upperCase } from '../../base/resp/upper-case.js';
 import { commandName, openCommand, type StoredCommand } from './codec/command-codec.js';
 import type { SingleCommand } from './command.js';
 import { commandTable } from './commands/command-table.js';
@@ -43,9 +44,10 @@ function fieldBytes(previous: string | undefined, word: string): number {
 /** Whether Redis rejects the command when its memory is full. */
 export function mayGrow(command: StoredCommand): boolean {
   for (const {
-    arguments: [name = ''],
+    arguments: [name = '', subcommand = ''],
   } of singlesOf(command)) {
     if (commandTable.get(name)?.specification.flags.includes('denyoom')) return true;
+    if (name === 'XGROUP' && upperCase(subcommand).startsWith('CREATE')) return true;
   }
   return false;
 }

@@ -34,7 +34,6 @@ import { checkArity } from './commands/arity.js';
 import { commandTable, longHandlerOf } from './commands/command-table.js';
 import { Execution, SeededRandom } from './commands/execution.js';
 import { internalCommands } from './commands/internal-commands.js';
-import { longReads } from './commands/long-handlers.js';
 import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from './errors.js';
 import { Encoding, type KeyRecord } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
@@ -139,10 +138,10 @@ export class Store {
     if (recorder.changes.length > 0) this.listeners.changed({ revision: index, changes: recorder.changes });
   }
 
-  /** Like `read`, for a command that visits every key. Entries may be applied before it ends. */
+  /** Like `read`, for a command that visits very many keys or elements. Entries may be applied before it ends. */
   readLong(command: ReadCommand, nowMs: number): LongTask<Reply> {
-    const read = longReads.get(command.arguments[0] ?? '');
-    invariant(read !== undefined, () => `${command.arguments[0]} is no long read`);
+    const read = longHandlerOf(command.arguments[0] ?? '');
+    invariant(read !== null, () => `${command.arguments[0]} is no long read`);
     this.prepareRead(command, nowMs);
     return read(this.execution, command.arguments);
   }

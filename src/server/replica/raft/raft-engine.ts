@@ -25,7 +25,7 @@ import type { ChangeFeed } from '../../store/changes/change.js';
 import { encodeCommand } from '../../store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
 import { VERSION_READ } from '../../store/commands/internal-reads.js';
-import { isLongRead } from '../../store/commands/long-handlers.js';
+import { isLongRead } from '../../store/long-commands.js';
 import type { LongTask } from '../../store/long-task.js';
 import type { Store } from '../../store/store.js';
 import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine } from '../engine.js';

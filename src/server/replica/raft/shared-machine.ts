@@ -6,14 +6,14 @@
 import type { Reply } from '../../../base/resp/reply.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { LogEntry } from '../../../protocols/consensus/types.js';
-import { commandName, setsClock } from '../../store/codec/command-codec.js';
-import { COMBINING_COMMANDS } from '../../store/growth.js';
+import { setsClock } from '../../store/codec/command-codec.js';
+import { mayWriteLong } from '../../store/long-commands.js';
 import type { LongTask } from '../../store/long-task.js';
 import type { Store } from '../../store/store.js';
 import type { Host } from '../host.js';
 import { LongTasks } from '../long-tasks.js';
 
-/** Smaller entries never take long, unless they set the clock back or combine collections. */
+/** Smaller entries never take long, unless they set the clock back or change many elements of a collection. */
 const LONG_ENTRY_BYTES_MIN = 16 * 1024;
 
 export class SharedMachine {
@@ -40,8 +40,7 @@ export class SharedMachine {
     invariant(this.isWhole || index === this.unfinishedIndex, 'an entry interrupts a partly applied one');
     const start = end - dataBytes;
     const isShort = dataBytes < LONG_ENTRY_BYTES_MIN && !setsClock(bytes, start);
-    if (isShort && !COMBINING_COMMANDS.has(commandName(bytes, start) ?? ''))
-      return this.store.apply(index, bytes, start, end);
+    if (isShort && !mayWriteLong(bytes, start)) return this.store.apply(index, bytes, start, end);
     this.unfinishedIndex = index;
     this.unfinished ??= this.store.applyLong(index, entry.data);
     const step = this.unfinished.next();

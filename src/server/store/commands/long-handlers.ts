@@ -6,11 +6,9 @@
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../base/resp/reply-size.js';
-import type { ReadCommand } from '../command.js';
 import { REPLY_TOO_LONG } from '../errors.js';
 import { isDue } from '../keyspace/key-record.js';
 import { keySlot } from '../keyspace/key-slot.js';
-import { DATABASE_COUNT } from '../keyspace/keyspace.js';
 import { StoredKeys } from '../keyspace/stored-keys.js';
 import { finish, type LongTask } from '../long-task.js';
 import { wrongArity } from './arity.js';
@@ -102,11 +100,6 @@ export const countKeysInSlot: LongHandler = (execution, [, slot = '']) => {
     () => count,
   );
 };
-
-/** Whether `readLong` must answer a command. */
-export function isLongRead({ arguments: [name = ''], database }: ReadCommand): boolean {
-  return longReads.has(name) && database < DATABASE_COUNT;
-}
 
 /** By the name of the command. */
 export const longReads: ReadonlyMap<string, LongHandler> = new Map([

@@ -1,12 +1,15 @@
 /** ZADD and ZINCRBY. */
+
 import { type BinaryString, DoubleReply, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { Collection } from '../../collections/collection.js';
 import { SYNTAX_ERROR } from '../../errors.js';
 import { Encoding } from '../../keyspace/key-record.js';
+import type { LongTask } from '../../long-task.js';
 import { refuse } from '../../refusal.js';
-import type { Execution } from '../execution.js';
+import type { Execution, Handler } from '../execution.js';
 import { doubleArgument } from '../floats.js';
+import { atOnce, SLICE_ARGUMENTS } from '../long-handlers.js';
 import { memberCount, updateScore } from './sorted-set.js';
 
 const NX_WITH_XX = new ErrorReply('ERR XX and NX options at the same time are not compatible');
@@ -26,15 +29,16 @@ const INCR = 32;
 const OPTIONS: ReadonlyMap<string, number> = new Map(Object.entries({ NX, XX, GT, LT, CH, INCR }));
 const LAST_DIGIT = 57;
 
-export function zadd(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
-  return add(execution, commandArguments, 0);
-}
+export const zadd: Handler = atOnce((execution, commandArguments) => add(execution, commandArguments, 0));
+export const zincrby: Handler = atOnce((execution, commandArguments) =>
+  add(execution, commandArguments, INCR),
+);
 
-export function zincrby(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
-  return add(execution, commandArguments, INCR);
-}
-
-function add(execution: Execution, commandArguments: readonly BinaryString[], implied: number): Reply {
+function* add(
+  execution: Execution,
+  commandArguments: readonly BinaryString[],
+  implied: number,
+): LongTask<Reply> {
   const { first, options, scores } = parseAddition(commandArguments, implied);
   const key = commandArguments[1] ?? '';
   const set = execution.edit(key, Encoding.SortedSet) ?? new Collection();
@@ -47,6 +51,7 @@ function add(execution: Execution, commandArguments: readonly BinaryString[], im
       return score;
     };
     if (updateScore(set, commandArguments[first + 2 * at + 1] ?? '', choose)) changed += 1;
+    if ((at + 1) % SLICE_ARGUMENTS === 0) yield;
   }
   const added = memberCount(set) - countBefore;
   if (changed > 0) execution.save(key, Encoding.SortedSet, set);

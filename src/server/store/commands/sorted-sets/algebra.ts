@@ -1,9 +1,13 @@
 /** The union, intersection and difference of sorted sets. */
+
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { Collection } from '../../collections/collection.js';
 import { Encoding } from '../../keyspace/key-record.js';
+import type { LongTask } from '../../long-task.js';
 import { refuse } from '../../refusal.js';
+import { SLICE_ELEMENTS } from '../elements/slices.js';
 import type { Execution, Handler } from '../execution.js';
+import { atOnce } from '../long-handlers.js';
 import { MemberList } from './member-list.js';
 import {
   type Combination,
@@ -12,7 +16,7 @@ import {
   parseCombination,
   type Source,
 } from './operands.js';
-import { forEachMember, type MemberVisit, memberCount, removeMember, updateScore } from './sorted-set.js';
+import { type MemberVisit, memberCount, removeMember, updateScore, visitMembers } from './sorted-set.js';
 
 /** A request can name one large key many times, so the size of the data does not bound the work. */
 const VISITS_MAX = 10_000_000;
@@ -28,39 +32,40 @@ const OPERATIONS = {
 
 export function listing(name: keyof typeof OPERATIONS): Handler {
   const { combine, options } = OPERATIONS[name];
-  return (execution, [, ...words]) => {
+  return atOnce(function* (execution, [, ...words]) {
     const combination = parseCombination(execution, name, words, [...options, 'WITHSCORES']);
-    const result = combine(combination);
-    const list = new MemberList(execution, combination.withScores).expect(memberCount(result));
-    forEachMember(result, { start: 0, end: memberCount(result) }, list.add);
+    // Other commands use the execution while a read pauses.
+    const list = new MemberList(execution, combination.withScores);
+    const result = yield* combine(combination);
+    yield* visitMembers(result, { start: 0, end: memberCount(result) }, list.add);
     return list.reply;
-  };
+  });
 }
 
 export function storing(name: keyof typeof OPERATIONS): Handler {
   const { combine, options } = OPERATIONS[name];
-  return (execution, [, destination = '', ...words]) => {
-    const result = combine(parseCombination(execution, `${name}store`, words, options));
+  return atOnce(function* (execution, [, destination = '', ...words]) {
+    const result = yield* combine(parseCombination(execution, `${name}store`, words, options));
     execution.replace(destination, Encoding.SortedSet, result);
     return memberCount(result);
-  };
+  });
 }
 
-export function zintercard(execution: Execution, [, ...words]: readonly BinaryString[]): Reply {
+export function* zintercard(execution: Execution, [, ...words]: readonly BinaryString[]): LongTask<Reply> {
   const combination = parseCombination(execution, 'zintercard', words, ['LIMIT']);
   let count = 0;
-  forEachCommon(combination, () => {
+  yield* forEachCommon(combination, () => {
     count += 1;
     return count !== combination.limit;
   });
   return count;
 }
 
-function union({ aggregate, operands }: Combination): Collection {
+function* union({ aggregate, operands }: Combination): LongTask<Collection> {
   checkVisits(operands.reduce((visits, { source }) => visits + source.size, 0));
   const result = new Collection();
   for (const { source, weight } of bySize(operands)) {
-    visitAll(source, (member, score) => {
+    yield* visitAll(source, (member, score) => {
       const weighted = weight * score || 0;
       updateScore(result, member, (present) =>
         present === null ? weighted : aggregated(aggregate, present, weighted),
@@ -70,16 +75,16 @@ function union({ aggregate, operands }: Combination): Collection {
   return result;
 }
 
-function intersection(combination: Combination): Collection {
+function* intersection(combination: Combination): LongTask<Collection> {
   const result = new Collection();
-  forEachCommon(combination, (member, score) => updateScore(result, member, () => score));
+  yield* forEachCommon(combination, (member, score) => void updateScore(result, member, () => score));
   return result;
 }
 
-function forEachCommon({ aggregate, operands }: Combination, visit: MemberVisit): void {
+function forEachCommon({ aggregate, operands }: Combination, visit: MemberVisit): LongTask<void> {
   const [smallest, ...others] = bySize(operands) as [Operand, ...Operand[]];
   checkVisits(smallest.source.size * operands.length);
-  visitAll(smallest.source, (member, first) => {
+  const visitIfCommon: MemberVisit = (member, first) => {
     let total = smallest.weight * first || 0;
     for (const { source, weight } of others) {
       const score = source.scoreOf(member);
@@ -87,20 +92,22 @@ function forEachCommon({ aggregate, operands }: Combination, visit: MemberVisit)
       total = aggregated(aggregate, total, weight * score);
     }
     return visit(member, total);
-  });
+  };
+  return visitAll(smallest.source, visitIfCommon, operands.length);
 }
 
-function difference({ operands }: Combination): Collection {
+function* difference({ operands }: Combination): LongTask<Collection> {
   const [first, ...others] = operands.map(({ source }) => source) as [Source, ...Source[]];
   // Looking up the members of the first set costs less than walking a larger one.
   const larger = others.filter(({ size }) => size >= first.size);
   const smaller = others.filter(({ size }) => size < first.size);
   checkVisits(smaller.reduce((visits, { size }) => visits + size, first.size * (1 + larger.length)));
   const result = new Collection();
-  visitAll(first, (member, score) => {
+  const addIfUnique: MemberVisit = (member, score) => {
     if (larger.every((source) => source.scoreOf(member) === null)) updateScore(result, member, () => score);
-  });
-  for (const source of smaller) visitAll(source, (member) => void removeMember(result, member));
+  };
+  yield* visitAll(first, addIfUnique, 1 + larger.length);
+  for (const source of smaller) yield* visitAll(source, (member) => void removeMember(result, member));
   return result;
 }
 
@@ -115,8 +122,17 @@ function aggregated(aggregate: Combination['aggregate'], total: number, score: n
   return (aggregate === 'MIN' ? score < total : score > total) ? score : total;
 }
 
-function visitAll(source: Source, visit: MemberVisit): void {
-  source.forEach({ start: 0, end: source.size }, visit);
+/** `cost` is the number of sets in which a visit looks. Also pauses at the end, since there may be very many sources. */
+function* visitAll(source: Source, visit: MemberVisit, cost = 1): LongTask<void> {
+  const step = Math.ceil(SLICE_ELEMENTS / cost);
+  let goesOn = true;
+  for (let start = 0; goesOn && start < source.size; start += step) {
+    source.forEach({ start, end: Math.min(start + step, source.size) }, (member, score) => {
+      goesOn = visit(member, score) !== false;
+      return goesOn;
+    });
+    yield;
+  }
 }
 
 function checkVisits(visits: number): void {

@@ -1,12 +1,16 @@
 /** Commands on single members of a sorted set. */
+
 import type { sortedSetCommands } from '../../../../base/resp/catalog/sorted-sets.js';
 import { formatDouble } from '../../../../base/resp/double.js';
 import { type BinaryString, DoubleReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ReadonlyCollection } from '../../collections/collection.js';
 import { Encoding } from '../../keyspace/key-record.js';
+import type { LongTask } from '../../long-task.js';
 import { type Scanner, scanElements } from '../elements/element-scan.js';
 import { randomRank, sampleArguments, sampleRanks } from '../elements/sampling.js';
+import { countInSlices } from '../elements/slices.js';
 import type { Execution, Handler, Handlers } from '../execution.js';
+import { atOnce } from '../long-handlers.js';
 import { zadd, zincrby } from './additions.js';
 import { MemberList } from './member-list.js';
 import { blockingPop, bzmpop, pop, zmpop } from './pops.js';
@@ -36,13 +40,13 @@ const scanner: Scanner = {
 };
 
 export const sortedSetHandlers: Handlers<typeof sortedSetCommands> = {
-  BZMPOP: bzmpop,
+  BZMPOP: atOnce(bzmpop),
   BZPOPMAX: blockingPop('MAX'),
   BZPOPMIN: blockingPop('MIN'),
   ZADD: zadd,
   ZCARD: (execution, [, key = '']) => memberCount(execution.read(key, Encoding.SortedSet)),
   ZINCRBY: zincrby,
-  ZMPOP: zmpop,
+  ZMPOP: atOnce(zmpop),
   ZMSCORE(execution, [, key = '', ...members]): Reply {
     const set = execution.read(key, Encoding.SortedSet);
     return members.map((member) => scoreReply(set, member));
@@ -51,7 +55,7 @@ export const sortedSetHandlers: Handlers<typeof sortedSetCommands> = {
   ZPOPMIN: pop('MIN'),
   ZRANDMEMBER: zrandmember,
   ZRANK: rank(false),
-  ZREM: zrem,
+  ZREM: atOnce(zrem),
   ZREVRANK: rank(true),
   ZSCAN: (execution, commandArguments) => scanElements(execution, commandArguments, scanner),
   ZSCORE: (execution, [, key = '', member = '']) =>
@@ -81,11 +85,10 @@ function rank(isReverse: boolean): Handler {
   };
 }
 
-function zrem(execution: Execution, [, key = '', ...members]: readonly BinaryString[]): Reply {
+function* zrem(execution: Execution, [, key = '', ...members]: readonly BinaryString[]): LongTask<Reply> {
   const set = execution.edit(key, Encoding.SortedSet);
   if (set === null) return 0;
-  let removed = 0;
-  for (const member of members) if (removeMember(set, member)) removed += 1;
+  const removed = yield* countInSlices(members, (member) => removeMember(set, member));
   if (removed > 0) execution.save(key, Encoding.SortedSet, set);
   return removed;
 }

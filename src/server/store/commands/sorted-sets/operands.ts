@@ -66,17 +66,18 @@ export function parseCombination(
   return combination;
 }
 
+/** A copy, because the key may change while a read pauses. */
 function readSource(execution: Execution, key: BinaryString): Source {
   const record = execution.find(key);
   if (record?.encoding === Encoding.Set) {
-    const plain = record.read();
+    const plain = record.read().fork();
     return {
       size: plain.size,
       forEach: ({ start, end }, visit) => forEachName(plain, (member) => visit(member, 1), start, end),
       scoreOf: (member) => (hasName(plain, member) ? 1 : null),
     };
   }
-  const set = execution.read(key, Encoding.SortedSet) ?? new Collection();
+  const set = execution.read(key, Encoding.SortedSet)?.fork() ?? new Collection();
   return {
     size: memberCount(set),
     forEach: (ranks, visit) => forEachMember(set, ranks, visit),

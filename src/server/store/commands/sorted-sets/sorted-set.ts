@@ -7,9 +7,12 @@
  * A hash begins with a byte below 0x80. A score is a big-endian double with its sign bit set if it is positive, and all
  * bits inverted if it is negative, so that bytes compare like numbers. Ranks here count members, from the lowest score.
  */
+
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { Collection, ReadonlyCollection } from '../../collections/collection.js';
+import type { LongTask } from '../../long-task.js';
 import { HASH_PREFIX_BYTES, hashedKey } from '../elements/dictionary.js';
+import { inSlices } from '../elements/slices.js';
 
 const BY_SCORE = '\xff';
 const MEMBER_OFFSET = 9;
@@ -60,6 +63,19 @@ export function forEachMember(
   else set.forEach(base + start, base + end, visitKey);
 }
 
+/** Like `forEachMember`, with pauses, for all of the ranks. */
+export function visitMembers(
+  set: ReadonlyCollection,
+  { start, end }: Ranks,
+  visit: (member: BinaryString, score: number) => void,
+  isReverse = false,
+): LongTask<void> {
+  return inSlices(end - start, (from, to) => {
+    const part = isReverse ? { start: end - to, end: end - from } : { start: start + from, end: start + to };
+    forEachMember(set, part, (member, score) => void visit(member, score), isReverse);
+  });
+}
+
 /** Visits the members in the order of their hashes, from `prefix` on. */
 export function forEachByHash(set: ReadonlyCollection, prefix: BinaryString, visit: MemberVisit): void {
   set.forEach(set.rankOf(prefix), memberCount(set), (key, score) =>
@@ -100,16 +116,17 @@ export function removeMember(set: Collection, member: BinaryString): boolean {
   return set.delete(BY_SCORE + score + member);
 }
 
-export function removeMembers(set: Collection, { start, end }: Ranks): void {
-  const base = memberCount(set);
-  if (end - start === base) {
-    set.removeRange(0, set.size);
-    return;
+export function* removeMembers(set: Collection, { start, end }: Ranks): LongTask<void> {
+  if (end - start === memberCount(set)) set.removeRange(0, set.size);
+  else {
+    yield* inSlices(end - start, (from, to) => {
+      const first = memberCount(set) + start;
+      const members: BinaryString[] = [];
+      set.forEach(first, first + to - from, (key) => members.push(key.slice(MEMBER_OFFSET)));
+      set.removeRange(first, first + members.length);
+      for (const member of members) set.delete(hashedKey(member));
+    });
   }
-  const members: BinaryString[] = [];
-  set.forEach(base + start, base + end, (key) => members.push(key.slice(MEMBER_OFFSET)));
-  set.removeRange(base + start, base + end);
-  for (const member of members) set.delete(hashedKey(member));
 }
 
 /** With `isNext`, the smallest code above that of the score. Minus zero is stored as zero. */

@@ -1,15 +1,18 @@
 /** XCLAIM and XAUTOCLAIM: a consumer takes over pending entries. One whose entry was deleted is no longer pending. */
+
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR } from '../../errors.js';
+import type { LongTask } from '../../long-task.js';
 import { refuse } from '../../refusal.js';
 import { integerArgument } from '../arguments.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
+import { countInSlices } from '../elements/slices.js';
 import type { Execution } from '../execution.js';
 import { addIntegers, INTEGER_MAX, type Integer, parseInteger } from '../integers.js';
 import { entryReply } from './entry-replies.js';
 import { noSuchKeyOrGroup, shown } from './errors.js';
-import { type EditedGroup, findGroup, PAST_IDS, type Pending } from './group.js';
+import { type EditedGroup, findGroup, type Pending } from './group.js';
 import { isIdle } from './pending.js';
 import { editStream } from './stream.js';
 import { FIRST_ID, formatId, idArgument, parseId, type StreamId, startArgument } from './stream-id.js';
@@ -62,26 +65,26 @@ class Claims {
     this.claimed.set(id, { ...pending, deliveredMs: options.deliveredMs, deliveries });
   }
 
-  apply(key: BinaryString, consumerName: BinaryString): void {
+  *apply(key: BinaryString, consumerName: BinaryString): LongTask<void> {
     const { claimed, deleted, execution, group, options } = this;
     const hasMoved = options.lastId > group.lastId;
     if (hasMoved) {
       group.lastId = options.lastId;
       group.store();
     }
-    for (const id of deleted) group.acknowledge(id);
+    yield* countInSlices([...deleted], (id) => group.acknowledge(id));
     if (claimed.size > 0) {
       const owner = group.meet(consumerName, execution.nowMs).number;
-      for (const pending of claimed.values()) group.assign({ ...pending, owner });
+      yield* countInSlices([...claimed.values()], (pending) => group.assign({ ...pending, owner }));
     }
     if (hasMoved || claimed.size + deleted.size > 0) group.stream.save(execution, key);
   }
 }
 
-export function xclaim(
+export function* xclaim(
   execution: Execution,
   [, key = '', name = '', consumerName = '', idleText, ...words]: readonly BinaryString[],
-): Reply {
+): LongTask<Reply> {
   const { nowMs } = execution;
   const group = openGroup(execution, key, name);
   const idleMsMin = integerArgument(idleText, BAD_CLAIM_IDLE);
@@ -89,22 +92,22 @@ export function xclaim(
   for (let id = parseId(words[0] ?? ''); id !== null; id = parseId(words[ids.length] ?? '')) ids.push(id);
   const options = parseClaimOptions(words.slice(ids.length), nowMs);
   const claims = new Claims(execution, group, options);
-  for (const id of ids) {
+  yield* countInSlices(ids, (id) => {
     const pending = claims.pending(id);
     if (!group.stream.has(id)) {
       if (pending !== null) claims.deleted.add(id);
     } else if (pending === null) {
       if (options.isForced) claims.claim({ id, owner: '', deliveredMs: nowMs, deliveries: 1 });
     } else if (isIdle(pending, idleMsMin, nowMs)) claims.claim(pending);
-  }
-  claims.apply(key, consumerName);
+  });
+  yield* claims.apply(key, consumerName);
   return claims.replies;
 }
 
-export function xautoclaim(
+export function* xautoclaim(
   execution: Execution,
   [, key = '', name = '', consumerName = '', idleText, startText, ...words]: readonly BinaryString[],
-): Reply {
+): LongTask<Reply> {
   const idleMsMin = integerArgument(idleText, BAD_AUTOCLAIM_IDLE);
   const start = startArgument(startText);
   const options = parseClaimOptions([], execution.nowMs);
@@ -120,7 +123,7 @@ export function xautoclaim(
   const deletedIds: Reply[] = [];
   let attempts = count * ATTEMPTS_PER_CLAIM;
   let next = FIRST_ID;
-  group.forEachPending(null, start, PAST_IDS, (pending) => {
+  yield* group.visitPending(null, start, (pending) => {
     if (attempts === 0 || claims.replies.length + deletedIds.length === count) {
       next = pending.id;
       return false;
@@ -132,7 +135,7 @@ export function xautoclaim(
     } else if (isIdle(pending, idleMsMin, execution.nowMs)) claims.claim(pending);
     return true;
   });
-  claims.apply(key, consumerName);
+  yield* claims.apply(key, consumerName);
   return [formatId(next), claims.replies, deletedIds];
 }
 

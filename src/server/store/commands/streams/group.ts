@@ -8,8 +8,11 @@
  *     0x03 G "o" C ID   -> nothing: the pending entries that a consumer owns
  *     0x03 G "p" ID     -> [C, time of delivery, deliveries]
  */
+
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { ReadonlyCollection } from '../../collections/collection.js';
+import type { LongTask } from '../../long-task.js';
+import { inSlices, SLICE_ELEMENTS } from '../elements/slices.js';
 import { type Integer, parseInteger } from '../integers.js';
 import { packTexts, unpackTexts } from './packed-texts.js';
 import type { EditedStream, Stream } from './stream.js';
@@ -104,6 +107,25 @@ export class Group<Owner extends Stream = Stream> {
     });
   }
 
+  /** Like `forEachPending`, with pauses and without an end. */
+  *visitPending(
+    consumer: Consumer | null,
+    start: BinaryString,
+    visit: (pending: Pending) => boolean,
+  ): LongTask<void> {
+    for (let next: BinaryString | null = start; next !== null; ) {
+      const from: BinaryString = next;
+      let left = SLICE_ELEMENTS;
+      next = null;
+      this.forEachPending(consumer, from, PAST_IDS, (pending) => {
+        if (left-- > 0) return visit(pending);
+        next = pending.id;
+        return false;
+      });
+      if (next !== null) yield;
+    }
+  }
+
   /** Stores the last ID and the entries read. */
   store(this: EditedGroup): void {
     this.stream.elements.set(
@@ -129,17 +151,20 @@ export class Group<Owner extends Stream = Stream> {
   }
 
   /** Also forgets its pending entries. Returns their number. */
-  deleteConsumer(this: EditedGroup, consumer: Consumer): number {
+  *deleteConsumer(this: EditedGroup, consumer: Consumer): LongTask<number> {
     const { elements } = this.stream;
     const prefix = this.pendingPrefix(consumer);
     const start = elements.rankOf(prefix);
-    const ids: StreamId[] = [];
-    elements.forEach(start, elements.rankOf(prefix + PAST_IDS), (key) => ids.push(key.slice(prefix.length)));
-    elements.removeRange(start, start + ids.length);
-    for (const id of ids) elements.delete(`${this.prefix}p${id}`);
+    const count = this.pendingCount(consumer);
+    yield* inSlices(count, (from, to) => {
+      const ids: StreamId[] = [];
+      elements.forEach(start, start + to - from, (key) => ids.push(key.slice(prefix.length)));
+      elements.removeRange(start, start + ids.length);
+      for (const id of ids) elements.delete(`${this.prefix}p${id}`);
+    });
     elements.delete(`${this.prefix}n${consumer.number}`);
     elements.delete(`${this.prefix}c${consumer.name}`);
-    return ids.length;
+    return count;
   }
 
   /** Makes an entry pending, and takes it from any other consumer. */

@@ -1,7 +1,9 @@
 /** XGROUP: creates, moves and deletes consumer groups and their consumers. */
+
 import { type BinaryString, ErrorReply, OK, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { NOT_AN_INTEGER } from '../../errors.js';
+import type { LongTask } from '../../long-task.js';
 import { refuse } from '../../refusal.js';
 import { subcommandSyntaxError } from '../arity.js';
 import type { Execution } from '../execution.js';
@@ -35,7 +37,7 @@ const HELP: readonly Reply[] = [
   '    Prints this help.',
 ].map((line) => new SimpleString(line));
 
-export function xgroup(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+export function* xgroup(execution: Execution, commandArguments: readonly BinaryString[]): LongTask<Reply> {
   const [, subcommand = '', key = '', name = '', operand = ''] = commandArguments;
   const action = upperCase(subcommand);
   if (action === 'HELP') return HELP;
@@ -49,7 +51,7 @@ export function xgroup(execution: Execution, commandArguments: readonly BinarySt
     new Group<EditedStream>(stream, name, stream.takeNumber(), lastId, entriesRead).store();
   } else if (group === null) return action === 'DESTROY' ? 0 : noSuchGroup(key, name);
   else if (action === 'CREATECONSUMER') return createConsumer(execution, key, group, operand);
-  else if (action === 'DELCONSUMER') return deleteConsumer(execution, key, group, operand);
+  else if (action === 'DELCONSUMER') return yield* deleteConsumer(execution, key, group, operand);
   else if (action === 'DESTROY') group.destroy();
   else {
     if (commandArguments.length > SETID_ARGUMENTS_MAX) return subcommandSyntaxError('XGROUP', subcommand);
@@ -73,15 +75,15 @@ function createConsumer(
   return 1;
 }
 
-function deleteConsumer(
+function* deleteConsumer(
   execution: Execution,
   key: BinaryString,
   group: EditedGroup,
   name: BinaryString,
-): Reply {
+): LongTask<Reply> {
   const consumer = group.consumer(name);
   if (consumer === null) return 0;
-  const pendingCount = group.deleteConsumer(consumer);
+  const pendingCount = yield* group.deleteConsumer(consumer);
   group.stream.save(execution, key);
   return pendingCount;
 }

@@ -1,11 +1,14 @@
 /** XACK and XPENDING: the entries that were delivered but not acknowledged. */
+
 import { type BinaryString, NULL_ARRAY, type Reply } from '../../../../base/resp/reply.js';
 import { FRAME_BYTES } from '../../../../base/resp/reply-size.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR } from '../../errors.js';
+import type { LongTask } from '../../long-task.js';
 import { refuse } from '../../refusal.js';
 import { integerArgument } from '../arguments.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
+import { countInSlices } from '../elements/slices.js';
 import type { Execution } from '../execution.js';
 import { noSuchKeyOrGroup } from './errors.js';
 import { findGroup, type Group, type Pending } from './group.js';
@@ -15,13 +18,13 @@ import { endArgument, formatId, idArgument, startArgument } from './stream-id.js
 /** The array and the two numbers that describe a pending entry. */
 export const PENDING_BYTES = 5 * FRAME_BYTES;
 
-export function xack(
+export function* xack(
   execution: Execution,
   [, key = '', name = '', ...texts]: readonly BinaryString[],
-): Reply {
+): LongTask<Reply> {
   const group = findGroup(editStream(execution, key), name);
   if (group === null) return 0;
-  const acknowledged = texts.map((text) => idArgument(text)).filter((id) => group.acknowledge(id)).length;
+  const acknowledged = yield* countInSlices(texts.map(idArgument), (id) => group.acknowledge(id));
   if (acknowledged > 0) group.stream.save(execution, key);
   return acknowledged;
 }

@@ -1,4 +1,5 @@
 /** XREAD and XREADGROUP. Neither waits: that is up to the node. If they find nothing, they change nothing. */
+
 import {
   type BinaryString,
   ErrorReply,
@@ -7,13 +8,15 @@ import {
   type Reply,
 } from '../../../../base/resp/reply.js';
 import { FRAME_BYTES } from '../../../../base/resp/reply-size.js';
+import type { LongTask } from '../../long-task.js';
 import { refuse } from '../../refusal.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
+import { countInSlices, inSlices } from '../elements/slices.js';
 import type { Execution } from '../execution.js';
 import { addIntegers } from '../integers.js';
 import { entryReply, rangeReply } from './entry-replies.js';
 import { noSuchKeyOrGroup } from './errors.js';
-import { type EditedGroup, findGroup, PAST_IDS, type Pending } from './group.js';
+import { type EditedGroup, findGroup, type Pending } from './group.js';
 import { advance } from './progress.js';
 import { parseStreamRead, type StreamRead } from './read-arguments.js';
 import { EditedStream, editStream, readStream } from './stream.js';
@@ -45,7 +48,10 @@ export function xread(execution: Execution, commandArguments: readonly BinaryStr
   return found.length === 0 ? NULL_ARRAY : new NestedMapReply(found);
 }
 
-export function xreadgroup(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
+export function* xreadgroup(
+  execution: Execution,
+  commandArguments: readonly BinaryString[],
+): LongTask<Reply> {
   const read = parseStreamRead(commandArguments);
   const groups = new Map<BinaryString, EditedGroup>();
   const requests = read.keys.map((key, at) => {
@@ -60,7 +66,7 @@ export function xreadgroup(execution: Execution, commandArguments: readonly Bina
   const found: [BinaryString, Reply][] = [];
   for (const { after, group, key } of requests) {
     const delivery = { budget, group, nowMs: execution.nowMs, read };
-    const entries = after === LAST_ID ? deliverNew(delivery) : deliverAgain(delivery, after);
+    const entries = yield* after === LAST_ID ? deliverNew(delivery) : deliverAgain(delivery, after);
     if (entries !== null) found.push([key, entries]);
   }
   for (const key of new Set(found.map(([served]) => served))) groups.get(key)?.stream.save(execution, key);
@@ -82,38 +88,44 @@ function openGroup(execution: Execution, key: BinaryString, { group, keys }: Str
 }
 
 /** Null if there are none. */
-function deliverNew({ budget, group, nowMs, read }: Delivery): Reply | null {
+function* deliverNew({ budget, group, nowMs, read }: Delivery): LongTask<Reply | null> {
   const { stream } = group;
   const start = stream.positionOf(justAfter(group.lastId));
-  if (start === stream.length) return null;
-  const end = Math.min(start + read.count, stream.length);
-  const entries = rangeReply(budget, stream, start, end);
+  const count = Math.min(read.count, stream.length - start);
+  if (count === 0) return null;
+  const ids: StreamId[] = [];
+  const entries: Reply[] = [];
+  yield* inSlices(count, (from, to) =>
+    stream.forEach(start + from, start + to, (id, fields) => {
+      ids.push(id);
+      entries.push(entryReply(budget, id, fields));
+    }),
+  );
   const owner = group.meet(read.consumer, nowMs).number;
-  for (let position = start; position < end; position += 1) {
-    const id = stream.idAt(position);
+  yield* countInSlices(ids, (id) => {
     advance(group, id);
     if (read.needsAcknowledgment) group.assign({ id, owner, deliveredMs: nowMs, deliveries: 1 });
-  }
+  });
   group.store();
   return entries;
 }
 
 /** The entries that are pending for the consumer. */
-function deliverAgain({ budget, group, nowMs, read }: Delivery, after: StreamId): Reply {
+function* deliverAgain({ budget, group, nowMs, read }: Delivery, after: StreamId): LongTask<Reply> {
   const entries: Reply[] = [];
   const delivered: Pending[] = [];
   const consumer = group.consumer(read.consumer);
   if (consumer !== null) {
-    group.forEachPending(consumer, justAfter(after), PAST_IDS, (pending) => {
+    yield* group.visitPending(consumer, justAfter(after), (pending) => {
       const fields = group.stream.fieldsOf(pending.id);
       if (fields !== null) delivered.push(pending);
       return entries.push(entryReply(budget, pending.id, fields)) < read.count;
     });
   }
   group.meet(read.consumer, nowMs);
-  for (const pending of delivered) {
+  yield* countInSlices(delivered, (pending) => {
     const deliveries = addIntegers(pending.deliveries, 1) ?? pending.deliveries;
     group.assign({ ...pending, deliveredMs: nowMs, deliveries });
-  }
+  });
   return entries;
 }

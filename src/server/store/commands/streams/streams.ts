@@ -1,13 +1,17 @@
 /** The handlers of all commands on streams, and those that need no file of their own. */
+
 import type { streamCommands } from '../../../../base/resp/catalog/streams.js';
 import { type BinaryString, ErrorReply, NULL_ARRAY, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../errors.js';
+import type { LongTask } from '../../long-task.js';
 import { refuse } from '../../refusal.js';
 import { integerArgument } from '../arguments.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
+import { countInSlices } from '../elements/slices.js';
 import type { Execution, Handler, Handlers } from '../execution.js';
 import { type Integer, parseInteger } from '../integers.js';
+import { atOnce } from '../long-handlers.js';
 import { xadd, xtrim } from './additions.js';
 import { xautoclaim, xclaim } from './claims.js';
 import { rangeReply } from './entry-replies.js';
@@ -30,18 +34,18 @@ const BELOW_LENGTH = new ErrorReply(
 );
 
 export const streamHandlers: Handlers<typeof streamCommands> = {
-  XACK: xack,
+  XACK: atOnce(xack),
   XADD: xadd,
-  XAUTOCLAIM: xautoclaim,
-  XCLAIM: xclaim,
-  XDEL: xdel,
-  XGROUP: xgroup,
+  XAUTOCLAIM: atOnce(xautoclaim),
+  XCLAIM: atOnce(xclaim),
+  XDEL: atOnce(xdel),
+  XGROUP: atOnce(xgroup),
   XINFO: xinfo,
   XLEN: (execution, [, key = '']) => readStream(execution, key)?.length ?? 0,
   XPENDING: xpending,
   XRANGE: range(false),
   XREAD: xread,
-  XREADGROUP: xreadgroup,
+  XREADGROUP: atOnce(xreadgroup),
   XREVRANGE: range(true),
   XSETID: xsetid,
   XTRIM: xtrim,
@@ -67,10 +71,10 @@ function range(isReverse: boolean): Handler {
   };
 }
 
-function xdel(execution: Execution, [, key = '', ...texts]: readonly BinaryString[]): Reply {
+function* xdel(execution: Execution, [, key = '', ...texts]: readonly BinaryString[]): LongTask<Reply> {
   const stream = editStream(execution, key);
   if (stream === null) return 0;
-  const deleted = texts.map((text) => idArgument(text)).filter((id) => stream.delete(id)).length;
+  const deleted = yield* countInSlices(texts.map(idArgument), (id) => stream.delete(id));
   if (deleted > 0) stream.save(execution, key);
   return deleted;
 }

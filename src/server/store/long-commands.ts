@@ -1,0 +1,24 @@
+/** Which commands a node runs with pauses, because they may take long although they are short. */
+import { commandName } from './codec/command-codec.js';
+import type { ReadCommand } from './command.js';
+import { longHandlerOf } from './commands/command-table.js';
+import { COMBINING_COMMANDS } from './growth.js';
+import { DATABASE_COUNT } from './keyspace/keyspace.js';
+
+/** Their work depends on the data, not on their arguments. */
+const LONG_WRITES: ReadonlySet<string> = new Set([
+  ...COMBINING_COMMANDS,
+  ...['BZMPOP', 'ZMPOP', 'ZPOPMAX', 'ZPOPMIN', 'ZREMRANGEBYLEX', 'ZREMRANGEBYRANK', 'ZREMRANGEBYSCORE'],
+  ...['XAUTOCLAIM', 'XGROUP', 'XREADGROUP'],
+]);
+
+/** Whether the encoded command at `start` is one of these, or may contain one. */
+export function mayWriteLong(bytes: Uint8Array, start: number): boolean {
+  const name = commandName(bytes, start);
+  return name === null || LONG_WRITES.has(name);
+}
+
+/** Whether `readLong` must answer a command. */
+export function isLongRead({ arguments: [name = ''], database }: ReadCommand): boolean {
+  return longHandlerOf(name) !== null && database < DATABASE_COUNT;
+}
