@@ -3,32 +3,14 @@
  * a key costs in memory, the longest reply to a PING meanwhile, elections, and a restart with all the keys.
  * `npm run benchmark -- fill 2000000` sets the number of keys.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterCounters } from '../../src/cluster/client/cluster-counters.js';
 import type { MemberAddress } from '../../src/contracts/configuration/configuration.js';
 import { KEYS_MAX } from '../../src/verify/bench/protocols/request-template.js';
 import { BenchmarkCluster, timed } from './harness.js';
 import { fillKeys } from './load/fill-keys.js';
+import { longestPing } from './load/longest-ping.js';
 
 const VALUE_BYTES = 64;
-const PING_EVERY_MS = 2;
-const CALL_MS_MAX = 60_000;
-
-/** Sends PING to a node until `isDone`. Returns the longest time that a reply took, in milliseconds. */
-async function longestPing(
-  cluster: BenchmarkCluster,
-  member: MemberAddress,
-  isDone: () => boolean,
-): Promise<number> {
-  const connection = await cluster.connect(member);
-  let longest = 0;
-  while (!isDone()) {
-    longest = Math.max(longest, await timed(() => connection.call(['PING'], CALL_MS_MAX)));
-    await sleep(PING_EVERY_MS);
-  }
-  connection.close();
-  return longest;
-}
 
 /** For example `n1 231, n2 225, n3 240`. */
 function ofEach(members: readonly MemberAddress[], values: readonly number[]): string {

@@ -37,9 +37,12 @@ export function requireProgram(name: string): void {
 export class BenchmarkCluster {
   readonly home = new Home(mkdtempSync(join(tmpdir(), 'conclave-benchmark-')));
 
+  /** `launcher` is the `bin/run.js` of a build. */
+  private constructor(private readonly launcher: string) {}
+
   /** Runs `work` with an empty home folder, then stops and deletes everything that it started. */
-  static async run(work: (cluster: BenchmarkCluster) => Promise<void>): Promise<void> {
-    const cluster = new BenchmarkCluster();
+  static async run(work: (cluster: BenchmarkCluster) => Promise<void>, launcher = RUN): Promise<void> {
+    const cluster = new BenchmarkCluster(launcher);
     try {
       await work(cluster);
     } finally {
@@ -49,7 +52,10 @@ export class BenchmarkCluster {
   }
 
   conclave(...args: string[]): Promise<string> {
-    return program(process.execPath, [RUN, ...args], { ...process.env, CONCLAVE_HOME: this.home.folder });
+    return program(process.execPath, [this.launcher, ...args], {
+      ...process.env,
+      CONCLAVE_HOME: this.home.folder,
+    });
   }
 
   get members(): ClusterRecord['members'] {
