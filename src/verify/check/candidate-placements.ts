@@ -27,13 +27,11 @@ export class CandidatePlacements {
     for (const id of [...configuration.updates, ...configuration.overwrites]) {
       const operation = this.group.operations[id];
       if (operation === undefined || !mayBePlaced(operation)) continue;
-      const next = this.moves.place(configuration, operation, null);
+      const next = this.moves.place(configuration, operation);
       if (next !== null) yield next;
     }
     for (const [number, operation] of this.unknown(configuration, event)) {
-      if (!mayBePlaced(operation)) continue;
-      const next = this.moves.place(configuration, operation, number);
-      if (next !== null) yield next;
+      if (mayBePlaced(operation)) yield* this.moves.placeUnknown(configuration, operation, number);
     }
   }
 

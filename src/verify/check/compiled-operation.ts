@@ -1,7 +1,7 @@
 /** Prepares operations for the search: looks up their commands in the model, and classifies their effects. */
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
-import { ErrorReply, isError } from '../../base/resp/reply.js';
-import { type CommandWords, HistoryError, type Operation } from './history.js';
+import { ErrorReply } from '../../base/resp/reply.js';
+import { HistoryError, type Operation } from './history.js';
 import type { Effect } from './model/command-model.js';
 import { findModel } from './model/find-model.js';
 import type { Action, ModelledCommand } from './model/key-value-model.js';
@@ -25,7 +25,11 @@ export function compileOperation(operation: Operation): CompiledOperation {
   checkTimes(operation);
   const { command, completed, response } = operation;
   const isTransaction = command.kind === 'transaction';
-  const commands = (isTransaction ? command.commands : [command.words]).map(lookUp);
+  const isKnown = completed !== null;
+  const replies = isKnown ? repliesOf(response, isTransaction) : [];
+  const commands = (isTransaction ? command.commands : [command.words]).map(
+    (words, at): ModelledCommand => ({ words, model: findModel(words), recorded: replies[at] }),
+  );
   if (commands.length === 0) {
     throw new HistoryError(
       `Client ${JSON.stringify(operation.client)} sent a transaction without commands.`,
@@ -33,16 +37,14 @@ export function compileOperation(operation: Operation): CompiledOperation {
     );
   }
   const keys = [...new Set(commands.flatMap(({ model, words }) => model.keys(words)))];
-  const isKnown = completed !== null;
   if (isKnown) checkResponse(response);
-  const effect = isTransaction
-    ? effectOfTransaction(commands, isKnown, response)
-    : effectOf(commands[0], isKnown, response);
+  const effect = effectOfAll(commands.map(effectOf));
   return { source: operation, action: { isTransaction, commands }, keys, effect, isKnown };
 }
 
-function lookUp(words: CommandWords): ModelledCommand {
-  return { words, model: findModel(words) };
+function repliesOf(response: Reply, isTransaction: boolean): readonly Reply[] {
+  if (!isTransaction) return [response];
+  return Array.isArray(response) ? response : [];
 }
 
 function checkTimes({ client, invoked, completed }: Operation): void {
@@ -54,36 +56,28 @@ function checkTimes({ client, invoked, completed }: Operation): void {
   );
 }
 
-/**
- * Throws `HistoryError` unless the response is one that a command can give. Commands fail only with ERR;
- * other codes mean that the command was not run, or that its outcome is unknown.
- */
+/** Whether a command itself gives this error. Others mean that it was not run, or that its outcome is unknown. */
+export function isErrorOfCommand({ code }: ErrorReply): boolean {
+  return code === 'ERR' || code === 'WRONGTYPE' || code === 'BUSYGROUP' || code === 'NOGROUP';
+}
+
+/** Throws `HistoryError` unless the response is one that a command can give. */
 export function checkResponse(response: Reply): void {
-  if (!(response instanceof ErrorReply) || isError(response, 'ERR')) return;
+  if (!(response instanceof ErrorReply) || isErrorOfCommand(response)) return;
   throw new HistoryError(
     `The response "${response.message}" does not come from a command.`,
     'If the operation certainly had no effect, record it as "fail"; otherwise as "unknown".',
   );
 }
 
-function effectOf(command: ModelledCommand | undefined, isKnown: boolean, response: Reply): Effect {
-  if (command === undefined) return 'read';
-  const { model, words } = command;
+function effectOf({ model, words, recorded }: ModelledCommand): Effect {
+  if (recorded === undefined) return model.effect(words);
   const refusal = model.refusal?.(words);
-  const isRefused = response instanceof ErrorReply || (refusal !== undefined && sameReply(refusal, response));
-  return isKnown && isRefused ? 'read' : model.effect(words);
+  const isRefused = recorded instanceof ErrorReply || (refusal !== undefined && sameReply(refusal, recorded));
+  return isRefused ? 'read' : model.effect(words);
 }
 
-function effectOfTransaction(
-  commands: readonly ModelledCommand[],
-  isKnown: boolean,
-  response: Reply,
-): Effect {
-  const replies: readonly Reply[] = Array.isArray(response) ? response : [];
-  const effects = commands.map((command, at) => {
-    const reply = replies[at];
-    return effectOf(command, isKnown && reply !== undefined, reply ?? null);
-  });
+function effectOfAll(effects: readonly Effect[]): Effect {
   if (effects.every((effect) => effect === 'read')) return 'read';
   return effects.every((effect) => effect === 'overwrite') ? 'overwrite' : 'update';
 }

@@ -55,7 +55,8 @@ export function isOwed({ updates, owed }: Configuration, { id }: GroupOperation)
 export class Moves {
   constructor(
     private readonly group: Group,
-    private readonly spendStep: () => void,
+    /** Returns false once the search has to stop. */
+    private readonly spendStep: () => boolean,
   ) {}
 
   /** Handles the invocation of an operation with a known outcome. */
@@ -73,30 +74,42 @@ export class Moves {
     return overwrites === configuration.overwrites ? configuration : { ...configuration, overwrites };
   }
 
+  /** Places an operation with a known outcome, other than a read. Returns null if its response contradicts the state. */
+  place(configuration: Configuration, operation: GroupOperation): Configuration | null {
+    this.spendStep();
+    const { state, reply } = this.group.model.step(configuration.state, operation.action);
+    return sameReply(reply, operation.response) ? this.leadingTo(state, configuration, operation) : null;
+  }
+
   /**
-   * Places an operation other than a read. Returns null if its response contradicts the state. Also returns
-   * null if its outcome is unknown and it neither changes the state nor hides another operation, because then
-   * it might as well not happen. `usedClass` is the class number of an operation with an unknown outcome.
+   * Places an operation with an unknown outcome, in each way in which it may have run. Leaves out a way that neither changes
+   * the state nor hides another operation, because then it might as well not happen.
    */
-  place(
+  *placeUnknown(
     configuration: Configuration,
     operation: GroupOperation,
-    usedClass: number | null,
-  ): Configuration | null {
+    classNumber: number,
+  ): Generator<Configuration> {
     const { model } = this.group;
-    this.spendStep();
-    const { state, reply } = model.step(configuration.state, operation.action);
-    if (operation.isKnown && !sameReply(reply, operation.response)) return null;
+    for (const { state } of model.possibleSteps(configuration.state, operation.action)) {
+      if (!this.spendStep()) return;
+      const isIdle =
+        model.equal(state, configuration.state) && this.overwrittenBy(operation, configuration).length === 0;
+      if (isIdle) continue;
+      const used = inserted(configuration.used, classNumber);
+      yield this.leadingTo(state, { ...configuration, used }, operation);
+    }
+  }
+
+  private leadingTo(state: KeyState, configuration: Configuration, operation: GroupOperation): Configuration {
     const { id } = operation;
     const unseen = this.overwrittenBy(operation, configuration);
-    const isIdle = unseen.length === 0 && model.equal(state, configuration.state);
-    if (!operation.isKnown && isIdle) return null;
     const next = {
       state,
       updates: removed(configuration.updates, id),
       owed: unseen.reduce((owed, each) => removed(owed, each.id), removed(configuration.owed, id)),
       overwrites: removed(configuration.overwrites, id),
-      used: usedClass === null ? configuration.used : inserted(configuration.used, usedClass),
+      used: configuration.used,
       placed: after(configuration.placed, operation, unseen),
     };
     return state === configuration.state ? next : this.settle(next, next.owed);

@@ -7,7 +7,7 @@ import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import { type CompiledOperation, compileOperation } from './compiled-operation.js';
 import type { Operation } from './history.js';
 import { KeyValueModel } from './model/key-value-model.js';
-import type { KeyState } from './model/values.js';
+import type { KeyState, Value } from './model/values.js';
 import { sameReply } from './same-reply.js';
 import { inserted, removed, type SortedNumbers } from './sorted-numbers.js';
 import type { Violation } from './verdict.js';
@@ -24,7 +24,7 @@ export interface LastOperation {
 
 interface PossibleState {
   /** The values of the operation's keys just before it took effect; null if a key did not exist. */
-  readonly values: ReadonlyMap<BinaryString, BinaryString | null>;
+  readonly values: ReadonlyMap<BinaryString, Value>;
   readonly expected: Reply;
 }
 
@@ -105,8 +105,7 @@ class Orders {
         continue;
       }
       for (const number of this.open) {
-        const next = branch.done.includes(number) ? null : this.after(branch, number);
-        if (next !== null) add(next);
+        if (!branch.done.includes(number)) for (const next of this.after(branch, number)) add(next);
       }
       if (this.steps > STEPS_MAX) return;
     }
@@ -114,17 +113,18 @@ class Orders {
     this.branches = completed;
   }
 
-  /** Null if the operation cannot take effect here, or if that would make no difference. */
-  private after(branch: Branch, number: number): Branch | null {
+  /** Nothing if the operation cannot take effect here, or if that would make no difference. */
+  private *after(branch: Branch, number: number): Generator<Branch> {
     const operation = this.operations[number];
-    if (operation === undefined) return null;
-    const { state, reply } = this.step(branch.state, operation);
+    if (operation === undefined) return;
     const done = inserted(branch.done, number);
-    if (operation === this.suspect) return { state, done, found: branch.state };
-    const isPossible = operation.isKnown
-      ? sameReply(reply, operation.source.response)
-      : state !== branch.state;
-    return isPossible ? { ...branch, state, done } : null;
+    for (const { state, reply } of this.model.possibleSteps(branch.state, operation.action)) {
+      this.steps += 1;
+      if (this.steps > STEPS_MAX) return;
+      if (operation === this.suspect) yield { state, done, found: branch.state };
+      else if (operation.isKnown ? sameReply(reply, operation.source.response) : state !== branch.state)
+        yield { ...branch, state, done };
+    }
   }
 
   /** A read changes nothing, so it takes effect as soon as its response matches. */

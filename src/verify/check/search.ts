@@ -55,7 +55,11 @@ export class Search {
     private readonly group: Group,
     private readonly budget: Budget,
   ) {
-    this.moves = new Moves(group, () => budget.spendStep());
+    this.moves = new Moves(group, () => {
+      budget.spendStep();
+      budget.hold(group.model.table.takeNewBytes());
+      return budget.exceeded === null;
+    });
     this.visited = new Visited(group, (bytes) => budget.hold(bytes));
     this.candidates = new CandidatePlacements(group, this.moves);
     this.furthest = initialConfiguration(group);
@@ -140,7 +144,7 @@ export class Search {
   private placeTarget({ target, head }: Frame, configuration: Configuration): Configuration | null {
     if (target.effect === 'read' || !isOpen(configuration, target)) return null;
     const unseen = head === 0 ? null : unseenWrite(configuration);
-    return isPointless(unseen, target) ? null : this.moves.place(configuration, target, null);
+    return isPointless(unseen, target) ? null : this.moves.place(configuration, target);
   }
 
   /** Adds the configurations that result from placing one other operation to the queue. */

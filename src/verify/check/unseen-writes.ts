@@ -90,6 +90,7 @@ function isIndistinguishable(
   model: KeyValueModel,
 ): boolean {
   if (keys.length !== 1) return false;
-  const next = model.step(state, action);
-  return isKnown ? !sameReply(next.reply, source.response) : model.equal(next.state, state);
+  if (isKnown) return !sameReply(model.step(state, action).reply, source.response);
+  for (const next of model.possibleSteps(state, action)) if (!model.equal(next.state, state)) return false;
+  return true;
 }

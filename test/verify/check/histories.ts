@@ -51,11 +51,10 @@ export function isLinearizable(operations: readonly Operation[]): boolean {
     const firstEnd = Math.min(...rest.map(({ source }) => source.completed ?? Number.POSITIVE_INFINITY));
     return rest.some((each) => {
       if (each.source.invoked > firstEnd) return false;
-      const next = model.step(state, each.action);
-      if (each.isKnown && !sameReply(next.reply, each.source.response)) return false;
-      return tryFrom(
-        next.state,
-        rest.filter((other) => other !== each),
+      const others = rest.filter((other) => other !== each);
+      return [...model.possibleSteps(state, each.action)].some(
+        (next) =>
+          (!each.isKnown || sameReply(next.reply, each.source.response)) && tryFrom(next.state, others),
       );
     });
   };

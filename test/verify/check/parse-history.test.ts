@@ -175,7 +175,7 @@ describe('an invalid history is rejected', () => {
       [invoke(1, { command: ['GET', { base64: '/w' }] })],
       /^Line 1: Invalid "base64": "\/w"/,
     ],
-    ['with an unsupported command', [invoke(1, { command: ['LPUSH', 'k', 'v'] })], /^Line 1: .*"LPUSH"/],
+    ['with an unsupported command', [invoke(1, { command: ['PFADD', 'k', 'v'] })], /^Line 1: .*"PFADD"/],
     [
       'with a key that expires',
       [invoke(1, { command: ['SET', 'k', 'v', 'EX', 1] })],

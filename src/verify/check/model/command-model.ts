@@ -18,7 +18,8 @@ export interface CommandModel {
   /** Any other problem with the words, as the end of a sentence, or null. */
   readonly objection?: (words: CommandWords) => string | null;
   readonly keys: (words: CommandWords) => CommandWords;
-  readonly apply: (values: Values, words: CommandWords) => Reply;
+  /** `recorded` is the response in the history, for commands that have several right ones. */
+  readonly apply: (values: Values, words: CommandWords, recorded?: Reply) => Reply;
   readonly effect: (words: CommandWords) => Effect;
   /** The response, if there is only one, that shows that nothing changed. Errors always do. */
   readonly refusal?: (words: CommandWords) => Reply | undefined;
@@ -50,3 +51,22 @@ export const everyOtherKey = (words: CommandWords): CommandWords =>
 export const reads = (): Effect => 'read';
 export const overwrites = (): Effect => 'overwrite';
 export const updates = (): Effect => 'update';
+
+type Details = Partial<Pick<CommandModel, 'objection' | 'keys' | 'refusal'>>;
+type Describe = (
+  usage: string,
+  takes: CommandModel['takes'],
+  apply: CommandModel['apply'],
+  details?: Details,
+) => NamedModel;
+
+/** The first word of `usage` is the name. By default, the first argument is the only key. */
+const describing =
+  (effect: () => Effect): Describe =>
+  (usage, takes, apply, details) => [
+    usage.split(' ')[0] ?? '',
+    { usage, takes, apply, effect, keys: firstKey, ...details },
+  ];
+
+export const reader: Describe = describing(reads);
+export const updater: Describe = describing(updates);

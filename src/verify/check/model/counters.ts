@@ -12,18 +12,22 @@ const BITS = 64;
 const LEAST = -(2n ** 63n);
 
 /** Accepts only canonical decimals: no plus sign, leading zeros or spaces. Null if not a 64-bit integer. */
-function integerOf(text: BinaryString): bigint | null {
+export function integerOf(text: BinaryString): bigint | null {
   if (!/^(?:0|-?[1-9]\d{0,18})$/.test(text)) return null;
   const value = BigInt(text);
   return BigInt.asIntN(BITS, value) === value ? value : null;
 }
 
-function add(values: Values, key: BinaryString, increment: bigint): Reply {
+export function sumOf(current: bigint, increment: bigint): bigint | ErrorReply {
+  const sum = current + increment;
+  return BigInt.asIntN(BITS, sum) === sum ? sum : WOULD_OVERFLOW;
+}
+
+export function add(values: Values, key: BinaryString, increment: bigint): Reply {
   const current = integerOf(values.read(key) ?? '0');
   if (current === null) return NOT_AN_INTEGER;
-  const sum = current + increment;
-  if (BigInt.asIntN(BITS, sum) !== sum) return WOULD_OVERFLOW;
-  values.write(key, String(sum));
+  const sum = sumOf(current, increment);
+  if (typeof sum === 'bigint') values.write(key, String(sum));
   return sum;
 }
 

@@ -2,15 +2,20 @@
  * The model: the responses of a store with a few keys when operations run one after another. It shares no
  * code with the real store, so that the two cannot share a bug. Left out on purpose: keys that expire.
  */
-import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { CommandWords } from '../history.js';
 import type { CommandModel } from './command-model.js';
-import { type KeyState, Values } from './values.js';
+import { ValueTable } from './value-table.js';
+import { type KeyState, type Value, Values, WRONG_TYPE } from './values.js';
+
+const WRONG_TYPE_REPLY = new ErrorReply('WRONGTYPE Operation against a key holding the wrong kind of value');
 
 /** A command with its model. */
 export interface ModelledCommand {
   readonly words: CommandWords;
   readonly model: CommandModel;
+  /** Its response in the history, if it has one. */
+  readonly recorded?: Reply | undefined;
 }
 
 /** A single command, or several that are applied atomically. */
@@ -26,13 +31,12 @@ export interface Step {
 }
 
 export class KeyValueModel {
+  readonly table = new ValueTable();
   private readonly values: Values;
-  /** A small number for each value, so that states are cheap to compare. */
-  private readonly nameOf = new Map<BinaryString | null, number>();
 
   /** `numberOf` numbers the keys, starting at 0. */
   constructor(private readonly numberOf: ReadonlyMap<BinaryString, number>) {
-    this.values = new Values(numberOf);
+    this.values = new Values(numberOf, this.table);
   }
 
   /** The state in which no key exists. */
@@ -47,22 +51,30 @@ export class KeyValueModel {
     return this.values.end();
   }
 
-  /** Null if the key does not exist. */
-  valueOf(state: KeyState, key: BinaryString): BinaryString | null {
+  valueOf(state: KeyState, key: BinaryString): Value {
     this.values.start(state);
-    return this.values.read(key);
+    return this.values.find(key);
   }
 
-  step(state: KeyState, action: Action): Step {
+  /** Where the store is free to choose, the model follows the recorded response, or else `choices`. */
+  step(state: KeyState, action: Action, choices?: readonly number[]): Step {
     const { values } = this;
-    values.start(state);
+    values.start(state, choices);
     const [first] = action.commands;
-    if (!action.isTransaction && first !== undefined) {
-      const reply = first.model.apply(values, first.words);
-      return { state: values.end(), reply };
-    }
-    const reply = action.commands.map(({ model, words }) => model.apply(values, words));
+    const reply =
+      action.isTransaction || first === undefined
+        ? action.commands.map((command) => this.apply(command))
+        : this.apply(first);
     return { state: values.end(), reply };
+  }
+
+  /** All that an action without a recorded response may do: SPOP may have removed any member. */
+  *possibleSteps(state: KeyState, action: Action): Generator<Step> {
+    for (let choices: readonly number[] | null = []; choices !== null; ) {
+      const step = this.step(state, action, choices);
+      choices = nextChoices(choices, this.values.options);
+      yield step;
+    }
   }
 
   equal(left: KeyState, right: KeyState): boolean {
@@ -72,14 +84,23 @@ export class KeyValueModel {
   /** States have the same fingerprint if and only if they are equal. */
   fingerprint(state: KeyState): string {
     let text = '';
-    for (const value of state) text += `${this.shortName(value)},`;
+    for (const value of state) text += `${this.table.numberOf(value)},`;
     return text;
   }
 
-  private shortName(value: BinaryString | null): number {
-    const known = this.nameOf.get(value);
-    if (known !== undefined) return known;
-    this.nameOf.set(value, this.nameOf.size);
-    return this.nameOf.size - 1;
+  private apply({ model, words, recorded }: ModelledCommand): Reply {
+    try {
+      return model.apply(this.values, words, recorded);
+    } catch (error) {
+      if (error !== WRONG_TYPE) throw error;
+      return WRONG_TYPE_REPLY;
+    }
   }
+}
+
+/** Counts up like an odometer whose wheels have `options` positions. Null after the last combination. */
+function nextChoices(choices: readonly number[], options: readonly number[]): readonly number[] | null {
+  const last = options.findLastIndex((count, at) => (choices[at] ?? 0) + 1 < count);
+  if (last < 0) return null;
+  return options.slice(0, last + 1).map((_, at) => (choices[at] ?? 0) + (at === last ? 1 : 0));
 }

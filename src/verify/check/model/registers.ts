@@ -10,7 +10,7 @@ import {
   SYNTAX_ERROR,
   updates,
 } from './command-model.js';
-import type { Values } from './values.js';
+import type { Value, Values } from './values.js';
 
 type Condition = 'NX' | 'XX' | 'IFEQ';
 
@@ -65,21 +65,22 @@ function set(values: Values, words: CommandWords): Reply {
   const [, key = '', value = ''] = words;
   const options = setOptions(words);
   if (options === null) return SYNTAX_ERROR;
-  const old = values.read(key);
-  const holds = conditionHolds(options, old);
+  const needsString = options.returnsOld || options.condition === 'IFEQ';
+  const old = needsString ? values.read(key) : null;
+  const holds = conditionHolds(options, values.find(key));
   if (holds) values.write(key, value);
   if (options.returnsOld) return old;
   return holds ? OK : null;
 }
 
-function conditionHolds({ condition, expected }: SetOptions, old: BinaryString | null): boolean {
+function conditionHolds({ condition, expected }: SetOptions, old: Value): boolean {
   if (condition === null) return true;
   if (condition === 'NX') return old === null;
   return old !== null && (condition === 'XX' || old === expected);
 }
 
 function setnx(values: Values, [, key = '', value = '']: CommandWords): Reply {
-  if (values.read(key) !== null) return 0;
+  if (values.find(key) !== null) return 0;
   values.write(key, value);
   return 1;
 }

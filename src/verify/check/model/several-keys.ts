@@ -20,7 +20,7 @@ const NO_SUCH_KEY = new ErrorReply('ERR no such key');
 function remove(values: Values, [, ...keys]: CommandWords): Reply {
   let removed = 0;
   for (const key of keys) {
-    if (values.read(key) !== null) removed += 1;
+    if (values.find(key) !== null) removed += 1;
     values.write(key, null);
   }
   return removed;
@@ -28,7 +28,7 @@ function remove(values: Values, [, ...keys]: CommandWords): Reply {
 
 /** A key that is given twice counts twice. */
 function exists(values: Values, [, ...keys]: CommandWords): Reply {
-  return keys.filter((key) => values.read(key) !== null).length;
+  return keys.filter((key) => values.find(key) !== null).length;
 }
 
 function mset(values: Values, words: CommandWords): Reply {
@@ -37,13 +37,13 @@ function mset(values: Values, words: CommandWords): Reply {
 }
 
 function msetnx(values: Values, words: CommandWords): Reply {
-  if (everyOtherKey(words).some((key) => values.read(key) !== null)) return 0;
+  if (everyOtherKey(words).some((key) => values.find(key) !== null)) return 0;
   mset(values, words);
   return 1;
 }
 
 function rename(values: Values, [, source = '', target = '']: CommandWords): Reply {
-  const value = values.read(source);
+  const value = values.find(source);
   if (value === null) return NO_SUCH_KEY;
   values.write(source, null);
   values.write(target, value);
@@ -52,8 +52,8 @@ function rename(values: Values, [, source = '', target = '']: CommandWords): Rep
 
 function renamenx(values: Values, words: CommandWords): Reply {
   const [, source = '', target = ''] = words;
-  if (values.read(source) === null) return NO_SUCH_KEY;
-  if (values.read(target) !== null) return 0;
+  if (values.find(source) === null) return NO_SUCH_KEY;
+  if (values.find(target) !== null) return 0;
   rename(values, words);
   return 1;
 }
@@ -89,7 +89,8 @@ export const severalKeysModels: readonly NamedModel[] = [
       usage: 'MGET key …',
       takes: atLeast(2),
       keys: allKeys,
-      apply: (values, [, ...keys]) => keys.map((key) => values.read(key)),
+      apply: (values, [, ...keys]) =>
+        keys.map((key) => (typeof values.find(key) === 'string' ? values.read(key) : null)),
       effect: reads,
     },
   ],

@@ -1,8 +1,8 @@
 /** Explains a finding: what happened, what should have happened, and the operations that show it. */
 
-import { toPrintable, toPrintableText } from '../../../base/text/printable.js';
+import { toPrintableText } from '../../../base/text/printable.js';
 import { formatReply } from '../../../base/text/reply-text.js';
-import { clipped, formatCommand, formatResponse } from '../../check/operation-text.js';
+import { clipped, formatCommand, formatResponse, formatValue } from '../../check/operation-text.js';
 import type { LastOperation } from '../../check/possible-states.js';
 import { faultsAround, formatFault } from '../fault-text.js';
 import type { Finding, RunOperation, TortureRun } from '../run.js';
@@ -54,7 +54,7 @@ ${statesText(last.states)}`;
 function statesText(states: LastOperation['states']): Html {
   const rows = states.map(({ expected, values }) => ({
     cells: [
-      clipped([...values].map(([key, value]) => valueText(key, value)).join(', ')),
+      clipped([...values].map(([key, value]) => formatValue(key, value)).join(', ')),
       clipped(formatReply(expected)),
     ],
   }));
@@ -73,10 +73,4 @@ function missedText({ client, command, endedMs, invokedMs, node, outcome }: RunO
       : 'and whose outcome was unknown';
   return html`The response misses <code>${formatCommand(command)}</code>, which client ${clipped(toPrintableText(client))}
 had sent to ${node} at ${momentText(invokedMs)} ${result}.`;
-}
-
-function valueText(key: string, value: string | null): string {
-  return value === null
-    ? `${toPrintable(key)} does not exist`
-    : `${toPrintable(key)} is ${toPrintable(value)}`;
 }
