@@ -23,7 +23,13 @@ export class HistoryClients {
   constructor(cluster: ObservedCluster, engine: EngineName, seed: number) {
     const clients = Array.from({ length: GROUPS }, (_, place) => {
       const random = new Random(seed, `group ${place}`);
-      const group = new KeyGroup({ prefix: `g${place}`, keys: KEYS, traits: ENGINES[engine], random });
+      const group = new KeyGroup({
+        prefix: `g${place}`,
+        keys: KEYS,
+        workload: 'strings',
+        traits: ENGINES[engine],
+        random,
+      });
       return Array.from({ length: CLIENTS_PER_GROUP }, (__, node) => ({
         name: `c${place}.${node}`,
         node,

@@ -4,10 +4,9 @@
  */
 
 import type { Random } from '../../base/random/random.js';
-import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { ErrorReply, isError, type Reply } from '../../base/resp/reply.js';
-import type { SingleCommand, WriteCommand } from '../../server/store/command.js';
 import type { HistoryCommand, Operation } from '../check/history.js';
+import { plainReply } from '../workload/plain-reply.js';
 import { OperationSource, type Workload } from '../workload/workload.js';
 import type { EventQueue } from './event-queue.js';
 import type { SimulatedNode } from './simulated-node.js';
@@ -92,12 +91,10 @@ export class Clients {
   /** Sends one request to `node`. Calls `answered` at most once, and never if the process crashes. */
   send(node: SimulatedNode, command: HistoryCommand, answered: (reply: Reply) => void): void {
     node.plan(this.random.between(0, LATENCY_MS_MAX), () => {
-      const engine = node.replica?.engine;
-      if (engine === undefined) return;
-      const answer = (reply: Reply): void =>
-        this.queue.after(this.random.between(0, LATENCY_MS_MAX), () => answered(reply));
-      if (isRead(command)) engine.read(singleOf(command), 'linearizable', answer);
-      else engine.write(writeOf(command), answer);
+      node.frontEnd?.run(command, (reply) => {
+        const plain = plainReply(reply);
+        this.queue.after(this.random.between(0, LATENCY_MS_MAX), () => answered(plain));
+      });
     });
   }
 
@@ -162,6 +159,7 @@ export class Clients {
     this.observer.completed(client, command, reply ?? null);
     if (reply !== undefined && isRefusal(reply)) return;
     const isKnown = reply !== undefined && !isUnknown(reply);
+    if (!isKnown) this.source.noteUnknown(command);
     const completed = isKnown ? this.queue.nowMs : null;
     this.history.push({ client, command, invoked, completed, response: isKnown ? reply : null });
   }
@@ -186,21 +184,6 @@ function createSessions({ sessions, readers, pauseMsMax }: Workload): readonly S
 /** Clients cannot connect to a process that is down or paused. */
 function isUp(node: SimulatedNode): boolean {
   return node.replica !== null && !node.isPaused;
-}
-
-function isRead(command: HistoryCommand): boolean {
-  return command.kind === 'single' && describedCommand(command.words[0] ?? '')?.kind === 'read';
-}
-
-function singleOf(command: HistoryCommand): SingleCommand {
-  const words = command.kind === 'single' ? command.words : [];
-  return { kind: 'single', database: 0, arguments: words };
-}
-
-function writeOf(command: HistoryCommand): WriteCommand {
-  if (command.kind === 'single') return singleOf(command);
-  const commands = command.commands.map((words) => singleOf({ kind: 'single', words }));
-  return { kind: 'transaction', watched: [], commands };
 }
 
 function isUnknown(reply: Reply): boolean {

@@ -6,7 +6,8 @@
 
 import { Random } from '../../base/random/random.js';
 import type { StepPlan } from '../../contracts/faults/plan-fault.js';
-import { drawWorkload, ofSingleKeys } from '../workload/workload.js';
+import { ENGINES } from '../../contracts/report/engines.js';
+import { drawWorkload, ofSingleKeys, withApplications } from '../workload/workload.js';
 import { drawFaults } from './faults/draw-faults.js';
 import { drawSpareCount } from './faults/draw-member-changes.js';
 import { DEMOTED, KEPT } from './faults/members.js';
@@ -23,13 +24,30 @@ import {
 const NODES_MAX = 7;
 /** The share of runs in which the members of the cluster change. */
 const CHANGING_RUNS = 0.2;
+/** The share of runs whose clients use only strings. */
+const STRING_RUNS = 0.5;
+/** With smaller pieces, a snapshot of long elements takes longer than a node has to catch up. */
+const LONG_ELEMENTS_CHUNK_BYTES_MIN = 1_000;
 /** How long a run continues after its schedule. */
 const AFTER_SCHEDULE_MS = 5_000;
 
 export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
   const drawn = drawRaftPlan(seed, choices);
-  const plan = choices.engine === 'paxos' ? asPaxosPlan(drawn) : drawn;
+  const plan = withWorkload(choices.engine === 'paxos' ? asPaxosPlan(drawn) : drawn, choices);
   return choices.schedule === undefined ? plan : withSchedule(plan, choices.schedule, choices.durationMs);
+}
+
+/** Draws from streams of its own, so that the rest of the plan is the same for every workload. */
+function withWorkload(plan: Plan, choices: PlanChoices): Plan {
+  const drawn = new Random(plan.seed, 'types').chance(STRING_RUNS) ? 'strings' : 'all';
+  if ((choices.workload ?? drawn) === 'strings') return plan;
+  const workload = withApplications(
+    plan.workload,
+    ENGINES[plan.engine],
+    new Random(plan.seed, 'applications'),
+  );
+  const chunkBytesMin = workload.elementBytes === 0 ? 0 : LONG_ELEMENTS_CHUNK_BYTES_MIN;
+  return { ...plan, workload, snapshotChunkBytesMax: Math.max(plan.snapshotChunkBytesMax, chunkBytesMin) };
 }
 
 function withSchedule(drawn: Plan, { founders, steps }: PlannedSchedule, chosenMs?: number): Plan {

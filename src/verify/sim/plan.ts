@@ -5,7 +5,7 @@
 import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import type { OwnEngineName } from '../../contracts/report/engines.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
-import type { Workload } from '../workload/workload.js';
+import type { Workload, WorkloadName } from '../workload/workload.js';
 import type { PlannedFault } from './faults/planned-fault.js';
 import type { Latency } from './network.js';
 import type { PaxosPlan } from './paxos-plan.js';
@@ -43,6 +43,7 @@ export interface PlanChoices {
   readonly durationMs?: number;
   /** The number of founders. */
   readonly nodeCount?: number;
+  readonly workload?: WorkloadName;
   /** Names of the kinds of faults to draw from. */
   readonly faults?: readonly string[];
   /** Replaces the drawn faults and nodes. */

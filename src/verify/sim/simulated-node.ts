@@ -7,10 +7,12 @@ import type { Random } from '../../base/random/random.js';
 import type { ReplicaEvent } from '../../contracts/trace/events.js';
 import { FORMATS } from '../../contracts/versions/formats.js';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
+import type { Engine } from '../../server/replica/engine.js';
 import type { Host } from '../../server/replica/host.js';
 import { RaftReplica } from '../../server/replica/raft/raft-replica.js';
 import type { ReplicaMessage } from '../../server/replica/replica-message.js';
 import { StepFeed } from '../../server/replica/step-feed.js';
+import type { Interpreter } from '../../server/store/commands/scripts/interpreter.js';
 import { DiskFailureError, LostWritesError } from '../../server/wal/errors.js';
 import type { FileSystem } from '../../server/wal/files/file-system.js';
 import { encodeLoss, LOSS_FILE, type Loss } from '../../server/wal/loss.js';
@@ -21,6 +23,7 @@ import type { DiskOperation } from './disk/simulated-file.js';
 import type { OpenReplica, Sabotage, SimulatedReplica } from './engines/open-replica.js';
 import type { EventQueue } from './event-queue.js';
 import { NodeFaults } from './faults/node-faults.js';
+import type { FrontEnd } from './front-end.js';
 import { ViolationError } from './violation.js';
 
 /** The delay of `setImmediate`: long enough to batch messages that arrive together. */
@@ -33,11 +36,14 @@ export type ProcessChange = 'started' | 'killed' | 'lost power' | 'damaged' | 'p
 export interface NodePorts {
   readonly queue: EventQueue;
   readonly random: Random;
+  readonly interpreter?: Interpreter;
   /** See `SimulatedEngine`. */
   readonly recoversFrom: readonly Loss['of'][];
   /** Returns false if there is no connection. */
   send(from: NodeId, to: NodeId, message: ReplicaMessage): boolean;
   record(node: NodeId, event: ReplicaEvent): void;
+  /** Called when a process is ready for clients. */
+  openFrontEnd?(engine: Engine, host: Host): FrontEnd;
   /** Called after each step of the node. */
   stepped(node: SimulatedNode): void;
   changed(node: SimulatedNode, change: ProcessChange, why: string): void;
@@ -47,6 +53,7 @@ export interface NodePorts {
 /** One process of the node. A new process shares no memory with an old one. */
 interface Incarnation {
   replica: SimulatedReplica | null;
+  frontEnd: FrontEnd | null;
   /** Actions that wait until the process is resumed. */
   readonly backlog: (() => void)[];
 }
@@ -82,6 +89,11 @@ export class SimulatedNode {
   /** Null while the process is down or still reading its disk. */
   get replica(): SimulatedReplica | null {
     return this.incarnation?.replica ?? null;
+  }
+
+  /** Null until the replica has started. */
+  get frontEnd(): FrontEnd | null {
+    return this.incarnation?.frontEnd ?? null;
   }
 
   /** The replica if the engine is Raft, else null. */
@@ -122,7 +134,7 @@ export class SimulatedNode {
   /** Does nothing if the process is running, or if the node is not deployed. */
   start(): void {
     if (this.incarnation !== null || !this.isDeployed) return;
-    const incarnation: Incarnation = { replica: null, backlog: [] };
+    const incarnation: Incarnation = { replica: null, frontEnd: null, backlog: [] };
     this.incarnation = incarnation;
     this.ports.changed(this, 'started', '');
     const { wrapDisk } = this.sabotage;
@@ -137,7 +149,10 @@ export class SimulatedNode {
       .then((replica) => {
         if (this.incarnation !== incarnation) return;
         incarnation.replica = replica;
-        this.run(incarnation, () => replica.start());
+        this.run(incarnation, () => {
+          replica.start();
+          incarnation.frontEnd = this.ports.openFrontEnd?.(replica.engine, host) ?? null;
+        });
       })
       .catch((error: unknown) => this.failed(incarnation, error));
   }
@@ -290,6 +305,7 @@ export class SimulatedNode {
     return {
       fileSystem,
       log: LOG,
+      ...(ports.interpreter !== undefined && { interpreter: ports.interpreter }),
       nowMs: clock.nowMs,
       wallMs: clock.wallMs,
       clusterVersion: () => FORMATS.clusterVersion.version,

@@ -7,8 +7,13 @@ import { Random } from '../../base/random/random.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import { newConfiguration } from '../../protocols/consensus/configuration.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
+import type { Engine } from '../../server/replica/engine.js';
+import type { Host } from '../../server/replica/host.js';
 import type { ReplicaMessage } from '../../server/replica/replica-message.js';
+import type { Interpreter } from '../../server/store/commands/scripts/interpreter.js';
 import type { CheckResult } from '../check/verdict.js';
+import { judgeMessages, type Subscription } from '../workload/judge-messages.js';
+import { publishes } from '../workload/workload.js';
 import { checkOperations } from './check-operations.js';
 import { type ClientObserver, Clients } from './clients.js';
 import { TraceDigest } from './digest.js';
@@ -18,6 +23,7 @@ import type { Sabotage } from './engines/open-replica.js';
 import { paxosEngine } from './engines/paxos.js';
 import { raftEngine } from './engines/raft.js';
 import { EventQueue } from './event-queue.js';
+import { FrontEnd } from './front-end.js';
 import { TimeCheck } from './invariants/time-is-right.js';
 import { Liveness } from './liveness.js';
 import { Nemesis } from './nemesis.js';
@@ -26,7 +32,7 @@ import { Operator } from './operator.js';
 import { foundersOf, type Plan } from './plan.js';
 import { SimulatedNode } from './simulated-node.js';
 import type { Step } from './steps.js';
-import type { Violation, ViolationError } from './violation.js';
+import { type Violation, ViolationError } from './violation.js';
 
 export interface RunOptions {
   readonly sabotage?: Sabotage;
@@ -46,17 +52,15 @@ export interface RunResult {
   readonly steps: number;
   readonly committed: number;
   readonly operations: number;
+  /** The number of messages that subscribers received. */
+  readonly delivered: number;
   /** `Unknown`: the history was too hard to check within the bounds. Null: the run ended with a violation. */
   readonly linearizability: CheckResult['verdict'] | null;
 }
 
 const ENGINES = { raft: raftEngine, paxos: paxosEngine };
 
-export async function simulate(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
-  return new Simulation(plan, options).run();
-}
-
-class Simulation {
+export class Simulation {
   private readonly queue = new EventQueue();
   private readonly digest = new TraceDigest();
   private readonly network: Network;
@@ -66,12 +70,15 @@ class Simulation {
   private readonly watch: EngineWatch;
   private readonly clients: Clients;
   private readonly nemesis: Nemesis;
+  private readonly subscriptions: Subscription[] = [];
   private violation: Violation | null = null;
   private steps = 0;
 
   constructor(
     private readonly plan: Plan,
     private readonly options: RunOptions,
+    /** `random` is for `math.random`. */
+    private readonly interpreterOf: (random: () => number) => Interpreter,
   ) {
     const random = new Random(plan.seed, 'run');
     this.engine = ENGINES[plan.engine];
@@ -109,6 +116,7 @@ class Simulation {
       steps,
       committed: this.watch.committedCount,
       operations: this.clients.history.length,
+      delivered: this.subscriptions.reduce((count, { messages }) => count + messages.length, 0),
       linearizability: verdict,
     };
   }
@@ -131,7 +139,9 @@ class Simulation {
     const ports = {
       queue: this.queue,
       random,
+      interpreter: this.interpreterOf(random.next),
       recoversFrom: this.engine.recoversFrom,
+      openFrontEnd: (engine: Engine, host: Host) => this.openFrontEnd(id, engine, host),
       send: (from: NodeId, to: NodeId, message: ReplicaMessage) => this.send(from, to, message),
       record: (id: NodeId, event: Extract<Step, { type: 'event' }>['event']) => {
         this.step({ type: 'event', timeMs: this.nowMs, node: id, event });
@@ -150,6 +160,17 @@ class Simulation {
     const { sabotage = {} } = this.options;
     const founders = newConfiguration(foundersOf(plan));
     return new SimulatedNode(id, founders, this.engine.openReplica(plan, id, sabotage), ports, sabotage);
+  }
+
+  private openFrontEnd(node: NodeId, engine: Engine, host: Host): FrontEnd {
+    const frontEnd = new FrontEnd(engine, host, this.plan);
+    if (!publishes(this.plan.workload)) return frontEnd;
+    frontEnd.subscribe(() => {
+      const messages: string[] = [];
+      this.subscriptions.push({ node, messages });
+      return messages;
+    });
+    return frontEnd;
   }
 
   private createClients(random: Random): Clients {
@@ -260,6 +281,8 @@ class Simulation {
   private checkHistory(): CheckResult['verdict'] {
     const { verdict, error } = checkOperations(this.clients.history);
     if (error !== null) this.violated(error);
+    const problem = judgeMessages(this.clients.history, this.subscriptions);
+    if (problem !== null) this.violated(new ViolationError('messages are right', problem));
     return verdict;
   }
 

@@ -1,8 +1,10 @@
 /** The clients of a torture run: spread over all nodes, a few for each group of keys. */
+
 import { Random } from '../../base/random/random.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import type { ClientPlan } from '../workload/clients/load.js';
 import { KeyGroup } from '../workload/key-group.js';
+import { CHANNEL } from '../workload/workload.js';
 import type { TorturePlan } from './plan.js';
 
 /** Enough for conflicts, and few enough to check their history. */
@@ -15,13 +17,22 @@ const READ_MS_MAX = 1000;
 /** Longer than a node takes to report the outcome of a write: each unknown one makes the history harder to check. */
 const WRITE_MARGIN_MS = 1000;
 
+export const channelOf = (prefix: string): string => `${prefix}${CHANNEL}`;
+
 /** `prefix` begins the name of every key. */
 export function keyGroupsOf({ traits }: Backend, plan: TorturePlan, prefix: string): readonly KeyGroup[] {
   const length = Math.min(plan.keys, Math.ceil(plan.clients / CLIENTS_PER_GROUP));
   return Array.from({ length }, (_, place) => {
     const random = new Random(plan.seed, `keys ${place}`);
     const keys = Math.ceil((plan.keys - place) / length);
-    return new KeyGroup({ prefix: `${prefix}${place + 1}`, keys, traits, random });
+    return new KeyGroup({
+      prefix: `${prefix}${place + 1}`,
+      keys,
+      workload: plan.workload,
+      channel: channelOf(prefix),
+      traits,
+      random,
+    });
   });
 }
 

@@ -1,5 +1,7 @@
 /** What a torture run does. The same plan gives the same commands and faults, but not the same timing. */
+
 import type { EngineName } from '../../contracts/report/engines.js';
+import type { WorkloadName } from '../workload/workload.js';
 
 export interface TorturePlan {
   readonly engine: EngineName;
@@ -10,6 +12,7 @@ export interface TorturePlan {
   readonly ratePerSecond: number;
   /** Keys in use at a time, not counting counters. */
   readonly keys: number;
+  readonly workload: WorkloadName;
   /** Of `DRAWABLE_KINDS`, for faults drawn from the seed; empty: no faults. */
   readonly faults: readonly string[];
   /** The text of a schedule, which replaces the drawn faults; null: none. */

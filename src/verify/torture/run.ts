@@ -24,6 +24,8 @@ export type Finding =
   | { readonly type: 'not linearizable'; readonly violation: Violation }
   /** An acknowledged write is missing from the final state, or the final state has one that was never sent. */
   | { readonly type: 'wrong final value'; readonly key: string; readonly message: string }
+  /** A subscriber got a message twice, out of order, or although it was not committed. */
+  | { readonly type: 'wrong message'; readonly message: string }
   | { readonly type: 'replicas differ'; readonly message: string }
   /** The cluster did not serve again after all faults had ended. */
   | { readonly type: 'no recovery'; readonly message: string }
@@ -57,7 +59,7 @@ export interface RecordedRun extends Omit<TortureRun, 'leaders' | 'verdict' | 'r
   readonly firstLeader: Leader | null;
   /** All events since then, without samples. */
   readonly events: readonly ClusterEvent[];
-  /** What was found by looking at the nodes. */
+  /** What was found by looking at the nodes, and by subscribers. */
   readonly observed: readonly Finding[];
   /** Why the run has no complete history; null if it has one. */
   readonly incomplete: string | null;

@@ -2,6 +2,7 @@
  * One run on a running cluster: load, faults, recovery, and a last read of every key. Records everything and judges
  * nothing, so that the cluster can be gone before the long checks begin.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isAbort } from '../../base/system/interruption.js';
 import { longSleep } from '../../base/system/long-sleep.js';
@@ -10,9 +11,11 @@ import { runSchedule } from '../../cluster/schedule/run-schedule.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
 import { type ClusterEvent, isSample } from '../../contracts/trace/events.js';
 import { Load } from '../workload/clients/load.js';
+import { Subscribers } from '../workload/clients/subscribers.js';
+import { judgeMessages } from '../workload/judge-messages.js';
 import type { KeyGroup } from '../workload/key-group.js';
-import { OperationLog } from '../workload/operation-log.js';
-import { clientsOf, keyGroupsOf } from './clients.js';
+import { historyOf, OperationLog } from '../workload/operation-log.js';
+import { channelOf, clientsOf, keyGroupsOf } from './clients.js';
 import { FaultLog } from './cluster/fault-log.js';
 import { readFinally } from './cluster/final-reads.js';
 import { LostNodes } from './cluster/lost-nodes.js';
@@ -64,6 +67,7 @@ class Torture {
   private readonly log: OperationLog;
   private readonly groups: readonly KeyGroup[];
   private readonly load: Load;
+  private readonly subscribers: Subscribers;
   private readonly lost = new LostNodes();
   private readonly firstMembers: readonly string[];
   private readonly events: ClusterEvent[] = [];
@@ -91,6 +95,7 @@ class Torture {
     );
     this.groups = keyGroupsOf(backend, plan, prefix);
     this.load = new Load(backend, clientsOf(backend, plan, this.groups), this.log);
+    this.subscribers = new Subscribers(backend, channelOf(prefix));
   }
 
   async run(): Promise<RecordedRun> {
@@ -107,11 +112,13 @@ class Torture {
   }
 
   private async recordAll(): Promise<RecordedRun> {
-    const { backend, folder, isShared, signal } = this.request;
+    const { backend, folder, isShared, plan, signal } = this.request;
     const { leader, term } = await backend.describe(ANSWER_MS_MAX);
     const firstLeader = leader === null || term === null ? null : { leader, term };
     await this.saveBeginning(firstLeader);
     const background = [this.guard(this.load.start()), this.guard(this.observe())];
+    if (plan.workload === 'all' && backend.traits.hasSharedLog)
+      background.push(this.guard(this.subscribers.run(this.ending.signal)));
     await this.guard(this.work());
     this.ending.abort();
     this.load.close();
@@ -170,8 +177,8 @@ class Torture {
     this.healedMs = this.nowMs();
     const timeoutMs =
       this.observed.length > 0 || this.incomplete !== null ? READS_OF_THE_BROKEN_MS_MAX : FINAL_READS_MS_MAX;
-    const keys = this.groups.flatMap((group) => group.keyNames);
-    const unread = await readFinally(backend, keys, this.log, { timeoutMs, signal });
+    const reads = this.groups.flatMap((group) => group.reads);
+    const unread = await readFinally(backend, reads, this.log, { timeoutMs, signal });
     if (unread > 0) this.incomplete ??= `${unread} keys could not be read at the end.`;
   }
 
@@ -254,9 +261,16 @@ class Torture {
       faults,
       firstLeader,
       events: this.events,
-      observed: [...this.observed, ...this.lost.judge(faults)],
+      observed: [...this.observed, ...this.lost.judge(faults), ...this.wrongMessages()],
       incomplete: this.incomplete,
     };
+  }
+
+  private wrongMessages(): readonly Finding[] {
+    const problem = judgeMessages(historyOf(this.log.operations), this.subscribers.subscriptions);
+    return problem === null
+      ? []
+      : [{ type: 'wrong message', message: `Publish/subscribe failed: ${problem}.` }];
   }
 
   /** In whole microseconds, which the files of the run contain as well. */

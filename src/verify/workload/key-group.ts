@@ -5,10 +5,9 @@
 
 import type { Random } from '../../base/random/random.js';
 import type { EngineTraits } from '../../contracts/report/engines.js';
+import type { CommandWords } from '../check/history.js';
 import type { Answer, Request } from './operation-log.js';
-import { type OperationKind, OperationSource } from './workload.js';
-
-type Weights = readonly (readonly [OperationKind, number])[];
+import { OperationSource, type Weights, type WorkloadName, withApplications } from './workload.js';
 
 const ONE_KEY: Weights = [
   ['read', 4],
@@ -24,12 +23,17 @@ const SEVERAL_KEYS: Weights = [
 ];
 
 const OPERATIONS_MAX = 1000;
+/** The share of the sets of keys that have only strings, in a workload of all types. */
+const STRINGS_CHANCE = 0.25;
 
 export interface KeyGroupOptions {
   /** Begins the names of its keys. */
   readonly prefix: string;
   /** In addition, there are counters. */
   readonly keys: number;
+  readonly workload: WorkloadName;
+  /** Of all messages. */
+  readonly channel?: string;
   readonly traits: EngineTraits;
   readonly random: Random;
 }
@@ -38,15 +42,15 @@ export class KeyGroup {
   private source: OperationSource;
   private generation = 1;
   private operations = 0;
-  private readonly former: string[] = [];
+  private readonly former: CommandWords[] = [];
 
   constructor(private readonly options: KeyGroupOptions) {
     this.source = this.createSource();
   }
 
-  /** All keys that were ever used. */
-  get keyNames(): readonly string[] {
-    return [...this.former, ...this.source.keyNames];
+  /** One read for each key that was ever used. */
+  get reads(): readonly CommandWords[] {
+    return [...this.former, ...this.source.reads];
   }
 
   next(isRead: boolean): Request {
@@ -62,15 +66,17 @@ export class KeyGroup {
   }
 
   private renew(): void {
-    this.former.push(...this.source.keyNames);
+    this.former.push(...this.source.reads);
     this.generation += 1;
     this.operations = 0;
     this.source = this.createSource();
   }
 
   private createSource(): OperationSource {
-    const { keys, prefix, random, traits } = this.options;
+    const { channel, keys, prefix, random, traits, workload } = this.options;
     const weights = traits.hasTransactions ? [...ONE_KEY, ...SEVERAL_KEYS] : ONE_KEY;
-    return new OperationSource({ keys, weights }, random, `${prefix}.${this.generation}:`);
+    const isOfStrings = workload === 'strings' || random.chance(STRINGS_CHANCE);
+    const mix = isOfStrings ? { keys, weights } : withApplications({ keys, weights }, traits, random);
+    return new OperationSource(mix, random, `${prefix}.${this.generation}:`, channel);
   }
 }

@@ -4,7 +4,16 @@
  */
 
 import type { Random } from '../../base/random/random.js';
-import type { HistoryCommand } from '../check/history.js';
+import type { EngineTraits } from '../../contracts/report/engines.js';
+import type { CommandWords, HistoryCommand } from '../check/history.js';
+import { findModel } from '../check/model/find-model.js';
+import {
+  APPLICATION_KINDS,
+  type ApplicationKind,
+  ApplicationSource,
+  LONG_ELEMENT_BYTES,
+  ONE_KEY_KINDS,
+} from './application-source.js';
 
 export interface Workload {
   readonly sessions: number;
@@ -16,19 +25,40 @@ export interface Workload {
   /** Pause of a session between two operations, uniform in [0, this). */
   readonly pauseMsMax: number;
   /** Relative frequency of each kind of operation. */
-  readonly weights: readonly (readonly [OperationKind, number])[];
+  readonly weights: Weights;
+  /** Elements of collections are padded to this length. */
+  readonly elementBytes?: number | undefined;
 }
 
-export type OperationKind =
-  | 'read'
-  | 'write'
-  | 'increment'
-  | 'compareAndSet'
-  | 'delete'
-  | 'readMany'
-  | 'writeMany'
-  | 'transaction';
+/** `all`: also collections, scripts, blocking pops and messages. */
+export const WORKLOAD_NAMES = ['strings', 'all'] as const;
+export type WorkloadName = (typeof WORKLOAD_NAMES)[number];
 
+export const OPERATION_KINDS = [
+  'read',
+  'write',
+  'increment',
+  'compareAndSet',
+  'delete',
+  'readMany',
+  'writeMany',
+  'transaction',
+  ...APPLICATION_KINDS,
+] as const;
+export type OperationKind = (typeof OPERATION_KINDS)[number];
+export type Weights = readonly (readonly [OperationKind, number])[];
+
+/** Which operations are drawn, on which keys. */
+export type Mix = Pick<Workload, 'keys' | 'weights' | 'elementBytes'>;
+
+/** The channel of all messages, unless the source is given another. */
+export const CHANNEL = 'news';
+
+/** A mix has only a few kinds of collections, so that its operations still conflict. */
+const APPLICATION_KINDS_MAX = 3;
+/** Those kinds together are this many times as frequent as the operations on strings. */
+const APPLICATION_FACTOR = 4;
+const LONG_ELEMENTS_CHANCE = 0.25;
 const COUNTERS = 2;
 const SEVERAL_KEYS: ReadonlySet<OperationKind> = new Set<OperationKind>([
   'readMany',
@@ -70,27 +100,70 @@ export function ofSingleKeys(workload: Workload, random: Random): Workload {
   return { ...workload, weights };
 }
 
+/** Adds some kinds of operations on collections, scripts or messages that the engine supports. */
+export function withApplications<Given extends Mix>(mix: Given, traits: EngineTraits, random: Random): Given {
+  const supported = traits.hasSharedLog ? APPLICATION_KINDS : ONE_KEY_KINDS;
+  const kinds = random.sample<ApplicationKind>(supported, random.integer(1, APPLICATION_KINDS_MAX));
+  const weight = Math.ceil((APPLICATION_FACTOR * totalOf(mix.weights)) / kinds.length);
+  const weights = [...mix.weights, ...kinds.map((kind) => [kind, weight] as const)];
+  return { ...mix, weights, elementBytes: random.chance(LONG_ELEMENTS_CHANCE) ? LONG_ELEMENT_BYTES : 0 };
+}
+
+export function applicationKindsOf({ weights }: Mix): readonly ApplicationKind[] {
+  return weights.map(([kind]) => kind).filter(isOfApplications);
+}
+
+export function publishes(mix: Mix): boolean {
+  return applicationKindsOf(mix).includes('publish');
+}
+
+function isOfApplications(kind: OperationKind): kind is ApplicationKind {
+  return (APPLICATION_KINDS as readonly OperationKind[]).includes(kind);
+}
+
+function totalOf(weights: Weights): number {
+  return weights.reduce((total, [, weight]) => total + weight, 0);
+}
+
 /** Draws the operations of a run one by one. */
 export class OperationSource {
   private written = 0;
   private readonly newest = new Map<string, string>();
+  private readonly applications: ApplicationSource;
+  private readonly applicationKinds: readonly ApplicationKind[];
 
   constructor(
-    private readonly workload: Pick<Workload, 'keys' | 'weights'>,
+    private readonly workload: Mix,
     private readonly random: Random,
     /** Begins the name of every key. */
     private readonly prefix = '',
-  ) {}
+    channel = CHANNEL,
+  ) {
+    const { elementBytes = 0 } = workload;
+    this.applications = new ApplicationSource({ prefix, channel, elementBytes }, random);
+    this.applicationKinds = applicationKindsOf(workload);
+  }
 
-  /** The names of all keys that the operations may use. */
-  get keyNames(): readonly string[] {
-    const named = (letter: string, count: number): readonly string[] =>
-      Array.from({ length: count }, (_, place) => `${this.prefix}${letter}${place + 1}`);
-    return [...named('k', this.workload.keys), ...named('c', COUNTERS)];
+  /** One read for each key that the operations may use. */
+  get reads(): readonly CommandWords[] {
+    const named = (letter: string, count: number): readonly CommandWords[] =>
+      Array.from({ length: count }, (_, place) => ['GET', `${this.prefix}${letter}${place + 1}`]);
+    const others = this.applicationKinds.flatMap((kind) => this.applications.readsOf(kind));
+    const byKey = new Map(others.map((words) => [words[1], words]));
+    return [...named('k', this.workload.keys), ...named('c', COUNTERS), ...byKey.values()];
   }
 
   nextRead(): HistoryCommand {
-    return { kind: 'single', words: this.single('read') };
+    const { applicationKinds, applications, random } = this;
+    const isOfString = applicationKinds.length === 0 || random.chance(1 / (1 + APPLICATION_FACTOR));
+    if (isOfString) return { kind: 'single', words: this.single('read') };
+    return { kind: 'single', words: random.pick(applications.readsOf(random.pick(applicationKinds))) };
+  }
+
+  /** Replaces a collection whose history is getting hard to check. `reads` no longer has it then. */
+  noteUnknown(command: HistoryCommand): void {
+    if (command.kind === 'single' && findModel(command.words).effect(command.words) !== 'read')
+      this.applications.noteUnknown(command.words);
   }
 
   next(): HistoryCommand {
@@ -103,7 +176,7 @@ export class OperationSource {
 
   private drawKind(): OperationKind {
     const { weights } = this.workload;
-    let rest = this.random.next() * weights.reduce((total, [, weight]) => total + weight, 0);
+    let rest = this.random.next() * totalOf(weights);
     for (const [kind, weight] of weights) {
       rest -= weight;
       if (rest < 0) return kind;
@@ -127,6 +200,8 @@ export class OperationSource {
         return ['MGET', this.key(), this.key()];
       case 'writeMany':
         return ['MSET', ...this.write().slice(1), ...this.write().slice(1)];
+      default:
+        return this.applications.next(kind);
     }
   }
 

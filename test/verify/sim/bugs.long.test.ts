@@ -4,11 +4,11 @@
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { engineOf, plantedBugs } from '../../../src/verify/sim/bugs/bugs.js';
+import { engineOf, plantedBugs, workloadOf } from '../../../src/verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../src/verify/sim/bugs/planted-bug.js';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
-import { simulate } from '../../../src/verify/sim/simulation.js';
 
 const bugs = [...plantedBugs.values()];
 const page = readFileSync(new URL('../../../docs/SIMULATOR.md', import.meta.url), 'utf8');
@@ -26,7 +26,7 @@ const rows: readonly Found[] = [...page.matchAll(/^\| `([a-z-]+)` +\| +(\d+) \| 
 
 function planOf(bug: PlantedBug, seed: number): Plan {
   const engine = engineOf(bug);
-  return drawPlan(seed, engine === null ? {} : { engine });
+  return drawPlan(seed, { workload: workloadOf(bug), ...(engine === null ? {} : { engine }) });
 }
 
 async function tryAt(bug: PlantedBug, seed: number): Promise<Found | null> {
@@ -53,7 +53,10 @@ describe('a planted bug is found at the seed in docs/SIMULATOR.md:', () => {
     // Changes to the core change the runs: if the bug is found at another seed now, update the row.
     expect(row).toEqual(found);
     // The same run without the bug has no violation, so the bug caused it.
-    expect((await simulate(planOf(bug, seed))).violation, `conclave sim --seed ${seed}`).toBeNull();
+    expect(
+      (await simulate(planOf(bug, seed))).violation,
+      `conclave sim --seed ${seed} --workload ${workloadOf(bug)}`,
+    ).toBeNull();
   });
 });
 

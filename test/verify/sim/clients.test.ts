@@ -16,7 +16,8 @@ test.each([
     id: 'n1',
     plan: run,
     faults: { has: () => false, passRequest: run, passReply: run },
-    replica: { engine: { read: answers ? run : () => undefined } },
+    replica: {},
+    frontEnd: { run: answers ? run : () => undefined },
   } as unknown as SimulatedNode;
   const workload = { ...drawPlan(1).workload, sessions: 1, readers: 1 };
   const observer = { invoked: () => undefined, completed: () => undefined };

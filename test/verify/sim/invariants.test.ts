@@ -12,12 +12,12 @@ import {
 import { RaftCore } from '../../../src/protocols/raft/core.js';
 import type { RaftMessage } from '../../../src/protocols/raft/messages.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { Sabotage } from '../../../src/verify/sim/engines/open-replica.js';
 import type { Committed } from '../../../src/verify/sim/invariants/invariant.js';
 import { invariants } from '../../../src/verify/sim/invariants/invariants.js';
 import type { Observation } from '../../../src/verify/sim/observation.js';
-import { simulate } from '../../../src/verify/sim/simulation.js';
 
 const VOTERS = ['n1', 'n2', 'n3'];
 

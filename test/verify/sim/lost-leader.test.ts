@@ -1,9 +1,9 @@
 /** A paused or isolated leader delays clients of other nodes by no more than an election. */
 import { expect, it } from 'vitest';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { PlannedFault } from '../../../src/verify/sim/faults/planned-fault.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
-import { simulate } from '../../../src/verify/sim/simulation.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
 
 const TICK_MS = 10;

@@ -1,11 +1,11 @@
 /** Runs in which an operator changes the members of the cluster. */
 import { expect, it } from 'vitest';
 import { OK } from '../../../src/base/resp/reply.js';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import { leavingOf } from '../../../src/verify/sim/faults/members.js';
 import { VARIANT_NAMES } from '../../../src/verify/sim/faults/variants.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
-import { simulate } from '../../../src/verify/sim/simulation.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
 
 /** Three founders and the spare node n4. Each change has three seconds. */

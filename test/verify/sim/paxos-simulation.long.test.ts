@@ -1,10 +1,10 @@
 /** The Paxos engine under simulated faults; `random-runs.long.test.ts` has more runs. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import { paxosInvariants } from '../../../src/verify/sim/invariants/paxos/invariants.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
-import { simulate } from '../../../src/verify/sim/simulation.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
 import { itViolatesNoInvariant } from './random-runs.js';
 

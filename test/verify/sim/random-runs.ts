@@ -4,9 +4,9 @@
  */
 
 import { expect, it } from 'vitest';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
-import { simulate } from '../../../src/verify/sim/simulation.js';
 import { TEST_SEED } from '../../seed.js';
 
 const RUNS_MS_MAX = 600_000;

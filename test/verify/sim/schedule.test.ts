@@ -5,10 +5,10 @@ import { DRAWABLE_KINDS, drawSchedule } from '../../../src/cluster/schedule/draw
 import { formatSchedule } from '../../../src/cluster/schedule/schedule.js';
 import { FAULT_KINDS, findKind } from '../../../src/contracts/faults/catalogue.js';
 import { fitSchedule } from '../../../src/ui/cli/sim/fit-schedule.js';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import { VARIANT_NAMES } from '../../../src/verify/sim/faults/variants.js';
 import type { PlanChoices } from '../../../src/verify/sim/plan.js';
-import { simulate } from '../../../src/verify/sim/simulation.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
 
 /** `lines`: separated by semicolons. */

@@ -1,12 +1,12 @@
 /** Shrinks made-up violations with known causes, and one of a real run. */
 import { describe, expect, it } from 'vitest';
 import { RaftCore } from '../../../src/protocols/raft/core.js';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { Sabotage } from '../../../src/verify/sim/engines/open-replica.js';
 import type { PlannedFault } from '../../../src/verify/sim/faults/planned-fault.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
 import { type ShrinkOptions, type Shrunk, shrink, type TryPlan } from '../../../src/verify/sim/shrink.js';
-import { simulate } from '../../../src/verify/sim/simulation.js';
 import { ViolationError } from '../../../src/verify/sim/violation.js';
 
 function fault(name: string, atMs: number, untilMs: number): PlannedFault {

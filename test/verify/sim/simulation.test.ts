@@ -1,8 +1,8 @@
 /** The Raft engine under simulated faults; `random-runs.long.test.ts` has more runs. */
 import { describe, expect, it } from 'vitest';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import { VARIANT_NAMES } from '../../../src/verify/sim/faults/variants.js';
-import { simulate } from '../../../src/verify/sim/simulation.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
 import { itViolatesNoInvariant } from './random-runs.js';
 

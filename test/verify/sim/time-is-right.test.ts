@@ -1,8 +1,8 @@
 /** The simulator's check of expiry after wrong clocks. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LogClock } from '../../../src/server/replica/raft/log-clock.js';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
-import { simulate } from '../../../src/verify/sim/simulation.js';
 
 const CHOICES = { nodeCount: 3, faults: ['clock-jump', 'clock-drift'], durationMs: 5000 };
 

@@ -15,8 +15,9 @@ import { linkMatrix } from '../../../src/ui/dashboard/model/links.js';
 import { observe } from '../../../src/ui/dashboard/model/observe.js';
 import { sentenceOf } from '../../../src/ui/dashboard/model/timeline/timeline.js';
 import { sabotageOf } from '../../../src/verify/sim/bugs/bugs.js';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
-import { type RunResult, simulate } from '../../../src/verify/sim/simulation.js';
+import type { RunResult } from '../../../src/verify/sim/simulation.js';
 import { type Sighting, Watcher } from '../../../src/verify/sim/transcript/watcher.js';
 
 async function watched(

@@ -1,4 +1,5 @@
 /** Plan files: `sim shrink --output` writes them and `sim replay --plan` reads them. */
+
 import * as v from 'valibot';
 import { parseJson } from '../../../base/input/json-file.js';
 import { checkShape, fields } from '../../../base/input/schema.js';
@@ -6,13 +7,14 @@ import { readUserFile, writeUserFile } from '../../../base/input/user-file.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Plan } from '../../../verify/sim/plan.js';
+import { applicationKindsOf } from '../../../verify/workload/workload.js';
 import { findBug } from './find-bug.js';
 import { convertFirstReleasePlan } from './first-release-plan.js';
 import { planSchema } from './plan-schema.js';
 
 const VERSION = FORMATS.plan.version;
 const FILE = fields({
-  version: v.picklist([1, VERSION]),
+  version: v.picklist([1, 2, VERSION]),
   plan: planSchema,
   bug: v.nullable(v.string()),
   invariant: v.string(),
@@ -28,9 +30,15 @@ export interface PlanInFile {
 }
 
 export function writePlanFile(file: string, content: PlanInFile): void {
-  const version = content.plan.faults.some(({ words }) => words !== undefined) ? VERSION : 1;
+  const version = versionOf(content.plan);
   const text = `${JSON.stringify({ version, ...content }, null, 2)}\n`;
   writeUserFile(file, text);
+}
+
+/** The earliest that can hold the plan, so that earlier releases read what they can run. */
+function versionOf({ faults, workload }: Plan): number {
+  if (applicationKindsOf(workload).length > 0) return VERSION;
+  return faults.some(({ words }) => words !== undefined) ? 2 : 1;
 }
 
 /** Throws a usage error if the file is not a plan, or was written by a newer version. */

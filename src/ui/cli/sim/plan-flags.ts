@@ -12,11 +12,12 @@ import { NODES_MAX } from '../../../cluster/api/clusters.js';
 import { FAULT_KINDS, findKind, requireKind } from '../../../contracts/faults/catalogue.js';
 import type { FaultKind } from '../../../contracts/faults/fault-kind.js';
 import { OWN_ENGINE_NAMES, type OwnEngineName } from '../../../contracts/report/engines.js';
-import { engineOf } from '../../../verify/sim/bugs/bugs.js';
+import { engineOf, workloadOf } from '../../../verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
 import { drawPlan } from '../../../verify/sim/draw-plan.js';
 import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
 import { DEFAULT_DURATION_MS, type Plan, type PlanChoices } from '../../../verify/sim/plan.js';
+import { WORKLOAD_NAMES, type WorkloadName } from '../../../verify/workload/workload.js';
 import type { CommandContext } from '../command-context.js';
 import { readTextFile } from '../faults/text-file.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
@@ -46,6 +47,12 @@ export const planFlags = {
     description: `Number of nodes, 1 to ${NODES_MAX}. Default: drawn from the seed.`,
     helpValue: 'COUNT',
   }),
+  workload: option({
+    options: WORKLOAD_NAMES,
+    description:
+      'What the clients use: only strings, or all, which adds collections, scripts, blocking pops and messages. Default: drawn from the seed, or that of the planted bug.',
+    helpValue: 'NAME',
+  })(),
   faults: custom<readonly string[]>({ parse: reading(parseFaults) })({
     description: `Kinds of faults to inject, separated by commas, or all or ${NO_FAULTS}. Default: ${namesOf(WITH_VARIANTS).join(', ')}. Others: ${namesOf(ON_REQUEST).join(', ')}.`,
     helpValue: 'LIST',
@@ -72,6 +79,7 @@ export interface PlanFlags {
   /** In milliseconds. */
   readonly time?: number | undefined;
   readonly nodes?: number | undefined;
+  readonly workload?: WorkloadName | undefined;
   readonly schedule?: string | undefined;
   readonly faults?: readonly string[] | undefined;
   /** Name of a planted bug. */
@@ -95,13 +103,14 @@ export async function readPlanFlags(flags: PlanFlags, context: CommandContext): 
 }
 
 /** Throws usage errors. */
-export function parsePlanFlags({ engine, time, nodes, faults, bug }: PlanFlags): PlanRequest {
+export function parsePlanFlags({ engine, time, nodes, workload, faults, bug }: PlanFlags): PlanRequest {
   const planted = bug === undefined ? null : findBug(bug);
   return {
     choices: {
       ...engineChoice(engine, planted),
       ...(time === undefined ? {} : { durationMs: time }),
       ...(nodes === undefined ? {} : { nodeCount: nodes }),
+      ...(workload === undefined ? {} : { workload }),
       ...(faults === undefined ? {} : { faults }),
     },
     bug: planted?.name ?? null,
@@ -130,18 +139,19 @@ export function parseSeed(text: string): number {
   return parseWhole(text, 0, Number.MAX_SAFE_INTEGER);
 }
 
-export function planOf(seed: number, { choices }: PlanRequest): Plan {
-  return drawPlan(seed, choices);
+export function planOf(seed: number, { choices, bug }: PlanRequest): Plan {
+  return drawPlan(seed, bug === null ? choices : { workload: workloadOf(findBug(bug)), ...choices });
 }
 
 /** The flags that reproduce the plan, each with a space before it; may be empty. */
 export function flagWords({ choices, bug, scheduleFile }: PlanRequest): string {
-  const { engine, durationMs, nodeCount, faults } = choices;
+  const { engine, durationMs, nodeCount, workload, faults } = choices;
   const words: string[] = [];
   const isOfBug = bug !== null && engineOf(findBug(bug)) === engine;
   if (engine !== undefined && !isOfBug) words.push(`--engine ${engine}`);
   if (durationMs !== undefined) words.push(`--time ${formatDuration(durationMs)}`);
   if (nodeCount !== undefined) words.push(`--nodes ${nodeCount}`);
+  if (workload !== undefined) words.push(`--workload ${workload}`);
   if (faults !== undefined) words.push(`--faults ${faults.length === 0 ? NO_FAULTS : faults.join(',')}`);
   if (scheduleFile !== undefined) words.push(`--schedule ${shellWord(scheduleFile)}`);
   if (bug !== null) words.push(`--bug ${bug}`);

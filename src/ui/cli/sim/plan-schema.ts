@@ -5,9 +5,11 @@ import { fields } from '../../../base/input/schema.js';
 import { OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
 import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
 import { PLAN_NODES_MAX, type Plan } from '../../../verify/sim/plan.js';
+import { OPERATION_KINDS } from '../../../verify/workload/workload.js';
 
 const MS_MAX = 1e12;
 const COUNT_MAX = 1e9;
+const ELEMENT_BYTES_MAX = 10_000;
 
 const number = (least: number, most: number): v.GenericSchema<number> =>
   v.pipe(v.number(), v.minValue(least), v.maxValue(most));
@@ -18,16 +20,7 @@ const count = whole(1, COUNT_MAX);
 const moment = number(0, MS_MAX);
 const period = number(1, MS_MAX);
 const names = v.array(v.pipe(v.string(), v.regex(/^[a-z0-9][\w-]{0,31}$/i, 'expected a node such as n1')));
-const operation = v.picklist([
-  'read',
-  'write',
-  'increment',
-  'compareAndSet',
-  'delete',
-  'readMany',
-  'writeMany',
-  'transaction',
-]);
+const operation = v.picklist(OPERATION_KINDS);
 
 const faultFields = {
   atMs: moment,
@@ -77,6 +70,7 @@ export const planSchema: v.GenericSchema<unknown, Plan> = fields({
     readerPatienceMs: period,
     pauseMsMax: period,
     weights: v.array(v.strictTuple([operation, number(0, COUNT_MAX)])),
+    elementBytes: v.optional(whole(0, ELEMENT_BYTES_MAX)),
   }),
   faults: v.array(v.lazy((fault) => ('words' in Object(fault) ? scheduledFault : drawnFault))),
 });

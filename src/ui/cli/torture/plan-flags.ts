@@ -9,6 +9,7 @@ import { NODES_MAX } from '../../../cluster/api/clusters.js';
 import { DRAWABLE_KINDS, DRAWN_KINDS, parseDrawnKinds } from '../../../cluster/schedule/draw-schedule.js';
 import { ENGINE_NAMES, ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { TorturePlan } from '../../../verify/torture/plan.js';
+import { WORKLOAD_NAMES, type WorkloadName } from '../../../verify/workload/workload.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 
 const NODES_MIN = 3;
@@ -69,6 +70,13 @@ export const tortureFlags = {
     description: 'Number of keys in use at a time. With fewer keys there are more conflicts.',
     helpValue: 'COUNT',
   }),
+  workload: option({
+    options: WORKLOAD_NAMES,
+    default: 'all',
+    description:
+      'What the clients use: only strings, or all, which adds collections, scripts, blocking pops and messages.',
+    helpValue: 'NAME',
+  })(),
   faults: custom<readonly string[]>({ parse: reading(parseFaults) })({
     char: 'f',
     default: async () => DRAWN_KINDS,
@@ -113,6 +121,7 @@ export interface TortureFlags {
   readonly clients: number;
   readonly rate: number;
   readonly keys: number;
+  readonly workload: WorkloadName;
   readonly faults: readonly string[];
   readonly existing?: boolean;
   readonly seed?: number | undefined;
@@ -120,7 +129,7 @@ export interface TortureFlags {
 
 /** `schedule`: see `TorturePlan`. Throws a usage error if the flags contradict each other. */
 export function planOf(flags: TortureFlags, schedule: string | null): TorturePlan {
-  const { clients, engine = 'raft', keys, nodes = NODES, rate, time } = flags;
+  const { clients, engine = 'raft', keys, nodes = NODES, rate, time, workload } = flags;
   const faults = flags.faults === DRAWN_KINDS && !flags.existing ? allKinds(engine) : flags.faults;
   if (time < TIME_MS_MIN) {
     throw usageError('BAD_DURATION', `--time ${time}ms is less than a second.`, 'For example: --time 60s');
@@ -134,7 +143,18 @@ export function planOf(flags: TortureFlags, schedule: string | null): TorturePla
     );
   }
   const seed = flags.seed ?? randomInt(DRAWN_SEEDS_END);
-  return { engine, nodes, durationMs: time, clients, ratePerSecond: rate, keys, faults, schedule, seed };
+  return {
+    engine,
+    nodes,
+    durationMs: time,
+    clients,
+    ratePerSecond: rate,
+    keys,
+    workload,
+    faults,
+    schedule,
+    seed,
+  };
 }
 
 function parseFaults(text: string): readonly string[] {

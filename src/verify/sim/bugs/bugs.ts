@@ -1,8 +1,12 @@
 /** All planted bugs, by name. */
+
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
+import type { WorkloadName } from '../../workload/workload.js';
 import type { Sabotage } from '../engines/open-replica.js';
 import { acknowledgeBeforeFsync } from './acknowledge-before-fsync.js';
 import { appendWithoutConsistencyCheck } from './append-without-consistency-check.js';
+import { inheritedPopDropped } from './applications/inherited-pop-dropped.js';
+import { scriptReadsOwnClock } from './applications/script-reads-own-clock.js';
 import { commitBeyondVerified } from './commit-beyond-verified.js';
 import { commitOldTerm } from './commit-old-term.js';
 import { cutTailVotes } from './cut-tail-votes.js';
@@ -46,6 +50,7 @@ const raftBugs: readonly PlantedBug[] = [
   doubleApplyAfterRestart,
   folderNotSynced,
   forwardAgainUnseen,
+  inheritedPopDropped,
   leaderCountsItselfBeforeFsync,
   learnerCounted,
   leaseReadOnJumpingClock,
@@ -59,6 +64,7 @@ const raftBugs: readonly PlantedBug[] = [
   readIndexBeforeFirstCommit,
   readWithoutReadIndex,
   removedLeaderCounts,
+  scriptReadsOwnClock,
   snapshotKeepsConflictingSuffix,
   snapshotMovesBackwards,
   termNotPersisted,
@@ -85,4 +91,8 @@ export function sabotageOf(name: string | null): Sabotage {
 export function engineOf(bug: PlantedBug): OwnEngineName | null {
   if (bug.makePaxosCore !== undefined) return 'paxos';
   return bug.makeCore === undefined ? null : 'raft';
+}
+
+export function workloadOf(bug: PlantedBug): WorkloadName {
+  return bug.workload ?? 'strings';
 }

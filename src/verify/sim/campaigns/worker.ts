@@ -4,8 +4,8 @@
  */
 import { parentPort } from 'node:worker_threads';
 import { sabotageOf } from '../bugs/bugs.js';
-import { simulate } from '../simulation.js';
 import { Watcher } from '../transcript/watcher.js';
+import { simulate } from './simulate.js';
 import { transcriptWriterFor } from './transcript-writer.js';
 import type { RunTask, TimedLine, WorkerReply } from './worker-protocol.js';
 

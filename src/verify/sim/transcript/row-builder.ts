@@ -3,7 +3,6 @@
  * that are not news, but these still update the node states.
  */
 
-import { replyText } from '../../../base/resp/reply-text.js';
 import type { SequenceRow } from '../../../base/text/sequence-diagram.js';
 import type { Tone } from '../../../base/text/tones.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
@@ -13,7 +12,7 @@ import type { Role } from '../../../protocols/consensus/events.js';
 import type { NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { Transmission } from '../network.js';
 import type { Step } from '../steps.js';
-import { commandText } from './command-text.js';
+import { answerText, commandText } from './command-text.js';
 import { faultClause, secondsText } from './fault-text.js';
 import { messageLabel } from './message-label.js';
 import { News } from './news.js';
@@ -142,7 +141,7 @@ export class RowBuilder {
     // The reply for a missing key is null, too.
     const isTimeout = reply === null && timeMs - request.timeMs >= TIMEOUT_MS_MIN;
     const isRead = command.kind === 'single' && command.words[0] === 'GET';
-    const answer = isRead ? `${command.words[1]} = ${replyText(reply)}` : replyText(reply);
+    const answer = isRead ? `${command.words[1]} = ${answerText(reply)}` : answerText(reply);
     const text = isTimeout ? `${client} timed out` : `${client} received ${answer}`;
     return this.note(timeMs, request.node, text, 'client');
   }

@@ -1,10 +1,9 @@
 /**
  * Describes steps as sentences, for the events before a violation; null for steps that only carry messages.
  */
-import { replyText } from '../../../base/resp/reply-text.js';
 import { describeEvent } from '../../../contracts/trace/describe-event.js';
 import type { Step } from '../steps.js';
-import { commandText } from './command-text.js';
+import { answerText, commandText } from './command-text.js';
 import { faultClause } from './fault-text.js';
 
 /** Has no time and no full stop. */
@@ -19,7 +18,7 @@ export function stepSentence(step: Step, nodes: readonly string[]): string | nul
     case 'invoked':
       return `${step.client} sent ${commandText(step.command)} to ${step.node}`;
     case 'completed':
-      return `${step.client} received for ${commandText(step.command)}: ${replyText(step.reply)}`;
+      return `${step.client} received for ${commandText(step.command)}: ${answerText(step.reply)}`;
     default:
       return null;
   }

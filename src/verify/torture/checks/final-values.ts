@@ -1,15 +1,18 @@
 /**
  * Accounts for every acknowledged write: the value that a key has at the end must be that of a write after which no other
  * was certainly made, and a counter must have counted every acknowledged increment. This finds less than the search for an
- * order of all operations, but needs one pass, and says what is missing.
+ * order of all operations, but needs one pass, and says what is missing. It covers only strings.
  */
 
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { formatReply } from '../../../base/text/reply-text.js';
 import type { CommandWords } from '../../check/history.js';
+import { type ScriptName, scriptNameOf } from '../../check/model/scripts.js';
 import type { Finding, RunOperation } from '../run.js';
 
 type Found = Finding & { readonly type: 'wrong final value' };
+
+const COUNTING_SCRIPTS: ReadonlySet<ScriptName | undefined> = new Set(['increment', 'announce'] as const);
 
 /** What may have happened to a key. */
 interface Write {
@@ -74,7 +77,7 @@ export function judgeFinalValues(
     for (const { response, words } of commandsOf(operation)) record(words, response, operation, accountOf);
   }
   return finalReads.flatMap(({ command, outcome, response }): Found[] => {
-    const key = command.kind === 'single' ? command.words[1] : undefined;
+    const key = command.kind === 'single' && command.words[0] === 'GET' ? command.words[1] : undefined;
     if (outcome !== 'acknowledged' || key === undefined) return [];
     const problem = accountOf(key).judge(typeof response === 'string' ? response : null);
     return problem === null ? [] : [{ type: 'wrong final value', key, message: problem }];
@@ -94,13 +97,14 @@ function commandsOf({
 }
 
 function record(
-  [name, ...rest]: CommandWords,
+  words: CommandWords,
   response: Reply | undefined,
   operation: RunOperation,
   accountOf: (key: string) => KeyAccount,
 ): void {
   // A condition that did not hold, or an error: nothing was written.
   if (response === null || response instanceof ErrorReply) return;
+  const [name, ...rest] = words;
   const [key = '', value = ''] = rest;
   switch (name) {
     case 'SET':
@@ -111,6 +115,9 @@ function record(
       return;
     case 'INCR':
       accountOf(key).incremented(operation);
+      return;
+    case 'EVAL':
+      if (COUNTING_SCRIPTS.has(scriptNameOf(words))) accountOf(words[3] ?? '').incremented(operation);
       return;
     case 'MSET':
       for (let at = 0; at < rest.length; at += 2)

@@ -1,6 +1,8 @@
 /** Reads every key after a run, through all nodes, and adds the reads to the history. */
+
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { Patience } from '../../../cluster/api/control.js';
+import type { CommandWords } from '../../check/history.js';
 import { Load } from '../../workload/clients/load.js';
 import { type Answer, type OperationLog, type Request, single } from '../../workload/operation-log.js';
 
@@ -10,16 +12,16 @@ const READ_MS_MAX = 5000;
 /** Returns how many keys could not be read in time. */
 export async function readFinally(
   backend: Backend,
-  keys: readonly string[],
+  reads: readonly CommandWords[],
   log: OperationLog,
   { signal, timeoutMs }: Patience,
 ): Promise<number> {
   signal?.throwIfAborted();
-  const unread = [...keys];
-  const read = (key: string): Request => ({
-    command: single('GET', key),
+  const unread = [...reads];
+  const read = (words: CommandWords): Request => ({
+    command: single(...words),
     ended: ({ outcome }: Answer) => {
-      if (outcome !== 'acknowledged') unread.push(key);
+      if (outcome !== 'acknowledged') unread.push(words);
     },
   });
   const readers = Array.from({ length: READERS_PER_NODE * backend.nodes.length }, (_, place) => ({

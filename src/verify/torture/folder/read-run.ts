@@ -23,7 +23,7 @@ import { TYPES } from './history-lines.js';
 import { EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, RESULT_FILE } from './run-folder.js';
 
 /** These findings cannot be derived from the other files. */
-const OBSERVED: readonly string[] = ['replicas differ', 'no recovery', 'node lost'];
+const OBSERVED: readonly string[] = ['replicas differ', 'no recovery', 'node lost', 'wrong message'];
 
 const RUN_AGAIN = 'Run the torture again.';
 

@@ -18,6 +18,8 @@ export function incidentTitle(finding: Finding, last: LastOperation | null): str
       return titleOfViolation(finding.violation, last);
     case 'wrong final value':
       return `Key ${clipped(toPrintable(finding.key))} has the wrong final value`;
+    case 'wrong message':
+      return 'A subscriber received a wrong message';
     case 'replicas differ':
       return 'The replicas are not equal';
     case 'no recovery':

@@ -2,19 +2,20 @@
  * Behaves like the client of an application: it is connected to one node, and moves to the next of the present members if
  * its own is lost, does not answer or has no majority. It never sends a command twice.
  */
+
 import { UserError } from '../../../base/errors/user-error.js';
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError, type ClientErrorCode } from '../../../cluster/api/client-error.js';
 import type { CallOptions, Keys } from '../../../cluster/api/keys.js';
+import { isErrorOfCommand } from '../../check/compiled-operation.js';
 import type { CommandWords, HistoryCommand } from '../../check/history.js';
 import type { Answer } from '../operation-log.js';
+import { plainReply } from '../plain-reply.js';
 
 const CONNECT_MS_MAX = 500;
 /** Never reached. A shorter limit would cause a status check of the cluster before each write. */
 const OPERATION_MS_MAX = 60_000;
-/** These errors answer the command itself; all others say why the cluster did not run it. */
-const ANSWERS: ReadonlySet<string | null> = new Set(['ERR', 'WRONGTYPE', null]);
 const SAME_CONNECTION: CallOptions = { isBound: true };
 
 /** What clients need of a cluster. `nodes` is read for each connection, since the members may change. */
@@ -120,11 +121,11 @@ export class RoamingClient {
   private async answer(keys: Keys, words: CommandWords): Promise<Answer> {
     try {
       const response = await closingAfter(this.answerMsMax, keys, () => keys.send(words, SAME_CONNECTION));
-      return { outcome: 'acknowledged', response };
+      return { outcome: 'acknowledged', response: plainReply(response) };
     } catch (error) {
       const response = this.errors.get(words);
       if (error instanceof UserError && response !== undefined) {
-        return { outcome: ANSWERS.has(response.code) ? 'acknowledged' : 'refused', response, error };
+        return { outcome: isAnswer(response) ? 'acknowledged' : 'refused', response, error };
       }
       if (!(error instanceof ClientError)) throw error;
       // An overloaded node recovers soon; other errors may last.
@@ -139,6 +140,13 @@ export class RoamingClient {
 /** Whether the state of the cluster caused the error, rather than a bug. */
 export function isOperatingError(error: unknown): error is ClientError | UserError {
   return error instanceof ClientError || error instanceof UserError;
+}
+
+/** Whether the error answers the command itself. All others say why the cluster did not run it. */
+function isAnswer(error: ErrorReply): boolean {
+  // Nodes of an earlier release do not know every command, and a script may run out of time on a node that is paused.
+  if (/^unknown command|was stopped and changed nothing$/.test(error.detail)) return false;
+  return error.code === null || isErrorOfCommand(error);
 }
 
 /** The client stopped waiting. The code still says whether the command may have had an effect. */

@@ -193,7 +193,7 @@ describe('a plan file', () => {
   });
 
   it('is rejected if it has a newer version or an unknown bug', async () => {
-    writeFileSync(file, '{"version":3}');
+    writeFileSync(file, '{"version":4}');
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'PLAN_TOO_NEW' });
     writePlanFile(file, { plan, bug: 'of-tomorrow', invariant: 'x' });
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'UNKNOWN_BUG' });

@@ -13,9 +13,9 @@ import {
   type RunPlan,
   runCampaign,
 } from '../../../../src/verify/sim/campaigns/campaign.js';
+import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import type { RunOutcome } from '../../../../src/verify/sim/campaigns/worker-protocol.js';
 import { drawPlan } from '../../../../src/verify/sim/draw-plan.js';
-import { simulate } from '../../../../src/verify/sim/simulation.js';
 
 const plain = (_: string, text: string): string => text;
 const planOf = (seed: number): ReturnType<typeof drawPlan> => drawPlan(seed, { durationMs: 1_000 });
@@ -36,6 +36,7 @@ function runner(bad: readonly number[], delayMs: (seed: number) => number, ran: 
       steps: 10,
       committed: 3,
       operations: 2,
+      delivered: 0,
       linearizability: seed % 5 === 0 ? 'Unknown' : 'Ok',
     };
   };

@@ -1,0 +1,27 @@
+/** Simulates a run with the real Lua interpreter, which the simulator itself may not load. */
+import { createInterpreter } from '../../../server/scripting/interpreter.js';
+import type { Interpreter } from '../../../server/store/commands/scripts/interpreter.js';
+import type { Plan } from '../plan.js';
+import { type RunOptions, type RunResult, Simulation } from '../simulation.js';
+
+/** That of the node whose script is running. */
+let random = (): number => 0;
+/** An interpreter takes longer to start than a run, so all nodes and runs share one. */
+const shared = createInterpreter({ random: () => random() });
+
+export async function simulate(plan: Plan, options: RunOptions = {}): Promise<RunResult> {
+  return new Simulation(plan, options, interpreterOf).run();
+}
+
+/** It has no deadline: virtual time stands still while a script runs, and real time must not change a run. */
+function interpreterOf(ofNode: () => number): Interpreter {
+  return {
+    withinTime: (_limitMs, work) => {
+      random = ofNode;
+      return work();
+    },
+    nameOf: (text) => shared.nameOf(text),
+    find: (name) => shared.find(name),
+    compile: (name, text) => shared.compile(name, text),
+  };
+}
