@@ -4,12 +4,12 @@
  */
 
 import { setMaxListeners } from 'node:events';
+import { blockingMsOf } from '../../base/resp/blocking-time.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import type { CallOptions, CallWatcher, Following } from '../api/keys.js';
-import { blockingMsOf } from './blocking-time.js';
 import { connectToAny } from './connect-to-any.js';
 import type { ClusterIdentity } from './connect-to-node.js';
 import { firstAnswer } from './first-answer.js';

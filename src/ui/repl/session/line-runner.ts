@@ -1,8 +1,11 @@
 /** Runs the lines of a session. */
 
+import { blockingMsOf } from '../../../base/resp/blocking-time.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { InterruptedError } from '../../../base/system/interruption.js';
 import { replyToJson } from '../../../base/text/reply-text.js';
 import { resolveOne } from '../../../cluster/api/backend.js';
+import { ClientError } from '../../../cluster/api/client-error.js';
 import type { Access } from '../../cli/cluster-access.js';
 import { lookForLeader } from '../prompt/leader-watch.js';
 import { answerFileBefore } from './answer-file.js';
@@ -132,6 +135,11 @@ export class LineRunner {
         () => this.redis.close(),
       )
       .catch(async (error: unknown) => {
+        if (run.signal.aborted && error instanceof ClientError && blockingMsOf(words) > 0) {
+          throw new InterruptedError(
+            'Interrupted; an element that arrived at this very moment may have been taken.',
+          );
+        }
         const { backend, options } = route;
         const explained = await backend.explain(error, options.nodes, performance.now() - startedMs);
         throw explainUnknownCommand(explained, words, this.verbs);

@@ -1,8 +1,9 @@
 /** Complete sessions on a cluster within the test process: output, settings and interruptions. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Interruption } from '../../../../src/base/system/interruption.js';
+import { NodeConnection } from '../../../../src/cluster/client/node-connection.js';
 import type { CommandTable } from '../../../../src/ui/cli/command-table.js';
 import { Capture } from '../../../../src/ui/repl/session/capture.js';
 import { eventually } from '../../../eventually.js';
@@ -222,6 +223,24 @@ describe('Ctrl-C', () => {
     const { exitCode, output } = await answer;
     expect(exitCode).toBe(1);
     expect(output).toMatch(/may or may not/);
+  });
+
+  test('ends a blocked command, which has no timeout, and it takes nothing afterwards', async () => {
+    const { ask, cluster, session } = await openTestSession();
+    const call = vi.spyOn(NodeConnection.prototype, 'call');
+    onTestFinished(() => call.mockRestore());
+    const interrupt = new AbortController();
+    const answer = session.run('BLPOP q 0', { signal: interrupt.signal });
+    await eventually(() =>
+      expect(cluster.nodes.flatMap(({ engine }) => engine.asked)).toContain('read #SUPPLY q'),
+    );
+    expect(call.mock.calls.find(([words]) => words[0] === 'BLPOP')?.[1]).toBeGreaterThan(1e9);
+    interrupt.abort();
+    expect(await answer).toMatchObject({
+      exitCode: 130,
+      output: expect.stringMatching(/Interrupted; an element/),
+    });
+    expect([await ask('RPUSH q a'), await ask('LLEN q')]).toEqual(['(integer) 1\n', '(integer) 1\n']);
   });
 
   test('ends a command that would run forever', async () => {

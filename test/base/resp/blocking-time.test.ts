@@ -1,6 +1,6 @@
 /** How long commands may block. */
 import { expect, it } from 'vitest';
-import { blockingMsOf } from '../../../src/cluster/client/blocking-time.js';
+import { blockingMsOf } from '../../../src/base/resp/blocking-time.js';
 
 it.each([
   ['GET 5', 0],

@@ -1,6 +1,6 @@
 /** How long a command may block on a node, so that a client does not take that for a failure. */
-import { describedCommand } from '../../base/resp/catalog/catalog.js';
-import { upperCase } from '../../base/resp/upper-case.js';
+import { describedCommand } from './catalog/catalog.js';
+import { upperCase } from './upper-case.js';
 
 /** In milliseconds: 0 if it does not block, Infinity if it has no limit. */
 export function blockingMsOf([name = '', ...rest]: readonly string[]): number {
