@@ -6,19 +6,11 @@ import { METHODS } from '../../../src/contracts/etcd/messages.js';
 import { ChangeWatch } from '../../../src/server/etcd/change-watch.js';
 import { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
 import { KeyNames } from '../../../src/server/etcd/keys/key-names.js';
-import type { Host } from '../../../src/server/replica/host.js';
 import type { Change } from '../../../src/server/store/changes/change.js';
 import { eventually } from '../../eventually.js';
 import { EtcdCluster, type EtcdNode, hasEtcd } from './etcd-cluster.js';
 import { portsFor } from './ready-gateways.js';
-
-const HOST = {
-  after: (delayMs: number, action: () => void) => setTimeout(action, delayMs),
-  defer: setImmediate,
-  log: { warn: () => undefined },
-  nowMs: () => performance.now(),
-  wallMs: Date.now,
-} as unknown as Host;
+import { REAL_TIME } from './real-time.js';
 
 /** Calls etcd through its JSON interface, which shares no code with the feed. */
 async function post(
@@ -57,8 +49,8 @@ function textOf(change: Change): string {
 async function follow({ nodes }: EtcdCluster): Promise<{ lines: string[]; isHeld: boolean }> {
   const endpoints = nodes.map(({ endpoint }) => endpoint);
   const access = { endpoints, prefix: 'p/', user: null, password: null, certificates: {} };
-  const client = new EtcdClient(access, { id: null, save: () => undefined }, HOST);
-  const watch = new ChangeWatch(client, new KeyNames('p/'), HOST);
+  const client = new EtcdClient(access, { id: null, save: () => undefined }, REAL_TIME);
+  const watch = new ChangeWatch(client, new KeyNames('p/'), REAL_TIME);
   const followed = { lines: [] as string[], isHeld: false };
   const ignore = (): void => undefined;
   const timer = setInterval(() => {

@@ -68,15 +68,19 @@ describe.skipIf(!hasEtcd)('a gateway to a secured etcd (needs etcd)', () => {
     expect(refusal).toMatch(/^NOPERM the etcd user of this node may not do this; nothing was done/);
   });
 
-  it('logs in once etcd begins to require a user', async () => {
+  it('logs in once etcd begins to require a user, also to watch for changes', async () => {
     const passwordFile = join(temporaryFolder(), 'password');
     writeFileSync(passwordFile, PASSWORD, { mode: 0o600 });
     cluster = EtcdCluster.start(await portsFor(1), { access: { user: 'gateway', passwordFile } });
     cluster.startGateways();
     await ready(cluster);
     expect(await ask('SET a 1')).toBe('OK');
-    await requireUsers(cluster.nodes[0]!.endpoint);
+    await requireUsers(cluster.nodes[0]!.endpoint, 'conclave');
     expect(await ask('INCR a')).toBe(2);
+    const taken = ask('BLPOP q 0');
+    await eventually(async () => expect(JSON.stringify(await ask('CLIENT LIST'))).toContain('flags=b'));
+    await ask('RPUSH q a');
+    expect(await taken).toEqual(['q', 'a']);
   });
 });
 
@@ -125,7 +129,7 @@ function makeCertificates(folder: string): {
 }
 
 /** Creates a user that may only use the keys of the first database. */
-async function requireUsers(endpoint: string): Promise<void> {
+async function requireUsers(endpoint: string, folder = 'conclave/0'): Promise<void> {
   const call = async (method: string, body: object): Promise<void> => {
     const response = await fetch(`${endpoint}/v3/auth/${method}`, {
       method: 'POST',
@@ -139,7 +143,7 @@ async function requireUsers(endpoint: string): Promise<void> {
   await call('role/add', { name: 'root' }).catch(() => undefined);
   await call('user/grant', { user: 'root', role: 'root' });
   await call('role/add', { name: 'first' });
-  const perm = { permType: 'READWRITE', key: base64('conclave/0/'), range_end: base64('conclave/00') };
+  const perm = { permType: 'READWRITE', key: base64(`${folder}/`), range_end: base64(`${folder}0`) };
   await call('role/grant', { name: 'first', perm });
   await call('user/add', { name: 'gateway', password: PASSWORD });
   await call('user/grant', { user: 'gateway', role: 'first' });

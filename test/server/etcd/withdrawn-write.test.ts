@@ -1,0 +1,32 @@
+/** A gateway drops a waiting write that its client no longer wants. */
+import { expect, it, onTestFinished } from 'vitest';
+import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
+import { EtcdEngine } from '../../../src/server/etcd/etcd-engine.js';
+import { WITHDRAWN } from '../../../src/server/replica/error-replies.js';
+import { single } from '../replica/virtual-cluster.js';
+import { startServer } from './client/grpc-server.js';
+import { REAL_TIME } from './real-time.js';
+
+it('a write that waits for etcd is dropped once it is no longer wanted', async () => {
+  const { port } = await startServer(() => undefined);
+  const access = {
+    endpoints: [`http://127.0.0.1:${port}`],
+    prefix: '',
+    user: null,
+    password: null,
+    certificates: {},
+  };
+  const pin = { id: null, save: () => undefined };
+  const settings = {
+    id: 'n1',
+    configuration: newConfiguration(['n1']),
+    requestTimeoutMs: 60_000,
+    access,
+    pin,
+  };
+  const engine = new EtcdEngine(settings, REAL_TIME);
+  onTestFinished(() => engine.close());
+  let tries = 0;
+  const isWanted = (): boolean => ++tries < 3;
+  expect(await new Promise((answer) => engine.write(single('SET a 1'), answer, isWanted))).toBe(WITHDRAWN);
+});
