@@ -75,8 +75,13 @@ export function compareKey(bytes: Buffer, offset: number, key: BinaryString): nu
   return length - key.length;
 }
 
+/** Compares from the end, because names tend to begin alike. */
 export function hasKey(bytes: Buffer, offset: number, key: BinaryString): boolean {
-  return readCount(bytes, offset) >> 1 === key.length && compareKey(bytes, offset, key) === 0;
+  if (readCount(bytes, offset) >> 1 !== key.length) return false;
+  const { keyStart } = locate(bytes, offset);
+  let at = key.length - 1;
+  while (at >= 0 && bytes[keyStart + at] === key.charCodeAt(at)) at -= 1;
+  return at < 0;
 }
 
 function locate(bytes: Buffer, offset: number): Readonly<typeof located> {
