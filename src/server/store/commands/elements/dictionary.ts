@@ -39,7 +39,7 @@ export function hashPrefix(hash: number): BinaryString {
 }
 
 /** Negative if the name is missing. */
-export function findName(dictionary: ReadonlyCollection, name: BinaryString): number {
+function findName(dictionary: ReadonlyCollection, name: BinaryString): number {
   return dictionary.layout === Layout.Hashed ? dictionary.find(hashedKey(name)) : dictionary.indexOf(name);
 }
 

@@ -12,7 +12,7 @@ const NOT_NEGATABLE = new ErrorReply(
   `ERR value is out of range, value must between ${-INTEGER_MAX} and ${INTEGER_MAX}`,
 );
 
-export interface Sample {
+interface Sample {
   /** If negative, elements may repeat. */
   readonly count: number;
   readonly withValues: boolean;
