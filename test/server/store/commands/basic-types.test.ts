@@ -9,6 +9,7 @@ import { encodeCommand } from '../../../../src/server/store/codec/command-codec.
 import { REPLY_TOO_LONG } from '../../../../src/server/store/errors.js';
 import { estimateGrowth } from '../../../../src/server/store/growth.js';
 import { hashText } from '../../../../src/server/store/keyspace/key-hash.js';
+import { finish } from '../../../../src/server/store/long-task.js';
 import { TEST_SEED } from '../../../seed.js';
 import { digestOf, Machine, replayed, restored, START_MS, snapshotOf } from '../machine.js';
 
@@ -136,6 +137,23 @@ it.each([
   expect([...machine.store.applyLong(3, payload)].length).toBeGreaterThan(5);
   expect(digestOf(machine.store)).toBe(digestOf(replayed([...machine.log, payload])));
 });
+
+it.each(['SINTER a b', 'SUNION a b', 'SDIFF a b', 'SINTERCARD 2 a b'])(
+  '%s pauses, and does not see what changes meanwhile',
+  (text) => {
+    const machine = new Machine();
+    machine.call('SADD', 'a', ...names(3000));
+    machine.call('SADD', 'b', ...names(1500), ...names(500, 'other'));
+    const expected = machine.run(text);
+    const task = machine.store.readLong(
+      { kind: 'single', database: 0, arguments: text.split(' ') },
+      START_MS,
+    );
+    expect(task.next().done).toBe(false);
+    for (const key of ['a', 'b']) machine.call('SREM', key, ...names(1000));
+    expect(finish(task)).toEqual(expected);
+  },
+);
 
 it('a node pauses in a short entry that combines large sets', () => {
   const machine = new Machine();

@@ -5,7 +5,7 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Collection, ReadonlyCollection } from '../../collections/collection.js';
 import { SYNTAX_ERROR } from '../../errors.js';
 import { Encoding } from '../../keyspace/key-record.js';
-import { finish, type LongTask } from '../../long-task.js';
+import type { LongTask } from '../../long-task.js';
 import { countArgument } from '../arguments.js';
 import {
   deleteName,
@@ -55,13 +55,24 @@ export const difference: Operation = function* ([first = EMPTY, ...others]) {
 };
 
 export function listing(operation: Operation): Handler {
-  return (execution, [, ...keys]) => {
-    const result = finish(operation(readSets(execution, keys)));
-    const budget = new ReplyBudget(execution).expect(result.size);
+  return atOnce(function* (execution, [, ...keys]) {
+    // Other commands use the execution while a read pauses.
+    const budget = new ReplyBudget(execution);
+    const result = yield* operation(readSets(execution, keys));
+    budget.expect(result.size);
     const members: BinaryString[] = [];
-    forEachName(result, (member) => members.push(budget.take(member)));
+    yield* visitAll(result, (member) => members.push(budget.take(member)));
     return new SetReply(members);
-  };
+  });
+}
+
+/** It never pauses, since the limit on replies bounds its work. */
+export function smembers(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
+  const set = execution.read(key, Encoding.Set) ?? EMPTY;
+  const budget = new ReplyBudget(execution).expect(set.size);
+  const members: BinaryString[] = [];
+  forEachName(set, (member) => members.push(budget.take(member)));
+  return new SetReply(members);
 }
 
 export function storing(operation: Operation): Handler {
@@ -78,7 +89,10 @@ export function storing(operation: Operation): Handler {
   });
 }
 
-export function sintercard(execution: Execution, [, text, ...rest]: readonly BinaryString[]): Reply {
+export function* sintercard(
+  execution: Execution,
+  [, text, ...rest]: readonly BinaryString[],
+): LongTask<Reply> {
   const keyCount = keyCountArgument(text);
   if (keyCount > rest.length) return TOO_FEW_KEYS;
   let limit = 0;
@@ -88,16 +102,17 @@ export function sintercard(execution: Execution, [, text, ...rest]: readonly Bin
   }
   let count = 0;
   const [smallest = EMPTY, ...others] = bySize(readSets(execution, rest.slice(0, keyCount)));
-  forEachName(smallest, (member) => {
-    if (others.every((set) => hasName(set, member))) count += 1;
-    return limit === 0 || count < limit;
-  });
+  const isEnough = (): boolean => limit > 0 && count >= limit;
+  const countIfCommon = (member: BinaryString): void => {
+    if (!isEnough() && others.every((set) => hasName(set, member))) count += 1;
+  };
+  yield* visitAll(smallest, countIfCommon, isEnough);
   return count;
 }
 
-/** A key that is named twice gives the same object twice, so repeating it adds no work. */
+/** Copies, because the keys may change while a read pauses. A key that is named twice gives the same object twice, so repeating it adds no work. */
 function readSets(execution: Execution, keys: readonly BinaryString[]): ReadonlyCollection[] {
-  const sets = new Map([...new Set(keys)].map((key) => [key, execution.read(key, Encoding.Set)]));
+  const sets = new Map([...new Set(keys)].map((key) => [key, execution.read(key, Encoding.Set)?.fork()]));
   return keys.map((key) => sets.get(key) ?? EMPTY);
 }
 
@@ -105,8 +120,12 @@ function bySize(sets: readonly ReadonlyCollection[]): ReadonlyCollection[] {
   return [...new Set(sets)].sort((one, other) => one.size - other.size);
 }
 
-function* visitAll(set: ReadonlyCollection, visit: (member: BinaryString) => void): LongTask<void> {
-  for (let start = 0; start < set.size; start += SLICE_MEMBERS) {
+function* visitAll(
+  set: ReadonlyCollection,
+  visit: (member: BinaryString) => void,
+  isDone = (): boolean => false,
+): LongTask<void> {
+  for (let start = 0; start < set.size && !isDone(); start += SLICE_MEMBERS) {
     forEachName(set, (member) => void visit(member), start, start + SLICE_MEMBERS);
     yield;
   }

@@ -14,7 +14,7 @@ import { ReplyBudget } from '../elements/reply-budget.js';
 import { randomRank, sampleArguments, sampleRanks } from '../elements/sampling.js';
 import type { Execution, Handlers } from '../execution.js';
 import { atOnce, SLICE_ARGUMENTS } from '../long-handlers.js';
-import { difference, intersection, listing, sintercard, storing, union } from './algebra.js';
+import { difference, intersection, listing, sintercard, smembers, storing, union } from './algebra.js';
 
 export const setHandlers: Handlers<typeof setCommands> = {
   SADD: atOnce(sadd),
@@ -22,11 +22,11 @@ export const setHandlers: Handlers<typeof setCommands> = {
   SDIFF: listing(difference),
   SDIFFSTORE: storing(difference),
   SINTER: listing(intersection),
-  SINTERCARD: sintercard,
+  SINTERCARD: atOnce(sintercard),
   SINTERSTORE: storing(intersection),
   SISMEMBER: (execution, [, key = '', member = '']) =>
     Number(hasName(execution.read(key, Encoding.Set), member)),
-  SMEMBERS: listing(intersection),
+  SMEMBERS: smembers,
   SMISMEMBER: smismember,
   SMOVE: smove,
   SPOP: spop,
