@@ -84,6 +84,8 @@ async function tortured(
     writeFileSync(file, schedule.join('\n'));
     const options = [
       '--existing',
+      // The schedules are only long enough for clients that all use the same few keys.
+      ...['--workload', 'strings'],
       '--seed',
       '1',
       '--time',
