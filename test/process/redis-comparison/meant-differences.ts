@@ -73,7 +73,7 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     conclave: /^\*\d+\r\n\+[A-Z]+ <subcommand> /,
   },
   {
-    line: /^(ACL|BGREWRITEAOF|BGSAVE|COMMAND GETKEYSANDFLAGS|DEBUG|LASTSAVE|LOLWUT|MEMORY|MONITOR|REPLICAOF)/,
+    line: /^(ACL|BGREWRITEAOF|BGSAVE|COMMAND GETKEYSANDFLAGS|DEBUG|LASTSAVE|LOLWUT|MEMORY|REPLICAOF)/,
     why: 'the command is not supported; the error is that of Redis for unknown commands',
     conclave: /^-ERR unknown (sub)?command '/,
   },

@@ -17,6 +17,7 @@ export const UNITS: readonly Unit[] = [
   { name: 'type/list-2', passed: 0 },
   { name: 'type/list-3', passed: 6 },
   { name: 'bitops', passed: 41 },
+  { name: 'pubsub', passed: 28 },
   { name: 'bitfield', passed: 14 },
   { name: 'expire', passed: 56, isBasic: true },
   { name: 'scan', passed: 16, isBasic: true },
