@@ -133,17 +133,20 @@ export class Subscriptions implements Audience {
     return count;
   }
 
-  /** `isMeant` may leave out some of the patterns that match. */
-  deliver({ channel, isSharded, payload }: Publication, isMeant?: (pattern: BinaryString) => boolean): void {
+  /** `isMeant` may leave out some subscriptions, given by their channel or pattern. */
+  deliver(
+    { channel, isSharded, payload }: Publication,
+    isMeant?: (receiver: Receiver, name: BinaryString) => boolean,
+  ): void {
     if (this.count === 0) return;
     let shared: Reply | undefined;
     for (const [head, receivers] of this.matches(channel, isSharded)) {
-      if (head[1] !== undefined && isMeant?.(head[1]) === false) continue;
       // All receivers refer to the same bytes of a long message.
       shared ??=
         payload.length < UNCOPIED_BYTES_MIN ? payload : new BytesReply(Buffer.from(payload, 'latin1'));
       const message = new PushReply([...head, channel, shared]);
-      for (const receiver of receivers) receiver.push(message);
+      for (const receiver of receivers)
+        if (isMeant?.(receiver, head[1] ?? channel) !== false) receiver.push(message);
     }
   }
 

@@ -1,7 +1,16 @@
 /** The messages with which Sentinel announces a new master. Each node sends them to its own subscribers. */
+
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
+import { connectedMembers } from '../connected-members.js';
+import type { Receiver } from '../pubsub/subscriptions.js';
 import type { ServerContext } from '../server-context.js';
+
+/**
+ * The clients of a leader that has crashed are already looking for the next one. ioredis gives up for good if the
+ * announcement arrives in the middle of that, so it waits for longer than the pauses between its attempts.
+ */
+const AFTER_CRASH_MS = 3000;
 
 /** The channels of Sentinel, and the patterns that its clients use for them. */
 const SENTINEL_NAME =
@@ -11,25 +20,36 @@ export function isSentinelName(name: BinaryString): boolean {
   return SENTINEL_NAME.test(name);
 }
 
-export function announceFailovers({
-  configuration,
-  events,
-  information,
-  subscriptions,
-}: ServerContext): void {
+export function announceFailovers(server: ServerContext): void {
+  const { configuration, events, information } = server;
   let master: MemberAddress | undefined;
-  // An application that subscribes to `*` expects only its own messages.
-  const send = (channel: string, payload: string): void =>
-    subscriptions.deliver({ isSharded: false, channel, payload }, isSentinelName);
   events.subscribe((event) => {
     if (event.type !== 'leaderChanged') return;
     const former = master;
     master = information.members().find(({ id }) => id === event.leader) ?? former;
     if (former === undefined || master === undefined || master.id === former.id) return;
-    const { clusterName } = configuration;
-    const [from, to] = [former, master].map(({ clientPort, host }) => `${host} ${clientPort}`);
+    const announce = announcement(server, former, master);
+    const isAlive =
+      former.id === configuration.nodeId || connectedMembers(information).some(({ id }) => id === former.id);
+    if (isAlive) announce();
+    else setTimeout(announce, AFTER_CRASH_MS).unref();
+  });
+}
+
+/** It goes only to the connections that are open now: later ones already know the new master. */
+function announcement(server: ServerContext, former: MemberAddress, master: MemberAddress): () => void {
+  const { clusterName } = server.configuration;
+  const present = new Set<Receiver>(server.clients());
+  // An application that subscribes to `*` expects only its own messages.
+  const send = (channel: string, payload: string): void =>
+    server.subscriptions.deliver(
+      { isSharded: false, channel, payload },
+      (receiver, name) => present.has(receiver) && isSentinelName(name),
+    );
+  const [from, to] = [former, master].map(({ clientPort, host }) => `${host} ${clientPort}`);
+  return () => {
     send('+switch-master', `${clusterName} ${from} ${to}`);
     // node-redis looks for the master again only after this one.
     send('+slave', `slave ${former.host}:${former.clientPort} ${from} @ ${clusterName} ${to}`);
-  });
+  };
 }

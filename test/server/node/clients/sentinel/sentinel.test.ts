@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { ErrorReply } from '../../../../../src/base/resp/reply.js';
 import { startHost } from '../harness.js';
 
@@ -42,4 +42,21 @@ it('announces another leader to clients of Sentinel, which subscribe without a m
     ['pong', ''],
   ]);
   expect(await application.call('PING')).toEqual(['pong', '']);
+});
+
+it('announces the successor of a crashed leader later, and only to those that were there', async () => {
+  const host = await startHost();
+  const early = await host.connect();
+  await early.call('SUBSCRIBE +switch-master');
+  const timers = vi.spyOn(globalThis, 'setTimeout');
+  onTestFinished(() => timers.mockRestore());
+  for (const leader of ['n3', 'n2']) host.events.record({ type: 'leaderChanged', term: 4, leader });
+  const [announce] = timers.mock.calls[0] ?? [];
+  clearTimeout(timers.mock.results[0]?.value);
+  const late = await host.connect();
+  await late.call('SUBSCRIBE +switch-master');
+  expect(await early.call('PING')).toEqual(['pong', '']);
+  announce?.();
+  expect(await early.next(1)).toEqual([['message', '+switch-master', 'test 127.0.0.1 7403 127.0.0.1 7402']]);
+  expect(await late.call('PING')).toEqual(['pong', '']);
 });
