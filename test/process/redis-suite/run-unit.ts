@@ -84,5 +84,5 @@ function skippedTests({ isEtcd }: Target): string {
   const files = readdirSync(path('denied')).map((name) => `denied/${name}`);
   if (isEtcd) files.push('denied-on-etcd.txt');
   if (!INCLUDES_SLOW) files.push('slow.txt');
-  return [...files, '../redis-suite-denylist.txt'].map((file) => readFileSync(path(file), 'utf8')).join('\n');
+  return files.map((file) => readFileSync(path(file), 'utf8')).join('\n');
 }

@@ -40,6 +40,20 @@ it('a small hash keeps the order of insertion, and a small set of integers is so
   ]);
 });
 
+it('a hash and a set leave their small form at the same sizes as in Redis', () => {
+  const machine = new Machine();
+  const encodings = (): unknown[] => ['h', 'long', 's'].map((key) => machine.run(`OBJECT ENCODING ${key}`));
+  machine.call('HSET', 'h', ...names(1024));
+  machine.call('HSET', 'long', 'f', 'v'.repeat(64));
+  machine.call('SADD', 's', ...names(512, ''));
+  expect(encodings()).toEqual(['listpack', 'listpack', 'intset']);
+  machine.run('HSET h last v');
+  machine.call('HSET', 'long', 'f', 'v'.repeat(65));
+  machine.run('SADD s -1');
+  expect(encodings()).toEqual(['hashtable', 'hashtable', 'hashtable']);
+  expect(['HLEN h', 'HGET h m0', 'SCARD s'].map((text) => machine.run(text))).toEqual([513, 'm1', 513]);
+});
+
 it('the stored forms of a list, a hash and a set do not change', () => {
   const machine = new Machine();
   for (const text of ['RPUSH l a b', 'HSET h b 1 a 2', 'SADD i 2 1', 'SADD s a b']) machine.run(text);
