@@ -2,6 +2,7 @@
 
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
+import type { Fence, Locks } from './locks.js';
 
 export interface KeysOptions {
   /** Use only these nodes; null: any. */
@@ -18,6 +19,8 @@ export interface PutOptions {
   readonly ifAbsent?: boolean;
   /** Only if this is the current value. */
   readonly ifValue?: BinaryString | undefined;
+  /** See `Keys.fenced`. */
+  readonly fence?: Fence | undefined;
 }
 
 export interface ReadKey {
@@ -68,6 +71,8 @@ export interface Keys {
   watcher: CallWatcher | null;
   /** The node that received the last command; null once that connection has closed. */
   readonly connectedTo: string | null;
+  /** They use connections of their own. */
+  readonly locks: Locks;
   /** Null if the key does not exist. */
   get(key: BinaryString): Promise<BinaryString | null>;
   /** False if the condition does not hold and nothing was written. */
@@ -88,6 +93,8 @@ export interface Keys {
   read(keys: readonly BinaryString[]): Promise<readonly ReadKey[]>;
   /** Sends a command unchanged. */
   send(command: readonly BinaryString[], options?: CallOptions): Promise<Reply>;
+  /** Runs a command only if the fence holds. Otherwise it does nothing, and rejects with FENCED. */
+  fenced(fence: Fence, command: readonly BinaryString[]): Promise<Reply>;
   /**
    * Sends SUBSCRIBE, another form of it, or MONITOR, and resolves once a node has confirmed it. `onReply` gets all
    * that the node sends, from that confirmation on: a message is a `PushReply`. Closing the keys ends it too.

@@ -1,16 +1,20 @@
 /** Reads and writes the keys of a cluster over the Redis protocol. Keys and values are binary strings. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { EngineTraits } from '../../../contracts/report/engines.js';
 import type { CallOptions, CallWatcher, Following, Keys, PutOptions, ReadKey } from '../../api/keys.js';
+import type { Fence } from '../../api/locks.js';
 import { ClusterClient, type ClusterClientOptions } from '../../client/cluster-client.js';
+import { ClusterLocks } from '../../client/locks/cluster-locks.js';
+import { sendFenced } from '../../client/locks/send-fenced.js';
+import { refusedBy } from '../../client/refused-by.js';
 
 /** Keys per round trip. */
 const KEYS_AT_ONCE = 1000;
 
 export class ClusterKeys implements Keys {
+  readonly locks: ClusterLocks;
   private readonly client: ClusterClient;
 
   constructor(
@@ -18,6 +22,7 @@ export class ClusterKeys implements Keys {
     private readonly traits: EngineTraits,
   ) {
     this.client = new ClusterClient(options);
+    this.locks = new ClusterLocks(options);
   }
 
   set watcher(watcher: CallWatcher | null) {
@@ -38,10 +43,11 @@ export class ClusterKeys implements Keys {
   }
 
   async put(key: BinaryString, value: BinaryString, options: PutOptions = {}): Promise<boolean> {
-    const { ifAbsent = false, ifValue, ttlMs } = options;
+    const { fence, ifAbsent = false, ifValue, ttlMs } = options;
     const condition = ifAbsent ? ['NX'] : ifValue === undefined ? [] : ['IFEQ', ifValue];
     const expiry = ttlMs === undefined ? [] : ['PX', String(ttlMs)];
-    return (await this.send(['SET', key, value, ...condition, ...expiry])) !== null;
+    const command = ['SET', key, value, ...condition, ...expiry];
+    return (await (fence === undefined ? this.send(command) : this.fenced(fence, command))) !== null;
   }
 
   async delete(keys: readonly BinaryString[]): Promise<number> {
@@ -89,12 +95,24 @@ export class ClusterKeys implements Keys {
     return reply;
   }
 
+  async fenced(fence: Fence, command: readonly BinaryString[]): Promise<Reply> {
+    if (!this.traits.hasTransactions) {
+      throw new UserError(
+        'NOT_SUPPORTED',
+        'Nothing was written: a fence needs a transaction, and this engine decides each key separately.',
+        'Use the engine raft or etcd, or let the resource that the lock protects compare tokens.',
+      );
+    }
+    return sendFenced(this.locks.connections, fence, command);
+  }
+
   follow(command: readonly BinaryString[], onReply: (reply: Reply) => void): Promise<Following> {
     return this.client.follow(command, onReply);
   }
 
   close(): void {
     this.client.close();
+    this.locks.close();
   }
 
   private async valuesOf(keys: readonly BinaryString[]): Promise<readonly Reply[]> {
@@ -111,14 +129,4 @@ export class ClusterKeys implements Keys {
 /** Escapes the characters that have a meaning in SCAN patterns, so that the prefix matches literally. */
 function escapeGlob(prefix: BinaryString): BinaryString {
   return prefix.replaceAll(/[*?[\]\\^]/g, (char) => `\\${char}`);
-}
-
-/** An error reply of the cluster as a `UserError`, with the first word of the reply as its code. */
-function refusedBy({ code, detail }: ErrorReply, name: string): UserError {
-  const isTooNew = detail.startsWith('unknown command') && describedCommand(name) !== undefined;
-  return new UserError(
-    code === null || code === 'ERR' ? 'REFUSED' : code,
-    `The cluster rejected the command: ${detail}`,
-    isTooNew ? 'Its nodes run an earlier version of conclave. See: conclave upgrade --help' : null,
-  );
 }

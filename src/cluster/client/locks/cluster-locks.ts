@@ -1,0 +1,149 @@
+/** The locks of a cluster, through the LOCK commands of its nodes. */
+
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { toBinary } from '../../../base/text/binary-text.js';
+import { ClientError } from '../../api/client-error.js';
+import type { AcquireOptions, HeldLock, LockHolder, LockState, Locks } from '../../api/locks.js';
+import type { ClusterClientOptions } from '../cluster-client.js';
+import { refusedBy } from '../refused-by.js';
+import { ConnectionPool } from './connection-pool.js';
+import { type Claim, Lease, PATIENCE_MS_MAX, patienceMsOf } from './lease.js';
+import { lockStateOf, lockStatesOf } from './lock-state.js';
+import { type CallTimes, repeatCall } from './repeated-call.js';
+import { waitForTurn } from './wait-for-turn.js';
+
+const OBSERVE_MS = 2000;
+/** One who gives up waiting is not kept for long by a cluster that does not answer. */
+const LEAVE_MS_MAX = 1000;
+const OVERTAKEN_MS = 100;
+const HOST_LENGTH_MAX = 64;
+
+export class ClusterLocks implements Locks {
+  readonly connections: ConnectionPool;
+  private readonly leases = new Set<Lease>();
+  private readonly waiting = new Map<AbortController, Promise<unknown>>();
+
+  constructor(options: ClusterClientOptions) {
+    this.connections = new ConnectionPool(options);
+  }
+
+  async acquire(name: BinaryString, options: AcquireOptions): Promise<HeldLock | null> {
+    const { signal, ttlMs } = options;
+    signal?.throwIfAborted();
+    const waiter = new AbortController();
+    const abort = (): void => waiter.abort(signal?.reason);
+    signal?.addEventListener('abort', abort);
+    const acquired = this.take({ name, owner: newOwner(), ttlMs }, options, waiter.signal);
+    this.waiting.set(waiter, acquired);
+    try {
+      return await acquired;
+    } finally {
+      this.waiting.delete(waiter);
+      signal?.removeEventListener('abort', abort);
+    }
+  }
+
+  async info(name: BinaryString): Promise<LockState> {
+    return lockStateOf(await this.call(['INFO', name]));
+  }
+
+  async list(): Promise<readonly LockState[]> {
+    return lockStatesOf(await this.call(['LIST']));
+  }
+
+  /** Without the token, a repeated call would take the lock from the next holder too. */
+  async break(name: BinaryString): Promise<number | null> {
+    const { holder } = await this.info(name);
+    if (holder === null) return null;
+    await this.call(['BREAK', name, String(holder.token)]);
+    return holder.token;
+  }
+
+  async *observe(name: BinaryString, signal: AbortSignal): AsyncGenerator<LockHolder | null> {
+    const times = { blockingMs: OBSERVE_MS, timeoutMs: Number.POSITIVE_INFINITY };
+    try {
+      let { holder } = lockStateOf(await this.call(['INFO', name], {}, signal));
+      yield holder;
+      for (;;) {
+        const token = holder?.token ?? 0;
+        ({ holder } = lockStateOf(
+          await this.call(['OBSERVE', name, `${token}`, `${OBSERVE_MS}`], times, signal),
+        ));
+        if ((holder?.token ?? 0) !== token) yield holder;
+      }
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+  }
+
+  async releaseAll(): Promise<void> {
+    const reason = new ClientError('UNREACHABLE', 'the client is closed', 'open a new one');
+    for (const waiter of this.waiting.keys()) waiter.abort(reason);
+    await Promise.allSettled(this.waiting.values());
+    this.loseAll();
+    await Promise.all([...this.leases].map((lease) => lease.release()));
+  }
+
+  /** The leases of holders and waiters run out by themselves. */
+  close(): void {
+    this.loseAll();
+    this.connections.close();
+  }
+
+  private loseAll(): void {
+    for (const lease of this.leases) lease.lose('the client was closed');
+  }
+
+  private async take(claim: Claim, options: AcquireOptions, signal: AbortSignal): Promise<Lease | null> {
+    const grant = await waitForTurn(this.connections, claim, options, signal).catch(
+      async (error: unknown) => {
+        // The release may overtake the call that was given up, which is on another connection.
+        if ((await this.leave(claim, LEAVE_MS_MAX)) === 0 && signal.aborted) {
+          await sleep(OVERTAKEN_MS);
+          await this.leave(claim, LEAVE_MS_MAX);
+        }
+        throw error;
+      },
+    );
+    if (grant === null) {
+      await this.leave(claim, LEAVE_MS_MAX);
+      return null;
+    }
+    const lease = new Lease(this.connections, claim, grant.token, grant.sentMs, async () => {
+      const { timeoutMs } = this.connections.options;
+      await this.leave(claim, lease.lost.aborted ? LEAVE_MS_MAX : Math.min(claim.ttlMs, timeoutMs));
+      this.leases.delete(lease);
+    });
+    this.leases.add(lease);
+    return lease;
+  }
+
+  /** Null if it failed: the lease then runs out by itself. */
+  private leave(claim: Claim, timeoutMs: number): Promise<Reply> {
+    const times = { patienceMs: patienceMsOf(claim), timeoutMs };
+    return this.call(['RELEASE', claim.name, claim.owner], times).catch(() => null);
+  }
+
+  private async call(
+    words: readonly BinaryString[],
+    times: Partial<CallTimes> = {},
+    signal?: AbortSignal,
+  ): Promise<Reply> {
+    const usual = {
+      blockingMs: 0,
+      patienceMs: PATIENCE_MS_MAX,
+      timeoutMs: this.connections.options.timeoutMs,
+    };
+    const { reply } = await repeatCall(this.connections, ['LOCK', ...words], { ...usual, ...times }, signal);
+    if (reply instanceof ErrorReply) throw refusedBy(reply, 'LOCK');
+    return reply;
+  }
+}
+
+/** It tells people where to look for the holder. */
+function newOwner(): BinaryString {
+  return `${toBinary(hostname()).slice(0, HOST_LENGTH_MAX)}:${process.pid}:${randomBytes(8).toString('hex')}`;
+}

@@ -1,0 +1,139 @@
+/**
+ * Sends a command that is safe to repeat until a node answers it. A node that is late may hang or only be slow, so its call stays
+ * open while the next node is asked, and the first answer counts.
+ */
+
+import { setMaxListeners } from 'node:events';
+import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { WAIT_MS_MAX } from '../../../base/text/duration.js';
+import type { NodeAddress } from '../../api/backend.js';
+import { ClientError, type ClientErrorCode } from '../../api/client-error.js';
+import type { NodeConnection } from '../node-connection.js';
+import { clusterError } from '../translate-errors.js';
+import type { ConnectionPool } from './connection-pool.js';
+
+/** After these, another node or a later attempt may succeed. */
+const PASSING: readonly ClientErrorCode[] = [
+  'UNREACHABLE',
+  'TIMEOUT',
+  'NO_QUORUM',
+  'UNKNOWN_OUTCOME',
+  'OVERLOADED',
+];
+/** After a failure. It doubles with each round through the nodes. */
+const PAUSE_MS = 10;
+/** A connection that is silent for so long may be dead, and is replaced. */
+const SILENT_MS_MAX = 10_000;
+
+export interface CallTimes {
+  /** How long a node is meant to hold back its answer. It comes on top of the other two. */
+  readonly blockingMs: number;
+  /** Until the next node is asked. */
+  readonly patienceMs: number;
+  /** For all attempts together; may be Infinity. */
+  readonly timeoutMs: number;
+}
+
+export interface Answer {
+  /** May be an error in the command itself. */
+  readonly reply: Reply;
+  /** When the call that got this reply was sent, by `performance.now`. */
+  readonly sentMs: number;
+}
+
+/** Rejects with the reason of `signal`, or with a `ClientError`. The command may have had an effect even so. */
+export function repeatCall(
+  pool: ConnectionPool,
+  command: readonly BinaryString[],
+  times: CallTimes,
+  signal?: AbortSignal,
+): Promise<Answer> {
+  return pool.scope(signal, (over) => new RepeatedCall(pool, command, times, over).answer);
+}
+
+class RepeatedCall {
+  readonly answer: Promise<Answer>;
+  private resolve: (answer: Answer) => void = () => undefined;
+  private reject: (error: unknown) => void = () => undefined;
+  /** The nodes that have not answered yet. */
+  private readonly asked = new Set<string>();
+  private turn = 0;
+  private failure: ClientError | null = null;
+  private next: NodeJS.Timeout | undefined;
+
+  constructor(
+    private readonly pool: ConnectionPool,
+    private readonly command: readonly BinaryString[],
+    private readonly times: CallTimes,
+    private readonly over: AbortSignal,
+  ) {
+    this.answer = new Promise((resolve, reject) => {
+      this.resolve = resolve;
+      this.reject = reject;
+    });
+    const totalMs = times.blockingMs + times.timeoutMs;
+    const limit = totalMs > WAIT_MS_MAX ? undefined : setTimeout(() => this.giveUp(), totalMs);
+    // Each node that is asked listens, and Node.js would warn of more than ten listeners.
+    setMaxListeners(0, over);
+    over.addEventListener('abort', () => {
+      clearTimeout(limit);
+      clearTimeout(this.next);
+      this.reject(over.reason);
+    });
+    this.askNext();
+  }
+
+  private askNext(): void {
+    this.askIn(this.times.blockingMs + this.times.patienceMs);
+    this.ask().catch((error: unknown) => {
+      if (!(error instanceof ClientError) || !PASSING.includes(error.code)) return this.reject(error);
+      // That a node is down says less than what a running one answers.
+      if (this.failure === null || error.code !== 'UNREACHABLE') this.failure = error;
+      this.askIn(Math.min(PAUSE_MS * 2 ** Math.floor(this.turn / 3), this.times.patienceMs / 2));
+    });
+  }
+
+  private askIn(ms: number): void {
+    clearTimeout(this.next);
+    if (!this.over.aborted) this.next = setTimeout(() => this.askNext(), ms);
+  }
+
+  private async ask(): Promise<void> {
+    const address = this.choose();
+    if (address === undefined) return;
+    this.asked.add(address.id);
+    try {
+      this.resolve(
+        await this.pool.lend(address, SILENT_MS_MAX, this.over, (connection) => this.send(connection)),
+      );
+    } finally {
+      this.asked.delete(address.id);
+    }
+  }
+
+  private choose(): NodeAddress | undefined {
+    const { members } = this.pool;
+    for (let left = members.length; left > 0; left -= 1) {
+      const member = members[this.turn++ % members.length];
+      if (member !== undefined && !this.asked.has(member.id)) return member;
+    }
+    return undefined;
+  }
+
+  private async send(connection: NodeConnection): Promise<Answer> {
+    const sentMs = performance.now();
+    const reply = await connection.call(this.command, this.times.blockingMs + SILENT_MS_MAX);
+    const error = clusterError(reply, connection.address);
+    if (error !== null) throw error;
+    return { reply, sentMs };
+  }
+
+  private giveUp(): void {
+    const { failure } = this;
+    if (failure !== null && failure.code !== 'UNKNOWN_OUTCOME') this.reject(failure);
+    else {
+      const message = `the cluster did not answer within ${Math.round(this.times.timeoutMs)} ms`;
+      this.reject(new ClientError('TIMEOUT', message, 'see `conclave status`'));
+    }
+  }
+}

@@ -1,0 +1,73 @@
+/** Runs a command in a transaction with FENCE, so that a former holder of a lock writes nothing. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { toPrintable } from '../../../base/text/printable.js';
+import { ClientError } from '../../api/client-error.js';
+import type { Fence } from '../../api/locks.js';
+import type { NodeConnection } from '../node-connection.js';
+import { refusedBy } from '../refused-by.js';
+import { clusterError } from '../translate-errors.js';
+import type { ConnectionPool } from './connection-pool.js';
+
+/** See `Keys.fenced`. Another node is tried only if the command certainly had no effect. */
+export function sendFenced(
+  pool: ConnectionPool,
+  fence: Fence,
+  command: readonly BinaryString[],
+): Promise<Reply> {
+  const endMs = performance.now() + pool.options.timeoutMs;
+  const leftMs = (): number => Math.max(1, Math.round(endMs - performance.now()));
+  return pool.scope(undefined, async (over) => {
+    const { members } = pool;
+    let failure = new ClientError('UNREACHABLE', 'no nodes left to try', 'see `conclave status`');
+    for (const [place, address] of members.entries()) {
+      // A node that hangs leaves time for the others.
+      const shareMs = Math.ceil(leftMs() / (members.length - place + 1));
+      try {
+        return await pool.lend(address, shareMs, over, async (connection) => {
+          await prepare(connection, fence, command, shareMs);
+          const replies = checked(await connection.call(['EXEC'], leftMs()), connection, fence, 'EXEC');
+          return checked(Array.isArray(replies) ? replies.at(-1) : replies, connection, fence, command[0]);
+        });
+      } catch (error) {
+        if (!(error instanceof ClientError) || !['UNREACHABLE', 'NO_QUORUM'].includes(error.code))
+          throw error;
+        if (failure.code !== 'NO_QUORUM') failure = error;
+        // Cut off at the deadline, the next attempt would end with an unknown outcome instead of a clear refusal.
+        if (error.code === 'NO_QUORUM' && leftMs() < (pool.options.patienceMs ?? 0)) break;
+      }
+    }
+    throw failure;
+  });
+}
+
+/** Each step waits for its answer: after a refused MULTI or FENCE, the command would run without a fence. */
+async function prepare(
+  connection: NodeConnection,
+  fence: Fence,
+  command: readonly BinaryString[],
+  timeoutMs: number,
+): Promise<void> {
+  for (const step of [['MULTI'], ['FENCE', fence.name, String(fence.token)], command]) {
+    const reply = await connection.call(step, timeoutMs).catch((error: unknown) => {
+      if (!(error instanceof ClientError) || error.code === 'TOO_LARGE') throw error;
+      throw new ClientError(
+        'UNREACHABLE',
+        `${connection.address.id} did not answer`,
+        'see `conclave status`',
+      );
+    });
+    checked(reply, connection, fence, step[0]);
+  }
+}
+
+function checked(reply: Reply, { address }: NodeConnection, { name, token }: Fence, command = ''): Reply {
+  if (!(reply instanceof ErrorReply)) return reply;
+  if (reply.code !== 'FENCED') throw clusterError(reply, address) ?? refusedBy(reply, command);
+  throw new UserError(
+    'FENCED',
+    `Nothing was written: ${token} is not the token of the holder of the lock ${toPrintable(name)}.`,
+    'Acquire the lock again, and read again what you have read under it.',
+  );
+}

@@ -1,0 +1,164 @@
+/** The client of locks against nodes that answer as each test says. The clock moves only when a test moves it. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { ErrorReply, MapReply, OK, QUEUED, type Reply } from '../../../src/base/resp/reply.js';
+import type { HeldLock } from '../../../src/cluster/api/locks.js';
+import { ClusterKeys } from '../../../src/cluster/local/keys/cluster-keys.js';
+import { ENGINES } from '../../../src/contracts/report/engines.js';
+import { type Behaviour, greeting, ListeningNode } from './listening-node.js';
+
+const ttlMs = 4000;
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
+afterEach(() => void vi.useRealTimers());
+
+/** `calls`: the node and the words of each request after the handshake. */
+async function clusterOf(...behaviours: Behaviour[]): Promise<{ keys: ClusterKeys; calls: string[][] }> {
+  const calls: string[][] = [];
+  const nodes = await Promise.all(
+    behaviours.map((behaviour, place) => {
+      const id = `n${place + 1}`;
+      const noting: Behaviour = (request, socket) => {
+        calls.push([id, ...request]);
+        return behaviour(request, socket);
+      };
+      return ListeningNode.start(id, greeting(noting));
+    }),
+  );
+  const members = nodes.map(({ address }) => address);
+  const options = {
+    members: () => members,
+    password: null,
+    consistency: 'linearizable',
+    timeoutMs: 10_000,
+  } as const;
+  const keys = new ClusterKeys(options, ENGINES.raft);
+  onTestFinished(async () => {
+    keys.close();
+    await Promise.all(nodes.map((node) => node.stop()));
+  });
+  return { keys, calls };
+}
+
+async function until(holds: () => boolean): Promise<void> {
+  while (!holds()) await nextTurn();
+}
+
+/** Moves the clock slowly, so that answers arrive in between. */
+async function whileTimePasses<T>(work: Promise<T>): Promise<T> {
+  let isOver = false;
+  const end = (): boolean => (isOver = true);
+  work.then(end, end);
+  while (!isOver) await vi.advanceTimersByTimeAsync(2);
+  return work;
+}
+
+const answering =
+  (replies: Record<string, Reply>): Behaviour =>
+  ([name = '', subcommand = '']) =>
+    replies[name === 'LOCK' ? subcommand : name];
+const held = async (keys: ClusterKeys): Promise<HeldLock> =>
+  (await keys.locks.acquire('job', { ttlMs })) as HeldLock;
+
+test('a holder that is cut off learns it before its lease can end, counted from when the call was sent', async () => {
+  const { keys, calls } = await clusterOf(([, subcommand]) => {
+    if (subcommand !== 'ACQUIRE') return undefined;
+    vi.advanceTimersByTime(900);
+    return 7;
+  });
+  const lock = await held(keys);
+  expect(lock.remainingMs()).toBe(3100);
+  vi.advanceTimersByTime(2299);
+  expect(lock.lost.aborted).toBe(false);
+  vi.advanceTimersByTime(1);
+  expect(lock.lost.reason).toMatchObject({ code: 'LOCK_LOST' });
+  expect(lock.remainingMs()).toBe(800);
+  // The holder may still be at work.
+  expect(calls.map(([, , subcommand]) => subcommand)).not.toContain('RELEASE');
+});
+
+test('a holder leaves a node that hangs, and keeps its lock', async () => {
+  const { keys, calls } = await clusterOf(answering({ ACQUIRE: 7 }), answering({ RENEW: 7 }));
+  const lock = await held(keys);
+  vi.advanceTimersByTime(1000);
+  await until(() => calls.length === 2);
+  vi.advanceTimersByTime(400);
+  await until(() => lock.remainingMs() === ttlMs);
+  expect(calls.at(-1)).toEqual(['n2', 'LOCK', 'RENEW', 'job', lock.owner]);
+});
+
+test.each([new ErrorReply('LOCKLOST not held', 'received'), 8])(
+  'a renewal that answers %j ends the lease at once',
+  async (RENEW) => {
+    const lock = await held((await clusterOf(answering({ ACQUIRE: 7, RENEW }))).keys);
+    vi.advanceTimersByTime(1000);
+    await until(() => lock.lost.aborted);
+    expect(lock.remainingMs()).toBe(0);
+  },
+);
+
+test('a call of unknown outcome is repeated with the same owner', async () => {
+  const { keys, calls } = await clusterOf(
+    (_, socket) => void socket.destroy(),
+    () => new ErrorReply('CLUSTERDOWN no leader'),
+    () => 7,
+  );
+  const { owner, token } = await whileTimePasses(held(keys));
+  expect(token).toBe(7);
+  expect(new Set(calls.map((call) => call[4]))).toEqual(new Set([owner]));
+});
+
+test('a grant that arrives late is not trusted', async () => {
+  const { keys, calls } = await clusterOf(() => {
+    if (calls.length > 1) return 8;
+    vi.advanceTimersByTime(ttlMs);
+    return 7;
+  });
+  expect((await held(keys)).token).toBe(8);
+});
+
+test('a waiter leaves the queue when it is aborted, refused, or out of time', async () => {
+  const replies: Record<string, Reply> = { RELEASE: 1 };
+  const { keys, calls } = await clusterOf(answering(replies));
+  const expectLeft = (): void => {
+    const [[, , , , owner] = [], ...later] = calls.splice(0);
+    expect(later.at(-1)).toEqual(['n1', 'LOCK', 'RELEASE', 'job', owner]);
+  };
+  const waiter = new AbortController();
+  const aborted = keys.locks.acquire('job', { ttlMs, signal: waiter.signal });
+  await until(() => calls.length === 1);
+  waiter.abort(new Error('enough'));
+  await expect(aborted).rejects.toThrow('enough');
+  expectLeft();
+  replies.ACQUIRE = new ErrorReply('ERR too many waiters');
+  await expect(held(keys)).rejects.toThrow('too many waiters');
+  expectLeft();
+  replies.ACQUIRE = null;
+  expect(await whileTimePasses(keys.locks.acquire('job', { ttlMs, waitMs: 10 }))).toBeNull();
+  expectLeft();
+});
+
+test('breaking names the holder, so that a repeated call spares the next one', async () => {
+  const INFO = new MapReply([
+    ['holder', new MapReply([['token', 7]])],
+    ['waiters', []],
+  ]);
+  const { keys, calls } = await clusterOf(answering({ INFO, BREAK: 7 }));
+  expect(await keys.locks.break('job')).toBe(7);
+  expect(calls.at(-1)).toEqual(['n1', 'LOCK', 'BREAK', 'job', '7']);
+});
+
+test('a fenced write is never sent without its fence, nor again after an unknown outcome', async () => {
+  const replies: Record<string, Reply> = {
+    MULTI: OK,
+    FENCE: new ErrorReply('ERR unknown command'),
+    SET: QUEUED,
+  };
+  const { keys, calls } = await clusterOf(answering(replies), answering(replies));
+  const put = (): Promise<boolean> => keys.put('a', '1', { fence: { name: 'job', token: 7 } });
+  await expect(put()).rejects.toMatchObject({ code: 'REFUSED' });
+  expect(calls.splice(0).map(([, name]) => name)).toEqual(['MULTI', 'FENCE']);
+  Object.assign(replies, { FENCE: QUEUED, EXEC: new ErrorReply('UNKNOWNOUTCOME the leader changed') });
+  await expect(put()).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
+  expect(calls.map(([, name]) => name)).toEqual(['MULTI', 'FENCE', 'SET', 'EXEC']);
+});
