@@ -46,7 +46,7 @@ const LAYERS = {
     machine: NODE,
     endpoint: NODE,
     schedule: NODE,
-    transfer: NODE,
+    transfer: nodeWith('ioredis'),
     library: NODE,
   },
   verify: {

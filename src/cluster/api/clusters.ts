@@ -168,6 +168,9 @@ export interface EphemeralRequest extends Pick<UpRequest, 'dataBytesMax'> {
 
 export type StartCluster = (request: EphemeralRequest, signal: AbortSignal) => Promise<Backend>;
 
+/** What moves save about their target. */
+export type MoveNotes = Pick<Backend, 'markOperation' | 'moveJournalFile' | 'operations'>;
+
 export interface Clusters {
   /** Absolute paths to show: the home folder, the settings, and the history of the REPL. */
   readonly files: { readonly folder: string; readonly settings: string; readonly history: string };
@@ -182,6 +185,8 @@ export interface Clusters {
   up(request: UpRequest, options: UpOptions): Promise<UpResult>;
   /** Registers a running etcd cluster under a new name. */
   attach(request: AttachRequest, patience: Patience): Promise<AttachResult>;
+  /** For a server that is not one of these clusters. `id` identifies it, and contains no password. */
+  outsideMoves(id: string): Promise<MoveNotes>;
   /** Forgets an attached cluster, and changes nothing about it. */
   detach(name: string, patience: Patience): Promise<void>;
   /**

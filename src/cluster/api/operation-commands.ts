@@ -16,5 +16,5 @@ export function recoverCommand(cluster: string, survivor: string | null): string
 
 export function moveCommand(from: string, to: string, prefix: BinaryString): string {
   const text = Buffer.from(prefix, 'latin1').toString();
-  return `conclave move --from ${from} --to ${to}${text === '' ? '' : ` --prefix=${shellWord(text)}`}`;
+  return `conclave move --from ${shellWord(from)} --to ${shellWord(to)}${text === '' ? '' : ` --prefix=${shellWord(text)}`}`;
 }

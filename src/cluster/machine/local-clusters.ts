@@ -9,6 +9,7 @@ import type {
   Clusters,
   Finding,
   ListedCluster,
+  MoveNotes,
   StartCluster,
   UpOptions,
   UpRequest,
@@ -73,6 +74,11 @@ export class LocalClusters implements Clusters {
   async attach(request: AttachRequest, patience: Patience): Promise<AttachResult> {
     const { attach } = await import('../attached/attach.js');
     return attach(this.home, request, patience);
+  }
+
+  async outsideMoves(id: string): Promise<MoveNotes> {
+    const { outsideMoves } = await import('../local/registry/outside-moves.js');
+    return outsideMoves(this.home, id);
   }
 
   async detach(name: string, patience: Patience): Promise<void> {

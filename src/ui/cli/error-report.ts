@@ -3,6 +3,7 @@
 import { sentence, UserError } from '../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../base/system/interruption.js';
 import { visible } from '../../base/text/printable.js';
+import { withoutPasswords } from '../../base/text/url-passwords.js';
 import { ClientError, explainClientError } from '../../cluster/api/client-error.js';
 import { type NodeFailure, NodesFailedError } from '../../cluster/api/control.js';
 import { NewerFormatError } from '../../contracts/versions/newer-format.js';
@@ -21,15 +22,25 @@ export interface ErrorReport {
   readonly failed?: readonly NodeFailure[] | undefined;
 }
 
+/** A message may repeat an argument that stands in the wrong place, such as a URL. */
 export function describeError(error: unknown): ErrorReport {
+  const report = reportOf(error);
+  return {
+    ...report,
+    message: withoutPasswords(report.message),
+    hint: report.hint && withoutPasswords(report.hint),
+  };
+}
+
+function reportOf(error: unknown): ErrorReport {
   if (error instanceof UserError) {
     const exitCode = error.kind === 'usage' ? EXIT_USAGE : EXIT_REFUSED;
     const failed = error instanceof NodesFailedError ? error.failed : undefined;
     return { code: error.code, message: error.message, hint: error.hint, exitCode, failed };
   }
   if (error instanceof NewerFormatError)
-    return describeError(new UserError(error.code, error.message, error.hint));
-  if (error instanceof ClientError) return describeError(explainClientError(error));
+    return reportOf(new UserError(error.code, error.message, error.hint));
+  if (error instanceof ClientError) return reportOf(explainClientError(error));
   if (error instanceof InterruptedError || isAbort(error)) {
     const message = error instanceof InterruptedError ? error.message : 'Interrupted.';
     return { code: 'INTERRUPTED', message, hint: null, exitCode: EXIT_INTERRUPTED };

@@ -24,6 +24,11 @@ export class Home {
     return join(this.folder, 'temporary');
   }
 
+  /** Unfinished moves to servers of Redis, one folder per server. */
+  get movesFolder(): string {
+    return join(this.folder, 'moves');
+  }
+
   get settingsFile(): string {
     return join(this.folder, 'settings.json');
   }

@@ -1,19 +1,24 @@
 /** Decides whether a move may change the target: it is empty, belongs to this move already, or may lose keys. */
 
+import { dirname } from 'node:path';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { replyText } from '../../../base/resp/reply-text.js';
 import { formatCount } from '../../../base/text/count.js';
 import { toPrintable } from '../../../base/text/printable.js';
-import type { Backend } from '../../api/backend.js';
+import { shellWord } from '../../../base/text/shell-word.js';
 import { clusterOption } from '../../api/clusters.js';
 import { requireRestored } from '../../api/operation.js';
-import { withOwnKeys } from '../backup/own-keys.js';
-import { clusterSource, fingerprintsOf, readLiveKeys } from './live-keys.js';
+import { fingerprintsOf, type KeyChoice, readLiveKeys } from './live-keys.js';
 import { addToJournal, refuseNewerJournal } from './move-journal.js';
+import { databaseOf, hasOneDatabase, type MoveSide, type SideConnection } from './move-side.js';
+import { withSide } from './with-side.js';
 
 export interface MoveRequest {
-  readonly from: Backend;
-  readonly to: Backend;
+  readonly from: MoveSide;
+  readonly to: MoveSide;
+  /** The flags for a side that is Redis, as they continue the command line. */
+  readonly redisFlags?: string;
   readonly prefix: BinaryString;
   /** The target may lose keys. */
   readonly wipe: boolean;
@@ -21,10 +26,16 @@ export interface MoveRequest {
   readonly timeoutMs: number;
 }
 
+/** The keys that a move is about. It ignores all others, on both sides. */
+export function scopeOf(request: MoveRequest): KeyChoice {
+  const isOneDatabase = hasOneDatabase(request);
+  return ({ database, key }) => key.startsWith(request.prefix) && (database === 0 || !isOneDatabase);
+}
+
 /** Throws `TARGET_NOT_EMPTY`. A move that continues checks in each pass whose keys the target has. */
 export async function claimTarget(request: MoveRequest, signal: AbortSignal): Promise<void> {
   const { from, prefix, to, wipe } = request;
-  if (from.clusterId === to.clusterId) {
+  if (from.clusterId === to.clusterId || (await isSameServer(request, signal))) {
     throw usageError('SAME_CLUSTER', `"${from.name}" cannot be moved to itself.`, 'Name two clusters.');
   }
   for (const cluster of [from, to]) requireRestored(cluster);
@@ -35,17 +46,27 @@ export async function claimTarget(request: MoveRequest, signal: AbortSignal): Pr
   );
   if (isContinued && !wipe) return;
   let count = 0;
-  await withOwnKeys(to, { nodes: null, timeoutMs: request.timeoutMs }, signal, async (keys) => {
-    for await (const part of readLiveKeys(
-      clusterSource(keys),
-      ({ key }) => key.startsWith(prefix),
-      () => undefined,
-    )) {
+  await withSide(to, request.timeoutMs, signal, async ({ source }) => {
+    for await (const part of readLiveKeys(source, scopeOf(request), () => undefined)) {
       if (wipe) addToJournal(to.moveJournalFile, fingerprintsOf(part));
       else count += fingerprintsOf(part).length;
     }
   });
   if (count > 0) throw targetNotEmpty(request, count, '. Nothing was done.');
+}
+
+/** A URL may be another address of the other side, or that of its replica. Two databases of one server are different sides. */
+async function isSameServer({ from, timeoutMs, to }: MoveRequest, signal: AbortSignal): Promise<boolean> {
+  if (from.engine !== 'redis' && to.engine !== 'redis') return false;
+  if ((databaseOf(from) ?? 0) !== (databaseOf(to) ?? 0)) return false;
+  const ids = await withSide(from, timeoutMs, signal, serverIds);
+  return (await withSide(to, timeoutMs, signal, serverIds)).some((id) => ids.includes(id));
+}
+
+async function serverIds({ send }: SideConnection): Promise<readonly string[]> {
+  const information = replyText(await send(['INFO']));
+  if (!/^cluster_enabled:1/m.test(information)) return information.match(/(?<=^master_replid:)\w+/gm) ?? [];
+  return replyText(await send(['CLUSTER', 'NODES'])).match(/^\w+/gm) ?? [];
 }
 
 /** Moving an incomplete copy back would delete the keys that only the original has. */
@@ -57,10 +78,14 @@ function refuseReversal({ from, prefix, to, wipe }: MoveRequest): void {
       (one.prefix.startsWith(prefix) || prefix.startsWith(one.prefix)),
   );
   if (begun === undefined || !wipe) return;
+  const abandon =
+    from.engine === 'redis'
+      ? `rm -r ${shellWord(dirname(from.moveJournalFile))}`
+      : `conclave doctor --abandon${clusterOption(from.name)}`;
   throw new UserError(
     'UNFINISHED_OPERATION',
     `The move from "${to.name}" to "${from.name}" is not finished, so moving back may delete keys that were never copied. Nothing was done.`,
-    `To finish it: ${begun.command} ; to give it up: conclave doctor --abandon${clusterOption(from.name)}`,
+    `To finish it: ${begun.command} ; to give it up: ${abandon}`,
   );
 }
 

@@ -15,6 +15,7 @@ import {
   type KeySource,
   type LiveRecord,
   readLiveKeys,
+  type SourceRecord,
 } from './live-keys.js';
 import { addToJournal, readJournal } from './move-journal.js';
 
@@ -31,8 +32,8 @@ export interface Sides {
 }
 
 export interface PassOptions {
-  /** Keys that do not start with it are ignored on both sides. */
-  readonly prefix: BinaryString;
+  /** Other keys are ignored on both sides. */
+  readonly scope: KeyChoice;
   /**
    * The fingerprints of the target's keys are in memory while the source is read. If there are too many, they are compared
    * in several slices, and both clusters are read again for each.
@@ -49,10 +50,18 @@ export interface Compared {
   readonly target: KeyDigest;
   /** Some of the keys that differed. */
   readonly names: BinaryString[];
+  /** By the name of their type: the keys of the source that cannot be copied. Neither digest includes them. */
+  readonly unsupported: Map<string, Unsupported>;
+}
+
+export interface Unsupported {
+  count: number;
+  /** Some of them. */
+  readonly names: BinaryString[];
 }
 
 export async function equalize(sides: Sides, options: PassOptions): Promise<Compared> {
-  const compared = { source: new KeyDigest(), target: new KeyDigest(), names: [] };
+  const compared = { source: new KeyDigest(), target: new KeyDigest(), names: [], unsupported: new Map() };
   await sides.loader.discardPartial();
   for (let slice = 0; slice < options.slices; slice += 1) {
     await new SliceOfKeys(sides, options, slice, compared).equalize();
@@ -114,6 +123,7 @@ class SliceOfKeys {
     const postponed = new Set<string>();
     for await (const keys of this.read('source')) {
       const missing = keys.filter(({ fingerprint, record }) => {
+        if (this.leaveOutUnsupported(record)) return false;
         if (fingerprint !== null) this.compared.source.add(fingerprint);
         if (isTargetEmpty) return true;
         if (fingerprint === null || this.unmatched.take(fingerprint)) return false;
@@ -124,9 +134,19 @@ class SliceOfKeys {
     }
     if (postponed.size > 0) {
       const isPostponed: KeyChoice = ({ database, key }) => postponed.has(`${database} ${key}`);
-      for await (const keys of this.read('source', isPostponed)) await this.copy(keys);
+      for await (const keys of this.read('source', isPostponed))
+        await this.copy(keys.filter(({ record }) => record.unknownType === undefined));
     }
     await this.sides.loader.finish();
+  }
+
+  private leaveOutUnsupported({ key, unknownType }: SourceRecord): boolean {
+    if (unknownType === undefined) return false;
+    const known = this.compared.unsupported.get(unknownType) ?? { count: 0, names: [] };
+    known.count += 1;
+    if (known.names.length < NAMES_MAX) known.names.push(key);
+    this.compared.unsupported.set(unknownType, known);
+    return true;
   }
 
   private async copy(keys: readonly LiveRecord[]): Promise<void> {
@@ -152,9 +172,9 @@ class SliceOfKeys {
     return readLiveKeys(this.sides[side], isWanted, (read, about) => this.options.onRead(side, read, about));
   }
 
-  private readonly isInSlice: KeyChoice = ({ key }) => {
-    const { prefix, slices } = this.options;
-    return key.startsWith(prefix) && (slices === 1 || crc32(key) % slices === this.slice);
+  private readonly isInSlice: KeyChoice = (name) => {
+    const { scope, slices } = this.options;
+    return scope(name) && (slices === 1 || crc32(name.key) % slices === this.slice);
   };
 
   private name(keys: readonly LiveRecord[]): void {

@@ -17,7 +17,7 @@ export type OnRead = (read: number, about: number) => void;
 export type KeyChoice = (name: Pick<KeyHead, 'database' | 'key'>) => boolean;
 
 export interface SourceRecord extends ArchivedKey {
-  /** The name of a type that conclave lacks. The value is then empty. */
+  /** The name of a type that conclave lacks. Its value cannot be read. */
   readonly unknownType?: string;
 }
 

@@ -2,9 +2,11 @@
  * The fingerprints of the keys that a move may overwrite or delete in its target: those that it wrote, and those that `--wipe` gave
  * up. The file is not synced, since a missing entry can only make a move refuse.
  */
+
 import { appendFileSync, createReadStream, existsSync, readdirSync, statSync } from 'node:fs';
-import { join, parse } from 'node:path';
+import { dirname, join, parse } from 'node:path';
 import { withFileErrors } from '../../../base/errors/user-error.js';
+import { makeFolder } from '../../../base/system/make-folder.js';
 import { refuseNewer } from '../../../contracts/versions/newer-format.js';
 import type { Fingerprint } from './fingerprint.js';
 
@@ -13,6 +15,8 @@ const ENTRY_BYTES = 8;
 /** The version of a journal is the extension of its file. Throws NewerFormatError. */
 export function refuseNewerJournal(file: string): void {
   const { dir, name } = parse(file);
+  // A target that is Redis has no folder before its first move.
+  if (!existsSync(dir)) return;
   for (const other of withFileErrors(dir, () => readdirSync(dir)).map(parse)) {
     if (other.name === name) refuseNewer('moveJournal', join(dir, other.base), Number(other.ext.slice(1)));
   }
@@ -21,6 +25,7 @@ export function refuseNewerJournal(file: string): void {
 export function addToJournal(file: string, keys: readonly Fingerprint[]): void {
   if (keys.length === 0) return;
   withFileErrors(file, () => {
+    makeFolder(dirname(file));
     // Fills up an entry that a killed command left incomplete.
     let at = -(statSync(file, { throwIfNoEntry: false })?.size ?? 0) & (ENTRY_BYTES - 1);
     const entries = Buffer.alloc(at + keys.length * ENTRY_BYTES);

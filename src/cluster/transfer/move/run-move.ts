@@ -11,11 +11,10 @@ import { ClientError, explainClientError } from '../../api/client-error.js';
 import type { Operation } from '../../api/operation.js';
 import { moveCommand } from '../../api/operation-commands.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
-import { withOwnKeys } from '../backup/own-keys.js';
 import { PartialKeys } from '../backup/partial-keys.js';
-import { claimTarget, type MoveRequest, targetNotEmpty } from './claim-target.js';
+import { claimTarget, type MoveRequest, scopeOf, targetNotEmpty } from './claim-target.js';
 import { type Compared, equalize, type Sides } from './equalize.js';
-import { clusterSource } from './live-keys.js';
+import { withSide } from './with-side.js';
 
 /** Enough for a source that is written to, unless it changes faster than it can be copied. */
 const PASSES_MAX = 5;
@@ -23,8 +22,15 @@ const PASSES_MAX = 5;
 const FAILURES_MAX = 10;
 /** The fingerprints of so many keys take 64 MiB. */
 const SLICE_KEYS_MAX = 2 ** 21;
-/** A node was lost, but its cluster may still work. */
-const TEMPORARY: readonly string[] = ['UNREACHABLE', 'TIMEOUT', 'NO_QUORUM', 'UNKNOWN_OUTCOME', 'OVERLOADED'];
+/** A node was lost, but its cluster may still work; or a key of Redis was replaced while it was read. */
+const TEMPORARY: readonly string[] = [
+  'UNREACHABLE',
+  'TIMEOUT',
+  'NO_QUORUM',
+  'UNKNOWN_OUTCOME',
+  'OVERLOADED',
+  'KEY_CHANGED',
+];
 const CONTINUE = 'To continue, run the same command again.';
 
 export interface Moved extends LoadCounts, Compared {
@@ -72,10 +78,10 @@ class Move {
   }
 
   private async begin(): Promise<Operation> {
-    const { from, prefix, timeoutMs, to } = this.request;
+    const { from, prefix, redisFlags = '', timeoutMs, to } = this.request;
     const operation: Operation = {
       kind: 'move',
-      command: moveCommand(from.name, to.name, prefix),
+      command: moveCommand(from.name, to.name, prefix) + redisFlags,
       from: from.clusterId,
       prefix,
     };
@@ -92,11 +98,16 @@ class Move {
           const slices = await sliceCount(sides);
           hasBegun = true;
           this.operation ??= await this.begin();
-          const { prefix, wipe } = this.request;
+          const { wipe } = this.request;
           const refusal = wipe
             ? undefined
             : (count: number): Error => targetNotEmpty(this.request, count, ' that this move did not write.');
-          return equalize(sides, { prefix, slices, refusal, onRead: (...read) => this.report(...read) });
+          return equalize(sides, {
+            scope: scopeOf(this.request),
+            slices,
+            refusal,
+            onRead: (...read) => this.report(...read),
+          });
         });
       } catch (error) {
         if (!hasBegun || failures === FAILURES_MAX || !isTemporary(error)) throw error;
@@ -105,20 +116,16 @@ class Move {
   }
 
   private withSides<T>(work: (sides: Sides) => Promise<T>): Promise<T> {
-    const { from, timeoutMs, to } = this.request;
-    const options = { nodes: null, timeoutMs };
-    return withOwnKeys(from, options, this.signal, (source) =>
-      withOwnKeys(to, options, this.signal, (target) =>
-        withOwnKeys(to, options, this.signal, (keys) =>
-          work({
-            source: clusterSource(source),
-            target: clusterSource(target),
-            journal: to.moveJournalFile,
-            loader: new KeyLoader(keys, to.traits, this.counts, {
-              partial: new PartialKeys(to.moveJournalFile, this.request.prefix),
-            }),
-          }),
-        ),
+    const { from, prefix, timeoutMs, to } = this.request;
+    const journal = to.moveJournalFile;
+    return withSide(from, timeoutMs, this.signal, ({ source }) =>
+      withSide(to, timeoutMs, this.signal, ({ source: target }) =>
+        withSide(to, timeoutMs, this.signal, (writer) => {
+          const loader = new KeyLoader(writer, writer.traits, this.counts, {
+            partial: new PartialKeys(journal, prefix),
+          });
+          return work({ source, target, journal, loader });
+        }),
       ),
     );
   }

@@ -1,11 +1,24 @@
 /** What `move` prints. */
+
 import { toText } from '../../../base/text/binary-text.js';
 import { formatCount } from '../../../base/text/count.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import type { MoveRequest } from '../../../cluster/transfer/move/claim-target.js';
+import { hasOneDatabase } from '../../../cluster/transfer/move/move-side.js';
 import type { Moved } from '../../../cluster/transfer/move/run-move.js';
 
-export function formatMoved({ from, to }: MoveRequest, moved: Moved): string {
+export function formatMoved(request: MoveRequest, moved: Moved): string {
+  const scope = hasOneDatabase(request)
+    ? 'A URL names a database, so no other database was compared or copied.\n'
+    : '';
+  const left = [...moved.unsupported].map(
+    ([type, { count, names }]) =>
+      `Not copied: ${formatCount(count, 'key')} of the type ${toPrintable(type)}, which conclave lacks: ${names.map(toPrintable).join(', ')}${count > names.length ? ', …' : ''}\n`,
+  );
+  return formatOutcome(request, moved) + scope + left.join('');
+}
+
+function formatOutcome({ from, to }: MoveRequest, moved: Moved): string {
   const { deleted, isComplete, names, source, written } = moved;
   if (isComplete) {
     const removal =
@@ -21,12 +34,22 @@ Stop the applications that write to "${from.name}", then run the same command ag
 
 export function movedToJson({ from, to }: MoveRequest, moved: Moved): unknown {
   const { deleted, isComplete, names, source, target, written } = moved;
+  const unsupported = [...moved.unsupported].map(([type, keys]) => ({
+    type,
+    keys: keys.count,
+    names: keys.names.map(nameText),
+  }));
   return {
     from: { cluster: from.name, engine: from.engine, keys: source.keys, digest: source.text },
     to: { cluster: to.name, engine: to.engine, keys: target.keys, digest: target.text },
     copied: written,
     deleted,
-    complete: isComplete,
-    ...(isComplete ? {} : { changing: names.map((name) => toText(name) ?? toPrintable(name)) }),
+    complete: isComplete && unsupported.length === 0,
+    ...(unsupported.length === 0 ? {} : { unsupported }),
+    ...(isComplete ? {} : { changing: names.map(nameText) }),
   };
+}
+
+function nameText(name: string): string {
+  return toText(name) ?? toPrintable(name);
 }

@@ -285,7 +285,7 @@ test('a key that expires while the source is read makes no difference', async ()
   for (const cluster of [pair.from, pair.to]) await run(cluster, 'SET k v', `SET soon 1 PXAT ${expiresAtMs}`);
   beforeEachCopy(pair.from, () => eventually(() => expect(Date.now()).toBeGreaterThan(expiresAtMs)));
   const sides = await openSides(pair);
-  const compared = await equalize(sides, { prefix: '', slices: 1, onRead: () => undefined });
+  const compared = await equalize(sides, { scope: () => true, slices: 1, onRead: () => undefined });
   expect(compared.target).toEqual(compared.source);
   expect(compared.source.keys).toBe(1);
   expect(sides.loader.counts).toEqual({ written: 0, deleted: 0, expired: 0 });
@@ -296,7 +296,7 @@ test('more keys than fit in memory are compared in slices', async () => {
   await fill(pair.from, 100);
   await run(pair.to, 'MSET key:1 old extra 1');
   const sides = await openSides(pair);
-  const pass = { prefix: '', slices: 3, onRead: () => undefined };
+  const pass = { scope: () => true, slices: 3, onRead: () => undefined };
   await equalize(sides, pass);
   expect(sides.loader.counts).toEqual({ written: 100, deleted: 1, expired: 0 });
   const compared = await equalize(sides, pass);

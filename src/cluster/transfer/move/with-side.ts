@@ -1,0 +1,24 @@
+/** Gives a move a connection to one of its sides, which ends with its work. */
+import { withOwnKeys } from '../backup/own-keys.js';
+import { clusterSource } from './live-keys.js';
+import type { MoveSide, SideConnection } from './move-side.js';
+
+/** Aborting `signal` ends all operations. */
+export async function withSide<T>(
+  side: MoveSide,
+  timeoutMs: number,
+  signal: AbortSignal,
+  work: (connection: SideConnection) => Promise<T>,
+): Promise<T> {
+  if (side.engine === 'redis') {
+    const { withRedis } = await import('../redis/with-redis.js');
+    return withRedis(side, timeoutMs, signal, work);
+  }
+  return withOwnKeys(side, { nodes: null, timeoutMs }, signal, (keys) =>
+    work({
+      send: (command, options) => keys.send(command, options),
+      source: clusterSource(keys),
+      traits: side.traits,
+    }),
+  );
+}

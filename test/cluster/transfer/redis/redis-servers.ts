@@ -1,0 +1,80 @@
+/** Real servers of Redis on loopback, which end with the test. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { Redis, type RedisOptions } from 'ioredis';
+import { expect, onTestFinished } from 'vitest';
+import type { Reply } from '../../../../src/base/resp/reply.js';
+import { isPortFree } from '../../../../src/cluster/local/registry/ports.js';
+import { eventually } from '../../../eventually.js';
+import { NEW_KEY } from '../../../server/etcd/secured-etcd.js';
+import { temporaryFolder } from '../../../temporary-folder.js';
+import { freePort } from '../../local/free-ports.js';
+import type { Send } from '../sample-keys.js';
+
+export const HOST = '127.0.0.1';
+const SLOTS = 16_384;
+
+/** Resolves with its port. */
+export async function startServer(...options: readonly string[]): Promise<number> {
+  const port = await freePort();
+  const basics = ['--port', String(port), '--bind', HOST, '--save', '', '--dir', temporaryFolder()];
+  const child = spawn('redis-server', [...basics, ...options], { stdio: 'ignore' });
+  const ended = once(child, 'exit');
+  onTestFinished(async () => {
+    child.kill('SIGKILL');
+    await ended;
+  });
+  await eventually(async () => expect(await isPortFree(port)).toBe(false));
+  return port;
+}
+
+/** Resolves with the ports of three masters. */
+export async function startRedisCluster(): Promise<readonly number[]> {
+  const nodes: { port: number; busPort: string; send: Send }[] = [];
+  for (let place = 0; place < 3; place += 1) {
+    const busPort = String(await freePort());
+    const port = await startServer('--cluster-enabled', 'yes', '--cluster-port', busPort);
+    const send = senderTo(port);
+    const [first = 0, end = 0] = [place, place + 1].map((edge) => Math.floor((edge * SLOTS) / 3));
+    await send(['CLUSTER', 'ADDSLOTSRANGE', String(first), String(end - 1)]);
+    for (const other of nodes) await send(['CLUSTER', 'MEET', HOST, String(other.port), other.busPort]);
+    nodes.push({ port, busPort, send });
+  }
+  for (const { send } of nodes) {
+    await eventually(async () => expect(await send(['CLUSTER', 'INFO'])).toContain('cluster_state:ok'));
+  }
+  return nodes.map(({ port }) => port);
+}
+
+/** Works with nodes of conclave, too. */
+export function senderTo(port: number, options: RedisOptions = {}): Send {
+  const client = new Redis({ host: HOST, port, ...options });
+  client.on('error', () => undefined);
+  onTestFinished(() => client.disconnect());
+  const replyOf = (value: unknown): Reply =>
+    Array.isArray(value)
+      ? value.map(replyOf)
+      : Buffer.isBuffer(value)
+        ? value.toString('latin1')
+        : (value as Reply);
+  // In capitals, so that ioredis leaves the replies as they are.
+  return async ([name = '', ...words]) =>
+    replyOf(
+      await client.callBuffer(
+        name,
+        words.map((word) => Buffer.from(word, 'latin1')),
+      ),
+    );
+}
+
+/** The files of a certificate for loopback that is its own authority. */
+export function createCertificate(): readonly [certificate: string, key: string] {
+  const folder = temporaryFolder();
+  const files = [join(folder, 'certificate.pem'), join(folder, 'key.pem')] as const;
+  const subject = ['-subj', '/CN=test', '-addext', `subjectAltName=IP:${HOST}`, '-days', '2', '-nodes'];
+  execFileSync('openssl', ['req', '-x509', ...NEW_KEY, ...subject, '-out', files[0], '-keyout', files[1]], {
+    stdio: 'pipe',
+  });
+  return files;
+}
