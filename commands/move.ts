@@ -7,7 +7,7 @@ import { runMove } from '../src/cluster/transfer/move/run-move.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
 import { fileFlag } from '../src/ui/cli/flags/value-flags.js';
-import { moveSides } from '../src/ui/cli/move/move-sides.js';
+import { moveSides, sideFlag } from '../src/ui/cli/move/move-sides.js';
 import { formatMoved, movedToJson } from '../src/ui/cli/move/move-text.js';
 import { confirm } from '../src/ui/terminal/confirm.js';
 
@@ -33,12 +33,12 @@ Either side may be a URL of Redis 7 or later, or of any node of a Redis Cluster:
   ];
 
   static override flags = {
-    from: string({
+    from: sideFlag({
       required: true,
       description: 'Cluster, or URL of Redis, to copy from.',
       helpValue: 'CLUSTER',
     }),
-    to: string({
+    to: sideFlag({
       required: true,
       description: 'Cluster, or URL of Redis, to copy to.',
       helpValue: 'CLUSTER',

@@ -1,17 +1,32 @@
 /** `conclave scan`. */
+
 import { string } from '@oclif/core/args';
 import { boolean } from '@oclif/core/flags';
 import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
 import { toPrintable } from '../src/base/text/printable.js';
-import type { ReadKey } from '../src/cluster/api/keys.js';
+import type { Keys, ReadKey } from '../src/cluster/api/keys.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import {
+  collectionToJson,
+  elementText,
+  readCollection,
+  type ShownCollection,
+} from '../src/ui/cli/keys/shown-collection.js';
+
+/** Of each collection. */
+const ELEMENTS_MAX = 10;
+const COLLECTIONS_AT_ONCE = 50;
+
+interface Item extends ReadKey {
+  readonly collection?: ShownCollection | null;
+}
 
 export default class Scan extends KeyCommand {
   static override summary = 'List keys.';
   static override description =
-    'Prints sorted keys, one per line, and quotes those with unprintable bytes. With --values, a tab and the value follow. With --json, bytes that are not UTF-8 are in "keyBase64" and "valueBase64".';
+    'Prints sorted keys, one per line, and quotes those with unprintable bytes. With --values, a tab and the value follow; for a collection, its type, its size and up to 10 elements, each after a tab. With --json, bytes that are not UTF-8 are in "keyBase64" and "valueBase64".';
   static override examples = [
     '<%= config.bin %> scan',
     '<%= config.bin %> scan user: --values',
@@ -39,9 +54,9 @@ export default class Scan extends KeyCommand {
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Scan);
     const prefix = toBinary(args.prefix ?? '');
-    const found = await withKeys(this.access(flags), async (cluster): Promise<readonly ReadKey[]> => {
+    const found = await withKeys(this.access(flags), async (cluster): Promise<readonly Item[]> => {
       const keys = await cluster.scan(prefix, flags.limit);
-      return flags.values ? cluster.read(keys) : keys.map((key) => ({ key, value: null }));
+      return flags.values ? readItems(cluster, keys) : keys.map((key) => ({ key, value: null }));
     });
     for (const item of found) this.print(`${formatLine(item)}\n`);
     if (found.length === flags.limit)
@@ -52,10 +67,29 @@ export default class Scan extends KeyCommand {
   }
 }
 
-function formatLine({ key, value }: ReadKey): string {
+async function readItems(cluster: Keys, keys: readonly string[]): Promise<readonly Item[]> {
+  const found = await cluster.read(keys);
+  const complete = async (item: ReadKey): Promise<Item> =>
+    item.value === null
+      ? { ...item, collection: await readCollection(cluster, item.key, ELEMENTS_MAX) }
+      : item;
+  const items: Item[] = [];
+  for (let start = 0; start < found.length; start += COLLECTIONS_AT_ONCE) {
+    items.push(...(await Promise.all(found.slice(start, start + COLLECTIONS_AT_ONCE).map(complete))));
+  }
+  return items;
+}
+
+/** The line of a string never has a second tab. */
+function formatLine({ collection, key, value }: Item): string {
+  if (collection)
+    return [toPrintable(key), collection.type, collection.size, ...collection.elements.map(elementText)].join(
+      '\t',
+    );
   return value === null ? toPrintable(key) : `${toPrintable(key)}\t${toPrintable(value)}`;
 }
 
-function toJson({ key, value }: ReadKey, withValue: boolean): unknown {
+function toJson({ collection, key, value }: Item, withValue: boolean): unknown {
+  if (collection) return { ...toJsonField('key', key), ...collectionToJson(collection) };
   return { ...toJsonField('key', key), ...(withValue ? toJsonField('value', value) : {}) };
 }

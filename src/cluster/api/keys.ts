@@ -22,7 +22,7 @@ export interface PutOptions {
 
 export interface ReadKey {
   readonly key: BinaryString;
-  /** Null if the key no longer exists. */
+  /** Null if the key no longer exists, or holds a collection. */
   readonly value: BinaryString | null;
 }
 
@@ -68,7 +68,7 @@ export interface Keys {
   watcher: CallWatcher | null;
   /** The node that received the last command; null once that connection has closed. */
   readonly connectedTo: string | null;
-  /** Null if the key does not exist. */
+  /** Null if the key does not exist. Throws `WRONGTYPE` if it holds a collection. */
   get(key: BinaryString): Promise<BinaryString | null>;
   /** False if the condition does not hold and nothing was written. */
   put(key: BinaryString, value: BinaryString, options?: PutOptions): Promise<boolean>;

@@ -60,7 +60,7 @@ export interface TestCluster {
 
   /** Returns false if the condition in `options` does not hold, and nothing was written. */
   put(key: string, value: string, options?: PutOptions): Promise<boolean>;
-  /** The latest value, or null if the key does not exist. */
+  /** The latest value, or null if the key does not exist. Rejects with `WRONGTYPE` for a collection: use `exec`. */
   get(key: string): Promise<string | null>;
   /** Sends any Redis command, such as `exec('INCR', 'visits')`. Transactions need a Redis client. */
   exec(...command: string[]): Promise<Reply>;

@@ -52,6 +52,13 @@ const byName: ReadonlyMap<string, CommandDescription> = new Map(
 /** In upper case, sorted. */
 export const COMMAND_NAMES: readonly string[] = [...byName.keys()];
 
+/** By the name of their group, such as `sorted-set`; both sorted. */
+export const COMMAND_GROUPS: ReadonlyMap<string, readonly CommandDescription[]> = new Map(
+  [...new Set(ALL.map(({ group }) => group))]
+    .sort()
+    .map((name) => [name, [...byName.values()].filter(({ group }) => group === name)]),
+);
+
 /** Undefined if there is no such command. The case of `name` does not matter. */
 export function describedCommand(name: string): CommandDescription | undefined {
   return byName.get(upperCase(name));

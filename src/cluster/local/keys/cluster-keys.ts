@@ -3,12 +3,16 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { replyText } from '../../../base/resp/reply-text.js';
+import { toPrintable } from '../../../base/text/printable.js';
+import { isCollectionType } from '../../../contracts/archive/elements.js';
 import type { EngineTraits } from '../../../contracts/report/engines.js';
 import type { CallOptions, CallWatcher, Following, Keys, PutOptions, ReadKey } from '../../api/keys.js';
 import { ClusterClient, type ClusterClientOptions } from '../../client/cluster-client.js';
 
 /** Keys per round trip. */
 const KEYS_AT_ONCE = 1000;
+const READS = { hash: 'HGETALL', list: 'LRANGE', set: 'SMEMBERS', zset: 'ZRANGE', stream: 'XRANGE' } as const;
 
 export class ClusterKeys implements Keys {
   private readonly client: ClusterClient;
@@ -33,7 +37,7 @@ export class ClusterKeys implements Keys {
   }
 
   async get(key: BinaryString): Promise<BinaryString | null> {
-    const reply = await this.send(['GET', key]);
+    const reply = await this.sendForString(['GET', key]);
     return typeof reply === 'string' ? reply : null;
   }
 
@@ -41,7 +45,7 @@ export class ClusterKeys implements Keys {
     const { ifAbsent = false, ifValue, ttlMs } = options;
     const condition = ifAbsent ? ['NX'] : ifValue === undefined ? [] : ['IFEQ', ifValue];
     const expiry = ttlMs === undefined ? [] : ['PX', String(ttlMs)];
-    return (await this.send(['SET', key, value, ...condition, ...expiry])) !== null;
+    return (await this.sendForString(['SET', key, value, ...condition, ...expiry])) !== null;
   }
 
   async delete(keys: readonly BinaryString[]): Promise<number> {
@@ -51,7 +55,7 @@ export class ClusterKeys implements Keys {
   }
 
   async increment(key: BinaryString, by: string): Promise<string> {
-    return String(await this.send(['INCRBY', key, by]));
+    return String(await this.sendForString(['INCRBY', key, by]));
   }
 
   async scan(prefix: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]> {
@@ -97,8 +101,23 @@ export class ClusterKeys implements Keys {
     this.client.close();
   }
 
+  /** For a command whose first argument is a key. If that holds a collection, the error says which type. */
+  private async sendForString(
+    command: readonly [name: string, key: BinaryString, ...BinaryString[]],
+  ): Promise<Reply> {
+    try {
+      return await this.send(command);
+    } catch (error) {
+      if (!(error instanceof UserError) || error.code !== 'WRONGTYPE') throw error;
+      const type = replyText(await this.send(['TYPE', command[1]]).catch(() => null));
+      if (!isCollectionType(type)) throw error;
+      const message = `The key ${toPrintable(command[1])} holds a ${type}, not a string. Nothing was done.`;
+      throw new UserError(error.code, message, `Use the Redis commands of its type, such as ${READS[type]}.`);
+    }
+  }
+
   private async valuesOf(keys: readonly BinaryString[]): Promise<readonly Reply[]> {
-    if (!this.traits.hasTransactions) return this.sendForEach('GET', keys);
+    if (!this.traits.hasTransactions) return (await this.sendForEach('MGET', keys)).flat();
     const reply = await this.send(['MGET', ...keys]);
     return Array.isArray(reply) ? reply : [];
   }

@@ -29,12 +29,12 @@ export function looksLikeUrl(text: string): boolean {
   return /[:@]/.test(text);
 }
 
-/** Throws a usage error. `flag` names the place of the URL. */
-export function parseRedisUrl(text: string, flag: string): RedisAddress {
+/** Throws a usage error. */
+export function parseRedisUrl(text: string): RedisAddress {
   const invalid = (problem: string): Error =>
     usageError(
       'BAD_URL',
-      `${flag} is not a valid URL of Redis: ${problem}.`,
+      `This is not a valid URL of Redis: ${problem}.`,
       'Use redis://HOST:PORT or, with TLS, rediss://USER@HOST:PORT. Give the password with --from-password-file or --to-password-file.',
     );
   if (!/^rediss?:\/\//i.test(text)) throw invalid('it must start with redis:// or rediss://');

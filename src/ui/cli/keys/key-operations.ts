@@ -5,6 +5,7 @@ import { quoted } from '../../../base/errors/wrong-value.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import type { Keys, PutOptions } from '../../../cluster/api/keys.js';
+import { readCollection, type ShownCollection } from './shown-collection.js';
 
 /** Throws `PRECONDITION_FAILED` if the condition does not hold. */
 export async function putKey(
@@ -23,6 +24,21 @@ export async function getKey(keys: Keys, key: BinaryString): Promise<BinaryStrin
   const value = await keys.get(key);
   if (value !== null) return value;
   throw new UserError('KEY_NOT_FOUND', `There is no key ${toPrintable(key)}.`);
+}
+
+/** Like `getKey`, but also reads up to `limit` elements of a collection. */
+export async function getAnyKey(
+  keys: Keys,
+  key: BinaryString,
+  limit: number,
+): Promise<BinaryString | ShownCollection> {
+  try {
+    return await getKey(keys, key);
+  } catch (error) {
+    if (!(error instanceof UserError) || error.code !== 'WRONGTYPE') throw error;
+    // It may have been deleted or replaced since.
+    return (await readCollection(keys, key, limit)) ?? getKey(keys, key);
+  }
 }
 
 /** Parses a signed 64-bit integer, as INCRBY accepts it. Throws a usage error. */

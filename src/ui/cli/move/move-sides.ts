@@ -1,4 +1,5 @@
 /** The two sides of `move`, from its flags. */
+import { custom } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
 import { readNamedFile } from '../../../base/input/read-failure.js';
 import { shellWord } from '../../../base/text/shell-word.js';
@@ -13,12 +14,23 @@ import {
 } from '../../../cluster/transfer/redis/redis-address.js';
 import { readGivenPassword } from '../clusters/given-password.js';
 import type { CommandContext } from '../command-context.js';
+import { reading } from '../flags/value-flags.js';
 
 const FILE_FLAGS = ['from-password-file', 'to-password-file', 'cacert', 'cert', 'key'] as const;
 
 type SideFlags = Readonly<
-  Record<'from' | 'to', string> & Partial<Record<(typeof FILE_FLAGS)[number], string | undefined>>
+  Record<'from' | 'to', RedisAddress | string> &
+    Partial<Record<(typeof FILE_FLAGS)[number], string | undefined>>
 >;
+
+/** The name of a cluster, or a URL of Redis. */
+export const sideFlag = custom<RedisAddress | string>({
+  parse: reading((text) => {
+    if (looksLikeUrl(text)) return parseRedisUrl(text);
+    checkClusterName(text);
+    return text;
+  }),
+});
 
 export async function moveSides(
   flags: SideFlags,
@@ -56,13 +68,11 @@ async function placeOf(
   context: CommandContext,
 ): Promise<RedisAddress | string> {
   const fileFlag = `${side}-password-file` as const;
-  const [text, file] = [flags[side], flags[fileFlag]];
-  if (!looksLikeUrl(text)) {
-    checkClusterName(text);
+  const [address, file] = [flags[side], flags[fileFlag]];
+  if (typeof address === 'string') {
     if (file !== undefined) throw usageError('USAGE', `--${fileFlag} needs a URL of Redis in --${side}.`);
-    return text;
+    return address;
   }
-  const address = parseRedisUrl(text, `--${side}`);
   const password = file === undefined ? address.password : await readGivenPassword(file, context);
   // redis-cli takes a lone word before the @ for the password, so it is not repeated here.
   if (address.user !== null && password === null) {

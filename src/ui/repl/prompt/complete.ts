@@ -1,6 +1,11 @@
 /** What Tab offers: commands and their flags, nodes, clusters, settings, and existing keys. */
 
-import { COMMAND_NAMES, redisSyntax } from '../../../base/resp/catalog/catalog.js';
+import {
+  COMMAND_GROUPS,
+  COMMAND_NAMES,
+  describedCommand,
+  redisSyntax,
+} from '../../../base/resp/catalog/catalog.js';
 import { quote } from '../../../base/text/printable.js';
 import { SETTING_NAMES } from '../../../cluster/api/settings.js';
 import type { CommandFlag } from '../../cli/command-table.js';
@@ -69,7 +74,8 @@ function firstWords(prefix: string, verbs: Verbs): readonly string[] {
 
 function helpWords(typed: readonly string[], verbs: Verbs): readonly string[] {
   if (typed.length > 1) return [];
-  if (typed.length === 0) return [...verbs.firstWords, ...COMMAND_NAMES];
+  if (typed.length === 0)
+    return [...verbs.firstWords, ...COMMAND_NAMES, ...[...COMMAND_GROUPS.keys()].map((group) => `@${group}`)];
   return verbs.commandsOf(typed[0] ?? '').map((entry) => entry.name.split(' ')[1] ?? '');
 }
 
@@ -119,7 +125,9 @@ function settingValues(name: string, lookups: Lookups): readonly string[] {
 function takesKey(name: string, position: number): boolean {
   const parts = redisSyntax(name)?.split(' ') ?? [];
   const isRepeated = parts[1] === '…' && position > 1;
-  return parts[position - 1] === 'key' || (isRepeated && parts[0] === 'key');
+  const isFixed =
+    describedCommand(name)?.keys?.first === position || describedCommand(name)?.keys?.last === position;
+  return isFixed || parts[position - 1] === 'key' || (isRepeated && parts[0] === 'key');
 }
 
 function quoteIfNeeded(candidate: string, current: string): string {

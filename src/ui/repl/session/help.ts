@@ -1,8 +1,8 @@
-/** `help`: an overview, or the help of one command, one Redis command or one setting. */
+/** `help`: an overview, or the help of one command, one Redis command, a group of those, or one setting. */
 
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
-import { redisSyntax } from '../../../base/resp/catalog/catalog.js';
+import { COMMAND_GROUPS, describedCommand } from '../../../base/resp/catalog/catalog.js';
 import type { CommandTable } from '../../cli/command-table.js';
 import type { Run } from './run.js';
 import { DEFINITIONS, definitionOf } from './settings.js';
@@ -23,12 +23,16 @@ async function textFor(about: readonly string[], verbs: Verbs, table: CommandTab
   const [first] = about;
   if (first === undefined) return overview(verbs);
   if (first.startsWith('.')) return settingHelp(first.slice(1));
+  if (first.startsWith('@')) return groupHelp(first.slice(1).toLowerCase());
   const found = verbs.find(about);
   const isTopic = about.length === 1 && verbs.topics.includes(first) && found?.entry.name !== first;
   if (isTopic) return section(`Commands of ${first}`, verbs.commandsOf(first).map(verbRow));
   if (found !== null) return table.help(found.entry.name);
-  const syntax = redisSyntax(first);
-  if (syntax !== undefined) return `${first.toUpperCase()} ${syntax}`.trimEnd().concat('\n', REDIS_REMARK);
+  const command = describedCommand(first);
+  if (command !== undefined) {
+    const { group, name, summary, syntax } = command;
+    return `${`${name} ${syntax}`.trimEnd()}\n${REDIS_REMARK}${summary} More of its kind: help @${group}\n`;
+  }
   const meant = closest(first, verbs.firstWords);
   throw usageError(
     'UNKNOWN_COMMAND',
@@ -38,6 +42,13 @@ async function textFor(about: readonly string[], verbs: Verbs, table: CommandTab
 }
 
 const REDIS_REMARK = '\nA Redis command. It is sent to a node unchanged.\n';
+
+function groupHelp(name: string): string {
+  const commands = COMMAND_GROUPS.get(name);
+  if (commands !== undefined) return section(`Redis commands of the group ${name}`, commands.map(verbRow));
+  const groups = [...COMMAND_GROUPS.keys()].map((group) => `@${group}`).join(', ');
+  throw usageError('UNKNOWN_COMMAND', `There is no group "@${name}".`, `The groups are ${groups}.`);
+}
 
 function settingHelp(name: string): string {
   const { usage, description } = definitionOf(name);
@@ -64,6 +75,7 @@ function overview(verbs: Verbs): string {
 
 const MORE: readonly Row[] = [
   ['GET, SET, MULTI, …', 'anything else is sent to a node as a Redis command; capitals always are'],
+  ['help @list', 'lists a group of Redis commands; "help @" and Tab shows the groups'],
   ['5 incr visits', 'repeats the command 5 times'],
   ['# …', 'a comment'],
   ['Tab, Up, Ctrl-R', 'complete, previous line, search the history'],

@@ -12,7 +12,7 @@ const offered = async (line: string): Promise<readonly string[]> =>
   (await completeLine(line, verbs, lookups)).candidates;
 
 test.each([
-  ['pu', ['put']],
+  ['pu', ['publish', 'pubsub', 'punsubscribe', 'put']],
   ['st', ['start', 'status', 'strlen']],
   ['tran', ['transfer']],
   ['SETN', ['SETNX']],

@@ -1,0 +1,47 @@
+/** The table in docs/REDIS.md of which command works on which engine, made from the catalogue. */
+import { COMMAND_GROUPS } from '../../../src/base/resp/catalog/catalog.js';
+import { keysOf } from '../../../src/base/resp/catalog/command-keys.js';
+import type { CommandDescription } from '../../../src/base/resp/catalog/description.js';
+
+const COLUMNS = ['all engines', 'all; on Paxos with one key', 'Raft and etcd', 'only Raft'] as const;
+type Column = (typeof COLUMNS)[number];
+
+/** They have a table of their own. */
+const OWN_COMMANDS = ['BACKUP', 'ETCD', 'EVENTS', 'FAULT', 'PAXOS', 'RAFT', 'SNAPSHOT', 'TRACE'];
+const BEYOND_ONE_KEY = ['FLUSHALL', 'FLUSHDB', 'MOVE', 'SENTINEL'];
+
+/** As few arguments as the command accepts. Each is 1, which is also a valid number of keys. */
+export function shortestCall({ arity, name }: CommandDescription): readonly string[] {
+  if (name === 'BLMPOP') return [name, '1', '1', '1', 'LEFT'];
+  if (name === 'BZMPOP') return [name, '1', '1', '1', 'MIN'];
+  if (name === 'XREAD') return [name, 'STREAMS', '1', '1'];
+  if (name === 'XREADGROUP') return [name, 'GROUP', '1', '1', 'STREAMS', '1', '1'];
+  return [name, ...Array.from({ length: Math.abs(arity) - 1 }, () => '1')];
+}
+
+export function columnOf(command: CommandDescription): Column {
+  const { flags, group, keys, movableKeys, name } = command;
+  if (name === 'SWAPDB') return 'only Raft';
+  const alwaysBlocks = flags.includes('blocking') && group !== 'stream';
+  const needsLog =
+    alwaysBlocks || ['pubsub', 'transactions'].includes(group) || BEYOND_ONE_KEY.includes(name);
+  if (needsLog || keysOf(command, shortestCall(command)).length > 1) return 'Raft and etcd';
+  return movableKeys !== undefined || (keys?.last ?? 0) < 0 ? 'all; on Paxos with one key' : 'all engines';
+}
+
+export function engineTable(): string {
+  const rows = [...COMMAND_GROUPS].map(([group, commands]) => {
+    const listed = commands.filter(({ name }) => !OWN_COMMANDS.includes(name));
+    const names = COLUMNS.map((column) =>
+      listed.filter((one) => columnOf(one) === column).map(({ name }) => name),
+    );
+    return [group, ...names.map((some) => (some.length === 0 ? '' : `\`${some.join(' ')}\``))];
+  });
+  const head = ['group', ...COLUMNS];
+  // As the formatter lays it out.
+  const widths = head.map((title, at) => Math.max(title.length, ...rows.map((row) => row[at]!.length)));
+  const lines = [head, widths.map((width) => '-'.repeat(width)), ...rows];
+  return lines
+    .map((cells) => `| ${cells.map((cell, at) => cell.padEnd(widths[at]!)).join(' | ')} |\n`)
+    .join('');
+}
