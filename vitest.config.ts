@@ -27,6 +27,9 @@ const LONG = 'test/**/*.long.test.ts';
 /** The size of batches depends on the processor time that nodes get, so this long test runs after the others. */
 const ALONE = 'test/process/write-costs.long.test.ts';
 
+/** Some tests and examples install packages, which bring tests of their own. */
+const INSTALLED = '**/node_modules/**';
+
 /** All others, and an example that is a test itself. */
 const SHORT = ['test/**/*.test.ts', 'examples/**/*.test.js'];
 
@@ -41,8 +44,8 @@ export default defineConfig({
     // Covers only this process, not the nodes and commands that tests start.
     coverage: { include: ['src/**'], reporter: ['text-summary', 'html'] },
     projects: [
-      { test: { ...COMMON, name: 'short', include: SHORT, exclude: [LONG] } },
-      { test: { ...COMMON, name: 'long', include: [LONG], exclude: [ALONE] } },
+      { test: { ...COMMON, name: 'short', include: SHORT, exclude: [LONG, INSTALLED] } },
+      { test: { ...COMMON, name: 'long', include: [LONG], exclude: [ALONE, INSTALLED] } },
       { test: { ...COMMON, name: 'alone', include: [ALONE], sequence: { groupOrder: 1 } } },
     ],
   },

@@ -125,6 +125,6 @@ describe.skipIf(!hasProgram('redis-server'))('beside redis-server (needs redis-s
     holdsFor(
       `${SHOW} return {show({pcall(struct.pack, ARGV[1], 1, -2, 300, 4, 5, 6, 7, 8)}), show({pcall(struct.size, ARGV[1])}),
        show({pcall(struct.unpack, ARGV[1], '\\2\\1\\255\\0abcdefg\\0\\200hijklmnop')})}`,
-      fc.tuple(piecesOf([...'bBhHlLTiIfdxcs<>! z', 'i3', 'I8', 'c0', 'c2', '!4', '!3'])),
+      fc.tuple(piecesOf([...'bBhHlLTiIfdxcs<>! z', 'i3', 'I8', 'Bc0', 'c2', '!4', '!3'])),
     ));
 });
