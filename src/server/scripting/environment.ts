@@ -2,14 +2,14 @@
  * Builds the globals that scripts see. Plain Lua has no read-only tables, so scripts get empty ones whose metatables lead
  * to the real ones, and the functions that ignore metatables refuse to change them.
  */
+import { VALUE_BYTES_MAX } from '../../base/resp/limits.js';
 import { BIT } from './libraries/bit.js';
 import { cjsonLibrary } from './libraries/cjson.js';
 import { cmsgpackLibrary } from './libraries/cmsgpack.js';
 import { random, randomSeed } from './libraries/random.js';
 import { redisLibrary } from './libraries/redis.js';
 import { structLibrary } from './libraries/struct.js';
-import { wideFormat, wideToNumber } from './libraries/wide-integers.js';
-import { MEMORY_BYTES_MAX, outOfMemory } from './limits.js';
+import { wideFormat, wideSubstring, wideToNumber } from './libraries/wide-integers.js';
 import { GLOBALS_INDEX, LuaType, type Pointer } from './machine/c-api.js';
 import type { Native, Stack } from './machine/stack.js';
 import type { RunState } from './run-state.js';
@@ -19,6 +19,7 @@ type Override = (lua: Stack, original: Native) => number;
 
 /** With the last three a script could affect later ones. Patched versions of Redis lack them too. */
 const REMOVED = ['dofile', 'loadfile', 'print', 'newproxy', 'getfenv', 'setfenv'];
+const SOURCE_PIECES_MAX = 100_000;
 const LIBRARY_NAMES = ['coroutine', 'table', 'string', 'math', 'redis', 'cjson', 'cmsgpack', 'struct', 'bit'];
 
 /** Pushes the real table of globals, which no script can reach. */
@@ -76,8 +77,10 @@ function overrides(run: RunState, views: ReadonlySet<Pointer>): Record<string, O
     pcall: protectedCall,
     loadstring: (lua) => loaded(lua, lua.checkText(1), lua.checkText(1)),
     load: (lua) => loaded(lua, gatherSource(lua), '=(load)'),
+    unpack: boundedUnpack,
     tonumber: wideToNumber,
     'string.format': wideFormat,
+    'string.sub': wideSubstring,
     'math.random': (lua) => random(lua, run),
     'math.randomseed': (lua) => randomSeed(lua, run),
   };
@@ -105,21 +108,26 @@ function protectedCall(lua: Stack, original: Native): number {
   return count;
 }
 
+/** In the original, the count of a huge range overflows, and it then writes beyond the stack. */
+function boundedUnpack(lua: Stack, original: Native): number {
+  const isHuge = lua.top > 1 && Math.abs(lua.numberAt(3)) + Math.abs(lua.numberAt(2)) > 2 ** 30;
+  return isHuge ? lua.fail('too many results to unpack') : original(lua);
+}
+
 function gatherSource(lua: Stack): string {
   lua.api.luaL_checktype(lua.state, 1, LuaType.Function);
-  const pieces: string[] = [];
-  for (let bytes = 0; bytes <= MEMORY_BYTES_MAX / 16; ) {
+  let source = '';
+  for (let count = 0; count < SOURCE_PIECES_MAX && source.length <= VALUE_BYTES_MAX; count += 1) {
     lua.pushCopy(1);
     lua.api.lua_call(lua.state, 0, 1);
     const piece = lua.isAbsent(-1)
       ? ''
       : (lua.textAt(-1) ?? lua.fail('reader function must return a string'));
     lua.pop();
-    if (piece === '') return pieces.join('');
-    pieces.push(piece);
-    bytes += Math.max(piece.length, 16);
+    if (piece === '') return source;
+    source += piece;
   }
-  throw outOfMemory();
+  return lua.fail('the source is too long');
 }
 
 /** The results of `load` and `loadstring`. */
@@ -133,12 +141,13 @@ function loaded(lua: Stack, source: string, defaultName: string): number {
 /** Puts views in the place of the globals on top, of the libraries, and of the metatable of strings. */
 function protect(lua: Stack, views: Set<Pointer>): void {
   const { api, state } = lua;
-  const replaceWithView = (hidesMetatable = true): void => {
+  // `getmetatable` of a view gives another, empty view, so that writing to it fails as in Redis.
+  const replaceWithView = (showsMetatable = true): void => {
     lua.pushTable();
     lua.pushLibrary({ __newindex: refuseChange });
     lua.pushCopy(-3);
     lua.setField('__index');
-    if (hidesMetatable) {
+    if (showsMetatable) {
       lua.pushTable();
       replaceWithView(false);
     } else lua.pushBoolean(false);

@@ -150,6 +150,14 @@ describe('limits hold inside pcall and built-in functions', () => {
     expect(abortOf(() => run(text))).toContain(reason);
   });
 
+  test.each([
+    ['return unpack({}, 0, 2^31 - 1)', 'too many results to unpack'],
+    ["load(function() return ' ' end)", 'the source is too long'],
+    ['local function f() return 1 + f() end; f()', 'stack overflow'],
+  ])('%s is an ordinary error', (text, message) => {
+    expect(messageOf(run(text))).toContain(message);
+  });
+
   test('what a command throws passes pcall', () => {
     const thrown = new Error('from the store');
     const call = (): never => {

@@ -72,6 +72,8 @@ math.randomseed(-3); return math.random(1000000)
 math.random(0)
 return {tonumber('ffffffffff', 16), tonumber(' 0x1F ', 16), tonumber('zz', 36), tonumber('12', 10), tonumber('8', 8) or 'nil'}
 return string.format('%5s|%%|%d|%q|%c|%g', 'a', '1700000000000', 'a\n', 65, 2^40)
+return {('abc'):sub(1, 2^40), ('abc'):sub(2, 2^31), ('abc'):sub(-2^40), ('abc'):sub(1, 1/0), ('abc'):sub(-2)}
+return {unpack({1, 2, 3}, 2)}
 return string.format('%d')
 return string.format('%d %d', 2^40, 'x')
 return {bit.band(0xff, 0x0f, 7), bit.bor(1, 2^31), bit.bxor(5, 1), bit.bnot(0), bit.bswap(0x12345678), bit.tobit(2.5)}

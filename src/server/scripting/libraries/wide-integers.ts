@@ -1,9 +1,10 @@
-/** In WebAssembly a `long` has 32 bits. These corrections give `string.format` and `tonumber` the 64 that they have in Redis. */
+/** In WebAssembly a `long` has 32 bits. These corrections give Lua's functions the 64 that they have in Redis. */
 import type { Native, Stack } from '../machine/stack.js';
 import { toInt64, toUint64 } from '../numbers.js';
 
 const CONVERSION = /%(?:%|([-+ #0]{0,5})(\d{0,2})(?:\.(\d{0,2}))?(.))/gs;
 const RADIXES: Readonly<Record<string, number>> = { d: 10, i: 10, u: 10, o: 8, x: 16, X: 16 };
+const INT32_MAX = 2 ** 31 - 1;
 const UINT64_MAX = 2n ** 64n - 1n;
 
 /** Formats each integer that the original cannot, and hands it on as a string. */
@@ -74,4 +75,15 @@ export function wideToNumber(lua: Stack, original: Native): number {
   else if (text.startsWith('-')) value = BigInt.asUintN(64, -value);
   lua.pushNumber(Number(value));
   return 1;
+}
+
+/** Scripts pass a huge position to `string.sub` to mean the end. */
+export function wideSubstring(lua: Stack, original: Native): number {
+  for (let position = Math.min(3, lua.top); position > 1; position -= 1) {
+    const value = lua.numberAt(position);
+    if (Math.abs(value) <= INT32_MAX) continue;
+    lua.pushNumber(toInt64(value) > 0n ? INT32_MAX : -INT32_MAX);
+    lua.replace(position);
+  }
+  return original(lua);
 }
