@@ -42,7 +42,8 @@ describe('a run of Paxos', () => {
       }
       if (step.type === 'event') types.add(step.event.type);
     };
-    for (let seed = 1; seed <= 8; seed += 1) await simulate(planOf(seed), { onStep });
+    for (let seed = 1; seed <= 8; seed += 1)
+      await simulate(drawPlan(seed, { engine: 'paxos', workload: 'strings' }), { onStep });
     const rare = ['rejected', 'rejected for its age', 'accept with next prepare', 'removed', 'snapshotTaken'];
     expect([...types]).toEqual(expect.arrayContaining(rare));
   });

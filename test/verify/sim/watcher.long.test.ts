@@ -25,7 +25,7 @@ async function watched(
   bug: string | null = null,
   engine: OwnEngineName = 'raft',
 ): Promise<{ result: RunResult; state: ClusterState; sightings: readonly Sighting[] }> {
-  const plan = drawPlan(seed, { engine });
+  const plan = drawPlan(seed, { engine, workload: 'strings' });
   const watcher = new Watcher(plan);
   const result = await simulate(plan, {
     sabotage: sabotageOf(bug),
@@ -59,7 +59,7 @@ describe('a watched run', () => {
 
   it('is identical to an unwatched run', async () => {
     const { result } = await watched(42);
-    expect(result.digest).toBe((await simulate(drawPlan(42))).digest);
+    expect(result.digest).toBe((await simulate(drawPlan(42, { workload: 'strings' }))).digest);
   });
 
   it('reports faults, and its times never decrease', async () => {

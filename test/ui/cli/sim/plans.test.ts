@@ -192,6 +192,13 @@ describe('a plan file', () => {
     expect(readPlanFile(file)).toEqual(saved);
   });
 
+  it('has version 3 with collections, and keeps their workload', () => {
+    const saved = { plan: drawPlan(1, { workload: 'all' }), bug: null, invariant: 'x' };
+    writePlanFile(file, saved);
+    expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(3);
+    expect(readPlanFile(file)).toEqual(saved);
+  });
+
   it('is rejected if it has a newer version or an unknown bug', async () => {
     writeFileSync(file, '{"version":4}');
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'PLAN_TOO_NEW' });
