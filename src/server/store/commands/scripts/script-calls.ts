@@ -1,6 +1,5 @@
 /** `redis.call` during one run of a script: which commands it may use, and how they run. */
 import { describedCommand } from '../../../../base/resp/catalog/catalog.js';
-import { isScriptCommand } from '../../../../base/resp/catalog/scripts.js';
 import {
   REQUEST_ARGUMENTS_MAX,
   STRING_TOO_LONG,
@@ -91,13 +90,25 @@ export class ScriptCalls implements Invocation {
     const { flags, name } = specification;
     const unfit = checkArity(specification, words);
     if (unfit !== null) return unfit.message.includes('unknown subcommand') ? UNKNOWN_COMMAND : WRONG_ARITY;
-    if (isScriptCommand(name) || name === 'FUNCTION') return NOT_ALLOWED;
+    if (flags.includes('noscript') || specification.description.group === 'scripting') return NOT_ALLOWED;
+    if (name.startsWith('XREAD') && hasBlockOption(words))
+      return new ErrorReply(`ERR ${name.toLowerCase()} command is not allowed with BLOCK option from scripts`);
     if (kind === 'write' && !mayWrite) return READ_ONLY;
     if (!mayGrow && !this.hasWritten && flags.includes('denyoom')) return OUT_OF_MEMORY;
     if (words.length > REQUEST_ARGUMENTS_MAX) return TOO_MANY_ARGUMENTS;
     for (const word of words) if (word.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
     return checkVersion(specification, clusterVersion) ?? checkSizes(specification, words);
   }
+}
+
+/** For XREAD and XREADGROUP. The names of a group and its consumer are no options. */
+function hasBlockOption(words: readonly BinaryString[]): boolean {
+  for (let at = 1; at < words.length; at += 1) {
+    const option = upperCase(words[at] ?? '');
+    if (option === 'BLOCK' || option === 'STREAMS') return option === 'BLOCK';
+    if (option === 'GROUP') at += 2;
+  }
+  return false;
 }
 
 function select(execution: Execution, [, number = '']: readonly BinaryString[]): Reply {
