@@ -39,7 +39,7 @@ export class ErrorReply {
   }
 }
 
-const CODE = /^([A-Z]+) /;
+const CODE = /^([A-Z][A-Z_]*) /;
 
 /** Whether a reply is an error of one kind. */
 export function isError(reply: Reply, code: ErrorCode): boolean {

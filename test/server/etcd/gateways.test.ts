@@ -73,6 +73,40 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
       expect(early.filter((text) => String(text).startsWith(name))).toEqual(numbered(name));
   });
 
+  async function evaluate(connection: NodeConnection, ...words: string[]): Promise<unknown> {
+    return plain(await connection.call(['EVAL', ...words], ANSWER_MS_MAX));
+  }
+
+  it('run scripts that build the names of keys, each once, whichever gateway has loaded them', async () => {
+    const add =
+      "local id = redis.call('incr', KEYS[1]); return {id, redis.call('hsetnx', 'job:' .. id, 'f', 1)}";
+    const name = await first.call(['SCRIPT', 'LOAD', add], ANSWER_MS_MAX);
+    await ask(first, 'HSET job:7 f 1');
+    const replies = await Promise.all(
+      Array.from({ length: 20 }, (_, at) =>
+        ask(at % 2 === 0 ? first : second, `EVALSHA ${String(name)} 1 id`),
+      ),
+    );
+    const expected = Array.from({ length: 20 }, (_, at) => [at + 1, at + 1 === 7 ? 0 : 1]);
+    expect(new Set(replies)).toEqual(new Set(expected));
+  });
+
+  it('keep a script in order with commands on keys that it does not declare', async () => {
+    const replies = await Promise.all([
+      evaluate(second, "redis.call('get', 'a1'); return redis.call('set', 'undeclared', 1)", '0'),
+      ask(second, 'APPEND undeclared 2'),
+    ]);
+    expect(replies).toEqual(['OK', 2]);
+  });
+
+  it.each(["redis.pcall('dbsize')", "for i = 1, 1e9 do redis.call('get', i) end"])(
+    'store nothing of a script that etcd cannot run: %s',
+    async (text) => {
+      expect(await evaluate(first, `redis.call('set', 'dropped', 1); ${text}`, '0')).toMatch(/^NOTSUPPORTED/);
+      expect(await ask(second, 'EXISTS dropped')).toBe(0);
+    },
+  );
+
   it('do not answer from what they have seen earlier', async () => {
     await ask(first, 'SET lock first');
     expect(await ask(first, 'SETNX lock first')).toBe(0);

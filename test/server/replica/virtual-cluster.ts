@@ -9,6 +9,7 @@ import { PaxosReplica } from '../../../src/server/replica/paxos/paxos-replica.js
 import { RaftReplica } from '../../../src/server/replica/raft/raft-replica.js';
 import type { SingleCommand } from '../../../src/server/store/command.js';
 import { commandTable } from '../../../src/server/store/commands/command-table.js';
+import type { Interpreter } from '../../../src/server/store/commands/scripts/interpreter.js';
 import { EventQueue } from '../../../src/verify/sim/event-queue.js';
 import { SimulatedNode } from '../../../src/verify/sim/simulated-node.js';
 import { plain } from '../store/machine.js';
@@ -38,6 +39,7 @@ export class VirtualCluster {
   clusterVersion = 2;
   /** Applies from the next restart. */
   dataBytesMax = 1e9;
+  interpreter: Interpreter | null = null;
   /** A node that gets no messages. */
   cutOff: string | null = null;
   readonly nodes: readonly SimulatedNode[];
@@ -120,7 +122,7 @@ export class VirtualCluster {
     return results[0] as Result;
   }
 
-  private async until(isDone: () => boolean): Promise<void> {
+  async until(isDone: () => boolean): Promise<void> {
     const deadlineMs = this.queue.nowMs + 60_000;
     while (!isDone()) {
       if (this.queue.nowMs > deadlineMs) throw new Error('no answer within a minute of virtual time');
@@ -130,7 +132,12 @@ export class VirtualCluster {
   }
 
   private open(id: string, simulated: Host): Promise<RaftReplica | PaxosReplica> {
-    const host = { ...simulated, clusterVersion: () => this.clusterVersion };
+    const { interpreter } = this;
+    const host = {
+      ...simulated,
+      clusterVersion: () => this.clusterVersion,
+      ...(interpreter && { interpreter }),
+    };
     this.hosts.set(id, host);
     const settings = {
       id,

@@ -25,14 +25,14 @@ export const scriptCommands = [
   {
     ...RUNS_SCRIPT,
     name: 'EVALSHA',
-    syntax: 'sha1 numkeys [key …] [argument …]',
+    syntax: 'sha numkeys [key …] [argument …]',
     since: '2.6.0',
     summary: 'Runs a cached Lua script atomically',
   },
   {
     ...RUNS_SCRIPT,
     name: 'EVALSHA_RO',
-    syntax: 'sha1 numkeys [key …] [argument …]',
+    syntax: 'sha numkeys [key …] [argument …]',
     since: '7.0.0',
     summary: 'Runs a cached Lua script that may only read',
   },

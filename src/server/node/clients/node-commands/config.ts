@@ -19,8 +19,11 @@ const FIXED_IN_REDIS: ReadonlySet<string> = new Set(['cluster-enabled', 'daemoni
 const NOTIFICATIONS = 'notify-keyspace-events';
 const NO_FILE = new ErrorReply('ERR The server is running without a config file');
 
-/** These only tune how Redis arranges collections in memory. Programs may set them, which has no effect here. */
-const LAYOUT_HINTS: ReadonlyMap<string, string> = new Map([
+/**
+ * These only tune how Redis arranges collections in memory, and when it calls a script busy. Programs may set them, which
+ * has no effect here.
+ */
+const HINTS: ReadonlyMap<string, string> = new Map([
   ...['listpack', 'ziplist'].flatMap((form): [string, string][] => [
     [`hash-max-${form}-entries`, String(SMALL_SIZE_MAX)],
     [`hash-max-${form}-value`, String(LISTED_BYTES_MAX)],
@@ -29,6 +32,7 @@ const LAYOUT_HINTS: ReadonlyMap<string, string> = new Map([
     [`zset-max-${form}-value`, '64'],
   ]),
   ['list-compress-depth', '0'],
+  ['lua-time-limit', '5000'],
   ['set-max-intset-entries', String(SMALL_SIZE_MAX)],
   ['stream-node-max-bytes', '4096'],
   ['stream-node-max-entries', '100'],
@@ -74,7 +78,7 @@ function settings(client: Client): readonly (readonly [string, string])[] {
     ['slowlog-log-slower-than', '-1'],
     ['slowlog-max-len', '128'],
     ['timeout', '0'],
-    ...LAYOUT_HINTS,
+    ...HINTS,
   ];
 }
 
@@ -101,7 +105,7 @@ function set(client: Client, pairs: readonly BinaryString[]): Reply {
   const isChanged = (name: string, at: number): boolean => {
     const value = pairs[2 * at + 1];
     if (name === NOTIFICATIONS) return false;
-    if (LAYOUT_HINTS.has(name)) return !/^-?\d+([kmg]b?)?$/i.test(value ?? '');
+    if (HINTS.has(name)) return !/^-?\d+([kmg]b?)?$/i.test(value ?? '');
     return value !== known.get(name) && !(name === 'maxmemory' && value === chosenLimit);
   };
   for (const [at, name] of names.entries()) {

@@ -12,7 +12,6 @@ import { commandTime, encodeCommand } from '../../../store/codec/command-codec.j
 import { type Interpreter, ScriptAborted } from '../../../store/commands/scripts/interpreter.js';
 import { encodesScripts } from '../../../store/commands/scripts/script-entries.js';
 import { Speculation } from '../../../store/commands/scripts/speculation.js';
-import { SCRIPT_MS_MAX } from '../../../store/commands/scripts/time-limit.js';
 import { NO_INTERPRETER } from '../../../store/errors.js';
 import type { RaftParts } from '../raft-parts.js';
 import type { RoutedWrite } from './waiting-writes.js';
@@ -21,6 +20,7 @@ import type { RoutedWrite } from './waiting-writes.js';
 const TURN_MS = 10;
 const TURN_BYTES = 1024 * 1024;
 const FIRST_ATTEMPT_MS_MAX = 100;
+const LAST_ATTEMPT_MS_MAX = 3000;
 /** With more entries that are not applied, waiting for them is cheaper than running them twice. */
 const FOLLOWED_ENTRIES_MAX = 512;
 const FOLLOWED_BYTES_MAX = 256 * 1024;
@@ -50,7 +50,7 @@ export class ScriptedWrites {
   ) {
     this.firstAttemptMs = Math.ceil(Math.min(FIRST_ATTEMPT_MS_MAX, electionMs / 3));
     // After an announcement, followers wait for at least seven times their shortest timeout.
-    this.lastAttemptMs = Math.min(SCRIPT_MS_MAX, 4 * electionMs);
+    this.lastAttemptMs = Math.min(LAST_ATTEMPT_MS_MAX, Math.ceil((10 * electionMs) / 3));
   }
 
   /** These writes are about to be proposed in this order. */

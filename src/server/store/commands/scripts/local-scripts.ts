@@ -12,8 +12,9 @@ import { Refusal } from '../../refusal.js';
 import { Effects, limitOverlay } from './effects.js';
 import { type Interpreter, ScriptAborted } from './interpreter.js';
 import { hasScripts } from './script-entries.js';
-import { SCRIPT_MS_MAX } from './time-limit.js';
 
+/** A node does nothing else while a script runs. */
+const SCRIPT_MS_MAX = 1000;
 const JUST_STOPPED = new ErrorReply(
   'TRYAGAIN another call of this script has just exceeded its time; nothing was done',
 );
