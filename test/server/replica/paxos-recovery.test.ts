@@ -1,4 +1,5 @@
 /** A Paxos replica that lost the end of its log does not count towards a majority until it has recovered. */
+
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -6,6 +7,7 @@ import { ErrorReply, OK, type Reply } from '../../../src/base/resp/reply.js';
 import type { PaxosEngine } from '../../../src/server/replica/paxos/paxos-engine.js';
 import type { PaxosReplicaSettings } from '../../../src/server/replica/paxos/paxos-settings.js';
 import { registerOf } from '../../../src/server/replica/paxos/register-table.js';
+import { INTERNAL_DATABASE } from '../../../src/server/store/keyspace/keyspace.js';
 import { DamagedLogError, LostWritesError } from '../../../src/server/wal/errors.js';
 import { nodeFileSystem } from '../../../src/server/wal/files/node-file-system.js';
 import { SEGMENT_HEADER_BYTES, segmentSequence } from '../../../src/server/wal/log/segment-header.js';
@@ -86,6 +88,17 @@ describe('a node that lost the end of its log', () => {
     await cluster.start('n2', 'n3');
     expect(engineOf('n2').status().recovering).not.toBeNull();
     expect(await cluster.ask('n3', 'GET', 'k')).toBeInstanceOf(ErrorReply);
+  });
+
+  it('also receives the internal database', async () => {
+    await withLoss();
+    await cluster.start('n1', 'n3');
+    const register = registerOf(INTERNAL_DATABASE, 'k');
+    cluster.replicas.get('n1')!.core.request(-1, register, () => ({ state: '\0kept', reply: null }));
+    await eventually(() => expect(valueAt('n3', 'k', INTERNAL_DATABASE)).not.toBeNull());
+    await cluster.start('n2');
+    await isWhole('n2');
+    expect(valueAt('n2', 'k', INTERNAL_DATABASE)).toBe('\0kept');
   });
 
   it('does not answer stale reads', async () => {

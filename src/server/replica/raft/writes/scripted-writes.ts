@@ -42,6 +42,8 @@ export class ScriptedWrites {
   private awaitedTerm = 0;
   /** The request that needs the full limit, and when the followers will know of that. */
   private slow: { readonly write: RoutedWrite; readonly readyMs: number } | null = null;
+  /** Where the effects of the latest slow request are. Applying them may take as long as the request did. */
+  private slowIndex: LogIndex = 0;
   private running: RoutedWrite | null = null;
 
   constructor(
@@ -51,6 +53,12 @@ export class ScriptedWrites {
     this.firstAttemptMs = Math.ceil(Math.min(FIRST_ATTEMPT_MS_MAX, electionMs / 3));
     // After an announcement, followers wait for at least seven times their shortest timeout.
     this.lastAttemptMs = Math.min(LAST_ATTEMPT_MS_MAX, Math.ceil((10 * electionMs) / 3));
+  }
+
+  tick(): void {
+    const { core, store } = this.parts;
+    if (core.role !== 'leader') this.slowIndex = 0;
+    else if (store.lastApplied < Math.min(this.slowIndex, core.lastLogIndex)) core.noteActivity(core.id);
   }
 
   /** These writes are about to be proposed in this order. */
@@ -108,6 +116,7 @@ export class ScriptedWrites {
     const startedMs = host.nowMs();
     this.prepared.clear();
     this.slow = null;
+    if (isSlow) this.slowIndex = core.lastLogIndex + 1;
     try {
       interpreter.withinTime(limitMs, () => {
         if (this.followLog(speculation)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);

@@ -169,6 +169,7 @@ export class WriteRouting {
     const nowMs = this.parts.host.nowMs();
     this.forwarded.expire(nowMs);
     this.waiting.expire(nowMs);
+    this.scripts.tick();
     this.retryWaiting();
   }
 

@@ -1,4 +1,5 @@
 /** EVAL and its relatives, and SCRIPT. They run on keys whose changes can be dropped, because a script may be aborted. */
+import { APPLICATIONS_VERSION } from '../../../../base/resp/catalog/description.js';
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
@@ -83,7 +84,9 @@ export class Scripts {
   }
 
   private permissionsOf(text: BinaryString, isReadOnly: boolean): Permissions {
-    const { clusterVersion, isOutOfMemory } = this.request;
+    const { isOutOfMemory } = this.request;
+    // The node that took the script may have learned of the version first.
+    const clusterVersion = Math.max(this.request.clusterVersion, APPLICATIONS_VERSION);
     const flags = flagsOf(text);
     if (flags === null) return { mayWrite: !isReadOnly, mayGrow: !isOutOfMemory, clusterVersion };
     const mayWrite = !flags.includes('no-writes');
