@@ -13,6 +13,9 @@ import { encodedFrame } from '../../src/server/node/peers/frames/frame-codec.js'
 import { encodeRecords } from '../../src/server/replica/paxos/register-codec.js';
 import type { SurveyMessage } from '../../src/server/replica/paxos/survey-messages.js';
 import type { ReplicaMessage } from '../../src/server/replica/replica-message.js';
+import { encodeCommand } from '../../src/server/store/codec/command-codec.js';
+import { KEEP_SCRIPT, Origin } from '../../src/server/store/commands/scripts/script-cache.js';
+import { encodeEffects } from '../../src/server/store/commands/scripts/script-entries.js';
 import { Encoding } from '../../src/server/store/keyspace/key-record.js';
 import { SingleRecord } from '../../src/server/store/keyspace/single-record.js';
 import { SingleKeyMachine } from '../../src/server/store/single-key.js';
@@ -65,6 +68,15 @@ function valueAfter(...texts: string[]): Buffer {
   const sample = new Machine();
   for (const text of texts) sample.run(text);
   return Buffer.from(sample.store.appliedKeys.find(0, 'k')!.value, 'latin1');
+}
+
+function scriptEffects(): Buffer {
+  const single = (...words: string[]) => ({ kind: 'single', database: 0, arguments: words }) as const;
+  const request = encodeCommand(single('EVAL', 'text', '0'), 0);
+  const entry = encodeEffects(request, [single(KEEP_SCRIPT, 'ab'.repeat(20), Origin.Evaluated, 'text')]);
+  const { store } = new Machine();
+  store.apply(1, entry);
+  return Buffer.concat([entry, snapshotOf(store)]);
 }
 
 function registerState(): Buffer {
@@ -192,6 +204,7 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
   'snapshot header': encodeSnapshotHeader(metadata),
   'snapshot trailer': encodeSnapshotTrailer(2, 3),
   commands: Buffer.concat(machine().log),
+  'effects of a script, and the cache of scripts': scriptEffects(),
   store: snapshotOf(machine().store),
   'register state': registerState(),
   'register records': encodeRecords([

@@ -39,6 +39,7 @@ export async function runUnit(unit: Unit, target: Target): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-redis-suite-'));
   try {
     cpSync(join(SOURCE, 'tests'), join(folder, 'tests'), { recursive: true });
+    leaveOutFunctions(join(folder, 'tests/unit/scripting.tcl'));
     writeFileSync(join(folder, 'skipped'), skippedTests(target));
     mkdirSync(join(folder, 'src'));
     for (const name of ['redis-cli', 'redis-server', 'redis-benchmark']) {
@@ -59,6 +60,11 @@ export async function runUnit(unit: Unit, target: Target): Promise<string> {
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** The unit runs its tests twice under the same names: as functions, which conclave does not have, and as scripts. */
+function leaveOutFunctions(file: string): void {
+  writeFileSync(file, readFileSync(file, 'latin1').replace('is_eval {0 1}', 'is_eval {1}'), 'latin1');
 }
 
 function suiteArguments({ isBasic, name }: Unit, { clientPort, ownPort }: Target): string[] {

@@ -12,6 +12,7 @@ export interface Unit {
 
 export const UNITS: readonly Unit[] = [
   { name: 'type/list', passed: 209 },
+  { name: 'scripting', passed: 91 },
   { name: 'type/set', passed: 93 },
   { name: 'type/hash', passed: 67 },
   { name: 'type/list-2', passed: 0 },

@@ -92,7 +92,9 @@ export class ScriptCalls implements Invocation {
     if (unfit !== null) return unfit.message.includes('unknown subcommand') ? UNKNOWN_COMMAND : WRONG_ARITY;
     if (flags.includes('noscript') || specification.description.group === 'scripting') return NOT_ALLOWED;
     if (name.startsWith('XREAD') && hasBlockOption(words))
-      return new ErrorReply(`ERR ${name.toLowerCase()} command is not allowed with BLOCK option from scripts`);
+      return new ErrorReply(
+        `ERR ${name.toLowerCase()} command is not allowed with BLOCK option from scripts`,
+      );
     if (kind === 'write' && !mayWrite) return READ_ONLY;
     if (!mayGrow && !this.hasWritten && flags.includes('denyoom')) return OUT_OF_MEMORY;
     if (words.length > REQUEST_ARGUMENTS_MAX) return TOO_MANY_ARGUMENTS;
