@@ -11,6 +11,9 @@ export interface Unit {
 }
 
 export const UNITS: readonly Unit[] = [
+  { name: 'type/zset', passed: 267 },
+  { name: 'type/stream', passed: 54 },
+  { name: 'type/stream-cgroups', passed: 47 },
   { name: 'type/list', passed: 209 },
   { name: 'scripting', passed: 91 },
   { name: 'type/set', passed: 93 },

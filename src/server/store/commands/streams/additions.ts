@@ -101,7 +101,10 @@ function trimmedCount(stream: Stream, { isApproximate, limit, threshold }: Optio
     typeof threshold === 'number' ? Math.max(stream.length - threshold, 0) : stream.positionOf(threshold);
   if (!isApproximate) return excess;
   const count = limit === 0 ? excess : Math.min(excess, limit ?? LIMIT_DEFAULT);
-  return count === stream.length ? count : count - (count % stream.batchSize);
+  if (count === stream.length) return count;
+  // Batches are counted from the first entry ever, so exact trimming does not move their boundaries.
+  const gone = Math.max(Number(stream.entriesAdded) - stream.length, 0);
+  return Math.max(count - ((gone + count) % stream.batchSize), 0);
 }
 
 function parseOptions(commandArguments: readonly BinaryString[], isAddition: boolean): Options {
