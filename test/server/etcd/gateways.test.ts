@@ -107,6 +107,25 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
     },
   );
 
+  it('share collections, with their types, expiry times and limit', async () => {
+    const pushes = Array.from({ length: 40 }, (_, number) =>
+      ask(number % 2 ? first : second, 'RPUSH jobs job'),
+    );
+    expect(new Set(await Promise.all(pushes)).size).toBe(40);
+    await ask(first, 'PEXPIREAT jobs 4102444800123');
+    await ask(first, 'WATCH jobs');
+    expect(await ask(second, 'LPOP jobs')).toBe('job');
+    for (const text of ['MULTI', 'DEL jobs', 'EXEC']) await ask(first, text);
+    expect(await ask(first, `RPUSH jobs ${'x'.repeat(2_000_000)}`)).toMatch(
+      /^ERR the value is too large for etcd/,
+    );
+    const asked = ['TYPE', 'LLEN', 'PEXPIRETIME'].map((name) => ask(first, `${name} jobs`));
+    expect(await Promise.all(asked)).toEqual(['list', 39, 4102444800123]);
+    await ask(second, 'SET jobs text');
+    expect(await ask(first, 'RPUSH jobs job')).toMatch(/^WRONGTYPE/);
+    await ask(first, 'DEL jobs');
+  });
+
   it('do not answer from what they have seen earlier', async () => {
     await ask(first, 'SET lock first');
     expect(await ask(first, 'SETNX lock first')).toBe(0);

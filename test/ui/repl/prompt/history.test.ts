@@ -19,6 +19,8 @@ test.each([
   ['HELLO 3 AUTH default secret', true],
   ['exec -- AUTH secret', true],
   ['3 "auth" secret', true],
+  ['move --from redis://:secret@host:6379 --to big', true],
+  ['move --from redis://host:6379 --to big', false],
   ['put author me', false],
   ['get auth:1', false],
 ])('%s is secret: %s', (line, secret) => {
