@@ -9,7 +9,7 @@ import { RecentNames } from './recent-names.js';
 import type { ArchivedKey, KeyHead } from './record.js';
 
 /** A command, whose reply in the shape of RESP2 is passed to the next step, or a finished part. */
-export type ReadingStep = { readonly command: readonly BinaryString[] } | { readonly record: ArchivedKey };
+type ReadingStep = { readonly command: readonly BinaryString[] } | { readonly record: ArchivedKey };
 
 /** Throws the `ErrorReply` of a command that has failed. */
 export type Reading<Result = void> = Generator<ReadingStep, Result, Reply>;

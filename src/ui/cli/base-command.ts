@@ -21,7 +21,7 @@ export interface GlobalFlags {
 
 type Parsed = Record<string, unknown>;
 
-export const clusterFlag = custom<string>({
+const clusterFlag = custom<string>({
   parse: reading((text) => {
     checkClusterName(text);
     return text;

@@ -12,7 +12,7 @@ const PADDING = 'x'.repeat(100);
 const large = (words: (number: number) => string): string =>
   Array.from({ length: LARGE_SIZE }, (_, number) => words(number)).join(' ');
 
-export const SAMPLE_LINES: readonly string[] = [
+const SAMPLE_LINES: readonly string[] = [
   'SET string \0\xff',
   'HSET hash z 1 a 2 \xff\0 \r\n empty ',
   `PEXPIREAT hash ${LATER_MS}`,

@@ -54,7 +54,7 @@ export interface Compared {
   readonly unsupported: Map<string, Unsupported>;
 }
 
-export interface Unsupported {
+interface Unsupported {
   count: number;
   /** Some of them. */
   readonly names: BinaryString[];
