@@ -25,7 +25,7 @@ export interface PutOptions {
 
 export interface ReadKey {
   readonly key: BinaryString;
-  /** Null if the key no longer exists. */
+  /** Null if the key no longer exists, or holds a collection. */
   readonly value: BinaryString | null;
 }
 
@@ -73,7 +73,7 @@ export interface Keys {
   readonly connectedTo: string | null;
   /** They use connections of their own. */
   readonly locks: Locks;
-  /** Null if the key does not exist. */
+  /** Null if the key does not exist. Throws `WRONGTYPE` if it holds a collection. */
   get(key: BinaryString): Promise<BinaryString | null>;
   /** False if the condition does not hold and nothing was written. */
   put(key: BinaryString, value: BinaryString, options?: PutOptions): Promise<boolean>;

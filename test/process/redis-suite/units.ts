@@ -11,7 +11,11 @@ export interface Unit {
 }
 
 export const UNITS: readonly Unit[] = [
+  { name: 'type/zset', passed: 267 },
+  { name: 'type/stream', passed: 54 },
+  { name: 'type/stream-cgroups', passed: 47 },
   { name: 'type/list', passed: 209 },
+  { name: 'scripting', passed: 91 },
   { name: 'type/set', passed: 93 },
   { name: 'type/hash', passed: 67 },
   { name: 'type/list-2', passed: 0 },

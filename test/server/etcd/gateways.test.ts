@@ -73,6 +73,59 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
       expect(early.filter((text) => String(text).startsWith(name))).toEqual(numbered(name));
   });
 
+  async function evaluate(connection: NodeConnection, ...words: string[]): Promise<unknown> {
+    return plain(await connection.call(['EVAL', ...words], ANSWER_MS_MAX));
+  }
+
+  it('run scripts that build the names of keys, each once, whichever gateway has loaded them', async () => {
+    const add =
+      "local id = redis.call('incr', KEYS[1]); return {id, redis.call('hsetnx', 'job:' .. id, 'f', 1)}";
+    const name = await first.call(['SCRIPT', 'LOAD', add], ANSWER_MS_MAX);
+    await ask(first, 'HSET job:7 f 1');
+    const replies = await Promise.all(
+      Array.from({ length: 20 }, (_, at) =>
+        ask(at % 2 === 0 ? first : second, `EVALSHA ${String(name)} 1 id`),
+      ),
+    );
+    const expected = Array.from({ length: 20 }, (_, at) => [at + 1, at + 1 === 7 ? 0 : 1]);
+    expect(new Set(replies)).toEqual(new Set(expected));
+  });
+
+  it('keep a script in order with commands on keys that it does not declare', async () => {
+    const replies = await Promise.all([
+      evaluate(second, "redis.call('get', 'a1'); return redis.call('set', 'undeclared', 1)", '0'),
+      ask(second, 'APPEND undeclared 2'),
+    ]);
+    expect(replies).toEqual(['OK', 2]);
+  });
+
+  it.each(["redis.pcall('dbsize')", "for i = 1, 1e9 do redis.call('get', i) end"])(
+    'store nothing of a script that etcd cannot run: %s',
+    async (text) => {
+      expect(await evaluate(first, `redis.call('set', 'dropped', 1); ${text}`, '0')).toMatch(/^NOTSUPPORTED/);
+      expect(await ask(second, 'EXISTS dropped')).toBe(0);
+    },
+  );
+
+  it('share collections, with their types, expiry times and limit', async () => {
+    const pushes = Array.from({ length: 40 }, (_, number) =>
+      ask(number % 2 ? first : second, 'RPUSH jobs job'),
+    );
+    expect(new Set(await Promise.all(pushes)).size).toBe(40);
+    await ask(first, 'PEXPIREAT jobs 4102444800123');
+    await ask(first, 'WATCH jobs');
+    expect(await ask(second, 'LPOP jobs')).toBe('job');
+    for (const text of ['MULTI', 'DEL jobs', 'EXEC']) await ask(first, text);
+    expect(await ask(first, `RPUSH jobs ${'x'.repeat(2_000_000)}`)).toMatch(
+      /^ERR the value is too large for etcd/,
+    );
+    const asked = ['TYPE', 'LLEN', 'PEXPIRETIME'].map((name) => ask(first, `${name} jobs`));
+    expect(await Promise.all(asked)).toEqual(['list', 39, 4102444800123]);
+    await ask(second, 'SET jobs text');
+    expect(await ask(first, 'RPUSH jobs job')).toMatch(/^WRONGTYPE/);
+    await ask(first, 'DEL jobs');
+  });
+
   it('do not answer from what they have seen earlier', async () => {
     await ask(first, 'SET lock first');
     expect(await ask(first, 'SETNX lock first')).toBe(0);

@@ -12,7 +12,6 @@ import { commandTime, encodeCommand } from '../../../store/codec/command-codec.j
 import { type Interpreter, ScriptAborted } from '../../../store/commands/scripts/interpreter.js';
 import { encodesScripts } from '../../../store/commands/scripts/script-entries.js';
 import { Speculation } from '../../../store/commands/scripts/speculation.js';
-import { SCRIPT_MS_MAX } from '../../../store/commands/scripts/time-limit.js';
 import { NO_INTERPRETER } from '../../../store/errors.js';
 import type { RaftParts } from '../raft-parts.js';
 import type { RoutedWrite } from './waiting-writes.js';
@@ -21,6 +20,7 @@ import type { RoutedWrite } from './waiting-writes.js';
 const TURN_MS = 10;
 const TURN_BYTES = 1024 * 1024;
 const FIRST_ATTEMPT_MS_MAX = 100;
+const LAST_ATTEMPT_MS_MAX = 3000;
 /** With more entries that are not applied, waiting for them is cheaper than running them twice. */
 const FOLLOWED_ENTRIES_MAX = 512;
 const FOLLOWED_BYTES_MAX = 256 * 1024;
@@ -42,6 +42,8 @@ export class ScriptedWrites {
   private awaitedTerm = 0;
   /** The request that needs the full limit, and when the followers will know of that. */
   private slow: { readonly write: RoutedWrite; readonly readyMs: number } | null = null;
+  /** Where the effects of the latest slow request are. Applying them may take as long as the request did. */
+  private slowIndex: LogIndex = 0;
   private running: RoutedWrite | null = null;
 
   constructor(
@@ -50,7 +52,13 @@ export class ScriptedWrites {
   ) {
     this.firstAttemptMs = Math.ceil(Math.min(FIRST_ATTEMPT_MS_MAX, electionMs / 3));
     // After an announcement, followers wait for at least seven times their shortest timeout.
-    this.lastAttemptMs = Math.min(SCRIPT_MS_MAX, 4 * electionMs);
+    this.lastAttemptMs = Math.min(LAST_ATTEMPT_MS_MAX, Math.ceil((10 * electionMs) / 3));
+  }
+
+  tick(): void {
+    const { core, store } = this.parts;
+    if (core.role !== 'leader') this.slowIndex = 0;
+    else if (store.lastApplied < Math.min(this.slowIndex, core.lastLogIndex)) core.noteActivity(core.id);
   }
 
   /** These writes are about to be proposed in this order. */
@@ -108,6 +116,7 @@ export class ScriptedWrites {
     const startedMs = host.nowMs();
     this.prepared.clear();
     this.slow = null;
+    if (isSlow) this.slowIndex = core.lastLogIndex + 1;
     try {
       interpreter.withinTime(limitMs, () => {
         if (this.followLog(speculation)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);
