@@ -24,6 +24,10 @@ export type ErrorCode =
   | 'NOGROUP'
   /** The consumer group exists already. */
   | 'BUSYGROUP'
+  /** The owner does not hold the lock. */
+  | 'LOCKLOST'
+  /** The token is not that of the holder of the lock. */
+  | 'FENCED'
   /** The disk is full. */
   | 'MISCONF'
   /** The data has reached its limit on memory. */

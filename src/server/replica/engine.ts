@@ -17,6 +17,7 @@ import type { ChangeFeed } from '../store/changes/change.js';
 import type { ReadCommand, WriteCommand } from '../store/command.js';
 import type { Audience } from '../store/publication.js';
 import type { KeyCopy } from './key-copy.js';
+import type { Locks } from './locks/locks.js';
 
 /** Called exactly once, in the turn in which the reply is known. */
 export type Answer = (reply: Reply) => void;
@@ -52,6 +53,7 @@ interface ReplicatedMachine {
   readonly memory?: DataMemory;
   /** Left out by an engine that cannot order messages. */
   readonly messages?: MessageSource;
+  readonly locks?: Locks;
   /** The members in force. */
   readonly configuration: Configuration;
   /**

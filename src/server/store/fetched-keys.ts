@@ -21,6 +21,7 @@ import { type ScriptRequest, Scripts } from './commands/scripts/scripts.js';
 import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from './errors.js';
 import { type Keys, NO_KEYS } from './keyspace/keys.js';
 import { DATABASE_COUNT } from './keyspace/keyspace.js';
+import { FENCED } from './locks/rules.js';
 import { isRead, wouldExceed } from './reply-room.js';
 
 const DATABASE_READS: ReadonlySet<string> = new Set([COUNT_KEYS_IN_SLOT_READ, KEYSPACE_READ]);
@@ -53,20 +54,23 @@ export class FetchedKeysMachine {
     return this.carryOut(command);
   }
 
-  /** The replies of the commands of a transaction, one after the other. */
-  runAll(commands: readonly SingleCommand[], keys: Keys, nowMs: number): readonly Reply[] {
+  /** The replies of the commands of a transaction, one after the other, or `FENCED`. */
+  runAll(commands: readonly SingleCommand[], keys: Keys, nowMs: number): Reply {
     this.begin(keys, nowMs);
     let bytesLeft = REPLY_BYTES_MAX;
-    return commands.map((command) => {
+    const replies: Reply[] = [];
+    for (const command of commands) {
       const isTooLong = wouldExceed(command, bytesLeft, (database, key) =>
         this.execution.find(key, database),
       );
       this.execution.replyBytesLeft = bytesLeft;
       const reply = isTooLong ? REPLY_TOO_LONG : this.carryOut(command);
+      if (reply === FENCED) return reply;
       const shown = isRead(command) && replyBytesMax(reply) > bytesLeft ? REPLY_TOO_LONG : reply;
       bytesLeft -= replyBytesMax(shown);
-      return shown;
-    });
+      replies.push(shown);
+    }
+    return replies;
   }
 
   private begin(keys: Keys, nowMs: number): void {

@@ -39,6 +39,8 @@ import { Encoding, type KeyRecord } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
 import { DATABASE_COUNT, Keyspace } from './keyspace/keyspace.js';
 import { StoredKeys } from './keyspace/stored-keys.js';
+import type { LockListener } from './locks/lock.js';
+import { FENCED } from './locks/rules.js';
 import { finish, type LongTask } from './long-task.js';
 import type { Audience, Publication } from './publication.js';
 import { isRead, wouldExceed } from './reply-room.js';
@@ -55,8 +57,11 @@ export class Store {
   /** Gets the messages of the entries that are applied. */
   audience: Audience | null = null;
   private readonly publish = (publication: Publication): void => this.audience?.deliver(publication);
+  /** Gets each change of a lock, while its entry is applied. */
+  lockListener: LockListener | null = null;
+  private readonly lockChanged: LockListener = (name, lock) => this.lockListener?.(name, lock);
   private keyspace = new Keyspace();
-  private stored = new StoredKeys(this.keyspace, this.publish);
+  private stored = new StoredKeys(this.keyspace, this.publish, this.lockChanged);
   private readonly execution = new Execution(this.stored);
   private readonly random = new SeededRandom();
   private appliedIndex: LogIndex = 0;
@@ -183,7 +188,7 @@ export class Store {
   /** Replaces everything by a machine that was loaded from a snapshot. */
   replace({ keyspace, lastApplied, timeMs }: RestoredMachine): void {
     this.keyspace = keyspace;
-    this.stored = new StoredKeys(keyspace, this.publish);
+    this.stored = new StoredKeys(keyspace, this.publish, this.lockChanged);
     this.execution.keys = this.stored;
     this.appliedIndex = lastApplied;
     this.clockMs = timeMs;
@@ -286,6 +291,7 @@ export class Store {
       if (!wouldExceed(command, bytesLeft, this.findOld))
         reply = isLong ? yield* this.runLong(command) : this.run(command);
       this.execution.replyBytesLeft = REPLY_BYTES_MAX;
+      if (reply === FENCED) return reply;
       if (isRead(command) && replyBytesMax(reply) > bytesLeft) reply = REPLY_TOO_LONG;
       bytesLeft -= replyBytesMax(reply);
       replies.push(reply);

@@ -10,6 +10,7 @@ import { expiryCommands } from './expiry.js';
 import { hashCommands } from './hashes.js';
 import { keyCommands } from './keys.js';
 import { listCommands } from './lists.js';
+import { lockCommands } from './locks.js';
 import { publishCommands, subscriptionCommands } from './pubsub.js';
 import { rangeCommands } from './ranges.js';
 import { scanCommands } from './scan.js';
@@ -31,6 +32,7 @@ const ALL: readonly CommandDescription[] = [
   ...hashCommands,
   ...keyCommands,
   ...listCommands,
+  ...lockCommands,
   ...publishCommands,
   ...rangeCommands,
   ...scanCommands,

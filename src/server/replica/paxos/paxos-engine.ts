@@ -31,11 +31,13 @@ import type { WriteAheadLog } from '../../wal/log/write-ahead-log.js';
 import type { Answer, DataMemory, InspectedAcceptor, PaxosNodeEngine } from '../engine.js';
 import { diskIsFull, notSupported, refusalOf, replyToChange, stopping, unknownOf } from '../error-replies.js';
 import type { KeyCopy } from '../key-copy.js';
+import type { Locks } from '../locks/locks.js';
 import { RequestGathering } from '../request-gathering.js';
 import { SharedScripts } from '../shared-scripts.js';
 import { scanByType } from '../typed-scan.js';
 import { ExpirySweep } from './expiry-sweep.js';
 import { KeySurvey } from './key-survey.js';
+import { PaxosLocks } from './paxos-locks.js';
 import type { PaxosParts } from './paxos-parts.js';
 import { RegisterCopy } from './register-copy.js';
 import type { RegisterLog } from './register-log.js';
@@ -67,6 +69,8 @@ interface PendingRequest extends PendingChange {
 export class PaxosEngine implements PaxosNodeEngine {
   readonly kind = 'paxos';
   readonly changes = null;
+  readonly locks: Locks;
+  private readonly lockRegisters: PaxosLocks;
   private readonly core: PaxosCore<Reply>;
   private readonly machine: SingleKeyMachine;
   private readonly scripts: SharedScripts;
@@ -90,12 +94,21 @@ export class PaxosEngine implements PaxosNodeEngine {
     });
     this.sweep = new ExpirySweep(parts.registers, parts.core, parts.host.random);
     this.gathering = new RequestGathering(parts.host, parts.turns.wake);
+    this.lockRegisters = new PaxosLocks(parts, {
+      read: (register, change, answer) => this.propose(register, change, answer),
+      write: (register, change, answer) => {
+        const refusal = this.refusalOfWrites();
+        if (refusal === null) this.propose(register, change, answer);
+        else answer(refusal);
+      },
+    });
+    this.locks = this.lockRegisters.locks;
   }
 
   /** Executes a command and answers with its reply, or `TRYAGAIN`, `CLUSTERDOWN` or `UNKNOWNOUTCOME`. */
   write(command: WriteCommand, answer: Answer): void {
-    if (this.isStopping) answer(stopping());
-    else if (this.parts.wal.isShortOfRoom) answer(diskIsFull(this.core.id));
+    const refusal = this.refusalOfWrites();
+    if (refusal !== null) answer(refusal);
     else if (this.lacksMemoryFor(command)) answer(OUT_OF_MEMORY);
     else if (command.kind !== 'single') answer(notSupported('MULTI'));
     else if (hasScripts(command)) this.scripts.write(command, answer);
@@ -117,6 +130,7 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   /** Starts the requests that are due in this turn. */
   startDue(): void {
+    this.lockRegisters.lookAtAccepted();
     this.gathering.startDue();
   }
 
@@ -195,6 +209,7 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   tick(): void {
     this.parts.surveys.tick();
+    this.lockRegisters.tick();
     const nowMs = this.parts.host.wallMs();
     if (!this.isStopping) for (const register of this.sweep.due(nowMs)) this.expire(register);
   }
@@ -209,6 +224,11 @@ export class PaxosEngine implements PaxosNodeEngine {
     return this.pending.size;
   }
 
+  private refusalOfWrites(): ErrorReply | null {
+    if (this.isStopping) return stopping();
+    return this.parts.wal.isShortOfRoom ? diskIsFull(this.core.id) : null;
+  }
+
   private request(command: SingleCommand, answer: Answer): void {
     const key = singleKeyOf(command.arguments);
     if (isWithoutKeys(command.arguments)) answer(this.change(null, command).reply);
@@ -218,13 +238,17 @@ export class PaxosEngine implements PaxosNodeEngine {
   }
 
   private decide(register: string, command: SingleCommand, answer: Answer): void {
+    this.propose(register, (state) => this.change(state, command), answer);
+  }
+
+  private propose(register: string, change: (state: string | null) => SingleKeyResult, answer: Answer): void {
     this.requests += 1;
     this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isGathered: true });
     const { steps } = this.parts.host;
     steps.requestStarted(steps.origin, register, this.requests);
     const request = this.requests;
     this.gathering.add(() => {
-      this.core.request(request, register, (state) => this.change(state, command));
+      this.core.request(request, register, change);
     });
     this.parts.turns.wake();
   }

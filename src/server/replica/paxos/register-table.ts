@@ -16,6 +16,7 @@ import { type ByteRange, KeyBytes } from '../../store/keyspace/key-bytes.js';
 import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
 import { Encoding } from '../../store/keyspace/key-record.js';
 import { KeyTable } from '../../store/keyspace/key-table.js';
+import { INTERNAL_DATABASE } from '../../store/keyspace/keyspace.js';
 import type { RecordMemory } from '../../store/keyspace/record-memory.js';
 import { type Address, NO_RECORD } from '../../store/keyspace/slabs.js';
 import { expiryOf } from '../../store/single-key.js';
@@ -41,6 +42,8 @@ export interface FrozenRegisters {
 }
 
 export class RegisterTable implements Registers {
+  /** Gets the key of each register of the internal database that is set. */
+  onInternalSet: ((key: BinaryString) => void) | null = null;
   private readonly byNumber: (RegisterDatabase | undefined)[] = [];
   private readonly format = new RegisterBytes();
   private prepared = 0;
@@ -92,6 +95,7 @@ export class RegisterTable implements Registers {
     this.leave(database, database.table.find(key));
     this.put(database, key, this.format.encode(register), expiresAtMs);
     if (register.isChosen) this.mark(database.table, database.table.find(key), CHOSEN);
+    if (database.number === INTERNAL_DATABASE) this.onInternalSet?.(name.slice(1));
   }
 
   promise(name: string, ballot: Ballot): void {

@@ -35,6 +35,7 @@ import { LinearizableReads } from './linearizable-reads.js';
 import { logMessages } from './log-messages.js';
 import { machineCopy } from './machine-copy.js';
 import { MemberChanges, notLeader } from './member-changes.js';
+import { RaftLocks } from './raft-locks.js';
 import type { RaftParts } from './raft-parts.js';
 import { ReplicaCounts } from './replica-counts.js';
 import { SharedMachine } from './shared-machine.js';
@@ -66,6 +67,7 @@ export class RaftEngine implements RaftNodeEngine {
   readonly writes: WriteRouting;
   readonly replicaCounts: ReplicaCounts;
   readonly messages: MessageSource;
+  readonly locks: RaftLocks;
   private readonly core: RaftCore;
   private readonly store: Store;
   private readonly pending: PendingWrites;
@@ -91,6 +93,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
     this.writes = new WriteRouting(parts, this.pending, settings.requestMs, settings.electionMs);
+    this.locks = new RaftLocks(parts, this, () => this.writes.announceCommit());
     this.replicaCounts = new ReplicaCounts(core, host, turns);
     this.memberChanges = new MemberChanges(core, host, settings.requestMs);
     this.reads = new LinearizableReads(
@@ -253,6 +256,7 @@ export class RaftEngine implements RaftNodeEngine {
    */
   beforeEffects(): void {
     this.reads.requestConfirmation();
+    this.locks.proposeDue();
     this.writes.proposeDue();
   }
 
@@ -289,6 +293,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.memberChanges.covered(metadata.index);
     this.termBegan(metadata.index, metadata.term);
     this.reads.applied(this.store.lastApplied);
+    this.locks.waits.missed();
   }
 
   answerRead(read: ReadReady): void {
@@ -320,6 +325,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.pending.termBegan(index, term);
     this.memberChanges.termBegan(term);
     this.writes.termBegan(term);
+    this.locks.termBegan(term);
   }
 
   private answerNow(command: ReadCommand, answer: Answer): void {

@@ -1,4 +1,6 @@
 /** Commands that only nodes create. Clients cannot send them, because their names are in no command table. */
+
+import { lockHandlers } from '../locks/handlers.js';
 import type { Handler } from './execution.js';
 import { internalReads } from './internal-reads.js';
 import {
@@ -15,6 +17,7 @@ export const EFFECTS_MARK = '#EFFECTS';
 
 export const internalCommands: ReadonlyMap<string, Handler> = new Map([
   ...internalReads,
+  ...lockHandlers,
   [DROP_SCRIPTS, dropScripts],
   [EFFECTS_MARK, () => null],
   [FIND_SCRIPT, (execution, [, name = '']) => findScript(execution, name)],

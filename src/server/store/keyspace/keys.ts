@@ -4,6 +4,7 @@
  */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
+import type { LockListener } from '../locks/lock.js';
 import type { Publication } from '../publication.js';
 import type { Encoding, KeyRecord } from './key-record.js';
 import type { SingleRecord } from './single-record.js';
@@ -17,6 +18,8 @@ export interface Keys {
   version(database: number, key: BinaryString, nowMs: number): number;
   /** Sends a message if the changes are committed, and only then. Left out for a run whose changes are discarded. */
   publish?(publication: Publication): void;
+  /** Left out unless the changes are committed ones. */
+  readonly lockChanged?: LockListener;
   /** Throws if `put` would not accept the key. For those who collect changes first. */
   checkKey?(database: number, key: BinaryString): void;
   /** Left out where keys are fetched one by one. */

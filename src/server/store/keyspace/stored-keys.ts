@@ -1,6 +1,7 @@
 /** The keys in a node's own memory. */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
+import type { LockListener } from '../locks/lock.js';
 import type { Publication } from '../publication.js';
 import { KeyBytes } from './key-bytes.js';
 import type { Encoding, KeyRecord } from './key-record.js';
@@ -16,6 +17,7 @@ export class StoredKeys implements Keys, Databases {
   constructor(
     readonly keyspace: Keyspace,
     readonly publish: (publication: Publication) => void = () => undefined,
+    readonly lockChanged: LockListener = () => undefined,
   ) {}
 
   find(database: number, key: BinaryString): KeyRecord | null {

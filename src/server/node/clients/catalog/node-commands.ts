@@ -2,6 +2,7 @@
 
 import { connectionCommands } from '../../../../base/resp/catalog/connections.js';
 import type { NameIn } from '../../../../base/resp/catalog/description.js';
+import { lockCommands } from '../../../../base/resp/catalog/locks.js';
 import { subscriptionCommands } from '../../../../base/resp/catalog/pubsub.js';
 import { serverCommands } from '../../../../base/resp/catalog/server.js';
 import { specify } from '../../../../base/resp/catalog/specification.js';
@@ -20,6 +21,7 @@ import { fault } from '../node-commands/fault.js';
 import { hello } from '../node-commands/hello.js';
 import { info } from '../node-commands/info.js';
 import { latency } from '../node-commands/latency.js';
+import { fence, lock } from '../node-commands/lock.js';
 import { paxos } from '../node-commands/paxos.js';
 import { ping } from '../node-commands/ping.js';
 import { quit } from '../node-commands/quit.js';
@@ -40,7 +42,7 @@ import { subscribe, unsubscribe } from '../pubsub/subscribe.js';
 import { sentinel } from '../sentinel/sentinel.js';
 import { type NodeBehaviour, type NodeCommand, withHelp } from './node-command.js';
 
-const DESCRIPTIONS = [...connectionCommands, ...serverCommands, ...subscriptionCommands];
+const DESCRIPTIONS = [...connectionCommands, ...lockCommands, ...serverCommands, ...subscriptionCommands];
 
 /** One entry for each described command; the compiler checks that none is missing. */
 const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = {
@@ -55,9 +57,11 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   ETCD: etcd,
   EVENTS: events,
   FAULT: fault,
+  FENCE: fence,
   HELLO: hello,
   INFO: info,
   LATENCY: latency,
+  LOCK: lock,
   MONITOR: monitor,
   PAXOS: paxos,
   PING: ping,

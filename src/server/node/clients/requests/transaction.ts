@@ -4,10 +4,12 @@ import { REPLY_BYTES_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, QUEUED, type Reply } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import type { Answer } from '../../../replica/engine.js';
+import { parseLockRequest } from '../../../replica/locks/lock-request.js';
 import type { SingleCommand, TransactionCommand, WatchedKey } from '../../../store/command.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import { databaseNumberOf } from '../../../store/commands/databases.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
+import { FENCE_CHECK } from '../../../store/locks/handlers.js';
 import type { Tally } from '../activity/command-statistics.js';
 import { showToMonitors } from '../activity/monitor.js';
 import type { NodeCommand } from '../catalog/node-command.js';
@@ -30,6 +32,8 @@ interface QueuedCommand {
 
 export class Transaction {
   private readonly queued: QueuedCommand[] = [];
+  /** The checks for FENCE, which come before all other commands. */
+  private readonly fences: SingleCommand[] = [];
   private takenBytes = 0;
   /** A command was rejected while it was queued, so EXEC will do nothing. */
   isAborted = false;
@@ -64,13 +68,16 @@ export class Transaction {
       this.isAborted = true;
       return refusal;
     }
-    if (!this.isAborted) this.queued.push(queued);
+    if (this.isAborted) return QUEUED;
+    this.queued.push(queued);
+    if (queued.arguments[0] === 'FENCE')
+      this.fences.push({ kind: 'single', database: 0, arguments: queued.arguments.with(0, FENCE_CHECK) });
     return QUEUED;
   }
 
   /** The commands for the replicated machine, each with the database that the last SELECT before it chose. */
   toCommand(client: Client, watched: readonly WatchedKey[]): TransactionCommand {
-    const commands: SingleCommand[] = [];
+    const commands = [...this.fences];
     let database = client.database;
     for (const { command, arguments: commandArguments } of this.queued) {
       if (command === null) commands.push({ kind: 'single', database, arguments: commandArguments });
@@ -84,7 +91,7 @@ export class Transaction {
    * after the other.
    */
   merge(client: Client, machineReplies: readonly Reply[], answer: Answer): void {
-    const left = machineReplies[Symbol.iterator]();
+    const left = machineReplies.slice(this.fences.length).values();
     const replies: Reply[] = [];
     let bytesLeft = REPLY_BYTES_MAX;
     client.isExecuting = true;
@@ -124,6 +131,8 @@ export class Transaction {
     commandArguments: readonly BinaryString[],
   ): ErrorReply | null {
     if (command !== null && command.inTransaction !== true) return NOT_IN_TRANSACTION;
+    const fence = commandArguments[0] === 'FENCE' ? parseLockRequest(commandArguments) : null;
+    if (fence instanceof ErrorReply) return fence;
     this.takenBytes += COMMAND_BYTES;
     for (const argument of commandArguments) this.takenBytes += ARGUMENT_BYTES + argument.length;
     if (this.takenBytes <= this.bytesMax) return null;

@@ -200,9 +200,9 @@ export class WriteRouting {
 
   /**
    * Announces the newest commit in this turn, unless a batch is about to follow. Other nodes need it to find out what
-   * happened to the writes that they forwarded to a lost leader.
+   * happened to the writes that they forwarded to a lost leader, and to hand over a lock.
    */
-  private announceCommit(): void {
+  announceCommit(): void {
     this.core.expectProposals(this.gathering.isWaiting);
   }
 
