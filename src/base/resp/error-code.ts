@@ -28,6 +28,8 @@ export type ErrorCode =
   | 'LOCKLOST'
   /** The token is not that of the holder of the lock. */
   | 'FENCED'
+  /** The changes that a watcher needs next are not in the history of this node. */
+  | 'COMPACTED'
   /** The disk is full. */
   | 'MISCONF'
   /** The data has reached its limit on memory. */

@@ -2,6 +2,7 @@
 
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
+import type { ChangesRequest, KeyChange } from './changes.js';
 import type { Fence, Locks } from './locks.js';
 
 export interface KeysOptions {
@@ -100,6 +101,12 @@ export interface Keys {
    * that the node sends, from that confirmation on: a message is a `PushReply`. Closing the keys ends it too.
    */
   follow(command: readonly BinaryString[], onReply: (reply: Reply) => void): Promise<Following>;
+  /**
+   * Every change once, in commit order, on a connection of its own. It starts with the iteration. Once it has begun, it
+   * resumes on any node, however long that takes. Throws a `UserError` with the code COMPACTED if no node has the
+   * next changes. Closing the keys ends it.
+   */
+  watchChanges(request: ChangesRequest): AsyncIterable<KeyChange>;
   /** Rejects pending operations and all later ones. */
   close(): void;
 }

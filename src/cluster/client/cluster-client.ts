@@ -8,6 +8,7 @@ import { blockingMsOf } from '../../base/resp/blocking-time.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { NodeAddress } from '../api/backend.js';
+import type { ChangesRequest, KeyChange } from '../api/changes.js';
 import { ClientError } from '../api/client-error.js';
 import type { CallOptions, CallWatcher, Following } from '../api/keys.js';
 import { connectToAny } from './connect-to-any.js';
@@ -18,6 +19,7 @@ import type { NodeConnection } from './node-connection.js';
 import { quorumRead } from './quorum-read.js';
 import { changesNothing, readsKeys } from './read-commands.js';
 import { clusterError } from './translate-errors.js';
+import { watchChanges } from './watch-changes.js';
 
 /** How long to wait before retrying on an overloaded cluster. */
 const OVERLOADED_PAUSE_MS = 50;
@@ -126,6 +128,11 @@ export class ClusterClient {
     this.retired.push(connection);
     if (this.isClosed) connection.close();
     return followCommand(connection, command, attempt.remainingMs(), onReply);
+  }
+
+  /** See `Keys.watchChanges`. */
+  watchChanges(request: ChangesRequest): AsyncIterable<KeyChange> {
+    return watchChanges(this.options, request, this.closing.signal);
   }
 
   /** Rejects all pending and later calls. */

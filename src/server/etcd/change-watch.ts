@@ -28,8 +28,6 @@ type Position = Pick<Header, 'revision' | 'raftTerm'>;
 
 export class ChangeWatch implements ChangeFeed {
   private readonly listeners = new ChangeListeners(false);
-  /** Null if the next stream starts at the present. */
-  private position: Position | null = null;
   private stream: OpenStream | null = null;
   private isAsking = false;
   /** When the stream must have been confirmed; Infinity once it is. */
@@ -42,6 +40,8 @@ export class ChangeWatch implements ChangeFeed {
     private readonly client: Pick<EtcdClient, 'call' | 'stream'>,
     private readonly names: KeyNames,
     private readonly host: Pick<Host, 'log' | 'nowMs' | 'wallMs'>,
+    /** Null if the next stream starts at the present. */
+    private position: Position | null = null,
   ) {}
 
   get isLive(): boolean {
@@ -79,7 +79,7 @@ export class ChangeWatch implements ChangeFeed {
       { timeoutMs: OPEN_MS_MAX },
       ({ header }) => {
         this.isAsking = false;
-        if (header === null) this.close();
+        if (header === null || this.listeners.isEmpty) this.close();
         else this.open(header);
       },
       () => {
@@ -168,7 +168,8 @@ export class ChangeWatch implements ChangeFeed {
     this.close();
   }
 
-  private close(): void {
+  /** Ends the stream. The next tick opens another, if there are listeners. */
+  close(): void {
     this.stream?.cancel();
     this.stream = null;
     this.retryMs = this.host.nowMs() + RETRY_MS;

@@ -30,6 +30,7 @@ import { ClockSkew } from './clock-skew.js';
 import { describeGateway } from './describe-gateway.js';
 import { noMajority, notSupported, transferFailed } from './error-replies.js';
 import { type CopyParts, EtcdCopy } from './etcd-copy.js';
+import { EtcdHistory } from './etcd-history.js';
 import { ExpiryClock } from './keys/expiry-clock.js';
 import { ExpiryLeases } from './keys/expiry-leases.js';
 import type { States } from './keys/held-key.js';
@@ -57,6 +58,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   /** Writes of a key always keep their order. */
   readonly orderedTerm = 0;
   readonly changes: ChangeWatch;
+  readonly history: EtcdHistory;
   readonly messages: WatchedMessages;
   private readonly client: EtcdClient;
   private readonly clock: ExpiryClock;
@@ -118,6 +120,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     });
     const pages = new RangePages(client, host, timeoutMs);
     this.copyParts = { pages, names, foreign, clock };
+    this.history = new EtcdHistory(client, this.copyParts, host, timeoutMs);
     this.listing = new KeyListing(pages, names, clock, host);
     this.members = new Members(client, access, () => host.nowMs());
     this.writes = new WriteQueue({
@@ -254,6 +257,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.clock.tick();
     this.messages.tick();
     this.changes.tick();
+    this.history.tick();
     this.collector.tick();
     this.listing.tick();
     this.turns.wake();

@@ -18,6 +18,7 @@ import type { ReadCommand, WriteCommand } from '../store/command.js';
 import type { Audience } from '../store/publication.js';
 import type { KeyCopy } from './key-copy.js';
 import type { Locks } from './locks/locks.js';
+import type { ChangeHistory } from './watch/history.js';
 
 /** Called exactly once, in the turn in which the reply is known. */
 export type Answer = (reply: Reply) => void;
@@ -49,6 +50,8 @@ interface ReplicatedMachine {
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
   /** The committed changes of all keys, through whichever node. Null under Paxos, where no node learns of every change. */
   readonly changes: ChangeFeed | null;
+  /** The changes by revision, for watchers. Left out by an engine that has no feed of changes. */
+  readonly history?: ChangeHistory;
   /** Left out by an engine without data of its own. */
   readonly memory?: DataMemory;
   /** Left out by an engine that cannot order messages. */

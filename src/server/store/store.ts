@@ -7,6 +7,7 @@
  * Deliberately left out: eviction and access control.
  */
 
+import type { WatchScope } from '../../base/resp/changes.js';
 import { REPLY_BYTES_MAX } from '../../base/resp/limits.js';
 import { type BinaryString, type ErrorReply, NULL_ARRAY, OK, type Reply } from '../../base/resp/reply.js';
 import { replyBytesMax } from '../../base/resp/reply-size.js';
@@ -16,6 +17,8 @@ import type { LogIndex } from '../../protocols/consensus/types.js';
 import type { ChangeFeed } from './changes/change.js';
 import { ChangeListeners } from './changes/change-listeners.js';
 import { ChangeRecorder } from './changes/change-recorder.js';
+import { ChangeRing } from './changes/change-ring.js';
+import { FrozenScope } from './changes/frozen-scope.js';
 import {
   commandTime,
   openCommand,
@@ -69,6 +72,12 @@ export class Store {
   private readonly listeners = new ChangeListeners(true);
   /** The changes of each entry, reported as soon as all of it is applied. */
   readonly changes: ChangeFeed = this.listeners;
+  readonly history = new ChangeRing();
+  private readonly recorder = new ChangeRecorder(this.history);
+
+  constructor() {
+    this.keyspace.recorder = this.recorder;
+  }
 
   /** Index of the newest entry that was applied or skipped; initially 0. */
   get lastApplied(): LogIndex {
@@ -137,10 +146,9 @@ export class Store {
       () => `entry ${index} cannot follow entry ${this.appliedIndex}`,
     );
     this.appliedIndex = index;
-    const { recorder } = this.keyspace;
-    if (recorder === null) return;
-    this.keyspace.recorder = null;
-    if (recorder.changes.length > 0) this.listeners.changed({ revision: index, changes: recorder.changes });
+    const changes = this.recorder.take();
+    this.history.advance();
+    if (changes !== null && changes.length > 0) this.listeners.changed({ revision: index, changes });
   }
 
   /** Like `read`, for a command that visits very many keys or elements. Entries may be applied before it ends. */
@@ -185,13 +193,21 @@ export class Store {
     return new FrozenKeys(freeze(this.keyspace, this.clockMs, this.appliedIndex, DATABASE_COUNT - 1));
   }
 
+  /** Like `keys`, for a watcher. */
+  keysIn(scope: WatchScope): FrozenScope {
+    return new FrozenScope(this.keyspace, scope, this.appliedIndex, this.clockMs);
+  }
+
   /** Replaces everything by a machine that was loaded from a snapshot. */
   replace({ keyspace, lastApplied, timeMs }: RestoredMachine): void {
     this.keyspace = keyspace;
     this.stored = new StoredKeys(keyspace, this.publish, this.lockChanged);
+    keyspace.recorder = this.recorder;
+    this.recorder.take();
     this.execution.keys = this.stored;
     this.appliedIndex = lastApplied;
     this.clockMs = timeMs;
+    this.history.restart(lastApplied);
     this.audience?.missed();
     this.listeners.missed();
   }
@@ -199,21 +215,30 @@ export class Store {
   /** Returns false if no one listens. */
   private startRecording(): boolean {
     if (this.listeners.isEmpty) return false;
-    this.keyspace.recorder = new ChangeRecorder();
+    this.recorder.changes = [];
     return true;
   }
 
   private applySet({ database, key, timeMs, value }: PlainSet, version: LogIndex): Reply {
-    this.passTime(timeMs, EXPIRED_BY_ENTRY_MAX);
+    if (this.passTime(timeMs, EXPIRED_BY_ENTRY_MAX)) this.recordIfExpired(database, key);
+    this.history.addPut(database, key, value);
     const record = { value, encoding: Encoding.Automatic, expiresAtMs: null, version };
     this.keyspace.database(database).keys.put(key, record);
     return OK;
   }
 
-  /** Removes keys that are due by now. If there are very many, the others are removed by later entries. */
-  private passTime(timeMs: number, expiredMax: number): void {
+  /** The history must be the same whichever way a node applies a SET. */
+  private recordIfExpired(database: number, { bytes, length, start }: PlainSet['key']): void {
+    const key = Buffer.from(bytes.buffer, bytes.byteOffset + start, length).toString('latin1');
+    if (this.stored.find(database, key) !== null && this.findOld(database, key) === null)
+      this.recorder.add({ kind: 'expire', database, key });
+  }
+
+  /** Removes keys that are due by now. Returns true if there are so many that some may be left for later entries. */
+  private passTime(timeMs: number, expiredMax: number): boolean {
     if (timeMs > this.clockMs) this.clockMs = Math.floor(timeMs);
-    if (this.keyspace.nextExpiryMs <= this.clockMs) this.keyspace.expire(this.clockMs, expiredMax);
+    if (this.keyspace.nextExpiryMs > this.clockMs) return false;
+    return this.keyspace.expire(this.clockMs, expiredMax) === expiredMax;
   }
 
   /** Keys that have expired but still take memory are removed first, or they would exist again. */
@@ -270,7 +295,7 @@ export class Store {
     if (refusal !== null) return refusal;
     if (command.database >= DATABASE_COUNT) return DATABASE_OUT_OF_RANGE;
     this.execution.select(command.database);
-    this.keyspace.recorder?.running(command, this.clockMs);
+    this.recorder.running(command, this.clockMs);
     return null;
   }
 

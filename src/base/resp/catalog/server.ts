@@ -18,6 +18,18 @@ export const serverCommands = [
     summary: 'Sends a copy of all keys piece by piece, for conclave backup',
   },
   {
+    name: 'CHANGES',
+    kind: 'node',
+    arity: -2,
+    flags: ['noscript', 'no_multi'],
+    subcommands: { FOLLOW: -4 },
+    changesNothing: true,
+    syntax: 'FOLLOW KEY|PREFIX name [FROM revision] [INITIAL]',
+    group: 'server',
+    since: '0.2.0',
+    summary: 'Sends every change of a key or a prefix, in commit order',
+  },
+  {
     name: 'CLUSTER',
     kind: 'node',
     arity: -2,

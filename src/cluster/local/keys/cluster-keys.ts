@@ -6,6 +6,7 @@ import { replyText } from '../../../base/resp/reply-text.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { isCollectionType } from '../../../contracts/archive/elements.js';
 import type { EngineTraits } from '../../../contracts/report/engines.js';
+import type { ChangesRequest, KeyChange } from '../../api/changes.js';
 import type { CallOptions, CallWatcher, Following, Keys, PutOptions, ReadKey } from '../../api/keys.js';
 import type { Fence } from '../../api/locks.js';
 import { ClusterClient, type ClusterClientOptions } from '../../client/cluster-client.js';
@@ -112,6 +113,10 @@ export class ClusterKeys implements Keys {
 
   follow(command: readonly BinaryString[], onReply: (reply: Reply) => void): Promise<Following> {
     return this.client.follow(command, onReply);
+  }
+
+  watchChanges(request: ChangesRequest): AsyncIterable<KeyChange> {
+    return this.client.watchChanges(request);
   }
 
   close(): void {

@@ -9,6 +9,7 @@ import type { MemberAddress } from '../../../protocols/consensus/types.js';
 import type { BlockedClients } from '../../replica/blocking/blocked-clients.js';
 import type { Engine } from '../../replica/engine.js';
 import type { StepFeed } from '../../replica/step-feed.js';
+import type { Watchers } from '../../replica/watch/watchers.js';
 import type { SyncCount } from '../../wal/files/counted-syncs.js';
 import type { EventFeed } from '../event-feed.js';
 import type { ClientFaults } from '../faults/client-faults.js';
@@ -81,6 +82,8 @@ export interface ServerContext {
   readonly catalog: CommandCatalog;
   readonly pause: ClientPause;
   readonly blockedClients: BlockedClients;
+  /** Null if the engine has no history of changes. */
+  readonly watchers: Watchers | null;
   /** The memory that all connections hold together. */
   readonly memory: ClientMemory;
   readonly turnShare: TurnShare;
@@ -113,6 +116,7 @@ export interface Client extends Receiver {
   readonly inputRoomBytes: number;
   /** Bytes of replies that are not sent yet. */
   readonly outputBytes: number;
+  readonly output: { readonly isUnread: boolean };
   /** Bytes of the commands that MULTI has queued. */
   readonly queuedBytes: number;
   /** How many commands MULTI has queued; -1 outside MULTI. */

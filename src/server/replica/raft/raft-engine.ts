@@ -24,12 +24,12 @@ import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { ChangeFeed } from '../../store/changes/change.js';
 import { encodeCommand } from '../../store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
-import { VERSION_READ } from '../../store/commands/internal-reads.js';
 import { isLongRead } from '../../store/long-commands.js';
 import type { LongTask } from '../../store/long-task.js';
 import type { Store } from '../../store/store.js';
 import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine } from '../engine.js';
 import type { KeyCopy } from '../key-copy.js';
+import { AppliedHistory } from './applied-history.js';
 import { ClockEntries } from './clock-entries.js';
 import { LinearizableReads } from './linearizable-reads.js';
 import { logMessages } from './log-messages.js';
@@ -64,6 +64,7 @@ interface PendingTransfer {
 export class RaftEngine implements RaftNodeEngine {
   readonly kind = 'raft';
   readonly changes: ChangeFeed;
+  readonly history: AppliedHistory;
   readonly writes: WriteRouting;
   readonly replicaCounts: ReplicaCounts;
   readonly messages: MessageSource;
@@ -89,6 +90,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.store = store;
     this.changes = store.changes;
     this.machine = new SharedMachine(store, host);
+    this.history = new AppliedHistory(this, store, this.machine, host);
     this.messages = logMessages(this, store);
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
@@ -228,8 +230,7 @@ export class RaftEngine implements RaftNodeEngine {
    */
   copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
     const { core, store } = this;
-    const anyRead = { kind: 'single', database: 0, arguments: [VERSION_READ, ''] } as const;
-    this.read(anyRead, 'linearizable', (reply) => {
+    this.history.confirm((reply) => {
       if (reply instanceof ErrorReply) answer(reply);
       else answer(machineCopy(store.keys(), core.termAt(store.lastApplied)));
     });

@@ -1,13 +1,18 @@
-/** Collects the changes of one log entry while it is applied. */
+/** Writes the changes of each log entry to the history while it is applied, and collects them for listeners. */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { SingleCommand } from '../command.js';
 import { isDue, type KeyRecord } from '../keyspace/key-record.js';
-import type { Change } from './change.js';
+import { DATABASE_COUNT } from '../keyspace/keyspace.js';
+import { type Change, type Recorder, stringIn } from './change.js';
+import type { ChangeRing } from './change-ring.js';
 
-export class ChangeRecorder {
-  readonly changes: Change[] = [];
+export class ChangeRecorder implements Recorder {
+  /** Null if no one listens. */
+  changes: Change[] | null = null;
   private cause: SingleCommand | null = null;
   private nowMs = 0;
+
+  constructor(private readonly history: ChangeRing) {}
 
   /** The following changes are those of this command. */
   running(command: SingleCommand, nowMs: number): void {
@@ -16,10 +21,23 @@ export class ChangeRecorder {
   }
 
   add(change: Change): void {
-    this.changes.push(change);
+    const { history } = this;
+    this.changes?.push(change);
+    if (!('database' in change) || change.database >= DATABASE_COUNT) return;
+    const key = 'key' in change ? change.key : '';
+    history.add(change.kind, change.database, key, change.kind === 'put' ? stringIn(change.record) : null);
+    if (change.kind === 'swap' && change.other !== change.database)
+      history.add('swap', change.other, '', null);
   }
 
-  /** A command is about to replace `old`, which may have expired without being removed. Null is no record. */
+  /** Ends the entry. Returns its changes, if someone listens. */
+  take(): readonly Change[] | null {
+    const { changes } = this;
+    this.changes = null;
+    this.cause = null;
+    return changes;
+  }
+
   replacing(database: number, key: BinaryString, old: KeyRecord | null, record: KeyRecord | null): void {
     const { cause } = this;
     const hasExpired = old !== null && isDue(old.expiresAtMs, this.nowMs);

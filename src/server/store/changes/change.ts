@@ -1,7 +1,8 @@
 /** The committed changes of keys, as blocking commands and notifications see them on every engine that has them. */
+import type { ChangeType } from '../../../base/resp/changes.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { SingleCommand } from '../command.js';
-import type { KeyRecord } from '../keyspace/key-record.js';
+import { isCollection, type KeyRecord } from '../keyspace/key-record.js';
 
 interface AboutKey {
   readonly database: number;
@@ -55,6 +56,33 @@ export interface Commit {
   /** It rises from commit to commit, except across `missed`. */
   readonly revision: number;
   readonly changes: readonly Change[];
+}
+
+/** Is told of each change while an entry is applied. */
+export interface Recorder {
+  add(change: Change): void;
+  /** A command is about to replace `old`, which may have expired without being removed. Null is no record. */
+  replacing(database: number, key: BinaryString, old: KeyRecord | null, record: KeyRecord | null): void;
+}
+
+/** A change as a watcher gets it. */
+export interface WatchedChange {
+  readonly type: ChangeType;
+  readonly database: number;
+  /** Null if the change is about the whole database. */
+  readonly key: BinaryString | null;
+  /** Null unless a string was put. */
+  readonly value: BinaryString | null;
+}
+
+export interface WatchedCommit {
+  readonly revision: number;
+  readonly changes: readonly WatchedChange[];
+}
+
+/** The value for a watcher. */
+export function stringIn(record: KeyRecord): BinaryString | null {
+  return isCollection(record.encoding) ? null : record.value;
 }
 
 export interface ChangeListener {

@@ -1,6 +1,6 @@
 /** All databases and the expiry of their keys. Every change to a key is made here. */
 import { invariant } from '../../../protocols/consensus/invariant.js';
-import type { ChangeRecorder } from '../changes/change-recorder.js';
+import type { Recorder } from '../changes/change.js';
 import { Database } from './database.js';
 import { KeyTable } from './key-table.js';
 import { NO_RECORD } from './slabs.js';
@@ -11,8 +11,8 @@ export const DATABASE_COUNT = 16;
 export const INTERNAL_DATABASE = DATABASE_COUNT;
 
 export class Keyspace {
-  /** Null unless an entry is being applied whose changes someone listens to. */
-  recorder: ChangeRecorder | null = null;
+  /** Null unless this is the keyspace of a `Store`. */
+  recorder: Recorder | null = null;
   /** With the internal one. */
   readonly databases: readonly Database[] = Array.from(
     { length: INTERNAL_DATABASE + 1 },

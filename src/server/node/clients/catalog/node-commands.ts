@@ -10,6 +10,7 @@ import { monitor } from '../activity/monitor.js';
 import { acl } from '../node-commands/acl.js';
 import { authenticate } from '../node-commands/auth.js';
 import { backup } from '../node-commands/backup.js';
+import { changes } from '../node-commands/changes.js';
 import { clientCommand } from '../node-commands/client.js';
 import { clusterCommand } from '../node-commands/cluster.js';
 import { commandCommand } from '../node-commands/command.js';
@@ -49,6 +50,7 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   ACL: acl,
   AUTH: authenticate,
   BACKUP: backup,
+  CHANGES: changes,
   CLIENT: clientCommand,
   CLUSTER: clusterCommand,
   COMMAND: commandCommand,

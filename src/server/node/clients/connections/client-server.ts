@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
+import { Watchers } from '../../../replica/watch/watchers.js';
 import { CommandStatistics } from '../activity/command-statistics.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
 import { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
@@ -46,7 +47,15 @@ export type ClientServerOptions = Omit<
   | 'monitors'
   | 'commandStatistics'
   | 'blockedClients'
+  | 'watchers'
 >;
+
+/** The gateways of an attached etcd have different cluster ids, and the same revisions. */
+function watchersOf({ configuration, engine }: ClientServerOptions): Watchers | null {
+  const isAttached = engine.kind === 'etcd' && !configuration.etcdProgram;
+  if (engine.history === undefined) return null;
+  return new Watchers(engine.history, TIMERS, isAttached ? '' : configuration.clusterId);
+}
 
 export class ClientServer {
   /** Null before `listen` and after `stopListening`. */
@@ -78,6 +87,7 @@ export class ClientServer {
         requestTimeoutMs: options.configuration.limits.requestTimeoutMs,
         isPaused: (name) => this.context.pause.holds(name, false),
       }),
+      watchers: watchersOf(options),
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
       turnShare: new TurnShare(),
       subscriptions,

@@ -1,11 +1,13 @@
-/** The feeds that a client follows: events of its node, steps of commands, messages to peers. */
+/** The feeds that a client follows: events of its node, steps of commands, messages to peers, changes of keys. */
 
 import type { Reply } from '../../../../base/resp/reply.js';
 import type { StepFeed } from '../../../replica/step-feed.js';
+import type { Watcher } from '../../../replica/watch/watcher.js';
 import type { EventFeed } from '../../event-feed.js';
 import type { MessageFeed } from '../../message-feed.js';
 
 export class FollowedFeeds {
+  watcher: Pick<Watcher, 'end' | 'isEnded'> | null = null;
   private leaveEvents: (() => void) | null = null;
   private leaveSteps: (() => void) | null = null;
   private leaveMessages: (() => void) | null = null;
@@ -33,6 +35,7 @@ export class FollowedFeeds {
   }
 
   stop(): void {
+    this.watcher?.end(null);
     this.leaveEvents?.();
     this.leaveEvents = null;
     this.leaveSteps?.();

@@ -1,0 +1,215 @@
+/** Follows changes on one node after another. See `Keys.watchChanges`. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { sentence, UserError } from '../../base/errors/user-error.js';
+import { WATCH_PROGRESS_MS } from '../../base/resp/changes.js';
+import { ErrorReply, type Reply } from '../../base/resp/reply.js';
+import type { NodeAddress } from '../api/backend.js';
+import type { ChangesRequest, KeyChange } from '../api/changes.js';
+import { ClientError } from '../api/client-error.js';
+import { WatchPosition } from '../api/watch-position.js';
+import { connectToAny } from './connect-to-any.js';
+import type { ClusterIdentity } from './connect-to-node.js';
+import { describeAddress } from './node-address.js';
+import type { NodeConnection } from './node-connection.js';
+import { clusterError } from './translate-errors.js';
+
+/** A node that sends nothing for this long hangs or is cut off. */
+const SILENT_MS_MAX = 5 * WATCH_PROGRESS_MS;
+const RETRY_MS = 100;
+/** With more than this waiting for the consumer, the connection is closed, and opened again once all is consumed. */
+const WAITING_BYTES_MAX = 16 * 1024 * 1024;
+const CHANGE_BYTES = 64;
+
+/** See `ClusterClientOptions`. */
+interface WatchOptions {
+  readonly members: () => readonly NodeAddress[];
+  readonly password: string | null;
+  readonly cluster?: () => ClusterIdentity;
+  readonly timeoutMs: number;
+  readonly patienceMs?: number;
+}
+
+type Failure = ClientError | UserError;
+
+export async function* watchChanges(
+  options: WatchOptions,
+  request: ChangesRequest,
+  closing: AbortSignal,
+): AsyncGenerator<KeyChange, void> {
+  const ending = new AbortController();
+  const end = (): void => ending.abort();
+  const signals = request.signal === undefined ? [closing] : [closing, request.signal];
+  if (signals.some(({ aborted }) => aborted)) return;
+  for (const signal of signals) signal.addEventListener('abort', end);
+  const watch = new Watch(options, request, ending.signal);
+  try {
+    for (let batch = await watch.next(); batch !== null; batch = await watch.next()) {
+      for (const change of batch) {
+        if (ending.signal.aborted) return;
+        yield change;
+      }
+    }
+  } finally {
+    end();
+    for (const signal of signals) signal.removeEventListener('abort', end);
+  }
+}
+
+class Watch {
+  private readonly position: WatchPosition;
+  private waiting: (readonly KeyChange[])[] = [];
+  private waitingBytes = 0;
+  private connection: NodeConnection | null = null;
+  private wake: (() => void) | null = null;
+  private isLive = false;
+  /** By node, since changes last arrived. The one that failed longest ago is first. */
+  private readonly failures = new Map<string, Failure>();
+  private lastFailure: Failure | null = null;
+  /** When to stop trying. A watch that has begun waits for ever, unless a node has refused it for good. */
+  private deadlineMs: number;
+
+  constructor(
+    private readonly options: WatchOptions,
+    private readonly request: ChangesRequest,
+    private readonly signal: AbortSignal,
+  ) {
+    this.position = new WatchPosition(request);
+    this.deadlineMs = performance.now() + options.timeoutMs;
+    signal.addEventListener('abort', () => this.connection?.close());
+  }
+
+  /** Null once the signal is aborted. */
+  async next(): Promise<readonly KeyChange[] | null> {
+    while (this.waiting.length === 0 && !this.signal.aborted) {
+      if (this.connection === null) await this.connect();
+      else {
+        await new Promise<void>((resolve) => {
+          this.wake = resolve;
+        });
+      }
+    }
+    const changes = this.waiting.flat();
+    this.waiting = [];
+    this.waitingBytes = 0;
+    return this.signal.aborted ? null : changes;
+  }
+
+  private async connect(): Promise<void> {
+    const { cluster, members, password, timeoutMs } = this.options;
+    const { signal } = this;
+    const failed = [...this.failures.keys()];
+    const nodes = members().toSorted((one, other) => failed.indexOf(one.id) - failed.indexOf(other.id));
+    const open = nodes.filter(({ id }) => !isFinal(this.failures.get(id)));
+    const failure = [...this.failures.values()].find(isFinal) ?? this.lastFailure;
+    if (failure !== null && (open.length === 0 || performance.now() > this.deadlineMs)) throw failure;
+    // Aborting ends the pause early.
+    if (failure !== null && open.every(({ id }) => this.failures.has(id)))
+      await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);
+    if (signal.aborted) return;
+    let connection: NodeConnection | null = null;
+    try {
+      connection = await connectToAny(open, { password, cluster: cluster?.(), timeoutMs, signal });
+      const { database = 0 } = this.request;
+      const selected = database === 0 ? null : await connection.call(['SELECT', `${database}`], timeoutMs);
+      if (selected instanceof ErrorReply) throw failureOf(selected, connection.address);
+    } catch (error) {
+      connection?.close();
+      if (!(error instanceof ClientError) || error.code === 'WRONG_PASSWORD') throw error;
+      this.failed(connection === null ? open : [connection.address], error);
+      return;
+    }
+    if (signal.aborted) connection.close();
+    else this.follow(connection);
+  }
+
+  private follow(connection: NodeConnection): void {
+    const { address } = connection;
+    const name = describeAddress(address);
+    let failure: Failure | null = new ClientError('UNREACHABLE', `${name} closed the connection`, HINT);
+    let isHeard = false;
+    const leave = (reason: Failure | null): void => {
+      failure = reason;
+      connection.close();
+    };
+    // If this process was stalled, what has arrived meanwhile is read first.
+    const silence = setTimeout(
+      () => {
+        isHeard = false;
+        setImmediate(() => isHeard || leave(new ClientError('TIMEOUT', `${name} has gone silent`, HINT)));
+      },
+      SILENT_MS_MAX + (this.options.patienceMs ?? 0) * Number(this.position.revision === null),
+    );
+    const received = (reply: Reply): void => {
+      isHeard = true;
+      silence.refresh();
+      const refusal = this.receive(reply, address);
+      if (refusal !== null) leave(refusal);
+      else if (this.waitingBytes > WAITING_BYTES_MAX) leave(null);
+    };
+    this.connection = connection;
+    connection.follow(this.position.resume(), received, () => {
+      clearTimeout(silence);
+      this.connection = null;
+      if (failure !== null && !this.signal.aborted) this.failed([address], failure);
+      this.wake?.();
+    });
+  }
+
+  private receive(reply: Reply, address: NodeAddress): Failure | null {
+    const isFirst = this.position.revision === null;
+    const step = this.position.receive(reply);
+    if (step instanceof ErrorReply) return failureOf(step, address);
+    const { changes, kind } = step;
+    // A node may begin, and then find that it lacks the changes.
+    if (kind === 'changes' || kind === 'progress' || (kind === 'following' && isFirst)) {
+      this.failures.clear();
+      this.lastFailure = null;
+      this.deadlineMs = Number.POSITIVE_INFINITY;
+    }
+    if (kind === 'following' && !this.isLive) {
+      this.isLive = true;
+      this.request.onState?.({ kind: 'live', node: address.id, revision: this.position.revision ?? 0 });
+    }
+    if (changes.length === 0) return null;
+    this.waiting.push(changes);
+    for (const { key, value } of changes)
+      this.waitingBytes += CHANGE_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+    this.wake?.();
+    return null;
+  }
+
+  private failed(nodes: readonly NodeAddress[], failure: Failure): void {
+    for (const { id } of nodes) {
+      this.failures.delete(id);
+      this.failures.set(id, failure);
+    }
+    this.lastFailure = failure;
+    if (isFinal(failure))
+      this.deadlineMs = Math.min(this.deadlineMs, performance.now() + this.options.timeoutMs);
+    if (!this.isLive) return;
+    this.isLive = false;
+    this.request.onState?.({ kind: 'lost', reason: failure.message });
+  }
+}
+
+const HINT = 'see `conclave status`';
+
+/** Whether the same node would answer the same again. Another may have a longer history, or a newer version. */
+function isFinal(failure: Failure | undefined): boolean {
+  return failure instanceof UserError || failure?.code === 'NOT_SUPPORTED';
+}
+
+function failureOf(reply: ErrorReply, address: NodeAddress): Failure {
+  const { code, detail } = reply;
+  if (code === 'COMPACTED') {
+    const hint = 'Changes may have been missed. Start again with the initial keys.';
+    return new UserError(code, `COMPACTED: ${detail}.`, hint);
+  }
+  const hint = detail.startsWith('unknown command')
+    ? 'Its nodes run an earlier version of conclave. See: conclave upgrade --help'
+    : null;
+  return (
+    clusterError(reply, address) ??
+    new UserError('REFUSED', sentence(`the cluster rejected the watch: ${detail}`), hint)
+  );
+}

@@ -1,0 +1,150 @@
+/** The history of changes on etcd is etcd's own: each reading is a watch stream, and a copy is read at one revision. */
+import type { WatchScope } from '../../base/resp/changes.js';
+import { ErrorReply } from '../../base/resp/reply.js';
+import { METHODS, type RangeAnswer } from '../../contracts/etcd/messages.js';
+import type { Host } from '../replica/host.js';
+import type { ChangeHistory, HistoryReader, Present, Reading, ScopeCopy } from '../replica/watch/history.js';
+import { type Change, stringIn, type WatchedChange } from '../store/changes/change.js';
+import { ChangeWatch } from './change-watch.js';
+import type { EtcdClient } from './client/etcd-client.js';
+import type { CopyParts } from './etcd-copy.js';
+import { heldKeyOf } from './keys/held-key.js';
+import type { NameRange } from './keys/key-names.js';
+import { piecesOf, resultOf } from './reads/range-pages.js';
+
+const consistency = 'linearizable';
+
+export class EtcdHistory implements ChangeHistory {
+  /** What each reading does regularly. */
+  private readonly ticks = new Set<() => void>();
+  private present: Present = { revision: 0, origin: '', term: 0 };
+
+  constructor(
+    private readonly client: EtcdClient,
+    private readonly parts: Pick<CopyParts, 'clock' | 'names' | 'pages'>,
+    private readonly host: Pick<Host, 'log' | 'nowMs' | 'wallMs'>,
+    private readonly timeoutMs: number,
+  ) {}
+
+  confirm(done: (present: Present | ErrorReply) => void): void {
+    const { client, parts, timeoutMs } = this;
+    const request = { key: parts.names.rangeOf(0).key, keysOnly: true };
+    const ask = (): Promise<RangeAnswer> =>
+      parts.pages.retry((answered, failed) =>
+        client.call(METHODS.range, request, { timeoutMs }, answered, failed),
+      );
+    void resultOf(ask).then((answer) => {
+      if (!(answer instanceof ErrorReply) && answer.header !== null) {
+        const { clusterId, raftTerm, revision } = answer.header;
+        this.present = { revision, origin: clusterId.toString(16), term: raftTerm };
+      }
+      done(answer instanceof ErrorReply ? answer : this.present);
+    });
+  }
+
+  read(after: number, reader: HistoryReader): Reading {
+    // Some versions of etcd leave out the deletions of the revision at which they have compacted (etcd #18089).
+    const start = after < this.present.revision ? Math.max(after - 1, 0) : after;
+    const position = { revision: start, raftTerm: this.present.term };
+    const watch = new ChangeWatch(this.client, this.parts.names, this.host, position);
+    let reached = after;
+    const report = (revision: number, changes: readonly Change[]): void => {
+      if (revision <= reached || !this.ticks.has(tick)) return;
+      reached = revision;
+      reader.changed({ revision, changes: watchedOf(changes) });
+    };
+    const tick = (): void => {
+      watch.tick();
+      if (watch.isLive) report(watch.reachedRevision, []);
+    };
+    const end = (): void => {
+      this.ticks.delete(tick);
+      unsubscribe();
+      watch.close();
+    };
+    this.ticks.add(tick);
+    const unsubscribe = watch.subscribe({
+      changed: ({ changes, revision }) => report(revision, changes),
+      missed: () => {
+        end();
+        reader.compacted();
+      },
+    });
+    return {
+      get isLive() {
+        return watch.isLive;
+      },
+      end,
+    };
+  }
+
+  copy(scope: WatchScope, { revision }: Present, done: (copy: ScopeCopy) => void): void {
+    const pieces = this.piecesIn(scope, revision);
+    const next = async (): Promise<readonly WatchedChange[] | null> => (await pieces.next()).value ?? null;
+    done({ revision, read: (answer) => void resultOf(next, 0).then(answer), end: () => undefined });
+  }
+
+  /** Call it regularly. */
+  tick(): void {
+    for (const tick of this.ticks) tick();
+  }
+
+  /** Names first, then their values in narrow ranges: see `EtcdCopy`. */
+  private async *piecesIn(scope: WatchScope, revision: number): AsyncGenerator<WatchedChange[], void> {
+    const { clock, names, pages } = this.parts;
+    const { database } = scope;
+    const nowMs = clock.nowMs();
+    let range = rangeOf(names.nameOf(database, scope.text), scope.isPrefix);
+    for (let hasMore = true; hasMore; ) {
+      const page = await pages.read(range, { consistency, revision, keysOnly: true });
+      for (const piece of piecesOf(page.keyValues)) {
+        const { keyValues } = await pages.read(piece, { consistency, revision });
+        for (const part of inParts(keyValues)) {
+          yield part.flatMap((keyValue) => {
+            const held = heldKeyOf(keyValue);
+            if (held.record === null || clock.hasExpired(keyValue.key, held, nowMs)) return [];
+            const key = names.keyIn(database, keyValue.key);
+            return { type: 'put', database, key, value: stringIn(held.record) } as const;
+          });
+        }
+      }
+      hasMore = page.more;
+      range = { ...range, key: `${page.keyValues.at(-1)?.key}\0` };
+    }
+  }
+}
+
+const PART_BYTES = 1024 * 1024;
+
+/** A piece may have more bytes than a connection takes at once. */
+function* inParts(keyValues: RangeAnswer['keyValues']): Iterable<RangeAnswer['keyValues']> {
+  let start = 0;
+  let bytes = 0;
+  for (const [at, { value }] of keyValues.entries()) {
+    bytes += value.length;
+    if (bytes < PART_BYTES && at + 1 < keyValues.length) continue;
+    yield keyValues.slice(start, at + 1);
+    start = at + 1;
+    bytes = 0;
+  }
+}
+
+/** A name has a slash before its key, so it has a byte that can be raised. */
+function rangeOf(name: string, isPrefix: boolean): NameRange {
+  if (!isPrefix) return { key: name, rangeEnd: `${name}\0` };
+  let last = name.length - 1;
+  while (name[last] === '\xff') last -= 1;
+  return { key: name, rangeEnd: name.slice(0, last) + String.fromCharCode(name.charCodeAt(last) + 1) };
+}
+
+/** One change for each event of etcd. Whether an overwritten key had expired depends on when one asks, so it is left out. */
+function watchedOf(changes: readonly Change[]): readonly WatchedChange[] {
+  return changes.flatMap((change, at) => {
+    if (!('key' in change)) return [];
+    const { database, key, kind: type } = change;
+    const next = changes[at + 1];
+    if (type === 'expire' && next?.kind === 'put' && next.key === key && next.database === database)
+      return [];
+    return { type, database, key, value: change.kind === 'put' ? stringIn(change.record) : null };
+  });
+}

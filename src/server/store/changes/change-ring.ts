@@ -1,0 +1,205 @@
+/**
+ * The recent changes of a store, for watchers that resume. Every write pays for it, watched or not, so changes are bytes
+ * outside the heap, in blocks that are used again.
+ */
+import { CHANGE_TYPES, type ChangeType } from '../../../base/resp/changes.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { ByteRange } from '../keyspace/key-bytes.js';
+import type { WatchedChange, WatchedCommit } from './change.js';
+
+export const HISTORY_BYTES_MAX = 32 * 1024 * 1024;
+/** The newest revision may take this many times the limit, so that the largest request does not end all watchers. */
+const NEWEST_FACTOR = 3;
+const BLOCK_BYTES_MIN = 1024;
+const BLOCKS_MIN = 128;
+/** Up to this length, copying bytes one by one beats the call into the runtime. */
+const SHORT_BYTES_MAX = 48;
+
+/** A change begins with its revision, and has its key and value after these fields. */
+const TYPE_AT = 8;
+const DATABASE_AT = 9;
+const KEY_LENGTH_AT = 10;
+const VALUE_LENGTH_AT = 14;
+const HEAD_BYTES = 18;
+const NO_VALUE = -1;
+const PUT = CHANGE_TYPES.indexOf('put');
+
+class Block {
+  readonly view: DataView;
+  length = 0;
+  lastRevision = 0;
+  next: Block | null = null;
+
+  constructor(readonly bytes: Buffer) {
+    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+}
+
+export class ChangeRing {
+  /** The changes of all revisions after `compacted`, up to and including `revision`, are here. */
+  compacted = 0;
+  revision = 0;
+  /** Called whenever `revision` has changed. */
+  advanced: (() => void) | null = null;
+  private first = new Block(Buffer.alloc(0));
+  private last = this.first;
+  private bytes = 0;
+
+  constructor(private readonly bytesMax = HISTORY_BYTES_MAX) {}
+
+  /** Adds a change to the revision after `revision`. */
+  add(type: ChangeType, database: number, key: BinaryString, value: BinaryString | null): void {
+    const at = this.begin(CHANGE_TYPES.indexOf(type), database, key.length, value?.length ?? NO_VALUE);
+    writeText(key, this.last.bytes, at);
+    if (value !== null) writeText(value, this.last.bytes, at + key.length);
+  }
+
+  /** Like `add`, without making texts. */
+  addPut(database: number, key: ByteRange, value: ByteRange): void {
+    const at = this.begin(PUT, database, key.length, value.length);
+    writeRange(key, this.last.bytes, at);
+    writeRange(value, this.last.bytes, at + key.length);
+  }
+
+  /** All changes of the next revision have been added. */
+  advance(): void {
+    this.revision += 1;
+    this.advanced?.();
+  }
+
+  /** Continues after `revision`, whose changes and all before are unknown. */
+  restart(revision: number): void {
+    const empty = new Block(Buffer.alloc(0));
+    this.last.next = empty;
+    this.last.lastRevision = 0;
+    this.first = empty;
+    this.last = empty;
+    this.bytes = 0;
+    this.compacted = revision;
+    this.revision = revision;
+    this.advanced?.();
+  }
+
+  /** Reads the changes after `revision`. */
+  cursor(revision: number): RingCursor {
+    return new RingCursor(this, this.first, revision);
+  }
+
+  /** Returns where the key goes in the last block. */
+  private begin(type: number, database: number, keyLength: number, valueLength: number): number {
+    const length = HEAD_BYTES + keyLength + Math.max(valueLength, 0);
+    if (this.last.length + length > this.last.bytes.length) this.addBlock(length);
+    const { last } = this;
+    const { length: at, view } = last;
+    last.lastRevision = this.revision + 1;
+    last.length = at + length;
+    view.setFloat64(at, last.lastRevision, true);
+    view.setUint8(at + TYPE_AT, type);
+    view.setUint8(at + DATABASE_AT, database);
+    view.setInt32(at + KEY_LENGTH_AT, keyLength, true);
+    view.setInt32(at + VALUE_LENGTH_AT, valueLength, true);
+    return at + HEAD_BYTES;
+  }
+
+  private addBlock(bytesMin: number): void {
+    const usual = Math.min(Math.max(this.bytes, BLOCK_BYTES_MIN), Math.ceil(this.bytesMax / BLOCKS_MIN));
+    const size = Math.max(bytesMin, usual);
+    let spare: Buffer | null = null;
+    this.bytes += size;
+    for (let { first } = this; first.next !== null; first = first.next) {
+      if (this.bytes <= this.bytesMax * (first.lastRevision > this.revision ? NEWEST_FACTOR : 1)) break;
+      if (first.bytes.length === size) spare = first.bytes;
+      this.bytes -= first.bytes.length;
+      this.compacted = Math.max(this.compacted, first.lastRevision);
+      this.first = first.next;
+    }
+    const block = new Block(spare ?? Buffer.allocUnsafeSlow(size));
+    this.last.next = block;
+    this.last = block;
+  }
+}
+
+export class RingCursor {
+  private at = 0;
+
+  constructor(
+    private readonly ring: ChangeRing,
+    private block: Block,
+    /** Everything up to this revision has been read. */
+    public revision: number,
+  ) {}
+
+  /** Whether the next changes are gone. Do not read then. */
+  get isCompacted(): boolean {
+    return this.revision < this.ring.compacted;
+  }
+
+  get isAtEnd(): boolean {
+    return this.revision >= this.ring.revision;
+  }
+
+  /** The next revision that has changes, or else the newest one. Use it before anything is added to the ring. */
+  read(): WatchedCommit {
+    const changes: WatchedChange[] = [];
+    let { revision } = this.ring;
+    for (let next = this.peek(); next <= revision; next = this.peek()) {
+      const change = new StoredChange(this.block, this.at);
+      this.at = change.end;
+      if (next <= this.revision) continue;
+      revision = next;
+      changes.push(change);
+    }
+    this.revision = revision;
+    return { revision, changes };
+  }
+
+  /** The revision of the next change; Infinity if there is none. Never reads a block that may have been used again. */
+  private peek(): number {
+    while (this.at === this.block.length || this.block.lastRevision <= this.revision) {
+      if (this.block.next === null) {
+        this.at = this.block.length;
+        return Number.POSITIVE_INFINITY;
+      }
+      this.block = this.block.next;
+      this.at = 0;
+    }
+    return this.block.view.getFloat64(this.at, true);
+  }
+}
+
+/** Its value becomes a text only if someone watches the key. */
+class StoredChange implements WatchedChange {
+  readonly type: ChangeType;
+  readonly database: number;
+  readonly key: BinaryString | null;
+  readonly end: number;
+  private readonly bytes: Buffer;
+  private readonly valueLength: number;
+
+  constructor({ bytes, view }: Block, at: number) {
+    const keyEnd = at + HEAD_BYTES + view.getInt32(at + KEY_LENGTH_AT, true);
+    this.type = CHANGE_TYPES[view.getUint8(at + TYPE_AT)] ?? 'put';
+    this.database = view.getUint8(at + DATABASE_AT);
+    const isOfAll = this.type === 'flush' || this.type === 'swap';
+    this.key = isOfAll ? null : bytes.toString('latin1', at + HEAD_BYTES, keyEnd);
+    this.bytes = bytes;
+    this.valueLength = view.getInt32(at + VALUE_LENGTH_AT, true);
+    this.end = keyEnd + Math.max(this.valueLength, 0);
+  }
+
+  get value(): BinaryString | null {
+    const { bytes, end, valueLength } = this;
+    return valueLength === NO_VALUE ? null : bytes.toString('latin1', end - valueLength, end);
+  }
+}
+
+function writeText(text: BinaryString, target: Buffer, to: number): void {
+  if (text.length > SHORT_BYTES_MAX) target.write(text, to, 'latin1');
+  else for (let at = 0; at < text.length; at += 1) target[to + at] = text.charCodeAt(at);
+}
+
+function writeRange({ bytes, length, start }: ByteRange, target: Buffer, to: number): void {
+  if (length > SHORT_BYTES_MAX)
+    target.set(new Uint8Array(bytes.buffer, bytes.byteOffset + start, length), to);
+  else for (let at = 0; at < length; at += 1) target[to + at] = bytes[start + at] as number;
+}
