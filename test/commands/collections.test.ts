@@ -31,6 +31,14 @@ afterAll(() => {
   conclave.remove();
 });
 
+test('watch says why Paxos cannot offer it', async () => {
+  expect(await conclave.failure('watch', 'a')).toMatchObject({
+    exit: 1,
+    code: 'NOT_SUPPORTED',
+    message: expect.stringContaining('no common order'),
+  });
+});
+
 test('get and scan show collections, and what users wrote stays text', async () => {
   expect(await conclave.output('get', 'a:hash')).toBe('__proto__\t"\\x1b[2J"\nbytes\t"\\xff"\n');
   expect(await conclave.json('get', 'a:hash')).toEqual({

@@ -17,7 +17,7 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
     names: ['put', 'get', 'del', 'incr', 'scan', 'exec', 'backup', 'restore', 'move', 'snapshot'],
   },
   { title: 'Nodes and faults', names: ['node', 'leader', 'fault'] },
-  { title: 'Watch', names: ['dash', 'events', 'logs', 'trace'] },
+  { title: 'Watch', names: ['watch', 'dash', 'events', 'logs', 'trace'] },
   {
     title: 'Learn and test',
     names: ['run', 'torture', 'bench', 'compare', 'ring', 'sim', 'check'],

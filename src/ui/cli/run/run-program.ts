@@ -13,7 +13,7 @@ import { factsOf } from './proc-files.js';
 import type { ProgramOrder } from './program-thread.js';
 import { SignalRelay } from './signal-relay.js';
 
-/** The program did not start. */
+/** The program did not start, or failed. */
 export class ProgramError extends UserError {
   constructor(
     code: string,
@@ -64,7 +64,7 @@ export async function runProgram(order: ProgramOrder, started: () => void): Prom
     const interruption = received === undefined ? null : 128 + constants.signals[received];
     return { exitCode: signal === 0 ? exitCode : 128 + signal, interruption };
   } catch (error) {
-    throw explain(order.command[0] ?? '', error);
+    throw explainStartFailure(order.command[0] ?? '', error);
   } finally {
     relay.close();
   }
@@ -85,7 +85,7 @@ async function endingSignalOf(pid: number): Promise<number> {
   }
 }
 
-function explain(name: string, error: unknown): unknown {
+export function explainStartFailure(name: string, error: unknown): unknown {
   const code = systemErrorCode(error);
   if (code === 'ENOENT') return notFound(name);
   if (code === 'EACCES') {

@@ -1,0 +1,87 @@
+/** `conclave watch`. */
+import { string } from '@oclif/core/args';
+import { boolean, string as stringFlag } from '@oclif/core/flags';
+import { formatJson } from '../src/base/text/printable.js';
+import type { KeyChange, WatchState } from '../src/cluster/api/changes.js';
+import { withKeys } from '../src/ui/cli/cluster-access.js';
+import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { ProgramError } from '../src/ui/cli/run/run-program.js';
+import { runForChange } from '../src/ui/cli/watch/change-program.js';
+import { changeLine, changeToJson, stateLine } from '../src/ui/cli/watch/change-text.js';
+import { checkProgram, scopeOf, splitWords } from '../src/ui/cli/watch/watch-arguments.js';
+
+export default class Watch extends KeyCommand {
+  static override summary = 'Follow the changes of keys.';
+  static override description =
+    `Prints every change once, in commit order: its revision, its type (put, delete, expire, flush or swap), the key and, for a string, the value. The changes of a transaction have the same revision. If a node fails or is cut off, the watch resumes on another. With --json, each line is an object; bytes that are not UTF-8 are in "keyBase64" and "valueBase64".
+
+With a command after "--", runs it for one change after the other instead. It gets the value on standard input, and CONCLAVE_WATCH_REVISION, CONCLAVE_WATCH_TYPE and CONCLAVE_WATCH_KEY in its environment.
+
+Exits with code 0 after --count changes, with 1 if the next changes are no longer in the history (COMPACTED) or the engine is paxos, with 130 on Ctrl-C, and with the code of the command if that fails.`;
+  static override examples = [
+    '<%= config.bin %> watch greeting',
+    '<%= config.bin %> watch --prefix config/ --initial --json',
+    '<%= config.bin %> watch --prefix job: --from 120 --count 10',
+    "<%= config.bin %> watch config/nginx --initial -- sh -c 'cat > site.conf && nginx -s reload'",
+  ];
+
+  static override args = {
+    key: string({ ignoreStdin: true, description: 'Key to watch.' }),
+    command: string({
+      multiple: true,
+      ignoreStdin: true,
+      description: 'After "--": command to run for each change.',
+    }),
+  };
+
+  static override flags = {
+    ...atFlag,
+    prefix: stringFlag({ description: 'Watch all keys that start with this text.', helpValue: 'TEXT' }),
+    from: wholeFlag(0)({
+      description: 'Begin with the changes of this revision (default: the next one).',
+      helpValue: 'REVISION',
+      exclusive: ['initial'],
+    }),
+    initial: boolean({ description: 'Begin with the keys that exist.' }),
+    count: wholeFlag(1)({
+      description: 'End after this many changes, initial keys included.',
+      helpValue: 'COUNT',
+    }),
+  };
+
+  async run(): Promise<void> {
+    const { own, command } = splitWords(this.argv);
+    const { args, flags } = await this.parse(Watch, own);
+    const scope = scopeOf(args.key, flags.prefix, args.command ?? []);
+    if (command !== null) checkProgram(command, this.context.ownsTerminal);
+    const { from, initial } = flags;
+    let left = flags.count ?? Number.POSITIVE_INFINITY;
+    const onState = (state: WatchState): void => this.remark(stateLine(state));
+    await this.follow((signal) =>
+      withKeys(this.access({ ...flags, consistency: 'linearizable' }), async (keys) => {
+        for await (const change of keys.watchChanges({ ...scope, from, initial, signal, onState })) {
+          if (command === null) this.show(change);
+          else await runForChange(command, change, signal);
+          left -= 1;
+          if (left === 0) return;
+        }
+      }),
+    );
+  }
+
+  /** An error is one line, too. */
+  override logJson(json: unknown): void {
+    this.context.write(`${formatJson(json)}\n`);
+  }
+
+  override async catch(error: Error): Promise<void> {
+    await super.catch(error);
+    if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
+  }
+
+  private show(change: KeyChange): void {
+    if (this.jsonEnabled()) this.logJson(changeToJson(change));
+    else this.print(changeLine(change, this.paint));
+  }
+}

@@ -1,0 +1,61 @@
+/** Runs a program for a change. What users have stored reaches it as data: never as an argument, or through a shell. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import { toBytes, toText } from '../../../base/text/binary-text.js';
+import type { KeyChange } from '../../../cluster/api/changes.js';
+import { explainStartFailure, ProgramError } from '../run/run-program.js';
+
+/** Ctrl-C reaches the program by itself. A signal that only conclave got is passed on after this long. */
+const GRACE_MS = 1000;
+
+/** Throws `ProgramError` if it fails, unless `signal` is aborted. */
+export async function runForChange(
+  [name = '', ...words]: readonly string[],
+  change: KeyChange,
+  signal: AbortSignal,
+): Promise<void> {
+  let timer: NodeJS.Timeout | undefined;
+  let end = (): void => undefined;
+  let exitCode: number;
+  try {
+    const program = spawn(name, words, { stdio: ['pipe', 'inherit', 'inherit'], env: environmentOf(change) });
+    end = () => {
+      timer = setTimeout(() => program.kill(), GRACE_MS);
+    };
+    signal.addEventListener('abort', end);
+    // It need not read its input.
+    program.stdin.on('error', () => undefined).end(toBytes(change.value ?? ''));
+    const [code, ending] = await once(program, 'exit');
+    program.stdin.destroy();
+    exitCode = code ?? 128 + constants.signals[ending as NodeJS.Signals];
+  } catch (error) {
+    throw explainStartFailure(name, error);
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener('abort', end);
+  }
+  // A signal to the whole group may be seen after the end of the program.
+  if (exitCode !== 0) await new Promise((resolve) => setImmediate(resolve));
+  if (exitCode === 0 || signal.aborted) return;
+  const again = change.initial === true ? '--initial' : `--from ${change.revision}`;
+  const message = `"${name}" failed with exit code ${exitCode} for a change of revision ${change.revision}.`;
+  throw new ProgramError(
+    'COMMAND_FAILED',
+    message,
+    `To get that change again, watch with ${again}.`,
+    exitCode,
+  );
+}
+
+/** A variable can hold only text without a zero byte. Undefined removes one that was inherited. */
+function environmentOf({ key, revision, type }: KeyChange): NodeJS.ProcessEnv {
+  const text = key === null || key.includes('\0') ? null : toText(key);
+  return {
+    ...process.env,
+    CONCLAVE_WATCH_REVISION: String(revision),
+    CONCLAVE_WATCH_TYPE: type,
+    CONCLAVE_WATCH_KEY: text ?? undefined,
+    CONCLAVE_WATCH_KEY_BASE64: key !== null && text === null ? toBytes(key).toString('base64') : undefined,
+  };
+}

@@ -1,0 +1,44 @@
+/** The arguments of `conclave watch`, which may have a key, a command, both or neither. */
+import { usageError } from '../../../base/errors/user-error.js';
+import { WATCH_PREFIX_BYTES_MAX } from '../../../base/resp/changes.js';
+import { KEY_BYTES_MAX } from '../../../base/resp/limits.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { toBinary } from '../../../base/text/binary-text.js';
+import { checkCommand } from '../run/run-program.js';
+
+const EXAMPLE = 'Example: conclave watch --prefix config/ -- ./reload.sh';
+
+/** No command begins with a dash, so such a word after `--` is the key, and another `--` may follow. */
+export function splitWords(words: readonly string[]): { own: string[]; command: string[] | null } {
+  const first = words.indexOf('--');
+  const at = first >= 0 && words[first + 1]?.startsWith('-') ? words.indexOf('--', first + 2) : first;
+  return at < 0
+    ? { own: [...words], command: null }
+    : { own: words.slice(0, at), command: words.slice(at + 1) };
+}
+
+/** `more`: the words after the key that came before `--`. */
+export function scopeOf(
+  key: string | undefined,
+  prefix: string | undefined,
+  more: readonly string[],
+): { readonly key: BinaryString } | { readonly prefix: BinaryString } {
+  if (more.length > 0 || (key !== undefined && prefix !== undefined))
+    throw usageError('USAGE', 'Name either one key or --prefix. A command comes after "--".', EXAMPLE);
+  if (key !== undefined) return { key: within(key, 'key', KEY_BYTES_MAX) };
+  if (prefix !== undefined) return { prefix: within(prefix, 'prefix', WATCH_PREFIX_BYTES_MAX) };
+  throw usageError('USAGE', 'Name a key, or use --prefix.', 'To watch all keys: conclave watch --prefix ""');
+}
+
+export function checkProgram(command: readonly string[], ownsTerminal: boolean): void {
+  if (command.length === 0) throw usageError('USAGE', 'There is no command after "--".', EXAMPLE);
+  if (!ownsTerminal)
+    throw usageError('USAGE', 'A watch cannot run a command here.', 'Run "conclave watch" in a shell.');
+  checkCommand(command);
+}
+
+function within(text: string, name: string, bytesMax: number): BinaryString {
+  const bytes = toBinary(text);
+  if (bytes.length <= bytesMax) return bytes;
+  throw usageError('USAGE', `The ${name} has ${bytes.length} bytes, more than the limit of ${bytesMax}.`);
+}
