@@ -19,6 +19,8 @@ export default class Watch extends KeyCommand {
 With a command after "--", runs it for one change after the other instead. It gets the value on standard input, and CONCLAVE_WATCH_REVISION, CONCLAVE_WATCH_TYPE and CONCLAVE_WATCH_KEY in its environment.
 
 Exits with code 0 after --count changes, with 1 if the next changes are no longer in the history (COMPACTED) or the engine is paxos, with 130 on Ctrl-C, and with the code of the command if that fails.`;
+  static override usage =
+    'watch (KEY | --prefix TEXT) [--from REVISION | --initial] [--count COUNT] [--at NODE] [-- COMMAND...]';
   static override examples = [
     '<%= config.bin %> watch greeting',
     '<%= config.bin %> watch --prefix config/ --initial --json',
@@ -26,14 +28,7 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
     "<%= config.bin %> watch config/nginx --initial -- sh -c 'cat > site.conf && nginx -s reload'",
   ];
 
-  static override args = {
-    key: string({ ignoreStdin: true, description: 'Key to watch.' }),
-    command: string({
-      multiple: true,
-      ignoreStdin: true,
-      description: 'After "--": command to run for each change.',
-    }),
-  };
+  static override args = { key: string({ ignoreStdin: true, description: 'Key to watch.' }) };
 
   static override flags = {
     ...atFlag,
@@ -53,7 +48,7 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
   async run(): Promise<void> {
     const { own, command } = splitWords(this.argv);
     const { args, flags } = await this.parse(Watch, own);
-    const scope = scopeOf(args.key, flags.prefix, args.command ?? []);
+    const scope = scopeOf(args.key, flags.prefix);
     if (command !== null) checkProgram(command, this.context.ownsTerminal);
     const { from, initial } = flags;
     let left = flags.count ?? Number.POSITIVE_INFINITY;

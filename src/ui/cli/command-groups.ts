@@ -14,10 +14,10 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
   },
   {
     title: 'Data',
-    names: ['put', 'get', 'del', 'incr', 'scan', 'exec', 'backup', 'restore', 'move', 'snapshot'],
+    names: ['put', 'get', 'del', 'incr', 'scan', 'watch', 'exec', 'backup', 'restore', 'move', 'snapshot'],
   },
   { title: 'Nodes and faults', names: ['node', 'leader', 'fault'] },
-  { title: 'Watch', names: ['watch', 'dash', 'events', 'logs', 'trace'] },
+  { title: 'Watch', names: ['dash', 'events', 'logs', 'trace'] },
   {
     title: 'Learn and test',
     names: ['run', 'torture', 'bench', 'compare', 'ring', 'sim', 'check'],

@@ -17,13 +17,11 @@ export function splitWords(words: readonly string[]): { own: string[]; command: 
     : { own: words.slice(0, at), command: words.slice(at + 1) };
 }
 
-/** `more`: the words after the key that came before `--`. */
 export function scopeOf(
   key: string | undefined,
   prefix: string | undefined,
-  more: readonly string[],
 ): { readonly key: BinaryString } | { readonly prefix: BinaryString } {
-  if (more.length > 0 || (key !== undefined && prefix !== undefined))
+  if (key !== undefined && prefix !== undefined)
     throw usageError('USAGE', 'Name either one key or --prefix. A command comes after "--".', EXAMPLE);
   if (key !== undefined) return { key: within(key, 'key', KEY_BYTES_MAX) };
   if (prefix !== undefined) return { prefix: within(prefix, 'prefix', WATCH_PREFIX_BYTES_MAX) };

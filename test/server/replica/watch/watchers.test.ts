@@ -7,8 +7,8 @@ import type { Host } from '../../../../src/server/replica/host.js';
 import type { ChangeHistory } from '../../../../src/server/replica/watch/history.js';
 import { parseWatchRequest, type WatchRequest } from '../../../../src/server/replica/watch/watch-request.js';
 import { WATCHERS_MAX, Watchers } from '../../../../src/server/replica/watch/watchers.js';
-import { createInterpreter } from '../../../../src/server/scripting/interpreter.js';
-import { VirtualCluster } from '../virtual-cluster.js';
+import { ScriptCluster } from '../scripts/script-cluster.js';
+import type { VirtualCluster } from '../virtual-cluster.js';
 
 class Client {
   readonly position: WatchPosition;
@@ -37,33 +37,32 @@ class Client {
   }
 }
 
-function watchersOn(cluster: VirtualCluster, id: string, clusterId = 'one'): Watchers & { readings: number } {
-  const real = cluster.node(id).replica?.engine.history as ChangeHistory;
+function watchersOn(
+  cluster: VirtualCluster,
+  id: string,
+  clusterId = 'one',
+): Watchers & { openReadings: number } {
+  const real = cluster.node(id).raft?.engine.history as ChangeHistory;
   const history: ChangeHistory = {
     confirm: real.confirm.bind(real),
     copy: real.copy.bind(real),
     read: (after, reader) => {
       const reading = real.read(after, reader);
-      watchers.readings += 1;
+      watchers.openReadings += 1;
       const end = (): void => {
-        watchers.readings -= 1;
+        watchers.openReadings -= 1;
         reading.end();
       };
       return { isLive: true, end };
     },
   };
   const watchers = Object.assign(new Watchers(history, cluster.hosts.get(id) as Host, clusterId), {
-    readings: 0,
+    openReadings: 0,
   });
   return watchers;
 }
 
-function start(): Promise<VirtualCluster> {
-  const cluster = new VirtualCluster('raft');
-  cluster.clusterVersion = 3;
-  cluster.interpreter = createInterpreter();
-  return cluster.restart();
-}
+const start = (): Promise<ScriptCluster> => new ScriptCluster('raft').restart();
 
 it('reports every cause of a change, live and from the history, and only for the watched keys', async () => {
   const cluster = await start();
@@ -80,7 +79,7 @@ it('reports every cause of a change, live and from the history, and only for the
     'LPOP a3',
     'SET a 2 PX 20',
   ])
-    await cluster.ask('n1', text);
+    expect(String(await cluster.send('n1', text))).not.toMatch(/^-/);
   await cluster.pass(100);
   await cluster.ask('n1', 'DEL a', 'MOVE a2 1', 'SWAPDB 1 0', 'FLUSHALL');
   const late = new Client({ prefix: 'a', from: 0 }).follow(watchersOn(cluster, 'n3'));
@@ -174,7 +173,7 @@ it('slow and late watchers get each change once, and then share one reading', as
   await cluster.ask('n1', 'INCR n');
   const all = Array.from({ length: 31 }, (_, at) => `put n ${at + 1}`);
   expect([slow, ...late].map(({ lines }) => lines)).toEqual([0, ...skips].map((skip) => all.slice(skip)));
-  expect(watchers.readings).toBe(1);
+  expect(watchers.openReadings).toBe(1);
 });
 
 it('refuses more watchers than its limit', async () => {

@@ -1,9 +1,9 @@
 /** The history of changes gives back exactly what was added, or says that it is gone. */
 import { expect, it } from 'vitest';
-import { Random } from '../../../src/base/random/random.js';
-import { ChangeRing, type RingCursor } from '../../../src/server/store/changes/change-ring.js';
-import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
-import { Store } from '../../../src/server/store/store.js';
+import { Random } from '../../../../src/base/random/random.js';
+import { ChangeRing, type RingCursor } from '../../../../src/server/store/changes/change-ring.js';
+import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
+import { Store } from '../../../../src/server/store/store.js';
 
 function linesOf(cursor: RingCursor): string[] {
   const lines: string[] = [];
@@ -51,6 +51,7 @@ it('a revision that is larger than the history stays until the next one, unless 
 });
 
 it('a plain SET has the same history with and without listeners, also over a key that has expired', () => {
+  const key = 'k59';
   const [quiet, heard] = [false, true].map((isHeard) => {
     const store = new Store();
     if (isHeard) store.changes.subscribe({ changed: () => undefined, missed: () => undefined });
@@ -59,14 +60,11 @@ it('a plain SET has the same history with and without listeners, also over a key
         store.lastApplied + 1,
         encodeCommand({ kind: 'single', database: 0, arguments: text.split(' ') }, timeMs),
       );
-    for (let at = 10; at < 60; at += 1) run(`SET k${at} old PX 5`, 1000);
-    run(`SET k59 ${'n'.repeat(60)}`, 2000);
+    for (let at = 10; at < 60; at += 1) run(`SET k${at} old PX ${at}`, 1000);
+    run(`SET ${key} ${'n'.repeat(60)}`, 2000);
     return linesOf(store.history.cursor(50));
   });
-  expect(quiet?.slice(-3)).toEqual([
-    '51 expire k41 null',
-    '51 expire k59 null',
-    `51 put k59 ${'n'.repeat(60)}`,
-  ]);
+  // An entry removes 32 keys that are due, and this one is not among them.
+  expect(quiet?.slice(32)).toEqual([`51 expire ${key} null`, `51 put ${key} ${'n'.repeat(60)}`]);
   expect(heard).toEqual(quiet);
 });
