@@ -15,9 +15,17 @@ export type SentOperation = Sent['RequestOp'];
 export type SentTransaction = Sent['TxnRequest'];
 
 /** The targets of a comparison. */
+export const CREATE_REVISION = 1;
 export const MOD_REVISION = 2;
 export const VALUE = 3;
 export const LEASE = 4;
+
+/** What a comparison may ask for instead of equality: that the key has more, or less. */
+export const GREATER = 1;
+export const LESS = 2;
+
+/** Sorts a range with the oldest key first. */
+export const BY_CREATION = { sortOrder: 1, sortTarget: 2 } as const;
 
 /** The type of the event that a key was deleted. */
 export const DELETED = 1;

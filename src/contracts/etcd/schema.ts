@@ -28,9 +28,12 @@ export const SCHEMA = {
     limit: [3, 'number'],
     /** Reads the store as it was; 0 means as it is. */
     revision: [4, 'number'],
+    sortOrder: [5, 'number'],
+    sortTarget: [6, 'number'],
     /** Answers with what the member has, which may be old. */
     serializable: [7, 'bool'],
     keysOnly: [8, 'bool'],
+    countOnly: [9, 'bool'],
   },
   /** `count` is that of all keys in the range, whatever the limit. */
   RangeResponse: { header, keyValues: [2, 'KeyValue', 'repeated'], more: [3, 'bool'], count: [4, 'number'] },
@@ -41,8 +44,11 @@ export const SCHEMA = {
 
   /** Holds if the field that `target` names is equal in every key of the range. A key that does not exist has the revision 0. */
   Compare: {
+    /** Another relation than equality. */
+    result: [1, 'number'],
     target: [2, 'number'],
     key: [3, 'bytes'],
+    createRevision: [5, 'number'],
     modRevision: [6, 'number'],
     value: [7, 'bytes'],
     lease: [8, 'id'],

@@ -145,7 +145,7 @@ export class ChangeWatch implements ChangeFeed {
     const place = this.names.placeOf(keyValue.key);
     if (place === null) {
       const name = this.names.withoutPrefix(keyValue.key);
-      return type === DELETED ? [] : [{ kind: 'note', name, value: keyValue.value }];
+      return [{ kind: 'note', name, value: keyValue.value }];
     }
     // etcd keeps an expired key until its lease ends, or until it is overwritten.
     const hasExpired = previous !== null && isDue(expiryOf(previous.lease), this.host.wallMs());

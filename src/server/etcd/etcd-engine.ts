@@ -38,6 +38,7 @@ import { KeyCache } from './keys/key-cache.js';
 import { KeyNames, type NameRange } from './keys/key-names.js';
 import { type KeyCommand, Trial } from './keys/trial.js';
 import { LeaderWatch } from './leader-watch.js';
+import { EtcdLocks } from './locks/etcd-locks.js';
 import { ANSWER_MS_MAX } from './member-status.js';
 import { Members } from './members.js';
 import { ForeignLeases } from './reads/foreign-leases.js';
@@ -60,6 +61,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly changes: ChangeWatch;
   readonly history: EtcdHistory;
   readonly messages: WatchedMessages;
+  readonly locks: EtcdLocks;
   private readonly client: EtcdClient;
   private readonly clock: ExpiryClock;
   private readonly skew: ClockSkew;
@@ -88,6 +90,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.scripts = new SharedScripts(host, { share: (_key, command, answer) => run(command, answer), run });
     this.client = new EtcdClient(access, settings.pin, host);
     this.changes = new ChangeWatch(this.client, this.names, host);
+    this.locks = new EtcdLocks({ client: this.client, host, timeoutMs }, this.names, this.changes);
     this.skew = new ClockSkew(access.certificates, host);
     const leases = new ExpiryLeases(this.client, host, timeoutMs, (lease) =>
       this.collector.add(lease, timeoutMs),

@@ -56,7 +56,7 @@ interface ReplicatedMachine {
   readonly memory?: DataMemory;
   /** Left out by an engine that cannot order messages. */
   readonly messages?: MessageSource;
-  readonly locks?: Locks;
+  readonly locks: Locks;
   /** The members in force. */
   readonly configuration: Configuration;
   /**

@@ -42,7 +42,17 @@ describe('messages of etcd', () => {
   });
 
   it('leave out fields with their default, which a decoder restores', () => {
-    const request = { key: '', rangeEnd: '', limit: 0, revision: 0, serializable: false, keysOnly: false };
+    const request = {
+      key: '',
+      rangeEnd: '',
+      limit: 0,
+      revision: 0,
+      serializable: false,
+      keysOnly: false,
+      countOnly: false,
+      sortOrder: 0,
+      sortTarget: 0,
+    };
     const nothing = range.request.encode(request);
     expect(nothing).toHaveLength(0);
     expect(range.request.decode(nothing)).toEqual(request);

@@ -17,7 +17,7 @@ export class KeyNames {
   readonly all: NameRange;
   /** The key that carries the messages of publish/subscribe. */
   readonly messages: string;
-  private readonly prefixLength: number;
+  private readonly prefix: string;
   private readonly internalBeginning: string;
   private readonly beginnings: readonly string[];
 
@@ -28,7 +28,7 @@ export class KeyNames {
     this.internalBeginning = `${beginning}internal/`;
     this.databases = this.beginnings.map(namesAfter);
     this.messages = beginning + MESSAGES_NAME;
-    this.prefixLength = beginning.length;
+    this.prefix = beginning;
     // UTF-8 has no byte 255, so the last one can be raised. To etcd, a zero byte at both ends means all names.
     const next = String.fromCharCode(beginning.charCodeAt(beginning.length - 1) + 1);
     this.all =
@@ -52,7 +52,11 @@ export class KeyNames {
   }
 
   withoutPrefix(name: string): string {
-    return name.slice(this.prefixLength);
+    return name.slice(this.prefix.length);
+  }
+
+  withPrefix(name: string): string {
+    return this.prefix + name;
   }
 
   rangeOf(database: number): NameRange {
@@ -65,6 +69,6 @@ export class KeyNames {
 }
 
 /** All names that start with `beginning`. It ends in a slash, and the next character after that is the zero. */
-function namesAfter(beginning: string): NameRange {
+export function namesAfter(beginning: string): NameRange {
   return { key: beginning, rangeEnd: `${beginning.slice(0, -1)}0` };
 }

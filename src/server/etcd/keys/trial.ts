@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
+import { NULL_ARRAY, OK, type Reply } from '../../../base/resp/reply.js';
 import { OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
 import type { SingleCommand, TransactionCommand } from '../../store/command.js';
 import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
@@ -13,8 +13,12 @@ import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import { Encoding, isDue, typeName } from '../../store/keyspace/key-record.js';
 import type { Keys } from '../../store/keyspace/keys.js';
 import { SingleRecord } from '../../store/keyspace/single-record.js';
+import { FENCE_CHECK } from '../../store/locks/handlers.js';
+import { FENCED } from '../../store/locks/rules.js';
 import type { Publication } from '../../store/publication.js';
 import { tooManyKeys } from '../error-replies.js';
+import { encodeToken } from '../locks/claim.js';
+import { LockNames } from '../locks/lock-names.js';
 import { ABSENT, type HeldKey } from './held-key.js';
 import type { KeyNames } from './key-names.js';
 import { encodeMessage } from './message-list.js';
@@ -45,7 +49,7 @@ export class Trial implements Keys {
     this.hasScripts = hasScripts(command);
     if (command.kind === 'single') this.reply = machine.run(command, this, nowMs);
     else if (this.isWatchBroken(command)) this.reply = NULL_ARRAY;
-    else this.reply = machine.runAll(command.commands, this, nowMs);
+    else this.reply = this.runFenced(command.commands, machine);
   }
 
   /** Every key that was used. */
@@ -104,6 +108,21 @@ export class Trial implements Keys {
       .update(record.value, 'latin1')
       .digest()
       .readUIntBE(0, 6);
+  }
+
+  /** The key of each holder is among those that etcd compares, so the check is atomic with the writes. */
+  private runFenced(commands: readonly SingleCommand[], machine: Pick<LocalScripts, 'runAll'>): Reply {
+    const fences = commands.filter(({ arguments: [name] }) => name === FENCE_CHECK);
+    if (fences.length === 0) return machine.runAll(commands, this, this.nowMs);
+    const locks = new LockNames(this.names);
+    // Nothing runs while a holder is not known, or `assumeMissing` would let a script pass.
+    const failed = fences.filter(
+      ({ arguments: [, name = '', token] }) =>
+        this.look(locks.holderOf(name))?.record?.value !== encodeToken(Number(token)),
+    );
+    if (failed.length > 0) return FENCED;
+    const replies = machine.runAll(commands.slice(fences.length), this, this.nowMs);
+    return Array.isArray(replies) ? [...fences.map(() => OK), ...replies] : replies;
   }
 
   private isWatchBroken({ watched }: TransactionCommand): boolean {

@@ -1,4 +1,4 @@
-/** LOCK and FENCE on the engines that replicate locks themselves, Raft and Paxos. */
+/** LOCK and FENCE on records that an engine replicates: how calls wait, and what they answer. */
 import { LOCKS_LISTED_MAX } from '../../../base/resp/lock-limits.js';
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
 import { GroupCommand, LockCommand } from '../../store/locks/handlers.js';
@@ -162,7 +162,7 @@ export class ReplicatedLocks implements Locks {
     askGroups(ask, answer, (tokens) => Math.max(...tokens.map(Number)));
   }
 
-  private show(name: BinaryString, { leases, token }: Lock): Reply {
+  show(name: BinaryString, { leases, token }: Lock): Reply {
     const wallMs = Math.floor(this.host.wallMs());
     const [holder, ...waiters] = leases.map(({ leftMs, owner, ttlMs, value, writtenMs }) => {
       const remainingMs = Math.max(0, leftMs - Math.max(0, wallMs - writtenMs));

@@ -42,7 +42,7 @@ interface Swap {
   readonly other: number;
 }
 
-/** On etcd, a value that was put under the prefix but outside the databases. The name is without the prefix. */
+/** On etcd, a change under the prefix but outside the databases. The name is without the prefix; a deletion has an empty value. */
 interface Note {
   readonly kind: 'note';
   readonly name: string;

@@ -21,6 +21,7 @@ import type {
   ReplicaCount,
 } from '../../../../src/server/replica/engine.js';
 import type { KeyCopy } from '../../../../src/server/replica/key-copy.js';
+import { ReplicatedLocks } from '../../../../src/server/replica/locks/replicated-locks.js';
 import { logMessages } from '../../../../src/server/replica/raft/log-messages.js';
 import { machineCopy } from '../../../../src/server/replica/raft/machine-copy.js';
 import type { ChangeFeed } from '../../../../src/server/store/changes/change.js';
@@ -28,6 +29,7 @@ import { encodeCommand } from '../../../../src/server/store/codec/command-codec.
 import type { ReadCommand, WriteCommand } from '../../../../src/server/store/command.js';
 import { finish } from '../../../../src/server/store/long-task.js';
 import { Store } from '../../../../src/server/store/store.js';
+import { REAL_TIME } from '../../etcd/real-time.js';
 
 export class LocalEngine implements RaftNodeEngine {
   readonly kind = 'raft';
@@ -52,6 +54,15 @@ export class LocalEngine implements RaftNodeEngine {
   openCounts = 0;
 
   readonly messages: MessageSource;
+  /** No lease ends, and no wait learns of a change. */
+  readonly locks = new ReplicatedLocks(
+    {
+      write: (words, answer) => this.write({ kind: 'single', database: 0, arguments: words }, answer),
+      read: (words, answer) =>
+        this.read({ kind: 'single', database: 0, arguments: words }, 'linearizable', answer),
+    },
+    REAL_TIME,
+  );
 
   private readonly entries: LogEntry[] = [];
   private readonly waiting: (() => void)[] = [];

@@ -3,15 +3,13 @@ import { ErrorReply, OK } from '../../../../base/resp/reply.js';
 import { parseLockRequest } from '../../../replica/locks/lock-request.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 
-const NO_LOCKS = new ErrorReply('NOTSUPPORTED this engine has no locks');
-
 export const lock: NodeBehaviour = {
   waitsForEarlier: true,
   run: (client, commandArguments, answer) => {
     const request = parseLockRequest(commandArguments);
     const { locks } = client.server.engine;
-    if (request instanceof ErrorReply || locks === undefined) {
-      answer(request instanceof ErrorReply ? request : NO_LOCKS);
+    if (request instanceof ErrorReply) {
+      answer(request);
       return;
     }
     let isAnswered = false;

@@ -1,0 +1,115 @@
+/** The calls of one request about locks. Each is repeated while that is harmless and the request has time left. */
+import {
+  METHODS,
+  type Method,
+  type SentTransaction,
+  type TransactionAnswer,
+} from '../../../contracts/etcd/messages.js';
+import type { Host } from '../../replica/host.js';
+import { Refusal, refuse } from '../../store/refusal.js';
+import type { CallFailure } from '../client/call-failure.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import { noMajority, outcomeUnknown, writtenByOthers } from '../error-replies.js';
+import { lockLease } from '../keys/lease-ids.js';
+
+/** A member that takes longer is given up, and the next one is asked. */
+const ATTEMPT_MS_MAX = 1000;
+const RETRY_MS = 20;
+const MS_PER_SECOND = 1000;
+
+export interface CallParts {
+  readonly client: Pick<EtcdClient, 'call'>;
+  readonly host: Pick<Host, 'after' | 'nowMs' | 'random' | 'wallMs'>;
+  readonly timeoutMs: number;
+}
+
+type Result<Answer> = { readonly type: 'done'; readonly answer: Answer } | CallFailure;
+
+/** Its methods reject with a `Refusal`. */
+export class LockCalls {
+  private readonly startedMs: number;
+
+  constructor(private readonly parts: CallParts) {
+    this.startedMs = parts.host.nowMs();
+  }
+
+  /** For a transaction that only reads, or whose effect does not matter to the reply if it happens twice. */
+  repeatable(transaction: SentTransaction): Promise<TransactionAnswer> {
+    return this.untilDone(METHODS.transaction, () => transaction);
+  }
+
+  /** Null if nothing was done, and the request should start again. */
+  async once(transaction: SentTransaction): Promise<TransactionAnswer | null> {
+    const timeoutMs = Math.max(ATTEMPT_MS_MAX, this.parts.timeoutMs - this.waitedMs);
+    const result = await this.call(METHODS.transaction, transaction, timeoutMs);
+    if (result.type === 'done') return result.answer;
+    if (result.type === 'unknown') refuse(outcomeUnknown(result.text, this.waitedMs));
+    if (result.type === 'refused')
+      refuse(result.isFull ? outcomeUnknown('its database is full', this.waitedMs) : result.reply);
+    await this.pause();
+    return null;
+  }
+
+  /** A new lease that lasts at least this long. etcd counts whole seconds, and has a minimum. */
+  async grantLease(ttlMs: number): Promise<bigint> {
+    let id = 0n;
+    await this.untilDone(METHODS.leaseGrant, () => {
+      id = lockLease(this.parts.host.random());
+      return { id, ttlSeconds: Math.ceil(ttlMs / MS_PER_SECOND) };
+    });
+    return id;
+  }
+
+  /** For a lease without keys. If this fails, it ends by itself. */
+  dropLease(id: bigint): void {
+    void this.call(METHODS.leaseRevoke, { id }, this.parts.timeoutMs);
+  }
+
+  /** Call it after losing a race, before trying again. */
+  checkTime(): void {
+    if (this.waitedMs >= this.parts.timeoutMs) refuse(writtenByOthers());
+  }
+
+  /** A request that has changed something must not report that nothing was done. */
+  failAfterWrite(thrown: unknown): never {
+    if (!(thrown instanceof Refusal)) throw thrown;
+    return refuse(outcomeUnknown(`${thrown.reply.code} before the lock was granted`, this.waitedMs));
+  }
+
+  private get waitedMs(): number {
+    return this.parts.host.nowMs() - this.startedMs;
+  }
+
+  private async untilDone<Request, Answer>(
+    method: Method<Request, Answer>,
+    request: () => Request,
+  ): Promise<Answer> {
+    for (;;) {
+      const result = await this.call(method, request(), Math.min(this.parts.timeoutMs, ATTEMPT_MS_MAX));
+      if (result.type === 'done') return result.answer;
+      if (result.type === 'refused') refuse(result.reply);
+      await this.pause();
+    }
+  }
+
+  private async pause(): Promise<void> {
+    if (this.waitedMs >= this.parts.timeoutMs) refuse(noMajority(this.waitedMs));
+    await new Promise<void>((resolve) => this.parts.host.after(RETRY_MS, resolve));
+  }
+
+  private call<Request, Answer>(
+    method: Method<Request, Answer>,
+    request: Request,
+    timeoutMs: number,
+  ): Promise<Result<Answer>> {
+    return new Promise((resolve) =>
+      this.parts.client.call(
+        method,
+        request,
+        { timeoutMs },
+        (answer) => resolve({ type: 'done', answer }),
+        resolve,
+      ),
+    );
+  }
+}
