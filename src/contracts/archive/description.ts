@@ -13,11 +13,13 @@ export interface ArchiveDescription {
   readonly term: number | null;
   /** Present if clients needed a password. The password itself is not saved. */
   readonly hadPassword?: true;
+  /** The highest token of any lock, if there was one. The locks themselves are not saved. */
+  readonly highestToken?: number;
 }
 
 /** Null if `content` describes no archive. */
 export function parseDescription(content: Buffer): ArchiveDescription | null {
-  const { cluster, engine, hadPassword, index, savedAt, term } = parseObject(content);
+  const { cluster, engine, hadPassword, highestToken, index, savedAt, term } = parseObject(content);
   const isDescribed =
     typeof cluster === 'string' && typeof engine === 'string' && typeof savedAt === 'string';
   if (!isDescribed) return null;
@@ -28,6 +30,7 @@ export function parseDescription(content: Buffer): ArchiveDescription | null {
     index: numberOrNull(index),
     term: numberOrNull(term),
     ...(hadPassword === true ? { hadPassword } : {}),
+    ...(typeof highestToken === 'number' ? { highestToken } : {}),
   };
 }
 

@@ -7,6 +7,8 @@ export const BACKUP_FIELDS = {
   term: optionalNumber,
   /** Roughly how many keys there are. */
   keyCount: number,
+  /** No lock has had a higher token. Null if none has had any. */
+  highestToken: optionalNumber,
 };
 
 export type BackupReport = Described<typeof BACKUP_FIELDS>;

@@ -5,7 +5,7 @@ import type { ArchivedPiece } from '../../contracts/archive/record.js';
 import type { BackupReport } from '../../contracts/report/backup-report.js';
 
 export interface KeyCopy {
-  readonly report: BackupReport;
+  readonly report: Omit<BackupReport, 'highestToken'>;
   /**
    * Answers with the next keys, or null after the last ones. Wait for the answer before the next call. After an
    * error, the next call tries the same keys again.

@@ -5,6 +5,7 @@
  */
 
 import { Random } from '../../base/random/random.js';
+import { drawLockPlan } from './locks/lock-plan.js';
 import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import { drawWorkload, ofSingleKeys, withApplications } from '../workload/workload.js';
@@ -26,6 +27,8 @@ const NODES_MAX = 7;
 const CHANGING_RUNS = 0.2;
 /** The share of runs whose clients use only strings. */
 const STRING_RUNS = 0.5;
+/** The share of those in which other clients compete for locks. */
+const LOCK_RUNS = 0.4;
 /** With smaller pieces, a snapshot of long elements takes longer than a node has to catch up. */
 const LONG_ELEMENTS_CHUNK_BYTES_MIN = 1_000;
 /** How long a run continues after its schedule. */
@@ -39,8 +42,11 @@ export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
 
 /** Draws from streams of its own, so that the rest of the plan is the same for every workload. */
 function withWorkload(plan: Plan, choices: PlanChoices): Plan {
-  const drawn = new Random(plan.seed, 'types').chance(STRING_RUNS) ? 'strings' : 'all';
-  if ((choices.workload ?? drawn) === 'strings') return plan;
+  const types = new Random(plan.seed, 'types');
+  const drawn = !types.chance(STRING_RUNS) ? 'all' : types.chance(LOCK_RUNS) ? 'locks' : 'strings';
+  const name = choices.workload ?? drawn;
+  if (name === 'strings') return plan;
+  if (name === 'locks') return { ...plan, locks: drawLockPlan(new Random(plan.seed, 'locks')) };
   const workload = withApplications(
     plan.workload,
     ENGINES[plan.engine],

@@ -1,5 +1,9 @@
 /** What stands between the clients and the engine in one process of a node, without sockets and the Redis protocol. */
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
+import { ErrorReply } from '../../base/resp/reply.js';
+import { parseLockRequest } from '../../server/replica/locks/lock-request.js';
+import type { Locks } from '../../server/replica/locks/locks.js';
+import { FENCE_CHECK } from '../../server/store/locks/handlers.js';
 import { BlockedClients, type BlockingSettings } from '../../server/replica/blocking/blocked-clients.js';
 import { waitOf } from '../../server/replica/blocking/parse-wait.js';
 import type { Answer, Engine } from '../../server/replica/engine.js';
@@ -16,12 +20,19 @@ export class FrontEnd {
     private readonly engine: Engine,
     private readonly host: Host,
     private readonly settings: BlockingSettings,
+    private readonly locks: Locks | undefined = engine.locks,
   ) {}
 
   run(request: HistoryCommand, answer: Answer): void {
     const { engine } = this;
     if (request.kind === 'transaction') {
       engine.write({ kind: 'transaction', watched: [], commands: request.commands.map(commandOf) }, answer);
+      return;
+    }
+    if (request.words[0] === 'LOCK' || request.words[0] === 'FENCE') {
+      const parsed = parseLockRequest(request.words);
+      if (parsed instanceof ErrorReply) answer(parsed);
+      else this.locks?.run(parsed, answer);
       return;
     }
     const command = commandOf(request.words);
@@ -55,6 +66,7 @@ export class FrontEnd {
   }
 }
 
+/** Clients put a fence first in its transaction. */
 function commandOf(words: CommandWords): SingleCommand {
-  return { kind: 'single', database: 0, arguments: words };
+  return { kind: 'single', database: 0, arguments: words[0] === 'FENCE' ? words.with(0, FENCE_CHECK) : words };
 }

@@ -3,12 +3,17 @@
  */
 
 import type { StepPlan } from '../../contracts/faults/plan-fault.js';
+import type { LockPlan } from './locks/lock-plan.js';
 import type { OwnEngineName } from '../../contracts/report/engines.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
-import type { Workload, WorkloadName } from '../workload/workload.js';
+import { type Workload, WORKLOAD_NAMES } from '../workload/workload.js';
 import type { PlannedFault } from './faults/planned-fault.js';
 import type { Latency } from './network.js';
 import type { PaxosPlan } from './paxos-plan.js';
+
+/** `locks`: strings, and clients that compete for locks. */
+export const SIMULATED_WORKLOADS = [...WORKLOAD_NAMES, 'locks'] as const;
+export type SimulatedWorkload = (typeof SIMULATED_WORKLOADS)[number];
 
 export interface Plan {
   readonly seed: number;
@@ -33,6 +38,7 @@ export interface Plan {
   readonly paxos: PaxosPlan;
   readonly latency: Latency;
   readonly workload: Workload;
+  readonly locks?: LockPlan | undefined;
   readonly faults: readonly PlannedFault[];
 }
 
@@ -43,7 +49,7 @@ export interface PlanChoices {
   readonly durationMs?: number;
   /** The number of founders. */
   readonly nodeCount?: number;
-  readonly workload?: WorkloadName;
+  readonly workload?: SimulatedWorkload;
   /** Names of the kinds of faults to draw from. */
   readonly faults?: readonly string[];
   /** Replaces the drawn faults and nodes. */

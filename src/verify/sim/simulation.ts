@@ -4,6 +4,7 @@
  */
 
 import { Random } from '../../base/random/random.js';
+import { LockClients } from './locks/lock-clients.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import { newConfiguration } from '../../protocols/consensus/configuration.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
@@ -54,6 +55,8 @@ export interface RunResult {
   readonly operations: number;
   /** The number of messages that subscribers received. */
   readonly delivered: number;
+  /** The number of times that a client got a lock. */
+  readonly grants: number;
   /** `Unknown`: the history was too hard to check within the bounds. Null: the run ended with a violation. */
   readonly linearizability: CheckResult['verdict'] | null;
 }
@@ -69,6 +72,7 @@ export class Simulation {
   private readonly engine: SimulatedEngine;
   private readonly watch: EngineWatch;
   private readonly clients: Clients;
+  private readonly lockClients: LockClients | null;
   private readonly nemesis: Nemesis;
   private readonly subscriptions: Subscription[] = [];
   private violation: Violation | null = null;
@@ -97,6 +101,7 @@ export class Simulation {
     this.nodes = plan.nodes.map((id) => this.createNode(id, random.stream(`node ${id}`)));
     this.byId = new Map(this.nodes.map((node) => [node.id, node]));
     this.clients = this.createClients(random.stream('clients'));
+    this.lockClients = this.createLockClients(random.stream('lock clients'));
     this.nemesis = this.createNemesis(random.stream('faults'));
   }
 
@@ -106,6 +111,7 @@ export class Simulation {
     const liveness = this.calmDown();
     await this.runUntil(() => liveness.isOver);
     const verdict = this.violation === null ? this.checkHistory() : null;
+    await this.checkLeasesEnd();
     await this.checkTime();
     const { plan, violation, steps } = this;
     return {
@@ -117,6 +123,7 @@ export class Simulation {
       committed: this.watch.committedCount,
       operations: this.clients.history.length,
       delivered: this.subscriptions.reduce((count, { messages }) => count + messages.length, 0),
+      grants: this.lockClients?.grantCount ?? 0,
       linearizability: verdict,
     };
   }
@@ -163,7 +170,9 @@ export class Simulation {
   }
 
   private openFrontEnd(node: NodeId, engine: Engine, host: Host): FrontEnd {
-    const frontEnd = new FrontEnd(engine, host, this.plan);
+    const wrap = this.options.sabotage?.wrapRaftLocks;
+    const locks = engine.kind === 'raft' && engine.locks ? wrap?.(engine.locks, engine) : undefined;
+    const frontEnd = new FrontEnd(engine, host, this.plan, locks);
     if (!publishes(this.plan.workload)) return frontEnd;
     frontEnd.subscribe(() => {
       const messages: string[] = [];
@@ -176,6 +185,13 @@ export class Simulation {
   private createClients(random: Random): Clients {
     const { plan, nodes, queue } = this;
     return new Clients(plan.workload, 2 * plan.requestTimeoutMs, nodes, queue, random, this.clientObserver);
+  }
+
+  private createLockClients(random: Random): LockClients | null {
+    const { clientObserver: observer, clients, nodes, plan, queue } = this;
+    if (plan.locks === undefined) return null;
+    const violated = (error: ViolationError): void => this.violated(error);
+    return new LockClients(plan, plan.locks, { nodes, queue, random, clients, observer, violated });
   }
 
   private get clientObserver(): ClientObserver {
@@ -257,6 +273,7 @@ export class Simulation {
   /** Faults and clients have stopped: from now on, the cluster has to recover on its own. */
   private calmDown(): Liveness {
     this.clients.stop();
+    this.lockClients?.stop();
     for (const node of this.nodes) {
       node.resume();
       node.start();
@@ -265,6 +282,16 @@ export class Simulation {
     return new Liveness(nodes, queue, clients, engine, engine.recoveryMs(plan), (error) =>
       this.violated(error),
     );
+  }
+
+  private async checkLeasesEnd(): Promise<void> {
+    const { engine, lockClients, nodes, plan } = this;
+    if (this.violation !== null || lockClients === null) return;
+    const missing = lockClients.takeAll(engine.membersAmong(nodes));
+    const deadlineMs = this.nowMs + engine.recoveryMs(plan);
+    await this.runUntil(() => missing.size === 0 || this.nowMs > deadlineMs);
+    for (const name of missing)
+      this.violated(new ViolationError('leases end', `${name} is still held, though all its clients are gone`));
   }
 
   private async checkTime(): Promise<void> {

@@ -20,7 +20,8 @@ export const lockCommands = [
     arity: -2,
     flags: ['noscript', 'no_multi'],
     subcommands: { ACQUIRE: -5, RENEW: 4, RELEASE: 4, BREAK: -3, INFO: 3, OBSERVE: 5, LIST: 2, FLOOR: -2 },
-    changesNothing: ['INFO', 'OBSERVE', 'LIST'],
+    // FLOOR only makes tokens skip numbers.
+    changesNothing: ['INFO', 'OBSERVE', 'LIST', 'FLOOR'],
     syntax: 'ACQUIRE|RENEW|RELEASE|BREAK|INFO|OBSERVE|LIST|FLOOR [argument …]',
     group: 'server',
     since: '0.2.0',

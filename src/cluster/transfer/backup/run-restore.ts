@@ -23,6 +23,7 @@ import { ArchiveFile, type CheckedArchive } from './archive-file.js';
 import { KeyLoader, LoadCounts } from './key-loader.js';
 import { withOwnKeys } from './own-keys.js';
 import { PartialKeys } from './partial-keys.js';
+import { raiseTokens } from './raise-tokens.js';
 
 /** How long the removal of a cluster waits for another command on it. */
 const REMOVAL_MS_MAX = 10_000;
@@ -78,6 +79,7 @@ export async function runRestore(
         { nodes: null, timeoutMs: Math.max(request.timeoutMs, WRITE_MS_MIN) },
         signal,
         async (keys) => {
+          await raiseTokens(keys, archive.highestToken ?? null);
           // What clients have written since the first attempt is newer than the backup.
           const loader = new KeyLoader(keys, backend.traits, counts, {
             keepsExisting: existing !== null,

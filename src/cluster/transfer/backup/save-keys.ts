@@ -29,7 +29,7 @@ export async function saveKeys(
 ): Promise<SavedKeys> {
   const savedAt = new Date().toISOString();
   const copy = await copyKeys(keys);
-  const { index, keyCount, term } = copy.report;
+  const { highestToken, index, keyCount, term } = copy.report;
   const writer = new ArchiveWriter(crc32);
   await file.write(
     writer.begin({
@@ -39,6 +39,7 @@ export async function saveKeys(
       index,
       term,
       ...(password === null ? {} : { hadPassword: true }),
+      ...(highestToken === null ? {} : { highestToken }),
     }),
   );
   for await (const piece of copy.pieces) {

@@ -25,6 +25,8 @@ export interface SourceRecord extends ArchivedKey {
 export interface KeySource {
   /** Roughly how many keys there are. */
   count(): Promise<number>;
+  /** The highest token of any lock when the last reading began. Left out where there are no locks. */
+  highestToken?(): number | null;
   read(isWanted: KeyChoice, onRead: OnRead): AsyncIterable<readonly SourceRecord[]>;
 }
 
@@ -35,10 +37,13 @@ export interface LiveRecord {
 }
 
 export function clusterSource(keys: Keys): KeySource {
+  let highestToken: number | null = null;
   return {
+    highestToken: () => highestToken,
     count: async () => readFields(BACKUP_FIELDS, await keys.send(['BACKUP', 'BEGIN'])).keyCount,
     async *read(isWanted, onRead) {
       const { pieces, report } = await copyKeys(keys);
+      highestToken = report.highestToken;
       let read = 0;
       for await (const { bytes, keyCount } of pieces) {
         yield readRecords(bytes).filter(isWanted);

@@ -12,6 +12,7 @@ import type { Operation } from '../../api/operation.js';
 import { moveCommand } from '../../api/operation-commands.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
 import { PartialKeys } from '../backup/partial-keys.js';
+import { raiseTokens } from '../backup/raise-tokens.js';
 import { claimTarget, type MoveRequest, scopeOf, targetNotEmpty } from './claim-target.js';
 import { type Compared, equalize, type Sides } from './equalize.js';
 import { withSide } from './with-side.js';
@@ -120,11 +121,13 @@ class Move {
     const journal = to.moveJournalFile;
     return withSide(from, timeoutMs, this.signal, ({ source }) =>
       withSide(to, timeoutMs, this.signal, ({ source: target }) =>
-        withSide(to, timeoutMs, this.signal, (writer) => {
+        withSide(to, timeoutMs, this.signal, async (writer) => {
           const loader = new KeyLoader(writer, writer.traits, this.counts, {
             partial: new PartialKeys(journal, prefix),
           });
-          return work({ source, target, journal, loader });
+          const result = await work({ source, target, journal, loader });
+          if (to.engine !== 'redis') await raiseTokens(writer, source.highestToken?.() ?? null);
+          return result;
         }),
       ),
     );

@@ -35,6 +35,8 @@ export class PaxosLocks {
   private readonly seen = new Map<BinaryString, ReadonlyMap<BinaryString, BinaryString>>();
   /** The groups that the acceptor has accepted since. */
   private readonly accepted = new Set<BinaryString>();
+  /** The locks whose leases are being shortened. Without a majority, further requests would pile up. */
+  private readonly shortening = new Set<BinaryString>();
   private polledMs = 0;
 
   constructor(
@@ -65,7 +67,12 @@ export class PaxosLocks {
   }
 
   tick(): void {
-    for (const words of this.timers.takeDue()) this.decide(this.decisions.write, words, () => undefined);
+    for (const words of this.timers.takeDue()) {
+      const [, name = ''] = words;
+      if (this.shortening.has(name)) continue;
+      this.shortening.add(name);
+      this.decide(this.decisions.write, words, () => void this.shortening.delete(name));
+    }
     const nowMs = this.parts.host.nowMs();
     if (nowMs - this.polledMs < POLL_MS) return;
     this.polledMs = nowMs;

@@ -17,7 +17,7 @@ import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
 import { drawPlan } from '../../../verify/sim/draw-plan.js';
 import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
 import { DEFAULT_DURATION_MS, type Plan, type PlanChoices } from '../../../verify/sim/plan.js';
-import { WORKLOAD_NAMES, type WorkloadName } from '../../../verify/workload/workload.js';
+import { SIMULATED_WORKLOADS, type SimulatedWorkload } from '../../../verify/sim/plan.js';
 import type { CommandContext } from '../command-context.js';
 import { readTextFile } from '../faults/text-file.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
@@ -48,9 +48,9 @@ export const planFlags = {
     helpValue: 'COUNT',
   }),
   workload: option({
-    options: WORKLOAD_NAMES,
+    options: SIMULATED_WORKLOADS,
     description:
-      'What the clients use: only strings, or all, which adds collections, scripts, blocking pops and messages. Default: drawn from the seed, or that of the planted bug.',
+      'What the clients use: strings, locks (with strings), or all (with collections, scripts, blocking pops and messages). Default: drawn from the seed, or that of the planted bug.',
     helpValue: 'NAME',
   })(),
   faults: custom<readonly string[]>({ parse: reading(parseFaults) })({
@@ -79,7 +79,7 @@ export interface PlanFlags {
   /** In milliseconds. */
   readonly time?: number | undefined;
   readonly nodes?: number | undefined;
-  readonly workload?: WorkloadName | undefined;
+  readonly workload?: SimulatedWorkload | undefined;
   readonly schedule?: string | undefined;
   readonly faults?: readonly string[] | undefined;
   /** Name of a planted bug. */

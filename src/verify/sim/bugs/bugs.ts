@@ -1,7 +1,9 @@
 /** All planted bugs, by name. */
 
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
-import type { WorkloadName } from '../../workload/workload.js';
+import { deposedLeaderRenews } from './locks/deposed-leader-renews.js';
+import { tokenReusedAfterFailover } from './locks/token-reused-after-failover.js';
+import type { SimulatedWorkload } from '../plan.js';
 import type { Sabotage } from '../engines/open-replica.js';
 import { acknowledgeBeforeFsync } from './acknowledge-before-fsync.js';
 import { appendWithoutConsistencyCheck } from './append-without-consistency-check.js';
@@ -47,6 +49,7 @@ const raftBugs: readonly PlantedBug[] = [
   commitOldTerm,
   configurationAtCommit,
   cutTailVotes,
+  deposedLeaderRenews,
   doubleApplyAfterRestart,
   folderNotSynced,
   forwardAgainUnseen,
@@ -68,6 +71,7 @@ const raftBugs: readonly PlantedBug[] = [
   snapshotKeepsConflictingSuffix,
   snapshotMovesBackwards,
   termNotPersisted,
+  tokenReusedAfterFailover,
   truncateOnStaleAppend,
   voteCountedTwice,
   voteNotPersisted,
@@ -90,9 +94,9 @@ export function sabotageOf(name: string | null): Sabotage {
 /** The engine that has the bug; null if it is in the disk, which both engines share. */
 export function engineOf(bug: PlantedBug): OwnEngineName | null {
   if (bug.makePaxosCore !== undefined) return 'paxos';
-  return bug.makeCore === undefined ? null : 'raft';
+  return (bug.makeCore ?? bug.wrapRaftLocks) === undefined ? null : 'raft';
 }
 
-export function workloadOf(bug: PlantedBug): WorkloadName {
+export function workloadOf(bug: PlantedBug): SimulatedWorkload {
   return bug.workload ?? 'strings';
 }

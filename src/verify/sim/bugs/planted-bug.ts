@@ -1,5 +1,5 @@
 /** A planted bug leaves out one rule of the protocol on purpose, to show that the checks detect it. */
-import type { WorkloadName } from '../../workload/workload.js';
+import type { SimulatedWorkload } from '../plan.js';
 import type { Sabotage } from '../engines/open-replica.js';
 
 export interface PlantedBug extends Sabotage {
@@ -12,7 +12,7 @@ export interface PlantedBug extends Sabotage {
   /** A system that had this bug, or the section that states the rule. */
   readonly source: string;
   /** What the clients use unless the user chooses. Default: only strings. */
-  readonly workload?: WorkloadName;
+  readonly workload?: SimulatedWorkload;
   /** The bug is found within the seeds from 1 to this. */
   readonly seedsMax: number;
 }

@@ -1,5 +1,7 @@
 /** Opens the replica of a simulated node for any engine, with the parts that a planted bug replaces. */
 import type { Host } from '../../../server/replica/host.js';
+import type { RaftNodeEngine } from '../../../server/replica/engine.js';
+import type { Locks } from '../../../server/replica/locks/locks.js';
 import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/paxos/paxos-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../../../server/replica/raft/raft-replica.js';
 import type { FileSystem } from '../../../server/wal/files/file-system.js';
@@ -17,5 +19,6 @@ export type OpenReplica = (host: Host, clock: NodeClock) => Promise<SimulatedRep
 export interface Sabotage {
   readonly makeCore?: (clock: NodeClock) => MakeRaftCore;
   readonly makePaxosCore?: MakePaxosCore;
+  readonly wrapRaftLocks?: (locks: Locks, engine: RaftNodeEngine) => Locks;
   readonly wrapDisk?: (disk: FileSystem) => FileSystem;
 }

@@ -3,6 +3,7 @@
  * holds much of it. The copy belongs to the connection and ends with it.
  */
 
+import { APPLICATIONS_VERSION } from '../../../../base/resp/catalog/description.js';
 import { BytesReply, ErrorReply, OK } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { BACKUP_FIELDS } from '../../../../contracts/report/backup-report.js';
@@ -38,8 +39,19 @@ function begin(client: Client, answer: Answer): void {
       return;
     }
     client.heldCopy.hold(copy);
-    answer(writeFields(BACKUP_FIELDS, copy.report));
+    readHighestToken(client, (token) => {
+      if (token instanceof ErrorReply) {
+        client.heldCopy.end();
+        answer(token);
+      } else answer(writeFields(BACKUP_FIELDS, { ...copy.report, highestToken: Number(token) || null }));
+    });
   });
+}
+
+function readHighestToken({ server }: Client, answer: Answer): void {
+  const { locks } = server.engine;
+  if (locks === undefined || server.information.clusterVersion() < APPLICATIONS_VERSION) answer(0);
+  else locks.run({ type: 'floor', token: 0 }, answer);
 }
 
 /** The number of keys and their records; null after the last ones. */

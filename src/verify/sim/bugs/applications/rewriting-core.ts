@@ -9,7 +9,7 @@ import type { WriteCommand } from '../../../../server/store/command.js';
 
 type Rewrite = (command: WriteCommand, entry: LogEntry, core: RaftCore) => WriteCommand;
 
-export function rewritingCore(rewrite: Rewrite): MakeRaftCore {
+export function rewritingCore(rewrite: Rewrite, timeOf: (payload: Uint8Array) => number = commandTime): MakeRaftCore {
   class Rewrites extends RaftCore {
     override takeEffects(): Effects<RaftMessage> {
       const effects = super.takeEffects();
@@ -20,7 +20,7 @@ export function rewritingCore(rewrite: Rewrite): MakeRaftCore {
       const { data, index, kind, term } = entry;
       if (kind !== EntryKind.Command) return entry;
       const command = rewrite(decodeCommand(data).command, entry, this);
-      return new LogEntry(index, term, kind, encodeCommand(command, commandTime(data)));
+      return new LogEntry(index, term, kind, encodeCommand(command, timeOf(data)));
     }
   }
   return (options, recovered) => new Rewrites(options, recovered);

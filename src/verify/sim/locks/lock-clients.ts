@@ -1,0 +1,105 @@
+/** The clients of a run that compete for locks. They have judges of their own, and are not part of the history. */
+import type { Random } from '../../../base/random/random.js';
+import type { Reply } from '../../../base/resp/reply.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import type { ClientObserver, Clients } from '../clients.js';
+import type { EventQueue } from '../event-queue.js';
+import type { Plan } from '../plan.js';
+import type { SimulatedNode } from '../simulated-node.js';
+import { ViolationError } from '../violation.js';
+import { Contender, type ContenderPorts, single } from './contender.js';
+import { LockJudge } from './lock-judge.js';
+import type { LockPlan } from './lock-plan.js';
+
+const LAST_TTL_MS = 60_000;
+const LAST_WAIT_MS = 1_000;
+const RETRY_MS = 50;
+
+export interface LockClientPorts {
+  readonly nodes: readonly SimulatedNode[];
+  readonly queue: EventQueue;
+  readonly random: Random;
+  readonly clients: Pick<Clients, 'send'>;
+  readonly observer: ClientObserver;
+  violated(error: ViolationError): void;
+}
+
+export class LockClients {
+  private readonly judges: readonly LockJudge[];
+  private isStopped = false;
+
+  constructor(
+    plan: Plan,
+    { contenders, locks, ttlMs }: LockPlan,
+    private readonly ports: LockClientPorts,
+  ) {
+    const { nodes, queue, random } = ports;
+    const nowMs = (): number => queue.nowMs;
+    // A clock that runs fast ends leases early. Then only tokens are a promise.
+    const drifts = plan.faults.some(({ name, words }) => name === 'clock-drift' || words?.includes('drift'));
+    this.judges = Array.from(
+      { length: locks },
+      (_, place) => new LockJudge(`lock${place + 1}`, drifts ? 0 : ttlMs, nowMs),
+    );
+    const after: ContenderPorts['after'] = (delayMs, action) =>
+      queue.after(delayMs, () => {
+        if (!this.isStopped) action();
+      });
+    const { hasTransactions } = ENGINES[plan.engine];
+    const shared = { nodes, random, ttlMs, hasTransactions, nowMs, after, call: this.call };
+    for (let place = 0; place < contenders; place += 1)
+      new Contender(`l${place + 1}`, this.judges[place % locks] as LockJudge, shared).begin();
+  }
+
+  get grantCount(): number {
+    return this.judges.reduce((count, judge) => count + judge.grantCount, 0);
+  }
+
+  /** Holders and waiters vanish. */
+  stop(): void {
+    this.isStopped = true;
+  }
+
+  /** Lets one more client wait for each lock. The returned set has the locks that it has not got yet. */
+  takeAll(members: readonly SimulatedNode[]): ReadonlySet<string> {
+    const { queue, random } = this.ports;
+    const missing = new Set(this.judges.map(({ name }) => name));
+    const acquire = (judge: LockJudge): void => {
+      const words = ['LOCK', 'ACQUIRE', judge.name, 'last', String(LAST_TTL_MS), 'WAIT', String(LAST_WAIT_MS)];
+      const sentMs = queue.nowMs;
+      this.call('last', random.pick(members), single(...words), 2 * LAST_WAIT_MS, (reply) => {
+        if (typeof reply !== 'number') queue.after(RETRY_MS, () => acquire(judge));
+        else {
+          missing.delete(judge.name);
+          judge.granted('last', reply, sentMs);
+        }
+      });
+    };
+    for (const judge of this.judges) {
+      judge.begin('last');
+      acquire(judge);
+    }
+    return missing;
+  }
+
+  private readonly call: ContenderPorts['call'] = (client, node, command, patienceMs, done) => {
+    const { clients, observer, queue } = this.ports;
+    const connectedMs = queue.nowMs;
+    let isOver = false;
+    const end = (reply?: Reply): void => {
+      if (isOver) return;
+      isOver = true;
+      observer.completed(client, command, reply ?? null);
+      try {
+        done(reply);
+      } catch (error) {
+        if (!(error instanceof ViolationError)) throw error;
+        this.ports.violated(error);
+      }
+    };
+    observer.invoked(client, node.id, command);
+    const answered = (reply: Reply): void => node.faults.passReply(connectedMs, () => end(reply));
+    node.faults.passRequest(() => clients.send(node, command, answered));
+    queue.after(patienceMs, () => end());
+  };
+}
