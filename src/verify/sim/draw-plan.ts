@@ -5,13 +5,13 @@
  */
 
 import { Random } from '../../base/random/random.js';
-import { drawLockPlan } from './locks/lock-plan.js';
 import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import { drawWorkload, ofSingleKeys, withApplications } from '../workload/workload.js';
 import { drawFaults } from './faults/draw-faults.js';
 import { drawSpareCount } from './faults/draw-member-changes.js';
 import { DEMOTED, KEPT } from './faults/members.js';
+import { drawLockPlan } from './locks/lock-plan.js';
 import { drawPaxosPlan } from './paxos-plan.js';
 import {
   DEFAULT_DURATION_MS,

@@ -1,14 +1,14 @@
 /** What stands between the clients and the engine in one process of a node, without sockets and the Redis protocol. */
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { ErrorReply } from '../../base/resp/reply.js';
-import { parseLockRequest } from '../../server/replica/locks/lock-request.js';
-import type { Locks } from '../../server/replica/locks/locks.js';
-import { FENCE_CHECK } from '../../server/store/locks/handlers.js';
 import { BlockedClients, type BlockingSettings } from '../../server/replica/blocking/blocked-clients.js';
 import { waitOf } from '../../server/replica/blocking/parse-wait.js';
 import type { Answer, Engine } from '../../server/replica/engine.js';
 import type { Host } from '../../server/replica/host.js';
+import { parseLockRequest } from '../../server/replica/locks/lock-request.js';
+import type { Locks } from '../../server/replica/locks/locks.js';
 import type { SingleCommand } from '../../server/store/command.js';
+import { FENCE_CHECK } from '../../server/store/locks/handlers.js';
 import type { CommandWords, HistoryCommand } from '../check/history.js';
 
 const SUBSCRIBE_AGAIN_MS = 100;
@@ -68,5 +68,9 @@ export class FrontEnd {
 
 /** Clients put a fence first in its transaction. */
 function commandOf(words: CommandWords): SingleCommand {
-  return { kind: 'single', database: 0, arguments: words[0] === 'FENCE' ? words.with(0, FENCE_CHECK) : words };
+  return {
+    kind: 'single',
+    database: 0,
+    arguments: words[0] === 'FENCE' ? words.with(0, FENCE_CHECK) : words,
+  };
 }

@@ -3,11 +3,11 @@
  */
 
 import type { StepPlan } from '../../contracts/faults/plan-fault.js';
-import type { LockPlan } from './locks/lock-plan.js';
 import type { OwnEngineName } from '../../contracts/report/engines.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
-import { type Workload, WORKLOAD_NAMES } from '../workload/workload.js';
+import { WORKLOAD_NAMES, type Workload } from '../workload/workload.js';
 import type { PlannedFault } from './faults/planned-fault.js';
+import type { LockPlan } from './locks/lock-plan.js';
 import type { Latency } from './network.js';
 import type { PaxosPlan } from './paxos-plan.js';
 

@@ -4,7 +4,6 @@
  */
 
 import { Random } from '../../base/random/random.js';
-import { LockClients } from './locks/lock-clients.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import { newConfiguration } from '../../protocols/consensus/configuration.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
@@ -27,6 +26,7 @@ import { EventQueue } from './event-queue.js';
 import { FrontEnd } from './front-end.js';
 import { TimeCheck } from './invariants/time-is-right.js';
 import { Liveness } from './liveness.js';
+import { LockClients } from './locks/lock-clients.js';
 import { Nemesis } from './nemesis.js';
 import { Network, type SimulatedLink } from './network.js';
 import { Operator } from './operator.js';
@@ -291,7 +291,9 @@ export class Simulation {
     const deadlineMs = this.nowMs + engine.recoveryMs(plan);
     await this.runUntil(() => missing.size === 0 || this.nowMs > deadlineMs);
     for (const name of missing)
-      this.violated(new ViolationError('leases end', `${name} is still held, though all its clients are gone`));
+      this.violated(
+        new ViolationError('leases end', `${name} is still held, though all its clients are gone`),
+      );
   }
 
   private async checkTime(): Promise<void> {

@@ -16,8 +16,13 @@ import { engineOf, workloadOf } from '../../../verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
 import { drawPlan } from '../../../verify/sim/draw-plan.js';
 import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
-import { DEFAULT_DURATION_MS, type Plan, type PlanChoices } from '../../../verify/sim/plan.js';
-import { SIMULATED_WORKLOADS, type SimulatedWorkload } from '../../../verify/sim/plan.js';
+import {
+  DEFAULT_DURATION_MS,
+  type Plan,
+  type PlanChoices,
+  SIMULATED_WORKLOADS,
+  type SimulatedWorkload,
+} from '../../../verify/sim/plan.js';
 import type { CommandContext } from '../command-context.js';
 import { readTextFile } from '../faults/text-file.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';

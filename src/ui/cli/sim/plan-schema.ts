@@ -1,8 +1,8 @@
 /** What a valid plan is: a run with any other content might never end. */
 
 import * as v from 'valibot';
-import { LOCK_TTL_MS_MAX, LOCK_TTL_MS_MIN } from '../../../base/resp/lock-limits.js';
 import { fields } from '../../../base/input/schema.js';
+import { LOCK_TTL_MS_MAX, LOCK_TTL_MS_MIN } from '../../../base/resp/lock-limits.js';
 import { OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
 import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
 import { PLAN_NODES_MAX, type Plan } from '../../../verify/sim/plan.js';
@@ -73,6 +73,12 @@ export const planSchema: v.GenericSchema<unknown, Plan> = fields({
     weights: v.array(v.strictTuple([operation, number(0, COUNT_MAX)])),
     elementBytes: v.optional(whole(0, ELEMENT_BYTES_MAX)),
   }),
-  locks: v.optional(fields({ contenders: whole(1, 1000), locks: whole(1, 1000), ttlMs: whole(LOCK_TTL_MS_MIN, LOCK_TTL_MS_MAX) })),
+  locks: v.optional(
+    fields({
+      contenders: whole(1, 1000),
+      locks: whole(1, 1000),
+      ttlMs: whole(LOCK_TTL_MS_MIN, LOCK_TTL_MS_MAX),
+    }),
+  ),
   faults: v.array(v.lazy((fault) => ('words' in Object(fault) ? scheduledFault : drawnFault))),
 });

@@ -1,10 +1,8 @@
 /** All planted bugs, by name. */
 
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
-import { deposedLeaderRenews } from './locks/deposed-leader-renews.js';
-import { tokenReusedAfterFailover } from './locks/token-reused-after-failover.js';
-import type { SimulatedWorkload } from '../plan.js';
 import type { Sabotage } from '../engines/open-replica.js';
+import type { SimulatedWorkload } from '../plan.js';
 import { acknowledgeBeforeFsync } from './acknowledge-before-fsync.js';
 import { appendWithoutConsistencyCheck } from './append-without-consistency-check.js';
 import { inheritedPopDropped } from './applications/inherited-pop-dropped.js';
@@ -17,6 +15,8 @@ import { folderNotSynced } from './folder-not-synced.js';
 import { forwardAgainUnseen } from './forward-again-unseen.js';
 import { leaderCountsItselfBeforeFsync } from './leader-counts-itself-before-fsync.js';
 import { leaseReadOnJumpingClock } from './lease-read-on-jumping-clock.js';
+import { deposedLeaderRenews } from './locks/deposed-leader-renews.js';
+import { tokenReusedAfterFailover } from './locks/token-reused-after-failover.js';
 import { logNotSynced } from './log-not-synced.js';
 import { majorityOfOthers } from './majority-of-others.js';
 import { campaignWithAppliedConfiguration } from './members/campaign-with-applied-configuration.js';

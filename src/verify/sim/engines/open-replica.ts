@@ -1,6 +1,7 @@
 /** Opens the replica of a simulated node for any engine, with the parts that a planted bug replaces. */
-import type { Host } from '../../../server/replica/host.js';
+
 import type { RaftNodeEngine } from '../../../server/replica/engine.js';
+import type { Host } from '../../../server/replica/host.js';
 import type { Locks } from '../../../server/replica/locks/locks.js';
 import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/paxos/paxos-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../../../server/replica/raft/raft-replica.js';

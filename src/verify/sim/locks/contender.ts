@@ -58,16 +58,19 @@ export class Contender {
     const { judge, owner, ports } = this;
     const waits = !ports.random.chance(TRY_CHANCE);
     const options = waits ? ['WAIT', String(Math.floor(ports.ttlMs / 3))] : [];
-    this.call(single('LOCK', 'ACQUIRE', judge.name, owner, String(ports.ttlMs), ...options), (reply, sentMs) => {
-      if (typeof reply === 'number') {
-        judge.granted(owner, reply, sentMs);
-        this.hold(reply);
-        return;
-      }
-      if (reply === null && waits) judge.queued(owner, sentMs);
-      if (ports.random.chance(VANISH_CHANCE)) this.leave();
-      else this.pause(() => this.acquire());
-    });
+    this.call(
+      single('LOCK', 'ACQUIRE', judge.name, owner, String(ports.ttlMs), ...options),
+      (reply, sentMs) => {
+        if (typeof reply === 'number') {
+          judge.granted(owner, reply, sentMs);
+          this.hold(reply);
+          return;
+        }
+        if (reply === null && waits) judge.queued(owner, sentMs);
+        if (ports.random.chance(VANISH_CHANCE)) this.leave();
+        else this.pause(() => this.acquire());
+      },
+    );
   }
 
   private hold(token: number): void {

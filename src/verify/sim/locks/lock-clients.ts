@@ -36,7 +36,9 @@ export class LockClients {
     const { nodes, queue, random } = ports;
     const nowMs = (): number => queue.nowMs;
     // A clock that runs fast ends leases early. Then only tokens are a promise.
-    const drifts = plan.faults.some(({ name, words }) => name === 'clock-drift' || words?.includes('drift'));
+    const drifts = plan.faults.some(
+      ({ name, words }) => name === 'clock-drift' || words?.join().includes('drift'),
+    );
     this.judges = Array.from(
       { length: locks },
       (_, place) => new LockJudge(`lock${place + 1}`, drifts ? 0 : ttlMs, nowMs),
@@ -65,7 +67,15 @@ export class LockClients {
     const { queue, random } = this.ports;
     const missing = new Set(this.judges.map(({ name }) => name));
     const acquire = (judge: LockJudge): void => {
-      const words = ['LOCK', 'ACQUIRE', judge.name, 'last', String(LAST_TTL_MS), 'WAIT', String(LAST_WAIT_MS)];
+      const words = [
+        'LOCK',
+        'ACQUIRE',
+        judge.name,
+        'last',
+        String(LAST_TTL_MS),
+        'WAIT',
+        String(LAST_WAIT_MS),
+      ];
       const sentMs = queue.nowMs;
       this.call('last', random.pick(members), single(...words), 2 * LAST_WAIT_MS, (reply) => {
         if (typeof reply !== 'number') queue.after(RETRY_MS, () => acquire(judge));

@@ -67,7 +67,13 @@ export class LockJudge {
     const attempt = this.attemptOf(owner);
     this.extend(attempt, sentMs);
     const known = this.grants.get(token);
-    const grant = known ?? { attempt, token, knownMs: this.nowMs(), queuedMs: attempt.queuedMs, promisedMs: 0 };
+    const grant = known ?? {
+      attempt,
+      token,
+      knownMs: this.nowMs(),
+      queuedMs: attempt.queuedMs,
+      promisedMs: 0,
+    };
     if (grant.attempt !== attempt)
       this.fail('tokens grow', `${owner} got token ${token}, which ${grant.attempt.owner} has had`);
     this.requireNewest(known === undefined ? 'tokens grow' : 'one holder at a time', owner, token, sentMs);
@@ -106,7 +112,10 @@ export class LockJudge {
   private requireNewest(invariant: string, owner: string, token: number, sentMs: number): void {
     for (const other of this.grants.values()) {
       if (other.token <= token || other.knownMs >= sentMs) continue;
-      this.fail(invariant, `${owner} succeeded with token ${token} after ${other.attempt.owner} got ${other.token}`);
+      this.fail(
+        invariant,
+        `${owner} succeeded with token ${token} after ${other.attempt.owner} got ${other.token}`,
+      );
     }
   }
 
@@ -118,7 +127,10 @@ export class LockJudge {
       this.fail('one holder at a time', problem);
     }
     if (later.queuedMs < first.startedMs)
-      this.fail('first come, first served', `${first.owner} got the lock before ${second.owner}, who was waiting`);
+      this.fail(
+        'first come, first served',
+        `${first.owner} got the lock before ${second.owner}, who was waiting`,
+      );
   }
 
   private attemptOf(owner: string): Attempt {

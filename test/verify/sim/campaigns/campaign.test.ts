@@ -37,6 +37,7 @@ function runner(bad: readonly number[], delayMs: (seed: number) => number, ran: 
       committed: 3,
       operations: 2,
       delivered: 0,
+      grants: 0,
       linearizability: seed % 5 === 0 ? 'Unknown' : 'Ok',
     };
   };

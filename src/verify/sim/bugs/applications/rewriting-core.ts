@@ -9,7 +9,10 @@ import type { WriteCommand } from '../../../../server/store/command.js';
 
 type Rewrite = (command: WriteCommand, entry: LogEntry, core: RaftCore) => WriteCommand;
 
-export function rewritingCore(rewrite: Rewrite, timeOf: (payload: Uint8Array) => number = commandTime): MakeRaftCore {
+export function rewritingCore(
+  rewrite: Rewrite,
+  timeOf: (payload: Uint8Array) => number = commandTime,
+): MakeRaftCore {
   class Rewrites extends RaftCore {
     override takeEffects(): Effects<RaftMessage> {
       const effects = super.takeEffects();

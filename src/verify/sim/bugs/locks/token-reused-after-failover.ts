@@ -24,10 +24,10 @@ export const tokenReusedAfterFailover: PlantedBug = {
     return rewritingCore(
       (command, entry, core) => {
         const isAcquire = command.kind === 'single' && command.arguments[0] === LockCommand.Acquire;
-        if (!isAcquire || core.role !== 'leader' || entry.term !== core.term || core.term === countedTerm)
-          return command;
-        countedTerm = core.term;
-        return FORGET_LOCKS;
+        if (!isAcquire) return command;
+        const isAfterFailover = countedTerm !== 0 && countedTerm < entry.term;
+        countedTerm = entry.term;
+        return isAfterFailover && core.role === 'leader' ? FORGET_LOCKS : command;
       },
       // Without a time, tokens are only counted.
       () => 0,
