@@ -34,9 +34,20 @@ test('a run leaves a complete report, which can be checked again', async () => {
   const { runs } = await torture('--nodes', '3', '--time', '2s', '--seed', '3', '--faults', 'kill,delay');
   const [run] = runs;
   expect(run).toMatchObject({ verdict: 'Ok', seed: 3, engine: 'raft', findings: [] });
+  expect(run?.figures).toMatchObject({
+    coordination: { grants: expect.toSatisfy((n) => n > 0), revisions: expect.toSatisfy((n) => n > 0) },
+  });
   const folder = run?.folder ?? '';
   expect(readdirSync(folder).sort()).toEqual([
-    ...['events.ndjson', 'faults.ndjson', 'history.ndjson', 'logs', 'result.json', 'timeline.html'],
+    ...[
+      'coordination.ndjson',
+      'events.ndjson',
+      'faults.ndjson',
+      'history.ndjson',
+      'logs',
+      'result.json',
+      'timeline.html',
+    ],
   ]);
   expect(readdirSync(join(folder, 'logs'))).toEqual(['n1.log', 'n2.log', 'n3.log']);
   expect(await torture('recheck')).toEqual(run);

@@ -9,15 +9,28 @@ export interface Leadership {
   readonly gapsMs: number;
 }
 
+export interface CoordinationFigures {
+  readonly grants: number;
+  /** Holders that were paused for longer than their lease. */
+  readonly pausedHolders: number;
+  /** Writes that were answered with FENCED. */
+  readonly fencedWrites: number;
+  /** Those that watchers received, all together. */
+  readonly revisions: number;
+  readonly compactedWatches: number;
+}
+
 export interface RunFigures {
   readonly operations: number;
   readonly outcomes: Readonly<Record<Outcome, number>>;
   readonly faults: number;
   /** Null for an engine without leaders. */
   readonly leadership: Leadership | null;
+  /** Null for a run without locks and watchers. */
+  readonly coordination: CoordinationFigures | null;
 }
 
-export function figuresOf({ endedMs, faults, leaders, operations }: TortureRun): RunFigures {
+export function figuresOf({ coordination, endedMs, faults, leaders, operations }: TortureRun): RunFigures {
   const outcomes = { acknowledged: 0, refused: 0, unknown: 0 };
   for (const { outcome } of operations) outcomes[outcome] += 1;
   return {
@@ -25,6 +38,18 @@ export function figuresOf({ endedMs, faults, leaders, operations }: TortureRun):
     outcomes,
     faults: faults.length,
     leadership: leaders.length === 0 ? null : leadershipOf(leaders, endedMs),
+    coordination: coordination.length === 0 ? null : coordinationOf(coordination),
+  };
+}
+
+function coordinationOf(records: TortureRun['coordination']): CoordinationFigures {
+  const holds = records.filter((record) => record.type === 'hold');
+  return {
+    grants: holds.length,
+    pausedHolders: holds.filter(({ isPaused }) => isPaused).length,
+    fencedWrites: records.filter((one) => one.type === 'fenced write' && one.outcome === 'fenced').length,
+    revisions: records.filter(({ type }) => type === 'revision').length,
+    compactedWatches: records.filter(({ type }) => type === 'compacted').length,
   };
 }
 

@@ -5,6 +5,7 @@ import type { EngineName } from '../../contracts/report/engines.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { Violation } from '../check/verdict.js';
 import type { Outcome, RunOperation } from '../workload/operation-log.js';
+import type { CoordinationRecord } from './coordination/records.js';
 
 export type { Outcome, RunOperation };
 
@@ -26,6 +27,14 @@ export type Finding =
   | { readonly type: 'wrong final value'; readonly key: string; readonly message: string }
   /** A subscriber got a message twice, out of order, or although it was not committed. */
   | { readonly type: 'wrong message'; readonly message: string }
+  /** These three are about one lock. A write is not fenced if one of a former holder took effect. */
+  | {
+      readonly type: 'token not growing' | 'two holders' | 'write not fenced';
+      readonly lock: string;
+      readonly message: string;
+    }
+  /** A watcher missed a change, or got it twice, in part or out of order. */
+  | { readonly type: 'wrong change'; readonly message: string }
   | { readonly type: 'replicas differ'; readonly message: string }
   /** The cluster did not serve again after all faults had ended. */
   | { readonly type: 'no recovery'; readonly message: string }
@@ -43,6 +52,8 @@ export interface TortureRun {
   readonly healedMs: number;
   readonly endedMs: number;
   readonly operations: readonly RunOperation[];
+  /** What the clients of locks and watchers did and saw. */
+  readonly coordination: readonly CoordinationRecord[];
   readonly faults: readonly FaultPeriod[];
   /** Empty for an engine without leaders. */
   readonly leaders: readonly LeaderPeriod[];

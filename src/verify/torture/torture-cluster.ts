@@ -20,8 +20,16 @@ import { FaultLog } from './cluster/fault-log.js';
 import { readFinally } from './cluster/final-reads.js';
 import { LostNodes } from './cluster/lost-nodes.js';
 import { endFaults, type MissingNode, recover } from './cluster/recover.js';
+import { CoordinationLoad } from './coordination/coordination-load.js';
+import type { CoordinationRecord } from './coordination/records.js';
 import { endLine, invocationLine } from './folder/history-lines.js';
-import { EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, type RunFolder } from './folder/run-folder.js';
+import {
+  COORDINATION_FILE,
+  EVENTS_FILE,
+  FAULTS_FILE,
+  HISTORY_FILE,
+  type RunFolder,
+} from './folder/run-folder.js';
 import type { TorturePlan } from './plan.js';
 import type { Finding, Leader, RecordedRun } from './run.js';
 
@@ -68,6 +76,8 @@ class Torture {
   private readonly groups: readonly KeyGroup[];
   private readonly load: Load;
   private readonly subscribers: Subscribers;
+  private readonly coordination: CoordinationLoad;
+  private readonly coordinated: CoordinationRecord[] = [];
   private readonly lost = new LostNodes();
   private readonly firstMembers: readonly string[];
   private readonly events: ClusterEvent[] = [];
@@ -96,6 +106,16 @@ class Torture {
     this.groups = keyGroupsOf(backend, plan, prefix);
     this.load = new Load(backend, clientsOf(backend, plan, this.groups), this.log);
     this.subscribers = new Subscribers(backend, channelOf(prefix));
+    this.coordination = new CoordinationLoad({
+      backend,
+      prefix,
+      seed: plan.seed,
+      nowMs: () => this.nowMs(),
+      record: (record) => {
+        this.coordinated.push(record);
+        folder.add(COORDINATION_FILE, record);
+      },
+    });
   }
 
   async run(): Promise<RecordedRun> {
@@ -117,6 +137,7 @@ class Torture {
     const firstLeader = leader === null || term === null ? null : { leader, term };
     await this.saveBeginning(firstLeader);
     const background = [this.guard(this.load.start()), this.guard(this.observe())];
+    if (plan.workload === 'all') background.push(this.guard(this.coordination.run(this.ending.signal)));
     if (plan.workload === 'all' && backend.traits.hasSharedLog)
       background.push(this.guard(this.subscribers.run(this.ending.signal)));
     await this.guard(this.work());
@@ -165,6 +186,7 @@ class Torture {
     const { backend, isShared } = this.request;
     const { signal } = this;
     await this.strike();
+    this.coordination.stop();
     await this.load.stop();
     // Without all of its nodes, the cluster cannot be healthy.
     if (this.observed.length === 0 && this.incomplete === null) {
@@ -180,6 +202,7 @@ class Torture {
     const reads = this.groups.flatMap((group) => group.reads);
     const unread = await readFinally(backend, reads, this.log, { timeoutMs, signal });
     if (unread > 0) this.incomplete ??= `${unread} keys could not be read at the end.`;
+    if (this.observed.length === 0 && this.incomplete === null) await this.coordination.catchUp(signal);
   }
 
   /** All faults have ended when it returns, unless an interruption ends the cluster anyway. */
@@ -258,6 +281,7 @@ class Torture {
       healedMs: this.healedMs ?? endedMs,
       endedMs,
       operations: this.log.operations,
+      coordination: this.coordinated,
       faults,
       firstLeader,
       events: this.events,

@@ -37,6 +37,10 @@ function formatFinding(finding: Finding, run: TortureRun): string | null {
     case 'no recovery':
       return `The cluster did not recover after the last fault had ended. ${finding.message}\n`;
     case 'wrong message':
+    case 'token not growing':
+    case 'two holders':
+    case 'write not fenced':
+    case 'wrong change':
     case 'two leaders':
     case 'node lost':
       return `${finding.message}\n`;

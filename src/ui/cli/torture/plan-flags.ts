@@ -74,7 +74,7 @@ export const tortureFlags = {
     options: WORKLOAD_NAMES,
     default: 'all',
     description:
-      'What the clients use: only strings, or all, which adds collections, scripts, blocking pops and messages.',
+      'What the clients use: only strings, or all, which adds collections, scripts, blocking pops, messages, locks and watchers.',
     helpValue: 'NAME',
   })(),
   faults: custom<readonly string[]>({ parse: reading(parseFaults) })({

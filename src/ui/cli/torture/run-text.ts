@@ -3,7 +3,7 @@
 import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import type { Paint } from '../../../base/text/paint.js';
-import { figuresOf } from '../../../verify/torture/figures.js';
+import { type CoordinationFigures, figuresOf } from '../../../verify/torture/figures.js';
 import type { TortureRun } from '../../../verify/torture/run.js';
 import type { TortureProgress } from '../../../verify/torture/torture-cluster.js';
 import { formatFindings } from './finding-text.js';
@@ -31,11 +31,12 @@ function formatVerdict({ reason, verdict }: TortureRun, paint: Paint): string {
 }
 
 function formatFigures(run: TortureRun): string {
-  const { faults, leadership, operations, outcomes } = figuresOf(run);
+  const { coordination, faults, leadership, operations, outcomes } = figuresOf(run);
   const { acknowledged, refused, unknown } = outcomes;
   const lines = [
     `${run.nodes.length} nodes with ${run.engine}, seed ${run.seed}, ${durationText(run.endedMs)}`,
     `${formatCount(operations, 'operation')}: ${formatNumber(acknowledged)} acknowledged, ${formatNumber(refused)} refused, ${formatNumber(unknown)} of unknown outcome`,
+    ...(coordination === null ? [] : coordinationLines(coordination)),
     formatCount(faults, 'fault') +
       (leadership === null ? '' : `, ${formatCount(leadership.elections, 'election')}`),
     ...(leadership === null || leadership.gapsMs === 0
@@ -45,6 +46,13 @@ function formatFigures(run: TortureRun): string {
         ]),
   ];
   return lines.map((line) => `${line}\n`).join('');
+}
+
+function coordinationLines(figures: CoordinationFigures): readonly string[] {
+  const { compactedWatches, fencedWrites, grants, pausedHolders, revisions } = figures;
+  const locks = `${formatCount(grants, 'lock')} granted: ${formatCount(pausedHolders, 'holder')} paused, ${formatCount(fencedWrites, 'write')} fenced off`;
+  const watched = `${formatCount(revisions, 'revision')} watched, ${formatNumber(compactedWatches)} times COMPACTED`;
+  return revisions === 0 ? [locks] : [locks, watched];
 }
 
 /** The progress line. */

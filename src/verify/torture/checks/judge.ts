@@ -6,6 +6,8 @@ import type { CheckBounds, CheckResult, ExceededBound } from '../../check/verdic
 import { historyOf } from '../../workload/operation-log.js';
 import { findSharedTerms } from '../cluster/election-safety.js';
 import { leaderPeriods } from '../cluster/leader-periods.js';
+import { judgeLocks } from '../coordination/judge-locks.js';
+import { judgeWatches } from '../coordination/judge-watches.js';
 import type { Finding, RecordedRun, RunOperation, TortureRun } from '../run.js';
 import { judgeFinalValues } from './final-values.js';
 
@@ -23,7 +25,7 @@ export async function judge(
   onProgress: (progress: CheckProgress) => void,
 ): Promise<TortureRun> {
   const { events, firstLeader, incomplete, observed, ...run } = recorded;
-  const { faults, operations } = run;
+  const { coordination, faults, operations } = run;
   const startedMs = performance.now();
   const elapsedMs = (): number => performance.now() - startedMs;
   const check = checkInSlices(historyOf(operations), { ...limits, elapsedMs });
@@ -31,6 +33,8 @@ export async function judge(
   const findings = [
     ...orderFindings(result),
     ...valueFindings(recorded),
+    ...judgeLocks(coordination, faults),
+    ...judgeWatches(coordination),
     ...findSharedTerms(events),
     ...observed,
   ];

@@ -18,9 +18,10 @@ import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { HistoryError } from '../../check/history.js';
 import { objectOf, readCommand, readResponse, readTime } from '../../check/read-json.js';
 import type { OpenOperation } from '../../workload/operation-log.js';
+import { COORDINATION_RECORD } from '../coordination/records.js';
 import type { Finding, Outcome, RecordedRun, RunOperation } from '../run.js';
 import { TYPES } from './history-lines.js';
-import { EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, RESULT_FILE } from './run-folder.js';
+import { COORDINATION_FILE, EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, RESULT_FILE } from './run-folder.js';
 
 /** These findings cannot be derived from the other files. */
 const OBSERVED: readonly string[] = ['replicas differ', 'no recovery', 'node lost', 'wrong message'];
@@ -50,10 +51,12 @@ const EVENT = v.pipe(
 export async function readRun(path: string): Promise<RecordedRun> {
   const result = readResult(path);
   const { engine, incomplete, nodes, seed, startedAt } = result;
-  const [history, faults, events] = await Promise.all([
+  const coordinationFile = join(path, COORDINATION_FILE);
+  const [history, faults, events, coordination] = await Promise.all([
     readHistory(join(path, HISTORY_FILE)),
     listOf(FAULT, join(path, FAULTS_FILE)),
     listOf(EVENT, join(path, EVENTS_FILE)),
+    existsSync(coordinationFile) ? listOf(COORDINATION_RECORD, coordinationFile) : [],
   ]);
   const endedMs = result.endedMs ?? history.endedMs;
   return {
@@ -65,6 +68,7 @@ export async function readRun(path: string): Promise<RecordedRun> {
     endedMs,
     healedMs: result.healedMs ?? endedMs,
     operations: history.operations,
+    coordination,
     faults: faults.toSorted((one, other) => one.fromMs - other.fromMs),
     firstLeader: result.leaders.find(({ fromMs }) => fromMs === 0) ?? null,
     events,

@@ -11,12 +11,14 @@ export const RESULT_FILE = 'result.json';
 export const HISTORY_FILE = 'history.ndjson';
 export const FAULTS_FILE = 'faults.ndjson';
 export const EVENTS_FILE = 'events.ndjson';
+/** Only runs with clients of locks have it. */
+export const COORDINATION_FILE = 'coordination.ndjson';
 export const TIMELINE_FILE = 'timeline.html';
 const LOGS_FOLDER = 'logs';
 /** A link to the newest run. */
 export const LATEST = 'latest';
 
-type LineFile = typeof HISTORY_FILE | typeof FAULTS_FILE | typeof EVENTS_FILE;
+type LineFile = typeof HISTORY_FILE | typeof FAULTS_FILE | typeof EVENTS_FILE | typeof COORDINATION_FILE;
 
 /** The content of `result.json`, or at least this. */
 export interface SavedResult

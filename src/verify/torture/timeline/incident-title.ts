@@ -20,6 +20,14 @@ export function incidentTitle(finding: Finding, last: LastOperation | null): str
       return `Key ${clipped(toPrintable(finding.key))} has the wrong final value`;
     case 'wrong message':
       return 'A subscriber received a wrong message';
+    case 'token not growing':
+      return `The tokens of lock ${clipped(toPrintable(finding.lock))} did not grow`;
+    case 'two holders':
+      return `Lock ${clipped(toPrintable(finding.lock))} had two holders`;
+    case 'write not fenced':
+      return `A former holder of lock ${clipped(toPrintable(finding.lock))} could write`;
+    case 'wrong change':
+      return 'A watcher did not get every change once and in order';
     case 'replicas differ':
       return 'The replicas are not equal';
     case 'no recovery':

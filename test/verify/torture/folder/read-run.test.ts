@@ -7,9 +7,11 @@ import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import type { FaultPeriod } from '../../../../src/cluster/schedule/schedule.js';
 import type { ClusterEvent } from '../../../../src/contracts/trace/events.js';
 import type { HistoryCommand } from '../../../../src/verify/check/history.js';
+import { judge } from '../../../../src/verify/torture/checks/judge.js';
 import { endLine, invocationLine } from '../../../../src/verify/torture/folder/history-lines.js';
 import { readRun } from '../../../../src/verify/torture/folder/read-run.js';
 import {
+  COORDINATION_FILE,
   EVENTS_FILE,
   FAULTS_FILE,
   HISTORY_FILE,
@@ -66,7 +68,7 @@ it('reads what was written', async () => {
   expect(await readRun(folder.path)).toEqual({
     ...{ engine: 'raft', nodes: ['n1', 'n2', 'n3'], seed: 7, startedAt: 1000, healedMs: 7, endedMs: 7 },
     operations: [...log.operations, { ...open, outcome: 'unknown', response: null }],
-    ...{ faults: [FAULT], events: [EVENT], observed: [], incomplete: RESULT.incomplete },
+    ...{ faults: [FAULT], events: [EVENT], observed: [], coordination: [], incomplete: RESULT.incomplete },
     firstLeader: RESULT.leaders[0],
   });
 });
@@ -78,6 +80,27 @@ it('keeps the findings that only the run itself could make', async () => {
     ...{ healedMs: 5, endedMs: 6, findings: [{ type: 'not linearizable' }, lost] },
   });
   expect(await readRun(folder.path)).toMatchObject({ healedMs: 5, endedMs: 6, observed: [lost] });
+});
+
+it('reads the records of locks and watchers, and judges them again', async () => {
+  const { folder } = await savedRun();
+  const hold = {
+    type: 'hold',
+    client: 'h1',
+    lock: 'l',
+    token: 5,
+    askedMs: 0,
+    fromMs: 1,
+    untilMs: 2,
+    isPaused: false,
+  };
+  const end = { type: 'watch end', watch: 'w1.1', atMs: 3, count: 1 };
+  for (const record of [hold, { ...hold, fromMs: 3, untilMs: 4 }, end]) folder.add(COORDINATION_FILE, record);
+  await folder.flush();
+  const limits = { timeMs: 60_000, memoryBytesMax: 2 ** 28 };
+  const { findings, verdict } = await judge(await readRun(folder.path), limits, () => undefined);
+  expect(verdict).toBe('Illegal');
+  expect(findings.map(({ type }) => type)).toEqual(['token not growing', 'wrong change']);
 });
 
 it('ignores half a line at the end, and rejects one before it', async () => {

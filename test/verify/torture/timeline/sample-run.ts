@@ -42,7 +42,15 @@ export function sampleRun(options: SampleOptions = {}): TortureRun {
   const result = hasStaleRead ? checkHistory(historyOf(operations)) : LEGAL;
   return {
     ...{ engine: 'raft', nodes: NODES, seed, startedAt: Date.UTC(2026, 0, 15, 9, 30) },
-    ...{ healedMs: durationMs - 4000, endedMs: durationMs, operations, faults, leaders, reason: null },
+    ...{
+      healedMs: durationMs - 4000,
+      endedMs: durationMs,
+      operations,
+      coordination: [],
+      faults,
+      leaders,
+      reason: null,
+    },
     verdict: result.verdict,
     findings: result.verdict === 'Illegal' ? [{ type: 'not linearizable', violation: result.violation }] : [],
   };
@@ -223,6 +231,6 @@ export function busyRun(count: number, clients: number): TortureRun {
   });
   return {
     ...{ engine: 'paxos', nodes: ['n1'], seed: 1, startedAt: 0, healedMs: 0, endedMs: durationMs },
-    ...{ operations, faults: [], leaders: [], verdict: 'Ok', reason: null, findings: [] },
+    ...{ operations, coordination: [], faults: [], leaders: [], verdict: 'Ok', reason: null, findings: [] },
   };
 }

@@ -1,0 +1,121 @@
+/** Judges what the clients of locks recorded. Of each kind of violation, it reports the first for each lock. */
+import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
+import type { Finding } from '../run.js';
+import { type CoordinationRecord, type FencedWrite, type Hold, timeText } from './records.js';
+
+/** A fault is recorded a moment after it has taken effect. */
+const FAULT_MARGIN_MS = 1000;
+
+export function judgeLocks(
+  records: readonly CoordinationRecord[],
+  faults: readonly FaultPeriod[],
+): readonly Finding[] {
+  const allHolds = records.filter((record) => record.type === 'hold').sort(byStart);
+  const allWrites = records.filter((record) => record.type === 'fenced write').sort(byStart);
+  const fastClocks = faults.filter(isFastClock);
+  // A lease promises nothing while a node's clock runs fast. Tokens and fences still do.
+  const isReliable = ({ askedMs, fromMs, untilMs }: Hold): boolean =>
+    fromMs < untilMs &&
+    !fastClocks.some((fault) => fault.fromMs - FAULT_MARGIN_MS <= untilMs && askedMs <= fault.untilMs);
+  return [...new Set([...allHolds, ...allWrites].map(({ lock }) => lock))].flatMap((lock) => {
+    const holds = allHolds.filter((hold) => hold.lock === lock);
+    const writes = allWrites.filter((write) => write.lock === lock);
+    const problems = [
+      ['token not growing', findLowToken(holds, isReliable)],
+      ['two holders', findOverlap(holds.filter(isReliable))],
+      ['write not fenced', findLateWrite(holds, writes) ?? findOverwrite(writes)],
+    ] as const;
+    return problems.flatMap(([type, problem]): Finding[] =>
+      problem === null ? [] : [{ type, lock, message: `Lock ${lock}: ${problem}.` }],
+    );
+  });
+}
+
+function isFastClock({ text }: FaultPeriod): boolean {
+  const [, rate] = /--drift[ =]+(\S+)/.exec(text) ?? [];
+  return rate !== undefined && !(Number(rate) <= 1);
+}
+
+function findLowToken(holds: readonly Hold[], isReliable: (hold: Hold) => boolean): string | null {
+  const highestBefore = highestTokens(holds, ({ fromMs }) => fromMs);
+  const byToken = new Map<number, Hold>();
+  for (const hold of holds) {
+    // Without a lease, a grant may have been overtaken on its way to the client.
+    const earlier = byToken.get(hold.token) ?? highestBefore(isReliable(hold) ? hold.fromMs : hold.askedMs);
+    if (earlier !== null && earlier.token >= hold.token)
+      return `${grantText(hold)}, after ${grantText(earlier)}`;
+    byToken.set(hold.token, hold);
+  }
+  return null;
+}
+
+function findOverlap(holds: readonly Hold[]): string | null {
+  for (const [place, hold] of holds.entries()) {
+    const former = holds[place - 1];
+    if (former !== undefined && hold.fromMs < former.untilMs)
+      return `${grantText(hold)}, while ${former.client} held it with the token ${former.token} until ${timeText(former.untilMs)}`;
+  }
+  return null;
+}
+
+/** A write that took effect although it was sent after the next grant, or was answered with FENCED. */
+function findLateWrite(holds: readonly Hold[], writes: readonly FencedWrite[]): string | null {
+  const highestBefore = highestTokens(holds, ({ fromMs }) => fromMs);
+  const seen = new Set(writes.map(({ replaced }) => replaced));
+  for (const write of writes) {
+    if (write.outcome !== 'acknowledged' && !seen.has(write.value)) continue;
+    if (write.outcome === 'fenced') return `${writeText(write)} was answered with FENCED, but took effect`;
+    const newer = highestBefore(write.fromMs);
+    if (newer !== null && newer.token > write.token)
+      return `${writeText(write)} was accepted after ${grantText(newer)}`;
+  }
+  return null;
+}
+
+/** A write that was sent in time, but took effect after one of a later holder. */
+function findOverwrite(writes: readonly FencedWrite[]): string | null {
+  const acknowledged = writes.filter(({ outcome }) => outcome === 'acknowledged');
+  const highestBefore = highestTokens(acknowledged, ({ untilMs }) => untilMs);
+  for (const write of acknowledged) {
+    if (write.replaced === null) continue;
+    const found = Number.parseInt(write.replaced, 10);
+    if (found > write.token) return `${writeText(write)} replaced one with the token ${found}`;
+    const newer = highestBefore(write.fromMs);
+    if (newer !== null && newer.token > found)
+      return `${writeText(write)} found one with the token ${found}, which is older than ${writeText(newer)}`;
+  }
+  return null;
+}
+
+/** Returns a function that finds the item with the highest token before a time. */
+function highestTokens<Item extends { readonly token: number }>(
+  items: readonly Item[],
+  timeOf: (item: Item) => number,
+): (beforeMs: number) => Item | null {
+  const rising: Item[] = [];
+  for (const item of items.toSorted((one, other) => timeOf(one) - timeOf(other))) {
+    if (item.token > (rising.at(-1)?.token ?? 0)) rising.push(item);
+  }
+  return (beforeMs) => {
+    let [low, high] = [0, rising.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const item = rising[middle];
+      if (item !== undefined && timeOf(item) < beforeMs) low = middle + 1;
+      else high = middle;
+    }
+    return rising[low - 1] ?? null;
+  };
+}
+
+function byStart(one: { readonly fromMs: number }, other: { readonly fromMs: number }): number {
+  return one.fromMs - other.fromMs;
+}
+
+function grantText({ client, fromMs, token }: Hold): string {
+  return `${client} got the token ${token} at ${timeText(fromMs)}`;
+}
+
+function writeText({ client, fromMs, token }: FencedWrite): string {
+  return `the write of ${client} with the token ${token} at ${timeText(fromMs)}`;
+}

@@ -1,0 +1,34 @@
+/** What the clients of locks and watchers need of a run. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Random } from '../../../base/random/random.js';
+import type { Backend } from '../../../cluster/api/backend.js';
+import type { Keys } from '../../../cluster/api/keys.js';
+import type { CoordinationRecord } from './records.js';
+
+/** After an error. */
+export const RETRY_MS = 200;
+const ANSWER_MS_MAX = 3000;
+
+export interface Scene {
+  readonly backend: Pick<Backend, 'keys' | 'nodes' | 'patienceMs' | 'traits'>;
+  /** Begins the name of every key and lock. */
+  readonly prefix: string;
+  readonly seed: number;
+  readonly nowMs: () => number;
+  readonly record: (record: CoordinationRecord) => void;
+}
+
+/** A client asks the first of its nodes first. So these leave out some, or all clients would gather at one node. */
+export function someNodes({ backend }: Scene, random: Random): readonly string[] {
+  const ids = backend.nodes.map(({ id }) => id);
+  return ids.slice(random.integer(0, ids.length - 1));
+}
+
+export function openKeys({ backend }: Scene, nodes: readonly string[] | null): Promise<Keys> {
+  return backend.keys({ nodes, consistency: 'linearizable', timeoutMs: ANSWER_MS_MAX });
+}
+
+/** Ends early, without an error, once `signal` is aborted. */
+export function pause(ms: number, signal: AbortSignal): Promise<void> {
+  return sleep(ms, undefined, { signal }).catch(() => undefined);
+}
