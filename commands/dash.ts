@@ -9,7 +9,7 @@ import { loadDashboard } from '../src/ui/dashboard/load.js';
 export default class Dash extends BaseCommand {
   static override summary = 'Watch and control a cluster live.';
   static override description =
-    `Shows the leader, the log of every node, the network between them, and events as they happen. Keys kill, pause, start and stop nodes, and split the network; press ? for the full list. The cluster keeps running when you quit.
+    `Shows the leader, the log of every node, the network between them, locks, and events as they happen. Keys kill, pause, start and stop nodes, and split the network; press ? for the full list. The cluster keeps running when you quit.
 
 In a pipe, prints one event per line; with --json, as JSON.`;
   static override examples = [
@@ -28,7 +28,7 @@ In a pipe, prints one event per line; with --json, as JSON.`;
     const { flags } = await this.parse(Dash);
     const backend = this.backend(flags);
     const { LiveSource } = await import('../src/ui/dashboard/live/live-source.js');
-    const source = new LiveSource(backend);
+    const source = new LiveSource(backend, () => this.clusters.open(backend.name));
     const { isTerminal, printDashboard } = await import('../src/ui/dashboard/plain/print-dashboard.js');
     if (this.jsonEnabled() || !isTerminal(process)) {
       await this.follow((signal) =>

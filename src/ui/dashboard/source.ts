@@ -1,4 +1,5 @@
 /** The source of a dashboard's data: a live cluster or a replay. The views do not depend on which. */
+import type { Coordination } from './model/coordination.js';
 import type { Inspection, Membership, Observation, RegisterInspection } from './model/observation.js';
 
 export interface DashboardSource {
@@ -13,6 +14,17 @@ export interface DashboardSource {
   readonly inspect: ((node: string) => Promise<Inspection>) | null;
   /** Fetches some Paxos registers, that of `key` first unless `key` is empty. Null if the source has none. */
   readonly inspectRegisters: ((key: string) => Promise<readonly RegisterInspection[]>) | null;
+  /** Left out if the source knows no locks and changes. */
+  readonly coordination?: CoordinationFeed;
+}
+
+export interface CoordinationFeed {
+  /** Keeps `current` up to date, until the returned function is called. For one caller at a time. */
+  follow(): () => void;
+  /** Returns the same object until it has changed. */
+  readonly current: () => Coordination;
+  /** Returns a function that unsubscribes. */
+  readonly subscribe: (listener: () => void) => () => void;
 }
 
 /** Text under the header of a dashboard, from a guided tour or a replay. It may change at any time. */

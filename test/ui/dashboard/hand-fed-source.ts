@@ -8,12 +8,13 @@ import { History } from '../../../src/ui/dashboard/model/history.js';
 import type { Membership, Observation } from '../../../src/ui/dashboard/model/observation.js';
 import { Recording } from '../../../src/ui/dashboard/replay/recording.js';
 import type { Replay } from '../../../src/ui/dashboard/replay/replay.js';
-import type { DashboardSource } from '../../../src/ui/dashboard/source.js';
+import type { CoordinationFeed, DashboardSource } from '../../../src/ui/dashboard/source.js';
 import { DashboardStore } from '../../../src/ui/dashboard/store.js';
 import { membership, NOON_MS } from './cluster.js';
 
 class HandFedSource implements DashboardSource {
   feed: (observation: Observation) => void = () => undefined;
+  coordination?: CoordinationFeed;
 
   constructor(
     readonly membership: Membership,

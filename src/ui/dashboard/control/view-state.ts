@@ -3,7 +3,7 @@ import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import type { EditedLine } from './line-editor.js';
 
-export const VIEWS = ['overview', 'log', 'links', 'timeline', 'ring', 'messages'] as const;
+export const VIEWS = ['overview', 'log', 'links', 'timeline', 'ring', 'messages', 'locks'] as const;
 export type View = (typeof VIEWS)[number];
 
 /** What the second view shows: depends on where an engine keeps its data. */

@@ -8,12 +8,19 @@ import type {
 } from '../../../cluster/api/observation.js';
 import type { Observing } from '../../../cluster/api/watch.js';
 import type { DashboardSource } from '../source.js';
+import { LiveCoordination } from './live-coordination.js';
 
 export class LiveSource implements DashboardSource {
   readonly membership: Membership;
+  readonly coordination: LiveCoordination;
   private observing: Promise<Observing> | null = null;
 
-  constructor(private readonly backend: Backend) {
+  /** `reopen` finds the cluster that has the name at the moment. */
+  constructor(
+    private readonly backend: Backend,
+    reopen = (): Backend => backend,
+  ) {
+    this.coordination = new LiveCoordination(reopen);
     const { clusterId, engine, name, nodes } = backend;
     this.membership = {
       cluster: name,
@@ -30,7 +37,10 @@ export class LiveSource implements DashboardSource {
   start(observe: (observation: Observation) => void): () => void {
     const observing = this.backend.watch.observe(observe);
     this.observing = observing;
-    return () => void observing.then((one) => one.close());
+    return () => {
+      this.coordination.close();
+      void observing.then((one) => one.close());
+    };
   }
 
   showMessages(isShown: boolean): void {

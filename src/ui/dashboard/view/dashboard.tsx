@@ -10,6 +10,7 @@ import { subjectOf, type ViewState } from '../control/view-state.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import type { Caption } from '../source.js';
 import type { DashboardStore } from '../store.js';
+import { LocksView } from './coordination/locks-view.js';
 import { Help } from './help.js';
 import { Lines } from './lines.js';
 import { MessagesView } from './messages-view.js';
@@ -53,6 +54,7 @@ const VIEW_COMPONENTS = {
   timeline: TimelineView,
   ring: RingView,
   messages: MessagesView,
+  locks: LocksView,
 } as const;
 
 export function Dashboard({ store, controller, caption }: DashboardProps): ReactElement {

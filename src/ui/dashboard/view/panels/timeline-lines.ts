@@ -15,13 +15,16 @@ const COLOURS: Readonly<Partial<Record<Tone, Colour>>> = {
   action: 'cyan',
 };
 
-/** Entries that contain `filter`, ignoring case; with a leading `!`, entries that do not contain the rest. */
-export function filteredEntries(state: ClusterState, filter: string): readonly TimelineEntry[] {
-  const { entries } = state.timeline;
+/** Whether the text contains `filter`, ignoring case; with a leading `!`, whether it does not contain the rest. */
+export function passesFilter(text: string, filter: string): boolean {
   const isInverse = filter.startsWith('!');
   const wanted = (isInverse ? filter.slice(1) : filter).toLowerCase();
-  if (wanted === '') return entries;
-  return entries.filter((entry) => sentenceOf(entry).toLowerCase().includes(wanted) !== isInverse);
+  return wanted === '' || text.toLowerCase().includes(wanted) !== isInverse;
+}
+
+export function filteredEntries(state: ClusterState, filter: string): readonly TimelineEntry[] {
+  const { entries } = state.timeline;
+  return filter === '' ? entries : entries.filter((entry) => passesFilter(sentenceOf(entry), filter));
 }
 
 /** Up to `rows` lines, ending `scroll` entries before the newest. */
