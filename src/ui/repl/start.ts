@@ -36,6 +36,7 @@ async function startBatch(basis: ReplBasis, request: ReplRequest): Promise<numbe
   const session = openSession({
     ...basis,
     settings,
+    isScript: true,
     isColoured: false,
     isShown: process.stdout.isTTY === true,
     progressStream: null,

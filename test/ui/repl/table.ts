@@ -38,6 +38,7 @@ export const verbs = new Verbs({
     entry('get', ['key'], [AT, flag('consistency', 'LEVEL', ['linearizable', 'stale'])]),
     entry('leader show', []),
     entry('leader transfer', ['node']),
+    entry('lock', ['name', 'command?*'], [AT, flag('ttl', 'TIME')]),
     entry('logs', ['nodes?*'], [flag('follow')]),
     entry('move', [], [flag('from', 'CLUSTER'), flag('to', 'CLUSTER')]),
     entry('node kill', ['selector']),
@@ -49,6 +50,7 @@ export const verbs = new Verbs({
     entry('sim bugs', []),
     entry('status', [], [flag('watch')]),
     entry('wait', [], [flag('for', 'CONDITION')]),
+    entry('watch', ['key?', 'command?*'], [AT, flag('prefix', 'TEXT')]),
   ],
   standalone: ['demo'],
 });

@@ -8,6 +8,7 @@ import { toText } from '../../../base/text/binary-text.js';
 import { unknownCommand } from '../../cli/command-not-found.js';
 import { type CommandEntry, worksOnKeys } from '../../cli/command-table.js';
 import { FoldedArguments } from '../../cli/flags/folded-arguments.js';
+import { meansRedis } from './shared-names.js';
 import type { Verbs } from './verbs.js';
 
 export type Request =
@@ -28,7 +29,12 @@ const HELP_FLAGS = ['--help', '-h'];
  * Conclave commands are lowercase; everything else is sent to a node unchanged. Between MULTI and EXEC, names
  * that both conclave and Redis have mean the Redis command. Throws usage errors.
  */
-export function interpret(words: readonly BinaryString[], verbs: Verbs, inTransaction: boolean): Request {
+export function interpret(
+  words: readonly BinaryString[],
+  verbs: Verbs,
+  inTransaction: boolean,
+  isScript = false,
+): Request {
   const texts = words.map(toText);
   const [first = '', ...rest] = texts.map((text) => text ?? '');
   if (words.length === 0) return { kind: 'nothing' };
@@ -46,6 +52,7 @@ export function interpret(words: readonly BinaryString[], verbs: Verbs, inTransa
   if (found === null) return notAVerb(words, [first, ...rest], verbs);
   const { entry, length } = found;
   if (asksForHelp([first, ...rest])) return { kind: 'help', about: [entry.name] };
+  if (meansRedis(entry, rest, isScript)) return { kind: 'redis', words };
   if (!inTransaction || !worksOnKeys(entry))
     return { kind: 'verb', entry, argv: argumentsOf(texts.slice(length)) };
   if (redisSyntax(first) !== undefined) return { kind: 'redis', words };

@@ -1,12 +1,13 @@
 /** Decides whether a command could end after some words, or still needs a value. */
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { typedVerb } from '../prompt/typed-verb.js';
+import { meansRedis } from './shared-names.js';
 import type { Verbs } from './verbs.js';
 
 /** An unknown command counts as complete. */
 export function isComplete(words: readonly string[], verbs: Verbs): boolean {
   const found = verbs.find(words);
-  if (found === null) return isCompleteForRedis(words);
+  if (found === null || meansRedis(found.entry, words.slice(1), true)) return isCompleteForRedis(words);
   const { entry, length } = found;
   const { argumentCount, openFlag } = typedVerb(entry, words.slice(length));
   if (openFlag !== null || argumentCount < entry.arguments.filter(({ isRequired }) => isRequired).length)

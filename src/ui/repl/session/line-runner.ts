@@ -58,7 +58,7 @@ export class LineRunner {
     let leaves = false;
     try {
       const { repetitions, words } = parseLine(line, this.verbs);
-      const request = interpret(words, this.verbs, this.redis.inTransaction);
+      const request = interpret(words, this.verbs, this.redis.inTransaction, this.options.isScript);
       leaves = request.kind === 'leave';
       for (let left = repetitions; left > 0 && run.exitCode === 0 && !run.signal.aborted; left -= 1) {
         await this.timed(run, request);
@@ -116,6 +116,8 @@ export class LineRunner {
         return changeSetting(run, request, this.options, this.redis);
       case 'verb': {
         const { entry, argv } = request;
+        if (entry.name === 'watch' && argv.length === 1)
+          run.remark('Ctrl-C ends this watch. Before a transaction, type WATCH in capitals.');
         await table.run(entry.name, [...flagsOf(settings, entry, argv), ...argv], run);
         return;
       }

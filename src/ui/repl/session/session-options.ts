@@ -11,6 +11,8 @@ export interface SessionOptions {
   readonly settings: SettingValues;
   /** The timeout of a Redis command unless `.timeout` is set. */
   readonly timeoutMs: number;
+  /** The lines come from a file, a pipe or `-e`. */
+  readonly isScript?: boolean;
   readonly isColoured: boolean;
   /** Answers are shown on a terminal. */
   readonly isShown: boolean;
