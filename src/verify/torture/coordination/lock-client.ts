@@ -82,7 +82,7 @@ export class LockClient {
   private async sleepThroughLease(former: Keys, held: HeldLock): Promise<void> {
     const { lock, random, scene, signal } = this;
     former.close();
-    await pause(random.between(LEASE_MS, 2 * LEASE_MS), signal);
+    await pause(random.between(1.25 * LEASE_MS, 2.5 * LEASE_MS), signal);
     if (signal.aborted) return;
     const keys = await openKeys(scene, someNodes(scene, random));
     try {
