@@ -76,6 +76,7 @@ const cli = {
   'remove-ephemeral': 'src/cluster/local/ephemeral/remove-ephemeral.ts',
   'library-worker': 'src/cluster/library/worker.ts',
   'program-thread': 'src/ui/cli/run/program-thread.ts',
+  'guard-process': 'src/ui/cli/locks/guard-process.ts',
   'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
   'bench-worker': 'src/verify/bench/load/worker.ts',
   'bench-answering-server': 'src/verify/bench/answering/server.ts',

@@ -3,6 +3,7 @@ import { string } from '@oclif/core/args';
 import { toBinary } from '../src/base/text/binary-text.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
 
 export default class Del extends KeyCommand {
   static override summary = 'Delete keys.';
@@ -14,12 +15,12 @@ export default class Del extends KeyCommand {
     keys: string({ required: true, multiple: true, ignoreStdin: true, description: 'Keys to delete.' }),
   };
 
-  static override flags = { ...atFlag };
+  static override flags = { ...atFlag, ...fenceFlag };
 
   async run(): Promise<{ deleted: number }> {
     const { args, flags } = await this.parse(Del);
     const keys = args.keys.map(toBinary);
-    const deleted = await withKeys(this.access(flags), (cluster) => cluster.delete(keys));
+    const deleted = await withKeys(this.access(flags), (cluster) => cluster.delete(keys, flags.fence));
     this.print(`${deleted}\n`);
     return { deleted };
   }

@@ -6,6 +6,7 @@ import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { reading } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { parseIncrement } from '../src/ui/cli/keys/key-operations.js';
+import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
 
 export default class Incr extends KeyCommand {
   static override summary = 'Increment a number and print the result.';
@@ -18,6 +19,7 @@ export default class Incr extends KeyCommand {
   };
   static override flags = {
     ...atFlag,
+    ...fenceFlag,
     by: custom<string>({ parse: reading(parseIncrement) })({
       default: '1',
       description: 'Amount to add; negative to subtract.',
@@ -28,7 +30,7 @@ export default class Incr extends KeyCommand {
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Incr);
     const key = toBinary(args.key);
-    const value = await withKeys(this.access(flags), (keys) => keys.increment(key, flags.by));
+    const value = await withKeys(this.access(flags), (keys) => keys.increment(key, flags.by, flags.fence));
     this.print(`${value}\n`);
     return { ...toJsonField('key', key), value: Number.isSafeInteger(Number(value)) ? Number(value) : value };
   }

@@ -7,6 +7,7 @@ import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { durationFlag } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { putKey } from '../src/ui/cli/keys/key-operations.js';
+import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
 
 export default class Put extends KeyCommand {
   static override summary = 'Set the value of a key.';
@@ -17,8 +18,9 @@ If the command fails with UNKNOWN_OUTCOME, the value may or may not be written. 
   static override examples = [
     '<%= config.bin %> put greeting hello',
     '<%= config.bin %> put session abc --ttl 10s',
-    '<%= config.bin %> put lock me --if-absent --ttl 30s',
+    '<%= config.bin %> put owner me --if-absent',
     '<%= config.bin %> put counter 2 --if-value 1',
+    '<%= config.bin %> put price 12 --fence price:$CONCLAVE_FENCING_TOKEN',
     '<%= config.bin %> put photo - < photo.jpg',
   ];
 
@@ -33,6 +35,7 @@ If the command fails with UNKNOWN_OUTCOME, the value may or may not be written. 
 
   static override flags = {
     ...atFlag,
+    ...fenceFlag,
     ttl: durationFlag({
       description: 'Delete the key after this time, such as 500ms, 10s or 2m.',
       helpValue: 'TIME',
@@ -45,6 +48,7 @@ If the command fails with UNKNOWN_OUTCOME, the value may or may not be written. 
     const { args, flags } = await this.parse(Put);
     const access = this.access(flags);
     const options = {
+      fence: flags.fence,
       ttlMs: flags.ttl,
       ifAbsent: flags['if-absent'],
       ifValue: flags['if-value'] === undefined ? undefined : toBinary(flags['if-value']),

@@ -82,9 +82,9 @@ export interface Keys {
    * Returns how many of the keys existed. On engines without transactions, a failure may leave some of the
    * keys deleted.
    */
-  delete(keys: readonly BinaryString[]): Promise<number>;
+  delete(keys: readonly BinaryString[], fence?: Fence): Promise<number>;
   /** Returns the new value as text, since it has 64 bits; `by` is an integer. */
-  increment(key: BinaryString, by: string): Promise<string>;
+  increment(key: BinaryString, by: string, fence?: Fence): Promise<string>;
   /**
    * Up to `limit` keys that start with `prefix`, sorted. A key that exists during the whole scan is listed
    * exactly once; one that is created or deleted during the scan may be missing.

@@ -56,6 +56,8 @@ export interface HeldLock {
   readonly lost: AbortSignal;
   /** For how long the lease certainly lasts. It reads the clock, so it is right even directly after a pause of this process. */
   remainingMs(): number;
+  /** Brings `lost` up to date. After a pause of this process, its timer may not have fired yet. */
+  check(): void;
   /** Never rejects: if no node answers, the lease runs out by itself. */
   release(): Promise<void>;
 }

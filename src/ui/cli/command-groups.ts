@@ -9,20 +9,46 @@ export interface CommandGroup {
 export const COMMAND_GROUPS: readonly CommandGroup[] = [
   { title: 'Start here', names: ['demo', 'up', 'repl'] },
   {
-    title: 'Cluster',
-    names: ['status', 'wait', 'ls', 'env', 'doctor', 'recover', 'upgrade', 'down', 'attach', 'detach'],
+    title: 'Clusters and settings',
+    names: [
+      'status',
+      'wait',
+      'ls',
+      'env',
+      'doctor',
+      'recover',
+      'upgrade',
+      'down',
+      'attach',
+      'detach',
+      'config',
+      'autocomplete',
+    ],
   },
   {
-    title: 'Data',
-    names: ['put', 'get', 'del', 'incr', 'scan', 'watch', 'exec', 'backup', 'restore', 'move', 'snapshot'],
+    title: 'Keys and locks',
+    names: [
+      'put',
+      'get',
+      'del',
+      'incr',
+      'scan',
+      'exec',
+      'watch',
+      'lock',
+      'locks',
+      'elect',
+      'backup',
+      'restore',
+      'move',
+      'snapshot',
+    ],
   },
-  { title: 'Nodes and faults', names: ['node', 'leader', 'fault'] },
-  { title: 'Watch', names: ['dash', 'events', 'logs', 'trace'] },
+  { title: 'Break and observe', names: ['node', 'leader', 'fault', 'dash', 'events', 'logs', 'trace'] },
   {
     title: 'Learn and test',
     names: ['run', 'torture', 'bench', 'compare', 'ring', 'sim', 'check'],
   },
-  { title: 'Settings', names: ['config', 'autocomplete'] },
 ];
 
 export const EXAMPLES: readonly string[] = [

@@ -56,6 +56,7 @@ const BAD_VALUES: Readonly<Record<string, readonly string[]>> = {
   FILE: ['', ' '],
   NODE: ['', ' ', 'n1,n2', 'n 1'],
   NAME: ['', ' ', 'a/b', '../up'],
+  'NAME:TOKEN': ['', ' ', 'job', 'job:', ':7', 'job:-1', 'job:1.5', 'job:9007199254740992'],
   CLUSTER: ['', ' ', 'a/b', '../up'],
   LIST: ['', ' ', ',', 'a,,b'],
   'LIST|COUNT': ['', ' ', ',', '0', 'a:x'],

@@ -55,6 +55,10 @@ export class Lease implements HeldLock {
     return Math.max(0, this.endMs - performance.now());
   }
 
+  check(): void {
+    if (this.remainingMs() <= this.claim.ttlMs * LEASE_SHARE_LEFT_AT_LOSS) this.expire();
+  }
+
   release(): Promise<void> {
     this.stopRenewing();
     this.endMs = 0;
@@ -80,9 +84,7 @@ export class Lease implements HeldLock {
       setTimeout(action, Math.max(0, ms - performance.now()));
     this.timers = [
       at(sentMs + renewalMsOf(this.claim), () => void this.renew()),
-      at(this.endMs - ttlMs * LEASE_SHARE_LEFT_AT_LOSS, () =>
-        this.lose(`its lease of ${durationText(ttlMs)} could not be renewed in time`),
-      ),
+      at(this.endMs - ttlMs * LEASE_SHARE_LEFT_AT_LOSS, () => this.expire()),
     ];
   }
 
@@ -100,6 +102,10 @@ export class Lease implements HeldLock {
     } catch (error) {
       this.lose(errorMessage(error));
     }
+  }
+
+  private expire(): void {
+    this.lose(`its lease of ${durationText(this.claim.ttlMs)} could not be renewed in time`);
   }
 
   private stopRenewing(): void {

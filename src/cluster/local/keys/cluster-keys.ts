@@ -51,18 +51,18 @@ export class ClusterKeys implements Keys {
     const { fence, ifAbsent = false, ifValue, ttlMs } = options;
     const condition = ifAbsent ? ['NX'] : ifValue === undefined ? [] : ['IFEQ', ifValue];
     const expiry = ttlMs === undefined ? [] : ['PX', String(ttlMs)];
-    const command = ['SET', key, value, ...condition, ...expiry] as const;
-    return (await (fence === undefined ? this.sendForString(command) : this.fenced(fence, command))) !== null;
+    return (await this.sendForString(['SET', key, value, ...condition, ...expiry], fence)) !== null;
   }
 
-  async delete(keys: readonly BinaryString[]): Promise<number> {
-    if (this.traits.hasTransactions) return Number(await this.send(['DEL', ...keys]));
+  async delete(keys: readonly BinaryString[], fence?: Fence): Promise<number> {
+    if (this.traits.hasTransactions || fence !== undefined)
+      return Number(await this.sendUnder(fence, ['DEL', ...keys]));
     const replies = await this.sendForEach('DEL', keys);
     return replies.reduce<number>((total, reply) => total + Number(reply), 0);
   }
 
-  async increment(key: BinaryString, by: string): Promise<string> {
-    return String(await this.sendForString(['INCRBY', key, by]));
+  async increment(key: BinaryString, by: string, fence?: Fence): Promise<string> {
+    return String(await this.sendForString(['INCRBY', key, by], fence));
   }
 
   async scan(prefix: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]> {
@@ -127,9 +127,10 @@ export class ClusterKeys implements Keys {
   /** For a command whose first argument is a key. If that holds a collection, the error says which type. */
   private async sendForString(
     command: readonly [name: string, key: BinaryString, ...BinaryString[]],
+    fence?: Fence,
   ): Promise<Reply> {
     try {
-      return await this.send(command);
+      return await this.sendUnder(fence, command);
     } catch (error) {
       if (!(error instanceof UserError) || error.code !== 'WRONGTYPE') throw error;
       const type = replyText(await this.send(['TYPE', command[1]]).catch(() => null));
@@ -137,6 +138,10 @@ export class ClusterKeys implements Keys {
       const message = `The key ${toPrintable(command[1])} holds a ${type}, not a string. Nothing was done.`;
       throw new UserError(error.code, message, `Use the Redis commands of its type, such as ${READS[type]}.`);
     }
+  }
+
+  private sendUnder(fence: Fence | undefined, command: readonly BinaryString[]): Promise<Reply> {
+    return fence === undefined ? this.send(command) : this.fenced(fence, command);
   }
 
   private async valuesOf(keys: readonly BinaryString[]): Promise<readonly Reply[]> {

@@ -4,6 +4,7 @@ import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from '
 const DESCRIPTORS = '/proc/self/fd';
 
 interface ProcessFacts {
+  readonly parent: number;
   readonly group: number;
   /** Null while it runs; 0 if no signal ended it. */
   readonly endingSignal: number | null;
@@ -14,7 +15,11 @@ export function factsOf(pid: number): ProcessFacts | null {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    return { group: Number(fields[2]), endingSignal: fields[0] === 'Z' ? Number(fields[49]) & 0x7f : null };
+    return {
+      parent: Number(fields[1]),
+      group: Number(fields[2]),
+      endingSignal: fields[0] === 'Z' ? Number(fields[49]) & 0x7f : null,
+    };
   } catch {
     return null;
   }

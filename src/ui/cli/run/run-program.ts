@@ -42,9 +42,13 @@ export function checkCommand([name = '']: readonly string[]): void {
   }
 }
 
-/** `started`: called once the program runs. */
-export async function runProgram(order: ProgramOrder, started: () => void): Promise<ProgramEnd> {
-  const relay = new SignalRelay();
+/** `started`: called once the program runs. `isGuarded`: see `SignalRelay`. */
+export async function runProgram(
+  order: ProgramOrder,
+  started: (pid: number) => void,
+  { isGuarded } = { isGuarded: false },
+): Promise<ProgramEnd> {
+  const relay = new SignalRelay(isGuarded);
   const released = new Int32Array(new SharedArrayBuffer(4));
   let exited: Promise<number> = Promise.resolve(0);
   try {
@@ -55,7 +59,7 @@ export async function runProgram(order: ProgramOrder, started: () => void): Prom
       exited = new Promise((resolve) => thread.on('exit', resolve));
       return (await once(thread, 'message'))[0];
     });
-    started();
+    started(pid);
     const signal = await endingSignalOf(pid);
     Atomics.store(released, 0, 1);
     Atomics.notify(released, 0);
@@ -99,7 +103,7 @@ function notFound(name: string): ProgramError {
   const hint =
     name.includes('/') && existsSync(name)
       ? 'The file exists, but not the interpreter in its first line. Check that line, and its line ending.'
-      : 'Write the command and its arguments as separate words: conclave run -- npm test';
+      : 'Write the command and its arguments as separate words, as in: -- npm test';
   return new ProgramError('COMMAND_NOT_FOUND', `There is no command "${name}".`, hint, 127);
 }
 

@@ -3,8 +3,10 @@
  * has a signal that went to the group, such as Ctrl-C, but not one that went to conclave's pid. Node.js cannot tell them apart, so
  * a small shell in the same group is the witness: what it did not get is passed on.
  */
-import { spawn } from 'node:child_process';
+
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import type { Readable, Writable } from 'node:stream';
 import { factsOf } from './proc-files.js';
 
 const NAMES = [
@@ -29,20 +31,26 @@ const WITNESS = `for name in "$@"; do trap "hit=1; echo SIG$name" $name; done; t
 while hit=; do
   if read -r line; then pid=\${line:-$pid}; echo; elif [ -z "$hit" ]; then break; fi
 done
-[ -z "$pid" ] || kill -KILL "$pid"`;
+[ -z "$pid" ] || { [ -z "$delay" ] || sleep "$delay"; kill -KILL "$pid"; }`;
 
 export class SignalRelay {
   /** All signals that conclave has received. */
   readonly received = new Set<NodeJS.Signals>();
-  private readonly witness = spawn('/bin/sh', ['-c', WITNESS, 'conclave', ...NAMES], {
-    stdio: ['pipe', 'pipe', 'ignore'],
-    env: {},
-  });
-  private readonly lines = createInterface(this.witness.stdout)[Symbol.asyncIterator]();
+  private readonly witness: ChildProcessByStdio<Writable, Readable, null>;
+  private readonly lines: AsyncIterator<string>;
   private readonly witnessed: string[] = [];
   private pid: number | null = null;
   private queue: Promise<void> = Promise.resolve();
   private isSuspended = false;
+
+  /** `isGuarded`: another process kills the program if conclave is killed, and needs a moment to find its children first. */
+  constructor(isGuarded: boolean) {
+    this.witness = spawn('/bin/sh', ['-c', WITNESS, 'conclave', ...NAMES], {
+      stdio: ['pipe', 'pipe', 'ignore'],
+      env: isGuarded ? { delay: '1' } : {},
+    });
+    this.lines = createInterface(this.witness.stdout)[Symbol.asyncIterator]();
+  }
 
   /** Calls `start`, which resolves with the pid of the program. From then on, signals no longer end this process. */
   async open(start: () => Promise<number>): Promise<number> {

@@ -1,0 +1,94 @@
+/** What `lock` and `elect` share: they wait for a lock, and run a command under it. */
+
+import { custom } from '@oclif/core/flags';
+import { usageError } from '../../../base/errors/user-error.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { parseDuration, parseMoment } from '../../../base/text/duration.js';
+import { toPrintable } from '../../../base/text/printable.js';
+import { checkLease, lockBusy } from '../../../cluster/api/lock-checks.js';
+import { LEASE_MS_DEFAULT } from '../../../cluster/api/locks.js';
+import { withKeys } from '../cluster-access.js';
+import { reading } from '../flags/value-flags.js';
+import { atFlag, KeyCommand, type KeyFlags } from '../keys/key-flags.js';
+import { inheritedDescriptors } from '../run/proc-files.js';
+import { checkCommand, ProgramError } from '../run/run-program.js';
+import { GuardedRun } from './guarded-run.js';
+import { LeaseGuard } from './lease-guard.js';
+
+export const holdingFlags = {
+  ...atFlag,
+  ttl: custom<number>({ parse: reading((text) => checkLease(parseDuration(text))) })({
+    description:
+      'Length of the lease: if conclave is killed or cut off, the next one waits this long (default: 10s).',
+    helpValue: 'TIME',
+  }),
+  wait: custom<number>({ parse: reading(parseMoment) })({
+    description: 'Give up after this time; 0 only tries (default: no limit).',
+    helpValue: 'TIME',
+  }),
+};
+
+interface HoldingFlags extends KeyFlags {
+  readonly ttl?: number | undefined;
+  readonly wait?: number | undefined;
+}
+
+export abstract class HoldingCommand extends KeyCommand {
+  static override needsProcess = true;
+
+  /** Splits the arguments at `--`, which the parser drops. `command` is null if there is no `--`. */
+  protected split(words: readonly string[]): {
+    readonly own: readonly string[];
+    readonly command: readonly string[] | null;
+  } {
+    const separator = this.argv.indexOf('--');
+    if (separator < 0) return { own: words, command: null };
+    const command = this.argv.slice(separator + 1);
+    const own = words.slice(0, Math.max(0, words.length - command.length));
+    if (own.length === 0) throw this.wrongUsage('The argument NAME is missing.');
+    return { own, command };
+  }
+
+  protected wrongUsage(message: string): Error {
+    return usageError('USAGE', message, `Example: conclave ${this.id} backup -- ./backup.sh --full`);
+  }
+
+  protected async hold(
+    name: BinaryString,
+    value: BinaryString | undefined,
+    command: readonly string[],
+    flags: HoldingFlags,
+  ): Promise<void> {
+    const { context } = this;
+    const { ttl: ttlMs = LEASE_MS_DEFAULT, wait: waitMs } = flags;
+    checkCommand(command);
+    const stdio = inheritedDescriptors();
+    // Scripts and cron jobs stay silent while all is well.
+    const onQueued = process.stderr.isTTY
+      ? () => this.remark(`Waiting for ${toPrintable(name)}…\n`)
+      : undefined;
+    await withKeys(this.access(flags), async ({ locks }) => {
+      let guard: LeaseGuard | undefined;
+      try {
+        const run = await context.interruptible(async (signal) => {
+          // It starts first, because that takes time which the lock should not be held for.
+          guard = new LeaseGuard();
+          await guard.ready;
+          const lock = await locks.acquire(name, { ttlMs, value, waitMs, signal, onQueued });
+          signal.throwIfAborted();
+          if (lock === null) throw lockBusy(name, waitMs ?? 0);
+          return new GuardedRun(lock, ttlMs, guard);
+        });
+        context.setExitCode(await run.run({ command, stdio }));
+      } finally {
+        guard?.dismiss();
+        await context.interruptible(() => locks.releaseAll());
+      }
+    });
+  }
+
+  override async catch(error: Error): Promise<void> {
+    await super.catch(error);
+    if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
+  }
+}

@@ -1,0 +1,108 @@
+/**
+ * Ends a command with all that it has started. The command shares the process group of conclave, and so its terminal: a signal to
+ * the group would hit others too. So its processes are found by their parents, and orphans by a mark in their environment.
+ */
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { factsOf } from '../run/proc-files.js';
+
+const POLL_MS = 20;
+/** Processes of another user cannot be suspended, and may start new ones for ever. */
+const ROUNDS_MAX = 20;
+
+interface Running {
+  readonly pid: number;
+  readonly parent: number;
+  readonly environment: string;
+}
+
+export class ProcessFamily {
+  private known = new Set<number>();
+
+  /** `mark`: a text that only the environment of the command has. */
+  constructor(private readonly mark: string) {}
+
+  add(pid: number): void {
+    this.known.add(pid);
+  }
+
+  /** Once a process has ended, another may get its id. */
+  forget(pid: number): void {
+    this.known.delete(pid);
+  }
+
+  /** Sends SIGTERM, and SIGKILL after `graceMs`. Returns whether anything was running. */
+  async end(graceMs: number): Promise<boolean> {
+    const killAtMs = performance.now() + graceMs;
+    const asked = this.find();
+    if (asked.length === 0) return false;
+    send('SIGTERM', asked);
+    while (performance.now() + POLL_MS < killAtMs && this.find().length > 0) await sleep(POLL_MS);
+    this.kill();
+    return true;
+  }
+
+  /** Returns whether anything was running. Suspends all first, so that none starts another in between. */
+  kill(): boolean {
+    const suspended = new Set<number>();
+    for (let round = 0; round < ROUNDS_MAX; round += 1) {
+      const found = this.find().filter((pid) => !suspended.has(pid));
+      if (found.length === 0) break;
+      send('SIGSTOP', found);
+      for (const pid of found) suspended.add(pid);
+    }
+    send('SIGKILL', suspended);
+    return suspended.size > 0;
+  }
+
+  private find(): readonly number[] {
+    const all = process.platform === 'linux' ? listFromProc() : listFromPs();
+    const roots = all.filter(
+      ({ environment, pid }) => this.known.has(pid) || environment.includes(this.mark),
+    );
+    this.known = new Set(roots.map(({ pid }) => pid));
+    // The iteration also visits what is added during it.
+    for (const member of this.known) {
+      for (const { parent, pid } of all) if (parent === member) this.known.add(pid);
+    }
+    return [...this.known];
+  }
+}
+
+function send(signal: NodeJS.Signals, pids: Iterable<number>): void {
+  for (const pid of pids) {
+    try {
+      process.kill(pid, signal);
+    } catch {
+      // It has just ended, or belongs to another user.
+    }
+  }
+}
+
+function listFromProc(): readonly Running[] {
+  return readdirSync('/proc').flatMap((name) => {
+    const pid = Number(name);
+    const facts = Number.isInteger(pid) ? factsOf(pid) : null;
+    return facts?.endingSignal === null ? { pid, parent: facts.parent, environment: environmentOf(pid) } : [];
+  });
+}
+
+function environmentOf(pid: number): string {
+  try {
+    return readFileSync(`/proc/${pid}/environ`, 'latin1');
+  } catch {
+    return '';
+  }
+}
+
+/** On macOS, -E appends the environment to the command line. */
+function listFromPs(): readonly Running[] {
+  const options = { encoding: 'latin1', maxBuffer: Number.POSITIVE_INFINITY } as const;
+  const table = execFileSync('/bin/ps', ['-axEww', '-o', 'pid=,ppid=,stat=,command='], options);
+  return [...table.matchAll(/^ *(\d+) +(\d+) +[^Z ](.*)$/gm)].map(([, pid, parent, environment = '']) => ({
+    pid: Number(pid),
+    parent: Number(parent),
+    environment,
+  }));
+}
