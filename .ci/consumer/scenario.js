@@ -27,6 +27,13 @@ exports.scenario = async ({ startCluster, UserError }, { createRaftCore }, { Rin
       cluster.nodes.map(({ id }) => id),
       ['n1', 'n2', 'n3'],
     );
+    const lock = await cluster.lock('job');
+    const changes = cluster.watch({ key: 'greeting' });
+    await cluster.put('greeting', 'fenced', { fence: lock });
+    assert.equal((await changes.next()).value.value, 'fenced');
+    await cluster.exec('LOCK', 'BREAK', 'job');
+    if (!lock.signal.aborted) await new Promise((resolve) => lock.signal.addEventListener('abort', resolve));
+    assert.equal(lock.signal.reason.code, 'LOCK_LOST');
     await assert.rejects(cluster.kill('n9'), (error) => error instanceof UserError && error instanceof Error);
   } finally {
     await cluster.stop();

@@ -1,47 +1,32 @@
 /**
- * The same, but safe: each holder of the lock gets a higher number, its fencing token. The price is stored with the token of its
- * writer, and an older token never replaces a newer one.
+ * The same, but safe: each holder of the lock gets a higher number, its fencing token. The write carries it, and the cluster refuses
+ * the write of a former holder.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
-
-const LOCK_MS = 500;
 
 export class FencedPriceWriter {
-  constructor(redis) {
-    this.redis = redis;
+  /** `client`: from `connect` or `startCluster`. */
+  constructor(client) {
+    this.client = client;
   }
 
-  async lock() {
-    for (;;) {
-      // One transaction, so that a later holder always has a higher token.
-      const attempt = this.redis.multi().incr('price:token').set('price:lock', 'taken', 'PX', LOCK_MS, 'NX');
-      const [[, token], [, locked]] = await attempt.exec();
-      this.token = token;
-      if (locked !== null) return;
-      await sleep(10);
-    }
+  /** Resolves once this writer has the lock. Its lease is renewed by itself. */
+  async lock(options) {
+    this.held = await this.client.lock('price', options);
   }
 
-  /** Returns false if another writer has had the lock since, and has set the price. */
+  /** Sets the price, and releases the lock. Returns false if this writer no longer had it. */
   async write(price) {
-    for (;;) {
-      await this.redis.watch('price');
-      const current = await this.load();
-      if (current.token > this.token) {
-        await this.redis.unwatch();
-        return false;
-      }
-      const next = JSON.stringify({ price, token: this.token });
-      // Null: the price has changed since `watch`. Compare again.
-      if ((await this.redis.multi().set('price', next).exec()) !== null) return true;
+    try {
+      return await this.client.put('price', price, { fence: this.held });
+    } catch (error) {
+      if (error.code === 'FENCED') return false;
+      throw error;
+    } finally {
+      await this.held.release();
     }
   }
 
   async read() {
-    return (await this.load()).price;
-  }
-
-  async load() {
-    return JSON.parse((await this.redis.get('price')) ?? '{ "price": null, "token": 0 }');
+    return this.client.get('price');
   }
 }

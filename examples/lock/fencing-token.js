@@ -1,8 +1,7 @@
 /** A test with Node's own test runner: the same pause does no harm if the writers have fencing tokens. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { startCluster } from 'conclave';
-import { Redis } from 'ioredis';
+import { connect, startCluster } from 'conclave';
 import { FencedPriceWriter } from './fenced-price-writer.js';
 
 let cluster;
@@ -13,22 +12,25 @@ before(async () => {
   cluster = await startCluster();
   const leader = await cluster.leader();
   nodes = cluster.nodes.filter(({ id }) => id !== leader);
-  clients = nodes.map(({ port }) => new Redis(port));
+  clients = await Promise.all(
+    nodes.map(({ host, port }) => connect(`${host}:${port}`, { timeoutMs: 60_000 })),
+  );
 });
 
 after(async () => {
-  for (const client of clients) client.disconnect();
+  for (const client of clients) await client.close();
   await cluster.stop();
 });
 
 test('a writer whose lock has expired does not replace a newer price', async () => {
   const [early, late] = clients.map((client) => new FencedPriceWriter(client));
-  await early.lock();
+  await early.lock({ ttlMs: 1000 });
 
   await cluster.pause(nodes[0].id);
   const delayed = early.write('10');
 
   await late.lock();
+  assert.equal(early.held.signal.aborted, true, 'the early writer has been told');
   assert.equal(await late.write('12'), true);
 
   await cluster.resume(nodes[0].id);

@@ -13,6 +13,7 @@ export type Properties = Pick<TestCluster, 'nodes' | 'url' | 'environment'>;
 
 /** Only a thread that has crashed takes this long. */
 const PROPERTIES_MS_MAX = 10_000;
+const SILENT: Failure = { message: 'The thread of conclave does not answer.' };
 
 export class ClusterThread {
   private readonly channel = new MessageChannel();
@@ -22,7 +23,8 @@ export class ClusterThread {
   private lastId = 0;
   private ended: Failure | null = null;
 
-  constructor() {
+  /** `afterEnd`: how calls fail once the thread has ended. */
+  constructor(afterEnd: Failure = STOPPED) {
     const workerData: PropertyChannel = { port: this.channel.port2, isAnswered: this.isAnswered };
     // A thread rejects options that concern the whole process, so they are only passed on to the nodes.
     const env = { ...process.env, NODE_OPTIONS: '', CONCLAVE_NODE_OPTIONS: ownEnvironment().NODE_OPTIONS };
@@ -34,7 +36,7 @@ export class ClusterThread {
     });
     this.worker.on('message', (text: string) => this.settle(JSON.parse(text)));
     this.worker.on('error', (error) => this.end({ message: String(error.stack) }));
-    this.worker.on('exit', () => this.end(STOPPED));
+    this.worker.on('exit', () => this.end(afterEnd));
   }
 
   async call(name: string, values: readonly unknown[]): Promise<unknown> {
@@ -43,7 +45,7 @@ export class ClusterThread {
     try {
       this.worker.postMessage({ id, name, values } satisfies Call);
     } catch {
-      if (name === 'startCluster') void this.worker.terminate();
+      if (id === 1) void this.worker.terminate();
       throw usageError(
         'USAGE',
         `${name} takes only strings, numbers, and plain arrays and objects.`,
@@ -58,11 +60,22 @@ export class ClusterThread {
 
   /** Asks the thread each time, since commands may have changed the members. Undefined if there is no answer. */
   properties(): Properties | undefined {
-    if (this.ended !== null) return undefined;
+    return this.ended === null ? (this.ask(null).value as Properties | undefined) : undefined;
+  }
+
+  /** Why a lock is lost; null while it is held. */
+  lossOf(handle: number): Error | null {
+    const failure = this.ended ?? this.ask(handle).failure;
+    return failure === undefined ? null : errorOf(failure);
+  }
+
+  private ask(question: number | null): Partial<Answer> {
     Atomics.store(this.isAnswered, 0, 0);
-    this.channel.port1.postMessage(null);
+    this.channel.port1.postMessage(question);
     Atomics.wait(this.isAnswered, 0, 0, PROPERTIES_MS_MAX);
-    return JSON.parse(receiveMessageOnPort(this.channel.port1)?.message ?? '{}').value;
+    return JSON.parse(
+      receiveMessageOnPort(this.channel.port1)?.message ?? JSON.stringify({ failure: SILENT }),
+    );
   }
 
   private settle(answer: Answer): void {

@@ -1,12 +1,24 @@
-/** What `conclave` offers to programs: clusters for their tests. */
+/** What `conclave` offers to programs: clusters for their tests, and a client for keys, locks and changes. */
 export { UserError } from '../../base/errors/user-error.js';
 export type {
-  ClusterOptions,
+  Change,
+  Client,
+  ClusterAccess,
+  ConnectOptions,
+  Fence,
+  Leader,
+  Lock,
+  LockOptions,
   PutOptions,
   Reply,
+  WatchOptions,
+} from './client.js';
+export type {
+  ClusterOptions,
   Selector,
   TestCluster,
   TestNode,
   WaitCondition,
 } from './test-cluster.js';
+export { connect } from './threaded-access.js';
 export { startCluster } from './threaded-cluster.js';

@@ -1,22 +1,21 @@
 /** A cluster for tests whose nodes are processes on this machine. */
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
-import type { BinaryString } from '../../base/resp/reply.js';
-import { toBinary, toText } from '../../base/text/binary-text.js';
-import { replyToJson } from '../../base/text/reply-text.js';
 import { isFaultId } from '../../contracts/report/node-names.js';
 import { type Backend, controlOf } from '../api/backend.js';
 import { parseCondition } from '../api/condition.js';
 import type { NodeAction } from '../api/control.js';
 import { environmentOf, urlOf } from '../api/environment.js';
 import { beginFault } from '../api/faults/begin-fault.js';
-import type { Keys } from '../api/keys.js';
+import type { ClusterAccess } from './client.js';
 import { userErrorOf } from './errors.js';
-import type { PutOptions, Reply, Selector, TestCluster, TestNode, WaitCondition } from './test-cluster.js';
+import { requireText } from './given-values.js';
+import { LocalAccess } from './local-access.js';
+import type { Selector, TestCluster, TestNode, WaitCondition } from './test-cluster.js';
 import { STOPPED } from './thread-messages.js';
 
-export class LocalTestCluster implements TestCluster {
-  private keys: Promise<Keys> | null = null;
+export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> {
+  readonly access: LocalAccess;
   private stopped: Promise<void> | null = null;
 
   constructor(
@@ -25,7 +24,9 @@ export class LocalTestCluster implements TestCluster {
     private readonly patience: { readonly timeoutMs: number },
     /** Resolves once all processes and files are gone. */
     private readonly remove: () => Promise<void>,
-  ) {}
+  ) {
+    this.access = LocalAccess.of(backend, patience.timeoutMs);
+  }
 
   get nodes(): readonly TestNode[] {
     return this.backend.nodes.map(({ clientPort: port, host, id }) => ({ id, host, port }));
@@ -37,28 +38,6 @@ export class LocalTestCluster implements TestCluster {
 
   get environment(): Readonly<Record<string, string>> {
     return environmentOf(this.backend, this.home);
-  }
-
-  put(key: string, value: string, { ifAbsent = false, ifValue, ttlMs }: PutOptions = {}): Promise<boolean> {
-    return this.withKeys((keys) => {
-      const expected = ifValue === undefined ? undefined : encoded(ifValue);
-      return keys.put(encoded(key), encoded(value), { ifAbsent, ifValue: expected, ttlMs });
-    });
-  }
-
-  async get(key: string): Promise<string | null> {
-    const value = await this.withKeys((keys) => keys.get(encoded(key)));
-    const text = value === null ? null : toText(value);
-    if (value === null || text !== null) return text;
-    throw new UserError('NOT_TEXT', `The value of ${key} is not UTF-8.`, 'Read it with a Redis client.');
-  }
-
-  exec(...command: string[]): Promise<Reply> {
-    return this.withKeys(async (keys) => {
-      if (command.length === 0)
-        throw usageError('USAGE', 'The command is missing.', "For example: exec('PING')");
-      return replyToJson(await keys.send(command.map(encoded))) as Reply;
-    });
   }
 
   async leader(): Promise<string> {
@@ -140,20 +119,6 @@ export class LocalTestCluster implements TestCluster {
     return results.map(({ id }) => id);
   }
 
-  /** Errors of the cluster are explained by the state of its nodes. */
-  private withKeys<T>(work: (keys: Keys) => Promise<T>): Promise<T> {
-    const { backend } = this;
-    return this.run(async () => {
-      this.keys ??= backend.keys({ nodes: null, consistency: 'linearizable', ...this.patience });
-      const startedMs = performance.now();
-      try {
-        return await work(await this.keys);
-      } catch (error) {
-        throw await backend.explain(error, null, performance.now() - startedMs);
-      }
-    });
-  }
-
   private async run<T>(work: () => Promise<T>): Promise<T> {
     if (this.stopped !== null) throw new UserError(STOPPED.code, STOPPED.message, STOPPED.hint);
     try {
@@ -164,22 +129,11 @@ export class LocalTestCluster implements TestCluster {
   }
 
   private async end(): Promise<void> {
-    (await this.keys)?.close();
+    await this.access.end(new UserError(STOPPED.code, STOPPED.message, STOPPED.hint));
     try {
       await this.remove();
     } catch (error) {
       throw userErrorOf(error);
     }
   }
-}
-
-function encoded(text: string): BinaryString {
-  requireText(text);
-  return toBinary(text);
-}
-
-/** For callers without types: throws a usage error for a number, for example. */
-function requireText(text: string): void {
-  if (typeof text === 'string') return;
-  throw usageError('USAGE', `Expected a string, not ${JSON.stringify(text)}.`, 'Convert it with String().');
 }

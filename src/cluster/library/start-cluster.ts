@@ -9,13 +9,12 @@ import { parseMemoryLimit } from '../api/memory-limit.js';
 import { withEphemeralCluster } from '../local/ephemeral-cluster.js';
 import { temporaryHome } from '../local/registry/temporary-home.js';
 import { userErrorOf } from './errors.js';
+import { TIMEOUT_MS } from './given-values.js';
 import { LocalTestCluster } from './local-test-cluster.js';
-import type { ClusterOptions, TestCluster } from './test-cluster.js';
-
-const TIMEOUT_MS = 10_000;
+import type { ClusterOptions } from './test-cluster.js';
 
 /** Does the work of `startCluster`, in the thread that calls it. */
-export function startLocalCluster(options: ClusterOptions = {}): Promise<TestCluster> {
+export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTestCluster> {
   const { endpoint, engine = 'raft', nodes = 3, timeoutMs = TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
     checkOptions(nodes, engine);

@@ -1,6 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** A cluster as tests see it. Everything here is public; docs/TESTING.md describes it. */
 import type { EngineName } from '../../contracts/report/engines.js';
+import type { ClusterAccess } from './client.js';
 
 export interface ClusterOptions {
   /** Adds one address that survives the loss of any node; `url` and `environment` then name it. Default: false. */
@@ -35,35 +36,16 @@ export interface TestNode {
   readonly port: number;
 }
 
-export interface PutOptions {
-  /** The key expires after this many milliseconds. */
-  readonly ttlMs?: number | undefined;
-  /** Only if the key does not exist. */
-  readonly ifAbsent?: boolean | undefined;
-  /** Only if this is the current value. */
-  readonly ifValue?: string | undefined;
-}
-
-/** A reply of the Redis protocol. Bytes that are not UTF-8 are `{ base64: '…' }`, errors in a list `{ error: '…' }`. */
-export type Reply = string | number | boolean | null | readonly Reply[] | { readonly [name: string]: Reply };
-
 /**
  * A running cluster. Its nodes are processes on this machine; they and their files are gone after `stop`, and also if this process
  * ends in any other way. Every method rejects with a `UserError`.
  */
-export interface TestCluster {
+export interface TestCluster extends ClusterAccess {
   readonly nodes: readonly TestNode[];
   /** Of the endpoint or else the first node, for any Redis client. Every node accepts every command. */
   readonly url: string;
   /** `REDIS_URL` and more, for programs that the test starts: the variables of `conclave run`. */
   readonly environment: Readonly<Record<string, string>>;
-
-  /** Returns false if the condition in `options` does not hold, and nothing was written. */
-  put(key: string, value: string, options?: PutOptions): Promise<boolean>;
-  /** The latest value, or null if the key does not exist. Rejects with `WRONGTYPE` for a collection: use `exec`. */
-  get(key: string): Promise<string | null>;
-  /** Sends any Redis command, such as `exec('INCR', 'visits')`. Transactions need a Redis client. */
-  exec(...command: string[]): Promise<Reply>;
 
   /** The name of the leader. Waits until a majority confirms one. */
   leader(): Promise<string>;

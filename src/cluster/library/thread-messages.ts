@@ -2,7 +2,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ErrorKind } from '../../base/errors/user-error.js';
 
-/** `name`: `startCluster` in the first call, then any method of the cluster. */
+/** `name`: `startCluster` or `connect` in the first call, then any method of the cluster or of its `LocalAccess`. */
 export interface Call {
   readonly id: number;
   readonly name: string;
@@ -23,7 +23,10 @@ export interface Answer {
   readonly failure?: Failure;
 }
 
-/** For properties, which cannot be awaited: the thread answers each message on `port`, and then sets `isAnswered` to 1. */
+/**
+ * For properties, which cannot be awaited: the thread answers each message on `port`, and then sets `isAnswered` to 1. The message
+ * is the handle of a lock, to ask whether it is lost, or null for the properties of the cluster.
+ */
 export interface PropertyChannel {
   readonly port: MessagePort;
   readonly isAnswered: Int32Array;
@@ -33,5 +36,12 @@ export const STOPPED = {
   code: 'CLUSTER_STOPPED',
   message: 'This cluster was stopped.',
   hint: 'Start another one.',
+  kind: 'refused',
+} as const;
+
+export const CLOSED = {
+  code: 'CLIENT_CLOSED',
+  message: 'This client was closed.',
+  hint: 'Connect again.',
   kind: 'refused',
 } as const;

@@ -1,6 +1,7 @@
 /** The cluster that a test holds. It passes every call on to the thread that manages the nodes. */
 import { ClusterThread, type Properties } from './cluster-thread.js';
 import type { ClusterOptions, Selector, TestCluster } from './test-cluster.js';
+import { threadedAccess } from './threaded-access.js';
 
 /**
  * Starts a cluster with ports, a name and a folder of its own, so that any number can run at a time, in any number of processes.
@@ -35,9 +36,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
     get environment() {
       return properties().environment;
     },
-    put: method('put'),
-    get: method('get'),
-    exec: method('exec'),
+    ...threadedAccess(thread),
     leader: method('leader'),
     waitFor: method('waitFor'),
     kill: method('kill'),

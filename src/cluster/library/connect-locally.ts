@@ -1,0 +1,73 @@
+/** Does the work of `connect`, in the thread that calls it. */
+
+import { usageError } from '../../base/errors/user-error.js';
+import { WAIT_MS_MAX } from '../../base/text/duration.js';
+import { ENGINES } from '../../contracts/report/engines.js';
+import type { NodeAddress } from '../api/backend.js';
+import { checkClusterName, PORT_MAX } from '../api/clusters.js';
+import { ClusterKeys } from '../local/keys/cluster-keys.js';
+import { LocalClusters } from '../machine/local-clusters.js';
+import type { ConnectOptions } from './client.js';
+import { encoded, requireNumber, requireText, TIMEOUT_MS } from './given-values.js';
+import { LocalAccess } from './local-access.js';
+
+const ADDRESS = /^(?:redis:\/\/(?:[^:@]*:(.*)@)?)?(?:\[([\da-f:.]+)\]|([\w.-]+)):(\d{1,5})\/?$/i;
+
+export async function connectLocally(cluster: unknown, options: ConnectOptions): Promise<LocalAccess> {
+  requireNumber('timeoutMs', options?.timeoutMs, 1);
+  const timeoutMs = Math.min(options?.timeoutMs ?? TIMEOUT_MS, WAIT_MS_MAX);
+  const isName = cluster === undefined || (typeof cluster === 'string' && !cluster.includes(':'));
+  const access = isName ? byName(cluster, timeoutMs) : byAddresses(cluster, options?.password, timeoutMs);
+  try {
+    await access.exec('PING');
+    return access;
+  } catch (error) {
+    await access.close();
+    throw error;
+  }
+}
+
+function byName(given: string | undefined, timeoutMs: number): LocalAccess {
+  const clusters = LocalClusters.of(process.env);
+  const name = given ?? (process.env.CONCLAVE_CLUSTER || clusters.settings.value('cluster'));
+  checkClusterName(name);
+  return LocalAccess.of(clusters.open(name), timeoutMs);
+}
+
+function byAddresses(given: unknown, password: string | undefined, timeoutMs: number): LocalAccess {
+  const texts = typeof given === 'string' ? given.split(',') : Array.isArray(given) ? given : [];
+  if (texts.length === 0) throw badAddress('connect takes the name of a cluster, or at least one address.');
+  const parsed = texts.map(parseAddress);
+  const members = parsed.map(({ address }) => address);
+  const secret = password ? encoded(password) : (parsed.find((one) => one.password)?.password ?? null);
+  const options = {
+    members: () => members,
+    password: secret,
+    consistency: 'linearizable',
+    timeoutMs,
+  } as const;
+  // The engine is not known. Nodes refuse what theirs cannot do.
+  return new LocalAccess(async () => new ClusterKeys(options, ENGINES.raft), timeoutMs, null);
+}
+
+/** An error does not repeat the text, which may hold a password. */
+function parseAddress(
+  text: string,
+  place: number,
+): { readonly address: NodeAddress; readonly password: string | undefined } {
+  const [, password, bracketed, named, port] = ADDRESS.exec(requireText(text).trim()) ?? [];
+  const host = bracketed ?? named;
+  const clientPort = Number(port);
+  if (host === undefined || clientPort < 1 || clientPort > PORT_MAX) {
+    throw badAddress(`Address ${place + 1} is neither HOST:PORT nor redis://HOST:PORT.`);
+  }
+  const byte = (_: string, digits: string): string => String.fromCharCode(Number.parseInt(digits, 16));
+  return {
+    address: { id: `address ${place + 1}`, host, clientPort },
+    password: password && encoded(password).replaceAll(/%([\da-f]{2})/gi, byte),
+  };
+}
+
+function badAddress(message: string): Error {
+  return usageError('BAD_ADDRESS', message, "For example: connect(['127.0.0.1:7401', '127.0.0.1:7402'])");
+}

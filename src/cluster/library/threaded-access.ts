@@ -1,0 +1,148 @@
+/**
+ * The keys, locks and changes that a program holds. Every call goes to another thread, so leases are renewed on time even if the
+ * program is busy, or its timers are fake.
+ */
+import { UserError } from '../../base/errors/user-error.js';
+import type { Client, ClusterAccess, ConnectOptions, Fence, Lock, LockOptions } from './client.js';
+import { ClusterThread } from './cluster-thread.js';
+import { CLOSED, STOPPED } from './thread-messages.js';
+
+const DONE = { done: true, value: undefined } as const;
+let lastHandle = 0;
+
+/**
+ * Connects to a running cluster: by its name, or by the addresses of its nodes, as `HOST:PORT` or `redis://` URLs. Without an
+ * argument, it is the cluster that commands use. Close it with `close()`, or declare it with `await using`.
+ */
+export async function connect(
+  cluster?: string | readonly string[],
+  options: ConnectOptions = {},
+): Promise<Client> {
+  const thread = new ClusterThread(CLOSED);
+  await thread.call('connect', [cluster, options]);
+  let closed: Promise<unknown> | null = null;
+  const close = async (): Promise<void> => {
+    closed ??= thread.call('close', []);
+    await closed;
+  };
+  return { ...threadedAccess(thread), close, [Symbol.asyncDispose]: close };
+}
+
+export function threadedAccess(thread: ClusterThread): ClusterAccess {
+  const call = (name: string, ...values: unknown[]): Promise<never> =>
+    thread.call(name, values) as Promise<never>;
+  return {
+    put: async (key, value, options) =>
+      call(
+        'put',
+        key,
+        value,
+        options?.fence === undefined ? options : { ...options, fence: plain(options.fence) },
+      ),
+    get: (key) => call('get', key),
+    exec: (...command) => call('exec', ...command),
+    execFenced: async (fence, ...command) => call('execFenced', plain(fence), ...command),
+    lock: (name, options) => acquire(thread, name, options ?? {}, []),
+    elect: (name, value, options) => acquire(thread, name, options ?? {}, [value]),
+    observe: (name, options) => iterate(thread, 'observe', name, options?.signal),
+    watch: (given) => {
+      const { signal, ...options } = { ...given };
+      return iterate(thread, 'watch', options, signal);
+    },
+  };
+}
+
+/** A lock has methods, which cannot be sent to a thread. Whatever was given stays a fence, so that a wrong one is refused. */
+function plain(fence: Fence): Fence {
+  return { name: fence?.name, token: fence?.token };
+}
+
+/** Never rejects: once the thread has ended, nothing is left to drop. */
+async function drop(thread: ClusterThread, handle: number): Promise<void> {
+  await thread.call('drop', [handle]).catch(() => undefined);
+}
+
+async function acquire(
+  thread: ClusterThread,
+  name: string,
+  { signal, ...options }: LockOptions,
+  published: readonly string[],
+): Promise<Lock> {
+  signal?.throwIfAborted();
+  const handle = ++lastHandle;
+  const giveUp = (): void => void drop(thread, handle);
+  signal?.addEventListener('abort', giveUp);
+  try {
+    const token = await thread.call('lock', [handle, name, options, ...published]);
+    signal?.throwIfAborted();
+    return heldLock(thread, handle, { name, token: token as number });
+  } catch (error) {
+    await drop(thread, handle);
+    throw signal?.aborted ? signal.reason : error;
+  } finally {
+    signal?.removeEventListener('abort', giveUp);
+  }
+}
+
+function heldLock(thread: ClusterThread, handle: number, fence: Fence): Lock {
+  const losing = new AbortController();
+  let released: Promise<void> | null = null;
+  const isHeld = (): boolean => released === null && !losing.signal.aborted;
+  const release = (): Promise<void> => {
+    released ??= drop(thread, handle);
+    return released;
+  };
+  thread.call('hold', [handle]).catch((error: unknown) => isHeld() && losing.abort(error));
+  return {
+    ...fence,
+    get signal() {
+      // After a pause, this thread may run before the message about the loss has arrived.
+      const loss = isHeld() ? thread.lossOf(handle) : null;
+      if (loss !== null) losing.abort(loss);
+      return losing.signal;
+    },
+    release,
+    [Symbol.asyncDispose]: release,
+  };
+}
+
+function iterate<Item>(
+  thread: ClusterThread,
+  name: 'watch' | 'observe',
+  request: unknown,
+  signal: AbortSignal | undefined,
+): AsyncIterableIterator<Item> {
+  const handle = ++lastHandle;
+  const opened = thread.call(name, [handle, request]);
+  // The first `next` reports the error.
+  opened.catch(() => undefined);
+  let isOver = false;
+  const end = async (): Promise<typeof DONE> => {
+    isOver = true;
+    signal?.removeEventListener('abort', end);
+    await drop(thread, handle);
+    return DONE;
+  };
+  signal?.addEventListener('abort', end);
+  if (signal?.aborted) void end();
+  return {
+    async next() {
+      if (isOver) return DONE;
+      try {
+        await opened;
+        const result = (await thread.call('next', [handle])) as IteratorResult<Item>;
+        return result.done || isOver ? end() : result;
+      } catch (error) {
+        const isClosed =
+          error instanceof UserError && [CLOSED, STOPPED].some(({ code }) => code === error.code);
+        if (isOver || isClosed) return end();
+        await end();
+        throw error;
+      }
+    },
+    return: end,
+    [Symbol.asyncIterator]() {
+      return this;
+    },
+  };
+}
