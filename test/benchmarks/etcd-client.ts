@@ -3,12 +3,8 @@
  * Debian's packages etcd-server, redis-tools, golang-go and golang-etcd-server-dev.
  * `npm run benchmark -- etcd-client 5` sets the number of rounds.
  */
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { BenchmarkCluster, median, program, requireProgram } from './harness.js';
+import { BenchmarkCluster, buildGoProgram, median, program, requireProgram } from './harness.js';
 
-const SOURCE = fileURLToPath(new URL('../../test/benchmarks/etcd-client.go', import.meta.url));
-const DEBIAN_GO = { GO111MODULE: 'off', GOPATH: '/usr/share/gocode' };
 const ROUNDS = Number(process.argv[3] ?? 21);
 /** Writes come first, so that reads find values. */
 const WORKLOADS = [
@@ -22,8 +18,7 @@ const WORKLOADS = [
 
 for (const name of ['etcd', 'go', 'redis-benchmark']) requireProgram(name);
 await BenchmarkCluster.run(async (cluster) => {
-  const loader = join(cluster.home.folder, 'etcd-client');
-  await program('go', ['build', '-o', loader, SOURCE], { ...process.env, ...DEBIAN_GO });
+  const loader = await buildGoProgram('etcd-client', cluster.home.folder);
   const { leader } = JSON.parse(await cluster.conclave('up', '--engine', 'etcd', '--json'));
   const member = cluster.members.find(({ id }) => id === leader);
   if (member === undefined) throw new Error('etcd has no leader');

@@ -28,6 +28,15 @@ export async function program(file: string, args: readonly string[], env = proce
   return (await promisify(execFile)(file, args, options)).stdout;
 }
 
+/** Builds `NAME.go` of this folder with Debian's packages, and returns the program, which is in `folder`. */
+export async function buildGoProgram(name: string, folder: string): Promise<string> {
+  const source = fileURLToPath(new URL(`../../test/benchmarks/${name}.go`, import.meta.url));
+  const file = join(folder, name);
+  const environment = { ...process.env, GO111MODULE: 'off', GOPATH: '/usr/share/gocode' };
+  await program('go', ['build', '-o', file, source], environment);
+  return file;
+}
+
 export function requireProgram(name: string): void {
   if ((process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, name)))) return;
   console.error(`This benchmark needs ${name}.`);

@@ -28,6 +28,7 @@ interface Shown {
 type Disturbance = (send: (isAnswerLost?: boolean) => void) => void;
 
 export class Gateway {
+  /** Without the regular questions about members. */
   callCount = 0;
   private disturbance: Disturbance | null = null;
 
@@ -35,7 +36,7 @@ export class Gateway {
     const { client } = engine as unknown as { client: EtcdClient };
     const call = client.call.bind(client);
     vi.spyOn(client, 'call').mockImplementation((method, request, options, done, failed) => {
-      this.callCount += 1;
+      if (method.path !== METHODS.memberList.path) this.callCount += 1;
       const lost = (): void => failed({ type: 'unknown', text: 'the answer was lost' });
       const send = (isLost = false): void => call(method, request, options, isLost ? lost : done, failed);
       const { disturbance } = this;
