@@ -59,16 +59,17 @@ describe.skipIf(!hasEtcd)('locks on etcd', () => {
     cpSync(data, copy, { recursive: true });
     member.start();
     const token = await (await Gateway.start(nodes)).acquire('a x 60000');
+    const other = await (await Gateway.start(nodes, { prefix: 'q/' })).acquire('a x 60000');
     await eventually(async () => expect(await stopped.owners('a')).toEqual(['x']));
     await member.kill();
     rmSync(data, { recursive: true });
     cpSync(copy, data, { recursive: true });
     member.start();
     // One has its clock, and the other remembers the highest token.
-    const fresh = await Gateway.start(nodes);
+    const fresh = await Gateway.start(nodes, { prefix: 'q/' });
     expect(await fresh.send('LOCK FLOOR')).toBe(0);
-    expect(await eventually(() => stopped.acquire('b y 60000'))).toBe(token + 1);
-    expect(await fresh.acquire('a y 60000')).toBeGreaterThan(token + 1);
+    expect(await eventually(() => stopped.acquire('a y 60000'))).toBe(token + 1);
+    expect(await fresh.acquire('a y 60000')).toBeGreaterThan(other);
   });
 
   it('fence a script, although its unknown keys are assumed to be missing', async () => {
