@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { Random } from '../../../base/random/random.js';
 import { isOperatingError, RoamingClient } from '../../workload/clients/roaming-client.js';
 import { LockClient } from './lock-client.js';
-import { COUNTERS } from './records.js';
+import { COUNTERS, MARK } from './records.js';
 import { pause, RETRY_MS, type Scene } from './scene.js';
 import { Watcher } from './watcher.js';
 
@@ -11,6 +11,8 @@ const LOCKS = 2;
 const CLIENTS_PER_LOCK = 3;
 const WATCHERS = 3;
 const WRITERS = 2;
+/** Of each writer: more than it can have unanswered at one node. */
+const MARKS = 32;
 const WRITE_PAUSE_MS_MAX = 100;
 const CATCH_UP_MS_MAX = 30_000;
 const LOOK_MS = 20;
@@ -69,9 +71,11 @@ export class CoordinationLoad {
     const { signal } = this.stopping;
     const random = new Random(seed, `watched writer ${place}`);
     const client = new RoamingClient(backend, { node: place, answerMsMax: backend.patienceMs });
-    const commands = COUNTERS.map((counter) => ['INCR', `${this.watchedPrefix}${counter}`]);
+    const increments = COUNTERS.map((counter) => ['INCR', `${this.watchedPrefix}${counter}`]);
     try {
-      while (!signal.aborted) {
+      for (let number = 0; !signal.aborted; number += 1) {
+        const mark = `${this.watchedPrefix}${MARK}${place}:${number % MARKS}`;
+        const commands = [...increments, ['SET', mark, String(number)]];
         try {
           await client.connect();
           const { response } = await client.send({ kind: 'transaction', commands });

@@ -26,10 +26,12 @@ export function judgeWatches(records: readonly CoordinationRecord[]): readonly F
 }
 
 function findWrongStep(last: SeenRevision | undefined, seen: SeenRevision): string | null {
-  const { changes, isInitial, revision } = seen;
+  const { changes, isInitial, revision, writes } = seen;
   if (last !== undefined && revision <= last.revision)
     return `revision ${revision} came after revision ${last.revision}`;
-  const count = isInitial && last === undefined ? countOf(seen) : countOf(last) + 1;
+  if (writes === 0) return `revision ${revision} lacks the mark of its write`;
+  if (isInitial && last !== undefined) return `revision ${revision} has the initial keys again`;
+  const count = isInitial ? countOf(seen) : countOf(last) + writes;
   const expected = COUNTERS.map((key) => `${key}=${count}`).join(' ');
   const found = changes
     .map(({ key, value }) => `${key}=${value}`)

@@ -29,12 +29,15 @@ const FENCED_WRITE = v.object({
 /** A watch begins with the initial keys, and lasts through all connections until it gets COMPACTED. */
 const OF_WATCH = { watch: v.string(), atMs: v.number() };
 
-/** All changes of one revision. Each write adds 1 to all watched counters, in one transaction. */
+/** All changes of one revision. Each write adds 1 to all counters and sets a mark, in one transaction. */
 const REVISION = v.object({
   type: v.literal('revision'),
   ...OF_WATCH,
   revision: v.number(),
   isInitial: v.boolean(),
+  /** The number of marks. A gateway to etcd may commit several writes as one revision, with only the last value of a key. */
+  writes: v.number(),
+  /** Without the marks. */
   changes: v.array(v.object({ key: v.nullable(v.string()), value: v.nullable(v.string()) })),
 });
 
@@ -52,6 +55,8 @@ export type SeenRevision = v.InferOutput<typeof REVISION>;
 
 /** The ends of the names of the watched keys. */
 export const COUNTERS: readonly string[] = ['a', 'b'];
+/** Begins the ends of the names of marks. */
+export const MARK = 'mark:';
 
 /** A time of the run, as findings show it. */
 export function timeText(ms: number): string {

@@ -2,6 +2,7 @@
 import { Random } from '../../../base/random/random.js';
 import type { ChangesRequest, KeyChange } from '../../../cluster/api/changes.js';
 import { isOperatingError } from '../../workload/clients/roaming-client.js';
+import { MARK } from './records.js';
 import { openKeys, pause, RETRY_MS, type Scene, someNodes } from './scene.js';
 
 const STAY_MS_MAX = 6000;
@@ -77,16 +78,18 @@ export class Watcher {
     }
   }
 
-  private record({ initial, revision, value }: KeyChange, changes: readonly KeyChange[]): void {
+  private record({ initial, revision }: KeyChange, all: readonly KeyChange[]): void {
     const { prefix, scene } = this;
     this.revision = revision;
-    this.count = Number(value);
+    const changes = all.filter(({ key }) => key?.startsWith(`${prefix}${MARK}`) !== true);
+    this.count = Number(changes[0]?.value);
     scene.record({
       type: 'revision',
       watch: this.watch,
       atMs: scene.nowMs(),
       revision,
       isInitial: initial === true,
+      writes: all.length - changes.length,
       changes: changes.map(({ key, value = null }) => ({ key: key?.slice(prefix.length) ?? null, value })),
     });
   }

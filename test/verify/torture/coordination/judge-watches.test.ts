@@ -15,6 +15,7 @@ function seen(count: number, more: Partial<SeenRevision> = {}): SeenRevision {
     atMs: 0,
     revision: 10 * count,
     isInitial: false,
+    writes: 1,
     changes,
     ...more,
   };
@@ -30,12 +31,17 @@ test('a watch may begin anywhere with the initial keys, and may be ahead of the 
   expect(judgeWatches([seen(1), seen(2), compacted, ...again, end(7, 'w1.2')])).toEqual([]);
 });
 
+test('a revision may hold several writes, if it has the marks of all', () => {
+  expect(judgeWatches([seen(1), seen(3, { writes: 2 }), end(3)])).toEqual([]);
+});
+
 test.each<[string, CoordinationRecord[]]>([
   ['revision 30 has a=3 b=3 instead of a=2 b=2', [seen(1), seen(3), seen(5)]],
   ['revision 20 has a=2 b=2 instead of a=1 b=1', [seen(2)]],
   ['revision 70 has a=7 b=7 instead of a=6 b=6', [seen(5, { isInitial: true }), seen(7)]],
-  ['revision 70 has a=7 b=7 instead of a=2 b=2', [seen(1), seen(7, { isInitial: true })]],
+  ['revision 70 has the initial keys again', [seen(1), seen(7, { isInitial: true })]],
   ['revision 11 has a=1 b=1 instead of a=2 b=2', [seen(1), seen(1, { revision: 11 })]],
+  ['revision 10 lacks the mark of its write', [seen(1, { writes: 0 })]],
   ['revision 10 came after revision 10', [seen(1), seen(2, { revision: 10 })]],
   ['revision 10 has a=1 instead of a=1 b=1', [seen(1, { changes: [{ key: 'a', value: '1' }] })]],
   [
