@@ -1,10 +1,12 @@
 /** Changes on top of other keys, which stay as they are. Those must not change while the overlay is used. */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
+import type { Collection } from '../collections/collection.js';
 import type { Publication } from '../publication.js';
 import { hashText } from './key-hash.js';
 import { isCollection, isDue, type KeyRecord } from './key-record.js';
 import type { Databases, Keys, ListedKey } from './keys.js';
+import { LONG_VALUE_BYTES_MIN } from './record-memory.js';
 import { SingleRecord } from './single-record.js';
 
 /** No watched key has this version. */
@@ -17,6 +19,13 @@ interface Layer {
   readonly changes: Map<BinaryString, SingleRecord | null>;
   /** A stored collection may be edited in place, so commands get a copy. */
   readonly copies: Map<BinaryString, SingleRecord>;
+}
+
+/** A large collection that the overlay has changed before. Like a stored one, it is edited in place. */
+class OwnRecord extends SingleRecord {
+  override edit(): Collection {
+    return typeof this.content === 'string' ? super.edit() : this.content;
+  }
 }
 
 export class Overlay implements Keys {
@@ -50,6 +59,8 @@ export class Overlay implements Keys {
   find(database: number, key: BinaryString): KeyRecord | null {
     const { changes, copies, source } = this.layer(database);
     const changed = changes.get(key);
+    if (changed && typeof changed.content !== 'string' && changed.valueLength >= LONG_VALUE_BYTES_MIN)
+      return new OwnRecord(changed.content, changed.encoding, changed.expiresAtMs);
     if (changed !== undefined || source === null) return changed ?? null;
     const record = copies.get(key) ?? this.base.find(source, key);
     if (record === null || record instanceof SingleRecord || !isCollection(record.encoding)) return record;
