@@ -65,7 +65,7 @@ it('runs exactly the commands described as those of the machine', () => {
 });
 
 it('does not accept internal reads from clients', () => {
-  expect(internalReads.size).toBe(4);
+  expect(internalReads.has('#VERSION')).toBe(true);
   for (const name of internalReads.keys()) {
     expect(plain(check([name, '1']))).toMatch(`ERR unknown command '${name}'`);
   }

@@ -28,7 +28,7 @@ const keyspaceFigures: Handler = ({ database, keyspace, nowMs }) => {
 const version: Handler = (execution, [, key = '']) =>
   execution.keys.version(execution.databaseNumber, key, execution.nowMs);
 
-export const readRecord: Handler = (execution, [, key = '']) => {
+const readRecord: Handler = (execution, [, key = '']) => {
   const found = execution.find(key);
   return found === null ? null : [found.value, found.expiresAtMs, found.encoding];
 };

@@ -8,7 +8,7 @@ import { NO_RECORD } from './slabs.js';
 /** The databases that clients see. */
 export const DATABASE_COUNT = 16;
 /** One more, for replicated state that is not a client's key, such as scripts. Only internal commands change it. */
-export const INTERNAL_DATABASE = DATABASE_COUNT;
+export const INTERNAL_DATABASE = 16;
 
 export class Keyspace {
   /** Null unless an entry is being applied whose changes someone listens to. */

@@ -96,7 +96,7 @@ test('scan stops at its limit', async () => {
 
 test.each([
   ['raft', [['1', null]], ['MGET a b']],
-  ['paxos', ['1', null], ['GET a', 'GET b']],
+  ['paxos', [['1'], [null]], ['MGET a', 'MGET b']],
 ] as const)(
   '%s: values are read with the commands that the engine supports',
   async (engine, replies, requests) => {

@@ -13,7 +13,7 @@ import { matchesGlob } from '../../../store/commands/glob.js';
 import type { Audience, Publication } from '../../../store/publication.js';
 import type { NodeLog } from '../../node-log.js';
 
-export const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'sharded'] as const;
+const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'sharded'] as const;
 export type SubscriptionKind = (typeof SUBSCRIPTION_KINDS)[number];
 
 const SUBSCRIPTIONS_MAX = 100_000;

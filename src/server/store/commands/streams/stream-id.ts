@@ -9,7 +9,7 @@ import { type Integer, narrow, parseInteger } from '../integers.js';
 
 export type StreamId = BinaryString;
 
-export const INVALID_ID = new ErrorReply('ERR Invalid stream ID specified as stream command argument');
+const INVALID_ID = new ErrorReply('ERR Invalid stream ID specified as stream command argument');
 const BAD_START = new ErrorReply('ERR invalid start ID for the interval');
 const BAD_END = new ErrorReply('ERR invalid end ID for the interval');
 

@@ -489,7 +489,7 @@ describe('a frame', () => {
     ],
     [
       'names an invalid database',
-      { type: 'listKeys', request: 1, version: 0, database: 16, fromHash: 0, countMax: 1 },
+      { type: 'listKeys', request: 1, version: 0, database: 17, fromHash: 0, countMax: 1 },
       /not a database/,
     ],
     [
