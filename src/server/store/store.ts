@@ -185,6 +185,8 @@ export class Store {
     this.keyspace = keyspace;
     this.stored = new StoredKeys(keyspace, this.publish);
     this.execution.keys = this.stored;
+    // A transaction that was partly applied never ends.
+    this.execution.replyBytesLeft = REPLY_BYTES_MAX;
     this.appliedIndex = lastApplied;
     this.clockMs = timeMs;
     this.audience?.missed();

@@ -2,7 +2,10 @@
  * MULTI and WATCH: a transaction is one entry, all or nothing, and every change of a watched key is detected.
  */
 import { expect, it } from 'vitest';
+import { VALUE_BYTES_MAX } from '../../../src/base/resp/limits.js';
 import { NULL_ARRAY } from '../../../src/base/resp/reply.js';
+import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
+import { SnapshotLoader } from '../../../src/server/store/codec/snapshot-loader.js';
 import { Machine, plain, restored, snapshotOf } from './machine.js';
 
 /** Whether a transaction that watches `key` during `changes` still runs. */
@@ -163,4 +166,21 @@ it('draws the same random keys on every replica, including one restored from a s
   );
   expect(drawn[0]).toEqual(drawn[1]);
   expect(new Set(drawn[0] as string[]).size).toBeGreaterThan(1);
+});
+
+it('a transaction that a snapshot interrupts leaves no lower limit on later replies', () => {
+  const machine = new Machine();
+  const element = 'e'.repeat(VALUE_BYTES_MAX);
+  const members = Array.from({ length: 600 }, (_, at) => String(at));
+  machine.call('RPUSH', 'list', element);
+  const read = ['LINDEX', 'list', '0'];
+  const commands = [read, read, read, ['SADD', 'set', ...members]].map(
+    (words) => ({ kind: 'single', database: 0, arguments: words }) as const,
+  );
+  const loader = new SnapshotLoader();
+  loader.add(snapshotOf(machine.store));
+  const entry = encodeCommand({ kind: 'transaction', watched: [], commands }, machine.nowMs);
+  expect(machine.store.applyLong(2, entry).next().done).toBe(false);
+  machine.store.replace(loader.finish());
+  expect(machine.call('LPOP', 'list') === element).toBe(true);
 });
