@@ -2,6 +2,7 @@
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { Encoding } from '../keyspace/key-record.js';
 import type { Handler } from './execution.js';
+import { memberCount } from './sorted-sets/sorted-set.js';
 import { findGroup } from './streams/group.js';
 import { Stream } from './streams/stream.js';
 import { FIRST_ID, justAfter, type StreamId } from './streams/stream-id.js';
@@ -33,7 +34,8 @@ export const readSupply: Handler = (execution, [, key = '', ...groups]) => {
   const record = execution.find(key);
   if (record === null) return [null, 0];
   const { encoding } = record;
-  if (encoding === Encoding.List || encoding === Encoding.SortedSet) return [encoding, record.read().size];
+  if (encoding === Encoding.List) return [encoding, record.read().size];
+  if (encoding === Encoding.SortedSet) return [encoding, memberCount(record.read())];
   if (encoding !== Encoding.Stream) return [encoding, 0];
   const stream = new Stream(record.read());
   const { lastId, length } = stream;

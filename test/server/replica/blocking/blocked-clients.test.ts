@@ -106,6 +106,16 @@ it('of 1,000 waiters the first ones get the elements, with one attempt each', as
   expect(repliesOf(calls.slice(0, 5))).toEqual([...[...'abcd'].map((element) => ['q', element]), undefined]);
 });
 
+it('one member of a sorted set costs one attempt', async () => {
+  const [cluster, waiting] = await start();
+  const calls = [waiting.call('BZPOPMIN z 0'), waiting.call('BZPOPMIN z 0')];
+  await cluster.pass(50);
+  await cluster.ask('n1', 'ZADD z 1 a');
+  await cluster.pass(50);
+  expect(calls.map(({ reply }) => reply !== undefined)).toEqual([true, false]);
+  expect(waiting.writes).toBe(1);
+});
+
 it('waiting reads no keys, and ends its subscription with the last waiter', async () => {
   const [cluster, waiting] = await start();
   const call = waiting.call('BLPOP q 5');
