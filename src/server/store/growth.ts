@@ -43,13 +43,14 @@ function fieldBytes(previous: string | undefined, word: string): number {
 
 /** Whether Redis rejects the command when its memory is full. */
 export function mayGrow(command: StoredCommand): boolean {
-  for (const {
-    arguments: [name = '', subcommand = ''],
-  } of singlesOf(command)) {
-    if (commandTable.get(name)?.specification.flags.includes('denyoom')) return true;
-    if (name === 'XGROUP' && upperCase(subcommand).startsWith('CREATE')) return true;
-  }
+  for (const single of singlesOf(command)) if (isGrowing(single.arguments)) return true;
   return false;
+}
+
+/** Like `mayGrow`, for the arguments of one command. */
+export function isGrowing([name = '', subcommand = '']: readonly string[]): boolean {
+  if (name === 'XGROUP') return upperCase(subcommand).startsWith('CREATE');
+  return commandTable.get(name)?.specification.flags.includes('denyoom') === true;
 }
 
 /** A generous estimate of the bytes that an encoded command adds. Most commands need no decoding for it. */

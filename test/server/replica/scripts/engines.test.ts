@@ -65,14 +65,33 @@ describe.each(['raft', 'paxos'] as const)('under %s', (engine) => {
     for (const text of [
       set,
       `#!lua\nreturn 1`,
+      "return redis.call('xgroup', 'create', KEYS[1], 'g', 0, 'mkstream')",
       "return redis.call('exists', KEYS[1])",
       `redis.call('del', KEYS[1]) ${set}`,
       `#!lua flags=allow-oom\n${set}`,
     ])
       replies.push(...(await cluster.send('n1', script(text, 'k'))));
     const full = expect.stringMatching(/^OOM/);
-    expect(replies).toEqual([full, full, 0, 'OK', 'OK']);
+    expect(replies).toEqual([full, full, full, 0, 'OK', 'OK']);
   });
+});
+
+it('a script does not take the other commands of its transaction past the limit on memory', async () => {
+  const cluster = new ScriptCluster('raft');
+  cluster.dataBytesMax = 10_000;
+  await cluster.restart();
+  await cluster.send('n1', 'SETRANGE big 20000 v');
+  const exists = script("return redis.call('exists', KEYS[1])", 'k');
+  const transaction = {
+    kind: 'transaction',
+    watched: [],
+    commands: [exists, words('SET', 'k', '1')],
+  } as const;
+  expect(await cluster.send('n1', exists, transaction, exists)).toEqual([
+    0,
+    expect.stringMatching(/^OOM/),
+    0,
+  ]);
 });
 
 it.each([

@@ -263,14 +263,13 @@ export class WriteRouting {
   /** What to append for a write, or its error; null if it has to wait. */
   private admit(write: RoutedWrite, timeMs: number): RoutedWrite | ErrorReply | null {
     const { memory, scripts } = this;
-    if (!encodesScripts(write.payload)) {
-      const decision = memory.decide(write.payload);
-      if (decision === 'wait') return null;
-      return decision === 'admit' ? write : OUT_OF_MEMORY;
-    }
-    const decision = memory.decideGrowth();
-    if (decision === 'wait' && !scripts.isPrepared(write)) return null;
-    return scripts.resolve(write, timeMs, decision === 'reject');
+    const decision = memory.decide(write.payload);
+    if (decision !== 'admit') return decision === 'wait' ? null : OUT_OF_MEMORY;
+    if (!encodesScripts(write.payload)) return write;
+    // Whether a script adds data shows only when it runs.
+    const growth = memory.decideGrowth();
+    if (growth === 'wait' && !scripts.isPrepared(write)) return null;
+    return scripts.resolve(write, timeMs, growth === 'reject');
   }
 
   /** Returns false if this node cannot accept the write now; nothing was done. */

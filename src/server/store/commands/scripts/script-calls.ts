@@ -16,6 +16,7 @@ import {
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { OUT_OF_MEMORY } from '../../errors.js';
+import { isGrowing } from '../../growth.js';
 import { checkArity } from '../arity.js';
 import { checkSizes, checkVersion } from '../command-checks.js';
 import { commandTable, type StoreCommand } from '../command-table.js';
@@ -96,7 +97,7 @@ export class ScriptCalls implements Invocation {
         `ERR ${name.toLowerCase()} command is not allowed with BLOCK option from scripts`,
       );
     if (kind === 'write' && !mayWrite) return READ_ONLY;
-    if (!mayGrow && !this.hasWritten && flags.includes('denyoom')) return OUT_OF_MEMORY;
+    if (!mayGrow && !this.hasWritten && isGrowing(words)) return OUT_OF_MEMORY;
     if (words.length > REQUEST_ARGUMENTS_MAX) return TOO_MANY_ARGUMENTS;
     for (const word of words) if (word.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
     return checkVersion(specification, clusterVersion) ?? checkSizes(specification, words);
