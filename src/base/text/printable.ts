@@ -26,8 +26,13 @@ const ESCAPES: Readonly<Record<string, string>> = {
 /** The value on one line: unchanged if it is printable, else quoted with escapes. */
 export function toPrintable(value: BinaryString): string {
   const text = toText(value);
-  if (text === null) return `"${value.replaceAll(NOT_ASCII_OR_SPECIAL, escapeByte)}"`;
+  if (text === null) return quoteBytes(value);
   return text === '' || text.startsWith('"') || HIDDEN.test(text) ? quote(text) : text;
+}
+
+/** The value in double quotes, with escapes for all but printable ASCII. */
+export function quoteBytes(value: BinaryString): string {
+  return `"${value.replaceAll(NOT_ASCII_OR_SPECIAL, escapeByte)}"`;
 }
 
 /** Like `toPrintable`, for text. */

@@ -1,6 +1,8 @@
 /** MONITOR: shows the commands that the clients of this node send. */
+
 import { type BinaryString, OK, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { quoteBytes } from '../../../../base/text/printable.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import { TOOL_COMMANDS } from '../catalog/tool-commands.js';
 import { wallMicroseconds } from '../node-commands/time.js';
@@ -11,15 +13,6 @@ const SHOWN_BYTES_MAX = 8 * 1024;
 /** As in Redis, commands for administrators are left out. CONFIG may also contain a password. */
 const HIDDEN: ReadonlySet<string> = new Set([...TOOL_COMMANDS, 'ACL', 'CONFIG', 'MONITOR']);
 const REDACTED = '(redacted)';
-const ESCAPES: Readonly<Record<string, string>> = {
-  '"': '\\"',
-  '\\': '\\\\',
-  '\n': '\\n',
-  '\r': '\\r',
-  '\t': '\\t',
-  '\x07': '\\a',
-  '\b': '\\b',
-};
 
 export const monitor: NodeBehaviour = {
   waitsForEarlier: true,
@@ -54,13 +47,9 @@ function quoted(words: readonly BinaryString[]): string {
   const shown: string[] = [];
   let bytesLeft = SHOWN_BYTES_MAX;
   for (const word of words) {
-    shown.push(`"${word.slice(0, bytesLeft).replace(/["\\]|[^ -~]/g, escaped)}"`);
+    shown.push(quoteBytes(word.slice(0, bytesLeft)));
     bytesLeft -= word.length + 1;
     if (bytesLeft < 0) return `${shown.join(' ')} "(truncated)"`;
   }
   return shown.join(' ');
-}
-
-function escaped(character: string): string {
-  return ESCAPES[character] ?? `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
 }

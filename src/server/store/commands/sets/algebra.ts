@@ -18,14 +18,13 @@ import {
 } from '../elements/dictionary.js';
 import { keyCountArgument } from '../elements/pop-arguments.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
+import { SLICE_ELEMENTS } from '../elements/slices.js';
 import type { Execution, Handler } from '../execution.js';
 import { atOnce } from '../long-handlers.js';
 
 const TOO_FEW_KEYS = new ErrorReply("ERR Number of keys can't be greater than number of args");
 const NEGATIVE_LIMIT = new ErrorReply("ERR LIMIT can't be negative");
 const EMPTY: ReadonlyCollection = newDictionary(Layout.Integers);
-/** Members that are visited between two pauses. */
-const SLICE_MEMBERS = 256;
 
 /** The result may share its pages with one of the sets. */
 type Operation = (sets: readonly ReadonlyCollection[]) => LongTask<Collection>;
@@ -125,15 +124,15 @@ function* visitAll(
   visit: (member: BinaryString) => void,
   isDone = (): boolean => false,
 ): LongTask<void> {
-  for (let start = 0; start < set.size && !isDone(); start += SLICE_MEMBERS) {
-    forEachName(set, (member) => void visit(member), start, start + SLICE_MEMBERS);
+  for (let start = 0; start < set.size && !isDone(); start += SLICE_ELEMENTS) {
+    forEachName(set, (member) => void visit(member), start, start + SLICE_ELEMENTS);
     yield;
   }
 }
 
 function* removeWhere(set: Collection, isRemoved: (member: BinaryString) => boolean): LongTask<void> {
-  for (let end = set.size; end > 0; end -= SLICE_MEMBERS) {
-    const start = Math.max(end - SLICE_MEMBERS, 0);
+  for (let end = set.size; end > 0; end -= SLICE_ELEMENTS) {
+    const start = Math.max(end - SLICE_ELEMENTS, 0);
     const ranks: number[] = [];
     forEachName(set, (member, _value, rank) => !isRemoved(member) || ranks.push(rank), start, end);
     set.removeRanks(ranks);
