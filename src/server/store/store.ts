@@ -205,6 +205,8 @@ export class Store {
     keyspace.recorder = this.recorder;
     this.recorder.take();
     this.execution.keys = this.stored;
+    // A transaction that was partly applied never ends.
+    this.execution.replyBytesLeft = REPLY_BYTES_MAX;
     this.appliedIndex = lastApplied;
     this.clockMs = timeMs;
     this.history.restart(lastApplied);
