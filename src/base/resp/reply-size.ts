@@ -7,6 +7,7 @@ import {
   PushReply,
   type Reply,
   SetReply,
+  SharedPushReply,
   SimpleString,
   VerbatimReply,
 } from './reply.js';
@@ -22,6 +23,10 @@ export function replyBytesMax(reply: Reply): number {
   if (reply instanceof SimpleString || reply instanceof VerbatimReply) return FRAME_BYTES + reply.text.length;
   if (reply instanceof ErrorReply) return FRAME_BYTES + reply.message.length;
   if (reply instanceof MapReply) return sum(reply.entries);
+  if (reply instanceof SharedPushReply) {
+    reply.bytesMax ??= sum(reply.items);
+    return reply.bytesMax;
+  }
   return sum(reply instanceof SetReply || reply instanceof PushReply ? reply.items : reply);
 }
 

@@ -16,6 +16,7 @@ import {
   PushReply,
   type Reply,
   SetReply,
+  SharedPushReply,
   SimpleString,
   VerbatimReply,
 } from './reply.js';
@@ -112,9 +113,22 @@ export class ReplyWriter {
     else if (reply instanceof SetReply) this.writeItems(isThree ? TILDE : ASTERISK, reply.items, protocol);
     else if (reply instanceof DoubleReply) this.writeDouble(reply.value, protocol);
     else if (reply instanceof VerbatimReply) this.writeVerbatim(reply.text, protocol);
+    else if (reply instanceof SharedPushReply) this.writeShared(reply, protocol);
     else if (reply instanceof PushReply) {
       this.writeItems(isThree ? GREATER_THAN : ASTERISK, reply.items, protocol);
     } else this.writeItems(ASTERISK, reply, protocol);
+  }
+
+  private writeShared({ encoded, items }: SharedPushReply, protocol: ProtocolVersion): void {
+    let pieces = encoded[protocol];
+    if (pieces === undefined) {
+      const taken: Buffer[] = [];
+      sharedWriter.write(new PushReply(items), protocol);
+      while (sharedWriter.length > 0) taken.push(sharedWriter.take());
+      pieces = taken;
+      encoded[protocol] = taken;
+    }
+    for (const piece of pieces) this.writeLasting(piece);
   }
 
   private writeItems(type: number, items: readonly Reply[], protocol: ProtocolVersion): void {
@@ -146,12 +160,16 @@ export class ReplyWriter {
 
   private writeBytes(bytes: Buffer): void {
     this.writeHeader(DOLLAR, bytes.length);
+    this.writeLasting(bytes);
+    this.writeLineBreak();
+  }
+
+  private writeLasting(bytes: Buffer): void {
     if (bytes.length < UNCOPIED_BYTES_MIN) this.writeEncoded(bytes);
     else {
       this.addPiece(this.takeSlab());
       this.addPiece(bytes);
     }
-    this.writeLineBreak();
   }
 
   private addPiece(bytes: Buffer): void {
@@ -246,6 +264,8 @@ export class ReplyWriter {
     this.end = written;
   }
 }
+
+const sharedWriter = new ReplyWriter();
 
 /** As in Redis, a line must not contain line breaks: the text after one would be read as another reply. */
 function withoutLineBreaks(text: string): string {

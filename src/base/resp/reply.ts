@@ -81,6 +81,13 @@ export class PushReply {
   constructor(readonly items: readonly Reply[]) {}
 }
 
+/** A push for many connections, which is measured and encoded only once. */
+export class SharedPushReply extends PushReply {
+  /** By protocol version. */
+  readonly encoded: (readonly Buffer[] | undefined)[] = [];
+  bytesMax: number | null = null;
+}
+
 /** The null array of RESP2 (`*-1`), which EXEC returns if a watched key has changed; null in RESP3. */
 export const NULL_ARRAY: unique symbol = Symbol('null array');
 

@@ -101,10 +101,12 @@ class Watch {
     const nodes = members().toSorted((one, other) => failed.indexOf(one.id) - failed.indexOf(other.id));
     const open = nodes.filter(({ id }) => !isFinal(this.failures.get(id)));
     const failure = [...this.failures.values()].find(isFinal) ?? this.lastFailure;
-    if (failure !== null && (open.length === 0 || performance.now() > this.deadlineMs)) throw failure;
+    const hasTriedAll = open.every(({ id }) => this.failures.has(id));
+    // A slow consumer may have used up the time.
+    const isLate = performance.now() > this.deadlineMs && (hasTriedAll || this.position.revision === null);
+    if (failure !== null && (open.length === 0 || isLate || failure.code === 'NOT_SUPPORTED')) throw failure;
     // Aborting ends the pause early.
-    if (failure !== null && open.every(({ id }) => this.failures.has(id)))
-      await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);
+    if (failure !== null && hasTriedAll) await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);
     if (signal.aborted) return;
     let connection: NodeConnection | null = null;
     try {

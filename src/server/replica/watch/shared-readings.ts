@@ -2,7 +2,7 @@
  * Gives watchers their changes from a few readings of the history. A watcher may join any reading that is not ahead of
  * it, and skips what it has. A reading takes over the watchers of one that it passes, so all that are up to date share one.
  */
-import type { Reply } from '../../../base/resp/reply.js';
+import { type Reply, SharedPushReply } from '../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../base/resp/reply-size.js';
 import type { WatchedCommit } from '../../store/changes/change.js';
 import { changesUnseen } from '../error-replies.js';
@@ -95,7 +95,8 @@ export class SharedReadings {
       if (isPassed) this.takeOver(shared, other);
     }
     for (const [group, { bytes, changes }] of byGroup(shared.index, commit)) {
-      const push = watchPush('changes', revision, changes);
+      const single = watchPush('changes', revision, changes);
+      const push = group.size > 1 ? new SharedPushReply(single.items) : single;
       for (const watcher of group) {
         if (watcher.revision >= revision) continue;
         if (bytes > PUSH_BYTES_MAX) {
