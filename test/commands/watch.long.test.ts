@@ -1,5 +1,7 @@
 /** `conclave watch` on real clusters, while nodes fail. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import { eventually } from '../eventually.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { Conclave } from './conclave.js';
@@ -70,11 +72,38 @@ describe.each(hasEtcd ? ['raft', 'etcd'] : ['raft'])('on %s', (engine) => {
       await eventually(() => expect(seen.out).toContain(`\tn\t${count}\n`));
       await eventually(() => expect(seen.node).not.toBe(node));
       await conclave.output('node', repair, node);
-      await conclave.output('wait');
+      await conclave.output('wait', '--for', 'healthy');
     }
     child.kill('SIGINT');
     const { code, stdout } = await outcome;
     expect([code, stdout.match(/\d+$/gm)]).toEqual([130, ['1', '2', '3', '4', '5', '6']]);
+  });
+
+  test('gives each of the writes of one key that arrive together', async () => {
+    const { nodes }: ClusterStatus = await conclave.json('status');
+    const { host, id, port } = nodes[0]!;
+    const node = await connectToNode({ id, host, clientPort: port }, { password: null, timeoutMs: 20_000 });
+    onTestFinished(() => node.close());
+    const texts = [
+      'INCR t/a',
+      'INCR t/a',
+      'DEL t/a',
+      'SADD t/a x',
+      'DEL t/a',
+      'INCR t/b',
+      'INCR t/b',
+      'INCR t/b',
+    ];
+    await Promise.all(texts.map((text) => node.call(text.split(' '), 20_000)));
+    const lines = parse(
+      await conclave.output('watch', '--prefix', 't/', '--from', '1', '--count', '8', '--json'),
+    );
+    const of = (name: string): unknown =>
+      lines.flatMap(({ key, type, value }) => (key === name ? (value ?? type) : []));
+    expect([of('t/a'), of('t/b')]).toEqual([
+      ['1', '2', 'delete', 'put', 'delete'],
+      ['1', '2', '3'],
+    ]);
   });
 
   if (engine !== 'raft') return;

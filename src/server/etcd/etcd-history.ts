@@ -10,6 +10,7 @@ import type { EtcdClient } from './client/etcd-client.js';
 import type { CopyParts } from './etcd-copy.js';
 import { heldKeyOf } from './keys/held-key.js';
 import type { NameRange } from './keys/key-names.js';
+import { decodeOverwritten, OVERWRITTEN_NAME } from './keys/overwritten.js';
 import { piecesOf, resultOf } from './reads/range-pages.js';
 
 const consistency = 'linearizable';
@@ -137,14 +138,22 @@ function rangeOf(name: string, isPrefix: boolean): NameRange {
   return { key: name, rangeEnd: name.slice(0, last) + String.fromCharCode(name.charCodeAt(last) + 1) };
 }
 
-/** One change for each event of etcd. Whether an overwritten key had expired depends on when one asks, so it is left out. */
+/** The changes of one revision. Whether an overwritten key had expired depends on when one asks, so that is left out. */
 function watchedOf(changes: readonly Change[]): readonly WatchedChange[] {
-  return changes.flatMap((change, at) => {
-    if (!('key' in change)) return [];
+  const placeOf = ({ database, key }: WatchedChange): string => `${database}/${key}`;
+  const overwritten = changes.flatMap((change) =>
+    change.kind === 'note' && change.name.startsWith(OVERWRITTEN_NAME)
+      ? [...decodeOverwritten(change.value)]
+      : [],
+  );
+  const last = new Map<string, WatchedChange>();
+  // etcd has no event for a key that one revision creates and deletes.
+  for (const change of overwritten) last.set(placeOf(change), { ...change, type: 'delete', value: null });
+  for (const change of changes) {
+    if (!('key' in change)) continue;
     const { database, key, kind: type } = change;
-    const next = changes[at + 1];
-    if (type === 'expire' && next?.kind === 'put' && next.key === key && next.database === database)
-      return [];
-    return { type, database, key, value: change.kind === 'put' ? stringIn(change.record) : null };
-  });
+    const watched = { type, database, key, value: change.kind === 'put' ? stringIn(change.record) : null };
+    last.set(placeOf(watched), watched);
+  }
+  return [...overwritten, ...last.values()];
 }

@@ -45,7 +45,7 @@ function add(batch: WriteBatch, text: string, known: Readonly<Record<string, Hel
 
 describe('a batch of writes', () => {
   it('stores a value without conditions if the reply does not depend on the key', () => {
-    const batch = new WriteBatch(OPERATIONS_MAX);
+    const batch = new WriteBatch(OPERATIONS_MAX, names);
     add(batch, 'SET a 1');
     add(batch, 'SET b 2');
     expect(batch.toTransaction()).toEqual({
@@ -56,8 +56,8 @@ describe('a batch of writes', () => {
     });
   });
 
-  it('runs the writes of a key one after the other, and stores only the result', () => {
-    const batch = new WriteBatch(OPERATIONS_MAX);
+  it('runs the writes of a key one after the other, stores the result, and lists the others for watchers', () => {
+    const batch = new WriteBatch(OPERATIONS_MAX, names);
     const known = { 'p/0/n': held('5', 17) };
     expect(add(batch, 'INCR n', known)).toBe(6);
     expect(add(batch, 'INCR n', known)).toBe(7);
@@ -68,13 +68,16 @@ describe('a batch of writes', () => {
         { target: VALUE, key: 'p/0/n', value: '5' },
         { target: LEASE, key: 'p/0/n', lease: 0n },
       ],
-      success: [{ put: { key: 'p/0/n', value: '7', lease: 0n } }],
+      success: [
+        { put: { key: 'p/watch/overwritten/0', value: 's0:1:1:n6' } },
+        { put: { key: 'p/0/n', value: '7', lease: 0n } },
+      ],
       failure: [{ range: { key: 'p/0/n' } }],
     });
   });
 
   it('makes only the writes run again whose keys have changed', () => {
-    const batch = new WriteBatch(OPERATIONS_MAX);
+    const batch = new WriteBatch(OPERATIONS_MAX, names);
     add(batch, 'INCR a', { 'p/0/a': held('1', 3) });
     add(batch, 'INCR b', { 'p/0/b': held('1', 4) });
     const changed = { key: 'p/0/b', value: '9', modRevision: 8, createRevision: 1, lease: 0n };
@@ -96,11 +99,11 @@ describe('a batch of writes', () => {
   });
 
   it('is full when etcd would refuse more operations, because it adds up outer and inner ones', () => {
-    const batch = new WriteBatch(OPERATIONS_MAX);
+    const batch = new WriteBatch(OPERATIONS_MAX, names);
     let count = 0;
     while (add(batch, `SET key:${count} x`) !== false) count += 1;
     expect(count).toBe(127);
-    const several = new WriteBatch(OPERATIONS_MAX);
+    const several = new WriteBatch(OPERATIONS_MAX, names);
     expect(
       add(several, `MSET ${Array.from({ length: 100 }, (_, number) => `m:${number} x`).join(' ')}`),
     ).not.toBe(false);
@@ -110,7 +113,7 @@ describe('a batch of writes', () => {
 
   it('keeps the lease of a key whose expiry time stays the same, and drops it with SET', () => {
     const foreign: HeldKey = { ...held('5', 3, NOW_MS + 9000), lease: 77n };
-    const batch = new WriteBatch(OPERATIONS_MAX);
+    const batch = new WriteBatch(OPERATIONS_MAX, names);
     add(batch, 'INCR kept', { 'p/0/kept': foreign });
     add(batch, 'GETSET dropped 1', { 'p/0/dropped': foreign });
     add(batch, 'SET timed 1 PX 500');

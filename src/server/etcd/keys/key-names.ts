@@ -3,6 +3,7 @@
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { DATABASE_COUNT, INTERNAL_DATABASE } from '../../store/keyspace/keyspace.js';
 import { MESSAGES_NAME } from './message-list.js';
+import { OVERWRITTEN_NAME } from './overwritten.js';
 
 /** All names from `key` up to but not including `rangeEnd`. */
 export interface NameRange {
@@ -17,6 +18,8 @@ export class KeyNames {
   readonly all: NameRange;
   /** The key that carries the messages of publish/subscribe. */
   readonly messages: string;
+  /** The beginning of the keys that list overwritten changes. */
+  readonly overwritten: string;
   private readonly prefix: string;
   private readonly internalBeginning: string;
   private readonly beginnings: readonly string[];
@@ -28,6 +31,7 @@ export class KeyNames {
     this.internalBeginning = `${beginning}internal/`;
     this.databases = this.beginnings.map(namesAfter);
     this.messages = beginning + MESSAGES_NAME;
+    this.overwritten = beginning + OVERWRITTEN_NAME;
     this.prefix = beginning;
     // UTF-8 has no byte 255, so the last one can be raised. To etcd, a zero byte at both ends means all names.
     const next = String.fromCharCode(beginning.charCodeAt(beginning.length - 1) + 1);

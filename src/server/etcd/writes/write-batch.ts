@@ -17,6 +17,8 @@ import {
 } from '../../../contracts/etcd/messages.js';
 import type { SingleRecord } from '../../store/keyspace/single-record.js';
 import { ABSENT, type HeldKey, heldKeyOf, isSame } from '../keys/held-key.js';
+import type { KeyNames } from '../keys/key-names.js';
+import { encodeOverwritten } from '../keys/overwritten.js';
 import { encodeValue, hasOneForm } from '../keys/stored-value.js';
 import { TO_BE_DECIDED, type Trial } from '../keys/trial.js';
 import type { Write } from './write.js';
@@ -51,6 +53,8 @@ interface Unit {
   readonly writes: RunWrite[];
   /** As etcd counts them, at most. */
   operations: number;
+  /** For watchers: the changes that later writes of the unit have replaced. Null if there are none. */
+  overwritten: { readonly key: string; value: string } | null;
 }
 
 /** The outcome of a unit. */
@@ -70,11 +74,15 @@ export class WriteBatch {
   private longest = 0;
   private bytes = 0;
   private writeCount = 0;
+  private listCount = 0;
 
   /** When its oldest write arrived. */
   startedMs = Number.POSITIVE_INFINITY;
 
-  constructor(readonly operationsMax: number) {}
+  constructor(
+    readonly operationsMax: number,
+    private readonly keyNames: KeyNames,
+  ) {}
 
   get operations(): number {
     return operationsOf(this.units.length, this.longest);
@@ -135,19 +143,21 @@ export class WriteBatch {
     const added = names
       .filter((name) => !unit.keys.has(name))
       .map((name) => [name, this.newKey(name, trial.looked.get(name) ?? null, names.length)] as const);
+    const overwritten = this.overwrittenBy(trial, unit);
     const operations = added.reduce(
       (sum, [, { compare }]) => sum + Math.max(1, compare.length),
-      unit.operations,
+      unit.operations + Number(overwritten !== '' && unit.overwritten === null),
     );
     const longest = Math.max(this.longest, operations);
     const isTooMuch = operationsOf(this.units.length + 1 - units.size, longest) > this.operationsMax;
-    const bytes = this.bytes + bytesOf(names, trial, unit);
+    const bytes = this.bytes + bytesOf(names, trial, unit) + overwritten.length;
     if (!this.isEmpty && (isTooMuch || bytes > BYTES_MAX || this.writeCount === WRITES_MAX)) {
       this.isFull = true;
       return false;
     }
     if (units.size === 0) this.units.push(unit);
     unit.operations = operations;
+    if (overwritten !== '') this.list(overwritten, unit);
     this.longest = longest;
     this.bytes = bytes;
     this.writeCount += 1;
@@ -184,6 +194,26 @@ export class WriteBatch {
     });
   }
 
+  private overwrittenBy({ changes }: Trial, { keys }: Unit): string {
+    let list = '';
+    for (const name of changes.keys()) {
+      const earlier = keys.get(name)?.after;
+      if (earlier === undefined) continue;
+      const place = this.keyNames.placeOf(name);
+      if (place !== null) list += encodeOverwritten(place.database, place.key, earlier);
+    }
+    return list;
+  }
+
+  private list(overwritten: string, unit: Unit): void {
+    if (unit.overwritten === null) {
+      unit.overwritten = { key: `${this.keyNames.overwritten}${this.listCount}`, value: '' };
+      this.listCount += 1;
+      this.bytes += KEY_BYTES + unit.overwritten.key.length;
+    }
+    unit.overwritten.value += overwritten;
+  }
+
   private comparesContent({ record }: HeldKey, keyCount: number): boolean {
     return (
       record !== null &&
@@ -213,10 +243,10 @@ function operationsOf(unitCount: number, longest: number): number {
 }
 
 function newUnit(): Unit {
-  return { keys: new Map(), writes: [], operations: 0 };
+  return { keys: new Map(), writes: [], operations: 0, overwritten: null };
 }
 
-/** What a write adds to the call. Of several values of a key, only the last one is sent. */
+/** What a write adds to the call. Only the last value of a key is counted here. */
 function bytesOf(names: readonly string[], { changes, looked }: Trial, { keys }: Unit): number {
   let bytes = 0;
   for (const name of names) {
@@ -238,9 +268,9 @@ function operationOf(unit: Unit): SentOperation {
 }
 
 /** If a condition fails, the answer has the current state of all keys that are compared. */
-function transactionOf({ keys }: Unit): SentTransaction {
+function transactionOf({ keys, overwritten }: Unit): SentTransaction {
   const compare: SentCompare[] = [];
-  const success: SentOperation[] = [];
+  const success: SentOperation[] = overwritten === null ? [] : [{ put: overwritten }];
   const failure: SentOperation[] = [];
   for (const [name, key] of keys) {
     if (key.expected !== null) {

@@ -95,7 +95,7 @@ export class WriteQueue {
 
   /** Runs the writes whose keys are free. The others stay, in their order. */
   private compose(): WriteBatch {
-    const batch = new WriteBatch(this.parts.client.operationsMax);
+    const batch = new WriteBatch(this.parts.client.operationsMax, this.parts.names);
     const blocked = new Set<string>();
     const isBlocked = (name: string): boolean => this.busy.has(name) || blocked.has(name);
     const { waiting } = this;
