@@ -29,6 +29,8 @@ const CHANGING_RUNS = 0.2;
 const STRING_RUNS = 0.5;
 /** The share of those in which other clients compete for locks. */
 const LOCK_RUNS = 0.4;
+/** The share of the runs with all types in which clients watch keys. */
+const WATCH_RUNS = 0.5;
 /** With smaller pieces, a snapshot of long elements takes longer than a node has to catch up. */
 const LONG_ELEMENTS_CHUNK_BYTES_MIN = 1_000;
 /** How long a run continues after its schedule. */
@@ -44,7 +46,7 @@ export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
 function withWorkload(plan: Plan, choices: PlanChoices): Plan {
   const types = new Random(plan.seed, 'types');
   const drawn = !types.chance(STRING_RUNS) ? 'all' : types.chance(LOCK_RUNS) ? 'locks' : 'strings';
-  const name = choices.workload ?? drawn;
+  const name = choices.workload ?? (drawn === 'all' && types.chance(WATCH_RUNS) ? 'watch' : drawn);
   if (name === 'strings') return plan;
   if (name === 'locks') return { ...plan, locks: drawLockPlan(new Random(plan.seed, 'locks')) };
   const workload = withApplications(
@@ -53,7 +55,10 @@ function withWorkload(plan: Plan, choices: PlanChoices): Plan {
     new Random(plan.seed, 'applications'),
   );
   const chunkBytesMin = workload.elementBytes === 0 ? 0 : LONG_ELEMENTS_CHUNK_BYTES_MIN;
-  return { ...plan, workload, snapshotChunkBytesMax: Math.max(plan.snapshotChunkBytesMax, chunkBytesMin) };
+  const snapshotChunkBytesMax = Math.max(plan.snapshotChunkBytesMax, chunkBytesMin);
+  const isWatched = name === 'watch' && plan.engine === 'raft';
+  const watchers = new Random(plan.seed, 'watchers').pick([2, 4, 12]);
+  return { ...plan, workload, snapshotChunkBytesMax, ...(isWatched && { watchers }) };
 }
 
 function withSchedule(drawn: Plan, { founders, steps }: PlannedSchedule, chosenMs?: number): Plan {

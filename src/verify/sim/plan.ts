@@ -11,8 +11,8 @@ import type { LockPlan } from './locks/lock-plan.js';
 import type { Latency } from './network.js';
 import type { PaxosPlan } from './paxos-plan.js';
 
-/** `locks`: strings, and clients that compete for locks. */
-export const SIMULATED_WORKLOADS = [...WORKLOAD_NAMES, 'locks'] as const;
+/** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. */
+export const SIMULATED_WORKLOADS = [...WORKLOAD_NAMES, 'locks', 'watch'] as const;
 export type SimulatedWorkload = (typeof SIMULATED_WORKLOADS)[number];
 
 export interface Plan {
@@ -39,6 +39,8 @@ export interface Plan {
   readonly latency: Latency;
   readonly workload: Workload;
   readonly locks?: LockPlan | undefined;
+  /** The number of clients that watch keys. */
+  readonly watchers?: number | undefined;
   readonly faults: readonly PlannedFault[];
 }
 

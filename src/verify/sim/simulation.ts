@@ -34,6 +34,7 @@ import { foundersOf, type Plan } from './plan.js';
 import { SimulatedNode } from './simulated-node.js';
 import type { Step } from './steps.js';
 import { type Violation, ViolationError } from './violation.js';
+import { WatchClients } from './watch/watch-clients.js';
 
 export interface RunOptions {
   readonly sabotage?: Sabotage;
@@ -57,6 +58,8 @@ export interface RunResult {
   readonly delivered: number;
   /** The number of times that a client got a lock. */
   readonly grants: number;
+  /** The number of changes that watchers received. */
+  readonly watched: number;
   /** `Unknown`: the history was too hard to check within the bounds. Null: the run ended with a violation. */
   readonly linearizability: CheckResult['verdict'] | null;
 }
@@ -73,6 +76,7 @@ export class Simulation {
   private readonly watch: EngineWatch;
   private readonly clients: Clients;
   private readonly lockClients: LockClients | null;
+  private readonly watchClients: WatchClients | null;
   private readonly nemesis: Nemesis;
   private readonly subscriptions: Subscription[] = [];
   private violation: Violation | null = null;
@@ -102,6 +106,7 @@ export class Simulation {
     this.byId = new Map(this.nodes.map((node) => [node.id, node]));
     this.clients = this.createClients(random.stream('clients'));
     this.lockClients = this.createLockClients(random.stream('lock clients'));
+    this.watchClients = this.createWatchClients(random.stream('watchers'));
     this.nemesis = this.createNemesis(random.stream('faults'));
   }
 
@@ -124,6 +129,7 @@ export class Simulation {
       operations: this.clients.history.length,
       delivered: this.subscriptions.reduce((count, { messages }) => count + messages.length, 0),
       grants: this.lockClients?.grantCount ?? 0,
+      watched: this.watchClients?.changeCount ?? 0,
       linearizability: verdict,
     };
   }
@@ -173,6 +179,7 @@ export class Simulation {
     const wrap = this.options.sabotage?.wrapRaftLocks;
     const locks = engine.kind === 'raft' && engine.locks ? wrap?.(engine.locks, engine) : undefined;
     const frontEnd = new FrontEnd(engine, host, this.plan, locks);
+    this.watchClients?.opened(node, engine, host);
     if (!publishes(this.plan.workload)) return frontEnd;
     frontEnd.subscribe(() => {
       const messages: string[] = [];
@@ -192,6 +199,19 @@ export class Simulation {
     if (plan.locks === undefined) return null;
     const violated = (error: ViolationError): void => this.violated(error);
     return new LockClients(plan, plan.locks, { nodes, queue, random, clients, observer, violated });
+  }
+
+  private createWatchClients(random: Random): WatchClients | null {
+    const { nodes, options, plan, queue } = this;
+    if (plan.watchers === undefined) return null;
+    const violated = (error: ViolationError): void => this.violated(error);
+    return new WatchClients(plan.watchers, {
+      nodes,
+      queue,
+      random,
+      sabotage: options.sabotage ?? {},
+      violated,
+    });
   }
 
   private get clientObserver(): ClientObserver {
@@ -274,6 +294,7 @@ export class Simulation {
   private calmDown(): Liveness {
     this.clients.stop();
     this.lockClients?.stop();
+    this.watchClients?.stop();
     for (const node of this.nodes) {
       node.resume();
       node.start();

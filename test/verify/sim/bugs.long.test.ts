@@ -74,7 +74,10 @@ describe('the list of planted bugs', () => {
       expect(bug.story.split('. ').length, name).toBeGreaterThan(1);
       expect(bug.story, name).toMatch(/\.$/);
       expect(bug.source.length, name).toBeGreaterThan(10);
-      expect(bug.makeCore ?? bug.makePaxosCore ?? bug.wrapRaftLocks ?? bug.wrapDisk, name).toBeDefined();
+      expect(
+        bug.makeCore ?? bug.makePaxosCore ?? bug.wrapRaftLocks ?? bug.wrapHistory ?? bug.wrapDisk,
+        name,
+      ).toBeDefined();
     }
   });
 });

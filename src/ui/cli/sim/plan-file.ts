@@ -36,8 +36,8 @@ export function writePlanFile(file: string, content: PlanInFile): void {
 }
 
 /** The earliest that can hold the plan, so that earlier releases read what they can run. */
-function versionOf({ faults, locks, workload }: Plan): number {
-  if (applicationKindsOf(workload).length > 0 || locks !== undefined) return VERSION;
+function versionOf({ faults, locks, watchers, workload }: Plan): number {
+  if (applicationKindsOf(workload).length > 0 || (locks ?? watchers) !== undefined) return VERSION;
   return faults.some(({ words }) => words !== undefined) ? 2 : 1;
 }
 

@@ -55,7 +55,7 @@ export const planFlags = {
   workload: option({
     options: SIMULATED_WORKLOADS,
     description:
-      'What the clients use: strings, locks (with strings), or all (with collections, scripts, blocking pops and messages). Default: drawn from the seed, or that of the planted bug.',
+      'What the clients use: strings, locks (with strings), all (with collections, scripts, blocking pops and messages), or watch (all, with watchers under raft). Default: drawn from the seed, or that of the planted bug.',
     helpValue: 'NAME',
   })(),
   faults: custom<readonly string[]>({ parse: reading(parseFaults) })({

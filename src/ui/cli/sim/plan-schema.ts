@@ -80,5 +80,6 @@ export const planSchema: v.GenericSchema<unknown, Plan> = fields({
       ttlMs: whole(LOCK_TTL_MS_MIN, LOCK_TTL_MS_MAX),
     }),
   ),
+  watchers: v.optional(whole(1, 1000)),
   faults: v.array(v.lazy((fault) => ('words' in Object(fault) ? scheduledFault : drawnFault))),
 });

@@ -5,6 +5,7 @@ import type { Sabotage } from '../engines/open-replica.js';
 import type { SimulatedWorkload } from '../plan.js';
 import { acknowledgeBeforeFsync } from './acknowledge-before-fsync.js';
 import { appendWithoutConsistencyCheck } from './append-without-consistency-check.js';
+import { changeSkippedAtSnapshot } from './applications/change-skipped-at-snapshot.js';
 import { inheritedPopDropped } from './applications/inherited-pop-dropped.js';
 import { scriptReadsOwnClock } from './applications/script-reads-own-clock.js';
 import { commitBeyondVerified } from './commit-beyond-verified.js';
@@ -45,6 +46,7 @@ const raftBugs: readonly PlantedBug[] = [
   acknowledgeBeforeFsync,
   appendWithoutConsistencyCheck,
   campaignWithAppliedConfiguration,
+  changeSkippedAtSnapshot,
   commitBeyondVerified,
   commitOldTerm,
   configurationAtCommit,
@@ -94,7 +96,7 @@ export function sabotageOf(name: string | null): Sabotage {
 /** The engine that has the bug; null if it is in the disk, which both engines share. */
 export function engineOf(bug: PlantedBug): OwnEngineName | null {
   if (bug.makePaxosCore !== undefined) return 'paxos';
-  return (bug.makeCore ?? bug.wrapRaftLocks) === undefined ? null : 'raft';
+  return (bug.makeCore ?? bug.wrapRaftLocks ?? bug.wrapHistory) === undefined ? null : 'raft';
 }
 
 export function workloadOf(bug: PlantedBug): SimulatedWorkload {

@@ -5,6 +5,7 @@ import type { Host } from '../../../server/replica/host.js';
 import type { Locks } from '../../../server/replica/locks/locks.js';
 import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/paxos/paxos-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../../../server/replica/raft/raft-replica.js';
+import type { ChangeHistory } from '../../../server/replica/watch/history.js';
 import type { FileSystem } from '../../../server/wal/files/file-system.js';
 import type { NodeClock } from '../clock.js';
 
@@ -21,5 +22,6 @@ export interface Sabotage {
   readonly makeCore?: (clock: NodeClock) => MakeRaftCore;
   readonly makePaxosCore?: MakePaxosCore;
   readonly wrapRaftLocks?: (locks: Locks, engine: RaftNodeEngine) => Locks;
+  readonly wrapHistory?: (history: ChangeHistory) => ChangeHistory;
   readonly wrapDisk?: (disk: FileSystem) => FileSystem;
 }

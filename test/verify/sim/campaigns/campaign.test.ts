@@ -38,6 +38,7 @@ function runner(bad: readonly number[], delayMs: (seed: number) => number, ran: 
       operations: 2,
       delivered: 0,
       grants: 0,
+      watched: 0,
       linearizability: seed % 5 === 0 ? 'Unknown' : 'Ok',
     };
   };

@@ -1,0 +1,126 @@
+/** Clients that watch keys, change nodes and read slowly. Each must get every change once and in order, or COMPACTED. */
+import type { Random } from '../../../base/random/random.js';
+import { WATCH_PROGRESS_MS } from '../../../base/resp/changes.js';
+import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import type { ChangesRequest } from '../../../cluster/api/changes.js';
+import { WatchPosition } from '../../../cluster/api/watch-position.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { Engine } from '../../../server/replica/engine.js';
+import type { Host } from '../../../server/replica/host.js';
+import { parseWatchRequest } from '../../../server/replica/watch/watch-request.js';
+import { Watchers } from '../../../server/replica/watch/watchers.js';
+import type { Sabotage } from '../engines/open-replica.js';
+import type { EventQueue } from '../event-queue.js';
+import type { SimulatedNode } from '../simulated-node.js';
+import { ViolationError } from '../violation.js';
+import { TrueChanges } from './true-changes.js';
+
+const LATENCY_MS = 0.5;
+const PAUSE_MS_MAX = 200;
+const STAY_MS_MAX = 6 * WATCH_PROGRESS_MS;
+/** After so many answers COMPACTED in a row, a client starts afresh. */
+const REFUSALS_MAX = 3;
+
+interface WatchPorts {
+  readonly nodes: readonly SimulatedNode[];
+  readonly queue: EventQueue;
+  readonly random: Random;
+  readonly sabotage: Sabotage;
+  violated(error: ViolationError): void;
+}
+
+interface Watch {
+  readonly request: ChangesRequest;
+  readonly position: WatchPosition;
+  refusals: number;
+}
+
+export class WatchClients {
+  /** The number of changes that all clients have got. */
+  changeCount = 0;
+  private readonly truth = new TrueChanges();
+  private readonly watchers = new Map<NodeId, Watchers>();
+  private isStopped = false;
+
+  constructor(
+    count: number,
+    private readonly ports: WatchPorts,
+  ) {
+    for (let client = 0; client < count; client += 1) this.connectSoon(this.newWatch());
+  }
+
+  /** Call it when a process is ready for clients. */
+  opened(node: NodeId, { changes, history }: Engine, host: Host): void {
+    if (history === undefined) return;
+    changes?.subscribe({ changed: (commit) => this.truth.add(commit), missed: () => undefined });
+    this.watchers.set(node, new Watchers(this.ports.sabotage.wrapHistory?.(history) ?? history, host, ''));
+  }
+
+  stop(): void {
+    this.isStopped = true;
+  }
+
+  private newWatch(): Watch {
+    const { random } = this.ports;
+    const key = this.truth.lastKey ?? '';
+    const scope = random.pick([{ prefix: '' }, { prefix: '' }, { prefix: key.slice(0, -1) }, { key }]);
+    const request = { ...scope, ...random.pick([{}, { initial: true }, { from: 1 }]) };
+    return { request, position: new WatchPosition(request), refusals: 0 };
+  }
+
+  private connectSoon(watch: Watch): void {
+    const { nodes, queue, random } = this.ports;
+    queue.after(random.between(0, PAUSE_MS_MAX), () => {
+      if (this.isStopped) return;
+      const node = random.pick(nodes);
+      if (node.frontEnd === null) this.connectSoon(watch);
+      else this.connect(watch.refusals < REFUSALS_MAX ? watch : this.newWatch(), node);
+    });
+  }
+
+  private connect(watch: Watch, node: SimulatedNode): void {
+    const { queue, random } = this.ports;
+    const request = parseWatchRequest(0, watch.position.resume());
+    if (request instanceof ErrorReply) throw new Error(request.message);
+    let isOpen = true;
+    let watcher: ReturnType<Watchers['add']> | undefined;
+    const leave = (): void => {
+      if (!isOpen) return;
+      isOpen = false;
+      node.plan(LATENCY_MS, () => watcher?.end(null));
+      this.connectSoon(watch);
+    };
+    const push = (reply: Reply): void =>
+      queue.after(LATENCY_MS, () => {
+        if (isOpen && !this.receive(watch, node.id, reply)) leave();
+      });
+    const fullShare = random.pick([0, 0, 0.3, 0.95]);
+    const output = { push, isFull: () => random.chance(fullShare) };
+    node.plan(LATENCY_MS, () => {
+      if (isOpen) watcher = this.watchers.get(node.id)?.add(request, output, push);
+    });
+    queue.after(random.between(0, STAY_MS_MAX), leave);
+  }
+
+  /** Returns false if the node has ended the watch. */
+  private receive(watch: Watch, node: NodeId, reply: Reply): boolean {
+    const { position, request } = watch;
+    const before = position.revision;
+    const step = position.receive(reply);
+    if (step instanceof ErrorReply) {
+      if (step.code === 'COMPACTED') watch.refusals += 1;
+      return false;
+    }
+    const { revision } = position;
+    if (revision === null || (before === null && request.initial !== true)) return true;
+    const problem =
+      before === null
+        ? this.truth.judgeKeys(request, revision, step.changes)
+        : this.truth.judgeStep(request, before, revision, step.changes);
+    if (problem !== null)
+      this.ports.violated(new ViolationError('watchers get every change', `a watcher on ${node} ${problem}`));
+    if (revision !== before) watch.refusals = 0;
+    this.changeCount += step.changes.length;
+    return true;
+  }
+}
