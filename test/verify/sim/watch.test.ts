@@ -3,18 +3,31 @@ import { expect, it } from 'vitest';
 import { changeSkippedAtSnapshot } from '../../../src/verify/sim/bugs/applications/change-skipped-at-snapshot.js';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
+import type { Plan } from '../../../src/verify/sim/plan.js';
 
-it('watchers get every change through crashes and snapshots, and a change that is skipped is found', async () => {
-  for (let seed = 1; seed <= 10; seed += 1) {
-    const drawn = drawPlan(seed, { workload: 'watch', nodeCount: 3, durationMs: 2000 });
-    const plan = { ...drawn, snapshotLogBytes: 2000 };
-    const { violation } = await simulate(plan, { sabotage: changeSkippedAtSnapshot });
-    if (violation === null) continue;
-    expect(violation.invariant).toBe('watchers get every change');
-    const sound = await simulate(plan);
-    expect(sound.violation).toBeNull();
-    expect(sound.watched).toBeGreaterThan(0);
-    return;
-  }
-  expect.fail('the planted bug was not found');
+const drawn = drawPlan(1, { workload: 'strings', nodeCount: 3, faults: [], durationMs: 3000 });
+
+/** The others take snapshots while n3 is down. */
+const plan: Plan = {
+  ...drawn,
+  tickMs: 20,
+  heartbeatTicks: 1,
+  electionTimeoutTicks: 3,
+  snapshotLogBytes: 500,
+  snapshotChunkBytesMax: 100_000,
+  latency: { minMs: 0.1, maxMs: 0.5 },
+  workload: { ...drawn.workload, sessions: 2, readers: 0, pauseMsMax: 50 },
+  watchers: 12,
+  faults: [{ name: 'crash', atMs: 300, untilMs: 1000, target: ['n3'], amount: 0 }],
+};
+
+it('watchers get every change although a node crashes and catches up from a snapshot', async () => {
+  const { violation, watched } = await simulate(plan);
+  expect(violation).toBeNull();
+  expect(watched).toBeGreaterThan(20);
+});
+
+it('finds a change that is skipped at a snapshot', async () => {
+  const { violation } = await simulate(plan, { sabotage: changeSkippedAtSnapshot });
+  expect(violation?.invariant).toBe('watchers get every change');
 });
