@@ -6,7 +6,7 @@ import { type ProtocolVersion, ReplyWriter } from '../../../src/base/resp/reply-
 
 function encoded(reply: Reply, protocol: ProtocolVersion): string {
   const writer = new ReplyWriter();
-  for (const each of [OK, reply, OK]) writer.write(each, protocol);
+  for (const each of [OK, reply, OK] as const) writer.write(each, protocol);
   let text = '';
   while (writer.length > 0) text += writer.take().toString('latin1');
   return text;

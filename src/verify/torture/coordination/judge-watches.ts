@@ -31,11 +31,13 @@ function findWrongStep(last: SeenRevision | undefined, seen: SeenRevision): stri
     return `revision ${revision} came after revision ${last.revision}`;
   if (writes === 0) return `revision ${revision} lacks the mark of its write`;
   if (isInitial && last !== undefined) return `revision ${revision} has the initial keys again`;
-  const count = isInitial ? countOf(seen) : countOf(last) + writes;
-  const expected = COUNTERS.map((key) => `${key}=${count}`).join(' ');
+  const counts = isInitial
+    ? [countOf(seen)]
+    : Array.from({ length: writes }, (_, at) => countOf(last) + at + 1);
+  const expected = COUNTERS.flatMap((key) => counts.map((count) => `${key}=${count}`)).join(' ');
   const found = changes
+    .toSorted((one, other) => (one.key ?? '').localeCompare(other.key ?? ''))
     .map(({ key, value }) => `${key}=${value}`)
-    .sort()
     .join(' ');
   return found === expected ? null : `revision ${revision} has ${found} instead of ${expected}`;
 }
@@ -57,5 +59,5 @@ function findMissingEnd(last: SeenRevision | undefined, count: number): string |
 }
 
 function countOf(seen: SeenRevision | undefined): number {
-  return seen === undefined ? 0 : Number(seen.changes[0]?.value);
+  return seen === undefined ? 0 : Number(seen.changes.at(-1)?.value);
 }

@@ -35,7 +35,7 @@ const REVISION = v.object({
   ...OF_WATCH,
   revision: v.number(),
   isInitial: v.boolean(),
-  /** The number of marks. A gateway to etcd may commit several writes as one revision, with only the last value of a key. */
+  /** The number of marks. A gateway to etcd may commit several writes as one revision. */
   writes: v.number(),
   /** Without the marks. */
   changes: v.array(v.object({ key: v.nullable(v.string()), value: v.nullable(v.string()) })),

@@ -82,7 +82,7 @@ export class Watcher {
     const { prefix, scene } = this;
     this.revision = revision;
     const changes = all.filter(({ key }) => key?.startsWith(`${prefix}${MARK}`) !== true);
-    this.count = Number(changes[0]?.value);
+    this.count = Number(changes.at(-1)?.value);
     scene.record({
       type: 'revision',
       watch: this.watch,

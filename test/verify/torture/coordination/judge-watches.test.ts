@@ -31,8 +31,10 @@ test('a watch may begin anywhere with the initial keys, and may be ahead of the 
   expect(judgeWatches([seen(1), seen(2), compacted, ...again, end(7, 'w1.2')])).toEqual([]);
 });
 
-test('a revision may hold several writes, if it has the marks of all', () => {
-  expect(judgeWatches([seen(1), seen(3, { writes: 2 }), end(3)])).toEqual([]);
+test('a revision may hold several writes, if it has the changes of all', () => {
+  const changes = [...seen(2).changes, ...seen(3).changes];
+  expect(judgeWatches([seen(1), seen(3, { writes: 2, changes }), end(3)])).toEqual([]);
+  expect(judgeWatches([seen(1), seen(3, { writes: 2 })])).toHaveLength(1);
 });
 
 test.each<[string, CoordinationRecord[]]>([
