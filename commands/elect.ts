@@ -53,9 +53,10 @@ export default class Elect extends HoldingCommand {
         }),
       );
     }
-    if (!command?.length) throw this.wrongUsage('The command after "--" is missing, or else --observe.');
+    if (!command?.length && this.context.ownsTerminal)
+      throw this.wrongUsage('The command after "--" is missing, or else --observe.');
     if (own.length > 2) throw this.wrongUsage('Only a name and one value go before "--".');
-    return this.hold(name, lockValueOf(own[1] ?? hostname()), command, flags);
+    return this.hold(name, lockValueOf(own[1] ?? hostname()), command ?? [], flags);
   }
 
   private show(name: BinaryString, leader: LockHolder | null): void {

@@ -1,7 +1,6 @@
 /** `conclave lock`. */
 import { string } from '@oclif/core/args';
 import { lockNameOf } from '../src/cluster/api/lock-checks.js';
-import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
 import { HoldingCommand, holdingFlags } from '../src/ui/cli/locks/holding-command.js';
 
 export default class Lock extends HoldingCommand {
@@ -21,16 +20,20 @@ Exits with the code of the command, with 128 plus the number of the signal that 
 
   static override args = {
     name: string({ required: true, ignoreStdin: true, description: 'Name of the lock.' }),
-    command: commandArgument,
+    command: string({
+      multiple: true,
+      ignoreStdin: true,
+      description: 'Command with its arguments. In the REPL, leave it out to hold the lock until Ctrl-C.',
+    }),
   };
 
   static override flags = holdingFlags;
 
   async run(): Promise<void> {
     const { args, flags } = await this.parse(Lock);
-    const { command, own } = this.split([args.name, ...args.command]);
+    const { command, own } = this.split([args.name, ...(args.command ?? [])]);
     if (command !== null && own.length > 1)
       throw this.wrongUsage('Only the name of one lock goes before "--".');
-    await this.hold(lockNameOf(args.name), undefined, args.command, flags);
+    await this.hold(lockNameOf(args.name), undefined, args.command ?? [], flags);
   }
 }

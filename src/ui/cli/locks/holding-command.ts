@@ -3,16 +3,19 @@
 import { custom } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { toJsonField } from '../../../base/text/binary-text.js';
 import { parseDuration, parseMoment } from '../../../base/text/duration.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { checkLease, lockBusy } from '../../../cluster/api/lock-checks.js';
-import { LEASE_MS_DEFAULT } from '../../../cluster/api/locks.js';
+import { type HeldLock, LEASE_MS_DEFAULT } from '../../../cluster/api/locks.js';
 import { withKeys } from '../cluster-access.js';
+import { processContext } from '../command-context.js';
 import { reading } from '../flags/value-flags.js';
 import { atFlag, KeyCommand, type KeyFlags } from '../keys/key-flags.js';
 import { inheritedDescriptors } from '../run/proc-files.js';
 import { checkCommand, ProgramError } from '../run/run-program.js';
 import { GuardedRun } from './guarded-run.js';
+import { holdUntilInterrupted } from './hold-until-interrupted.js';
 import { LeaseGuard } from './lease-guard.js';
 
 export const holdingFlags = {
@@ -34,8 +37,6 @@ interface HoldingFlags extends KeyFlags {
 }
 
 export abstract class HoldingCommand extends KeyCommand {
-  static override needsProcess = true;
-
   /** Splits the arguments at `--`, which the parser drops. `command` is null if there is no `--`. */
   protected split(words: readonly string[]): {
     readonly own: readonly string[];
@@ -61,6 +62,15 @@ export abstract class HoldingCommand extends KeyCommand {
   ): Promise<void> {
     const { context } = this;
     const { ttl: ttlMs = LEASE_MS_DEFAULT, wait: waitMs } = flags;
+    if (!context.ownsTerminal) {
+      if (command.length === 0) return this.holdInSession(name, value, flags);
+      throw usageError(
+        'NEEDS_TERMINAL',
+        `"${this.id}" cannot run a command here.`,
+        'Run it in a shell, or leave out the command to hold the lock until Ctrl-C.',
+      );
+    }
+    if (command.length === 0) throw this.wrongUsage('The command after "--" is missing.');
     checkCommand(command);
     const stdio = inheritedDescriptors();
     // Scripts and cron jobs stay silent while all is well.
@@ -85,6 +95,26 @@ export abstract class HoldingCommand extends KeyCommand {
         await context.interruptible(() => locks.releaseAll());
       }
     });
+  }
+
+  private holdInSession(
+    name: BinaryString,
+    value: BinaryString | undefined,
+    flags: HoldingFlags,
+  ): Promise<void> {
+    const { ttl: ttlMs = LEASE_MS_DEFAULT, wait: waitMs } = flags;
+    const onQueued = (): void => this.remark(`Waiting for ${toPrintable(name)}…\n`);
+    const onHeld = ({ token }: HeldLock): void => {
+      if (this.jsonEnabled()) this.context.writeJson({ ...toJsonField('name', name), token });
+      else this.print(`Holding ${toPrintable(name)} with the token ${token}. Press Ctrl-C to release it.\n`);
+    };
+    // The session closes its own connections on Ctrl-C, before the lock could be released.
+    const access = { ...this.access(flags), context: processContext };
+    return this.follow((signal) =>
+      withKeys(access, ({ locks }) =>
+        holdUntilInterrupted(locks, name, { ttlMs, value, waitMs, signal, onQueued }, onHeld),
+      ),
+    );
   }
 
   override async catch(error: Error): Promise<void> {
