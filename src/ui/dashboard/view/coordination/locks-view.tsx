@@ -21,9 +21,7 @@ const LOCKS_SHARE_MIN = 0.4;
 export function LocksView(view: ViewProps): ReactElement {
   const { coordination } = view.source;
   if (coordination !== undefined) return <LiveLocks {...view} feed={coordination} />;
-  return (
-    <Text dimColor>A replay has no record of locks and changes. See a running cluster: conclave dash</Text>
-  );
+  return <Text dimColor>A replay has no record of locks and changes.</Text>;
 }
 
 function LiveLocks({
