@@ -13,6 +13,7 @@ export type {
   Reply,
   WatchOptions,
 } from './client.js';
+export { connect } from './connect.js';
 export type {
   ClusterOptions,
   Selector,
@@ -20,5 +21,4 @@ export type {
   TestNode,
   WaitCondition,
 } from './test-cluster.js';
-export { connect } from './threaded-access.js';
 export { startCluster } from './threaded-cluster.js';

@@ -3,30 +3,12 @@
  * program is busy, or its timers are fake.
  */
 import { UserError } from '../../base/errors/user-error.js';
-import type { Client, ClusterAccess, ConnectOptions, Fence, Lock, LockOptions } from './client.js';
-import { ClusterThread } from './cluster-thread.js';
+import type { ClusterAccess, Fence, Lock, LockOptions } from './client.js';
+import type { ClusterThread } from './cluster-thread.js';
 import { CLOSED, STOPPED } from './thread-messages.js';
 
 const DONE = { done: true, value: undefined } as const;
 let lastHandle = 0;
-
-/**
- * Connects to a running cluster: by its name, or by the addresses of its nodes, as `HOST:PORT` or `redis://` URLs. Without an
- * argument, it is the cluster that commands use. Close it with `close()`, or declare it with `await using`.
- */
-export async function connect(
-  cluster?: string | readonly string[],
-  options: ConnectOptions = {},
-): Promise<Client> {
-  const thread = new ClusterThread(CLOSED);
-  await thread.call('connect', [cluster, options]);
-  let closed: Promise<unknown> | null = null;
-  const close = async (): Promise<void> => {
-    closed ??= thread.call('close', []);
-    await closed;
-  };
-  return { ...threadedAccess(thread), close, [Symbol.asyncDispose]: close };
-}
 
 export function threadedAccess(thread: ClusterThread): ClusterAccess {
   const call = (name: string, ...values: unknown[]): Promise<never> =>

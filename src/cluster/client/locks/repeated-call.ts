@@ -57,6 +57,7 @@ class RepeatedCall {
   private reject: (error: unknown) => void = () => undefined;
   /** The nodes that have not answered yet. */
   private readonly asked = new Set<string>();
+  private readonly startedMs = performance.now();
   private turn = 0;
   private failure: ClientError | null = null;
   private next: NodeJS.Timeout | undefined;
@@ -89,6 +90,9 @@ class RepeatedCall {
       if (!(error instanceof ClientError) || !PASSING.includes(error.code)) return this.reject(error);
       // That a node is down says less than what a running one answers.
       if (this.failure === null || error.code !== 'UNREACHABLE') this.failure = error;
+      // The time for blocking counts only while a node has the call.
+      if (this.asked.size === 0 && performance.now() - this.startedMs > this.times.timeoutMs)
+        return this.giveUp();
       this.askIn(Math.min(PAUSE_MS * 2 ** Math.floor(this.turn / 3), this.times.patienceMs / 2));
     });
   }
