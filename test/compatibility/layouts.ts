@@ -1,6 +1,7 @@
 /** One sample of each byte layout, encoded by this build. Neighbouring fields differ, so that a swap changes the bytes. */
 
 import { crc32 } from 'node:zlib';
+import { GroupCommand, LockCommand } from '../../src/server/store/locks/handlers.js';
 import { OutputBuffer } from '../../src/base/bytes/output-buffer.js';
 import { ArchiveWriter } from '../../src/contracts/archive/archive-writer.js';
 import { packElement } from '../../src/contracts/archive/elements.js';
@@ -77,6 +78,20 @@ function scriptEffects(): Buffer {
   const { store } = new Machine();
   store.apply(1, entry);
   return Buffer.concat([entry, snapshotOf(store)]);
+}
+
+function locks(): Buffer {
+  const sample = new Machine();
+  sample.execute(
+    [],
+    `${GroupCommand.Floor} locks/0 7`,
+    ...['x', 'y', 'z'].map((owner) => `${LockCommand.Acquire} a ${owner} s${owner} 1000 \xff QUEUE`),
+    `${LockCommand.Break} a`,
+    `${LockCommand.Release} a x`,
+    `${LockCommand.Renew} a y stamp`,
+    `${LockCommand.Shorten} a sz 500`,
+  );
+  return Buffer.concat([...sample.log, snapshotOf(sample.store)]);
 }
 
 function registerState(): Buffer {
@@ -205,6 +220,7 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
   'snapshot trailer': encodeSnapshotTrailer(2, 3),
   commands: Buffer.concat(machine().log),
   'effects of a script, and the cache of scripts': scriptEffects(),
+  'commands and records of locks': locks(),
   store: snapshotOf(machine().store),
   'register state': registerState(),
   'register records': encodeRecords([

@@ -14,6 +14,7 @@ const TRY_CHANCE = 0.2;
 const RELEASE_CHANCE = 0.25;
 const FENCE_CHANCE = 0.4;
 const SWITCH_CHANCE = 0.05;
+const LEADER_CHANCE = 0.6;
 
 export interface ContenderPorts {
   readonly nodes: readonly SimulatedNode[];
@@ -126,11 +127,18 @@ export class Contender {
     this.ports.after(isStalled ? random.between(ttlMs, 3 * ttlMs) : random.between(0, ttlMs / 3), action);
   }
 
-  /** A connection to a node that is paused stays open. */
+  /** A node that is paused still accepts connections, and may still be known as the leader. */
+  private chooseNode(): SimulatedNode {
+    const { nodes, random } = this.ports;
+    const leaders = nodes.filter(({ raft }) => raft?.core.role === 'leader');
+    if (leaders.length > 0 && random.chance(LEADER_CHANCE)) return random.pick(leaders);
+    const running = nodes.filter(({ replica }) => replica !== null);
+    return random.pick(running.length > 0 ? running : nodes);
+  }
+
   private call(command: HistoryCommand, done: (reply: Reply | undefined, sentMs: number) => void): void {
-    const { nodes, random, ttlMs } = this.ports;
-    const running = nodes.filter((node) => node.replica !== null);
-    const node = this.node?.replica ? this.node : random.pick(running.length > 0 ? running : nodes);
+    const { random, ttlMs } = this.ports;
+    const node = this.node?.replica ? this.node : this.chooseNode();
     const sentMs = this.ports.nowMs();
     this.ports.call(this.owner, node, command, random.pick([ttlMs / 2, ttlMs, 4 * ttlMs]), (reply) => {
       const hasFailed = reply === undefined || reply instanceof ErrorReply;

@@ -304,3 +304,10 @@ test('more keys than fit in memory are compared in slices', async () => {
   expect(compared.target).toEqual(compared.source);
   expect(compared.source.keys).toBe(100);
 });
+
+test('the tokens of the target continue above those of the source', async () => {
+  const pair = await startPair();
+  const [, token] = await run(pair.from, 'LOCK FLOOR 8000000000000000', 'LOCK ACQUIRE a x 60000');
+  await move(pair);
+  expect(await run(pair.to, 'LOCK ACQUIRE a y 60000')).toEqual([Number(token) + 1]);
+});

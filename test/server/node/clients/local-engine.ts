@@ -54,7 +54,7 @@ export class LocalEngine implements RaftNodeEngine {
   openCounts = 0;
 
   readonly messages: MessageSource;
-  /** No lease ends, and no wait learns of a change. */
+  /** No lease ends. */
   readonly locks = new ReplicatedLocks(
     {
       write: (words, answer) => this.write({ kind: 'single', database: 0, arguments: words }, answer),
@@ -76,6 +76,11 @@ export class LocalEngine implements RaftNodeEngine {
     readonly store = new Store(),
   ) {
     this.messages = logMessages(this, store);
+    const { lockListener: ofOtherNodes } = store;
+    store.lockListener = (name, lock) => {
+      ofOtherNodes?.(name, lock);
+      queueMicrotask(() => this.locks.waits.changed(name, lock, true));
+    };
   }
 
   get changes(): ChangeFeed {

@@ -15,7 +15,9 @@ export const deposedLeaderRenews: PlantedBug = {
   seedsMax: 400,
   wrapRaftLocks: (locks, engine) => ({
     run: (request, answer) => {
-      if (request.type !== 'renew' || engine.status().role !== 'leader') return locks.run(request, answer);
+      const { lastApplied, lastLogIndex, role } = engine.status();
+      const seemsCurrent = role === 'leader' && lastApplied === lastLogIndex;
+      if (request.type !== 'renew' || !seemsCurrent) return locks.run(request, answer);
       const read = { kind: 'single', database: 0, arguments: [LockCommand.Read, request.name] } as const;
       engine.read(read, 'stale', (text) => {
         const token = tokenOf(decodeLock(text as string | null), request.owner);

@@ -22,12 +22,12 @@ export const tokenReusedAfterFailover: PlantedBug = {
   makeCore: () => {
     let countedTerm: Term = 0;
     return rewritingCore(
-      (command, entry, core) => {
+      (command, entry) => {
         const isAcquire = command.kind === 'single' && command.arguments[0] === LockCommand.Acquire;
         if (!isAcquire) return command;
         const isAfterFailover = countedTerm !== 0 && countedTerm < entry.term;
         countedTerm = entry.term;
-        return isAfterFailover && core.role === 'leader' ? FORGET_LOCKS : command;
+        return isAfterFailover ? FORGET_LOCKS : command;
       },
       // Without a time, tokens are only counted.
       () => 0,
