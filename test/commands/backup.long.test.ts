@@ -78,6 +78,8 @@ test('a backup under load shows one moment, and outlives its cluster on another 
   // Long enough to be in the backup, even on a busy machine.
   const goneAtMs = Date.now() + 5000;
   await call(direct, 'SET', 'gone', 'soon', 'PXAT', String(goneAtMs));
+  await call(direct, 'LOCK', 'FLOOR', '8000000000000000');
+  const token = await call(direct, 'LOCK', 'ACQUIRE', 'a', 'x', '60000');
   direct.close();
   const saved: { keys: number; index: number } = await conclave.json('backup', file);
   expect(saved).toMatchObject({ cluster: 'default', engine: 'raft', file, keys: 2 * PAIRS + 3, term: 1 });
@@ -96,6 +98,7 @@ test('a backup under load shows one moment, and outlives its cluster on another 
   }
   expect(await call(copy, 'PEXPIRETIME', 'expires')).toBe(expiresAtMs);
   expect(await call(copy, 'GET', 'gone')).toBe(null);
+  expect(await call(copy, 'LOCK', 'ACQUIRE', 'a', 'y', '60000')).toBe(Number(token) + 1);
   await call(copy, 'SELECT', '9');
   expect(await call(copy, 'GET', '\0ÿ')).toBe('binary\r\n');
   copy.close();

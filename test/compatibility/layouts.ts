@@ -1,7 +1,6 @@
 /** One sample of each byte layout, encoded by this build. Neighbouring fields differ, so that a swap changes the bytes. */
 
 import { crc32 } from 'node:zlib';
-import { GroupCommand, LockCommand } from '../../src/server/store/locks/handlers.js';
 import { OutputBuffer } from '../../src/base/bytes/output-buffer.js';
 import { ArchiveWriter } from '../../src/contracts/archive/archive-writer.js';
 import { packElement } from '../../src/contracts/archive/elements.js';
@@ -19,6 +18,7 @@ import { KEEP_SCRIPT, Origin } from '../../src/server/store/commands/scripts/scr
 import { encodeEffects } from '../../src/server/store/commands/scripts/script-entries.js';
 import { Encoding } from '../../src/server/store/keyspace/key-record.js';
 import { SingleRecord } from '../../src/server/store/keyspace/single-record.js';
+import { GroupCommand, LockCommand } from '../../src/server/store/locks/handlers.js';
 import { SingleKeyMachine } from '../../src/server/store/single-key.js';
 import { encodeBatch } from '../../src/server/wal/log/batch.js';
 import { DurableMarkEncoder } from '../../src/server/wal/log/durable-mark.js';

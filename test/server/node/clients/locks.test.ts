@@ -15,7 +15,12 @@ test('a transaction with the token of a former holder does nothing, wherever its
   expect(await write()).toEqual([1, 'OK', 'e', 2]);
   await client.ask('LOCK BREAK a', 'LOCK ACQUIRE a y 60000');
   expect(await write()).toEqual(FENCED);
-  expect(await client.ask('MULTI', `FENCE a ${token}`, 'EXEC', 'GET k')).toEqual(['OK', 'QUEUED', FENCED, '2']);
+  expect(await client.ask('MULTI', `FENCE a ${token}`, 'EXEC', 'GET k')).toEqual([
+    'OK',
+    'QUEUED',
+    FENCED,
+    '2',
+  ]);
 });
 
 test('an invalid fence discards its transaction, and so does LOCK', async () => {
