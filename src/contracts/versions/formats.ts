@@ -31,7 +31,8 @@ export const FORMATS = {
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
   /** Version 1 has only strings. */
   backup: { version: 2, title: 'backup', code: 'BACKUP_TOO_NEW' },
-  etcdKeys: { version: 1, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
+  // Version 2 adds names outside the databases, for scripts, messages, locks and watchers. Older gateways ignore them.
+  etcdKeys: { version: 2, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
   // Version 1 has only strings. Its gateways see the bytes of a collection: see `server/etcd/keys/stored-value.ts`.
   etcdValues: { version: 2, title: 'values in etcd', code: 'DATA_TOO_NEW' },
   // A lease of a later format counts as that of another program: see `server/etcd/keys/lease-ids.ts`.

@@ -7,7 +7,19 @@ const COLUMNS = ['all engines', 'all; on Paxos with one key', 'Raft and etcd', '
 type Column = (typeof COLUMNS)[number];
 
 /** They have a table of their own. */
-const OWN_COMMANDS = ['BACKUP', 'ETCD', 'EVENTS', 'FAULT', 'PAXOS', 'RAFT', 'SNAPSHOT', 'TRACE'];
+const OWN_COMMANDS = [
+  'BACKUP',
+  'CHANGES',
+  'ETCD',
+  'EVENTS',
+  'FAULT',
+  'FENCE',
+  'LOCK',
+  'PAXOS',
+  'RAFT',
+  'SNAPSHOT',
+  'TRACE',
+];
 const BEYOND_ONE_KEY = ['FLUSHALL', 'FLUSHDB', 'MOVE', 'SENTINEL'];
 
 /** As few arguments as the command accepts. Each is 1, which is also a valid number of keys. */

@@ -1,7 +1,7 @@
 /** The reply of LOCK INFO and LOCK OBSERVE, and each item of LOCK LIST, on every engine. */
 import { type BinaryString, MapReply, type Reply } from '../../../base/resp/reply.js';
 
-export interface ShownLease {
+interface ShownLease {
   readonly owner: BinaryString;
   readonly value: BinaryString;
   readonly ttlMs: number;
