@@ -205,6 +205,19 @@ describe('pipeline depth', () => {
     expect(host.engine.openMax).toBe(10);
   });
 
+  it('is lower for commands with many arguments', async () => {
+    const host = await startHost({ engine: new LocalEngine('manually') });
+    const client = await host.connect();
+    const members = Array.from({ length: 8190 }, (_, at) => at).join(' ');
+    client.send(...Array.from({ length: 10 }, (_, at) => `SADD k${at} ${members}`));
+    await until(() => host.engine.open >= 4);
+    await (await host.connect()).call('PING');
+    host.engine.answers = 'soon';
+    host.engine.release();
+    expect(await client.next(10)).toEqual(Array(10).fill(8190));
+    expect(host.engine.openMax).toBe(4);
+  });
+
   it('takes more requests as soon as single answers arrive', async () => {
     const host = await startHost({ engine: new LocalEngine('manually'), limits: { pipelineDepthMax: 3 } });
     const client = await host.connect();

@@ -16,10 +16,14 @@ import { RunningRequests } from './running-requests.js';
 /** Requests that are not answered at once. */
 type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
 
+/** The work of a command grows with its arguments. A pipeline with more would wait longer than the request timeout. */
+const RUNNING_ARGUMENTS_MAX = 32_768;
+
 export class RequestRunner {
   readonly replyMode = new ReplyMode();
   /** The size of all requests that are not answered yet, in bytes. */
   runningBytes = 0;
+  private runningArguments = 0;
   private readonly running: RunningRequests;
   private readonly withheld: WithheldReplies;
   private isClosed = false;
@@ -35,9 +39,9 @@ export class RequestRunner {
     this.withheld = new WithheldReplies(clientFaults, Date.now(), () => output.flushSoon());
   }
 
-  /** Nothing may start until the running request is answered. */
+  /** Nothing may start until a running request is answered. */
   get isBlocked(): boolean {
-    return this.running.isAlone;
+    return this.running.isAlone || this.runningArguments >= RUNNING_ARGUMENTS_MAX;
   }
 
   mayStart(request: Request): boolean {
@@ -56,8 +60,9 @@ export class RequestRunner {
     const slot = this.output.replies.reserve();
     this.runningBytes += requestBytes;
     const followsWrites = this.running.start(request);
-    const answer = this.answerTo(request.type, requestBytes, slot);
     const command = 'command' in request ? request.command.arguments : this.tracedName;
+    this.runningArguments += command.length;
+    const answer = this.answerTo(request.type, requestBytes, command.length, slot);
     server.steps.request(this.client.address, command, answer, (recordedAnswer) =>
       this.carryOut(request, recordedAnswer, followsWrites),
     );
@@ -91,13 +96,19 @@ export class RequestRunner {
    * What to call with the reply to a request. Does not refer to the request, whose key and value would otherwise stay
    * in memory until the cluster has decided it.
    */
-  private answerTo(type: RunningRequest['type'], requestBytes: number, slot: ReplySlot): Answer {
+  private answerTo(
+    type: RunningRequest['type'],
+    requestBytes: number,
+    argumentCount: number,
+    slot: ReplySlot,
+  ): Answer {
     const { lastCommand, lastTally } = this.client;
     const startedMs = performance.now();
     return (reply) => {
       this.client.server.commandStatistics.answered(lastTally, reply, performance.now() - startedMs);
       this.running.end(type);
       this.runningBytes -= requestBytes;
+      this.runningArguments -= argumentCount;
       if (this.isClosed) {
         this.answeredLate();
         return;
