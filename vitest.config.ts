@@ -24,6 +24,15 @@ const COMMON = {
  */
 const LONG = 'test/**/*.long.test.ts';
 
+/** Long tests that repeat one trial many times. Together they would take CI past 40 minutes, so it runs them on request. */
+const CAMPAIGNS = [
+  'test/process/operations/every-step.long.test.ts',
+  'test/process/kill-rounds*.long.test.ts',
+  'test/protocols/paxos/member-chaos.long.test.ts',
+  'test/server/etcd/faults.long.test.ts',
+  'test/verify/torture/bugs/planted-bugs.long.test.ts',
+];
+
 /** The size of batches depends on the processor time that nodes get, so this long test runs after the others. */
 const ALONE = 'test/process/write-costs.long.test.ts';
 
@@ -45,7 +54,8 @@ export default defineConfig({
     coverage: { include: ['src/**'], reporter: ['text-summary', 'html'] },
     projects: [
       { test: { ...COMMON, name: 'short', include: SHORT, exclude: [LONG, INSTALLED] } },
-      { test: { ...COMMON, name: 'long', include: [LONG], exclude: [ALONE, INSTALLED] } },
+      { test: { ...COMMON, name: 'long', include: [LONG], exclude: [ALONE, INSTALLED, ...CAMPAIGNS] } },
+      { test: { ...COMMON, name: 'campaigns', include: CAMPAIGNS } },
       { test: { ...COMMON, name: 'alone', include: [ALONE], sequence: { groupOrder: 1 } } },
     ],
   },

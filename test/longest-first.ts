@@ -14,7 +14,7 @@ const LONGEST = [
   'test/process/lost-data.long.test.ts',
   'test/commands/pipes.long.test.ts',
   'test/commands/dash.test.ts',
-  'test/commands/sim.test.ts',
+  'test/commands/sim.long.test.ts',
   'test/commands/troubles.long.test.ts',
   'test/commands/up-and-down.long.test.ts',
   'test/commands/repl.test.ts',
