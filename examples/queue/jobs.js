@@ -10,7 +10,8 @@ const PRODUCERS = 50;
 const WORKERS = 10;
 const connection = { url: process.env.REDIS_URL };
 
-const queue = new Queue('squares', { connection });
+// If the cluster refuses to record a result, BullMQ counts that as a failed attempt. By default a job has only one.
+const queue = new Queue('squares', { connection, defaultJobOptions: { attempts: 100 } });
 let runs = 0;
 
 async function square({ data }) {
