@@ -27,6 +27,9 @@ exports.scenario = async ({ startCluster, UserError }, { createRaftCore }, { Rin
       cluster.nodes.map(({ id }) => id),
       ['n1', 'n2', 'n3'],
     );
+    // A write to the isolated node would have an unknown outcome.
+    await cluster.heal();
+    await cluster.waitFor('healthy');
     const lock = await cluster.lock('job');
     const changes = cluster.watch({ key: 'greeting' });
     await cluster.put('greeting', 'fenced', { fence: lock });
