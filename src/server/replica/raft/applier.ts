@@ -9,7 +9,8 @@ import type { Host } from '../host.js';
 const TURN_MS = 10;
 /** Reading the clock costs about as much as applying a small entry. */
 const ENTRIES_PER_CLOCK_CHECK = 64;
-const BYTES_PER_CLOCK_CHECK = 64 * 1024;
+/** A few KiB of elements for a large sorted set take milliseconds. */
+const BYTES_PER_CLOCK_CHECK = 4 * 1024;
 
 export class Applier {
   private entries: readonly LogEntry[] = [];
