@@ -10,7 +10,8 @@ import type { ClusterRecord } from '../../src/cluster/local/registry/cluster-rec
 import { BenchmarkCluster, buildGoProgram, median, program, requireProgram } from './harness.js';
 
 const ROUNDS = Number(process.argv[3] ?? 3);
-const WARM_UP_MS = 500;
+/** The compilers of Node.js need about this long for a path that runs a few hundred times a second. */
+const WARM_UP_MS = 3000;
 const MEASURED_MS = 1500;
 const WORKLOADS = [
   { work: 'lock', clients: 16, title: 'hand-overs a second among 16 contenders', run: handOversPerSecond },
