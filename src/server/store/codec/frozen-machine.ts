@@ -1,6 +1,8 @@
 /** The machine at one moment, to be read in slices while entries are applied. */
+
 import type { FrozenTable } from '../keyspace/frozen-table.js';
 import { INTERNAL_DATABASE, type Keyspace } from '../keyspace/keyspace.js';
+import { hasOnlyStrings } from './snapshot-format.js';
 
 export interface FrozenDatabase {
   readonly number: number;
@@ -33,10 +35,12 @@ export function freeze(
     const records = keys.freeze(lastApplied);
     databases.push({ number, swappedAtVersion, deletionVersions: deletionVersions.slice(), records });
   }
-  const hasOnlyStrings =
-    databases.at(-1)?.number !== INTERNAL_DATABASE &&
-    keyspace.databases.every(({ keys }) => keys.collectionCount === 0);
-  return { lastApplied, timeMs, hasOnlyStrings, databases };
+  return {
+    lastApplied,
+    timeMs,
+    hasOnlyStrings: hasOnlyStrings(keyspace, databases.at(-1)?.number),
+    databases,
+  };
 }
 
 /** The keys of a database that were deleted, as pairs of a position and a version. */

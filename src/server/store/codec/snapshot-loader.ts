@@ -15,7 +15,7 @@ import { isCollection } from '../keyspace/key-record.js';
 import type { NewRecord } from '../keyspace/key-table.js';
 import { INTERNAL_DATABASE, Keyspace } from '../keyspace/keyspace.js';
 import { encodingIn, expiresIn } from './record-head.js';
-import { END_OF_DATABASES, SNAPSHOT_MARK, STRINGS_SNAPSHOT_MARK } from './snapshot-format.js';
+import { END_OF_DATABASES, hasOnlyStrings, SNAPSHOT_MARK, STRINGS_SNAPSHOT_MARK } from './snapshot-format.js';
 
 export interface RestoredMachine {
   readonly keyspace: Keyspace;
@@ -26,6 +26,7 @@ export interface RestoredMachine {
 export class SnapshotLoader {
   private readonly pieces = new PiecewiseReader((reader) => this.readNext(reader));
   private readonly keyspace = new Keyspace();
+  private mark = '';
   private lastApplied = 0;
   private timeMs = 0;
   private number = -1;
@@ -43,6 +44,8 @@ export class SnapshotLoader {
     const { keyspace, lastApplied, pieces, timeMs } = this;
     if (this.readPart !== null) throw new TruncatedBytesError(pieces.undecodedBytes);
     if (pieces.undecodedBytes > 0) throw new MalformedBytesError('unexpected bytes after the end', 0);
+    if (hasOnlyStrings(keyspace, this.number) !== (this.mark === STRINGS_SNAPSHOT_MARK))
+      throw new MalformedBytesError('the format does not match the content', 0);
     return { keyspace, lastApplied, timeMs };
   }
 
@@ -55,6 +58,7 @@ export class SnapshotLoader {
     const mark = reader.readString();
     if (mark !== SNAPSHOT_MARK && mark !== STRINGS_SNAPSHOT_MARK)
       reader.fail('it is not a snapshot of this machine');
+    this.mark = mark;
     this.lastApplied = readWhole(reader);
     this.timeMs = readWhole(reader);
     this.readPart = this.readDatabase;

@@ -125,6 +125,8 @@ it('rejects a duplicate key, a wrong mark and a version later than the snapshot'
   const marked = Buffer.from(bytes);
   marked[1] = 0;
   expect(() => restored(marked)).toThrow('it is not a snapshot of this machine');
+  const later = Buffer.from(bytes.toString('latin1').replace('machine 1', 'machine 2'), 'latin1');
+  expect(() => restored(later)).toThrow('the format does not match the content');
   const early = Buffer.from(bytes);
   early.writeDoubleBE(1, early.indexOf('machine 1') + 'machine 1'.length);
   expect(() => restored(early)).toThrow('a version is later than the snapshot');
