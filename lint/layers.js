@@ -28,6 +28,7 @@ const LAYERS = {
     trace: PURE,
     archive: PURE,
     configuration: PURE,
+    shards: PURE,
     etcd: pureWith('protobufjs'),
   },
   server: {

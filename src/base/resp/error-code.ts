@@ -8,6 +8,8 @@ export type ErrorCode =
   | 'ERR'
   /** No majority of the nodes, or no leader, could be reached in time. */
   | 'CLUSTERDOWN'
+  /** In a cluster with shards, all keys of a command must have the same slot. */
+  | 'CROSSSLOT'
   /** The command was forwarded and never answered: it may take effect, even later. */
   | 'UNKNOWNOUTCOME'
   /** Not now: the leader has changed, or too many requests are waiting. */

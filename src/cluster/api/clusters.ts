@@ -3,6 +3,7 @@
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import { reasonAgainstName } from '../../contracts/report/node-names.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { Backend } from './backend.js';
 import type { NodeFailure, Patience } from './control.js';
 import type { Operation } from './operation.js';
@@ -36,6 +37,8 @@ export interface UpRequest {
   /** Undefined: taken from the existing cluster, or from `defaults` for a new one. */
   readonly nodes?: number | undefined;
   readonly engine?: EngineName | undefined;
+  /** Undefined: every node of a new cluster has every key. */
+  readonly sharding?: Sharding | undefined;
   readonly ephemeral?: boolean | undefined;
   /** Adds or removes the endpoint; undefined: no change. */
   readonly endpoint?: boolean | undefined;

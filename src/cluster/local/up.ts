@@ -94,6 +94,7 @@ async function createCluster(
   const { firstPort, passwordFile } = request.defaults;
   const engine = request.engine ?? request.defaults.engine;
   const plan: ClusterPlan = {
+    sharding: request.sharding,
     ...timing,
     name: request.name,
     nodes: request.nodes ?? request.defaults.nodes,

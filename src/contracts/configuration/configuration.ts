@@ -1,6 +1,8 @@
 /** The configuration of a node at startup: the format of the file that the cluster manager writes for it. */
+
 import type { MemberAddress, NodeId } from '../../protocols/consensus/types.js';
 import type { EngineName } from '../report/engines.js';
+import type { Sharding } from '../shards/slots.js';
 
 /**
  * Next to the configuration of a node: which process runs as the node. Without this file, no process is
@@ -63,6 +65,8 @@ export interface NodeConfiguration {
   readonly limits: NodeLimits;
   /** The memory that the data of each node may take; undefined: a share of the machine's. */
   readonly dataBytesMax?: number | undefined;
+  /** Only under Raft. Left out: every node has every key. */
+  readonly sharding?: Sharding | undefined;
   /** Only for the engine `etcd`: how to reach the cluster that has the data. */
   readonly etcd?: EtcdAccess;
   /**

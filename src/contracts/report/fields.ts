@@ -42,17 +42,16 @@ export const numberOrNull: Field<number | null> = {
   read: (reply) => (reply === null ? null : number.read(reply)),
 };
 
-/** Null: the field is left out. */
-export const optionalText: Field<string | null> = {
-  write: (value) => value ?? undefined,
-  read: (reply) => (reply === undefined ? null : text.read(reply)),
-};
+export const optionalText: Field<string | null> = optional(text);
+export const optionalNumber: Field<number | null> = optional(number);
 
 /** Null: the field is left out. */
-export const optionalNumber: Field<number | null> = {
-  write: (value) => value ?? undefined,
-  read: (reply) => (reply === undefined ? null : number.read(reply)),
-};
+export function optional<Value>(field: Field<Value>): Field<Value | null> {
+  return {
+    write: (value) => (value === null || value === undefined ? undefined : field.write(value)),
+    read: (reply) => (reply === undefined ? null : field.read(reply)),
+  };
+}
 
 export function oneOf<Choice extends string>(choices: readonly Choice[]): Field<Choice> {
   return { write: (value) => value, read: (reply) => choices.find((choice) => choice === reply) };

@@ -1,4 +1,5 @@
 /** The status of a Raft node: `RAFT STATUS`, in the order of the reply. */
+
 import { ROLES } from '../../protocols/consensus/events.js';
 import { PROGRESS_STATES, type TermRun } from '../../protocols/consensus/types.js';
 import {
@@ -11,6 +12,7 @@ import {
   named,
   number,
   oneOf,
+  optional,
   optionalList,
   optionalText,
   orElse,
@@ -18,6 +20,7 @@ import {
   textOrNull,
 } from './fields.js';
 import { PROCESS_FIELDS, type ProcessReport } from './process-report.js';
+import { SHARDING_FIELDS } from './shard-report.js';
 
 /** A follower's progress, as known to the leader. */
 const FOLLOWER_FIELDS = {
@@ -81,6 +84,8 @@ export const RAFT_FIELDS = {
   followers: listOf(mapOf(FOLLOWER_FIELDS)),
   /** The snapshots that this leader is sending. */
   snapshotsSent: optionalList(mapOf(SNAPSHOT_FIELDS)),
+  /** Null in a cluster without shards. Otherwise the fields above are those of the group of all nodes. */
+  sharding: optional(mapOf(SHARDING_FIELDS)),
   ...PROCESS_FIELDS,
   /**
    * Equal on every replica with the same `lastApplied`. Null unless requested, since the node has to read all

@@ -1,6 +1,8 @@
 /** Events of a running cluster: from the consensus cores and from the processes around them. */
+
 import type { PaxosEvent, RaftEvent } from '../../protocols/consensus/events.js';
 import type { LogIndex, NodeId, Term } from '../../protocols/consensus/types.js';
+import type { ShardId } from '../shards/slots.js';
 
 /** Events that only the process around a core can detect. `term` is null for engines without terms. */
 type NodeEvent =
@@ -23,7 +25,10 @@ type NodeEvent =
   | { readonly type: 'faultsChanged'; readonly term: null; readonly faults: readonly string[] };
 
 /** Everything that a replica of any engine reports. */
-export type ReplicaEvent = RaftEvent | PaxosEvent | NodeEvent;
+export type ReplicaEvent = (RaftEvent | PaxosEvent | NodeEvent) & {
+  /** Present if the event is about the group of a shard, not about that of all nodes. */
+  readonly shard?: ShardId;
+};
 
 /** Samples report the value of a counter. They are so frequent that they would bury all other events. */
 export function isSample({ type }: ReplicaEvent): boolean {

@@ -20,6 +20,8 @@ export const FORMATS = {
   snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW', magic: 'CONCSNP' },
   /** A store that has only strings is still written as version 1. */
   store: { version: 2, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
+  /** Only in a cluster with shards. */
+  sharedLog: { version: 1, title: 'log of shards', code: 'DATA_TOO_NEW', magic: 'CONCGRP' },
   registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
   /** Saved before a node starts. It keeps out releases before 0.2.0, which do not check the cluster version. */
   cluster: { version: 2, title: 'cluster record', code: 'HOME_TOO_NEW' },
@@ -47,7 +49,7 @@ export const FORMATS = {
 } as const satisfies Record<string, Format>;
 
 export type FormatName = keyof typeof FORMATS;
-export type BinaryFormat = 'log' | 'durableMark' | 'snapshot' | 'store' | 'registers';
+export type BinaryFormat = 'log' | 'durableMark' | 'snapshot' | 'store' | 'sharedLog' | 'registers';
 
 /** The magic with the current version. */
 export function magicOf(format: BinaryFormat): string {

@@ -3,7 +3,7 @@
  * Unknown fields are ignored, so that later versions can add some.
  */
 import { membersOf } from './quorum.js';
-import type { Configuration, MemberAddress, NodeId } from './types.js';
+import type { Configuration, MemberAddress, NodeId, PlacementNote } from './types.js';
 
 /** The configuration of a new cluster, in which every node is a voter. */
 export function newConfiguration(
@@ -15,21 +15,27 @@ export function newConfiguration(
 
 /** Leaves out empty lists that data folders of earlier versions do not have. */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
-  const { voters, votersOutgoing, learners, removed, addresses } = configuration;
+  const { voters, votersOutgoing, learners, removed, addresses, placement, mayRejoin } = configuration;
   const former = removed.length === 0 ? {} : { removed };
   const known = addresses.length === 0 ? {} : { addresses };
-  return Buffer.from(JSON.stringify({ voters, votersOutgoing, learners, ...former, ...known }), 'utf8');
+  const fields = { voters, votersOutgoing, learners, ...former, ...known, placement, mayRejoin };
+  return Buffer.from(JSON.stringify(fields), 'utf8');
 }
 
 /** Null if `data` is not a valid configuration. */
 export function decodeConfiguration(data: Uint8Array): Configuration | null {
   const fields = parseObject(data);
   if (fields === null) return null;
-  const { voters, votersOutgoing, learners, removed = [], addresses = [] } = fields;
+  const { voters, votersOutgoing, learners, removed = [], addresses = [], placement, mayRejoin } = fields;
   if (!isListOf(voters, isText) || !isListOf(votersOutgoing, isText) || !isListOf(learners, isText))
     return null;
   if (!isListOf(removed, isText) || !isListOf(addresses, isAddress)) return null;
-  return { voters, votersOutgoing, learners, removed, addresses };
+  if (placement !== undefined && !isPlacement(placement)) return null;
+  const ofShards = {
+    ...(placement && { placement }),
+    ...(mayRejoin === true && { mayRejoin: true as const }),
+  };
+  return { voters, votersOutgoing, learners, removed, addresses, ...ofShards };
 }
 
 /** Returns `configuration` with the addresses from `known`. Members missing there keep their own. */
@@ -56,6 +62,13 @@ function isListOf<Item>(value: unknown, isItem: (item: unknown) => item is Item)
 
 function isText(value: unknown): value is string {
   return typeof value === 'string';
+}
+
+function isPlacement(value: unknown): value is PlacementNote {
+  if (typeof value !== 'object' || value === null) return false;
+  const { version, weights = {} } = value as Partial<Record<string, unknown>>;
+  if (!Number.isInteger(version) || typeof weights !== 'object' || weights === null) return false;
+  return Object.values(weights).every((weight) => typeof weight === 'number' && weight > 0);
 }
 
 function isAddress(value: unknown): value is MemberAddress {

@@ -3,17 +3,21 @@
  * possible, and which joint configuration leads from the old voters to the new ones (dissertation, section 4.3).
  */
 import { isVoter, membersOf } from './quorum.js';
-import type { Configuration, MemberAddress, NodeId } from './types.js';
+import type { Configuration, MemberAddress, NodeId, PlacementNote } from './types.js';
 
 /** One change, which may affect several members. They all change together. */
 export interface MemberChange {
   /** New members. They receive the data, but do not vote. */
   readonly add: readonly MemberAddress[];
+  /** Likewise, for a group that keeps no addresses. */
+  readonly addByName?: readonly NodeId[];
   /** Learners that become voters. */
   readonly promote: readonly NodeId[];
   /** Voters that become learners. */
   readonly demote: readonly NodeId[];
   readonly remove: readonly NodeId[];
+  /** Replaces that of the configuration. */
+  readonly placement?: PlacementNote;
 }
 
 export const NO_CHANGE: MemberChange = { add: [], promote: [], demote: [], remove: [] };
@@ -32,7 +36,7 @@ export function reasonAgainst(configuration: Configuration, change: MemberChange
   const members = membersOf(configuration);
   const unknown = [...change.promote, ...change.demote, ...change.remove].find((id) => !members.includes(id));
   if (unknown !== undefined) return `${unknown} is not a member; the members are ${members.join(', ')}`;
-  for (const { id } of change.add) {
+  for (const id of addedBy(change)) {
     if (members.includes(id)) return `${id} is already a member`;
     if (removed.includes(id)) return `${id} is the name of a former member; choose another name`;
   }
@@ -42,10 +46,10 @@ export function reasonAgainst(configuration: Configuration, change: MemberChange
   if (voting !== undefined) return `${voting} is already a voter`;
   const learning = change.demote.find((id) => learners.includes(id));
   if (learning !== undefined) return `${learning} is already a learner`;
-  const named = [...change.add.map(({ id }) => id), ...change.promote, ...change.demote, ...change.remove];
+  const named = [...addedBy(change), ...change.promote, ...change.demote, ...change.remove];
   const twice = named.find((id, place) => named.indexOf(id) !== place);
   if (twice !== undefined) return `${twice} is named twice`;
-  if (named.length === 0) return 'no member is named';
+  if (named.length === 0 && change.placement === undefined) return 'no member is named';
   return changed(configuration, change).voters.length > 0 ? null : 'the cluster needs at least one voter';
 }
 
@@ -97,23 +101,28 @@ function isSameHost(one: string, other: string): boolean {
   return first === second;
 }
 
+function addedBy({ add, addByName = [] }: MemberChange): readonly NodeId[] {
+  return [...add.map(({ id }) => id), ...addByName];
+}
+
 function changed(configuration: Configuration, change: MemberChange): Configuration {
-  const { add, promote, demote, remove } = change;
+  const { add, promote, demote, remove, placement } = change;
   const stays = (id: NodeId): boolean => !remove.includes(id);
   const voters = [...configuration.voters.filter((id) => !demote.includes(id)), ...promote];
   const learners = [...configuration.learners.filter((id) => !promote.includes(id)), ...demote];
   return {
     ...configuration,
     voters: voters.filter(stays),
-    learners: [...learners.filter(stays), ...add.map(({ id }) => id)],
+    learners: [...learners.filter(stays), ...addedBy(change)],
     addresses: [...configuration.addresses, ...add],
+    ...(placement && { placement }),
   };
 }
 
 /** Members of `before` that `after` does not have are removed for good, with their addresses. */
 function withRemoved(before: Configuration, after: Configuration): Configuration {
   const members = membersOf(after);
-  const gone = membersOf(before).filter((id) => !members.includes(id));
+  const gone = before.mayRejoin ? [] : membersOf(before).filter((id) => !members.includes(id));
   const addresses = after.addresses.filter(({ id }) => members.includes(id));
   return { ...after, addresses, removed: [...before.removed, ...gone] };
 }

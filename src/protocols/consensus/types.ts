@@ -5,7 +5,7 @@ export type NodeId = string;
 
 /** The number of a replication group within a node. */
 export type GroupId = number;
-/** The only replication group so far. Every frame and record carries its number. */
+/** The group of all nodes; the only one in a cluster without shards. Every frame and record carries a group. */
 export const GROUP_ID: GroupId = 1;
 
 /** A Raft term. 0 before the first election. */
@@ -28,7 +28,7 @@ export const PROGRESS_STATES = ['probe', 'replicate', 'snapshot'] as const;
 export type ProgressState = (typeof PROGRESS_STATES)[number];
 
 /** What the payload of an entry means. The numbers are on disk and in messages: never renumber. */
-export const EntryKind = { Noop: 0, Command: 1, Configuration: 2, Registers: 3 } as const;
+export const EntryKind = { Noop: 0, Command: 1, Configuration: 2, Registers: 3, Groups: 4 } as const;
 export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind];
 
 /**
@@ -107,6 +107,18 @@ export interface Configuration {
   readonly removed: readonly NodeId[];
   /** The addresses of the members; empty if they have none, as in a simulation. */
   readonly addresses: readonly MemberAddress[];
+  /** Only in a cluster with shards. The core keeps it with the members, and does not read it. */
+  readonly placement?: PlacementNote;
+  /** Members may leave and come back, so `removed` stays empty. One that has dropped its data must come back as `lost`. */
+  readonly mayRejoin?: true;
+}
+
+/** In the group of all nodes, the placement that its voters make. In the group of a shard, the newest one that it has acted on. */
+export interface PlacementNote {
+  /** Counts up from 1. */
+  readonly version: number;
+  /** By node; 1 if left out. */
+  readonly weights?: Readonly<Record<NodeId, number>>;
 }
 
 /** What a snapshot covers: every entry up to and including `index`, and the configuration at that index. */

@@ -22,7 +22,8 @@ export class EventFeed {
   ) {}
 
   record(event: ReplicaEvent): void {
-    if (event.type === 'leaderChanged') this.lastLeader = event.leader ?? this.lastLeader;
+    if (event.type === 'leaderChanged' && event.shard === undefined)
+      this.lastLeader = event.leader ?? this.lastLeader;
     this.sequence += 1;
     const placed: ClusterEvent = {
       ...event,

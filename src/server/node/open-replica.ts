@@ -11,6 +11,7 @@ import { PaxosReplica } from '../replica/paxos/paxos-replica.js';
 import type { PaxosReplicaSettings } from '../replica/paxos/paxos-settings.js';
 import { RaftReplica } from '../replica/raft/raft-replica.js';
 import type { RaftReplicaSettings } from '../replica/raft/raft-settings.js';
+import { ShardedReplica } from '../replica/shards/sharded-replica.js';
 import { nodeFileSystem } from '../wal/files/node-file-system.js';
 import { refuseNewerData } from '../wal/newer-data.js';
 import { etcdSettings } from './etcd-settings.js';
@@ -40,8 +41,13 @@ export async function openReplica(configuration: NodeConfiguration, host: Host):
 }
 
 const openers = {
-  raft: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) =>
-    RaftReplica.open({ ...raftSettings(configuration), isSoleSurvivor }, host),
+  raft: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) => {
+    const { sharding } = configuration;
+    const settings = { ...raftSettings(configuration), isSoleSurvivor };
+    return sharding === undefined
+      ? RaftReplica.open(settings, host)
+      : ShardedReplica.open({ ...settings, sharding }, host);
+  },
   paxos: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) =>
     PaxosReplica.open(
       {

@@ -6,6 +6,7 @@ import * as v from 'valibot';
 import { errorMessage } from '../../base/errors/user-error.js';
 import type { NodeConfiguration } from '../../contracts/configuration/configuration.js';
 import { ENGINE_NAMES } from '../../contracts/report/engines.js';
+import { SHARDS_MAX } from '../../contracts/shards/slots.js';
 import { FORMATS } from '../../contracts/versions/formats.js';
 import { FatalError } from './fatal-error.js';
 import { isLoopback } from './loopback.js';
@@ -27,6 +28,13 @@ const NODE = v.object({
   messageDelayMs: whole(0),
   password: v.nullable(text),
   dataBytesMax: v.optional(whole(1)),
+  sharding: v.optional(
+    v.object({
+      shards: v.pipe(whole(1), v.maxValue(SHARDS_MAX)),
+      replicas: whole(1),
+      redirects: v.boolean(),
+    }),
+  ),
   limits: v.object(
     v.entriesFromList(
       [

@@ -9,6 +9,7 @@ import type { EtcdStatus } from '../../contracts/report/etcd-report.js';
 import type { PaxosStatus } from '../../contracts/report/paxos-report.js';
 import type { RaftStatus } from '../../contracts/report/raft-report.js';
 import type { SnapshotReport } from '../../contracts/report/snapshot-report.js';
+import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { MemberChange } from '../../protocols/consensus/member-change.js';
 import type { Configuration, LogEntry, LogIndex, NodeId, Term } from '../../protocols/consensus/types.js';
 import type { Ballot } from '../../protocols/paxos/ballot.js';
@@ -92,6 +93,8 @@ interface OrderedReads {
 
 export interface RaftNodeEngine extends ReplicatedMachine, OrderedReads {
   readonly kind: 'raft';
+  /** Present in a cluster with shards. Whatever names no key is then about the group of all nodes. */
+  readonly shards?: Shards;
   status(): RaftStatus;
   /**
    * Answers with a fingerprint of the machine and the status at that moment. All replicas have the same
@@ -109,6 +112,30 @@ export interface RaftNodeEngine extends ReplicatedMachine, OrderedReads {
     /** Starts counting for the writes answered so far. */
     follow(): ReplicaCount;
   };
+}
+
+/** One shard, whether or not this node has a replica of it. Its errors name it and its nodes. */
+export interface Shard {
+  readonly id: ShardId;
+  /** The newest leader that this node has heard of, which may have failed since; null if it knows of none. */
+  readonly leader: NodeId | null;
+  readonly term: Term;
+  /** The voters, as far as this node knows. */
+  readonly replicas: readonly NodeId[];
+  /** This node's replica while it is a voter and not recovering; otherwise null. Do not keep it: replicas move. */
+  readonly local: RaftNodeEngine | null;
+  /** Like those of an engine. The writes of this node reach the shard's log in the order of the calls. */
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
+}
+
+/** The shards of a cluster, as the commands of one node see them. */
+export interface Shards {
+  readonly sharding: Sharding;
+  /** By id. */
+  readonly all: readonly Shard[];
+  /** This node's replica in any state, also while it catches up or is about to be dropped; null if it has none. */
+  replicaOf(shard: ShardId): RaftNodeEngine | null;
 }
 
 /** A count that grows as followers catch up; no more requests are sent for it after it is ended. */

@@ -17,6 +17,14 @@ interface ReplicaLog {
   error(fields: object, message: string): void;
 }
 
+/** What a group may take of the budgets that it shares with the other groups of its node. */
+interface NodeShares {
+  /** How long it may apply entries in this turn. */
+  applyMs(): number;
+  /** The memory that the keys of the other groups take. */
+  otherDataBytes(): number;
+}
+
 export interface Host {
   readonly fileSystem: FileSystem;
   readonly log: ReplicaLog;
@@ -47,6 +55,8 @@ export interface Host {
   record(event: ReplicaEvent): void;
   /** Records the steps of commands while there are subscribers. */
   readonly steps: StepFeed;
+  /** Present if other groups run on this node, too. */
+  readonly shares?: NodeShares;
   /** The replica cannot continue; its process must end. */
   failed(error: unknown): void;
 }

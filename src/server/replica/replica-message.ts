@@ -1,7 +1,8 @@
 /** All messages between replicas. */
 
 import type { Reply } from '../../base/resp/reply.js';
-import type { LogIndex, Term } from '../../protocols/consensus/types.js';
+import type { ShardId } from '../../contracts/shards/slots.js';
+import type { Configuration, LogIndex, Term } from '../../protocols/consensus/types.js';
 import type { PaxosMessage } from '../../protocols/paxos/messages.js';
 import type { RaftMessage } from '../../protocols/raft/messages.js';
 import type { SurveyMessage } from './paxos/survey-messages.js';
@@ -69,7 +70,59 @@ interface Survey {
   readonly message: SurveyMessage;
 }
 
-type RaftReplicaMessage = RaftProtocol | Forward | ForwardReply | ProgressQuestion | ProgressAnswer;
+/** A read that a node without a replica of the shard passes to one with a replica. */
+export interface RelayedRead {
+  readonly type: 'read';
+  /** Chosen by the requesting node; the answer repeats it. */
+  readonly requestId: number;
+  readonly isStale: boolean;
+  /** Encoded by `encodeCommand`. */
+  readonly payload: Uint8Array;
+}
+
+interface ReadReply {
+  readonly type: 'readReply';
+  readonly requestId: number;
+  /** Null if the receiver has no replica that could answer. */
+  readonly reply: ForwardOutcome;
+}
+
+/** A message about one shard. Those of Raft name their group themselves. */
+export interface ShardMessage {
+  readonly type: 'shard';
+  readonly shard: ShardId;
+  readonly message: GroupMessage;
+}
+
+/** The heartbeats of all groups, or the answers to them, that one turn has for a peer. */
+interface Heartbeats {
+  readonly type: 'heartbeats';
+  readonly messages: readonly RaftMessage[];
+}
+
+/** What the leader of a shard tells all nodes, once it has committed an entry of its term. */
+export interface ShardNews {
+  readonly shard: ShardId;
+  readonly term: Term;
+  readonly commitIndex: LogIndex;
+  /** At `commitIndex`. */
+  readonly configuration: Configuration;
+}
+
+/** About the shards that the sender leads. */
+interface News {
+  readonly type: 'news';
+  readonly shards: readonly ShardNews[];
+}
+
+export type GroupMessage =
+  | Forward
+  | ForwardReply
+  | ProgressQuestion
+  | ProgressAnswer
+  | RelayedRead
+  | ReadReply;
+type RaftReplicaMessage = RaftProtocol | GroupMessage | ShardMessage | Heartbeats | News;
 type PaxosReplicaMessage = PaxosProtocol | Survey;
 export type ReplicaMessage = RaftReplicaMessage | PaxosReplicaMessage;
 
@@ -78,5 +131,5 @@ export type ReplicaMessage = RaftReplicaMessage | PaxosReplicaMessage;
  * is a connection, so a client's write arrives once or never.
  */
 export function mayRepeat({ type }: ReplicaMessage): boolean {
-  return type === 'raft' || type === 'paxos';
+  return type === 'raft' || type === 'paxos' || type === 'heartbeats' || type === 'news';
 }

@@ -28,8 +28,7 @@ export function tracedMessage(message: ReplicaMessage): TracedMessage | null {
         reply: reply === null ? null : shortText(replyText(reply.value)),
       };
     }
-    case 'progressQuestion':
-    case 'progressAnswer':
+    default:
       return null;
   }
 }

@@ -72,10 +72,12 @@ export class Store {
   private readonly listeners = new ChangeListeners(true);
   /** The changes of each entry, reported as soon as all of it is applied. */
   readonly changes: ChangeFeed = this.listeners;
-  readonly history = new ChangeRing();
-  private readonly recorder = new ChangeRecorder(this.history);
+  readonly history: ChangeRing;
+  private readonly recorder: ChangeRecorder;
 
-  constructor() {
+  constructor(historyBytesMax?: number) {
+    this.history = new ChangeRing(historyBytesMax);
+    this.recorder = new ChangeRecorder(this.history);
     this.keyspace.recorder = this.recorder;
   }
 

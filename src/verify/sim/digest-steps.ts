@@ -56,7 +56,8 @@ function digestTransmission(digest: TraceDigest, { number, from, to, message }: 
   if (message.type === 'raft') digestMessage(digest, message.message);
   else if (message.type === 'paxos') digestPaxos(digest, message.message);
   else if (message.type === 'survey') digest.addText(message.message.type);
-  else digest.add(message.requestId);
+  else if ('requestId' in message) digest.add(message.requestId);
+  else digest.addText(message.type);
 }
 
 function digestPaxos(digest: TraceDigest, message: PaxosMessage): void {

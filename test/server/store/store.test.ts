@@ -2,13 +2,13 @@
 
 import { expect, it } from 'vitest';
 import { COMMAND_NAMES, describedCommand } from '../../../src/base/resp/catalog/catalog.js';
+import { keySlot } from '../../../src/base/resp/key-slot.js';
 import { UnknownEntryError } from '../../../src/contracts/versions/unknown-entry.js';
 import { InvariantError } from '../../../src/protocols/consensus/invariant.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
 import { check, commandTable } from '../../../src/server/store/commands/command-table.js';
 import { internalReads } from '../../../src/server/store/commands/internal-reads.js';
 import { COUNT_KEYS_IN_SLOT_READ } from '../../../src/server/store/commands/long-handlers.js';
-import { keySlot } from '../../../src/server/store/keyspace/key-slot.js';
 import { finish } from '../../../src/server/store/long-task.js';
 import { Store } from '../../../src/server/store/store.js';
 import { digestOf, Machine, plain, START_MS } from './machine.js';

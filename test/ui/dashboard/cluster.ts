@@ -38,6 +38,7 @@ export function report(changes: Partial<RaftReport> = {}): RaftReport {
     learners: [],
     votersOutgoing: [],
     snapshotsSent: [],
+    sharding: null,
     recovering: null,
     uncommittedBytes: 0,
     termRuns: [

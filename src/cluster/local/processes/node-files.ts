@@ -32,6 +32,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     clusterSecret: record.clusterSecret,
     nodeId: node,
     engine: record.engine,
+    sharding: record.sharding,
     members: record.members,
     founders: foundersOf(record),
     dataFolder: nodeDataFolder(home, record, node),

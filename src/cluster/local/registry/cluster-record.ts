@@ -12,6 +12,7 @@ import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
 import type { MemberAddress as Address, EtcdAccess } from '../../../contracts/configuration/configuration.js';
 import { ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
+import type { Sharding } from '../../../contracts/shards/slots.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { checkClusterName, clusterOption } from '../../api/clusters.js';
@@ -45,6 +46,8 @@ export interface ClusterRecord {
   /** 64 hexadecimal digits. Only the owner may read the file. */
   readonly clusterSecret: string;
   readonly engine: EngineName;
+  /** Left out if every node has every key. */
+  readonly sharding?: Sharding | undefined;
   readonly members: readonly MemberAddress[];
   /** The names of the members when the cluster was created; left out until they change. */
   readonly founders?: readonly string[];

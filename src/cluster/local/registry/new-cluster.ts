@@ -2,6 +2,7 @@
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { EngineName } from '../../../contracts/report/engines.js';
+import type { Sharding } from '../../../contracts/shards/slots.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Timing } from '../election-timing.js';
 import { knownEndpointPort } from '../endpoint/endpoint-file.js';
@@ -14,6 +15,7 @@ export interface ClusterPlan extends Timing {
   readonly name: string;
   readonly nodes: number;
   readonly engine: EngineName;
+  readonly sharding?: Sharding | undefined;
   readonly ephemeral: boolean;
   /** Undefined: no password. */
   readonly password?: string | undefined;
@@ -39,6 +41,7 @@ export async function planCluster(home: Home, plan: ClusterPlan): Promise<Cluste
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),
     engine: plan.engine,
+    ...(plan.sharding === undefined ? {} : { sharding: plan.sharding }),
     members: ports.map((pair, position) => ({ id: `n${position + 1}`, host: LOOPBACK, ...pair })),
     heartbeatMs: plan.heartbeatMs,
     electionTimeoutMs: plan.electionTimeoutMs,

@@ -6,7 +6,8 @@
 import type { LogEntry } from '../../../protocols/consensus/types.js';
 import type { Host } from '../host.js';
 
-const TURN_MS = 10;
+/** How long a node applies entries in one turn. */
+export const APPLY_MS = 10;
 /** Reading the clock costs about as much as applying a small entry. */
 const ENTRIES_PER_CLOCK_CHECK = 64;
 /** A few KiB of elements for a large sorted set take milliseconds. */
@@ -19,7 +20,7 @@ export class Applier {
   private deadlineMs: number | null = null;
 
   constructor(
-    private readonly host: Pick<Host, 'nowMs'>,
+    private readonly host: Pick<Host, 'nowMs' | 'shares'>,
     /** `apply` returns false if it must be called again to continue with the same entry. */
     private readonly machine: { apply(entry: LogEntry): boolean },
   ) {}
@@ -42,7 +43,7 @@ export class Applier {
   applySlice(): readonly LogEntry[] {
     const from = this.position;
     const nowMs = this.host.nowMs();
-    const deadlineMs = this.deadlineMs ?? nowMs + TURN_MS;
+    const deadlineMs = this.deadlineMs ?? nowMs + (this.host.shares?.applyMs() ?? APPLY_MS);
     this.deadlineMs = deadlineMs;
     if (nowMs >= deadlineMs) return [];
     let entries = 0;

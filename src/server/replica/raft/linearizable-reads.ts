@@ -96,6 +96,18 @@ export class LinearizableReads {
     for (const batch of ripe) this.answerAll(batch);
   }
 
+  /** Removes and returns all reads that are not answered. */
+  takeAll(): readonly Read[] {
+    const reads = [...this.confirmed, ...this.unconfirmed]
+      .flatMap((batch) => batch.reads)
+      .concat(this.gathering);
+    this.gathering = [];
+    this.confirmed = [];
+    this.unconfirmed.clear();
+    this.asked.clear();
+    return reads;
+  }
+
   /** Answers reads that have timed out, and repeats refused or lost requests. */
   tick(): void {
     const nowMs = this.host.nowMs();

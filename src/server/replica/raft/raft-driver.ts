@@ -6,7 +6,7 @@ import type { Effects } from '../../../protocols/consensus/effects.js';
 import type { LogEntry } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
-import type { WriteAheadLog } from '../../wal/log/write-ahead-log.js';
+import type { GroupLog } from '../../wal/group-log.js';
 import type { Host } from '../host.js';
 import type { Turns } from '../turns.js';
 import { Applier } from './applier.js';
@@ -17,7 +17,7 @@ import type { SnapshotKeeper } from './snapshot-keeper.js';
 /** What the driver needs in addition to the core. */
 export interface DriverParts {
   readonly core: RaftCore;
-  readonly wal: WriteAheadLog;
+  readonly wal: GroupLog;
   readonly engine: RaftEngine;
   readonly keeper: SnapshotKeeper;
   readonly host: Host;
@@ -29,6 +29,8 @@ export interface DriverParts {
 export interface DriverTimes {
   readonly tickMs: number;
   readonly electionTimeoutMs: number;
+  /** See `RaftReplicaSettings`. */
+  readonly announceMs: number | null;
 }
 
 export class RaftDriver {
@@ -42,6 +44,7 @@ export class RaftDriver {
   private diskHangs = false;
   private tickIsDue = false;
   private tickedMs: number;
+  private isAnnouncing = false;
 
   constructor(
     private readonly parts: DriverParts,
@@ -108,7 +111,19 @@ export class RaftDriver {
     // Recorded before any of the messages leave.
     this.host.steps.entries('committed', effects.committed);
     carryOut(effects, this.effectPorts);
+    if (effects.committed.length > 0) this.announceSoon();
     this.applyDue();
+  }
+
+  private announceSoon(): void {
+    const { announceMs } = this.times;
+    if (announceMs === null || this.isAnnouncing || this.core.role !== 'leader') return;
+    this.isAnnouncing = true;
+    this.host.after(announceMs, () => {
+      this.isAnnouncing = false;
+      this.engine.writes.commitIsDue();
+      this.parts.turns.wake();
+    });
   }
 
   private applyDue(): void {

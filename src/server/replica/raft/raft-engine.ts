@@ -37,22 +37,16 @@ import { machineCopy } from './machine-copy.js';
 import { MemberChanges, notLeader } from './member-changes.js';
 import { RaftLocks } from './raft-locks.js';
 import type { RaftParts } from './raft-parts.js';
+import { raftStatus, type StatusSettings } from './raft-status.js';
 import { ReplicaCounts } from './replica-counts.js';
 import { SharedMachine } from './shared-machine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
 import { PendingWrites } from './writes/pending-writes.js';
 import { WriteRouting } from './writes/write-routing.js';
 
-/** More terms than fit on a screen of entries. */
-const TERM_RUNS_MAX = 64;
-
-export interface EngineSettings {
-  readonly tickMs: number;
-  readonly heartbeatMs: number;
+export interface EngineSettings extends StatusSettings {
   readonly requestMs: number;
   readonly electionMs: number;
-  /** What this node may have lost before it started (see `server/wal/loss.ts`); null if nothing. */
-  readonly lossReason: string | null;
 }
 
 /** A leadership transfer that is waiting for its answer. */
@@ -72,7 +66,7 @@ export class RaftEngine implements RaftNodeEngine {
   private readonly core: RaftCore;
   private readonly store: Store;
   private readonly pending: PendingWrites;
-  private readonly reads: LinearizableReads;
+  readonly reads: LinearizableReads;
   readonly machine: SharedMachine;
   /** Set by the replica, because snapshots need the engine first. */
   snapshots: Pick<SnapshotKeeper, 'take'> | null = null;
@@ -116,11 +110,15 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
+    this.writes.write(this.encode(command), answer, isWanted);
+  }
+
+  encode(command: WriteCommand): Uint8Array {
     const canRenew = command.kind === 'transaction' && this.machine.isWhole;
     const renewed = canRenew
       ? { ...command, watched: command.watched.map((key) => this.store.renew(key)) }
       : command;
-    this.writes.write(encodeCommand(renewed, 0), answer, isWanted);
+    return encodeCommand(renewed, 0);
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
@@ -154,37 +152,7 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   status(): RaftStatus {
-    const { core } = this;
-    const { heartbeatMs, lossReason, tickMs } = this.settings;
-    const votersWho = (granted: boolean): readonly NodeId[] =>
-      core.votes().flatMap((vote) => (vote.granted === granted ? vote.voter : []));
-    return {
-      engine: 'raft',
-      id: core.id,
-      role: core.role,
-      term: core.term,
-      votedFor: core.votedFor,
-      leader: core.leader,
-      commitIndex: core.commitIndex,
-      lastApplied: this.store.lastApplied,
-      lastLogIndex: core.lastLogIndex,
-      lastLogTerm: core.lastLogTerm,
-      snapshotIndex: core.snapshotIndex,
-      voters: core.configuration.voters,
-      learners: core.configuration.learners,
-      votersOutgoing: core.configuration.votersOutgoing,
-      recovering: core.lost === null ? null : lossReason,
-      uncommittedBytes: core.uncommittedBytes,
-      firstLogIndex: core.firstLogIndex,
-      termRuns: core.termRuns(TERM_RUNS_MAX),
-      heartbeatMs,
-      electionElapsedMs: core.electionElapsedTicks * tickMs,
-      electionTimeoutMs: core.electionTimeoutTicks * tickMs,
-      votesGranted: votersWho(true),
-      votesRefused: votersWho(false),
-      followers: core.followers(),
-      snapshotsSent: core.snapshotsSent(),
-    };
+    return raftStatus(this.core, this.store.lastApplied, this.settings);
   }
 
   digest(answer: DigestAnswer): void {

@@ -1,7 +1,7 @@
 /** Dependencies shared by the parts of a Raft replica. */
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { Store } from '../../store/store.js';
-import type { WriteAheadLog } from '../../wal/log/write-ahead-log.js';
+import type { GroupLog } from '../../wal/group-log.js';
 import type { Host } from '../host.js';
 import type { Turns } from '../turns.js';
 import type { LogClock } from './log-clock.js';
@@ -11,13 +11,13 @@ export interface RaftParts {
   /** The machine that log entries are applied to. */
   readonly store: Store;
   /** While the disk is short of room, new writes are rejected; accepted ones still fit. */
-  readonly wal: Pick<WriteAheadLog, 'isShortOfRoom'>;
+  readonly wal: Pick<GroupLog, 'isShortOfRoom'>;
   readonly clock: LogClock;
   /** Infinity if the data may take any amount of memory. */
   readonly dataBytesMax: number;
   readonly host: Pick<
     Host,
-    'after' | 'clusterVersion' | 'defer' | 'interpreter' | 'nowMs' | 'random' | 'steps' | 'wallMs'
+    'after' | 'clusterVersion' | 'defer' | 'interpreter' | 'nowMs' | 'random' | 'shares' | 'steps' | 'wallMs'
   >;
   readonly turns: Pick<Turns, 'send' | 'wake'>;
 }

@@ -4,11 +4,13 @@
  *
  * Connections and clients are deliberately left out.
  */
+
 import { isQuorum, votersOf } from '../../../protocols/consensus/quorum.js';
 import { type Configuration, GROUP_ID, type NodeId, type Term } from '../../../protocols/consensus/types.js';
 import { RaftCore } from '../../../protocols/raft/core.js';
 import type { RaftOptions, RecoveredState } from '../../../protocols/raft/options.js';
 import { LostWritesError } from '../../wal/errors.js';
+import type { GroupStorage } from '../../wal/group-log.js';
 import { forgetLoss, type Loss } from '../../wal/loss.js';
 import type { Host } from '../host.js';
 import { type NodeReplica, waitUntil } from '../node-replica.js';
@@ -32,8 +34,10 @@ export type MakeRaftCore = (options: RaftOptions, recovered: RecoveredState) => 
 export class RaftReplica implements NodeReplica {
   readonly core: RaftCore;
   readonly engine: RaftEngine;
+  readonly keeper: SnapshotKeeper;
   private readonly turns: Turns;
   private readonly driver: RaftDriver;
+  private forgetting: Promise<void> = Promise.resolve();
 
   private constructor(
     private readonly settings: RaftReplicaSettings,
@@ -61,11 +65,12 @@ export class RaftReplica implements NodeReplica {
     );
     const { engine } = this;
     const keeper = this.createKeeper();
+    this.keeper = keeper;
     engine.snapshots = keeper;
     const recoveryEnded = (): void => this.forgetLoss();
     this.driver = new RaftDriver(
       { core, wal, engine, keeper, host, turns, recoveryEnded },
-      { tickMs: settings.tickMs, electionTimeoutMs },
+      { tickMs: settings.tickMs, electionTimeoutMs, announceMs: settings.announceMs ?? null },
     );
   }
 
@@ -76,9 +81,10 @@ export class RaftReplica implements NodeReplica {
     settings: RaftReplicaSettings,
     host: Host,
     makeCore: MakeRaftCore = (options, recovered) => new RaftCore(options, recovered),
+    storage?: GroupStorage,
   ): Promise<RaftReplica> {
-    if (settings.isSoleSurvivor === true) await becomeSoleVoter(settings, host);
-    const machine = await recoverMachine(settings, host);
+    if (settings.isSoleSurvivor === true) await becomeSoleVoter(settings, host, storage);
+    const machine = await recoverMachine(settings, host, storage);
     const replica = new RaftReplica(settings, host, machine, makeCore);
     const { loss } = machine;
     if (loss !== null && isAlone(replica.core, loss)) throw new LostWritesError(loss.reason);
@@ -173,14 +179,15 @@ export class RaftReplica implements NodeReplica {
 
   async close(): Promise<void> {
     await this.machine.wal.close();
+    await this.forgetting;
     await this.machine.snapshots.close();
   }
 
   /** The recovered data was passed to the disk before this, so it is durable once this is. */
   private forgetLoss(): void {
-    const { machine, settings, host } = this;
+    const { machine, host } = this;
     machine.wal.append({ sequence: 0, hardState: null, entries: [] }, () => {
-      forgetLoss(host.fileSystem, settings.dataFolder).then(
+      this.forgetting = forgetLoss(host.fileSystem, machine.folder).then(
         () => host.log.info({}, 'recovered the lost data'),
         (error: unknown) => host.failed(error),
       );
@@ -192,7 +199,7 @@ export class RaftReplica implements NodeReplica {
     return {
       ...settings.raft,
       id: settings.id,
-      groupId: GROUP_ID,
+      groupId: settings.groupId ?? GROUP_ID,
       incarnation: 1 + Math.floor(host.random() * INCARNATIONS),
       random: host.random,
       readEntries: (from, to) => machine.wal.read(from, to),

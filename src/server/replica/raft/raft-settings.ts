@@ -1,5 +1,5 @@
 /** Settings of a Raft replica: its place in the cluster, timing and limits. */
-import type { Configuration } from '../../../protocols/consensus/types.js';
+import type { Configuration, GroupId } from '../../../protocols/consensus/types.js';
 import type { RaftOptions } from '../../../protocols/raft/options.js';
 import type { CommonSettings } from '../common-settings.js';
 
@@ -23,4 +23,10 @@ export interface RaftReplicaSettings extends CommonSettings {
    */
   readonly bootstrap: Configuration;
   readonly raft: RaftTuning;
+  /** Default: the group of all nodes. */
+  readonly groupId?: GroupId;
+  /** How soon followers learn of a commit that no entry follows. Default: at the next tick. */
+  readonly announceMs?: number;
+  /** The recent changes that are kept for watchers. Default: `HISTORY_BYTES_MAX`. */
+  readonly historyBytesMax?: number;
 }

@@ -12,7 +12,7 @@ import type { RaftCore } from '../../../protocols/raft/core.js';
 import { SnapshotLoader } from '../../store/codec/snapshot-loader.js';
 import type { Store } from '../../store/store.js';
 import { DamagedSnapshotError, isOutOfRoom } from '../../wal/errors.js';
-import type { WriteAheadLog } from '../../wal/log/write-ahead-log.js';
+import type { GroupLog } from '../../wal/group-log.js';
 import type { SnapshotFiles } from '../../wal/snapshots/snapshot-files.js';
 import { inSlices } from '../data-folder.js';
 import { snapshotFailed, snapshotIsBusy } from '../error-replies.js';
@@ -30,7 +30,7 @@ export interface SnapshotKeeperParts {
   readonly store: Store;
   /** No snapshot begins while an entry is partly applied. */
   readonly machine: Pick<SharedMachine, 'isWhole'>;
-  readonly wal: WriteAheadLog;
+  readonly wal: GroupLog;
   readonly files: SnapshotFiles;
   readonly host: Host;
   /** The machine was replaced; answer the requests that waited for this. */
@@ -40,10 +40,12 @@ export interface SnapshotKeeperParts {
 
 export class SnapshotKeeper {
   private bytesSinceSnapshot = 0;
-  private lastSnapshotBytes = 0;
+  /** The size of the newest snapshot that was written or received. */
+  lastSnapshotBytes = 0;
   private writing = false;
   private installing = false;
   private replacing = false;
+  private installation: Promise<void> = Promise.resolve();
   private loggedDamage: DamagedSnapshotError | null = null;
   /** Durable, but the log is kept for a while, for followers that are only slightly behind. */
   private uncompacted: SnapshotMetadata | null = null;
@@ -76,7 +78,19 @@ export class SnapshotKeeper {
     if (piece.offset === 0) receiver.begin(piece.metadata);
     receiver.append(piece.offset, piece.data);
     if (!piece.done) return;
-    this.install(piece.metadata).catch((error: unknown) => this.parts.host.failed(error));
+    this.installation = this.install(piece.metadata).catch((error: unknown) => this.parts.host.failed(error));
+  }
+
+  /** Writes a snapshot if there is something new and no other is under way. Keeps the log until `compact`. */
+  async writeIfNew(): Promise<void> {
+    const { core, files, store } = this.parts;
+    if (core.snapshotIndex >= store.lastApplied) this.uncompacted ??= files.latest();
+    else if (this.mayWrite) await this.write();
+  }
+
+  /** Resolves once no snapshot is being installed. */
+  installed(): Promise<void> {
+    return this.installation;
   }
 
   private async takeNow(): Promise<SnapshotReport | ErrorReply> {
@@ -152,7 +166,8 @@ export class SnapshotKeeper {
     this.replacing = false;
   }
 
-  private compact(): void {
+  /** Drops the log that the newest snapshot covers. */
+  compact(): void {
     const metadata = this.uncompacted;
     if (metadata === null) return;
     this.uncompacted = null;

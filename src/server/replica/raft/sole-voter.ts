@@ -4,10 +4,12 @@
  * only a person may decide on it: writes that the lost nodes acknowledged without this one are gone, and the lost nodes must
  * never meet this one again. The cluster manager gives the new cluster another identity for that.
  */
+
 import { encodeConfiguration } from '../../../protocols/consensus/configuration.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import { EntryKind, LogEntry } from '../../../protocols/consensus/types.js';
 import { createRaftCore } from '../../../protocols/raft/create-core.js';
+import type { GroupStorage } from '../../wal/group-log.js';
 import type { Host } from '../host.js';
 import type { RaftReplicaSettings } from './raft-settings.js';
 import { recoverMachine } from './recover-machine.js';
@@ -17,8 +19,12 @@ import { recoverMachine } from './recover-machine.js';
  * committed or not, becomes committed with it: each of these entries may have been acknowledged. Call it before the replica
  * is opened. Throws the errors of `recoverMachine`.
  */
-export async function becomeSoleVoter(settings: RaftReplicaSettings, host: Host): Promise<void> {
-  const { wal, snapshots, state } = await recoverMachine(settings, host);
+export async function becomeSoleVoter(
+  settings: RaftReplicaSettings,
+  host: Host,
+  storage?: GroupStorage,
+): Promise<void> {
+  const { wal, snapshots, state } = await recoverMachine(settings, host, storage);
   const { id, bootstrap } = settings;
   const core = createRaftCore({ id, voters: bootstrap.voters, random: host.random, recovered: state });
   const { configuration, lastLogIndex, term } = core;

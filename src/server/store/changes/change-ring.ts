@@ -7,7 +7,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import type { ByteRange } from '../keyspace/key-bytes.js';
 import type { WatchedChange, WatchedCommit } from './change.js';
 
-const HISTORY_BYTES_MAX = 32 * 1024 * 1024;
+export const HISTORY_BYTES_MAX = 32 * 1024 * 1024;
 /** The newest revision may take this many times the limit, so that the largest request does not end all watchers. */
 const NEWEST_FACTOR = 3;
 const BLOCK_BYTES_MIN = 1024;

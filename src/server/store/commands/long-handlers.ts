@@ -3,12 +3,12 @@
  * use a frozen copy of their database.
  */
 
+import { keySlot } from '../../../base/resp/key-slot.js';
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../base/resp/reply-size.js';
 import { REPLY_TOO_LONG } from '../errors.js';
 import { isDue } from '../keyspace/key-record.js';
-import { keySlot } from '../keyspace/key-slot.js';
 import { StoredKeys } from '../keyspace/stored-keys.js';
 import { finish, type LongTask } from '../long-task.js';
 import { wrongArity } from './arity.js';

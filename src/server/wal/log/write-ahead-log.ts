@@ -2,10 +2,12 @@
  * The write-ahead log. It writes one batch at a time; appends that arrive during a write go into the next
  * batch (group commit). Entries are kept in memory by the core, not here.
  */
+
 import type { Persist } from '../../../protocols/consensus/effects.js';
 import type { HardState, LogEntry, LogIndex } from '../../../protocols/consensus/types.js';
 import { type Clock, nodeClock } from '../clock.js';
 import { DiskFailureError, isOutOfRoom } from '../errors.js';
+import type { GroupLog } from '../group-log.js';
 import { AppendQueue, type MergedAppends } from './append-queue.js';
 import { batchBytes, encodeBatch } from './batch.js';
 import { type LogPosition, type LogState, stateAfter } from './log-checks.js';
@@ -23,11 +25,7 @@ const STAGING_BYTES_MAX = MERGED_BYTES_MAX + 4096;
 
 export type { RecoveredLog, WriteAheadLogOptions } from './open-log.js';
 
-export class WriteAheadLog {
-  /**
-   * Called once if the disk fails; the process must then end. No `done` is called afterwards. Without a
-   * handler, the error is thrown.
-   */
+export class WriteAheadLog implements GroupLog {
   onFailure: (error: DiskFailureError) => void = (error) => {
     throw error;
   };
@@ -71,46 +69,27 @@ export class WriteAheadLog {
     return { wal, recovered: opened.recovered };
   }
 
-  /**
-   * Makes hard state and entries durable as one unit, then calls `done`, in the order of the appends. Entries
-   * at or below the last index replace the log from there. Throws if the append would break the log's rules:
-   * this is a bug in the caller, and nothing was written.
-   */
   append(persist: Persist, done: () => void): void {
     this.enqueue(null, persist.hardState, persist.entries, done);
   }
 
-  /**
-   * Drops the whole log and continues after `position`, in order with the appends: for an installed snapshot
-   * that the log does not match. The snapshot must already be durable.
-   */
   reset(position: LogPosition, done: () => void): void {
     this.enqueue({ index: position.index, term: position.term }, null, [], done);
   }
 
-  /**
-   * Deletes the segments needed only for entries up to `index`, which a durable snapshot must hold. The hard
-   * state is kept, because every segment repeats it.
-   */
   truncatePrefix(index: LogIndex): void {
     if (!this.failed && this.closing === null) this.segments.release(index);
   }
 
-  /**
-   * Continues in a new segment, so that the older ones can be deleted once a snapshot covers them. Calls `done` when
-   * everything appended before is durable. On a full disk, the log stays in its segment.
-   */
   beginSegment(done: () => void): void {
     this.segmentIsDue = true;
     this.enqueue(null, null, [], done);
   }
 
-  /** The size of the log on disk, without the room for later entries. */
   get bytes(): number {
     return this.segments.bytes;
   }
 
-  /** Durable entries that are not released, both inclusive. Throws DamagedLogError or DiskFailureError. */
   read(from: LogIndex, to: LogIndex): readonly LogEntry[] {
     const entries = [...this.segments.read(from, to)];
     while (entries.length < to - from + 1) {
@@ -119,20 +98,14 @@ export class WriteAheadLog {
     return entries;
   }
 
-  /**
-   * The disk has no room for another segment: pending appends are still written, but no new ones should be
-   * added.
-   */
   get isShortOfRoom(): boolean {
     return this.segments.isShortOfRoom;
   }
 
-  /** Updates `isShortOfRoom` now, and detects a disk that fails, without waiting for the next write. */
   checkDisk(): void {
     if (!this.failed && this.closing === null) this.segments.checkRoom();
   }
 
-  /** Resolves once all appends are durable, or the disk failed, and the files are closed. */
   async close(): Promise<void> {
     if (this.closing !== null) return;
     await new Promise<void>((resolve) => {

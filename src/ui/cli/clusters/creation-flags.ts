@@ -1,4 +1,5 @@
 /** The flags that shape a new cluster, for every command that creates one. */
+
 import { boolean, custom, option } from '@oclif/core/flags';
 import { durationOf, parseWhole } from '../../../base/text/duration.js';
 import type { UpRequest } from '../../../cluster/api/clusters.js';
@@ -7,6 +8,7 @@ import { isAddressList } from '../../../cluster/api/environment.js';
 import { parseMemoryLimit } from '../../../cluster/api/memory-limit.js';
 import { TEMPOS, type Tempo } from '../../../cluster/api/settings.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
+import { DEFAULT_REPLICAS, SHARDS_MAX } from '../../../contracts/shards/slots.js';
 import type { CommandContext } from '../command-context.js';
 import { flagSource } from '../flags/flag-source.js';
 import { fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
@@ -38,6 +40,23 @@ export const creationFlags = {
   engine: engineFlag(
     'Consensus engine of a new cluster: raft has a leader and one log; paxos decides each key separately; etcd runs an etcd cluster behind the nodes.',
   ),
+  shards: wholeFlag(
+    1,
+    SHARDS_MAX,
+  )({
+    description: `Split the keys of a new cluster into this many shards, each a Raft group on some of the nodes; 1 to ${SHARDS_MAX}.`,
+    helpValue: 'COUNT',
+  }),
+  replicas: wholeFlag(
+    1,
+    NODES_MAX,
+  )({
+    description: `Number of nodes that have each shard (default: ${DEFAULT_REPLICAS}).`,
+    helpValue: 'COUNT',
+  }),
+  redirects: boolean({
+    description: 'With --shards, answer MOVED as Redis Cluster does, instead of forwarding.',
+  }),
   endpoint: boolean({
     allowNo: true,
     description:
@@ -88,6 +107,9 @@ export const creationFlags = {
 interface CreationFlags {
   readonly nodes?: number | undefined;
   readonly engine?: EngineName | undefined;
+  readonly shards?: number | undefined;
+  readonly replicas?: number | undefined;
+  readonly redirects?: boolean | undefined;
   readonly ephemeral: boolean;
   readonly endpoint?: boolean | undefined;
   readonly 'base-port'?: number | undefined;
@@ -112,6 +134,14 @@ export async function creationRequest(
   return {
     nodes: given.nodes,
     engine: given.engine,
+    sharding:
+      flags.shards === undefined
+        ? undefined
+        : {
+            shards: flags.shards,
+            replicas: flags.replicas ?? DEFAULT_REPLICAS,
+            redirects: flags.redirects === true,
+          },
     ephemeral: flags.ephemeral,
     endpoint: flags.endpoint,
     basePort: flags['base-port'],

@@ -47,6 +47,12 @@ function transmissionToJson({ number, from, to, message }: Transmission): Record
       const reply = message.reply === null ? null : { value: replyToJson(message.reply.value) };
       return { ...common, message: { type: message.type, requestId: message.requestId, reply } };
     }
+    case 'shard':
+    case 'heartbeats':
+    case 'news':
+    case 'read':
+    case 'readReply':
+      return { ...common, message: { type: message.type } };
     case 'progressQuestion':
     case 'progressAnswer':
       return { ...common, message };

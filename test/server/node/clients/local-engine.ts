@@ -139,6 +139,7 @@ export class LocalEngine implements RaftNodeEngine {
       learners: [],
       votersOutgoing: [],
       snapshotsSent: [],
+      sharding: null,
       recovering: null,
       uncommittedBytes: 0,
       firstLogIndex: 1,

@@ -25,6 +25,7 @@ const RAFT: RaftStatus = {
   learners: ['n4'],
   votersOutgoing: [],
   snapshotsSent: [],
+  sharding: null,
   recovering: null,
   uncommittedBytes: 120,
   firstLogIndex: 11,

@@ -3,12 +3,12 @@
  * leader. All slots belong to one group: its leader is the master, the other nodes are replicas.
  */
 import { createHash } from 'node:crypto';
+import { keySlot } from '../../../../base/resp/key-slot.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { isQuorum, isVoter, majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
 import type { Answer } from '../../../replica/engine.js';
-import { keySlot } from '../../../store/keyspace/key-slot.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 import { connectedMembers } from '../connected-members.js';
 import type { Client } from '../server-context.js';

@@ -117,6 +117,7 @@ const KIND_NAMES = {
   [EntryKind.Command]: 'command',
   [EntryKind.Configuration]: 'configuration',
   [EntryKind.Registers]: 'registers',
+  [EntryKind.Groups]: 'groups',
 } as const;
 
 function describePayload(entry: LogEntry): { text: string; timeMs: number } {

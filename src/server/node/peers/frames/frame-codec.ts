@@ -6,13 +6,19 @@
 import { OutputBuffer, UNCOPIED_BYTES_MIN } from '../../../../base/bytes/output-buffer.js';
 import { MalformedBytesError, PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import type { ForwardReply, ProgressAnswer, ReplicaMessage } from '../../../replica/replica-message.js';
+import type {
+  ForwardReply,
+  GroupMessage,
+  ProgressAnswer,
+  ReplicaMessage,
+} from '../../../replica/replica-message.js';
 import { DamagedRecordError } from '../../../wal/errors.js';
 import type { Announcement } from '../cluster-version.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 import { decodeMessage, encodeMessage, readInteger } from './message-codec.js';
 import { decodePaxosMessage, encodePaxosMessage } from './paxos-message-codec.js';
 import { decodeReply, encodeReply } from './reply-codec.js';
+import { decodeHeartbeats, decodeNews, encodeHeartbeats, encodeNews } from './shard-codec.js';
 import { decodeSurveyMessage, encodeSurveyMessage } from './survey-codec.js';
 
 /** The numbers are on the wire: never renumber. */
@@ -24,6 +30,12 @@ const SURVEY = 5;
 const PROGRESS_QUESTION = 6;
 const PROGRESS_ANSWER = 7;
 const ANNOUNCEMENT = 8;
+// Only the nodes of a cluster with shards send these.
+const SHARD = 9;
+const HEARTBEATS = 10;
+const NEWS = 11;
+const READ = 12;
+const READ_REPLY = 13;
 const ANNOUNCEMENT_BYTES = 3;
 
 const NOT_LEADER = 0;
@@ -75,7 +87,8 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage): void {
       output.writeLastingBytes(frame.payload);
       return;
     case 'forwardReply':
-      output.writeByte(FORWARD_REPLY);
+    case 'readReply':
+      output.writeByte(frame.type === 'readReply' ? READ_REPLY : FORWARD_REPLY);
       output.writeFloat64(frame.requestId);
       output.writeByte(frame.reply === null ? NOT_LEADER : ANSWERED);
       if (frame.reply !== null) encodeReply(output, frame.reply.value);
@@ -96,6 +109,25 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage): void {
     case 'survey':
       output.writeByte(SURVEY);
       encodeSurveyMessage(output, frame.message);
+      return;
+    case 'shard':
+      output.writeByte(SHARD);
+      output.writeByte(frame.shard);
+      writeContent(output, frame.message);
+      return;
+    case 'heartbeats':
+      output.writeByte(HEARTBEATS);
+      encodeHeartbeats(output, frame.messages);
+      return;
+    case 'news':
+      output.writeByte(NEWS);
+      encodeNews(output, frame.shards);
+      return;
+    case 'read':
+      output.writeByte(READ);
+      output.writeFloat64(frame.requestId);
+      output.writeByte(frame.isStale ? 1 : 0);
+      output.writeLastingBytes(frame.payload);
       return;
   }
 }
@@ -123,19 +155,38 @@ export function decodeFrame(bytes: Buffer, from: NodeId, to: NodeId): ReplicaMes
 }
 
 function readFrame(reader: PayloadReader, from: NodeId, to: NodeId): ReplicaMessage {
-  switch (reader.readByte()) {
+  const kind = reader.readByte();
+  switch (kind) {
     case RAFT:
       return { type: 'raft', message: decodeMessage(reader, from, to) };
-    case FORWARD: {
-      const requestId = readRequestId(reader);
-      const term = readInteger(reader);
+    case PAXOS:
+      return { type: 'paxos', message: decodePaxosMessage(reader, from, to) };
+    case SURVEY:
+      return { type: 'survey', message: decodeSurveyMessage(reader) };
+    case SHARD:
+      return {
+        type: 'shard',
+        shard: reader.readByte(),
+        message: readGroupMessage(reader.readByte(), reader),
+      };
+    case HEARTBEATS:
+      return { type: 'heartbeats', messages: decodeHeartbeats(reader, from, to) };
+    case NEWS:
+      return { type: 'news', shards: decodeNews(reader) };
+    default:
+      return readGroupMessage(kind, reader);
+  }
+}
+
+function readGroupMessage(kind: number, reader: PayloadReader): GroupMessage {
+  switch (kind) {
+    case FORWARD:
       return {
         type: 'forward',
-        requestId,
-        term,
-        payload: ownBytes(reader.bytes.subarray(reader.position)),
+        requestId: readRequestId(reader),
+        term: readInteger(reader),
+        payload: readRest(reader),
       };
-    }
     case FORWARD_REPLY:
       return { type: 'forwardReply', requestId: readRequestId(reader), reply: readOutcome(reader) };
     case PROGRESS_QUESTION: {
@@ -146,10 +197,15 @@ function readFrame(reader: PayloadReader, from: NodeId, to: NodeId): ReplicaMess
     }
     case PROGRESS_ANSWER:
       return readProgress(reader);
-    case PAXOS:
-      return { type: 'paxos', message: decodePaxosMessage(reader, from, to) };
-    case SURVEY:
-      return { type: 'survey', message: decodeSurveyMessage(reader) };
+    case READ:
+      return {
+        type: 'read',
+        requestId: readRequestId(reader),
+        isStale: reader.readByte() === 1,
+        payload: readRest(reader),
+      };
+    case READ_REPLY:
+      return { type: 'readReply', requestId: readRequestId(reader), reply: readOutcome(reader) };
     default:
       throw new MalformedFrameError('unknown frame kind');
   }
@@ -158,7 +214,8 @@ function readFrame(reader: PayloadReader, from: NodeId, to: NodeId): ReplicaMess
 /**
  * A small view would keep a whole chunk of the socket in memory. A large one fills most of its chunk anyway.
  */
-function ownBytes(bytes: Uint8Array): Uint8Array {
+function readRest(reader: PayloadReader): Uint8Array {
+  const bytes = reader.bytes.subarray(reader.position);
   return bytes.length < UNCOPIED_BYTES_MIN ? Buffer.from(bytes) : bytes;
 }
 

@@ -273,11 +273,11 @@ function readRefusal(reader: PayloadReader): RefusalReason | null {
   return reason;
 }
 
-function writeConfiguration(output: OutputBuffer, configuration: Configuration): void {
+export function writeConfiguration(output: OutputBuffer, configuration: Configuration): void {
   output.writeString(Buffer.from(encodeConfiguration(configuration)).toString('latin1'));
 }
 
-function readConfiguration(reader: PayloadReader): Configuration {
+export function readConfiguration(reader: PayloadReader): Configuration {
   const configuration = decodeConfiguration(Buffer.from(reader.readString(), 'latin1'));
   if (configuration === null) throw new MalformedFrameError('unreadable configuration');
   return configuration;

@@ -43,6 +43,10 @@ export class ForwardedWrites {
     this.lastRequest = Math.floor(host.random() * FIRST_REQUEST_MAX);
   }
 
+  get isEmpty(): boolean {
+    return this.latest.size + this.doubtful.size === 0;
+  }
+
   /** Whether there is a write that the leader of `term` may never answer. */
   hasDoubtful(term: Term): boolean {
     return this.doubtful.size > 0 || (this.latestTerm !== term && this.latest.size > 0);

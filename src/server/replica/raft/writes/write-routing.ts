@@ -45,8 +45,8 @@ export class WriteRouting {
   /** Writes that wait at the memory gate or for their scripts to run, and those behind them. */
   private held: readonly RoutedWrite[] = [];
   private arrivals = 0;
-  /** A tick has passed since the last turn. */
-  private hasTicked = false;
+  /** The followers learn of the newest commit in the next turn. */
+  private isCommitDue = false;
   private stopped = false;
 
   constructor(
@@ -120,8 +120,8 @@ export class WriteRouting {
    */
   proposeDue(): void {
     this.propose(this.gathering.takeDue(this.proposedIndex - this.core.commitIndex));
-    this.core.expectProposals(this.gathering.isWaiting || !this.hasTicked);
-    this.hasTicked = false;
+    this.core.expectProposals(this.gathering.isWaiting || !this.isCommitDue);
+    this.isCommitDue = false;
   }
 
   /** Entries were applied, so more is known about the size of the data. */
@@ -164,8 +164,17 @@ export class WriteRouting {
     this.retryWaiting();
   }
 
+  commitIsDue(): void {
+    this.isCommitDue = true;
+  }
+
+  /** Answers the writes that wait for a leader, so that the caller can send them another way. */
+  handBackWaiting(reply: ErrorReply): void {
+    for (const write of this.waiting.takeAll()) write.answer(reply);
+  }
+
   tick(): void {
-    this.hasTicked = true;
+    this.commitIsDue();
     const nowMs = this.parts.host.nowMs();
     this.forwarded.expire(nowMs);
     this.waiting.expire(nowMs);

@@ -1,7 +1,7 @@
 /** The hash slot of a key, as in Redis Cluster: CRC-16 (XMODEM) of the key or its hash tag. */
-import type { BinaryString } from '../../../base/resp/reply.js';
+import type { BinaryString } from './reply.js';
 
-const SLOT_COUNT = 16_384;
+export const SLOT_COUNT = 16_384;
 const POLYNOMIAL = 0x1021;
 
 const remainders = Uint16Array.from({ length: 256 }, (_, byte) => {

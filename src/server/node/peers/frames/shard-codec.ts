@@ -1,0 +1,57 @@
+/** The frames that carry something for several shards at once. */
+import { asBuffer } from '../../../../base/bytes/as-buffer.js';
+import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
+import { PayloadReader } from '../../../../base/bytes/payload-reader.js';
+import type { NodeId } from '../../../../protocols/consensus/types.js';
+import type { RaftMessage } from '../../../../protocols/raft/messages.js';
+import type { ShardNews } from '../../../replica/replica-message.js';
+import {
+  decodeMessage,
+  encodeMessage,
+  readConfiguration,
+  readInteger,
+  writeConfiguration,
+} from './message-codec.js';
+
+const LENGTH_BYTES = 4;
+
+export function encodeHeartbeats(output: OutputBuffer, messages: readonly RaftMessage[]): void {
+  for (const message of messages) {
+    const start = output.length;
+    output.writeUint32(0);
+    encodeMessage(output, message);
+    output.patchUint32(start, output.length - start - LENGTH_BYTES);
+  }
+}
+
+export function decodeHeartbeats(reader: PayloadReader, from: NodeId, to: NodeId): readonly RaftMessage[] {
+  const bytes = asBuffer(reader.bytes);
+  const messages: RaftMessage[] = [];
+  while (reader.position < bytes.length) {
+    const start = reader.pass(bytes.readUInt32LE(reader.pass(LENGTH_BYTES)));
+    messages.push(decodeMessage(new PayloadReader(bytes.subarray(start, reader.position)), from, to));
+  }
+  return messages;
+}
+
+export function encodeNews(output: OutputBuffer, shards: readonly ShardNews[]): void {
+  for (const { commitIndex, configuration, shard, term } of shards) {
+    output.writeByte(shard);
+    output.writeFloat64(term);
+    output.writeFloat64(commitIndex);
+    writeConfiguration(output, configuration);
+  }
+}
+
+export function decodeNews(reader: PayloadReader): readonly ShardNews[] {
+  const shards: ShardNews[] = [];
+  while (reader.position < reader.bytes.length) {
+    shards.push({
+      shard: reader.readByte(),
+      term: readInteger(reader),
+      commitIndex: readInteger(reader),
+      configuration: readConfiguration(reader),
+    });
+  }
+  return shards;
+}

@@ -1,0 +1,36 @@
+/** Which shard a command belongs to. */
+import { keysOf } from '../../../base/resp/catalog/command-keys.js';
+import { keySlot } from '../../../base/resp/key-slot.js';
+import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
+import type { SingleCommand, WriteCommand } from '../../store/command.js';
+import { commandTable } from '../../store/commands/command-table.js';
+import { RECORD_READ, VERSION_READ } from '../../store/commands/internal-reads.js';
+import { SUPPLY_READ } from '../../store/commands/supply.js';
+
+const CROSS_SLOT = new ErrorReply("CROSSSLOT Keys in request don't hash to the same slot");
+/** Their first argument is a key. */
+const INTERNAL_READS: ReadonlySet<string> = new Set([RECORD_READ, SUPPLY_READ, VERSION_READ]);
+
+/** The slot of all keys of a command; null if it names none. */
+export function slotOfCommand(command: WriteCommand): number | ErrorReply | null {
+  let slot: number | null = null;
+  for (const key of keysIn(command)) {
+    const next = keySlot(key);
+    if ((slot ?? next) !== next) return CROSS_SLOT;
+    slot = next;
+  }
+  return slot;
+}
+
+function keysIn(command: WriteCommand): readonly BinaryString[] {
+  if (command.kind === 'single') return keysOfSingle(command);
+  if (command.kind === 'clock') return [];
+  return [...command.watched.map(({ key }) => key), ...command.commands.flatMap(keysOfSingle)];
+}
+
+function keysOfSingle({ arguments: words }: SingleCommand): readonly BinaryString[] {
+  const [name = ''] = words;
+  const known = commandTable.get(name);
+  if (known !== undefined) return keysOf(known.specification.description, words);
+  return INTERNAL_READS.has(name) ? words.slice(1, 2) : [];
+}

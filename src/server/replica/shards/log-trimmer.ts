@@ -1,0 +1,100 @@
+/**
+ * Keeps the shared log short. Once it has grown enough, every group with something new takes a snapshot, one after the other.
+ * The log before that is deleted a while later, so that followers which are only slightly behind need no snapshot.
+ */
+import { ErrorReply } from '../../../base/resp/reply.js';
+import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
+import type { LogIndex } from '../../../protocols/consensus/types.js';
+import { isOutOfRoom } from '../../wal/errors.js';
+import type { SharedLog } from '../../wal/shared/shared-log.js';
+import { snapshotIsBusy } from '../error-replies.js';
+import type { Host } from '../host.js';
+import type { RaftReplica } from '../raft/raft-replica.js';
+
+export class LogTrimmer {
+  /** `appendedBytes` of the log when the last snapshots began. */
+  private sinceBytes: number;
+  /** The entry of the shared log that the snapshots cover; null if the log before it is deleted. */
+  private coveredIndex: LogIndex | null = null;
+  private isBusy = false;
+  private isStopped = false;
+
+  constructor(
+    private readonly log: SharedLog,
+    private readonly groups: () => readonly RaftReplica[],
+    private readonly host: Pick<Host, 'failed' | 'log'>,
+    private readonly snapshotLogBytes: number,
+  ) {
+    this.sinceBytes = -log.bytes;
+  }
+
+  tick(): void {
+    const grownBytes = this.log.appendedBytes - this.sinceBytes;
+    if (this.isBusy || grownBytes < this.snapshotLogBytes / 2) return;
+    // It grows with the data, so that large shards are not rewritten after little new log.
+    const snapshotBytes = this.groups().reduce((bytes, { keeper }) => bytes + keeper.lastSnapshotBytes, 0);
+    const share = grownBytes / Math.max(this.snapshotLogBytes, snapshotBytes);
+    const { coveredIndex } = this;
+    if (coveredIndex !== null && share >= 0.5) this.begin(() => this.trim(coveredIndex));
+    else if (share >= 1) this.begin(() => this.takeSnapshots());
+  }
+
+  /** Takes snapshots now, and deletes the log that they cover. The index in the report is one of the shared log. */
+  take(answer: (taken: SnapshotReport | ErrorReply) => void): void {
+    if (this.isBusy) answer(snapshotIsBusy());
+    else this.begin(async () => answer(await this.takeNow()));
+  }
+
+  stop(): void {
+    this.isStopped = true;
+  }
+
+  private async takeNow(): Promise<SnapshotReport | ErrorReply> {
+    const { log } = this;
+    const logBytesBefore = log.bytes;
+    const index = log.lastIndex;
+    await log.beginSegment();
+    for (const group of this.groups()) {
+      if (!this.isOpen(group)) continue;
+      const taken = await new Promise((resolve) => group.keeper.take(resolve));
+      if (taken instanceof ErrorReply && this.isOpen(group)) return taken;
+    }
+    this.sinceBytes = log.appendedBytes;
+    await this.trim(index);
+    return { index, logBytesBefore, logBytesAfter: log.bytes };
+  }
+
+  private async takeSnapshots(): Promise<void> {
+    this.sinceBytes = this.log.appendedBytes;
+    this.coveredIndex = this.log.lastIndex;
+    for (const group of this.groups()) if (this.isOpen(group)) await group.keeper.writeIfNew();
+  }
+
+  private async trim(coveredIndex: LogIndex): Promise<void> {
+    this.coveredIndex = null;
+    if (this.isStopped) return;
+    for (const { keeper } of this.groups()) keeper.compact();
+    try {
+      await this.log.trim(coveredIndex);
+    } catch (error) {
+      if (!isOutOfRoom(error)) throw error;
+      this.host.log.warn({}, 'disk full: could not shorten the log');
+    }
+  }
+
+  private isOpen(group: RaftReplica): boolean {
+    return !this.isStopped && this.groups().includes(group);
+  }
+
+  private begin(work: () => Promise<void>): void {
+    this.isBusy = true;
+    work().then(
+      () => {
+        this.isBusy = false;
+      },
+      (error: unknown) => {
+        if (!this.isStopped) this.host.failed(error);
+      },
+    );
+  }
+}

@@ -1,0 +1,115 @@
+/** The way from this node to one shard, and this node's end of the ways from the others. */
+import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import type { Consistency } from '../../../../contracts/report/engines.js';
+import type { ShardId } from '../../../../contracts/shards/slots.js';
+import { votersOf } from '../../../../protocols/consensus/quorum.js';
+import type { NodeId, Term } from '../../../../protocols/consensus/types.js';
+import { decodeCommand, encodeCommand } from '../../../store/codec/command-codec.js';
+import type { ReadCommand, WriteCommand } from '../../../store/command.js';
+import type { Answer, Shard } from '../../engine.js';
+import type { RaftEngine } from '../../raft/raft-engine.js';
+import type { RaftReplica } from '../../raft/raft-replica.js';
+import type { GroupMessage, RelayedRead } from '../../replica-message.js';
+import { RelayedReads } from './relayed-reads.js';
+import type { RouteParts } from './route-parts.js';
+import { ShardWrites } from './shard-writes.js';
+
+export interface RouteOptions extends Omit<RouteParts, 'local' | 'replicas'> {
+  /** This node's replica in any state. */
+  replica(): RaftReplica | null;
+  /** The same, if requests may use it. */
+  serving(): RaftReplica | null;
+  /** Where the ring places the shard. */
+  planned(): readonly NodeId[];
+}
+
+export class ShardRoute implements Shard {
+  readonly id: ShardId;
+  readonly writes: ShardWrites;
+  private readonly reads: RelayedReads;
+
+  constructor(private readonly options: RouteOptions) {
+    this.id = options.shard;
+    const parts: RouteParts = { ...options, local: () => this.local, replicas: () => this.replicas };
+    this.writes = new ShardWrites(parts);
+    this.reads = new RelayedReads(parts);
+  }
+
+  get local(): RaftEngine | null {
+    return this.options.serving()?.engine ?? null;
+  }
+
+  get leader(): NodeId | null {
+    const core = this.options.serving()?.core;
+    const known = this.options.known();
+    return core !== undefined && core.term >= (known?.term ?? 0) ? core.leader : (known?.leader ?? null);
+  }
+
+  get term(): Term {
+    return Math.max(this.options.serving()?.term ?? 0, this.options.known()?.term ?? 0);
+  }
+
+  get replicas(): readonly NodeId[] {
+    const { known, planned, serving } = this.options;
+    const configuration = serving()?.configuration ?? known()?.configuration;
+    return configuration === undefined ? planned() : votersOf(configuration);
+  }
+
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
+    const payload = this.local?.encode(command) ?? encodeCommand(command, 0);
+    this.writes.write(payload, (reply) => answer(this.named(reply)), isWanted);
+  }
+
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+    (this.local ?? this.reads).read(command, consistency, (reply) => answer(this.named(reply)));
+  }
+
+  receive(from: NodeId, message: GroupMessage): void {
+    const { replica, send } = this.options;
+    if (message.type === 'read') this.answerRead(from, message);
+    else if (message.type === 'readReply') this.reads.answered(from, message.requestId, message.reply);
+    else if (message.type === 'forward' && replica() === null) {
+      send(from, { type: 'forwardReply', requestId: message.requestId, reply: null });
+    } else replica()?.receive(from, message);
+    // The replica forwards writes, too, under numbers of its own.
+    if (message.type === 'forwardReply') this.writes.answered(from, message.requestId, message.reply);
+  }
+
+  peerLost(peer: NodeId): void {
+    this.writes.peerLost(peer);
+    this.reads.peerLost(peer);
+  }
+
+  /** Call this at every tick, and whenever the way to the shard may have changed. */
+  update(): void {
+    const replica = this.options.replica();
+    // A replica that has left the group gets no more entries, so its reads would wait for ever.
+    if (replica !== null && this.local === null) {
+      for (const { answer, command } of replica.engine.reads.takeAll())
+        this.reads.read(command, 'linearizable', answer);
+    }
+    this.writes.update();
+    this.reads.update();
+  }
+
+  private answerRead(from: NodeId, { isStale, payload, requestId }: RelayedRead): void {
+    const { local, options } = this;
+    const { command } = decodeCommand(payload);
+    if (local === null || command.kind !== 'single') {
+      options.send(from, { type: 'readReply', requestId, reply: null });
+      return;
+    }
+    local.read(command, isStale ? 'stale' : 'linearizable', (value) => {
+      options.send(from, { type: 'readReply', requestId, reply: { value } });
+    });
+  }
+
+  /** These errors say that something is wrong with the shard, not with the command. */
+  private named(reply: Reply): Reply {
+    if (!(reply instanceof ErrorReply)) return reply;
+    const { code, detail } = reply;
+    if (code !== 'CLUSTERDOWN' && code !== 'UNKNOWNOUTCOME') return reply;
+    const nodes = [...this.replicas].sort().join(', ');
+    return new ErrorReply(`${code} shard ${this.id} (${nodes}): ${detail}`);
+  }
+}

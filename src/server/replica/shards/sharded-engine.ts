@@ -1,0 +1,135 @@
+/** The engine of a node with shards. A command goes to the shard of its keys, and all else to the group of all nodes. */
+import { ErrorReply } from '../../../base/resp/reply.js';
+import type { Consistency } from '../../../contracts/report/engines.js';
+import type { RaftStatus } from '../../../contracts/report/raft-report.js';
+import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
+import { type ShardId, type Sharding, shardOfSlot } from '../../../contracts/shards/slots.js';
+import type { MemberChange } from '../../../protocols/consensus/member-change.js';
+import type { Configuration, LogEntry, LogIndex, NodeId } from '../../../protocols/consensus/types.js';
+import type { ReadCommand, WriteCommand } from '../../store/command.js';
+import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine, Shards } from '../engine.js';
+import type { KeyCopy } from '../key-copy.js';
+import type { Locks } from '../locks/locks.js';
+import type { RaftReplica } from '../raft/raft-replica.js';
+import { slotOfCommand } from './command-shard.js';
+import type { LogTrimmer } from './log-trimmer.js';
+import type { Placements } from './moving/placements.js';
+import type { ShardRoute } from './routing/shard-route.js';
+import { shardingReport } from './sharding-report.js';
+
+export interface ShardedEngineParts {
+  readonly sharding: Sharding;
+  /** The group of all nodes. */
+  readonly cluster: RaftReplica;
+  readonly held: ReadonlyMap<ShardId, RaftReplica>;
+  readonly routes: readonly ShardRoute[];
+  readonly placements: Placements;
+  readonly trimmer: LogTrimmer;
+}
+
+export class ShardedEngine implements RaftNodeEngine {
+  readonly kind = 'raft';
+  readonly shards: Shards;
+  readonly changes = null;
+  /** Writes to different shards have no order. */
+  readonly orderedTerm = null;
+  readonly messages: MessageSource;
+  readonly locks: Locks;
+  readonly replicaCounts: RaftNodeEngine['replicaCounts'];
+  private readonly cluster: RaftNodeEngine;
+
+  constructor(private readonly parts: ShardedEngineParts) {
+    const { cluster, held, routes, sharding } = parts;
+    this.cluster = cluster.engine;
+    this.shards = { sharding, all: routes, replicaOf: (shard) => held.get(shard)?.engine ?? null };
+    this.messages = cluster.engine.messages;
+    this.locks = cluster.engine.locks;
+    this.replicaCounts = cluster.engine.replicaCounts;
+  }
+
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
+    const group = this.groupOf(command);
+    if (group instanceof ErrorReply) answer(group);
+    else group.write(command, answer, isWanted);
+  }
+
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+    const group = this.groupOf(command);
+    if (group instanceof ErrorReply) answer(group);
+    else group.read(command, consistency, answer);
+  }
+
+  readInOrder(command: ReadCommand, answer: Answer): void {
+    this.read(command, 'linearizable', answer);
+  }
+
+  get memory(): DataMemory {
+    const { cluster, held } = this.parts;
+    const { dataBytes, dataBytesMax } = cluster.engine.memory;
+    return {
+      dataBytes: [...held.values()].reduce((bytes, { engine }) => bytes + engine.memory.dataBytes, dataBytes),
+      dataBytesMax,
+    };
+  }
+
+  get configuration(): Configuration {
+    return this.cluster.configuration;
+  }
+
+  changeMembers(change: MemberChange, answer: Answer): void {
+    const completed = this.parts.placements.complete(change);
+    if (completed instanceof ErrorReply) answer(completed);
+    else this.cluster.changeMembers(completed, answer);
+  }
+
+  status(): RaftStatus {
+    return this.withShards(this.cluster.status());
+  }
+
+  digest(answer: DigestAnswer): void {
+    this.cluster.digest((digest, status) => answer(digest, this.withShards(status)));
+  }
+
+  log(from: LogIndex, count: number): readonly LogEntry[] {
+    return this.cluster.log(from, count);
+  }
+
+  transferLeadership(target: NodeId, answer: Answer): void {
+    this.cluster.transferLeadership(target, answer);
+  }
+
+  copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
+    answer(
+      new ErrorReply('NOTSUPPORTED each shard has its own moment, so copy the keys of one shard at a time'),
+    );
+  }
+
+  takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
+    this.parts.trimmer.take(answer);
+  }
+
+  stopTakingWork(): void {
+    const { held, routes } = this.parts;
+    for (const { writes } of routes) writes.stop();
+    for (const { engine } of held.values()) engine.stopTakingWork();
+    this.cluster.stopTakingWork();
+  }
+
+  get unansweredWrites(): number {
+    return [...this.parts.held.values()].reduce(
+      (count, { engine }) => count + engine.unansweredWrites,
+      this.cluster.unansweredWrites,
+    );
+  }
+
+  private groupOf(command: WriteCommand): Pick<RaftNodeEngine, 'read' | 'write'> | ErrorReply {
+    const slot = slotOfCommand(command);
+    if (typeof slot !== 'number') return slot ?? this.cluster;
+    return this.parts.routes[shardOfSlot(slot, this.parts.sharding.shards)] ?? this.cluster;
+  }
+
+  private withShards(status: RaftStatus): RaftStatus {
+    const { cluster, held, sharding } = this.parts;
+    return { ...status, sharding: shardingReport(sharding, cluster, held) };
+  }
+}

@@ -1,0 +1,230 @@
+/**
+ * A node of a cluster with shards. It is a member of the group of all nodes, which decides the placement, and has a replica of
+ * some shards. Each of these groups is a `RaftReplica`, as is the only group of a node without shards.
+ */
+import { type ShardId, shardIds, shardOfGroup } from '../../../contracts/shards/slots.js';
+import { membersOf } from '../../../protocols/consensus/quorum.js';
+import type { Configuration, NodeId, Term } from '../../../protocols/consensus/types.js';
+import type { RaftMessage } from '../../../protocols/raft/messages.js';
+import type { Host } from '../host.js';
+import { type NodeReplica, waitUntil } from '../node-replica.js';
+import type { MakeRaftCore, RaftReplica } from '../raft/raft-replica.js';
+import type { ReplicaMessage, ShardNews } from '../replica-message.js';
+import { LogTrimmer } from './log-trimmer.js';
+import { HeldReplicas, hasLeft } from './moving/held-replicas.js';
+import { Placements } from './moving/placements.js';
+import { NodeGroups } from './node-groups.js';
+import { Directory, newsOf } from './routing/directory.js';
+import { ShardRoute } from './routing/shard-route.js';
+import { ShardedEngine } from './sharded-engine.js';
+import type { ShardedSettings } from './sharded-settings.js';
+
+/** The simulator replaces these to plant bugs. */
+export interface ShardedRules {
+  readonly makeCore?: MakeRaftCore;
+  readonly hasLeft?: typeof hasLeft;
+}
+
+export class ShardedReplica implements NodeReplica {
+  readonly engine: ShardedEngine;
+  readonly held: HeldReplicas;
+  readonly routes: readonly ShardRoute[];
+  private readonly directory: Directory;
+  private readonly placements: Placements;
+  private readonly trimmer: LogTrimmer;
+  private readonly electionMs: number;
+  /** The peers that this node can send to. */
+  private readonly peers = new Set<NodeId>();
+  private announcedMs = 0;
+  private isHandingOver = false;
+  private stopTicking: (() => void) | null = null;
+
+  private constructor(
+    private readonly settings: ShardedSettings,
+    private readonly host: Host,
+    private readonly groups: NodeGroups,
+    /** The group of all nodes. */
+    readonly cluster: RaftReplica,
+    rules: ShardedRules,
+  ) {
+    const { id, raft, sharding, snapshotLogBytes, tickMs } = settings;
+    this.electionMs = raft.electionTimeoutTicksMin * tickMs;
+    this.held = new HeldReplicas({
+      self: id,
+      log: groups.log,
+      host,
+      open: (shard) => groups.openShard(shard),
+      isInUse: (shard) => this.routes[shard]?.writes.usesReplica === true,
+      hasLeft: rules.hasLeft ?? hasLeft,
+    });
+    this.directory = new Directory((news) => {
+      this.held.follow(news);
+      this.routes[news.shard]?.update();
+    });
+    this.placements = new Placements(cluster.core, sharding, this.directory);
+    this.routes = shardIds(sharding.shards).map((shard) => this.routeTo(shard));
+    this.trimmer = new LogTrimmer(groups.log, () => this.replicas, host, snapshotLogBytes);
+    const { held, placements, routes, trimmer } = this;
+    this.engine = new ShardedEngine({ sharding, cluster, held: held.all, routes, placements, trimmer });
+  }
+
+  /** Recovers the state on disk. The node does nothing before `start`. Throws the errors of `RaftReplica.open`. */
+  static async open(
+    settings: ShardedSettings,
+    host: Host,
+    rules: ShardedRules = {},
+  ): Promise<ShardedReplica> {
+    const groups = await NodeGroups.open(settings, host, rules.makeCore);
+    const replica = new ShardedReplica(settings, host, groups, await groups.openCluster(), rules);
+    await replica.held.open();
+    return replica;
+  }
+
+  get configuration(): Configuration {
+    return this.cluster.configuration;
+  }
+
+  get formerMembers(): readonly NodeId[] {
+    return this.cluster.formerMembers;
+  }
+
+  get term(): Term {
+    return this.cluster.term;
+  }
+
+  start(): void {
+    const { turns } = this.groups;
+    turns.beforeFlush = () => this.announceChanges();
+    this.stopTicking = turns.onTick(() => turns.defer(() => this.tick()));
+    for (const replica of this.replicas) replica.start();
+  }
+
+  startFirstElection(isLinked: (peer: NodeId) => boolean): void {
+    for (const replica of this.replicas) replica.startFirstElection(isLinked);
+  }
+
+  receive(from: NodeId, message: ReplicaMessage): void {
+    if (message.type === 'raft') this.step(message.message);
+    else if (message.type === 'heartbeats') for (const each of message.messages) this.step(each);
+    else if (message.type === 'shard') this.routes[message.shard]?.receive(from, message.message);
+    else if (message.type === 'news') this.learn(from, message.shards);
+    else this.cluster.receive(from, message);
+  }
+
+  noteActivity(peer: NodeId): void {
+    for (const replica of this.replicas) replica.noteActivity(peer);
+  }
+
+  peerUp(peer: NodeId): void {
+    this.peers.add(peer);
+    for (const replica of this.replicas) replica.peerUp(peer);
+    for (const { writes } of this.routes) writes.peerBack(peer);
+    this.announce(this.news(), [peer]);
+    this.groups.turns.wake();
+  }
+
+  peerDown(peer: NodeId): void {
+    this.peers.delete(peer);
+    for (const replica of this.replicas) replica.peerDown(peer);
+    for (const route of this.routes) route.peerLost(peer);
+    for (const [shard, mover] of this.groups.movers) mover.peerLost(peer, this.placements.targetOf(shard));
+  }
+
+  checkDisk(): void {
+    this.groups.log.checkDisk();
+  }
+
+  async handOver(isConnected: (peer: NodeId) => boolean, patienceMs: number): Promise<void> {
+    this.isHandingOver = true;
+    await Promise.all([
+      ...this.replicas.map((replica) => replica.handOver(isConnected, patienceMs)),
+      waitUntil(() => this.routes.every(({ writes }) => writes.isIdle), patienceMs, this.host),
+    ]);
+  }
+
+  stop(): void {
+    this.stopTicking?.();
+    this.stopTicking = null;
+    this.trimmer.stop();
+    this.held.stop();
+    this.cluster.stop();
+  }
+
+  async close(): Promise<void> {
+    await this.held.close();
+    await this.cluster.close();
+    await this.groups.log.close();
+  }
+
+  private get replicas(): readonly RaftReplica[] {
+    return [this.cluster, ...this.held.all.values()];
+  }
+
+  private routeTo(shard: ShardId): ShardRoute {
+    const { directory, electionMs, groups, held, host, placements, settings } = this;
+    return new ShardRoute({
+      shard,
+      self: settings.id,
+      host,
+      requestMs: settings.requestTimeoutMs,
+      electionMs,
+      replica: () => held.all.get(shard) ?? null,
+      serving: () => held.serving(shard),
+      known: () => directory.get(shard),
+      planned: () => placements.targetOf(shard).nodes,
+      send: (to, message) => groups.turns.sendAbout(shard, to, message),
+    });
+  }
+
+  /** A message for a replica that does not exist yet is dropped: its leader asks again. */
+  private step(message: RaftMessage): void {
+    const shard = shardOfGroup(message.groupId);
+    const replica = shard === null ? this.cluster : this.held.all.get(shard);
+    replica?.receive(message.from, { type: 'raft', message });
+  }
+
+  /** Runs in the same turn as the ticks of the groups, before them. */
+  private tick(): void {
+    if (this.stopTicking === null) return;
+    const { directory, groups, held, host, placements } = this;
+    for (const route of this.routes) route.update();
+    held.dropLeaving((shard) => directory.get(shard));
+    if (!this.isHandingOver) {
+      for (const [shard, replica] of held.all)
+        groups.movers.get(shard)?.tick(replica, placements.targetOf(shard));
+    }
+    groups.measureData(held.all);
+    this.trimmer.tick();
+    // News may get lost, so it is repeated.
+    if (host.nowMs() - this.announcedMs < 2 * this.electionMs) return;
+    this.announcedMs = host.nowMs();
+    this.announce(this.news());
+  }
+
+  private announceChanges(): void {
+    for (const [shard, { core }] of this.held.all) {
+      const news =
+        core.role === 'leader' && this.directory.isBehind(shard, core) ? newsOf(shard, core) : null;
+      if (news !== null) this.announce([news]);
+    }
+  }
+
+  private news(): readonly ShardNews[] {
+    return [...this.held.all].flatMap(([shard, { core }]) => newsOf(shard, core) ?? []);
+  }
+
+  /** Also to guests, since this node may have missed that they are members. */
+  private announce(
+    shards: readonly ShardNews[],
+    to: Iterable<NodeId> = [...this.peers, ...membersOf(this.configuration)],
+  ): void {
+    const { id } = this.settings;
+    if (shards.length === 0 || this.stopTicking === null) return;
+    for (const peer of new Set(to)) if (peer !== id) this.host.send(peer, { type: 'news', shards });
+    this.learn(id, shards);
+  }
+
+  private learn(leader: NodeId, shards: readonly ShardNews[]): void {
+    for (const news of shards) if (news.shard < this.routes.length) this.directory.learn(leader, news);
+  }
+}

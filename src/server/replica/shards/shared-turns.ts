@@ -1,0 +1,145 @@
+/**
+ * The turns that all groups of a node take together. Each group believes that it has the host to itself, but there is one timer,
+ * one budget of time, and at the end of a turn one write to the disk and one to each peer.
+ */
+import type { ShardId } from '../../../contracts/shards/slots.js';
+import type { ReplicaEvent } from '../../../contracts/trace/events.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { RaftMessage } from '../../../protocols/raft/messages.js';
+import type { Host } from '../host.js';
+import { APPLY_MS } from '../raft/applier.js';
+import type { GroupMessage, ReplicaMessage } from '../replica-message.js';
+
+/** Work that is left after this waits for the next turn. */
+const TURN_MS = 25;
+/** Every group makes some progress in each turn. */
+const APPLY_MS_MIN = 0.2;
+/** These are the same for all groups, so only the group of all nodes reports them. */
+const NODE_EVENTS: ReadonlySet<ReplicaEvent['type']> = new Set(['nodeStarted', 'peerUp', 'peerDown']);
+
+export class SharedTurns {
+  /** Runs in every turn, after the work of the groups. */
+  beforeFlush: () => void = () => {};
+  private due: (() => void)[] = [];
+  private readonly closing: (() => void)[] = [];
+  private isScheduled = false;
+  private beganMs = 0;
+  private readonly ticked = new Set<() => void>();
+  private cancelTick: (() => void) | null = null;
+  private readonly heartbeats = new Map<NodeId, RaftMessage[]>();
+
+  constructor(
+    private readonly host: Host,
+    private readonly tickMs: number,
+  ) {}
+
+  /** The host of one group. `shard` is null for the group of all nodes. */
+  hostOf(shard: ShardId | null, otherDataBytes: () => number): Host {
+    const { host } = this;
+    const logAt = (level: keyof Host['log']) => (fields: object, message: string) =>
+      host.log[level]({ ...fields, shard }, `shard ${shard}: ${message}`);
+    return {
+      ...host,
+      ...(shard !== null && { log: { info: logAt('info'), warn: logAt('warn'), error: logAt('error') } }),
+      defer: (action) => this.defer(action),
+      every: (intervalMs, action) =>
+        intervalMs === this.tickMs ? this.onTick(action) : host.every(intervalMs, action),
+      send: (to, message) => this.send(to, message, shard),
+      flush: () => {},
+      record: (event) => {
+        if (shard === null) host.record(event);
+        else if (!NODE_EVENTS.has(event.type)) host.record({ ...event, shard });
+      },
+      shares: {
+        applyMs: () => Math.max(this.beganMs + APPLY_MS - host.nowMs(), APPLY_MS_MIN),
+        otherDataBytes,
+      },
+    };
+  }
+
+  defer(action: () => void): void {
+    this.due.push(action);
+    this.wake();
+  }
+
+  /** Runs `action` once, at the end of the present turn or of the next one. */
+  afterTurn(action: () => void): void {
+    this.closing.push(action);
+    this.wake();
+  }
+
+  /** Runs `action` at every tick, until the returned function is called. */
+  onTick(action: () => void): () => void {
+    this.ticked.add(action);
+    this.cancelTick ??= this.host.every(this.tickMs, () => {
+      for (const each of this.ticked) each();
+    });
+    return () => {
+      this.ticked.delete(action);
+      if (this.ticked.size > 0) return;
+      this.cancelTick?.();
+      this.cancelTick = null;
+    };
+  }
+
+  /** Like `Host.send`, for a message about a shard that does not come from its core. */
+  sendAbout(shard: ShardId, to: NodeId, message: GroupMessage): boolean {
+    this.wake();
+    return this.host.send(to, { type: 'shard', shard, message });
+  }
+
+  /** Makes sure that a turn follows, which sends what was queued. */
+  wake(): void {
+    if (this.isScheduled) return;
+    this.isScheduled = true;
+    this.host.defer(this.run);
+  }
+
+  private send(to: NodeId, message: ReplicaMessage, shard: ShardId | null): boolean {
+    if (message.type !== 'raft') {
+      return shard === null
+        ? this.host.send(to, message)
+        : this.sendAbout(shard, to, message as GroupMessage);
+    }
+    if (!isBundled(message.message)) return this.host.send(to, message);
+    const bundle = this.heartbeats.get(to);
+    if (bundle === undefined) this.heartbeats.set(to, [message.message]);
+    else bundle.push(message.message);
+    return true;
+  }
+
+  /** What a group defers during a turn belongs to the next one. */
+  private readonly run = (): void => {
+    const { due, host } = this;
+    this.due = [];
+    this.beganMs = host.nowMs();
+    let done = 0;
+    for (const action of due) {
+      action();
+      done += 1;
+      if (host.nowMs() - this.beganMs >= TURN_MS) break;
+    }
+    if (done < due.length) this.due = [...due.slice(done), ...this.due];
+    this.beforeFlush();
+    for (const action of this.closing.splice(0)) action();
+    this.sendHeartbeats();
+    this.isScheduled = false;
+    host.flush();
+    if (this.due.length + this.closing.length > 0) this.wake();
+  };
+
+  private sendHeartbeats(): void {
+    for (const [to, messages] of this.heartbeats) {
+      const [message] = messages;
+      const isSingle = message !== undefined && messages.length === 1;
+      this.host.send(to, isSingle ? { type: 'raft', message } : { type: 'heartbeats', messages });
+    }
+    this.heartbeats.clear();
+  }
+}
+
+function isBundled(message: RaftMessage): boolean {
+  return message.type === 'appendEntries'
+    ? message.entries.length === 0
+    : message.type === 'appendEntriesResponse';
+}

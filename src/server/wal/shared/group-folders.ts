@@ -1,0 +1,63 @@
+/** Each group has a folder for its snapshot and its record of a loss. The shared log decides which groups exist. */
+import { join } from 'node:path';
+import type { GroupId } from '../../../protocols/consensus/types.js';
+import { attempt } from '../files/disk-attempt.js';
+import type { FileSystem } from '../files/file-system.js';
+import { greaterLoss, type Loss, noteLoss, readLoss } from '../loss.js';
+
+export const GROUPS_FOLDER = 'groups';
+
+export function groupFolder(dataFolder: string, group: GroupId): string {
+  return join(dataFolder, GROUPS_FOLDER, String(group));
+}
+
+/** All methods throw DiskFailureError, and resolve once their change is durable. */
+export class GroupFolders {
+  constructor(
+    private readonly fileSystem: FileSystem,
+    private readonly dataFolder: string,
+  ) {}
+
+  pathOf(group: GroupId): string {
+    return groupFolder(this.dataFolder, group);
+  }
+
+  /** Makes folders that have nothing but the record of `loss`. */
+  async prepare(groups: readonly GroupId[], loss: Loss | null): Promise<void> {
+    await Promise.all(groups.map((group) => this.empty(group)));
+    await this.sync(join(this.dataFolder, GROUPS_FOLDER));
+    await this.sync(this.dataFolder);
+    if (loss !== null) for (const group of groups) await this.addLoss(group, loss);
+  }
+
+  /** Empties the folders of all other groups, which a crash has left behind. */
+  async keepOnly(groups: readonly GroupId[]): Promise<void> {
+    const found = (await this.list(join(this.dataFolder, GROUPS_FOLDER))).map(Number);
+    for (const group of found)
+      if (Number.isInteger(group) && !groups.includes(group)) await this.empty(group);
+  }
+
+  async empty(group: GroupId): Promise<void> {
+    const folder = this.pathOf(group);
+    const paths = (await this.list(folder)).map((name) => join(folder, name));
+    for (const path of paths) await attempt(path, 'remove', () => this.fileSystem.remove(path));
+    if (paths.length > 0) await this.sync(folder);
+  }
+
+  lossOf(group: GroupId): Promise<Loss | null> {
+    return readLoss(this.fileSystem, this.pathOf(group));
+  }
+
+  async addLoss(group: GroupId, loss: Loss): Promise<void> {
+    const known = await this.lossOf(group);
+    if (greaterLoss(known, loss) !== known) await noteLoss(this.fileSystem, this.pathOf(group), loss);
+  }
+
+  private list(folder: string): Promise<readonly string[]> {
+    return attempt(folder, 'read', () => this.fileSystem.list(folder));
+  }
+
+  private sync(folder: string): Promise<void> {
+    return attempt(folder, 'sync', () => this.fileSystem.syncFolder(folder));
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * The groups of a node share one write-ahead log. Each of its entries has the _parts_ that they appended in one turn.
+ *
+ * | offset | bytes | field                                                  |
+ * |--------|-------|--------------------------------------------------------|
+ * | 0      | 4     | length of the part, header included                    |
+ * | 4      | 4     | group id                                               |
+ * | 8      | 1     | action                                                 |
+ * | 9      | 1     | flags: hard state, vote                                |
+ * | 10     | 1     | length of the name voted for                           |
+ * | 11     | 8     | current term, if there is a hard state                 |
+ * |        |       | the name voted for                                     |
+ * |        | 16    | index and term of the position, if the action has one  |
+ * |        |       | the records of the entries                             |
+ *
+ * Parts have no checksum of their own, because whatever contains them has one.
+ */
+import { asBuffer } from '../../../base/bytes/as-buffer.js';
+import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
+import type { GroupId, HardState, LogEntry } from '../../../protocols/consensus/types.js';
+import { DamagedRecordError } from '../errors.js';
+import type { LogPosition } from '../log/log-checks.js';
+import { decodeEntry, forEachPiece, frameEntry } from '../log/record.js';
+
+/**
+ * The numbers are on disk: never reorder. `create` begins an empty group, and `drop` ends one. `covered` is only in checkpoints: the
+ * group must have a snapshot up to the position.
+ */
+const ACTIONS = ['append', 'reset', 'create', 'drop', 'covered'] as const;
+const HEADER_BYTES = 11;
+const NUMBER_BYTES = 8;
+const HAS_HARD_STATE = 1;
+const HAS_VOTE = 2;
+
+export interface Part {
+  readonly group: GroupId;
+  readonly action: (typeof ACTIONS)[number];
+  readonly hardState: HardState | null;
+  /** The position of the actions `reset` and `covered`. */
+  readonly reset: LogPosition | null;
+  readonly entries: readonly LogEntry[];
+}
+
+export function emptyPart(group: GroupId, action: Part['action']): Part {
+  return { group, action, hardState: null, reset: null, entries: [] };
+}
+
+export function partBytes({ entries, group, hardState, reset }: Part): number {
+  let bytes = HEADER_BYTES + (reset === null ? 0 : 2 * NUMBER_BYTES);
+  if (hardState !== null) bytes += NUMBER_BYTES + Buffer.byteLength(hardState.votedFor ?? '');
+  for (const entry of entries) bytes += frameEntry(group, entry);
+  return bytes;
+}
+
+/** `bytes` is the sum of their `partBytes`. */
+export function encodeParts(parts: readonly Part[], bytes: number): Buffer {
+  const target = Buffer.allocUnsafe(bytes);
+  let end = 0;
+  for (const part of parts) end = encodePart(target, end, part);
+  return target;
+}
+
+function encodePart(
+  target: Buffer,
+  start: number,
+  { action, entries, group, hardState, reset }: Part,
+): number {
+  const votedFor = hardState?.votedFor ?? null;
+  let end = start + HEADER_BYTES;
+  const writeNumber = (value: number): void => {
+    writeInteger(target, value, end);
+    end += NUMBER_BYTES;
+  };
+  if (hardState !== null) writeNumber(hardState.currentTerm);
+  const voteBytes = votedFor === null ? 0 : target.write(votedFor, end);
+  end += voteBytes;
+  if (reset !== null) [reset.index, reset.term].forEach(writeNumber);
+  forEachPiece(group, entries, (records) => {
+    target.set(records, end);
+    end += records.length;
+  });
+  target.writeUInt32LE(end - start, start);
+  target.writeUInt32LE(group, start + 4);
+  target[start + 8] = ACTIONS.indexOf(action);
+  target[start + 9] = (hardState === null ? 0 : HAS_HARD_STATE) | (votedFor === null ? 0 : HAS_VOTE);
+  target[start + 10] = voteBytes;
+  return end;
+}
+
+/** The parts of `data`, with their offsets. Throws DamagedRecordError. */
+export function* decodeParts(data: Uint8Array): Generator<readonly [Part, number], void, undefined> {
+  const bytes = asBuffer(data);
+  for (let offset = 0; offset < bytes.length; offset += bytes.readUInt32LE(offset)) {
+    yield [decodePart(bytes, offset), offset];
+  }
+}
+
+/** Its entries are views of `data`. Throws DamagedRecordError. */
+export function decodePart(data: Uint8Array, start: number): Part {
+  const bytes = asBuffer(data);
+  const length = bytes.length - start < HEADER_BYTES ? 0 : bytes.readUInt32LE(start);
+  const end = start + length;
+  if (length < HEADER_BYTES || end > bytes.length) throw new DamagedRecordError(start, 'it is truncated');
+  const action = ACTIONS[bytes.readUInt8(start + 8)];
+  if (action === undefined) throw new DamagedRecordError(start, 'its action is unknown', true);
+  const flags = bytes.readUInt8(start + 9);
+  let at = start + HEADER_BYTES;
+  const take = (count: number): number => {
+    at += count;
+    if (at > end) throw new DamagedRecordError(start, 'it is truncated');
+    return at - count;
+  };
+  const readNumber = (): number => readInteger(bytes, take(NUMBER_BYTES));
+  const currentTerm = (flags & HAS_HARD_STATE) === 0 ? null : readNumber();
+  const name = bytes.toString('utf8', take(bytes.readUInt8(start + 10)), at);
+  const hardState =
+    currentTerm === null ? null : { currentTerm, votedFor: (flags & HAS_VOTE) === 0 ? null : name };
+  const reset =
+    action === 'reset' || action === 'covered' ? { index: readNumber(), term: readNumber() } : null;
+  const entries: LogEntry[] = [];
+  while (at < end) {
+    const decoded = decodeEntry(bytes, at, true);
+    entries.push(decoded.entry);
+    take(decoded.end - at);
+  }
+  return { group: bytes.readUInt32LE(start + 4), action, hardState, reset, entries };
+}
