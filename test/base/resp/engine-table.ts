@@ -17,6 +17,7 @@ const OWN_COMMANDS = [
   'LOCK',
   'PAXOS',
   'RAFT',
+  'SHARD',
   'SNAPSHOT',
   'TRACE',
 ];

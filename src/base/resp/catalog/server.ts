@@ -193,6 +193,18 @@ export const serverCommands = [
     summary: 'Shows the leader and the other nodes to clients of Redis Sentinel',
   },
   {
+    name: 'SHARD',
+    kind: 'node',
+    arity: -2,
+    flags: ['noscript', 'no_multi'],
+    subcommands: { LIST: 2, SELECT: 3 },
+    changesNothing: true,
+    syntax: 'LIST|SELECT [id|ALL|LED]',
+    group: 'server',
+    since: '0.2.0',
+    summary: 'Lists the shards, or selects those that commands without a key cover',
+  },
+  {
     name: 'SHUTDOWN',
     kind: 'node',
     arity: -1,

@@ -5,6 +5,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../base/resp/reply-writer.js';
 import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
+import type { ShardScope } from '../../../contracts/shards/slots.js';
 import type { MemberAddress } from '../../../protocols/consensus/types.js';
 import type { BlockedClients } from '../../replica/blocking/blocked-clients.js';
 import type { Engine } from '../../replica/engine.js';
@@ -137,6 +138,8 @@ export interface Client extends Receiver {
   authenticated: boolean;
   /** This node answers reads from its own state (READONLY). */
   stale: boolean;
+  /** What commands without a key cover (SHARD SELECT). */
+  shardScope: ShardScope;
   /** Continues with its requests and its input, as far as it may. */
   resume(): void;
   /** Leaves MULTI and forgets the watched keys. */

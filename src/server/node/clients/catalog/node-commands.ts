@@ -41,6 +41,7 @@ import { wait } from '../node-commands/wait.js';
 import { pubsub } from '../pubsub/pubsub.js';
 import { subscribe, unsubscribe } from '../pubsub/subscribe.js';
 import { sentinel } from '../sentinel/sentinel.js';
+import { shardCommand } from '../shards/shard-command.js';
 import { type NodeBehaviour, type NodeCommand, withHelp } from './node-command.js';
 
 const DESCRIPTIONS = [...connectionCommands, ...lockCommands, ...serverCommands, ...subscriptionCommands];
@@ -79,6 +80,7 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   SAVE: save,
   SELECT: select,
   SENTINEL: sentinel,
+  SHARD: shardCommand,
   SHUTDOWN: shutdown,
   SLOWLOG: slowlog,
   SNAPSHOT: snapshot,

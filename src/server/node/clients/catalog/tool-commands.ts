@@ -12,6 +12,7 @@ export const TOOL_COMMANDS: ReadonlySet<string> = new Set([
   'FAULT',
   'PAXOS',
   'RAFT',
+  'SHARD',
   'SNAPSHOT',
   'TRACE',
 ]);

@@ -32,6 +32,7 @@ export class Session implements Client, InputHolder {
   protocol: ProtocolVersion = 2;
   database = 0;
   stale = false;
+  shardScope: Client['shardScope'] = 'LED';
   readonly address: string;
   readonly localAddress: string;
   readonly connectedMs = performance.now();

@@ -16,6 +16,7 @@ import { decodeCommand } from '../../../store/codec/command-codec.js';
 import type { WriteCommand } from '../../../store/command.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 import type { Client } from '../server-context.js';
+import { scopedEngine } from '../shards/shard-scope.js';
 import { answerAboutMembers, MEMBER_HELP } from './members.js';
 import { processReport } from './process-report.js';
 
@@ -37,6 +38,8 @@ const HELP: readonly string[] = [
   ...MEMBER_HELP.raft,
 ];
 
+const ABOUT_ONE_GROUP: ReadonlySet<string> = new Set(['STATUS', 'LEADER', 'LOG', 'TRANSFER']);
+
 const NO_RAFT = {
   paxos: new ErrorReply(
     'NOTSUPPORTED this cluster runs Paxos: it has no leader, no terms and no shared log. See PAXOS HELP',
@@ -47,9 +50,10 @@ const NO_RAFT = {
 export const raft: NodeBehaviour = {
   run: (client, [, subcommand = '', ...rest], answer) => {
     const [first, second] = rest;
-    const { engine } = client.server;
-    if (engine.kind !== 'raft') {
-      answer(NO_RAFT[engine.kind]);
+    // The members are those of the cluster in any scope: only the ring changes the replicas of a shard.
+    const engine = ABOUT_ONE_GROUP.has(upperCase(subcommand)) ? scopedEngine(client) : client.server.engine;
+    if (engine instanceof ErrorReply || engine.kind !== 'raft') {
+      answer(engine instanceof ErrorReply ? engine : NO_RAFT[engine.kind]);
       return;
     }
     if (answerAboutMembers(engine, upperCase(subcommand), rest, answer)) return;

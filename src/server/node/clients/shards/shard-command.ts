@@ -1,0 +1,51 @@
+/** SHARD SELECT id|ALL|LED and SHARD LIST. A cluster without shards answers as if it had one, shard 0. */
+import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { slotsOf } from '../../../../contracts/shards/slots.js';
+import { votersOf } from '../../../../protocols/consensus/quorum.js';
+import type { Shard } from '../../../replica/engine.js';
+import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { epochOf } from '../node-commands/cluster.js';
+import type { Client } from '../server-context.js';
+import { shardsOf } from './shard-scope.js';
+
+type ListedShard = Pick<Shard, 'id' | 'leader' | 'term' | 'replicas'>;
+
+export const shardCommand: NodeBehaviour = {
+  run: immediately((client, [, subcommand = '', scope = '']) =>
+    upperCase(subcommand) === 'SELECT' ? select(client, scope) : list(client),
+  ),
+};
+
+function select(client: Client, argument: BinaryString): Reply {
+  const count = shardsOf(client.server.engine)?.all.length ?? 1;
+  const word = upperCase(argument);
+  if (word === 'ALL' || word === 'LED') client.shardScope = word;
+  else if (/^\d{1,2}$/.test(word) && Number(word) < count) client.shardScope = Number(word);
+  else return new ErrorReply(`ERR no such shard; expected 0 to ${count - 1}, ALL or LED`);
+  return OK;
+}
+
+function list(client: Client): Reply {
+  const shards: readonly ListedShard[] = shardsOf(client.server.engine)?.all ?? [soleShard(client)];
+  return shards.map(
+    ({ id, leader, replicas, term }) =>
+      new MapReply([
+        ['id', id],
+        ['slots', [...slotsOf(id, shards.length)]],
+        ['leader', leader],
+        ['term', term],
+        ['replicas', [...replicas].sort()],
+      ]),
+  );
+}
+
+function soleShard(client: Client): ListedShard {
+  const { engine } = client.server;
+  return {
+    id: 0,
+    leader: engine.status().leader,
+    term: epochOf(client),
+    replicas: votersOf(engine.configuration),
+  };
+}

@@ -1,0 +1,24 @@
+/** Which shards the commands of a connection cover if they name no key. */
+import { ErrorReply } from '../../../../base/resp/reply.js';
+import type { Engine, Shards } from '../../../replica/engine.js';
+import type { Client } from '../server-context.js';
+
+/** Null in a cluster without shards. */
+export function shardsOf(engine: Engine): Shards | null {
+  return engine.kind === 'raft' ? (engine.shards ?? null) : null;
+}
+
+/**
+ * This node's replica of the selected shard, in any state, or else the engine of the node. Do not keep it: replicas move.
+ * `TRYAGAIN` if the node has no such replica.
+ */
+export function scopedEngine({ server, shardScope }: Client): Engine | ErrorReply {
+  const shards = shardsOf(server.engine);
+  if (shards === null || typeof shardScope !== 'number') return server.engine;
+  const replica = shards.replicaOf(shardScope);
+  if (replica !== null) return replica;
+  const nodes = [...(shards.all[shardScope]?.replicas ?? [])].sort().join(', ');
+  return new ErrorReply(
+    `TRYAGAIN ${server.configuration.nodeId} has no replica of shard ${shardScope}; ask one of ${nodes}`,
+  );
+}
