@@ -1,11 +1,13 @@
 /** `conclave run`. */
 
 import { boolean, custom } from '@oclif/core/flags';
+import { shardingOf } from '../src/cluster/api/sharding.js';
 import { faultWordsOf } from '../src/contracts/faults/fault-words.js';
 import { readFault } from '../src/contracts/faults/plan-fault.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { maxMemoryFlag, nodesFlag } from '../src/ui/cli/clusters/creation-flags.js';
 import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
+import { shardFlags } from '../src/ui/cli/clusters/shard-flags.js';
 import { commandArgument, reading } from '../src/ui/cli/flags/value-flags.js';
 import { chaosFlags, schedulesOf } from '../src/ui/cli/run/chaos-flags.js';
 import { inheritedDescriptors } from '../src/ui/cli/run/proc-files.js';
@@ -51,6 +53,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     engine: engineFlag(
       'Consensus engine: raft has a leader and one log; paxos decides each key separately; etcd runs an etcd cluster behind the nodes.',
     ),
+    ...shardFlags,
     endpoint: boolean({
       allowNo: true,
       description:
@@ -70,6 +73,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     const { context } = this;
     const { settings } = this.clusters;
     const { engine = settings.value('engine'), nodes = settings.value('nodes') } = flags;
+    const sharding = shardingOf(flags, { engine, nodes });
     checkCommand(args.command);
     const stdio = inheritedDescriptors();
     const schedules = await schedulesOf(flags, engine, context);
@@ -80,6 +84,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       cluster: {
         nodes,
         engine,
+        sharding,
         endpoint: flags.endpoint ?? schedules !== null,
         dataBytesMax: flags['max-memory'],
         tempo: 'normal',

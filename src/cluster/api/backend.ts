@@ -2,6 +2,7 @@
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { Condition } from './condition.js';
 import type { Control, Patience } from './control.js';
 import type { Keys, KeysOptions } from './keys.js';
@@ -21,6 +22,8 @@ export interface Backend {
   readonly engine: EngineName;
   /** The capabilities of the engine. */
   readonly traits: EngineTraits;
+  /** Null if every node has every key. */
+  readonly sharding: Sharding | null;
   /** How long a node may take to report that there is no leader or no quorum. */
   readonly patienceMs: number;
   /** The members at this moment, without nodes that are being added. */

@@ -160,7 +160,7 @@ export interface Finding {
   readonly isOver?: true;
 }
 
-export interface EphemeralRequest extends Pick<UpRequest, 'dataBytesMax'> {
+export interface EphemeralRequest extends Pick<UpRequest, 'dataBytesMax' | 'sharding'> {
   readonly endpoint?: boolean | undefined;
   readonly engine: EngineName;
   readonly nodes: number;

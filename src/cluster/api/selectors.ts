@@ -1,4 +1,7 @@
-/** Node selectors: `n1`, `n1,n3`, `leader`, `followers`, `random`, `minority`, `majority`, `all`. */
+/**
+ * Node selectors: `n1`, `n1,n3`, `leader`, `followers`, `random`, `minority`, `majority`, `all`, and for one shard `leader:3`,
+ * `followers:3` and `replicas:key=user:1001`.
+ */
 
 import { closest, findChoice } from '../../base/errors/did-you-mean.js';
 import { UserError, usageError } from '../../base/errors/user-error.js';
@@ -9,8 +12,12 @@ import {
   needsLeader,
   SELECTOR_WORDS,
   type SelectorWord,
+  type ShardSelector,
+  shardSelectorOf,
 } from '../../contracts/report/node-names.js';
+import { chooseShard } from '../../contracts/shards/shard-choice.js';
 import { clusterOption } from './clusters.js';
+import type { ShardStatus } from './status.js';
 
 /** What a selector is resolved against. */
 export interface SelectorContext {
@@ -22,7 +29,10 @@ export interface SelectorContext {
   readonly voters: readonly string[];
   /** The members that the action can apply to; random choices are among these. */
   readonly eligible: readonly string[];
+  /** With shards, that of the group of all nodes. */
   readonly leader: string | null;
+  /** In order. Left out or empty: all members form one shard. */
+  readonly shards?: readonly Pick<ShardStatus, 'leader' | 'replicas'>[] | undefined;
   readonly engine: EngineName;
   /** In [0,1). */
   readonly random: () => number;
@@ -38,6 +48,8 @@ export function leaderlessError(
 
 /** The form that the other functions expect: `N1, n2` becomes `n1,n2`, and `Leader` becomes `leader`. */
 export function normalSelector(typed: string, members: readonly string[]): string {
+  const ofShard = shardSelectorOf(typed);
+  if (ofShard !== null) return `${ofShard.word}:${ofShard.shard}`;
   const known = [...members, ...SELECTOR_WORDS];
   return splitList(typed)
     .map((name) => findChoice(name, known) ?? name)
@@ -46,10 +58,10 @@ export function normalSelector(typed: string, members: readonly string[]): strin
 
 /** Checks names without querying the cluster, so that typos are reported at once. */
 export function checkSelector(selector: string, members: readonly string[]): void {
-  if (isSelectorWord(selector)) return;
+  if (isSelectorWord(selector) || shardSelectorOf(selector) !== null) return;
   for (const name of selector.split(',')) {
     if (members.includes(name)) continue;
-    if (isSelectorWord(name)) {
+    if (isSelectorWord(name) || shardSelectorOf(name) !== null) {
       const message = `"${name}" cannot be combined with other nodes.`;
       throw usageError('BAD_SELECTOR', message, `Name the nodes, or use ${name} alone.`);
     }
@@ -68,12 +80,32 @@ export function resolveSelector(selector: string, context: SelectorContext): rea
   if (!ENGINES[context.engine].hasLeader && needsLeader(selector)) {
     throw leaderlessError('Name nodes, or use random, minority, majority or all.');
   }
-  const chosen = new Set(isSelectorWord(selector) ? resolveWord(selector, context) : selector.split(','));
+  const chosen = new Set(matching(selector, context));
   if (chosen.size > 0) return context.members.filter((member) => chosen.has(member));
   throw new UserError(
     'NO_NODE_MATCHES',
     `No node matches "${selector}" for this action right now.`,
     `See: conclave status${clusterOption(context.cluster)}`,
+  );
+}
+
+function matching(selector: string, context: SelectorContext): readonly string[] {
+  const ofShard = shardSelectorOf(selector);
+  if (ofShard !== null) return resolveInShard(ofShard, context);
+  return isSelectorWord(selector) ? resolveWord(selector, context) : selector.split(',');
+}
+
+function resolveInShard({ shard, word }: ShardSelector, context: SelectorContext): readonly string[] {
+  const { cluster, eligible, members, shards = [] } = context;
+  const id = chooseShard(shard, Math.max(1, shards.length));
+  const { leader, replicas } = shards[id] ?? { leader: context.leader, replicas: members };
+  const candidates = replicas.filter((node) => eligible.includes(node));
+  if (word === 'replicas') return candidates;
+  if (leader !== null) return word === 'leader' ? [leader] : candidates.filter((node) => node !== leader);
+  throw new UserError(
+    'NO_LEADER',
+    `Shard ${id} (${replicas.join(', ')}) has no leader right now.`,
+    `See: conclave status${clusterOption(cluster)}`,
   );
 }
 

@@ -3,6 +3,8 @@
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { PaxosFigures } from '../../contracts/report/paxos-report.js';
 import type { RaftReport } from '../../contracts/report/raft-report.js';
+import type { ShardState } from '../../contracts/report/shard-state.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { UnfinishedOperation } from './operation.js';
 import type { OtherVersion } from './upgrade.js';
 
@@ -67,6 +69,9 @@ export interface NodeStatus extends Reported {
 /** The process that passes connections to a node that can serve. */
 export type EndpointStatus = Pick<NodeStatus, 'host' | 'port' | 'process' | 'pid'>;
 
+export type ShardStatus = Omit<ShardState, 'electorates' | 'reports'>;
+
+/** With shards, `leader`, `term`, `commitIndex` and `quorum` are those of the group of all nodes, which has no keys. */
 export interface ClusterStatus {
   readonly cluster: string;
   readonly engine: EngineName;
@@ -92,6 +97,10 @@ export interface ClusterStatus {
   /** Present if nodes run another version of conclave than the installed one. */
   readonly otherVersions?: readonly OtherVersion[];
   readonly nodes: readonly NodeStatus[];
+  /** Present if the cluster was created with shards. */
+  readonly sharding?: Sharding;
+  /** In order. A Raft cluster without shards has the one shard 0; the other engines have none. */
+  readonly shards: readonly ShardStatus[];
 }
 
 /** Without nodes that are not members, or not for certain. */

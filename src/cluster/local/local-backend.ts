@@ -4,6 +4,7 @@
  */
 
 import { ENGINES, type EngineName, type EngineTraits } from '../../contracts/report/engines.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { Backend, NodeAddress } from '../api/backend.js';
 import { ClientError, withClusterOption } from '../api/client-error.js';
 import { clusterOption } from '../api/clusters.js';
@@ -32,6 +33,7 @@ export class LocalBackend implements Backend {
   readonly name: string;
   readonly engine: EngineName;
   readonly traits: EngineTraits;
+  readonly sharding: Sharding | null;
   readonly watch: Watch;
   readonly control: Control;
 
@@ -42,6 +44,7 @@ export class LocalBackend implements Backend {
     this.name = opened.name;
     this.engine = opened.engine;
     this.traits = ENGINES[opened.engine];
+    this.sharding = opened.sharding ?? null;
     this.watch = new LocalWatch(home, opened);
     this.control = new LocalControl(home, this);
   }

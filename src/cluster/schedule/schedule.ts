@@ -12,7 +12,7 @@ import { parseMoment } from '../../base/text/duration.js';
 import type { FaultCluster } from '../../contracts/faults/fault-kind.js';
 import { faultWordsOf } from '../../contracts/faults/fault-words.js';
 import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
-import { isSelectorWord, needsLeader } from '../../contracts/report/node-names.js';
+import { isSelectorWord, needsLeader, shardSelectorOf } from '../../contracts/report/node-names.js';
 import type { Backend } from '../api/backend.js';
 import { faultCluster } from '../api/faults/begin-fault.js';
 import { realExecutorOf } from './real-executor.js';
@@ -81,7 +81,7 @@ export function formatSeconds(ms: number): string {
 /** Checks names now. Who leads is only known when the step begins, but not every engine has a leader. */
 function withPlaceholders({ members, resolve }: FaultCluster, hasLeader: boolean): FaultCluster {
   const isFound = (selector: string): boolean =>
-    isSelectorWord(selector) && (hasLeader || !needsLeader(selector));
+    (isSelectorWord(selector) || shardSelectorOf(selector) !== null) && (hasLeader || !needsLeader(selector));
   return {
     members,
     resolve: async (selector) =>

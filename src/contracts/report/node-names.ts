@@ -9,6 +9,15 @@ const LENGTH_MAX = 32;
 export const SELECTOR_WORDS = ['leader', 'followers', 'random', 'minority', 'majority', 'all'] as const;
 export type SelectorWord = (typeof SELECTOR_WORDS)[number];
 
+/** Followed by a colon and a shard or key, they choose among the nodes of that shard: `leader:3`, `replicas:key=user:1001`. */
+export const SHARD_WORDS = ['leader', 'followers', 'replicas'] as const;
+
+export interface ShardSelector {
+  readonly word: (typeof SHARD_WORDS)[number];
+  /** As typed, for `chooseShard`. */
+  readonly shard: string;
+}
+
 /** Words that stand where a name could: `bench --at any`, `RAFT PROMOTE n4 REPLACING n3`. */
 const OTHER_WORDS: readonly string[] = ['any', 'replacing'];
 
@@ -16,9 +25,17 @@ export function isSelectorWord(selector: string): selector is SelectorWord {
   return (SELECTOR_WORDS as readonly string[]).includes(selector);
 }
 
+/** Null for any other selector. The word may have any case. */
+export function shardSelectorOf(selector: string): ShardSelector | null {
+  const [, typed = '', shard = ''] = /^\s*(\w+):(.*)$/s.exec(selector) ?? [];
+  const word = SHARD_WORDS.find((one) => one === typed.toLowerCase());
+  return word === undefined ? null : { word, shard };
+}
+
 /** Whether the selector can only be resolved if it is known who leads. */
 export function needsLeader(selector: string): boolean {
-  return selector === 'leader' || selector === 'followers';
+  const word = shardSelectorOf(selector)?.word ?? selector;
+  return word === 'leader' || word === 'followers';
 }
 
 /** Whether `text` has the form of the ids that conclave gives to faults, such as `f1`. */

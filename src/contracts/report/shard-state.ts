@@ -1,6 +1,8 @@
 /** The shards of a cluster, put together from the reports of its nodes. */
+
 import { placeShards, type ShardPlacement } from '../shards/placement.js';
 import { type ShardId, type SlotRange, shardIds, slotsOf } from '../shards/slots.js';
+import type { Electorates } from './membership.js';
 import type { ReplicaReport, ShardingReport } from './shard-report.js';
 
 export interface ReportingNode {
@@ -22,6 +24,8 @@ export interface ShardState {
   readonly learners: readonly string[];
   /** Where the ring places the shard. The first node should lead it. */
   readonly planned: readonly string[];
+  /** The replicas again, as the groups that each need a majority. */
+  readonly electorates: Electorates;
   /** A majority of the replicas answered and is not recovering. */
   readonly quorum: boolean;
   /** Its members are as planned, for good, and no other node that answered still has its data. */
@@ -71,7 +75,8 @@ function stateOf(
     all.length === 0 ? null : Math.max(...all.map((report) => report[field]));
   const term = highest('term');
   const leader = [...reports].find(([, report]) => report.role === 'leader' && report.term === term);
-  const best = leader?.[1] ?? all.sort(newestFirst)[0];
+  // A new replica knows no members until it has received the log.
+  const best = leader?.[1] ?? all.filter(({ voters }) => voters.length > 0).sort(newestFirst)[0];
   const { voters = planned, votersOutgoing = [], learners = [] } = best ?? {};
   const hasMajority = (nodes: readonly string[]): boolean =>
     nodes.length === 0 ||
@@ -88,6 +93,7 @@ function stateOf(
     replicas,
     learners,
     planned,
+    electorates: votersOutgoing.length === 0 ? [voters] : [voters, votersOutgoing],
     quorum: hasMajority(voters) && hasMajority(votersOutgoing),
     isSettled:
       isFinal &&

@@ -1,7 +1,6 @@
 /** Starts, stops, restarts, kills, pauses and resumes single nodes. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { needsLeader } from '../../../contracts/report/node-names.js';
 import type { NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
 import type { ClusterContext } from '../processes/launch.js';
@@ -21,8 +20,7 @@ import {
   settledMembersOf,
   votingMembersOf,
 } from '../registry/cluster-record.js';
-import { observeAfterElection } from '../state/after-election.js';
-import { findLeader } from '../state/status.js';
+import { observeFor } from '../state/after-election.js';
 import type { NodeContext } from './node-action.js';
 import { restart, start } from './start-actions.js';
 
@@ -61,9 +59,7 @@ export function actOnNodes(
       voters: votingMembersOf(record),
       // If nothing is left to do, the result says so for every node, as it does for nodes that are named.
       eligible: selector === 'all' && eligible.length === 0 ? settled : eligible,
-      leader: needsLeader(selector)
-        ? (findLeader(await observeAfterElection(home, record, wait))?.member.id ?? null)
-        : null,
+      ...(await observeFor(home, record, selector, wait)),
       engine: record.engine,
       random: Math.random,
     });

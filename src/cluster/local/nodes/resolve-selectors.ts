@@ -4,14 +4,14 @@
  */
 
 import { ENGINES } from '../../../contracts/report/engines.js';
-import { needsLeader } from '../../../contracts/report/node-names.js';
-import { checkSelector, normalSelector, resolveSelector, type SelectorContext } from '../../api/selectors.js';
+import { needsLeader, shardSelectorOf } from '../../../contracts/report/node-names.js';
+import { checkSelector, normalSelector, resolveSelector } from '../../api/selectors.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { readNodeProcess } from '../processes/node-files.js';
 import { type ClusterRecord, settledMembersOf, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { observeAfterElection } from '../state/after-election.js';
-import { findLeader, nodeProcessStateNow } from '../state/status.js';
+import { observeFor } from '../state/after-election.js';
+import { nodeProcessStateNow } from '../state/status.js';
 import { noLeaderError } from '../state/trouble.js';
 
 /**
@@ -29,22 +29,23 @@ export async function resolveSelectors(
   const selectors = typed.map((selector) => normalSelector(selector, members));
   const settled = settledMembersOf(record).map(({ id }) => id);
   for (const selector of selectors) checkSelector(selector, members);
-  const leader = selectors.some(needsLeader) ? await queryLeader(home, record, timeoutMs, atOnce) : null;
-  const context: SelectorContext = {
-    cluster: record.name,
-    members,
-    voters: votingMembersOf(record),
-    eligible: settled,
-    leader,
-    engine: record.engine,
-    random: Math.random,
-  };
-  const chosen = new Set(
-    selectors.flatMap((selector) => {
-      const eligible = selector === 'random' ? runningOr(settled, home, record) : settled;
-      return resolveSelector(selector, { ...context, eligible });
-    }),
-  );
+  const cluster = { cluster: record.name, members, voters: votingMembersOf(record), engine: record.engine };
+  const chosen = new Set<string>();
+  for (const selector of selectors) {
+    const { nodes, ...leaders } = await observeFor(home, record, selector, { timeoutMs }, atOnce);
+    const isOfAllNodes = record.sharding === undefined || shardSelectorOf(selector) === null;
+    if (
+      needsLeader(selector) &&
+      isOfAllNodes &&
+      leaders.leader === null &&
+      ENGINES[record.engine].hasLeader
+    ) {
+      throw noLeaderError(home, record, nodes);
+    }
+    const eligible = selector === 'random' ? runningOr(settled, home, record) : settled;
+    const context = { ...cluster, ...leaders, eligible, random: Math.random };
+    for (const id of resolveSelector(selector, context)) chosen.add(id);
+  }
   return members.filter((member) => chosen.has(member));
 }
 
@@ -54,18 +55,6 @@ function runningOr(members: readonly string[], home: Home, { name }: ClusterReco
     (id) => nodeProcessStateNow(home, name, id, readNodeProcess(home, name, id)) === 'running',
   );
   return running.length === 0 ? members : running;
-}
-
-async function queryLeader(
-  home: Home,
-  record: ClusterRecord,
-  timeoutMs: number,
-  atOnce: boolean,
-): Promise<string | null> {
-  const nodes = await observeAfterElection(home, record, { timeoutMs }, atOnce);
-  const leader = findLeader(nodes);
-  if (leader === null && ENGINES[record.engine].hasLeader) throw noLeaderError(home, record, nodes);
-  return leader?.member.id ?? null;
 }
 
 /** For a cluster that is described by its status alone. */

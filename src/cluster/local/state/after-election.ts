@@ -1,9 +1,15 @@
 /** Waits out an election, so that the selector `leader` also works right after a fault, and on a busy machine. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ENGINES } from '../../../contracts/report/engines.js';
+import { needsLeader, shardSelectorOf } from '../../../contracts/report/node-names.js';
+import { chooseShard } from '../../../contracts/shards/shard-choice.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Patience } from '../../api/control.js';
+import type { SelectorContext } from '../../api/selectors.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { observeShards } from './shard-status.js';
 import { findLeader, type ObservedNode, observeNodes } from './status.js';
 
 const ANSWER_MS_MAX = 1000;
@@ -11,22 +17,43 @@ const POLL_MS = 50;
 /** A cluster that needs longer is probably partitioned. */
 const ELECTION_TIMEOUTS_MAX = 10;
 
-/** The nodes once one of them leads, too few run to elect one, or time is up. With `atOnce`, as they are now. */
+/**
+ * The nodes once one of them leads, too few run to elect one, or time is up. With `atOnce`, as they are now. `shard`: the group to
+ * wait for; null: that of all nodes.
+ */
 export async function observeAfterElection(
   home: Home,
   record: ClusterRecord,
   { signal, timeoutMs }: Patience,
   atOnce = false,
+  shard: ShardId | null = null,
 ): Promise<readonly ObservedNode[]> {
   const deadline = performance.now() + Math.min(timeoutMs, ELECTION_TIMEOUTS_MAX * record.electionTimeoutMs);
-  const voters = votingMembersOf(record);
   for (;;) {
     const nodes = await observeNodes(home, record, Math.min(timeoutMs, ANSWER_MS_MAX));
+    const state = shard === null ? undefined : observeShards(record, nodes)[shard];
+    const voters = state?.replicas ?? votingMembersOf(record);
+    const hasLeader = (state === undefined ? findLeader(nodes) : state.leader) !== null;
     const running = nodes.filter(
       ({ member, process }) => process === 'running' && voters.includes(member.id),
     );
     const canElect = ENGINES[record.engine].hasLeader && 2 * running.length > voters.length;
-    if (atOnce || findLeader(nodes) !== null || !canElect || performance.now() >= deadline) return nodes;
+    if (atOnce || hasLeader || !canElect || performance.now() >= deadline) return nodes;
     await sleep(POLL_MS, undefined, { signal });
   }
+}
+
+/** What `selector` needs to know of the leaders and shards. Queries the nodes only if it needs anything. */
+export async function observeFor(
+  home: Home,
+  record: ClusterRecord,
+  selector: string,
+  patience: Patience,
+  atOnce = false,
+): Promise<Pick<SelectorContext, 'leader' | 'shards'> & { readonly nodes: readonly ObservedNode[] }> {
+  const ofShard = shardSelectorOf(selector);
+  if (ofShard === null && !needsLeader(selector)) return { leader: null, nodes: [] };
+  const shard = ofShard === null ? null : chooseShard(ofShard.shard, record.sharding?.shards ?? 1);
+  const nodes = await observeAfterElection(home, record, patience, atOnce || !needsLeader(selector), shard);
+  return { leader: findLeader(nodes)?.member.id ?? null, shards: observeShards(record, nodes), nodes };
 }

@@ -1,6 +1,5 @@
 /** The current status of a cluster. Always queried live; nothing is cached. */
 
-import { describeNodeFault } from '../../../contracts/faults/node-fault.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { isCutOff, reachMajority } from '../../../contracts/report/links.js';
@@ -13,7 +12,7 @@ import {
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { figuresOf, sumOfFigures } from '../../../contracts/report/paxos-report.js';
 import type { RaftReport } from '../../../contracts/report/raft-report.js';
-import type { ClusterStatus, NodeProcessState, NodeStatus, PartialMembership } from '../../api/status.js';
+import type { ClusterStatus, NodeProcessState, NodeStatus } from '../../api/status.js';
 import type { ReportDetail } from '../../client/node-report.js';
 import { faultNames } from '../faults/fault-files.js';
 import { type ProcessIdentity, stateOf } from '../processes/process-identity.js';
@@ -23,27 +22,11 @@ import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { membersBehind } from './member-reports.js';
 import { queryNode } from './node-probe.js';
+import { hasStarted, type ObservedNode, refusesClients, reportsOf } from './observed-node.js';
 import { otherVersionsOf } from './other-versions.js';
+import { describeShards } from './shard-status.js';
 
-/** One node with its full report. */
-export interface ObservedNode {
-  readonly member: MemberAddress;
-  readonly process: NodeProcessState;
-  readonly identity: ProcessIdentity | null;
-  readonly report: NodeReport | null;
-  /** Its faults according to its files, if it did not answer. */
-  readonly savedFaults?: readonly string[];
-  /** It was started with a different password than the record has now, or etcd rejects the user of the record. */
-  readonly wantsPassword?: true;
-  /** Left out for members. */
-  readonly membership?: PartialMembership;
-  /** Where a node listens that conclave did not start. Its `member` has the address of the gateway to it. */
-  readonly place?: { readonly host: string; readonly port: number };
-  /** A member of etcd that may be running, but that the gateway has no address for. */
-  readonly isHidden?: boolean;
-  /** Those of the gateway to it. */
-  readonly warnings?: readonly string[];
-}
+export { hasStarted, type ObservedNode, refusesClients, reportsOf };
 
 /** Null if the node did not answer, or if its engine has no leader. */
 export function ledReportOf(report: NodeReport | null): RaftReport | EtcdReport | null {
@@ -175,21 +158,6 @@ export function isIsolated({ report }: ObservedNode, nodes: readonly ObservedNod
   return report !== null && isCutOff(report, reportsOf(nodes), electoratesAmong(nodes));
 }
 
-const REFUSES_CLIENTS = describeNodeFault({ of: 'clients', rule: { type: 'refuse' } });
-
-/** Whether an injected fault closes the node's port for clients, and so for conclave as well. */
-export function refusesClients({ process, savedFaults }: ObservedNode): boolean {
-  return process === 'running' && savedFaults?.includes(REFUSES_CLIENTS) === true;
-}
-
-/** Whether the node has started: it answers, or it refuses clients and another node is connected to it. */
-export function hasStarted(node: ObservedNode, nodes: readonly ObservedNode[]): boolean {
-  const { id } = node.member;
-  const isConnected = (): boolean =>
-    reportsOf(nodes).some(({ peers }) => peers.some((peer) => peer.id === id && peer.connected));
-  return node.report !== null || (refusesClients(node) && isConnected());
-}
-
 /**
  * Whether `able` has a majority of the voters that are not recovering and can exchange messages. Nodes that refuse clients
  * can count.
@@ -220,7 +188,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
   const otherVersions = otherVersionsOf(record, reportsOf(nodes));
   const warnings = nodes[0]?.warnings ?? [];
   const figures = described.flatMap(({ paxos }) => paxos ?? []);
-  return {
+  const status = {
     cluster: record.name,
     engine: record.engine,
     leader: findLeader(nodes)?.member.id ?? null,
@@ -233,7 +201,9 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...(record.password === undefined ? {} : { password: true as const }),
     ...(otherVersions.length === 0 ? {} : { otherVersions }),
     nodes: described,
+    ...(record.sharding === undefined ? {} : { sharding: record.sharding }),
   };
+  return { ...status, shards: describeShards(record, nodes, status) };
 }
 
 /**
@@ -308,11 +278,6 @@ function describeNode(
 
 function storageOf({ alarms, dbSizeBytes, version }: EtcdReport): NonNullable<NodeStatus['etcd']> {
   return { version, dbSizeBytes, alarms };
-}
-
-/** The reports of the nodes that answered. */
-export function reportsOf(nodes: readonly ObservedNode[]): readonly NodeReport[] {
-  return nodes.flatMap(({ report }) => report ?? []);
 }
 
 function newestTerm(nodes: readonly ObservedNode[]): number | null {

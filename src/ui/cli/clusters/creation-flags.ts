@@ -7,13 +7,14 @@ import { NODES_MAX, PORT_MAX, PORT_MIN, TIMING_MS_MAX } from '../../../cluster/a
 import { isAddressList } from '../../../cluster/api/environment.js';
 import { parseMemoryLimit } from '../../../cluster/api/memory-limit.js';
 import { TEMPOS, type Tempo } from '../../../cluster/api/settings.js';
+import { type ShardingChoice, shardingOf } from '../../../cluster/api/sharding.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
-import { DEFAULT_REPLICAS, SHARDS_MAX } from '../../../contracts/shards/slots.js';
 import type { CommandContext } from '../command-context.js';
 import { flagSource } from '../flags/flag-source.js';
 import { fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 import { engineFlag } from './engine-flag.js';
 import { readGivenPassword, warnOfSpace } from './given-password.js';
+import { shardFlags } from './shard-flags.js';
 
 const millisecondsOf = (text: string): number => durationOf(text, 1);
 const readNodes = reading((text) => parseWhole(text, 1, NODES_MAX));
@@ -40,23 +41,7 @@ export const creationFlags = {
   engine: engineFlag(
     'Consensus engine of a new cluster: raft has a leader and one log; paxos decides each key separately; etcd runs an etcd cluster behind the nodes.',
   ),
-  shards: wholeFlag(
-    1,
-    SHARDS_MAX,
-  )({
-    description: `Split the keys of a new cluster into this many shards, each a Raft group on some of the nodes; 1 to ${SHARDS_MAX}.`,
-    helpValue: 'COUNT',
-  }),
-  replicas: wholeFlag(
-    1,
-    NODES_MAX,
-  )({
-    description: `Number of nodes that have each shard (default: ${DEFAULT_REPLICAS}).`,
-    helpValue: 'COUNT',
-  }),
-  redirects: boolean({
-    description: 'With --shards, answer MOVED as Redis Cluster does, instead of forwarding.',
-  }),
+  ...shardFlags,
   endpoint: boolean({
     allowNo: true,
     description:
@@ -104,12 +89,9 @@ export const creationFlags = {
   }),
 };
 
-interface CreationFlags {
+interface CreationFlags extends ShardingChoice {
   readonly nodes?: number | undefined;
   readonly engine?: EngineName | undefined;
-  readonly shards?: number | undefined;
-  readonly replicas?: number | undefined;
-  readonly redirects?: boolean | undefined;
   readonly ephemeral: boolean;
   readonly endpoint?: boolean | undefined;
   readonly 'base-port'?: number | undefined;
@@ -134,14 +116,7 @@ export async function creationRequest(
   return {
     nodes: given.nodes,
     engine: given.engine,
-    sharding:
-      flags.shards === undefined
-        ? undefined
-        : {
-            shards: flags.shards,
-            replicas: flags.replicas ?? DEFAULT_REPLICAS,
-            redirects: flags.redirects === true,
-          },
+    sharding: shardingOf(flags, given),
     ephemeral: flags.ephemeral,
     endpoint: flags.endpoint,
     basePort: flags['base-port'],

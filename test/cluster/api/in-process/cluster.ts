@@ -36,6 +36,7 @@ export class ClusterInProcess implements Backend {
   readonly traits: EngineTraits;
   readonly patienceMs = 3000;
   readonly password = null;
+  readonly sharding = null;
   readonly removalCommand = 'conclave down --wipe';
   readonly stopsWhenIdle = false;
   readonly endpointPort = null;
@@ -94,7 +95,7 @@ export class ClusterInProcess implements Backend {
     const nodes = this.nodes.map((node) => node.status(currentLeader, term));
     const commitIndex = this.nodes[0]?.engine.store.lastApplied ?? null;
     const leadership = { leader: currentLeader, term, commitIndex, quorum: this.hasQuorum };
-    return { cluster: name, engine, ...leadership, electionTimeoutMs: 300, nodes };
+    return { cluster: name, engine, ...leadership, electionTimeoutMs: 300, nodes, shards: [] };
   }
 
   async waitFor({ text }: Condition): Promise<ClusterStatus> {

@@ -1,0 +1,76 @@
+/** The shards of a cluster as its nodes show them, including what faults and silent nodes mean for each. */
+import { reachMajority } from '../../../contracts/report/links.js';
+import { type ShardState, shardStates } from '../../../contracts/report/shard-state.js';
+import { placeShards } from '../../../contracts/shards/placement.js';
+import { type Sharding, slotsOf } from '../../../contracts/shards/slots.js';
+import type { ClusterStatus, ShardStatus } from '../../api/status.js';
+import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
+import { hasStarted, type ObservedNode, refusesClients } from './observed-node.js';
+
+/** Empty for a cluster without shards. If no node answers, the shards are where the record of the cluster places them. */
+export function observeShards(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly ShardState[] {
+  if (record.sharding === undefined) return [];
+  const states = shardStates(nodes.flatMap(({ report }) => (report?.engine === 'raft' ? report : [])));
+  if (states.length === 0) return unseenShards(record, record.sharding);
+  return states.map((state) => ({
+    ...state,
+    leader: state.leader ?? refusingLeader(state, nodes),
+    quorum: hasShardQuorum(state, nodes),
+  }));
+}
+
+/** `group`: the status of the group of all nodes, which is the only shard of a Raft cluster without shards. */
+export function describeShards(
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+  group: Pick<ClusterStatus, 'commitIndex' | 'leader' | 'nodes' | 'quorum' | 'term'>,
+): readonly ShardStatus[] {
+  if (record.engine !== 'raft') return [];
+  if (record.sharding !== undefined)
+    return observeShards(record, nodes).map(
+      ({ electorates: _electorates, reports: _reports, ...shard }) => shard,
+    );
+  const { commitIndex, leader, quorum, term } = group;
+  const replicas = votingMembersOf(record);
+  const others = group.nodes.filter(({ id, membership }) => membership !== 'none' && !replicas.includes(id));
+  const learners = others.map(({ id }) => id);
+  const isSettled = others.every(({ membership }) => membership === undefined);
+  const slots = slotsOf(0, 1);
+  return [
+    { id: 0, slots, leader, term, commitIndex, replicas, learners, planned: replicas, quorum, isSettled },
+  ];
+}
+
+function unseenShards(record: ClusterRecord, sharding: Sharding): readonly ShardState[] {
+  const holders = votingMembersOf(record).map((name) => ({ name, weight: 1 }));
+  return placeShards(holders, sharding).map((planned, id) => ({
+    id,
+    slots: slotsOf(id, sharding.shards),
+    leader: null,
+    term: null,
+    commitIndex: null,
+    replicas: planned,
+    learners: [],
+    planned,
+    electorates: [planned],
+    quorum: false,
+    isSettled: false,
+    reports: new Map(),
+  }));
+}
+
+/** A leader that refuses clients cannot say that it leads, but its followers can. */
+function refusingLeader({ reports, term }: ShardState, nodes: readonly ObservedNode[]): string | null {
+  const followed = [...reports.values()].filter((report) => report.term === term).map(({ leader }) => leader);
+  return nodes.find((node) => refusesClients(node) && followed.includes(node.member.id))?.member.id ?? null;
+}
+
+/** Unlike the reports of the replicas alone, this considers links that are cut and nodes that refuse clients. */
+function hasShardQuorum({ electorates, reports }: ShardState, nodes: readonly ObservedNode[]): boolean {
+  const counting = nodes.flatMap((node) => {
+    const { id } = node.member;
+    if (node.report === null) return hasStarted(node, nodes) ? { id, peers: [] } : [];
+    return reports.get(id)?.isRecovering === false ? node.report : [];
+  });
+  return reachMajority(counting, electorates);
+}
