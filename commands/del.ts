@@ -8,7 +8,7 @@ import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
 export default class Del extends KeyCommand {
   static override summary = 'Delete keys.';
   static override description =
-    'Prints how many keys were deleted; missing keys are not an error. Deleting several keys is not atomic on a Paxos cluster.';
+    'Prints how many keys were deleted; missing keys are not an error. Deleting several keys is not atomic on a Paxos cluster, and with shards only for keys with the same hash tag.';
   static override examples = ['<%= config.bin %> del greeting', '<%= config.bin %> del a b c'];
 
   static override args = {

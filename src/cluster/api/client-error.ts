@@ -1,5 +1,7 @@
 /** What can go wrong between a client and its cluster, with a hint for the user. */
+
 import { sentence, UserError } from '../../base/errors/user-error.js';
+import type { ShardId } from '../../contracts/shards/slots.js';
 
 /**
  * Every code but `UNKNOWN_OUTCOME` guarantees that the command changed nothing and never will.
@@ -28,6 +30,8 @@ export type ClientErrorCode =
 
 export class ClientError extends Error {
   override readonly name = 'ClientError';
+  /** The shard that the command needed; null without shards, or if it is not known. */
+  shard: ShardId | null = null;
 
   constructor(
     readonly code: ClientErrorCode,

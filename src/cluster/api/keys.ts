@@ -79,8 +79,8 @@ export interface Keys {
   /** False if the condition does not hold and nothing was written. */
   put(key: BinaryString, value: BinaryString, options?: PutOptions): Promise<boolean>;
   /**
-   * Returns how many of the keys existed. On engines without transactions, a failure may leave some of the
-   * keys deleted.
+   * Returns how many of the keys existed. On engines without transactions, and with shards for keys of
+   * different slots, a failure may leave some of the keys deleted.
    */
   delete(keys: readonly BinaryString[], fence?: Fence): Promise<number>;
   /** Returns the new value as text, since it has 64 bits; `by` is an integer. */

@@ -7,16 +7,18 @@ import { setMaxListeners } from 'node:events';
 import { blockingMsOf } from '../../base/resp/blocking-time.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ChangesRequest, KeyChange } from '../api/changes.js';
 import { ClientError } from '../api/client-error.js';
 import type { CallOptions, CallWatcher, Following } from '../api/keys.js';
+import { shardOfCommand } from './command-shard.js';
 import { connectToAny } from './connect-to-any.js';
 import type { ClusterIdentity } from './connect-to-node.js';
 import { firstAnswer } from './first-answer.js';
 import { followCommand } from './follow-command.js';
 import type { NodeConnection } from './node-connection.js';
-import { quorumRead } from './quorum-read.js';
+import { quorumRead, shardQuorumRead } from './quorum-read.js';
 import { changesNothing, readsKeys } from './read-commands.js';
 import { clusterError } from './translate-errors.js';
 import { watchChanges } from './watch-changes.js';
@@ -48,6 +50,8 @@ export interface ClusterClientOptions {
   readonly password: string | null;
   /** Only nodes of this cluster are used. Called for each connection, since a recovery changes its id. */
   readonly cluster?: () => ClusterIdentity;
+  /** Null or left out for a cluster without shards. */
+  readonly sharding?: Sharding | null | undefined;
   /** `stale`: the node that is asked answers reads from its own state. */
   readonly consistency: Consistency;
   /** For one command in total: connecting, waiting for the answer, and trying other nodes. Blocking comes on top. */
@@ -98,6 +102,7 @@ export class ClusterClient {
       if (!(outcome instanceof ClientError)) return outcome;
       // A node that does not answer may be paused: the next call connects to another one.
       if (!answered(outcome) && this.connection === connection) this.retire();
+      outcome.shard ??= shardOfCommand(commandArguments, this.options.sharding);
       if (isBound) throw outcome;
       await attempt.refused(connection.address, outcome, performance.now() - askedAt);
     }
@@ -113,10 +118,11 @@ export class ClusterClient {
     commandArguments: readonly BinaryString[],
     attempt: Attempt,
   ): Promise<ClientError | null> {
-    const { cluster, consistency, patienceMs = 0 } = this.options;
+    const { cluster, consistency, patienceMs = 0, sharding } = this.options;
     if (consistency === 'stale' || changesNothing(commandArguments)) return null;
     if (attempt.remainingMs() > patienceMs + PATIENCE_MARGIN_MS) return null;
-    const outcome = await ask(connection, quorumRead(cluster?.().engine), attempt.remainingMs());
+    const read = sharding ? shardQuorumRead(commandArguments) : quorumRead(cluster?.().engine);
+    const outcome = read && (await ask(connection, read, attempt.remainingMs()));
     return outcome instanceof ClientError ? outcome : null;
   }
 
@@ -232,12 +238,13 @@ export class ClusterClient {
     nodes: readonly NodeAddress[],
     msMax = Infinity,
   ): Promise<NodeConnection> {
-    const { cluster, password, consistency } = this.options;
+    const { cluster, password, consistency, sharding } = this.options;
     const timeoutMs = Math.min(msMax, attempt.remainingMs());
     try {
       return await connectToAny(nodes, {
         password,
         cluster: cluster?.(),
+        sharding,
         stale: consistency === 'stale',
         timeoutMs,
         signal: this.closing.signal,

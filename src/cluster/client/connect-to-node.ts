@@ -5,6 +5,7 @@
 
 import { ErrorReply } from '../../base/resp/reply.js';
 import type { EngineName } from '../../contracts/report/engines.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../api/client-error.js';
 import { describeAddress } from './node-address.js';
@@ -18,6 +19,7 @@ export interface ClusterIdentity {
   readonly engine: EngineName;
 }
 
+const ALL_SHARDS = ['SHARD', 'SELECT', 'ALL'];
 const NOT_A_STATUS: readonly ClientErrorCode[] = ['PROTOCOL', 'NOT_SUPPORTED'];
 
 export interface ConnectOptions {
@@ -29,6 +31,8 @@ export interface ConnectOptions {
   readonly stale?: boolean;
   /** Refuse any other program: the port of a node that is down may belong to another cluster by now. */
   readonly cluster?: ClusterIdentity | undefined;
+  /** With shards, the connection covers all of them, and the node never redirects it. */
+  readonly sharding?: Sharding | null | undefined;
   /** Cancels the attempt. Has no effect once the connection is open. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -49,10 +53,15 @@ export async function connectToNode(
   signal?.addEventListener('abort', giveUp);
   try {
     const remainingMs = Math.max(1, Math.round(deadline - performance.now()));
-    await Promise.all([
+    const checks = [
       ...greetings(options).map((greeting) => greet(connection, greeting, remainingMs)),
       ...(options.cluster === undefined ? [] : [checkMember(connection, options.cluster, remainingMs)]),
-    ]);
+    ];
+    const selection = options.sharding ? greet(connection, ALL_SHARDS, remainingMs) : null;
+    // If the program is not a node of this cluster, the checks have the better error.
+    selection?.catch(() => undefined);
+    await Promise.all(checks);
+    await selection;
     return connection;
   } catch (error) {
     connection.close();
@@ -101,7 +110,7 @@ async function greet(connection: NodeConnection, greeting: string[], timeoutMs: 
     clusterError(reply, connection.address) ??
     new ClientError(
       'PROTOCOL',
-      `${describeAddress(connection.address)} rejected HELLO: ${reply.message}`,
+      `${describeAddress(connection.address)} rejected ${greeting[0]}: ${reply.message}`,
       'another program may be using the port: run `conclave doctor`',
     )
   );

@@ -17,6 +17,7 @@ const MEANINGS: Readonly<Partial<Record<ErrorCode, Meaning>>> = {
   NOAUTH: ['WRONG_PASSWORD', 'provide the cluster password'],
   WRONGPASS: ['WRONG_PASSWORD', 'check the cluster password'],
 };
+const NAMED_SHARD = /^shard (\d+) \(/;
 const meaningOf: ReadonlyMap<string | null, Meaning> = new Map(Object.entries(MEANINGS));
 
 /** Null if `reply` answers the command itself, even if with an error. */
@@ -26,7 +27,10 @@ export function clusterError(reply: Reply, address: NodeAddress): ClientError | 
   if (meaning !== undefined) {
     const [code, hint] = meaning;
     const [reason, advice] = code === 'NOT_SUPPORTED' ? splitAdvice(reply.detail) : [reply.detail, null];
-    return new ClientError(code, `${describeAddress(address)} answered: ${reason}`, advice ?? hint);
+    const error = new ClientError(code, `${describeAddress(address)} answered: ${reason}`, advice ?? hint);
+    const [, shard] = NAMED_SHARD.exec(reason) ?? [];
+    if (shard !== undefined) error.shard = Number(shard);
+    return error;
   }
   if (reply.message === TOO_MANY_CLIENTS) {
     return new ClientError(

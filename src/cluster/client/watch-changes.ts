@@ -1,8 +1,10 @@
 /** Follows changes on one node after another. See `Keys.watchChanges`. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sentence, UserError } from '../../base/errors/user-error.js';
 import { WATCH_PROGRESS_MS } from '../../base/resp/changes.js';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ChangesRequest, KeyChange } from '../api/changes.js';
 import { ClientError } from '../api/client-error.js';
@@ -25,6 +27,7 @@ interface WatchOptions {
   readonly members: () => readonly NodeAddress[];
   readonly password: string | null;
   readonly cluster?: () => ClusterIdentity;
+  readonly sharding?: Sharding | null | undefined;
   readonly timeoutMs: number;
   readonly patienceMs?: number;
 }
@@ -110,7 +113,13 @@ class Watch {
     if (signal.aborted) return;
     let connection: NodeConnection | null = null;
     try {
-      connection = await connectToAny(open, { password, cluster: cluster?.(), timeoutMs, signal });
+      connection = await connectToAny(open, {
+        password,
+        cluster: cluster?.(),
+        sharding: this.options.sharding,
+        timeoutMs,
+        signal,
+      });
       const { database = 0 } = this.request;
       const selected = database === 0 ? null : await connection.call(['SELECT', `${database}`], timeoutMs);
       if (selected instanceof ErrorReply) throw failureOf(selected, connection.address);

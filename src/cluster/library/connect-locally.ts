@@ -5,6 +5,7 @@ import { WAIT_MS_MAX } from '../../base/text/duration.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import type { NodeAddress } from '../api/backend.js';
 import { checkClusterName, PORT_MAX } from '../api/clusters.js';
+import { askSharding } from '../client/ask-sharding.js';
 import { ClusterKeys } from '../local/keys/cluster-keys.js';
 import { LocalClusters } from '../machine/local-clusters.js';
 import type { ConnectOptions } from './client.js';
@@ -47,7 +48,9 @@ function byAddresses(given: unknown, password: string | undefined, timeoutMs: nu
     timeoutMs,
   } as const;
   // The engine is not known. Nodes refuse what theirs cannot do.
-  return new LocalAccess(async () => new ClusterKeys(options, ENGINES.raft), timeoutMs, null);
+  const open = async (): Promise<ClusterKeys> =>
+    new ClusterKeys({ ...options, sharding: await askSharding(members, options) }, ENGINES.raft);
+  return new LocalAccess(open, timeoutMs, null);
 }
 
 /** An error does not repeat the text, which may hold a password. */

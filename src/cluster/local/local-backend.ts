@@ -113,7 +113,9 @@ export class LocalBackend implements Backend {
       nodes === null ? this.nodes : this.record.members.filter(({ id }) => nodes.includes(id));
     const cluster = (): ClusterRecord => this.record;
     const { password, patienceMs } = this;
-    return new ClusterKeys({ members, password, cluster, consistency, timeoutMs, patienceMs }, this.traits);
+    const { sharding } = this.record;
+    const options = { members, password, cluster, sharding, consistency, timeoutMs, patienceMs };
+    return new ClusterKeys(options, this.traits);
   }
 
   get removalCommand(): string {

@@ -52,10 +52,16 @@ export class ConnectionPool {
     signal: AbortSignal,
     work: (connection: NodeConnection) => Promise<T>,
   ): Promise<T> {
-    const { cluster, password } = this.options;
+    const { cluster, password, sharding } = this.options;
     const connection =
       this.takeIdle(address) ??
-      (await connectToNode(address, { password, cluster: cluster?.(), timeoutMs: connectMs, signal }));
+      (await connectToNode(address, {
+        password,
+        cluster: cluster?.(),
+        sharding,
+        timeoutMs: connectMs,
+        signal,
+      }));
     const close = (): void => connection.close();
     signal.addEventListener('abort', close);
     if (signal.aborted) close();

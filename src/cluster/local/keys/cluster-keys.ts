@@ -13,6 +13,7 @@ import { ClusterClient, type ClusterClientOptions } from '../../client/cluster-c
 import { ClusterLocks } from '../../client/locks/cluster-locks.js';
 import { sendFenced } from '../../client/locks/send-fenced.js';
 import { refusedBy } from '../../client/refused-by.js';
+import { deleteBySlot } from './delete-by-slot.js';
 
 /** Keys per round trip. */
 const KEYS_AT_ONCE = 1000;
@@ -21,12 +22,14 @@ const READS = { hash: 'HGETALL', list: 'LRANGE', set: 'SMEMBERS', zset: 'ZRANGE'
 export class ClusterKeys implements Keys {
   readonly locks: ClusterLocks;
   private readonly client: ClusterClient;
+  private readonly hasShards: boolean;
 
   constructor(
     options: ClusterClientOptions,
     private readonly traits: EngineTraits,
   ) {
     this.client = new ClusterClient(options);
+    this.hasShards = Boolean(options.sharding);
     this.locks = new ClusterLocks(options);
   }
 
@@ -55,6 +58,7 @@ export class ClusterKeys implements Keys {
   }
 
   async delete(keys: readonly BinaryString[], fence?: Fence): Promise<number> {
+    if (this.hasShards && fence === undefined) return deleteBySlot(this, keys);
     if (this.traits.hasTransactions || fence !== undefined)
       return Number(await this.sendUnder(fence, ['DEL', ...keys]));
     const replies = await this.sendForEach('DEL', keys);
@@ -145,7 +149,7 @@ export class ClusterKeys implements Keys {
   }
 
   private async valuesOf(keys: readonly BinaryString[]): Promise<readonly Reply[]> {
-    if (!this.traits.hasTransactions) return (await this.sendForEach('MGET', keys)).flat();
+    if (!this.traits.hasTransactions || this.hasShards) return (await this.sendForEach('MGET', keys)).flat();
     const reply = await this.send(['MGET', ...keys]);
     return Array.isArray(reply) ? reply : [];
   }

@@ -2,11 +2,12 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { durationText } from '../../../base/text/duration.js';
+import { shardStates } from '../../../contracts/report/shard-state.js';
 import { ClientError } from '../../api/client-error.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { type ObservedNode, observeNodes } from '../state/status.js';
-import { describeProblem, diagnose, groupTroubles } from '../state/trouble.js';
+import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
+import { type Diagnosis, describeProblem, diagnose, groupTroubles } from '../state/trouble.js';
 
 const ANSWER_MS_MAX = 500;
 /** Errors that an unavailable node may have caused. All but the last guarantee that nothing was done. */
@@ -32,11 +33,11 @@ export async function explainRefusal(
   if (!(error instanceof ClientError) || !EXPLAINABLE.includes(error.code)) return error;
   const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
   if (error.code === 'UNKNOWN_OUTCOME') return explainUnknownOutcome(error, home, record, nodes);
-  const diagnosis = diagnose(home, record, nodes);
+  const diagnosis = diagnoseFor(error, home, record, nodes);
   if (diagnosis !== null) {
     const isDown = nodes.every(({ process }) => process === 'stopped' || process === 'crashed');
     const effect = waitedMs === null ? '' : ` Nothing was done; gave up after ${durationText(waitedMs)}.`;
-    const message = `"${record.name}" has no quorum: ${diagnosis.problem}.${effect}`;
+    const message = `${diagnosis.subject} has no quorum: ${diagnosis.problem}.${effect}`;
     const code = error.code === 'WRONG_PASSWORD' ? error.code : isDown ? 'UNREACHABLE' : 'NO_QUORUM';
     return new UserError(code, message, diagnosis.hint);
   }
@@ -47,6 +48,32 @@ export async function explainRefusal(
   if (groups.length === 0) return error;
   const { problem, hint } = describeProblem(home, record, groups);
   return new UserError(error.code, `${problem}: ${error.message}.`, hint);
+}
+
+/** Null if the group that the operation needed has a quorum. Shards keep serving without a majority of all nodes. */
+function diagnoseFor(
+  { code, shard }: ClientError,
+  home: Home,
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+): (Diagnosis & { readonly subject: string }) | null {
+  const shards = shardStates(reportsOf(nodes).filter((report) => report.engine === 'raft'));
+  if (shards.length === 0 || (shard === null && code === 'NO_QUORUM')) {
+    const diagnosis = diagnose(home, record, nodes);
+    return diagnosis && { ...diagnosis, subject: `"${record.name}"` };
+  }
+  // A command without a key that gets no answer may be waiting for any shard.
+  const isNeeded = (id: number): boolean => (shard === null ? code === 'TIMEOUT' : id === shard);
+  const stopped = shards.find(({ id, quorum }) => !quorum && isNeeded(id));
+  if (stopped === undefined) return null;
+  const replicas = nodes.filter(({ member }) => stopped.replicas.includes(member.id));
+  const groups = groupTroubles(nodes, replicas);
+  if (groups.length === 0) return null;
+  const names = replicas.map(({ member }) => member.id).join(', ');
+  return {
+    ...describeProblem(home, record, groups),
+    subject: `Shard ${stopped.id} (${names}) of "${record.name}"`,
+  };
 }
 
 /** Checking whether the write happened takes a read, so the cluster has to be repaired first. */

@@ -90,6 +90,7 @@ export class RedisLine {
   private rememberChange(words: readonly BinaryString[]): void {
     const name = nameOf(words);
     if (CHANGING_CONNECTION.has(name)) this.isChanged = true;
+    if (name === 'SHARD' && nameOf(words.slice(1)) === 'SELECT') this.isChanged = true;
     if (name === 'SELECT') this.database = Number(words[1]);
     if (name === 'MULTI') this.inTransaction = true;
     if (name === 'WATCH') this.isWatching = true;
