@@ -70,21 +70,33 @@ function assign(
   capacityOf: (node: NodeId) => number,
 ): ShardPlacement {
   const chosen = candidates.map(() => new Set<NodeId>());
+  const loads = new Map<NodeId, number>();
+  const addLoad = (node: NodeId, change: number): void =>
+    void loads.set(node, (loads.get(node) ?? 0) + change);
   let extra = 0;
-  const hasRoom = (node: NodeId): boolean =>
-    chosen.filter((nodes) => nodes.has(node)).length < capacityOf(node) + extra;
+  const hasRoom = (node: NodeId): boolean => (loads.get(node) ?? 0) < capacityOf(node) + extra;
   const addTo = (shard: ShardId, visited: Set<NodeId>): boolean => {
     const open = (candidates[shard] ?? []).filter((node) => !chosen[shard]?.has(node) && !visited.has(node));
     for (const node of open) visited.add(node);
     const found = open.find(hasRoom) ?? open.find((node) => makeRoom(node, visited));
-    if (found !== undefined) chosen[shard]?.add(found);
-    return found !== undefined;
+    if (found === undefined) return false;
+    chosen[shard]?.add(found);
+    addLoad(found, 1);
+    return true;
   };
-  const makeRoom = (node: NodeId, visited: Set<NodeId>): boolean =>
-    chosen.some((nodes, shard) => nodes.has(node) && addTo(shard, visited) && nodes.delete(node));
+  const makeRoom = (node: NodeId, visited: Set<NodeId>): boolean => {
+    const giver = chosen.find((nodes, shard) => nodes.has(node) && addTo(shard, visited));
+    if (giver?.delete(node)) addLoad(node, -1);
+    return giver !== undefined;
+  };
   for (; chosen.some(({ size }) => size < count); extra += 1) {
+    // A search that has failed would fail again at the same nodes.
+    let exhausted: ReadonlySet<NodeId> = new Set();
     for (let rank = 0; rank < count; rank += 1) {
-      for (const [shard, { size }] of chosen.entries()) if (size <= rank) addTo(shard, new Set());
+      for (const [shard, { size }] of chosen.entries()) {
+        const visited = new Set(exhausted);
+        if (size <= rank && !addTo(shard, visited)) exhausted = visited;
+      }
     }
   }
   return candidates.map((nodes, shard) => nodes.filter((node) => chosen[shard]?.has(node)));

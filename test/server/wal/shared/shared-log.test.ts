@@ -1,0 +1,149 @@
+/** The log that the groups of a node share: whatever a group was told is durable comes back, after a crash at any step. */
+import { expect, test } from 'vitest';
+import { newConfiguration } from '../../../../src/protocols/consensus/configuration.js';
+import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
+import { DamagedLogError } from '../../../../src/server/wal/errors.js';
+import type { GroupLog } from '../../../../src/server/wal/group-log.js';
+import { noteLoss } from '../../../../src/server/wal/loss.js';
+import { SharedLog } from '../../../../src/server/wal/shared/shared-log.js';
+import { SnapshotFiles } from '../../../../src/server/wal/snapshots/snapshot-files.js';
+import { TEST_SEED } from '../../../seed.js';
+import { SimulatedDisk, seeded } from '../simulated-disk.js';
+
+const entry = (index: number, term: number) =>
+  new LogEntry(index, term, EntryKind.Command, Buffer.alloc(90, `${index}/${term} `));
+const textOf = (entries: Iterable<LogEntry>) =>
+  [...entries].map(({ data, index, term }) => `${index}/${term}:${Buffer.from(data)}`);
+
+function openLog(fileSystem: SimulatedDisk) {
+  return SharedLog.open({
+    dataFolder: '/data',
+    fileSystem,
+    firstGroups: [1, 2],
+    logOptions: (snapshot) => ({ groupId: 1, snapshot, fileSystem, segmentBytes: 4096 }),
+    afterTurn: queueMicrotask,
+    failed: (error) => expect.unreachable(error.message),
+  });
+}
+
+async function openGroup(log: SharedLog, fileSystem: SimulatedDisk, group: number) {
+  const storage = log.storageOf(group);
+  const files = await SnapshotFiles.open(storage.snapshotsFolder, { fileSystem });
+  const snapshot = (index: number, term: number) =>
+    files.write({ index, term, configuration: newConfiguration([]) }, [Buffer.of(1)]);
+  return { files, snapshot, ...(await storage.openLog(files.latest())) };
+}
+
+const append = (wal: GroupLog, entries: readonly LogEntry[], currentTerm = entries.at(-1)?.term ?? 0) =>
+  new Promise<void>((done) =>
+    wal.append({ sequence: 0, hardState: { currentTerm, votedFor: `n${currentTerm}` }, entries }, done),
+  );
+
+/** `entries` begins after the snapshot. Null: the group does not exist. */
+type Model = { readonly term: number; readonly base: number; readonly entries: readonly LogEntry[] } | null;
+
+/** Does one random thing to a group. Before it waits for the disk, it adds the states that a crash may leave to `possible`. */
+async function act(
+  random: () => number,
+  log: SharedLog,
+  group: Awaited<ReturnType<typeof openGroup>>,
+  id: number,
+  possible: Model[],
+): Promise<void> {
+  const { base, entries, term } = possible[0] as NonNullable<Model>;
+  const choice = random();
+  const kept = Math.floor(random() * (entries.length + 1));
+  if (choice < 0.6) {
+    const [from, next] = choice < 0.15 ? [kept, term + 1] : [entries.length, Math.max(term, 1)];
+    const added = [1, 2, 3].slice(0, 1 + 3 * random()).map((at) => entry(base + from + at, next));
+    possible.push({ term: next, base, entries: [...entries.slice(0, from), ...added] });
+    await append(group.wal, added);
+  } else if (choice < 0.8 && kept > 0) {
+    possible.push({ term, base: base + kept, entries: entries.slice(kept) });
+    await group.snapshot(base + kept, entries[kept - 1]?.term ?? 0);
+    group.wal.truncatePrefix(base + kept);
+  } else if (choice >= 0.8 && choice < 0.9) {
+    const index = base + entries.length + 2;
+    possible.push({ term, base: index, entries: [] });
+    await group.snapshot(index, term);
+    await new Promise<void>((done) => group.wal.reset({ index, term }, done));
+  } else if (choice > 0.95 && id > 1) {
+    possible.push(null);
+    await log.drop(id);
+  }
+}
+
+async function run(random: () => number, disk: SimulatedDisk, models: Map<number, Model[]>): Promise<void> {
+  const log = await openLog(disk);
+  const groups = new Map<number, Awaited<ReturnType<typeof openGroup>>>();
+  for (const [id, possible] of models) {
+    const group = log.groups.includes(id) ? await openGroup(log, disk, id) : null;
+    const found = group && {
+      term: group.recovered.hardState.currentTerm,
+      base: group.files.latest()?.index ?? 0,
+      entries: [...group.recovered.entries],
+    };
+    const describe = (model: Model) => JSON.stringify(model && { ...model, entries: textOf(model.entries) });
+    expect(possible.map(describe), `group ${id}, seed ${TEST_SEED}`).toContain(describe(found));
+    models.set(id, [found]);
+    if (group !== null) groups.set(id, group);
+  }
+  const step = async (id: number, possible: Model[]) => {
+    if (possible[0] === null) {
+      possible.push({ term: 0, base: 0, entries: [] });
+      await log.create([id], null);
+      groups.set(id, await openGroup(log, disk, id));
+    } else await act(random, log, groups.get(id) as never, id, possible);
+    possible.splice(0, possible.length - 1);
+    const { base = 0, entries = [] } = possible[0] ?? {};
+    expect(textOf(groups.get(id)?.wal.read(base + 1, base + entries.length) ?? [])).toEqual(textOf(entries));
+  };
+  for (;;) {
+    const trimming = random() < 0.3 ? log.trim(Math.floor(random() * (log.lastIndex + 1))) : null;
+    await Promise.all([
+      trimming,
+      ...[...models].filter(() => random() < 0.7).map(([id, possible]) => step(id, possible)),
+    ]);
+  }
+}
+
+test('random work of three groups survives kills and power failures at any step', async () => {
+  const random = seeded(TEST_SEED);
+  const empty = { term: 0, base: 0, entries: [] };
+  const models = new Map<number, Model[]>([
+    [1, [empty]],
+    [2, [empty]],
+    [3, [null]],
+  ]);
+  let disk = new SimulatedDisk();
+  for (let life = 0; life < 60; life += 1) {
+    disk.stepsLeft = Math.floor(random() * 500);
+    await Promise.race([run(random, disk, models), disk.powerIsOut]);
+    await new Promise(setImmediate);
+    disk = random() < 0.5 ? disk.afterKill() : disk.afterPowerLoss(random);
+  }
+  expect([...disk.files().keys()].some((path) => path.startsWith('/data/snapshots/'))).toBe(true);
+});
+
+test('a loss at the end of the log puts every group into recovery, each with its own record', async () => {
+  const disk = new SimulatedDisk();
+  await (await openLog(disk)).close();
+  await noteLoss(disk, '/data', { of: 'tail', reason: 'a test' });
+  await (await openLog(disk)).close();
+  const log = await openLog(disk);
+  for (const id of [1, 2]) expect((await openGroup(log, disk, id)).recovered.loss?.of).toBe('tail');
+  expect(disk.files().has('/data/loss')).toBe(false);
+});
+
+test('a group whose snapshot is missing does not pass for an empty one', async () => {
+  const disk = new SimulatedDisk();
+  const log = await openLog(disk);
+  const group = await openGroup(log, disk, 2);
+  await append(group.wal, [entry(1, 1)]);
+  await group.snapshot(1, 1);
+  group.wal.truncatePrefix(1);
+  await log.trim(log.lastIndex);
+  await log.close();
+  for (const path of disk.files().keys()) if (path.startsWith('/data/groups/2/')) await disk.remove(path);
+  await expect(openGroup(await openLog(disk), disk, 2)).rejects.toThrow(DamagedLogError);
+});
