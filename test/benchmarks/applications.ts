@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { redis } from '../../src/verify/bench/rivals/redis.js';
 import { withRival } from '../../src/verify/bench/rivals/rival.js';
-import { BenchmarkCluster, median, program, requireProgram, timed } from './harness.js';
+import { alternately, BenchmarkCluster, program, requireProgram, timed } from './harness.js';
 import {
   COLLECTION_TYPES,
   type CollectionType,
@@ -29,7 +29,6 @@ const { before, scale } = parseArgs({
 const scaled = (count: number): number => Math.ceil(count * Number(scale));
 
 const CLIENTS = 64;
-const ROUNDS = 3;
 const REQUESTS = scaled(25_000);
 const JOBS = scaled(5000);
 const KEYS = 100_000;
@@ -167,20 +166,6 @@ async function longestPingDuring(cluster: BenchmarkCluster, work: () => Promise<
     isDone = true;
   });
   return Math.round(Math.max(...(await pings)));
-}
-
-/** The medians of two measurements that take turns. */
-async function alternately(
-  one: () => Promise<number>,
-  other: () => Promise<number>,
-): Promise<[number, number]> {
-  const ones: number[] = [];
-  const others: number[] = [];
-  while (ones.length < ROUNDS) {
-    ones.push(await one());
-    others.push(await other());
-  }
-  return [median(ones), median(others)];
 }
 
 /** redis-benchmark fails at the first error reply. */

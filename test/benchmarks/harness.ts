@@ -50,10 +50,10 @@ export class BenchmarkCluster {
   private constructor(private readonly launcher: string) {}
 
   /** Runs `work` with an empty home folder, then stops and deletes everything that it started. */
-  static async run(work: (cluster: BenchmarkCluster) => Promise<void>, launcher = RUN): Promise<void> {
+  static async run<T>(work: (cluster: BenchmarkCluster) => Promise<T>, launcher = RUN): Promise<T> {
     const cluster = new BenchmarkCluster(launcher);
     try {
-      await work(cluster);
+      return await work(cluster);
     } finally {
       if (existsSync(cluster.home.recordFile(CLUSTER))) await cluster.conclave('down', '--wipe', '--yes');
       rmSync(cluster.home.folder, { recursive: true, force: true });
@@ -122,6 +122,21 @@ export function median(numbers: readonly number[]): number {
   const middle = Math.floor(sorted.length / 2);
   const upper = sorted[middle] ?? Number.NaN;
   return sorted.length % 2 === 1 ? upper : (upper + (sorted[middle - 1] ?? Number.NaN)) / 2;
+}
+
+/** The medians of two measurements that take turns. */
+export async function alternately(
+  one: () => Promise<number>,
+  other: () => Promise<number>,
+  rounds = 3,
+): Promise<[number, number]> {
+  const ones: number[] = [];
+  const others: number[] = [];
+  while (ones.length < rounds) {
+    ones.push(await one());
+    others.push(await other());
+  }
+  return [median(ones), median(others)];
 }
 
 /** For example `median of 20: 412 ms (301 to 600)`. */

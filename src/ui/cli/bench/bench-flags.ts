@@ -97,7 +97,8 @@ export const benchFlags = {
   at: option({
     options: ['leader', 'any'],
     default: 'leader',
-    description: 'Connect to the leader, or spread the clients over all nodes. Without a leader: any.',
+    description:
+      'Send to the leader (with shards: that of each key), or spread the clients over all nodes. Without a leader: any.',
   })(),
   against: custom<readonly RivalName[]>({ parse: reading(parseRivals) })({
     description: `Measure these, too, on this machine: ${RIVAL_NAMES.join(', ')}.`,

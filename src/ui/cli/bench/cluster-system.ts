@@ -1,4 +1,5 @@
 /** A conclave cluster as a system to measure. */
+import { formatCount } from '../../../base/text/count.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
 import type { CountersReader } from '../../../cluster/api/watch.js';
@@ -18,13 +19,14 @@ export async function withClusterSystem<T>(
   options: ClusterSystemOptions,
   work: (system: System) => Promise<T>,
 ): Promise<T> {
-  const { engine, nodes } = options.backend;
+  const { engine, nodes, sharding } = options.backend;
+  const shards = sharding === null ? '' : `, ${formatCount(sharding.shards, 'shard')}`;
   const counters = await unlessUnanswered(options.backend.watch.counters(), null);
   try {
     return await work({
       name: 'conclave',
-      description: `${engine}, ${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}`,
-      target: () => targetOf(options),
+      description: `${engine}, ${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}${shards}`,
+      target: () => (sharding === null ? targetOf(options) : shardedTargetOf(options)),
       usage: async () =>
         counters === null ? UNKNOWN : unlessUnanswered(usageOf(counters, options.backend), UNKNOWN),
     });
@@ -41,6 +43,26 @@ async function targetOf({ backend, isSpread, timeoutMs }: ClusterSystemOptions):
   );
   const servers = ordered.map(({ host, clientPort }) => ({ host, port: clientPort }));
   return { protocol: 'redis', servers, isSpread: isSpread || leader === null, password: backend.password };
+}
+
+/** Any node forwards the requests for a shard that has no leader now, or gets another one during the round. */
+async function shardedTargetOf({ backend, isSpread, timeoutMs }: ClusterSystemOptions): Promise<LoadTarget> {
+  const { nodes, password } = backend;
+  const { shards } = await backend.describe(timeoutMs);
+  const leaders = shards.map(({ leader }) =>
+    Math.max(
+      0,
+      nodes.findIndex(({ id }) => id === leader),
+    ),
+  );
+  return {
+    protocol: 'redis',
+    servers: nodes.map(({ host, clientPort }) => ({ host, port: clientPort })),
+    isSpread,
+    password,
+    hasShards: true,
+    shardLeaders: isSpread ? undefined : leaders,
+  };
 }
 
 async function usageOf(counters: CountersReader, { traits }: Backend): Promise<Usage> {

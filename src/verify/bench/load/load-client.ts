@@ -1,4 +1,4 @@
-/** One client: a connection that carries one batch of requests at a time, and is opened again if it breaks. */
+/** A client of one server: a connection that carries one batch of requests at a time, and is opened again if it breaks. */
 import { connect, type Socket } from 'node:net';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
 import { Batch } from '../protocols/batch.js';
@@ -40,7 +40,9 @@ export class LoadClient {
 
   constructor(
     private readonly task: LoadTask,
-    /** Its position among all clients. */
+    /** See `KeyRoutes`. */
+    readonly route: number,
+    /** The position of its first server. */
     private readonly position: number,
     private readonly events: LoadClientEvents,
   ) {
@@ -48,8 +50,8 @@ export class LoadClient {
   }
 
   connect(): void {
-    const { isSpread, servers } = this.task;
-    const server = servers[((isSpread ? this.position : 0) + this.losses) % servers.length];
+    const { servers } = this.task;
+    const server = servers[(this.position + this.losses) % servers.length];
     const socket = connect({
       host: server?.host,
       port: server?.port ?? 0,

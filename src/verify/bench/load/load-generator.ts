@@ -1,5 +1,6 @@
 /** Puts load on a system: connects all clients, then gives each one that is idle the requests that are due. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { KeyRoutes } from './key-routes.js';
 import { LoadClient } from './load-client.js';
 import type { LoadResult, LoadTask } from './load-task.js';
 import { Recorder } from './recorder.js';
@@ -27,9 +28,12 @@ export async function generateLoad(
 }
 
 class LoadGenerator {
+  private readonly routes: KeyRoutes;
+  /** A cluster client has a connection on each route, and uses one at a time. */
   private readonly clients: readonly LoadClient[];
-  /** The one that has waited longest comes first, so that all clients are used. */
-  private readonly idle = new Set<LoadClient>();
+  /** By route. The one that has waited longest comes first, so that all clients are used. */
+  private readonly idle: LoadClient[][];
+  private readonly busy = new Set<LoadClient>();
   private readonly recorder = new Recorder();
   private schedule: Schedule | null = null;
   private nextKey = 0;
@@ -37,19 +41,26 @@ class LoadGenerator {
   private allTried: () => void = () => undefined;
 
   constructor(private readonly task: LoadTask) {
-    this.untried = task.clients;
+    this.routes = new KeyRoutes(task);
+    this.idle = this.routes.servers.map(() => []);
     const events = {
       idle: (client: LoadClient) => this.becomeIdle(client),
       succeeded: (isPut: boolean, dueMs: number, nowMs: number) =>
         this.recorder.succeeded(isPut, dueMs, nowMs),
       failed: (kind: string) => this.recorder.failed(kind),
       lost: (client: LoadClient, reason: string, pending: number) => {
-        this.idle.delete(client);
+        this.lose(client);
         this.recorder.failed(reason, Math.max(1, pending));
       },
       tried: () => this.tried(),
     };
-    this.clients = Array.from({ length: task.clients }, (_, place) => new LoadClient(task, place, events));
+    this.clients = this.routes.servers.flatMap((server, route) =>
+      Array.from(
+        { length: task.clients },
+        (_, place) => new LoadClient(task, route, task.isSpread ? place : server, events),
+      ),
+    );
+    this.untried = this.clients.length;
   }
 
   async run(onProgress: (requests: number) => void): Promise<LoadResult> {
@@ -96,34 +107,55 @@ class LoadGenerator {
   }
 
   private becomeIdle(client: LoadClient): void {
-    if (!this.feed(client)) this.idle.add(client);
+    this.busy.delete(client);
+    this.idle[client.route]?.push(client);
+    this.feed();
+  }
+
+  private lose(client: LoadClient): void {
+    this.busy.delete(client);
+    this.idle[client.route] = this.idle[client.route]?.filter((other) => other !== client) ?? [];
   }
 
   private feedIdle(): void {
-    for (const client of this.idle) {
-      if (!this.feed(client)) return;
-      this.idle.delete(client);
-    }
+    while (this.busy.size < this.task.clients && this.feed());
   }
 
-  /** Gives the client all requests that are due, as far as its pipeline allows. False if none is due. */
-  private feed(client: LoadClient): boolean {
-    if (this.schedule === null) return false;
+  /**
+   * Gives an idle client all requests that are due, as far as its pipeline allows. The first key decides on the route, since a
+   * pipeline goes to one server. False if nothing was sent.
+   */
+  private feed(): boolean {
+    const { busy, routes, schedule, task } = this;
+    if (schedule === null || busy.size >= task.clients) return false;
+    const firstKey = this.randomKey();
+    const idle = this.idle[routes.routeOf(firstKey)];
+    const client = idle?.[0];
+    if (client === undefined) return false;
     const { batch } = client;
     const nowMs = performance.now();
     batch.count = 0;
     while (batch.count < batch.capacity) {
-      const dueMs = this.schedule.take(nowMs);
+      const dueMs = schedule.take(nowMs);
       if (dueMs === null) break;
-      batch.add(Math.random() < this.task.putShare, this.chooseKey(), dueMs);
+      const key = batch.count === 0 ? firstKey : this.keyOn(client.route);
+      batch.add(Math.random() < task.putShare, task.keyOrder === 'random' ? key : this.nextKey++, dueMs);
     }
-    if (batch.count > 0) client.send();
-    return batch.count > 0;
+    if (batch.count === 0) return false;
+    idle?.shift();
+    busy.add(client);
+    client.send();
+    return true;
   }
 
-  private chooseKey(): number {
-    if (this.task.keyOrder === 'random') return Math.floor(Math.random() * this.task.keys);
-    this.nextKey += 1;
-    return this.nextKey - 1;
+  /** The route must have a key. */
+  private keyOn(route: number): number {
+    let key = this.randomKey();
+    while (this.routes.routeOf(key) !== route) key = this.randomKey();
+    return key;
+  }
+
+  private randomKey(): number {
+    return Math.floor(Math.random() * this.task.keys);
   }
 }

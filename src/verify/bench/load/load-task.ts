@@ -16,10 +16,14 @@ export interface LoadTarget {
   readonly isSpread: boolean;
   /** One character per byte; null: none. */
   readonly password: string | null;
+  /** A cluster with shards. Its nodes are told to forward what is not theirs, instead of answering MOVED. */
+  readonly hasShards?: boolean;
+  /** By shard, the position of its leader in `servers`. With it, each request goes to the leader of its key. */
+  readonly shardLeaders?: readonly number[] | undefined;
 }
 
 export interface LoadTask extends LoadTarget, Workload {
-  /** `each once`: puts every key a single time, in order. */
+  /** `each once`: puts every key a single time, in order; not with `shardLeaders`. */
   readonly keyOrder: 'random' | 'each once';
 }
 

@@ -62,6 +62,7 @@ class Measuring {
         pipeline: Math.max(1, Math.min(FILL_PIPELINE_MAX, Math.floor(FILL_BATCH_BYTES / valueBytes))),
         putShare: 1,
         keyOrder: 'each once',
+        shardLeaders: undefined,
         durationMs: null,
         requests: keys,
         ratePerSecond: null,

@@ -26,4 +26,5 @@ export interface ConversationOptions {
   readonly valueBytes: number;
   /** One character per byte; null: none. */
   readonly password: string | null;
+  readonly hasShards?: boolean;
 }

@@ -6,7 +6,7 @@ const KEY_DIGITS = 7;
 export const KEY_BYTES = KEY_PREFIX.length + KEY_DIGITS;
 export const KEYS_MAX = 10 ** KEY_DIGITS;
 
-const FIRST_KEY = KEY_PREFIX + '0'.repeat(KEY_DIGITS);
+const FIRST_KEY = benchKey(0);
 const ZERO = 0x30;
 
 export class RequestTemplate {
@@ -28,6 +28,10 @@ export class RequestTemplate {
       rest = Math.floor(rest / 10);
     }
   }
+}
+
+export function benchKey(number: number): string {
+  return KEY_PREFIX + String(number).padStart(KEY_DIGITS, '0');
 }
 
 /** The value of every put. */

@@ -1,6 +1,7 @@
 /** The load generator with servers in this process. */
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { shardOfKey } from '../../../../src/contracts/shards/slots.js';
 import { redisAnswerer } from '../../../../src/verify/bench/answering/redis-answerer.js';
 import { generateLoad } from '../../../../src/verify/bench/load/load-generator.js';
 import type { LoadTask } from '../../../../src/verify/bench/load/load-task.js';
@@ -59,6 +60,25 @@ test('clients are spread over all servers if asked for', async () => {
   expect(counts).toEqual([4, 0]);
   await generateLoad(task(ports, { isSpread: true }), ignore);
   expect(counts).toEqual([6, 2]);
+});
+
+test('a cluster client sends whole pipelines, each to the leader of its keys', async () => {
+  const shardLeaders = [2, 0, 2, 1];
+  const pipelines: { server: number; keys: readonly string[] }[] = [];
+  const node = (server: number) => (socket: Socket) => {
+    socket.once('data', (greeting) => {
+      expect(greeting.toString()).toMatch(/SHARD.*SELECT.*ALL/s);
+      socket.on('data', (bytes) => pipelines.push({ server, keys: bytes.toString().match(/bench:\d+/g)! }));
+      answerAll(socket);
+      socket.write('+OK\r\n');
+    });
+  };
+  const ports = await Promise.all([0, 1, 2].map((server) => serve(node(server))));
+  const result = await generateLoad(task(ports, { hasShards: true, shardLeaders }), ignore);
+  expect(result).toMatchObject({ requests: 1000, errors: {} });
+  expect(new Set(pipelines.map(({ server }) => server)).size).toBe(3);
+  for (const { keys, server } of pipelines)
+    expect(keys.map((key) => shardLeaders[shardOfKey(key, 4)])).toEqual(Array(5).fill(server));
 });
 
 test('a client that loses its server continues with the next one', async () => {

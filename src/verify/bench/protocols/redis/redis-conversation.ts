@@ -15,21 +15,27 @@ export class RedisConversation implements Conversation {
   /** Not touched until every request in it is answered, since the socket may still be sending it. */
   private readonly requests: Buffer;
   private readonly scanner = new ReplyScanner((error) => this.answered(error));
+  /** The commands that still have to succeed before the first request. */
+  private readonly greetings: (readonly string[])[];
   private isReady = false;
   private position = 0;
 
   constructor(
-    private readonly options: ConversationOptions,
+    options: ConversationOptions,
     private readonly events: ConversationEvents,
   ) {
     this.put = putRequest(options.valueBytes);
     this.requests = Buffer.allocUnsafeSlow(options.pipeline * this.put.bytes.length);
+    this.greetings = [
+      ...(options.password === null ? [] : [['AUTH', options.password]]),
+      ...(options.hasShards ? [['SHARD', 'SELECT', 'ALL']] : []),
+    ];
   }
 
   open(): void {
-    const { password } = this.options;
-    if (password === null) this.becomeReady();
-    else this.events.write(encodeRequest(['AUTH', password]));
+    const greeting = this.greetings.shift();
+    if (greeting === undefined) this.becomeReady();
+    else this.events.write(encodeRequest(greeting));
   }
 
   send(batch: Batch): void {
@@ -57,7 +63,7 @@ export class RedisConversation implements Conversation {
     if (this.isReady) {
       this.position += 1;
       this.events.answered(this.position - 1, error === null ? null : kindOf(error));
-    } else if (error === null) this.becomeReady();
+    } else if (error === null) this.open();
     else this.events.broken(kindOf(error));
   }
 }

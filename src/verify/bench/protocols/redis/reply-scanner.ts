@@ -1,6 +1,6 @@
 /**
  * Finds the ends of replies in a stream of bytes, without creating anything for a reply that succeeds. Knows
- * only the replies to SET, GET and AUTH: simple strings, bulk strings and errors.
+ * only the replies to SET, GET, AUTH and SHARD SELECT: simple strings, bulk strings and errors.
  */
 
 const [LINE_FEED, CARRIAGE_RETURN, DOLLAR, MINUS, ZERO] = [0x0a, 0x0d, 0x24, 0x2d, 0x30];
