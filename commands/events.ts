@@ -3,6 +3,7 @@
 import { string } from '@oclif/core/args';
 import { boolean, string as stringFlag } from '@oclif/core/flags';
 import { formatJson } from '../src/base/text/printable.js';
+import { chooseShard } from '../src/contracts/shards/shard-choice.js';
 import type { ClusterEvent } from '../src/contracts/trace/events.js';
 import { EVENT_TYPES } from '../src/contracts/trace/events.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
@@ -16,10 +17,13 @@ export default class Events extends BaseCommand {
   static override description =
     `Prints elections, votes, role changes, commits, snapshots and connection changes in time order, one JSON object per line. With --json but without --follow, prints one array.
 
-Of several commitAdvanced or operationsChosen events in a row, only the last is shown; name the type with --type to see them all.`;
+Of several commitAdvanced or operationsChosen events in a row, only the last is shown; name the type with --type to see them all.
+
+With shards, an event names its shard. Elections and commits without one are those of the group of all nodes.`;
   static override examples = [
     '<%= config.bin %> events',
     '<%= config.bin %> events --follow --text',
+    '<%= config.bin %> events --shard 3 --text',
     '<%= config.bin %> events n1 --type roleChanged --type leaderChanged',
     '<%= config.bin %> events --follow | jq \'select(.type == "roleChanged")\'',
   ];
@@ -43,6 +47,10 @@ Of several commitAdvanced or operationsChosen events in a row, only the last is 
       description: 'Show only events of this type; repeatable.',
       helpValue: 'TYPE',
     }),
+    shard: stringFlag({
+      description: 'Show only the events of this shard, or of that of key=KEY, and those about whole nodes.',
+      helpValue: 'SHARD',
+    }),
     text: boolean({ description: 'Print a time and a sentence instead of JSON.' }),
   };
 
@@ -51,19 +59,23 @@ Of several commitAdvanced or operationsChosen events in a row, only the last is 
     const { count, type: types = [] } = flags;
     const backend = this.backend(flags);
     const timeoutMs = this.timeoutMs(flags);
+    const chosen =
+      flags.shard === undefined ? undefined : chooseShard(flags.shard, backend.sharding?.shards ?? 1);
+    // Without shards, every event is about the one group.
+    const shard = backend.sharding === null ? undefined : chosen;
     const nodes = args.nodes === undefined ? null : await backend.resolve(args.nodes, timeoutMs);
     const isText = flags.text && !this.jsonEnabled();
     const format = (event: ClusterEvent): string =>
       `${isText ? formatEvent(event, this.paint) : formatJson(event)}\n`;
     if (!flags.follow) {
       const choose = (all: readonly ClusterEvent[]): readonly ClusterEvent[] => chooseEvents(all, types);
-      const events = await backend.watch.recentEvents({ nodes, count, timeoutMs, choose });
+      const events = await backend.watch.recentEvents({ nodes, shard, count, timeoutMs, choose });
       this.print(events.map(format).join(''));
       return events;
     }
     const show = (event: ClusterEvent): void => this.context.write(format(event));
     await this.follow((signal) =>
-      streamEvents(backend.watch, { nodes, recentCount: count, types }, show, signal),
+      streamEvents(backend.watch, { nodes, shard, recentCount: count, types }, show, signal),
     );
     return undefined;
   }

@@ -1,4 +1,5 @@
 /** Ways to watch a cluster: events, log files of its nodes, and the steps of single commands. */
+import type { ShardId } from '../../contracts/shards/slots.js';
 import type { NodePresence } from '../../contracts/trace/command/command-trace.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { PlacedStep } from '../../contracts/trace/steps.js';
@@ -31,7 +32,15 @@ export interface LogFilter {
   readonly pattern?: RegExp | undefined;
 }
 
-export interface RecentEvents {
+interface EventScope {
+  /**
+   * Only the events of this shard and those about whole nodes, such as a start or a lost connection. By default all: those of a
+   * shard then have `shard`, and other elections and commits are those of the group of all nodes.
+   */
+  readonly shard?: ShardId | undefined;
+}
+
+export interface RecentEvents extends EventScope {
   /** Null: all nodes. */
   readonly nodes: readonly string[] | null;
   readonly count: number;
@@ -40,7 +49,7 @@ export interface RecentEvents {
   readonly choose?: (events: readonly ClusterEvent[]) => readonly ClusterEvent[];
 }
 
-export interface FollowedEvents {
+export interface FollowedEvents extends EventScope {
   /** Null: all nodes, including those that join later. */
   readonly nodes: readonly string[] | null;
   /** How many past events to report first, from all nodes together. */
@@ -120,14 +129,15 @@ export interface Watch {
   ): Promise<void>;
   /**
    * Reports every change of the cluster and its nodes, even if the cluster is deleted, recreated under the
-   * same name, or moved to other ports.
+   * same name, or moved to other ports. With `shard`, reports, events and messages are those of its replicas, and a node without
+   * one has no report.
    */
-  observe(observe: (observation: Observation) => void): Promise<Observing>;
+  observe(observe: (observation: Observation) => void, shard?: ShardId): Promise<Observing>;
   /**
    * The newest entries of a node's replicated log, and the last lines of its log file. Leaves out what is not
-   * available.
+   * available. With `shard`, the entries are those of its replica.
    */
-  inspectNode(node: string): Promise<Inspection>;
+  inspectNode(node: string, shard?: ShardId): Promise<Inspection>;
   /** The register of `key` first, unless it is empty, then some others. Rejects if no node answers. */
   inspectRegisters(key: string): Promise<readonly RegisterInspection[]>;
   /** Rejects with `ClientError` unless every node answers. The caller closes it. */

@@ -5,7 +5,7 @@
 
 import { ErrorReply } from '../../base/resp/reply.js';
 import type { EngineName } from '../../contracts/report/engines.js';
-import type { Sharding } from '../../contracts/shards/slots.js';
+import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../api/client-error.js';
 import { describeAddress } from './node-address.js';
@@ -19,7 +19,6 @@ export interface ClusterIdentity {
   readonly engine: EngineName;
 }
 
-const ALL_SHARDS = ['SHARD', 'SELECT', 'ALL'];
 const NOT_A_STATUS: readonly ClientErrorCode[] = ['PROTOCOL', 'NOT_SUPPORTED'];
 
 export interface ConnectOptions {
@@ -33,6 +32,8 @@ export interface ConnectOptions {
   readonly cluster?: ClusterIdentity | undefined;
   /** With shards, the connection covers all of them, and the node never redirects it. */
   readonly sharding?: Sharding | null | undefined;
+  /** The shard that status, log, events and messages are about. Only for clusters with shards. */
+  readonly shard?: ShardId | undefined;
   /** Cancels the attempt. Has no effect once the connection is open. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -57,7 +58,8 @@ export async function connectToNode(
       ...greetings(options).map((greeting) => greet(connection, greeting, remainingMs)),
       ...(options.cluster === undefined ? [] : [checkMember(connection, options.cluster, remainingMs)]),
     ];
-    const selection = options.sharding ? greet(connection, ALL_SHARDS, remainingMs) : null;
+    const scope = options.shard ?? (options.sharding ? 'ALL' : null);
+    const selection = scope === null ? null : greet(connection, ['SHARD', 'SELECT', `${scope}`], remainingMs);
     // If the program is not a node of this cluster, the checks have the better error.
     selection?.catch(() => undefined);
     await Promise.all(checks);

@@ -1,5 +1,6 @@
 /** The events of a whole cluster, reported by all its nodes, as one stream ordered by time. */
 
+import type { ShardId } from '../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ClientError } from '../api/client-error.js';
@@ -57,11 +58,11 @@ export class ClusterEvents implements EventStream {
 
   /** `recentCount`: null for a node that has just joined, all of whose events are new. */
   private follow(member: NodeAddress, recentCount: number | null): void {
-    const { cluster, password } = this.options;
+    const { cluster, password, shard } = this.options;
     const options =
       recentCount === null
-        ? { password, cluster, recentCount: Number.POSITIVE_INFINITY, recentWithoutSamples: true }
-        : { password, cluster, recentCount };
+        ? { password, cluster, shard, recentCount: Number.POSITIVE_INFINITY, recentWithoutSamples: true }
+        : { password, cluster, shard, recentCount };
     const event = (one: ClusterEvent): void => {
       if (this.awaited.size === 0) this.merge.add(one);
       else this.waiting.push(one);
@@ -95,6 +96,7 @@ export async function recentEvents(options: {
   readonly members: readonly NodeAddress[];
   readonly password: string | null;
   readonly cluster?: ClusterIdentity;
+  readonly shard?: ShardId | undefined;
   readonly count: number;
   readonly timeoutMs: number;
   readonly choose?: (events: readonly ClusterEvent[]) => readonly ClusterEvent[];

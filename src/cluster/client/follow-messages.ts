@@ -1,12 +1,13 @@
 /** The messages that the nodes of a cluster send each other, for as long as they are watched, through restarts of nodes. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 import type { EngineName } from '../../contracts/report/engines.js';
+import type { ShardId } from '../../contracts/shards/slots.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { connectToNode } from './connect-to-node.js';
-import { memberReport } from './node-report.js';
 import { parseMessage } from './parse-event.js';
 
 const ANSWER_MS_MAX = 1000;
@@ -18,6 +19,8 @@ export interface MessageOptions {
   readonly password: string | null;
   readonly clusterId: string;
   readonly engine: EngineName;
+  /** By default, the messages are those of the group of all nodes. */
+  readonly shard?: ShardId | undefined;
 }
 
 /** Nodes that are down join when they are back. Returns a function that stops it. */
@@ -61,13 +64,13 @@ async function followConnection(
     const message = parseMessage(items[1]);
     if (message !== null && !signal.aborted) onMessage(message);
   };
-  const connecting = { password: options.password, timeoutMs: ANSWER_MS_MAX, signal };
+  const { password, shard } = options;
+  const connecting = { password, cluster: options, shard, timeoutMs: ANSWER_MS_MAX, signal };
   const connection = await connectToNode(member, connecting, { push, closed });
   const close = (): void => connection.close();
   signal.addEventListener('abort', close);
   if (signal.aborted) close();
   try {
-    if ((await memberReport(connection, options, ANSWER_MS_MAX)) === null) return;
     const reply = await connection.call(['TRACE', 'MESSAGES'], ANSWER_MS_MAX);
     if (!(reply instanceof ErrorReply)) await ended;
   } finally {

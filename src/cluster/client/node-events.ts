@@ -35,7 +35,7 @@ export interface NodeEventHandlers {
   failed(error: ClientError): void;
 }
 
-export interface NodeEventOptions {
+export interface NodeEventOptions extends Pick<ConnectOptions, 'shard'> {
   readonly password: string | null;
   readonly recentCount: number;
   /** Programs at the address that are not this node of this cluster are ignored; undefined: not checked. */
@@ -122,8 +122,8 @@ export class NodeEvents {
 
   private async connect(handlers: ConnectionHandlers): Promise<NodeConnection> {
     const { signal } = this.closing;
-    const { cluster, password } = this.options;
-    const options = { password, cluster, timeoutMs: ANSWER_TIMEOUT_MS, signal };
+    const { cluster, password, shard } = this.options;
+    const options = { password, cluster, shard, timeoutMs: ANSWER_TIMEOUT_MS, signal };
     this.connection = await connectToNode(this.address, options, handlers);
     if (signal.aborted) this.connection.close();
     return this.connection;
@@ -198,7 +198,7 @@ function noEvents(address: NodeAddress, reason: string): ClientError {
 /** All events that a node still has, oldest first. Rejects with ClientError. */
 export async function rememberedEvents(
   address: NodeAddress,
-  options: Pick<ConnectOptions, 'password' | 'cluster' | 'timeoutMs'>,
+  options: Pick<ConnectOptions, 'password' | 'cluster' | 'shard' | 'timeoutMs'>,
 ): Promise<readonly ClusterEvent[]> {
   const connection = await connectToNode(address, options);
   try {

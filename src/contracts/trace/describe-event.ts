@@ -9,7 +9,8 @@ import { registerText } from './register-text.js';
  * Has no full stop: `n3 started an election for term 4`. `nodes`: all that reported the same leader, connection or faults.
  */
 export function describeEvent(event: ClusterEvent, nodes: readonly string[] = [event.node]): string {
-  return `${listed(nodes)} ${eventPredicate(event, nodes.length > 1)}`;
+  const place = event.shard === undefined ? '' : `shard ${event.shard}: `;
+  return `${place}${listed(nodes)} ${eventPredicate(event, nodes.length > 1)}`;
 }
 
 /** The sentence without its subject, for a place that already names the node. */

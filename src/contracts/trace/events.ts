@@ -35,12 +35,30 @@ export function isSample({ type }: ReplicaEvent): boolean {
   return type === 'commitAdvanced' || type === 'operationsChosen';
 }
 
+/** These concern every group of their node. */
+const NODE_EVENTS: ReadonlySet<ReplicaEvent['type']> = new Set([
+  'nodeStarted',
+  'nodeStopping',
+  'peerUp',
+  'peerDown',
+  'faultsChanged',
+]);
+
+export function isAboutNode({ type }: ReplicaEvent): boolean {
+  return NODE_EVENTS.has(type);
+}
+
+/** Whether the event belongs to the story of a shard: it is about that shard, or about a whole node. Null: every event does. */
+export function concernsShard(event: ReplicaEvent, shard: ShardId | null): boolean {
+  return shard === null || event.shard === shard || isAboutNode(event);
+}
+
 /** An event with its node and time: one line of `conclave events`, one item of the `EVENTS` stream. */
 export type ClusterEvent = ReplicaEvent & {
   /** Milliseconds since the epoch, on the clock of `node`. */
   readonly time: number;
   readonly node: NodeId;
-  /** Counts up from 1 since the node's process started, so that readers can detect gaps. */
+  /** Counts up from 1 since the node's process started, so that readers of all its events can detect gaps. */
   readonly sequence: number;
 };
 

@@ -7,6 +7,6 @@ import type { NodeLog } from './node-log.js';
 /** Logs all events except samples. */
 export function logEvents(events: EventFeed, log: NodeLog): void {
   events.subscribe((event) => {
-    if (!isSample(event)) log.info({ event: event.type }, describeEvent(event));
+    if (!isSample(event)) log.info({ event: event.type, shard: event.shard }, describeEvent(event));
   });
 }

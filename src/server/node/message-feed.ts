@@ -3,6 +3,7 @@
  * look at a set. Under load it is thinned out: elections are always complete, of anything else a few a second are.
  */
 
+import { type ShardId, shardOfGroup } from '../../contracts/shards/slots.js';
 import { isHeartbeat, type PeerMessage, type SentMessage } from '../../contracts/trace/peer-message.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import { peerMessage } from '../replica/peer-message.js';
@@ -22,8 +23,9 @@ const ALWAYS_SHOWN: ReadonlySet<PeerMessage['type']> = new Set<PeerMessage['type
 ]);
 
 export class MessageFeed {
-  private readonly listeners = new Set<MessageListener>();
-  /** By peer and kind: up to when earlier messages have used up their share. */
+  /** Each follows one group. */
+  private readonly listeners = new Map<MessageListener, ShardId | null>();
+  /** By group, peer and kind: up to when earlier messages have used up their share. */
   private readonly usedUpToMs = new Map<string, number>();
 
   constructor(
@@ -35,31 +37,57 @@ export class MessageFeed {
     return this.listeners.size > 0;
   }
 
-  /** Returns the function that ends the subscription. */
-  subscribe(listener: MessageListener): () => void {
-    this.listeners.add(listener);
+  /** `shard`: null for the group of all nodes. Returns the function that ends the subscription. */
+  subscribe(listener: MessageListener, shard: ShardId | null = null): () => void {
+    this.listeners.set(listener, shard);
     return () => this.listeners.delete(listener);
   }
 
   /** `travelMs`: how long the link delays it on purpose; null: the link loses it, or there is no connection. */
   sent(to: NodeId, message: ReplicaMessage, travelMs: () => number | null): void {
     if (!this.isFollowed) return;
-    const shown = peerMessage(message);
-    const timeMs = this.wallMs();
-    if (shown === null || !this.hasShare(to, shown, timeMs)) return;
-    const delayMs = travelMs();
-    const arrivesMs = delayMs === null ? null : timeMs + delayMs;
-    for (const listener of this.listeners) {
-      listener({ from: this.node, to, timeMs, arrivesMs, message: shown });
+    const followed = new Set(this.listeners.values());
+    for (const [shard, part] of partsOf(message)) {
+      if (followed.has(shard)) this.show(shard, to, part, travelMs);
     }
   }
 
-  private hasShare(to: NodeId, message: PeerMessage, timeMs: number): boolean {
+  private show(
+    shard: ShardId | null,
+    to: NodeId,
+    message: ReplicaMessage,
+    travelMs: () => number | null,
+  ): void {
+    const shown = peerMessage(message);
+    const timeMs = this.wallMs();
+    if (shown === null || !this.hasShare(`${shard} ${to}`, shown, timeMs)) return;
+    const delayMs = travelMs();
+    const arrivesMs = delayMs === null ? null : timeMs + delayMs;
+    for (const [listener, followed] of this.listeners) {
+      if (followed === shard) listener({ from: this.node, to, timeMs, arrivesMs, message: shown });
+    }
+  }
+
+  private hasShare(link: string, message: PeerMessage, timeMs: number): boolean {
     if (ALWAYS_SHOWN.has(message.type)) return true;
-    const kind = `${to} ${isHeartbeat(message) ? 'heartbeat' : message.type}`;
+    const kind = `${link} ${isHeartbeat(message) ? 'heartbeat' : message.type}`;
     const usedUpToMs = Math.max(this.usedUpToMs.get(kind) ?? 0, timeMs) + PAUSE_MS;
     if (usedUpToMs > timeMs + BURST_MAX * PAUSE_MS) return false;
     this.usedUpToMs.set(kind, usedUpToMs);
     return true;
+  }
+}
+
+/** The messages in a frame, each with its shard. */
+function partsOf(frame: ReplicaMessage): readonly (readonly [ShardId | null, ReplicaMessage])[] {
+  switch (frame.type) {
+    case 'heartbeats':
+      return frame.messages.flatMap((message) => partsOf({ type: 'raft', message }));
+    case 'raft':
+      return [[shardOfGroup(frame.message.groupId), frame]];
+    case 'shard':
+      return [[frame.shard, frame.message]];
+    default:
+      return [[null, frame]];
   }
 }

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ClusterEvent } from '../../../src/contracts/trace/events.js';
 import { EventFeed } from '../../../src/server/node/event-feed.js';
 
@@ -41,4 +41,31 @@ it('sends events to listeners until they unsubscribe', () => {
   leave();
   feed.record({ type: 'nodeStopping', term: 2 });
   expect(received).toMatchObject([{ type: 'nodeStopping', term: 1 }]);
+});
+
+it('publishes only the newest sample of each shard in a period, and other events at once', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const feed = new EventFeed('n1', () => 0);
+  for (const commitIndex of [1, 2, 3]) {
+    for (const shard of [0, 1]) feed.record({ type: 'commitAdvanced', term: 1, commitIndex, shard });
+  }
+  feed.record({ type: 'leaderChanged', term: 1, leader: 'n2', shard: 1 });
+  vi.runAllTimers();
+  expect(feed.recent(10)).toMatchObject([
+    { type: 'leaderChanged', sequence: 1 },
+    { shard: 0, commitIndex: 3, sequence: 2 },
+    { shard: 1, commitIndex: 3, sequence: 3 },
+  ]);
+  expect(feed.lastLeader).toBeNull();
+});
+
+it('the events of a shard include those about the node, but none of another group', () => {
+  const feed = new EventFeed('n1', () => 0);
+  const elected = { type: 'leaderChanged', term: 1, leader: 'n2' } as const;
+  feed.record({ type: 'peerUp', term: 1, peer: 'n2' });
+  feed.record({ ...elected, shard: 0 });
+  feed.record({ ...elected, shard: 1 });
+  feed.record(elected);
+  expect(feed.recent(2, true, 0).map(({ sequence }) => sequence)).toEqual([1, 2]);
 });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { groupOf } from '../../../src/contracts/shards/slots.js';
 import type { SentMessage } from '../../../src/contracts/trace/peer-message.js';
 import { EntryKind, LogEntry } from '../../../src/protocols/consensus/types.js';
 import type { RaftMessage } from '../../../src/protocols/raft/messages.js';
@@ -76,4 +77,33 @@ it('thins out frequent messages by peer and kind, but never votes', () => {
   expect(counts()).toEqual([2, 100]);
   feed.sent('n3', HEARTBEAT, () => 0);
   expect(counts()).toEqual([1, 0]);
+});
+
+it('a follower gets the messages of its group, also from bundles and wrapped frames', () => {
+  const { feed, received } = followed();
+  const ofShard: SentMessage[] = [];
+  feed.subscribe((message) => ofShard.push(message), 3);
+  const messages = [1, groupOf(2), groupOf(3)].map(
+    (groupId) =>
+      ({
+        type: 'appendEntries',
+        groupId,
+        term: groupId,
+        entries: [],
+        prevLogIndex: 7,
+      }) as unknown as RaftMessage,
+  );
+  feed.sent('n2', { type: 'heartbeats', messages }, () => 0);
+  for (const shard of [2, 3]) {
+    feed.sent(
+      'n2',
+      { type: 'shard', shard, message: { type: 'forwardReply', requestId: 1, reply: null } },
+      () => 0,
+    );
+  }
+  expect(received.map(({ message }) => message)).toMatchObject([{ term: 1 }]);
+  expect(ofShard.map(({ message }) => message)).toMatchObject([
+    { term: groupOf(3) },
+    { type: 'forwardReply' },
+  ]);
 });

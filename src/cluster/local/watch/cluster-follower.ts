@@ -4,6 +4,7 @@
  */
 
 import { errorMessage } from '../../../base/errors/user-error.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Membership, Observation } from '../../api/observation.js';
 import type { Observing } from '../../api/watch.js';
 import { type ClusterRecord, connectionKeyOf, readClusterRecord } from '../registry/cluster-record.js';
@@ -31,6 +32,7 @@ export class ClusterFollower implements Observing {
     private readonly home: Home,
     private record: ClusterRecord,
     private readonly observe: (observation: Observation) => void,
+    private readonly shard?: ShardId,
   ) {
     this.identity = record.clusterId;
     this.watch = this.watchNow();
@@ -52,7 +54,7 @@ export class ClusterFollower implements Observing {
     const known = new Map(this.newestEventMs);
     this.watches += 1;
     const number = this.watches;
-    return new ClusterWatch(this.home, this.record, (observation) => {
+    return new ClusterWatch(this.home, this.record, this.shard, (observation) => {
       // Ignore late answers to an earlier watch.
       if (number !== this.watches) return;
       if (observation.type === 'event') {

@@ -1,5 +1,6 @@
 /** Watches the nodes of a cluster: receives their events and polls their reports. */
 
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import type { Observation } from '../../api/observation.js';
 import { followMessages } from '../../client/follow-messages.js';
@@ -16,6 +17,8 @@ const CHECK_MS = 100;
 /** How often nodes are polled: rarely while nothing happens, since nodes push their events. */
 const IDLE_POLL_MS = 1000;
 const BUSY_POLL_MS = 100;
+/** The report of a node with shards is many times as long. */
+const SHARDS_POLL_MS = 300;
 /** How long a cluster counts as busy after an event. */
 const BUSY_MS = 2000;
 
@@ -36,6 +39,8 @@ export class ClusterWatch {
   constructor(
     private readonly home: Home,
     private record: ClusterRecord,
+    /** See `Watch.observe`. */
+    private readonly shard: ShardId | undefined,
     private readonly observe: (observation: Observation) => void,
   ) {
     this.timer = setInterval(() => this.check(), CHECK_MS);
@@ -52,7 +57,7 @@ export class ClusterWatch {
     }
     for (const member of record.members) {
       if (this.nodes.has(member.id)) continue;
-      const watch = new NodeWatch(this.home, record, member, this.observe, () => this.pollSoon());
+      const watch = new NodeWatch(this.home, record, member, this.observe, () => this.pollSoon(), this.shard);
       this.nodes.set(member.id, { watch, events: this.followEvents(record, member) });
     }
     if (this.stopMessages !== null) this.showMessages(true);
@@ -65,8 +70,9 @@ export class ClusterWatch {
     this.stopMessages?.();
     this.stopMessages = null;
     if (!isShown) return;
-    this.stopMessages = followMessages({ ...this.record, password: clientPassword(this.record) }, (message) =>
-      this.observe({ type: 'message', ...message }),
+    this.stopMessages = followMessages(
+      { ...this.record, password: clientPassword(this.record), shard: this.shard },
+      (message) => this.observe({ type: 'message', ...message }),
     );
   }
 
@@ -80,6 +86,7 @@ export class ClusterWatch {
     const options = {
       password: clientPassword(record),
       cluster: record,
+      shard: this.shard,
       recentCount: RECENT_EVENTS,
       recentWithoutSamples: true,
       isPatient: true,
@@ -105,7 +112,9 @@ export class ClusterWatch {
 
   private check(): void {
     const now = performance.now();
-    const pauseMs = now < this.busyUntilMs ? BUSY_POLL_MS : IDLE_POLL_MS;
+    const isLong = this.record.sharding !== undefined && this.shard === undefined;
+    const busyMs = isLong ? SHARDS_POLL_MS : BUSY_POLL_MS;
+    const pauseMs = now < this.busyUntilMs ? busyMs : IDLE_POLL_MS;
     const hasChanged = [...this.nodes.values()].some(({ watch }) => watch.hasProcessChanged());
     // Timers are not exact, so half an interval early is fine.
     if (hasChanged || now - this.polledMs >= pauseMs - CHECK_MS / 2) this.poll();

@@ -2,6 +2,7 @@
 
 import { MapReply, type Reply } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Inspection } from '../../api/observation.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import { LogFileReader } from '../logs/node-log.js';
@@ -14,17 +15,27 @@ const LOG_FILE_BYTES_MAX = 16 * 1024;
 const LINES_MAX = 50;
 
 /** Leaves out what is not available, for example because the node is down. */
-export async function inspectNode(home: Home, record: ClusterRecord, node: string): Promise<Inspection> {
+export async function inspectNode(
+  home: Home,
+  record: ClusterRecord,
+  node: string,
+  shard?: ShardId,
+): Promise<Inspection> {
   // Paxos nodes have no shared log.
-  const entries = record.engine === 'raft' ? await newestEntries(record, node).catch(() => []) : [];
+  const entries = record.engine === 'raft' ? await newestEntries(record, node, shard).catch(() => []) : [];
   return { entries, lines: lastLines(home, record, node) };
 }
 
-async function newestEntries(record: ClusterRecord, node: string): Promise<Inspection['entries']> {
+async function newestEntries(
+  record: ClusterRecord,
+  node: string,
+  shard?: ShardId,
+): Promise<Inspection['entries']> {
   const member = record.members.find(({ id }) => id === node);
   if (member === undefined) return [];
   const connection = await connectToNode(member, {
     password: clientPassword(record),
+    shard,
     timeoutMs: ANSWER_MS_MAX,
   });
   try {

@@ -1,4 +1,5 @@
 /** Watches the nodes of a cluster on this machine, through their client ports and their log files. */
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import type { NodeAddress } from '../../api/backend.js';
 import type { Inspection, Observation, RegisterInspection } from '../../api/observation.js';
@@ -56,15 +57,21 @@ export class LocalWatch implements Watch {
     return followLogs(this.home, this.opened.name, () => this.named(nodes), filter, onLine, signal);
   }
 
-  async observe(observe: (observation: Observation) => void): Promise<Observing> {
+  async observe(observe: (observation: Observation) => void, shard?: ShardId): Promise<Observing> {
     const { ClusterFollower } = await import('./cluster-follower.js');
-    // As the viewer knows it: the follower reports what has changed since.
-    return new ClusterFollower(this.home, this.opened, observe);
+    // As the viewer knows it: the follower reports what has changed since. A shard is opened later, in the cluster
+    // that has the name by then.
+    return new ClusterFollower(
+      this.home,
+      shard === undefined ? this.opened : this.currentRecord(),
+      observe,
+      shard,
+    );
   }
 
-  async inspectNode(node: string): Promise<Inspection> {
+  async inspectNode(node: string, shard?: ShardId): Promise<Inspection> {
     const { inspectNode } = await import('./inspect-node.js');
-    return inspectNode(this.home, this.currentRecord(), node);
+    return inspectNode(this.home, this.currentRecord(), node, shard);
   }
 
   async inspectRegisters(key: string): Promise<readonly RegisterInspection[]> {

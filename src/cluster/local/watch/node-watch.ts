@@ -1,6 +1,7 @@
 /** Checks the process of one node and polls its report over a persistent connection. */
 
 import type { NodeReport } from '../../../contracts/report/node-report.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Observation } from '../../api/observation.js';
 import type { NodeProcessState } from '../../api/status.js';
 import { connectToNode } from '../../client/connect-to-node.js';
@@ -28,6 +29,8 @@ export class NodeWatch {
     private readonly observe: (observation: Observation) => void,
     /** Called when the connection breaks, since something has happened to the node. */
     private readonly lost: () => void,
+    /** See `Watch.observe`. */
+    private readonly shard?: ShardId,
   ) {}
 
   hasProcessChanged(): boolean {
@@ -72,7 +75,7 @@ export class NodeWatch {
       const closed = (): void => {
         if (!this.isClosed) setImmediate(this.lost);
       };
-      const options = { password: clientPassword(this.record), timeoutMs: ANSWER_MS_MAX };
+      const options = { password: clientPassword(this.record), shard: this.shard, timeoutMs: ANSWER_MS_MAX };
       this.connection = await connectToNode(this.member, options, { closed });
       // `close` found no connection yet, and an open one would keep the process alive.
       if (this.isClosed) this.connection.close();

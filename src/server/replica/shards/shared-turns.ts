@@ -3,7 +3,7 @@
  * one budget of time, and at the end of a turn one write to the disk and one to each peer.
  */
 import type { ShardId } from '../../../contracts/shards/slots.js';
-import type { ReplicaEvent } from '../../../contracts/trace/events.js';
+import { isAboutNode } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { Host } from '../host.js';
@@ -14,8 +14,6 @@ import type { GroupMessage, ReplicaMessage } from '../replica-message.js';
 const TURN_MS = 25;
 /** Every group makes some progress in each turn. */
 const APPLY_MS_MIN = 0.2;
-/** These are the same for all groups, so only the group of all nodes reports them. */
-const NODE_EVENTS: ReadonlySet<ReplicaEvent['type']> = new Set(['nodeStarted', 'peerUp', 'peerDown']);
 
 export class SharedTurns {
   /** Runs in every turn, after the work of the groups. */
@@ -46,9 +44,10 @@ export class SharedTurns {
         intervalMs === this.tickMs ? this.onTick(action) : host.every(intervalMs, action),
       send: (to, message) => this.send(to, message, shard),
       flush: () => {},
+      // What is the same for all groups is reported once, by the group of all nodes.
       record: (event) => {
         if (shard === null) host.record(event);
-        else if (!NODE_EVENTS.has(event.type)) host.record({ ...event, shard });
+        else if (!isAboutNode(event)) host.record({ ...event, shard });
       },
       shares: {
         applyMs: () => Math.max(this.beganMs + APPLY_MS - host.nowMs(), APPLY_MS_MIN),

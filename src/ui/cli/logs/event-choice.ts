@@ -12,7 +12,7 @@ export function isWanted(event: ClusterEvent, types: EventTypes): boolean {
 }
 
 /**
- * The selected events; `events` is in time order. From consecutive samples, only the last of each node is kept, so that
+ * The selected events; `events` is in time order. From consecutive samples, only the last of each replica is kept, so that
  * many writes do not hide the other events.
  */
 export function chooseEvents(events: readonly ClusterEvent[], types: EventTypes): readonly ClusterEvent[] {
@@ -24,16 +24,20 @@ export function chooseEvents(events: readonly ClusterEvent[], types: EventTypes)
       isFollowed.clear();
       return true;
     }
-    const isLast = !isFollowed.has(event.node);
-    isFollowed.add(event.node);
+    const isLast = !isFollowed.has(replicaOf(event));
+    isFollowed.add(replicaOf(event));
     return isLast;
   });
   return chosen.reverse();
 }
 
+function replicaOf({ node, shard }: ClusterEvent): string {
+  return `${node} ${shard}`;
+}
+
 /** The same for a stream: a sample is held back until another event arrives or a second has passed. */
 export class EventSieve {
-  /** The latest sample of each node that has not been shown. */
+  /** The latest sample of each replica that has not been shown. */
   private readonly held = new Map<string, ClusterEvent>();
   private timer: NodeJS.Timeout | undefined;
 
@@ -45,7 +49,7 @@ export class EventSieve {
   add(event: ClusterEvent): void {
     if (!isWanted(event, this.types)) return;
     if (this.types.length === 0 && isSample(event)) {
-      this.held.set(event.node, event);
+      this.held.set(replicaOf(event), event);
       this.timer ??= setTimeout(() => this.release(), SAMPLE_MS);
       return;
     }

@@ -1,6 +1,6 @@
 /** Polls the leader of the session's cluster for the prompt. */
 import type { Clusters } from '../../../cluster/api/clusters.js';
-import type { SeenLeader } from '../session/leader-news.js';
+import { leaderlessShards, type SeenLeader } from '../session/leader-news.js';
 
 const ANSWER_MS_MAX = 300;
 const PERIOD_MS = 1000;
@@ -51,5 +51,5 @@ export class LeaderWatch {
 }
 
 function textOf(seen: SeenLeader | null): string {
-  return seen === null ? '' : `${seen.leader} ${seen.term} ${seen.quorum}`;
+  return seen === null ? '' : `${seen.leader} ${seen.term} ${seen.quorum} ${leaderlessShards(seen).length}`;
 }

@@ -1,10 +1,11 @@
 /** Formats the prompt: the cluster, its leader and its term. */
 
+import { formatCount } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { PromptFacts } from '../session/session.js';
 
-/** For example `default [n1 term 3]> `; ends with a space. */
+/** For example `default [n1 term 3]> ` or `default [16 shards]> `; ends with a space. */
 export function formatPrompt(facts: PromptFacts, paint: Paint): string {
   const { cluster, database, inTransaction } = facts;
   const selected = database === 0 ? '' : ` db ${database}`;
@@ -12,8 +13,14 @@ export function formatPrompt(facts: PromptFacts, paint: Paint): string {
   return `${paint('bold', cluster)} [${leaderText(facts, paint)}]${selected}${transaction}> `;
 }
 
-function leaderText({ engine, exists, leader, quorum, term }: PromptFacts, paint: Paint): string {
+function leaderText({ engine, exists, leader, quorum, shards, term }: PromptFacts, paint: Paint): string {
   if (!exists) return paint('yellow', 'not created');
+  if (shards !== undefined) {
+    const all = formatCount(shards.all, 'shard');
+    return shards.leaderless === 0
+      ? paint('green', all)
+      : paint('red', `${all}, ${shards.leaderless} without a leader`);
+  }
   if (engine !== null && !ENGINES[engine].hasLeader) {
     return quorum ? paint('green', engine) : paint('red', `${engine}, no quorum`);
   }

@@ -1,6 +1,9 @@
 /** Shows the user when a command waits for a leader, and which one it found. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import { listed } from '../../../base/text/count.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
+import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
 
 export interface SeenLeader {
   readonly leader: string | null;
@@ -9,11 +12,19 @@ export interface SeenLeader {
   readonly quorum: boolean;
   /** Null if the cluster does not exist. */
   readonly engine: EngineName | null;
+  /** Present if the cluster has shards. Keys then depend on the leaders of `shards`, not on `leader`. */
+  readonly sharding?: Sharding;
+  readonly shards?: readonly { readonly id: ShardId; readonly leader: string | null }[];
+}
+
+export function leaderlessShards({ shards = [] }: SeenLeader): readonly ShardId[] {
+  return shards.filter(({ leader }) => leader === null).map(({ id }) => id);
 }
 
 /** Shorter waits are not reported. */
 const PATIENCE_MS = 250;
 const POLL_MS = 100;
+const SHARDS_LISTED_MAX = 6;
 
 /** Calls `report` with a sentence for each change until `work` is done. Returns the result of `work`. */
 export async function withLeaderNews<T>(
@@ -49,21 +60,35 @@ class LeaderNews {
     for (let pauseMs = PATIENCE_MS; ; pauseMs = POLL_MS) {
       await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
       if (signal.aborted) return;
-      const { engine, leader } = await this.look();
+      const seen = await this.look();
+      const { engine } = seen;
       // On engines without leaders, the command is not waiting for one.
       if (signal.aborted || (engine !== null && !ENGINES[engine].hasLeader)) return;
-      if (leader === null && !this.isWaiting) this.report('No leader; waiting for one …');
-      this.isWaiting ||= leader === null;
-      if (leader !== null) await this.printNewest();
+      const missing = missingText(seen);
+      if (missing !== null && !this.isWaiting) this.report(missing);
+      this.isWaiting ||= missing !== null;
+      if (missing === null) await this.printNewest();
     }
   }
 
   async printNewest(): Promise<void> {
     if (!this.isWaiting) return;
-    const { leader, term } = await this.look();
-    if (leader === null || !this.isWaiting) return;
+    const seen = await this.look();
+    if (missingText(seen) !== null || !this.isWaiting) return;
     this.isWaiting = false;
     const seconds = ((performance.now() - this.startedMs) / 1000).toFixed(1);
-    this.report(`Found leader ${leader} (term ${term}) after ${seconds} s.`);
+    const { leader, sharding, term } = seen;
+    const found = sharding === undefined ? `leader ${leader} (term ${term})` : 'a leader for every shard';
+    this.report(`Found ${found} after ${seconds} s.`);
   }
+}
+
+/** Null if no leader is missing. */
+function missingText(seen: SeenLeader): string | null {
+  if (seen.sharding === undefined) return seen.leader === null ? 'No leader; waiting for one …' : null;
+  const shards = leaderlessShards(seen).map(String);
+  if (shards.length === 0) return null;
+  if (shards.length === 1) return `No leader for shard ${shards[0]}; its keys wait for one …`;
+  const named = shards.length > SHARDS_LISTED_MAX ? `${shards.length} shards` : `shards ${listed(shards)}`;
+  return `No leader for ${named}; their keys wait for one …`;
 }

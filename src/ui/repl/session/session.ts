@@ -2,11 +2,13 @@
  * A REPL without a terminal: lines in, answers out. It uses neither standard input nor output, so the prompt,
  * batches and the command line of the dashboard can share it.
  */
+
 import type { EngineName } from '../../../contracts/report/engines.js';
 import { type Completion, completeLine } from '../prompt/complete.js';
 import { hintFor } from '../prompt/hint.js';
 import { LeaderWatch, lookForLeader } from '../prompt/leader-watch.js';
 import { existingKeys, lookUpNames } from '../prompt/lookups.js';
+import { leaderlessShards } from './leader-news.js';
 import { type Answer, LineRunner, type RunOptions } from './line-runner.js';
 import type { SessionOptions } from './session-options.js';
 import type { SettingValues } from './settings.js';
@@ -24,6 +26,8 @@ export interface PromptFacts {
   /** Null if there was no leader at the last poll. */
   readonly leader: string | null;
   readonly term: number | null;
+  /** Present if the cluster has shards: their number, and how many had no leader at the last poll. */
+  readonly shards?: { readonly all: number; readonly leaderless: number };
   /** The database chosen with SELECT; 0 by default. */
   readonly database: number;
   /** Between MULTI and EXEC. */
@@ -79,6 +83,9 @@ class Session implements ReplSession {
       quorum: seen?.quorum ?? false,
       leader: seen?.leader ?? null,
       term: seen?.term ?? null,
+      ...(seen?.sharding && {
+        shards: { all: seen.sharding.shards, leaderless: leaderlessShards(seen).length },
+      }),
       database,
       inTransaction,
     };

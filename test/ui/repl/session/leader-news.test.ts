@@ -93,3 +93,25 @@ test('reports nothing under Paxos, which has no leaders', async () => {
   await outcome;
   expect(slow.reported).toEqual([]);
 });
+
+test('with shards, reports their leaders, whether or not the group of all nodes has one', async () => {
+  const waiting = scene();
+  const seen = (leader: string | null): SeenLeader => ({
+    ...waiting.seen,
+    sharding: { shards: 2, replicas: 3, redirects: false },
+    shards: [
+      { id: 0, leader: 'n1' },
+      { id: 1, leader },
+    ],
+  });
+  waiting.seen = seen(null);
+  const { outcome, finish } = waiting.run();
+  await until(() => waiting.reported.length > 0);
+  waiting.seen = seen('n2');
+  finish();
+  await outcome;
+  expect(waiting.reported).toEqual([
+    'No leader for shard 1; its keys wait for one …',
+    expect.stringMatching(/^Found a leader for every shard after /),
+  ]);
+});

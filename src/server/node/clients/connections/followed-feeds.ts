@@ -1,6 +1,8 @@
 /** The feeds that a client follows: events of its node, steps of commands, messages to peers, changes of keys. */
 
 import type { Reply } from '../../../../base/resp/reply.js';
+import type { ShardId } from '../../../../contracts/shards/slots.js';
+import { concernsShard } from '../../../../contracts/trace/events.js';
 import type { StepFeed } from '../../../replica/step-feed.js';
 import type { Watcher } from '../../../replica/watch/watcher.js';
 import type { EventFeed } from '../../event-feed.js';
@@ -22,16 +24,22 @@ export class FollowedFeeds {
     private readonly push: (items: readonly Reply[]) => void,
   ) {}
 
-  followEvents(): void {
-    this.leaveEvents ??= this.server.events.subscribe((event) => this.send('events', event));
+  /** `shard`: null for all events. It replaces that of an earlier call. */
+  followEvents(shard: ShardId | null): void {
+    this.leaveEvents?.();
+    this.leaveEvents = this.server.events.subscribe((event) => {
+      if (concernsShard(event, shard)) this.send('events', event);
+    });
   }
 
   followSteps(): void {
     this.leaveSteps ??= this.server.steps.subscribe((step) => this.send('steps', step));
   }
 
-  followMessages(): void {
-    this.leaveMessages ??= this.server.messages.subscribe((message) => this.send('messages', message));
+  /** `shard`: null for the group of all nodes. It replaces that of an earlier call. */
+  followMessages(shard: ShardId | null): void {
+    this.leaveMessages?.();
+    this.leaveMessages = this.server.messages.subscribe((message) => this.send('messages', message), shard);
   }
 
   stop(): void {

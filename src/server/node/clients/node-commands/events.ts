@@ -1,10 +1,13 @@
 /**
- * EVENTS [COUNT n [NOCOMMITS]] | FOLLOW: the recent events of this node, or all events from now on, as JSON.
+ * EVENTS [COUNT n [NOCOMMITS]] | FOLLOW: the recent events of this node, or all events from now on, as JSON. After `SHARD SELECT id`,
+ * those of other groups are left out, whether or not the node has a replica of the shard yet.
  */
+
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import type { Client } from '../server-context.js';
+import { selectedShard } from '../shards/shard-scope.js';
 
 const DEFAULT_COUNT = 100;
 
@@ -14,7 +17,7 @@ export const events: NodeBehaviour = {
   run: immediately((client, [, subcommand, count = '', option]) => {
     if (subcommand === undefined) return recent(client, DEFAULT_COUNT, true);
     if (upperCase(subcommand) === 'FOLLOW') {
-      client.feeds.followEvents();
+      client.feeds.followEvents(selectedShard(client));
       return OK;
     }
     if (option !== undefined && upperCase(option) !== 'NOCOMMITS') return new ErrorReply('ERR syntax error');
@@ -30,6 +33,6 @@ function countOf(text: BinaryString, reply: (count: number) => Reply): Reply {
 /** Without `withSamples`, advances of the commit index are left out. */
 function recent(client: Client, count: number, withSamples: boolean): Reply {
   return client.server.events
-    .recent(count, withSamples)
+    .recent(count, withSamples, selectedShard(client))
     .map((event) => Buffer.from(JSON.stringify(event), 'utf8').toString('latin1'));
 }

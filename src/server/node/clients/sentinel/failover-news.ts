@@ -24,7 +24,7 @@ export function announceFailovers(server: ServerContext): void {
   const { configuration, events, information } = server;
   let master: MemberAddress | undefined;
   events.subscribe((event) => {
-    if (event.type !== 'leaderChanged') return;
+    if (event.type !== 'leaderChanged' || event.shard !== undefined) return;
     const former = master;
     master = information.members().find(({ id }) => id === event.leader) ?? former;
     if (former === undefined || master === undefined || master.id === former.id) return;

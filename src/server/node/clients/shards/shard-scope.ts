@@ -1,11 +1,18 @@
 /** Which shards the commands of a connection cover if they name no key. */
+
 import { ErrorReply } from '../../../../base/resp/reply.js';
+import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { Engine, Shards } from '../../../replica/engine.js';
 import type { Client } from '../server-context.js';
 
 /** Null in a cluster without shards. */
 export function shardsOf(engine: Engine): Shards | null {
   return engine.kind === 'raft' ? (engine.shards ?? null) : null;
+}
+
+/** Null unless the cluster has shards and the connection has selected one. */
+export function selectedShard({ server, shardScope }: Client): ShardId | null {
+  return shardsOf(server.engine) !== null && typeof shardScope === 'number' ? shardScope : null;
 }
 
 /**
