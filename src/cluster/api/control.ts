@@ -1,6 +1,7 @@
 /** What can be done to nodes that conclave started. */
 
 import { UserError } from '../../base/errors/user-error.js';
+import type { ShardMove } from '../../contracts/shards/placement.js';
 import type { FaultControl } from './faults/fault-control.js';
 import type { ClusterStatus, Leadership } from './status.js';
 import type { OnUpgradeStep, UpgradeResult } from './upgrade.js';
@@ -16,14 +17,18 @@ export interface AddRequest {
   readonly name: string | null;
   /** They receive all data, but do not vote. */
   readonly asLearners: boolean;
+  /** Their share of the replicas of shards, compared with the 1 of other nodes. */
+  readonly weight?: number | undefined;
 }
 
-/** How much of the data a new node has. */
+/** How much of the data a new node has. With shards: how many replicas have moved since the nodes `id` changed. */
 export interface CatchingUp {
   readonly id: string;
   readonly done: number;
   readonly all: number;
-  readonly unit: 'bytes' | 'entries' | 'keys';
+  readonly unit: 'bytes' | 'entries' | 'keys' | 'replicas';
+  /** All that moves, if the unit is `replicas`. */
+  readonly moves?: readonly ShardMove[];
 }
 
 export type OnCatchingUp = (progress: readonly CatchingUp[]) => void;
@@ -108,8 +113,8 @@ export interface Control {
   act(action: NodeAction, selector: string, patience: Patience): Promise<readonly NodeActionResult[]>;
   readonly faults: FaultControl;
   /**
-   * Starts new nodes and returns once they are members. After a failure, they are removed again. For this and the next two,
-   * `timeoutMs` counts only while there is no progress.
+   * Starts new nodes and returns once they are members. After a failure, they are removed again, unless shards are moving to them.
+   * For this and the next two, `timeoutMs` counts only while there is no progress, and replicas have moved when they resolve.
    */
   add(
     request: AddRequest,

@@ -4,9 +4,10 @@ import { shellWord } from '../../base/text/shell-word.js';
 import { clusterOption } from './clusters.js';
 import type { AddRequest } from './control.js';
 
-export function addCommand(cluster: string, { asLearners, count, name }: AddRequest): string {
+export function addCommand(cluster: string, { asLearners, count, name, weight }: AddRequest): string {
   const flags = `${asLearners ? ' --learner' : ''}${name === null ? '' : ` --name ${name}`}`;
-  return `conclave node add${count === 1 ? '' : ` ${count}`}${flags}${clusterOption(cluster)}`;
+  const weighted = weight === undefined ? '' : ` --weight ${weight}`;
+  return `conclave node add${count === 1 ? '' : ` ${count}`}${flags}${weighted}${clusterOption(cluster)}`;
 }
 
 /** `survivor`: null lets the command find the node with the newest data. */

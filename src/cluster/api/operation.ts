@@ -42,7 +42,7 @@ export interface MemberChange extends Intent {
   readonly kind: 'node add' | 'node replace' | 'node remove' | 'node promote' | 'node demote';
   /** New nodes. They may not be members yet, so no client is sent to them. */
   readonly joining: readonly string[];
-  /** The members that it replaces, removes, promotes or demotes. */
+  /** The members that it replaces, removes, promotes or demotes. Of `node add`: new voters that shards are still moving to. */
   readonly nodes: readonly string[];
   /** The words that chose `nodes`. `leader` means another node by the time the command runs again. */
   readonly selector?: string;

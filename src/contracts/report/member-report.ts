@@ -2,7 +2,8 @@
 
 import type { Reply } from '../../base/resp/reply.js';
 import { MEMBER_ROLES } from '../../protocols/consensus/member-change.js';
-import { type Described, listOf, mapOf, numberOrNull, oneOf, text, textOrNull } from './fields.js';
+import { type Described, listOf, mapOf, numberOrNull, oneOf, optional, text, textOrNull } from './fields.js';
+import { fraction } from './shard-report.js';
 
 export const MEMBER_FIELDS = {
   id: text,
@@ -11,6 +12,8 @@ export const MEMBER_FIELDS = {
   host: textOrNull,
   port: numberOrNull,
   peerPort: numberOrNull,
+  /** Only if it was given one, in a cluster with shards. */
+  weight: optional(fraction),
 };
 
 export type MemberReport = Described<typeof MEMBER_FIELDS>;

@@ -19,7 +19,7 @@ export interface ShardSelector {
 }
 
 /** Words that stand where a name could: `bench --at any`, `RAFT PROMOTE n4 REPLACING n3`. */
-const OTHER_WORDS: readonly string[] = ['any', 'replacing'];
+const OTHER_WORDS: readonly string[] = ['any', 'replacing', 'demoting'];
 
 export function isSelectorWord(selector: string): selector is SelectorWord {
   return (SELECTOR_WORDS as readonly string[]).includes(selector);

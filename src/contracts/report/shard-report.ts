@@ -8,12 +8,13 @@ import {
   mapOf,
   number,
   oneOf,
+  optionalNumber,
   text,
   textOrNull,
 } from './fields.js';
 
 /** The numbers of a reply are whole. */
-const fraction: Field<number> = {
+export const fraction: Field<number> = {
   write: (value) => String(value),
   read: (reply) => (typeof reply === 'string' && Number(reply) > 0 ? Number(reply) : undefined),
 };
@@ -38,6 +39,8 @@ const REPLICA_FIELDS = {
   /** The newest placement that the shard has acted on. */
   placementVersion: number,
   dataBytes: number,
+  /** While it sends snapshots to other replicas. */
+  snapshotBytesSent: optionalNumber,
 };
 
 export const SHARDING_FIELDS = {

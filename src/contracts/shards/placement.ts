@@ -11,6 +11,10 @@ import { type ShardId, type Sharding, shardIds } from './slots.js';
 /** A node has at most this much more than its fair share of the replicas, rounded up. */
 const EXCESS = 0.1;
 
+/** The ring of a cluster has tokens in proportion to the weights, and every node builds it. */
+const WEIGHT_MIN = 0.1;
+const WEIGHT_MAX = 10;
+
 /** The nodes of each shard. The first one should lead it. */
 export type ShardPlacement = readonly (readonly NodeId[])[];
 
@@ -24,6 +28,13 @@ export interface ShardMove {
 /** The key whose place on the ring is that of the shard. */
 export function ringKeyOf(shard: ShardId): string {
   return `shard-${shard}`;
+}
+
+/** Completes an error message; null if a node may have this weight. */
+export function reasonAgainstWeight(weight: number): string | null {
+  return weight >= WEIGHT_MIN && weight <= WEIGHT_MAX
+    ? null
+    : `the weight of a node must be a number from ${WEIGHT_MIN} to ${WEIGHT_MAX}`;
 }
 
 /** The voters of a cluster hold the replicas. Its learners only pass requests on. */
@@ -58,6 +69,11 @@ export function movesBetween(before: ShardPlacement, after: ShardPlacement): rea
       return { shard, from, to: nodes.filter((node) => !former.includes(node)) };
     })
     .filter(({ from, to }) => from.length + to.length > 0);
+}
+
+/** A replica that is only added or only given up counts, too. */
+export function replicasMoved(moves: readonly ShardMove[]): number {
+  return moves.reduce((count, { from, to }) => count + Math.max(from.length, to.length), 0);
 }
 
 /**

@@ -5,19 +5,32 @@
 
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
+import type { ShardState } from '../../../contracts/report/shard-state.js';
+import { reasonAgainstWeight } from '../../../contracts/shards/placement.js';
 import { clusterOption, NODES_MAX } from '../../api/clusters.js';
 import type { AddRequest, NodeActionResult } from '../../api/control.js';
+import type { MemberChange } from '../../api/operation.js';
 import { addCommand } from '../../api/operation-commands.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { withOperationLock } from '../processes/operation-lock.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { endOperation, saveOperation } from '../registry/operations.js';
+import { presentRecord } from '../registry/present-record.js';
 import { awaitCaughtUp, whileCatchingUp } from './catching-up.js';
 import { areVoters, joinNodes } from './join-nodes.js';
 import type { MemberOptions } from './member-options.js';
-import { askForMembers, requestChange, requestContext } from './request-change.js';
+import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
+import {
+  askForMembers,
+  leftUnfinished,
+  type RequestContext,
+  requestChange,
+  requestContext,
+} from './request-change.js';
 import { earlierChange, registerVoters } from './save-members.js';
+import { startJoining } from './start-new-nodes.js';
 
-/** Throws a `UserError` after it has removed the new nodes again. */
+/** Throws a `UserError` after it has removed the new nodes again, unless replicas of shards may be moving to them. */
 export function addNodes(
   context: ClusterContext,
   cluster: string,
@@ -28,22 +41,76 @@ export function addNodes(
   return withOperationLock(home, cluster, 'node add', options, async () => {
     const record = requireClusterRecord(home, cluster);
     if (request.asLearners) checkLearners(record);
+    checkWeight(record, request);
     const command = addCommand(cluster, request);
     const earlier = earlierChange(record, (one) => one.command === command);
     if (earlier === undefined) checkSize(record, request.count);
     const change = earlier ?? { kind: 'node add', command, joining: [], nodes: [] };
     const asked = requestContext(home, record, options);
+    if (change.nodes.length > 0) return continueMoves(context, asked, change, options);
     const known = await askForMembers(asked);
-    return joinNodes(context, asked, known, { ...request, change }, async (scene, ids) => {
+    const before = request.asLearners ? [] : await requireShardMajorities(asked);
+    const movesReplicas = before.length > 0;
+    const added = await joinNodes(context, asked, known, { ...request, change }, async (scene, ids) => {
       if (request.asLearners) await awaitCaughtUp(scene, ids, options.onProgress);
       else if (!areVoters(known, ids)) {
         await whileCatchingUp(scene, ids, options.onProgress, (watched) =>
           requestChange(watched, ['PROMOTE', ...ids], (members) => areVoters(members, ids)),
         );
       }
+      if (movesReplicas) saveOperation(home, scene.record, { ...change, joining: [], nodes: ids });
       registerVoters(home, scene.record, ids, !request.asLearners);
     });
+    if (movesReplicas)
+      await finishMoves(asked, { ...change, nodes: added.map(({ id }) => id) }, before, options);
+    return added;
   });
+}
+
+/** An earlier command has given the new nodes their vote. Some may have been removed or demoted since. */
+async function continueMoves(
+  context: ClusterContext,
+  asked: RequestContext,
+  change: MemberChange,
+  options: MemberOptions,
+): Promise<readonly NodeActionResult[]> {
+  const { home, record } = asked;
+  const ids = change.nodes.filter((id) => record.members.some((member) => member.id === id));
+  const started = ids.length === 0 ? [] : await startJoining(context, asked, ids);
+  const known = await askForMembers(asked);
+  registerVoters(
+    home,
+    record,
+    ids.filter((id) => areVoters(known, [id])),
+    true,
+  );
+  await finishMoves(asked, change, await requireShardMajorities(asked), options);
+  return started.map((node) => ({ ...node, outcome: 'added' }));
+}
+
+async function finishMoves(
+  asked: RequestContext,
+  change: MemberChange,
+  before: readonly ShardState[],
+  { onProgress }: MemberOptions,
+): Promise<void> {
+  const record = presentRecord(asked.home, asked.record);
+  try {
+    await awaitMoves({ ...asked, record }, before, change.nodes, onProgress);
+  } catch (error) {
+    throw leftUnfinished(error, change);
+  }
+  endOperation(asked.home, record, change);
+}
+
+function checkWeight({ name, sharding }: ClusterRecord, { weight }: AddRequest): void {
+  if (weight === undefined) return;
+  if (sharding === undefined) {
+    const message = `A weight needs shards: every node of "${name}" has every key.`;
+    throw usageError('BAD_WEIGHT', message, 'Leave out --weight.');
+  }
+  const reason = reasonAgainstWeight(weight);
+  if (reason !== null) throw usageError('BAD_WEIGHT', `Cannot add a node: ${reason}.`, 'Example: --weight 2');
 }
 
 /** The nodes of a cluster share one machine. */

@@ -6,11 +6,11 @@ import { durationText } from '../../../base/text/duration.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { CatchingUp, OnCatchingUp } from '../../api/control.js';
-import type { NodeProcessState } from '../../api/status.js';
 import { joiningOf } from '../registry/cluster-record.js';
 import { lastFatalLine } from '../state/can-start.js';
 import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
 import { type RequestContext, stalledHint } from './request-change.js';
+import { hasEnded } from './stuck-shards.js';
 
 const POLL_MS = 200;
 const ANSWER_MS_MAX = 500;
@@ -29,7 +29,7 @@ export async function whileCatchingUp<T>(
   const lost = new AbortController();
   const signal = AbortSignal.any([lost.signal, ...(context.signal === undefined ? [] : [context.signal])]);
   const look = (nodes: readonly ObservedNode[]): void => {
-    const ended = nodes.find(({ member, process }) => ids.includes(member.id) && hasEnded(process));
+    const ended = nodes.find((node) => ids.includes(node.member.id) && hasEnded(node));
     if (ended !== undefined) lost.abort(endedError(context, ended));
   };
   // The cluster notices only after a while that a node has exited, and may give it a vote until then.
@@ -45,10 +45,6 @@ export async function whileCatchingUp<T>(
     done.abort();
     await watching;
   }
-}
-
-function hasEnded(process: NodeProcessState): boolean {
-  return process === 'crashed' || process === 'stopped';
 }
 
 function endedError({ home, record }: RequestContext, { member: { id }, process }: ObservedNode): UserError {

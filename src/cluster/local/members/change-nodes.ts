@@ -12,9 +12,16 @@ import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
 import { endOperation, saveOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
-import { areRemoved, areVoters } from './join-nodes.js';
+import { areLearners, areRemoved, areVoters } from './join-nodes.js';
 import type { MemberOptions } from './member-options.js';
-import { askForMembers, leftUnfinished, requestChange, requestContext } from './request-change.js';
+import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
+import {
+  askForMembers,
+  leftUnfinished,
+  type RequestContext,
+  requestChange,
+  requestContext,
+} from './request-change.js';
 import { earlierChange, forgetMembers, registerVoters } from './save-members.js';
 
 interface Procedure {
@@ -47,8 +54,7 @@ const PROCEDURES: Readonly<Record<MemberAction, Procedure>> = {
   demote: {
     outcome: 'demoted',
     already: 'was already a learner',
-    isDone: (members, ids) =>
-      ids.every((id) => members.some((one) => one.id === id && one.role === 'learner')),
+    isDone: areLearners,
     finish: ({ home }, record, ids) => void registerVoters(home, record, ids, false),
   },
 };
@@ -81,11 +87,8 @@ export function changeNodes(
     saveOperation(home, record, change);
     try {
       if (action !== 'promote') requireVoterLeft(record, known, due);
-      if (due.length > 0) {
-        await whileCatchingUp(scene, action === 'promote' ? due : [], options.onProgress, (watched) =>
-          requestChange(watched, [action.toUpperCase(), ...due], (members) => isDone(members, due)),
-        );
-      }
+      if (record.sharding === undefined) await request(scene, action, due, options);
+      else await changeWithShards(scene, action, known, ids, options);
     } catch (error) {
       const isRefused = error instanceof UserError && error.code === 'CHANGE_REFUSED';
       if (scene.sent.size > 0 || (earlier !== undefined && !isRefused)) throw leftUnfinished(error, change);
@@ -100,6 +103,41 @@ export function changeNodes(
     for (const ended of [...overruled, change]) endOperation(home, record, ended);
     return ids.map((id) => ({ id, outcome: due.includes(id) ? outcome : already, pid: null }));
   });
+}
+
+async function request(
+  scene: RequestContext,
+  action: MemberAction,
+  due: readonly string[],
+  { onProgress }: MemberOptions,
+): Promise<void> {
+  if (due.length === 0) return;
+  const { isDone } = PROCEDURES[action];
+  await whileCatchingUp(scene, action === 'promote' ? due : [], onProgress, (watched) =>
+    requestChange(watched, [action.toUpperCase(), ...due], (members) => isDone(members, due)),
+  );
+}
+
+/** Replicas follow the votes. So a node loses its vote first, and is removed once they have left it. */
+async function changeWithShards(
+  scene: RequestContext,
+  action: MemberAction,
+  known: readonly MemberReport[],
+  ids: readonly string[],
+  options: MemberOptions,
+): Promise<void> {
+  const members = action === 'remove' ? ids.filter((id) => !areRemoved(known, [id])) : ids;
+  if (members.length === 0) return;
+  const before = await requireShardMajorities(scene);
+  const vote = action === 'promote' ? 'promote' : 'demote';
+  const due = members.filter((id) => !PROCEDURES[vote].isDone(known, [id]));
+  await request(scene, vote, due, options);
+  registerVoters(scene.home, scene.record, members, vote === 'promote');
+  const hasReplicas = before.some(({ replicas }) => replicas.some((id) => members.includes(id)));
+  // A node without replicas can leave although others are stuck.
+  if (action !== 'remove' || due.length > 0 || hasReplicas)
+    await awaitMoves(scene, before, members, options.onProgress);
+  if (action === 'remove') await request(scene, action, members, options);
 }
 
 /** A client may have added members that have no process here. They can be changed like all others. */

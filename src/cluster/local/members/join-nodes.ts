@@ -17,7 +17,7 @@ import { ROLLBACK_GRACE_MS, startJoining, startNewNodes } from './start-new-node
 const ROLLBACK_MS_MAX = 3000;
 
 /** `change` has new nodes already if an earlier command began it. */
-interface Join extends Pick<AddRequest, 'count' | 'name'> {
+interface Join extends Pick<AddRequest, 'count' | 'name' | 'weight'> {
   readonly change: MemberChange;
 }
 
@@ -29,7 +29,7 @@ export async function joinNodes(
   context: ClusterContext,
   asked: RequestContext,
   known: readonly MemberReport[],
-  { change, count, name }: Join,
+  { change, count, name, weight }: Join,
   complete: (scene: RequestContext, ids: readonly string[]) => Promise<void>,
 ): Promise<readonly NodeActionResult[]> {
   const { home, sent } = asked;
@@ -46,8 +46,9 @@ export async function joinNodes(
     const words = record.members
       .filter(({ id }) => names.includes(id) && !areMembers(known, [id]))
       .flatMap((one) => [one.id, one.host, `${one.clientPort}`, `${one.peerPort}`]);
+    const weighted = weight === undefined ? [] : ['WEIGHT', `${weight}`];
     if (words.length > 0)
-      await requestChange(scene, ['ADD', ...words], (members) => areMembers(members, names));
+      await requestChange(scene, ['ADD', ...words, ...weighted], (members) => areMembers(members, names));
     await complete(scene, names);
     return started.map((node) => ({ ...node, outcome: 'added' }));
   } catch (error) {
@@ -56,7 +57,10 @@ export async function joinNodes(
       sent.has('PROMOTE') ||
       sent.has('REMOVE') ||
       !known.some((one) => one.id === id && (one.role === 'voter' || one.role === 'learner'));
-    if (change.nodes.some(mayHaveLeft)) throw leftUnfinished(error, change);
+    // Replicas begin to move with the vote, and moving them back may take as long.
+    const mayHaveReplicas =
+      record.sharding !== undefined && (sent.has('PROMOTE') || names.some((id) => areVoters(known, [id])));
+    if (mayHaveReplicas || change.nodes.some(mayHaveLeft)) throw leftUnfinished(error, change);
     // Nodes that may have their vote keep running: the cluster may need them.
     if (!(await leaveCluster(home, record, names))) throw stillListed(error, record, names, change);
     await discard(scene, names);
@@ -75,6 +79,10 @@ function areMembers(members: readonly MemberReport[], ids: readonly string[]): b
 
 export function areVoters(members: readonly MemberReport[], ids: readonly string[]): boolean {
   return ids.every((id) => members.some((one) => one.id === id && one.role === 'voter'));
+}
+
+export function areLearners(members: readonly MemberReport[], ids: readonly string[]): boolean {
+  return ids.every((id) => members.some((one) => one.id === id && one.role === 'learner'));
 }
 
 export function areRemoved(members: readonly MemberReport[], ids: readonly string[]): boolean {

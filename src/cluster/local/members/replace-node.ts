@@ -5,6 +5,7 @@
 
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import type { MemberReport } from '../../../contracts/report/member-report.js';
+import type { ShardState } from '../../../contracts/report/shard-state.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
@@ -15,9 +16,10 @@ import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
 import { endOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
-import { areRemoved, areVoters, joinNodes } from './join-nodes.js';
+import { areLearners, areRemoved, areVoters, joinNodes } from './join-nodes.js';
 import type { MemberOptions } from './member-options.js';
-import { askForMembers, requestChange, requestContext } from './request-change.js';
+import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
+import { askForMembers, type RequestContext, requestChange, requestContext } from './request-change.js';
 import { earlierChange, forgetMembers, registerVoters, setNodeAside } from './save-members.js';
 
 /** After a failure, the new node is removed again, unless it may have taken the place of the old one. */
@@ -49,17 +51,14 @@ export function replaceNode(
       nodes: [former],
       asLearners: roleOf(record, known, former) === 'learner',
     };
-    const { asLearners } = change;
-    const added = await joinNodes(context, asked, known, { count: 1, name, change }, async (scene, ids) => {
-      const hasRole = (now: readonly MemberReport[]): boolean => asLearners || areVoters(now, ids);
-      const isDone = (now: readonly MemberReport[]): boolean => hasRole(now) && areRemoved(now, [former]);
-      const replacing = areRemoved(known, [former]) ? [] : ['REPLACING', former];
-      const words = hasRole(known) ? ['REMOVE', former] : ['PROMOTE', ...ids, ...replacing];
-      if (!isDone(known))
-        await whileCatchingUp(scene, ids, options.onProgress, (watched) =>
-          requestChange(watched, words, isDone),
-        );
-      registerVoters(home, scene.record, ids, !asLearners);
+    const { asLearners = false } = change;
+    const before = await requireShardMajorities(asked);
+    const weight = known.find(({ id }) => id === former)?.weight ?? undefined;
+    const added = await joinNodes(context, asked, known, { count: 1, name, weight, change }, (scene, ids) => {
+      const exchange = { former, ids, known, asLearners };
+      return record.sharding === undefined || asLearners
+        ? exchangeAtOnce(scene, exchange, options)
+        : exchangeReplicas(scene, exchange, before, options);
     });
     // A voter without its data would look like a loss.
     registerVoters(home, record, [former], false);
@@ -71,6 +70,49 @@ export function replaceNode(
       { id: former, outcome: 'removed', pid: null, ...(setAside === null ? {} : { setAside }) },
     ];
   });
+}
+
+interface Exchange {
+  readonly former: string;
+  /** The new node, which is a member already. */
+  readonly ids: readonly string[];
+  /** The members when this command began. */
+  readonly known: readonly MemberReport[];
+  readonly asLearners: boolean;
+}
+
+async function exchangeAtOnce(
+  scene: RequestContext,
+  { asLearners, former, ids, known }: Exchange,
+  { onProgress }: MemberOptions,
+): Promise<void> {
+  const hasRole = (now: readonly MemberReport[]): boolean => asLearners || areVoters(now, ids);
+  const isDone = (now: readonly MemberReport[]): boolean => hasRole(now) && areRemoved(now, [former]);
+  const replacing = areRemoved(known, [former]) ? [] : ['REPLACING', former];
+  const words = hasRole(known) ? ['REMOVE', former] : ['PROMOTE', ...ids, ...replacing];
+  if (!isDone(known))
+    await whileCatchingUp(scene, ids, onProgress, (watched) => requestChange(watched, words, isDone));
+  registerVoters(scene.home, scene.record, ids, !asLearners);
+}
+
+/** Both votes change in one step, so the replicas move only once. The old node can be removed when they have left it. */
+async function exchangeReplicas(
+  scene: RequestContext,
+  { former, ids, known }: Exchange,
+  before: readonly ShardState[],
+  { onProgress }: MemberOptions,
+): Promise<void> {
+  const isGone = (now: readonly MemberReport[]): boolean => areRemoved(now, [former]);
+  const hasNoVote = (now: readonly MemberReport[]): boolean => isGone(now) || areLearners(now, [former]);
+  const isDone = (now: readonly MemberReport[]): boolean => areVoters(now, ids) && hasNoVote(now);
+  const demoting = hasNoVote(known) ? [] : ['DEMOTING', former];
+  const words = areVoters(known, ids) ? ['DEMOTE', former] : ['PROMOTE', ...ids, ...demoting];
+  if (!isDone(known))
+    await whileCatchingUp(scene, ids, onProgress, (watched) => requestChange(watched, words, isDone));
+  registerVoters(scene.home, scene.record, ids, true);
+  registerVoters(scene.home, scene.record, [former], false);
+  await awaitMoves(scene, before, ids, onProgress);
+  if (!isGone(known)) await requestChange(scene, ['REMOVE', former], isGone);
 }
 
 /** Throws if the node is not a member: then it has no place that another one could take. */

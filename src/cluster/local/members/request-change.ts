@@ -183,7 +183,10 @@ async function timeoutError(context: RequestContext, reason: string): Promise<Us
 }
 
 /** A change may need a node or a link that the present majority can do without. */
-export function stalledHint({ home, record }: RequestContext, nodes: readonly ObservedNode[]): string {
+export function stalledHint(
+  { home, record }: Pick<RequestContext, 'home' | 'record'>,
+  nodes: readonly ObservedNode[],
+): string {
   const groups = groupTroubles(nodes);
   if (groups.length > 0) return describeProblem(home, record, groups).hint;
   return reportsOf(nodes).some(({ faults }) => faults.length > 0)

@@ -79,7 +79,7 @@ export function setNodeAside(home: Home, record: ClusterRecord, id: string): str
   return place;
 }
 
-/** A change ends with its last new node. */
+/** A change ends with its last new node, unless replicas still have to move to them. */
 function withoutJoining(
   { operations = [] }: ClusterRecord,
   ids: readonly string[],
@@ -87,6 +87,7 @@ function withoutJoining(
 ): readonly SavedOperation[] {
   return operations.flatMap((one): readonly SavedOperation[] => {
     if (!('joining' in one) || !kinds.includes(one.kind)) return [one];
+    if (one.kind === 'node add' && one.nodes.length > 0) return [one];
     const joining = without(one.joining, ids);
     return joining.length === 0 ? [] : [{ ...one, joining }];
   });

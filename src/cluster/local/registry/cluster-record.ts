@@ -95,7 +95,7 @@ export function isBeingChanged({ operations = [] }: ClusterRecord, id: string): 
       'joining' in one &&
       one.kind !== 'node promote' &&
       one.kind !== 'node demote' &&
-      [...one.joining, ...one.nodes].includes(id),
+      [...one.joining, ...(one.kind === 'node add' ? [] : one.nodes)].includes(id),
   );
 }
 

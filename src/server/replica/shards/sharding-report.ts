@@ -40,5 +40,6 @@ function replicaReport(shard: ShardId, { core, engine }: RaftReplica): ReplicaRe
     isCommitted: configuration === core.committedConfiguration,
     placementVersion: versionOf(configuration),
     dataBytes: engine.memory.dataBytes,
+    snapshotBytesSent: core.snapshotsSent().reduce((bytes, { sentBytes }) => bytes + sentBytes, 0) || null,
   };
 }

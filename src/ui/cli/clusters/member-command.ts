@@ -1,8 +1,11 @@
 /** The base of commands that change the members of a cluster, such as `node add`. */
+import { formatCount } from '../../../base/text/count.js';
 import { controlOf } from '../../../cluster/api/backend.js';
 import type { Control, NodeActionResult, OnCatchingUp, Patience } from '../../../cluster/api/control.js';
+import { replicasMoved, type ShardMove } from '../../../contracts/shards/placement.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { catchingUpText } from './catching-up-text.js';
+import { movesTable } from './moves-text.js';
 import type { NodeActionOutput } from './node-action-command.js';
 
 export abstract class MemberCommand extends BaseCommand {
@@ -19,7 +22,9 @@ export abstract class MemberCommand extends BaseCommand {
     const control = controlOf(backend);
     const timeoutMs = this.timeoutMs(flags);
     const progress = this.progress();
+    let moves: readonly ShardMove[] = [];
     const onProgress: OnCatchingUp = (nodes) => {
+      moves = nodes[0]?.moves ?? moves;
       if (nodes.length > 0) progress.update(catchingUpText(nodes));
     };
     try {
@@ -31,7 +36,10 @@ export abstract class MemberCommand extends BaseCommand {
         this.print(`${id} ${outcome}${pid === null ? '' : ` (pid ${pid})`}\n`);
         if (setAside !== undefined) this.remark(`Its data was set aside in ${setAside}\n`);
       }
-      return { cluster: backend.name, nodes };
+      if (backend.sharding === null) return { cluster: backend.name, nodes };
+      if (moves.length > 0)
+        this.print(`\n${formatCount(replicasMoved(moves), 'replica')} moved\n${movesTable(moves)}`);
+      return { cluster: backend.name, nodes, moves };
     } finally {
       progress.clear();
     }

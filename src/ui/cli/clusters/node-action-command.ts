@@ -3,6 +3,7 @@ import { string } from '@oclif/core/args';
 import { controlOf } from '../../../cluster/api/backend.js';
 import type { NodeAction, NodeActionResult } from '../../../cluster/api/control.js';
 import { SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
+import type { ShardMove } from '../../../contracts/shards/placement.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { formatFailures } from './failures-text.js';
 
@@ -11,6 +12,8 @@ const SELECTOR_HELP = `Nodes such as n1 or n1,n3, or one of ${SELECTOR_WORDS.joi
 export interface NodeActionOutput {
   readonly cluster: string;
   readonly nodes: readonly NodeActionResult[];
+  /** Present after a change of the members of a cluster with shards. */
+  readonly moves?: readonly ShardMove[];
 }
 
 export abstract class NodeActionCommand extends BaseCommand {

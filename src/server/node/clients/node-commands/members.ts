@@ -9,6 +9,7 @@ import type { EngineName } from '../../../../contracts/report/engines.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
 import { MEMBER_FIELDS } from '../../../../contracts/report/member-report.js';
 import { reasonAgainstName } from '../../../../contracts/report/node-names.js';
+import { reasonAgainstWeight } from '../../../../contracts/shards/placement.js';
 import { type MemberChange, memberRole, NO_CHANGE } from '../../../../protocols/consensus/member-change.js';
 import { membersOf } from '../../../../protocols/consensus/quorum.js';
 import type { Configuration, MemberAddress } from '../../../../protocols/consensus/types.js';
@@ -18,8 +19,8 @@ import { SYNTAX_ERROR } from '../../../store/errors.js';
 /** For `RAFT HELP`, `PAXOS HELP` and `ETCD HELP`. */
 export const MEMBER_HELP: Readonly<Record<EngineName, readonly string[]>> = {
   raft: [
-    'RAFT ADD node host port peer-port [node host port peer-port ...]: add nodes that receive the data, but do not vote.',
-    'RAFT PROMOTE node [node ...] [REPLACING node [node ...]]: give nodes a vote, and remove others in the same step.',
+    'RAFT ADD node host port peer-port [node host port peer-port ...] [WEIGHT weight]: add nodes that receive the data, but do not vote. A weight needs shards.',
+    'RAFT PROMOTE node [node ...] [REPLACING|DEMOTING node [node ...]]: give nodes a vote, and remove or demote others in the same step.',
     'RAFT DEMOTE node [node ...]: take away the vote of nodes, which still receive the data.',
     'RAFT REMOVE node [node ...]: remove nodes for good.',
     'RAFT MEMBERS: the members with their roles and addresses, and the names of former members.',
@@ -62,7 +63,7 @@ function parseChange(
 ): MemberChange | ErrorReply | undefined {
   switch (subcommand) {
     case 'ADD':
-      return parseAddition(names, [...membersOf(configuration), ...configuration.removed]);
+      return parseWeightedAddition(names, configuration);
     case 'PROMOTE':
       return parsePromotion(names);
     case 'DEMOTE':
@@ -76,10 +77,32 @@ function parseChange(
 
 /** Both lists need a node: a replacement without a successor would only remove. */
 function parsePromotion(names: readonly BinaryString[]): MemberChange | ErrorReply {
-  const end = names.findIndex((name) => upperCase(name) === 'REPLACING');
+  const end = names.findIndex((name) => ['REPLACING', 'DEMOTING'].includes(upperCase(name)));
   if (end < 0) return { ...NO_CHANGE, promote: names };
-  const [promote, remove] = [names.slice(0, end), names.slice(end + 1)];
-  return promote.length === 0 || remove.length === 0 ? SYNTAX_ERROR : { ...NO_CHANGE, promote, remove };
+  const [promote, others] = [names.slice(0, end), names.slice(end + 1)];
+  if (promote.length === 0 || others.length === 0) return SYNTAX_ERROR;
+  const isDemoting = upperCase(names[end] ?? '') === 'DEMOTING';
+  return { ...NO_CHANGE, promote, ...(isDemoting ? { demote: others } : { remove: others }) };
+}
+
+function parseWeightedAddition(
+  words: readonly BinaryString[],
+  configuration: Configuration,
+): MemberChange | ErrorReply {
+  const { placement, removed } = configuration;
+  const hasWeight = words.length % ADDRESS_ARGUMENTS === 2 && upperCase(words.at(-2) ?? '') === 'WEIGHT';
+  const change = parseAddition(hasWeight ? words.slice(0, -2) : words, [
+    ...membersOf(configuration),
+    ...removed,
+  ]);
+  if (!hasWeight || change instanceof ErrorReply) return change;
+  if (placement === undefined)
+    return new ErrorReply('ERR a weight needs shards: here, every node has every key');
+  const weight = Number(words.at(-1));
+  const reason = reasonAgainstWeight(weight);
+  if (reason !== null) return new ErrorReply(`ERR ${reason}`);
+  const weights = Object.fromEntries(change.add.map(({ id }) => [id, weight]));
+  return { ...change, placement: { ...placement, weights } };
 }
 
 /** `taken`: the names of all present and former members. */
@@ -114,7 +137,8 @@ function isPort(text: BinaryString): boolean {
 }
 
 function describeMembers(configuration: Configuration): Reply {
-  const { addresses, removed } = configuration;
+  const { addresses, placement, removed } = configuration;
+  const weights = new Map(Object.entries(placement?.weights ?? {}));
   return [...membersOf(configuration), ...removed].map((id) => {
     const address = addresses.find((one) => one.id === id);
     return writeFields(MEMBER_FIELDS, {
@@ -123,6 +147,7 @@ function describeMembers(configuration: Configuration): Reply {
       host: address?.host ?? null,
       port: address?.clientPort ?? null,
       peerPort: address?.peerPort ?? null,
+      weight: weights.get(id) ?? null,
     });
   });
 }

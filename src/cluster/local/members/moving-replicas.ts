@@ -1,0 +1,130 @@
+/**
+ * Watches how the replicas of shards follow a change of the voters. The leaders of the shards move them by themselves, so a move
+ * needs no command to go on, and any later command can wait for its end.
+ */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UserError } from '../../../base/errors/user-error.js';
+import { durationText } from '../../../base/text/duration.js';
+import { newestSharding, type ShardState } from '../../../contracts/report/shard-state.js';
+import { movesBetween, replicasMoved, type ShardMove } from '../../../contracts/shards/placement.js';
+import type { OnCatchingUp } from '../../api/control.js';
+import { type ObservedNode, reportsOf } from '../state/observed-node.js';
+import { observeShards } from '../state/shard-status.js';
+import { electoratesAmong, isIsolated, observeNodes } from '../state/status.js';
+import type { ProgressDeadline } from './progress-deadline.js';
+import { type RequestContext, stalledHint } from './request-change.js';
+import { describeStuck, isBlocked, isStopped } from './stuck-shards.js';
+
+const POLL_MS = 100;
+const ANSWER_MS_MAX = 1000;
+
+/**
+ * The shards, once each has a majority; none for a cluster without shards. One that has none could not leave its nodes, and must
+ * not lose them. Throws `NO_QUORUM`.
+ */
+export async function requireShardMajorities(context: RequestContext): Promise<readonly ShardState[]> {
+  const { deadline, home, record, signal } = context;
+  if (record.sharding === undefined) return [];
+  for (;;) {
+    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+    const shards = observeShards(record, nodes);
+    const lacking = shards.filter(({ quorum }) => !quorum);
+    if (lacking.length === 0) return shards;
+    const stopped = lacking.filter((shard) => isStopped(shard, nodes));
+    if (stopped.length > 0 || deadline.isOver) {
+      const { hint, problem } = describeStuck(
+        { home, record, nodes },
+        stopped.length > 0 ? stopped : lacking,
+      );
+      throw new UserError(
+        'NO_QUORUM',
+        `The members of "${record.name}" cannot change while ${problem}.`,
+        hint,
+      );
+    }
+    await sleep(POLL_MS, undefined, { signal });
+  }
+}
+
+/**
+ * Resolves once every shard is where the present voters place it. `before`: the shards before the change, from which the moves
+ * are counted. `ids`: the nodes that changed. Throws `NODE_ENDED` if only nodes that are down could help, and `TIMEOUT`.
+ */
+export async function awaitMoves(
+  context: RequestContext,
+  before: readonly ShardState[],
+  ids: readonly string[],
+  onProgress: OnCatchingUp,
+): Promise<void> {
+  const { deadline, home, record, signal } = context;
+  if (record.sharding === undefined) return;
+  deadline.advance('placement', 1);
+  for (;;) {
+    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+    // A node that is cut off cannot learn that it may delete its copy.
+    const shards = observeShards(
+      record,
+      nodes.filter((node) => !isIsolated(node, nodes)),
+    );
+    const pending = knowsPlacement(nodes) ? shards.filter(({ isSettled }) => !isSettled) : null;
+    if (pending !== null) {
+      const moves = movesTo(before, shards);
+      const all = replicasMoved(moves);
+      const done = Math.max(all - replicasMoved(movesTo(shards, shards)), 0);
+      onProgress([{ id: ids.join(), done, all, unit: 'replicas', moves }]);
+      if (pending.length === 0) return;
+      deadline.advance('replicas', done + shards.length - pending.length);
+      for (const shard of pending) noteProgress(deadline, shard);
+    }
+    if (pending?.every((shard) => isBlocked(shard, nodes))) {
+      const { hint, problem } = describeStuck({ home, record, nodes }, pending);
+      throw new UserError('NODE_ENDED', `Not all replicas can move, because ${problem}.`, hint);
+    }
+    if (deadline.isOver) throw stalledError(context, nodes, pending);
+    await sleep(POLL_MS, undefined, { signal });
+  }
+}
+
+function movesTo(from: readonly ShardState[], to: readonly ShardState[]): readonly ShardMove[] {
+  return movesBetween(
+    from.map(({ replicas }) => replicas),
+    to.map(({ planned }) => planned),
+  );
+}
+
+/** If the leader is lost right after a change, the others may not know yet that it is committed. */
+function knowsPlacement(nodes: readonly ObservedNode[]): boolean {
+  const sharding = newestSharding(reportsOf(nodes).filter((report) => report.engine === 'raft'));
+  const [voters] = electoratesAmong(nodes);
+  return (
+    sharding?.holders.length === voters.length && sharding.holders.every(({ name }) => voters.includes(name))
+  );
+}
+
+/** A large shard takes long, so what its new replicas receive counts, too. */
+function noteProgress(deadline: ProgressDeadline, { id, learners, reports }: ShardState): void {
+  for (const [node, { lastLogIndex, snapshotBytesSent }] of reports) {
+    if (learners.includes(node)) deadline.advance(`${id} ${node} entries`, lastLogIndex);
+    deadline.advance(`${id} ${node} bytes`, snapshotBytesSent ?? 0);
+  }
+}
+
+function stalledError(
+  context: RequestContext,
+  nodes: readonly ObservedNode[],
+  pending: readonly ShardState[] | null,
+): UserError {
+  const { hint, problem } =
+    pending === null
+      ? {
+          problem: 'no node that answers knows the new voters to be committed',
+          hint: stalledHint(context, nodes),
+        }
+      : describeStuck({ ...context, nodes }, pending);
+  return new UserError(
+    'TIMEOUT',
+    `No progress for ${durationText(context.deadline.timeoutMs)}: ${problem}.`,
+    hint,
+  );
+}

@@ -1,0 +1,110 @@
+/** Why a shard does not serve or does not reach its planned nodes, and what helps. */
+
+import type { ShardState } from '../../../contracts/report/shard-state.js';
+import { clusterOption } from '../../api/clusters.js';
+import { recoverCommand } from '../../api/operation-commands.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { canStart } from '../state/can-start.js';
+import type { ObservedNode } from '../state/observed-node.js';
+import { type Diagnosis, describeTroubles, groupTroubles, remediesFor } from '../state/trouble.js';
+import { stalledHint } from './request-change.js';
+
+export interface ShardScene {
+  readonly home: Home;
+  readonly record: ClusterRecord;
+  readonly nodes: readonly ObservedNode[];
+}
+
+export function hasEnded({ process }: ObservedNode): boolean {
+  return process === 'crashed' || process === 'stopped';
+}
+
+/** Whether too many of its replicas are down. Waiting is of no use then: no command can start them until this one ends. */
+export function isStopped(
+  { electorates, quorum, reports }: ShardState,
+  nodes: readonly ObservedNode[],
+): boolean {
+  const down = nodes.filter(hasEnded).map(({ member }) => member.id);
+  if (quorum || down.length === 0) return false;
+  if (reports.size === 0) return nodes.every((node) => node.report !== null || hasEnded(node));
+  return electorates.some((voters) => 2 * voters.filter((id) => down.includes(id)).length >= voters.length);
+}
+
+/** Whether it is stopped, or has to move to a node that is down. */
+export function isBlocked(shard: ShardState, nodes: readonly ObservedNode[]): boolean {
+  const awaited = awaitedBy(shard);
+  return isStopped(shard, nodes) || nodes.some((node) => hasEnded(node) && awaited.includes(node.member.id));
+}
+
+/** Describes the first of `shards`, which must not be empty, and counts the others. */
+export function describeStuck(scene: ShardScene, shards: readonly ShardState[]): Diagnosis {
+  const [shard, ...others] = [...shards].sort((one, other) => Number(one.quorum) - Number(other.quorum));
+  if (shard === undefined) throw new Error('No shard is stuck.');
+  const { hint, problem } = shard.quorum ? describeMove(scene, shard) : describeNoMajority(scene, shard);
+  const rest = others.length === 1 ? '1 other shard waits' : `${others.length} other shards wait`;
+  return { hint, problem: others.length === 0 ? problem : `${problem} (${rest}, too)` };
+}
+
+function awaitedBy({ planned, replicas }: ShardState): readonly string[] {
+  return planned.filter((id) => !replicas.includes(id));
+}
+
+function describeNoMajority(scene: ShardScene, { id, replicas, reports }: ShardState): Diagnosis {
+  const { home, nodes, record } = scene;
+  // If no replica answers, any silent node may have one.
+  const suspects = nodes.filter(({ member }) => reports.size === 0 || replicas.includes(member.id));
+  const groups = groupTroubles(nodes, suspects);
+  const recovering = replicas.filter((node) => reports.get(node)?.isRecovering === true);
+  const reasons = [
+    ...(groups.length === 0 ? [] : [describeTroubles(groups)]),
+    ...(recovering.length === 0 ? [] : [`it is recovering on ${recovering.join(', ')}`]),
+  ];
+  const lost = suspects.filter((node) => hasEnded(node) && !canStart(home, record, node.member.id));
+  const remedies = remediesFor(
+    record,
+    groupTroubles(
+      nodes,
+      suspects.filter((node) => !lost.includes(node)),
+    ),
+  );
+  const recover = recoverCommand(record.name, null);
+  const names = lost.map(({ member }) => member.id).join(', ');
+  return {
+    problem: `shard ${id} has no majority${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}`,
+    hint:
+      remedies.length === 0 && lost.length > 0
+        ? `Restore the data of ${names} as it was left. If it is lost for good, continue with what the others have: ${recover}`
+        : remedies.length > 0
+          ? `Run: ${remedies.join(' ; ')}`
+          : stalledHint(scene, nodes),
+  };
+}
+
+function describeMove(scene: ShardScene, shard: ShardState): Diagnosis {
+  const { home, nodes, record } = scene;
+  const awaited = nodes.filter(({ member }) => awaitedBy(shard).includes(member.id));
+  const groups = groupTroubles(nodes, awaited);
+  if (groups.length === 0) return { problem: describeDelay(shard), hint: stalledHint(scene, nodes) };
+  const [first = ''] = groups.flatMap(({ ids }) => ids);
+  const removal = `conclave node remove ${first}${clusterOption(record.name)}`;
+  const remedies = canStart(home, record, first) ? remediesFor(record, groups) : [];
+  return {
+    problem: `shard ${shard.id} cannot move to ${awaitedBy(shard).join(', ')}: ${describeTroubles(groups)}`,
+    hint:
+      remedies.length === 0
+        ? `To see what ${first} needs: conclave doctor ; to continue without it: ${removal}`
+        : `Run: ${remedies.join(' ; ')} ; or, to continue without ${first}: ${removal}`,
+  };
+}
+
+function describeDelay(shard: ShardState): string {
+  const { id, leader, planned, reports } = shard;
+  if (leader === null) return `shard ${id} has no leader`;
+  const awaited = awaitedBy(shard);
+  if (awaited.length > 0) return `shard ${id} has not been copied to ${awaited.join(', ')} yet`;
+  const leaving = [...reports.keys()].filter((node) => !planned.includes(node));
+  return leaving.length > 0
+    ? `shard ${id} has not left ${leaving.join(', ')} yet`
+    : `shard ${id} has not committed its new members yet`;
+}
