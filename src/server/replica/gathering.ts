@@ -7,6 +7,7 @@
  * No request waits long: a slow batch stops delaying the next one, and after futile waits the node waits less and less
  * often. It never waits for a few clients, or for occasional requests.
  */
+import type { Batches, BatchingGroup } from './batches.js';
 import type { Host } from './host.js';
 
 /** With fewer clients than this, waiting costs more than it saves. */
@@ -147,6 +148,23 @@ export class Gathering<Request> {
       this.wake();
     });
   }
+}
+
+/** For a Raft group that is the only one of its node. */
+export function ownBatches<Write>(host: Pick<Host, 'after' | 'nowMs'>, group: BatchingGroup): Batches<Write> {
+  const gathering = new Gathering<Write>(host, group.wake, IN_ORDER);
+  return {
+    get isWaiting() {
+      return gathering.isWaiting;
+    },
+    add: (write, bytes) => {
+      gathering.add(write, bytes);
+      group.wake();
+    },
+    takeDue: () => gathering.takeDue(group.undecided()),
+    takeAll: () => gathering.takeAll(),
+    started: (size) => gathering.started(size),
+  };
 }
 
 function mostOf(count: number): number {

@@ -7,6 +7,7 @@ import type { ReplicaEvent } from '../../contracts/trace/events.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { Interpreter } from '../store/commands/scripts/interpreter.js';
 import type { FileSystem } from '../wal/files/file-system.js';
+import type { Batches, BatchingGroup } from './batches.js';
 import type { ReplicaMessage } from './replica-message.js';
 import type { StepFeed } from './step-feed.js';
 
@@ -23,6 +24,9 @@ interface NodeShares {
   applyMs(): number;
   /** The memory that the keys of the other groups take. */
   otherDataBytes(): number;
+  batchesOf<Write>(group: BatchingGroup): Batches<Write>;
+  /** Runs `action` once, at the latest at the next tick, together with those of the other groups. */
+  soon(action: () => void): void;
 }
 
 export interface Host {

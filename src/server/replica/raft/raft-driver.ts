@@ -29,8 +29,6 @@ export interface DriverParts {
 export interface DriverTimes {
   readonly tickMs: number;
   readonly electionTimeoutMs: number;
-  /** See `RaftReplicaSettings`. */
-  readonly announceMs: number | null;
 }
 
 export class RaftDriver {
@@ -115,11 +113,12 @@ export class RaftDriver {
     this.applyDue();
   }
 
+  /** Groups that share a node tick rarely, and their followers should not wait that long for a commit. */
   private announceSoon(): void {
-    const { announceMs } = this.times;
-    if (announceMs === null || this.isAnnouncing || this.core.role !== 'leader') return;
+    const { shares } = this.host;
+    if (shares === undefined || this.isAnnouncing || this.core.role !== 'leader') return;
     this.isAnnouncing = true;
-    this.host.after(announceMs, () => {
+    shares.soon(() => {
       this.isAnnouncing = false;
       this.engine.writes.commitIsDue();
       this.parts.turns.wake();

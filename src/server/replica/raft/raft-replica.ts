@@ -70,7 +70,7 @@ export class RaftReplica implements NodeReplica {
     const recoveryEnded = (): void => this.forgetLoss();
     this.driver = new RaftDriver(
       { core, wal, engine, keeper, host, turns, recoveryEnded },
-      { tickMs: settings.tickMs, electionTimeoutMs, announceMs: settings.announceMs ?? null },
+      { tickMs: settings.tickMs, electionTimeoutMs },
     );
   }
 

@@ -25,8 +25,6 @@ export interface RaftReplicaSettings extends CommonSettings {
   readonly raft: RaftTuning;
   /** Default: the group of all nodes. */
   readonly groupId?: GroupId;
-  /** How soon followers learn of a commit that no entry follows. Default: at the next tick. */
-  readonly announceMs?: number;
   /** The recent changes that are kept for watchers. Default: `HISTORY_BYTES_MAX`. */
   readonly historyBytesMax?: number;
 }

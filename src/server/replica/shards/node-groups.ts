@@ -34,7 +34,7 @@ export class NodeGroups {
 
   /** Throws the errors of the `wal` module. */
   static async open(settings: ShardedSettings, host: Host, makeCore?: MakeRaftCore): Promise<NodeGroups> {
-    const turns = new SharedTurns(host, clusterGroupSettings(settings).tickMs);
+    const turns = new SharedTurns(host, clusterGroupSettings(settings).tickMs, settings.tickMs);
     const founders = firstPlacement(settings);
     const own = founders.flatMap((nodes, shard) => (nodes.includes(settings.id) ? groupOf(shard) : []));
     const log = await SharedLog.open({

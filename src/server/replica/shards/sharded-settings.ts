@@ -32,7 +32,6 @@ export function clusterGroupSettings(settings: ShardedSettings): RaftReplicaSett
     ...settings,
     bootstrap: { ...bootstrap, placement: FIRST_PLACEMENT },
     tickMs: ticks * tickMs,
-    announceMs: tickMs,
     // The length of the shared log decides: see `log-trimmer.ts`.
     snapshotLogBytes: Number.POSITIVE_INFINITY,
     raft: {

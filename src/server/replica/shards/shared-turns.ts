@@ -2,6 +2,7 @@
  * The turns that all groups of a node take together. Each group believes that it has the host to itself, but there is one timer,
  * one budget of time, and at the end of a turn one write to the disk and one to each peer.
  */
+
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { isAboutNode } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
@@ -9,6 +10,7 @@ import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { Host } from '../host.js';
 import { APPLY_MS } from '../raft/applier.js';
 import type { GroupMessage, ReplicaMessage } from '../replica-message.js';
+import { SharedGathering } from './shared-gathering.js';
 
 /** Work that is left after this waits for the next turn. */
 const TURN_MS = 25;
@@ -20,6 +22,10 @@ export class SharedTurns {
   beforeFlush: () => void = () => {};
   private due: (() => void)[] = [];
   private readonly closing: (() => void)[] = [];
+  private readonly soonDue: (() => void)[] = [];
+  private readonly gathering: SharedGathering;
+  /** Writes may have become due since the last turn began. */
+  private hasGathered = false;
   private isScheduled = false;
   private beganMs = 0;
   private readonly ticked = new Set<() => void>();
@@ -29,7 +35,14 @@ export class SharedTurns {
   constructor(
     private readonly host: Host,
     private readonly tickMs: number,
-  ) {}
+    /** The delay of `soon`. */
+    private readonly soonMs: number,
+  ) {
+    this.gathering = new SharedGathering(host, () => {
+      this.hasGathered = true;
+      this.wake();
+    });
+  }
 
   /** The host of one group. `shard` is null for the group of all nodes. */
   hostOf(shard: ShardId | null, otherDataBytes: () => number): Host {
@@ -52,6 +65,8 @@ export class SharedTurns {
       shares: {
         applyMs: () => Math.max(this.beganMs + APPLY_MS - host.nowMs(), APPLY_MS_MIN),
         otherDataBytes,
+        batchesOf: (group) => this.gathering.batchesOf(group),
+        soon: (action) => this.soon(action),
       },
     };
   }
@@ -72,6 +87,7 @@ export class SharedTurns {
     this.ticked.add(action);
     this.cancelTick ??= this.host.every(this.tickMs, () => {
       for (const each of this.ticked) each();
+      this.runSoonDue();
     });
     return () => {
       this.ticked.delete(action);
@@ -94,6 +110,16 @@ export class SharedTurns {
     this.host.defer(this.run);
   }
 
+  /** Under load it is left to the tick, because the next batch usually comes before that and does the same for free. */
+  private soon(action: () => void): void {
+    if (this.soonDue.push(action) === 1 && !this.gathering.isLoaded)
+      this.host.after(this.soonMs, () => this.runSoonDue());
+  }
+
+  private runSoonDue(): void {
+    for (const action of this.soonDue.splice(0)) action();
+  }
+
   private send(to: NodeId, message: ReplicaMessage, shard: ShardId | null): boolean {
     if (message.type !== 'raft') {
       return shard === null
@@ -109,6 +135,8 @@ export class SharedTurns {
 
   /** What a group defers during a turn belongs to the next one. */
   private readonly run = (): void => {
+    this.hasGathered = false;
+    this.gathering.release();
     const { due, host } = this;
     this.due = [];
     this.beganMs = host.nowMs();
@@ -124,7 +152,7 @@ export class SharedTurns {
     this.sendHeartbeats();
     this.isScheduled = false;
     host.flush();
-    if (this.due.length + this.closing.length > 0) this.wake();
+    if (this.hasGathered || this.due.length + this.closing.length > 0) this.wake();
   };
 
   private sendHeartbeats(): void {

@@ -102,6 +102,25 @@ describe('shared costs', () => {
     expect(ofOne.length).toBeGreaterThan(0);
   });
 
+  it('a shard that cannot commit delays the next batch of its node briefly, and no later one', async () => {
+    const nodes = await new ShardedNodes(3, 6).up();
+    const [stuck, other] = nodes
+      .states()
+      .filter(({ leader }) => leader === 'n1')
+      .map(({ id }) => id) as [number, number];
+    nodes.carries = ({ message }) => message.type !== 'raft' || message.message.groupId !== groupOf(stuck);
+    const timeOfWrite = async () => {
+      const beganMs = nodes.nowMs;
+      await nodes.ask('n1', `INCR ${nodes.keyOf(other)}`);
+      return nodes.nowMs - beganMs;
+    };
+    nodes.send('n1', `INCR ${nodes.keyOf(stuck)}`);
+    await nodes.pass(0.1);
+    const [first, second] = [await timeOfWrite(), await timeOfWrite()];
+    expect(second).toBeLessThan(2);
+    expect(first).toBeLessThan(12);
+  });
+
   it('neither an idle shard nor one without a majority keeps old log files', async () => {
     const nodes = new ShardedNodes(5, 8);
     nodes.snapshotLogBytes = 20_000;

@@ -13,6 +13,7 @@ import type { RaftCore } from '../../../../protocols/raft/core.js';
 import { setCommandTime } from '../../../store/codec/command-codec.js';
 import { encodesScripts } from '../../../store/commands/scripts/script-entries.js';
 import { OUT_OF_MEMORY } from '../../../store/errors.js';
+import type { Batches } from '../../batches.js';
 import type { Answer } from '../../engine.js';
 import {
   asReadReply,
@@ -23,7 +24,7 @@ import {
   tooManyWaiting,
   WITHDRAWN,
 } from '../../error-replies.js';
-import { Gathering, IN_ORDER } from '../../gathering.js';
+import { ownBatches } from '../../gathering.js';
 import type { ForwardOutcome } from '../../replica-message.js';
 import type { RaftParts } from '../raft-parts.js';
 import { CommittedWrites } from './committed-writes.js';
@@ -37,7 +38,7 @@ export class WriteRouting {
   private readonly core: RaftCore;
   private readonly forwarded: ForwardedWrites;
   private readonly waiting: WaitingWrites;
-  private readonly gathering: Gathering<RoutedWrite>;
+  private readonly gathering: Batches<RoutedWrite>;
   /** Where the newest batch ends. */
   private proposedIndex: LogIndex = 0;
   private readonly memory: MemoryGate;
@@ -60,7 +61,8 @@ export class WriteRouting {
     this.core = core;
     this.forwarded = new ForwardedWrites(requestTimeoutMs, host);
     this.waiting = new WaitingWrites(requestTimeoutMs);
-    this.gathering = new Gathering(host, turns.wake, IN_ORDER);
+    const group = { undecided: () => this.proposedIndex - core.commitIndex, wake: turns.wake };
+    this.gathering = host.shares?.batchesOf(group) ?? ownBatches(host, group);
     this.memory = new MemoryGate(parts);
     this.scripts = new ScriptedWrites(parts, electionMs);
   }
@@ -119,7 +121,7 @@ export class WriteRouting {
    * next entries, or else at the next tick: a message for each commit would cost a busy client as much as its writes.
    */
   proposeDue(): void {
-    this.propose(this.gathering.takeDue(this.proposedIndex - this.core.commitIndex));
+    this.propose(this.gathering.takeDue());
     this.core.expectProposals(this.gathering.isWaiting || !this.isCommitDue);
     this.isCommitDue = false;
   }
@@ -234,7 +236,6 @@ export class WriteRouting {
 
   private gather(write: RoutedWrite): void {
     this.gathering.add(write, write.payload.length);
-    this.parts.turns.wake();
   }
 
   private propose(due: readonly RoutedWrite[]): void {

@@ -1,0 +1,75 @@
+/**
+ * The shards that a node leads gather their writes together, by the rules of `gathering.ts`. Each on its own would see too few
+ * clients to wait for, and the node would pay a sync and a message to each peer for every write or two.
+ */
+
+import type { Batches, BatchingGroup } from '../batches.js';
+import { Gathering, IN_ORDER } from '../gathering.js';
+import type { Host } from '../host.js';
+
+/** Each node gets only a part of the requests, so the machine is busy at a lower rate. */
+const LIMITS = { ...IN_ORDER, requestsPerMsMin: IN_ORDER.requestsPerMsMin / 4 };
+const NONE: readonly never[] = [];
+
+interface Member extends BatchingGroup {
+  isDue: boolean;
+}
+
+export class SharedGathering {
+  /** Has a group once for each of its writes. */
+  private readonly gathering: Gathering<Member>;
+  /** The groups of the newest batch. Earlier ones do not count, so a shard without a majority delays no other. */
+  private deciding: readonly Member[] = [];
+
+  /** `wake` schedules a turn of the node. */
+  constructor(
+    host: Pick<Host, 'after' | 'nowMs'>,
+    private readonly wake: () => void,
+  ) {
+    this.gathering = new Gathering(host, wake, LIMITS);
+  }
+
+  /** Whether the newest batch was for several shards. */
+  get isLoaded(): boolean {
+    return this.deciding.length > 1;
+  }
+
+  /** Call this at the beginning of each turn. It wakes the groups whose writes are due. */
+  release(): void {
+    let undecided = 0;
+    for (const member of this.deciding) undecided += Math.max(member.undecided(), 0);
+    const due = this.gathering.takeDue(undecided);
+    if (due.length === 0) return;
+    this.deciding = [...new Set(due)];
+    for (const member of this.deciding) {
+      member.isDue = true;
+      member.wake();
+    }
+    this.gathering.started(due.length);
+  }
+
+  batchesOf<Write>(group: BatchingGroup): Batches<Write> {
+    const { gathering, wake } = this;
+    const member: Member = { ...group, isDue: false };
+    let writes: Write[] = [];
+    const takeAll = (): readonly Write[] => {
+      const taken = writes;
+      writes = [];
+      member.isDue = false;
+      return taken;
+    };
+    return {
+      get isWaiting() {
+        return writes.length > 0 && gathering.isWaiting;
+      },
+      add: (write, bytes) => {
+        writes.push(write);
+        if (!member.isDue) gathering.add(member, bytes);
+        wake();
+      },
+      takeDue: () => (member.isDue ? takeAll() : NONE),
+      takeAll,
+      started: () => {},
+    };
+  }
+}
