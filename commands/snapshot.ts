@@ -10,7 +10,7 @@ export default class Snapshot extends BaseCommand {
   static override description =
     `Each node writes a snapshot of its data now, and deletes the log that it covers. Nodes also do this by themselves when their log has grown, so this is only useful to free disk space or to make the next start faster.
 
-Prints the last log entry in each snapshot, and the size of the log before and after. To save the data outside the cluster, use "conclave backup". Exits with code 1 if a node could not do it.`;
+Prints the last log entry in each snapshot, and the size of the log before and after. With shards, a node writes a snapshot of each of its replicas, and only the sizes are printed. To save the data outside the cluster, use "conclave backup". Exits with code 1 if a node could not do it.`;
   static override examples = [
     '<%= config.bin %> snapshot',
     '<%= config.bin %> snapshot followers',
@@ -31,7 +31,7 @@ Prints the last log entry in each snapshot, and the size of the log before and a
     const { failed, nodes } = await this.context.interruptible((signal) =>
       takeSnapshots(backend, args.selector, { timeoutMs: this.timeoutMs(flags), signal }, this.progress()),
     );
-    this.print(formatSnapshots(nodes));
+    this.print(formatSnapshots(nodes, backend));
     this.remark(failed.map(({ message, hint }) => `Warning: ${message}\n${hint}\n`).join(''));
     if (failed.length > 0) this.context.setExitCode(EXIT_REFUSED);
     return { cluster: backend.name, nodes, failed };

@@ -2,7 +2,7 @@
 
 import { MalformedBytesError } from '../../base/bytes/payload-reader.js';
 import { ArchiveError } from './archive-error.js';
-import { type ArchiveDescription, parseDescription, parseKeyCount } from './description.js';
+import { type ArchiveDescription, parseDescription, parseEnd } from './description.js';
 import { unpackElements } from './elements.js';
 import {
   BEGINNING_BYTES,
@@ -30,6 +30,7 @@ export class ArchiveReader {
   private offset = 0;
   private parts = 0;
   private keys = 0;
+  private lastToken: number | null = null;
   /** The latest record of a collection that has not ended. */
   private unfinished: ArchivedKey | null = null;
 
@@ -46,6 +47,11 @@ export class ArchiveReader {
   /** The number of keys so far. */
   get keyCount(): number {
     return this.keys;
+  }
+
+  /** Known after the last part. If it is not null, it replaces that of the description. */
+  get highestToken(): number | null {
+    return this.lastToken;
   }
 
   /** Call it first. */
@@ -74,7 +80,8 @@ export class ArchiveReader {
     if (part.kind === PartKind.Records) return this.recordsOf(part);
     if (part.kind !== PartKind.End) this.refuse(part, `its kind ${part.kind} is unknown`);
     if (this.unfinished !== null) this.refuse(part, 'the last collection has no end');
-    const expected = parseKeyCount(part.content);
+    const { highestToken, keys: expected } = parseEnd(part.content);
+    this.lastToken = highestToken;
     if (expected !== this.keys) this.refuse(part, `it counts ${expected} keys, but there are ${this.keys}`);
     if ((await this.read(1)).length > 0) throw damaged(`it continues after its end at byte ${this.offset}`);
     return null;

@@ -24,9 +24,9 @@ export class ArchiveWriter {
     return this.part(PartKind.Records, bytes);
   }
 
-  /** The last bytes. Without them, the file is incomplete. */
-  end(): readonly Buffer[] {
-    return this.part(PartKind.End, json({ keys: this.keys }));
+  /** The last bytes. Without them, the file is incomplete. `highestToken` replaces that of the description. */
+  end(highestToken: number | null = null): readonly Buffer[] {
+    return this.part(PartKind.End, json({ keys: this.keys, highestToken: highestToken ?? undefined }));
   }
 
   private part(kind: PartKind, content: Buffer): readonly Buffer[] {

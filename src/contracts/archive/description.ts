@@ -8,9 +8,11 @@ export interface ArchiveDescription {
   readonly engine: string;
   /** When it was saved, in the format of ISO 8601. */
   readonly savedAt: string;
-  /** The log entry up to which all keys are included, and its term; null if the engine has no common log. */
+  /** The log entry up to which all keys are included, and its term; null if the engine has no common log, or there are shards. */
   readonly index: number | null;
   readonly term: number | null;
+  /** Present if the cluster had shards. The keys are saved in the same way, so any cluster can take them. */
+  readonly shards?: number;
   /** Present if clients needed a password. The password itself is not saved. */
   readonly hadPassword?: true;
   /** The highest token of any lock, if there was one. The locks themselves are not saved. */
@@ -19,7 +21,7 @@ export interface ArchiveDescription {
 
 /** Null if `content` describes no archive. */
 export function parseDescription(content: Buffer): ArchiveDescription | null {
-  const { cluster, engine, hadPassword, highestToken, index, savedAt, term } = parseObject(content);
+  const { cluster, engine, hadPassword, highestToken, index, savedAt, shards, term } = parseObject(content);
   const isDescribed =
     typeof cluster === 'string' && typeof engine === 'string' && typeof savedAt === 'string';
   if (!isDescribed) return null;
@@ -29,14 +31,16 @@ export function parseDescription(content: Buffer): ArchiveDescription | null {
     savedAt,
     index: numberOrNull(index),
     term: numberOrNull(term),
+    ...(typeof shards === 'number' ? { shards } : {}),
     ...(hadPassword === true ? { hadPassword } : {}),
     ...(typeof highestToken === 'number' ? { highestToken } : {}),
   };
 }
 
-/** The number of keys in the last part; null if it has none. */
-export function parseKeyCount(content: Buffer): number | null {
-  return numberOrNull(parseObject(content).keys);
+/** The content of the last part; null for what it lacks. */
+export function parseEnd(content: Buffer): Readonly<Record<'keys' | 'highestToken', number | null>> {
+  const { highestToken, keys } = parseObject(content);
+  return { keys: numberOrNull(keys), highestToken: numberOrNull(highestToken) };
 }
 
 function parseObject(content: Buffer): Readonly<Record<string, unknown>> {

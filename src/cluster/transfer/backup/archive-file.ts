@@ -77,7 +77,8 @@ export class ArchiveFile {
         signal.throwIfAborted();
         onProgress(reader.position);
       }
-      return { ...description, keys: reader.keyCount };
+      const { highestToken, keyCount } = reader;
+      return { ...description, ...(highestToken === null ? {} : { highestToken }), keys: keyCount };
     });
   }
 

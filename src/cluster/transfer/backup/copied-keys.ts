@@ -4,21 +4,40 @@ import { UserError } from '../../../base/errors/user-error.js';
 import type { ArchivedPiece } from '../../../contracts/archive/record.js';
 import { BACKUP_FIELDS, type BackupReport } from '../../../contracts/report/backup-report.js';
 import { readFields } from '../../../contracts/report/fields.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Keys } from '../../api/keys.js';
+
+/** The log entry of a shard up to which its copy includes every write. */
+export interface ShardMoment extends Pick<BackupReport, 'index' | 'term'> {
+  readonly id: ShardId;
+}
 
 export interface CopiedKeys {
   readonly report: BackupReport;
   /** Ends after the last keys. */
   readonly pieces: AsyncGenerator<ArchivedPiece, void>;
+  /** Only with shards: what is known once all pieces are read. Its token replaces that of the report. */
+  readonly ending?: () => Promise<
+    Pick<BackupReport, 'highestToken'> & { readonly shards: readonly ShardMoment[] }
+  >;
 }
 
-/** The copy belongs to the connection of `keys`, so read it to its end before the next one begins. */
-export async function copyKeys(keys: Keys): Promise<CopiedKeys> {
-  const report = readFields(BACKUP_FIELDS, await keys.send(['BACKUP', 'BEGIN']));
-  return { report, pieces: readPieces(keys) };
+export interface KeyCopies {
+  /** What a copy would report now. */
+  report(): Promise<BackupReport>;
+  /** Read a copy to its end before the next one begins. */
+  open(): Promise<CopiedKeys>;
 }
 
-async function* readPieces(keys: Keys): AsyncGenerator<ArchivedPiece, void> {
+/** For a cluster without shards. A copy belongs to the connection of `keys`. */
+export function wholeCopies(keys: Keys): KeyCopies {
+  const report = async (): Promise<BackupReport> =>
+    readFields(BACKUP_FIELDS, await keys.send(['BACKUP', 'BEGIN']));
+  return { report, open: async () => ({ report: await report(), pieces: readPieces(keys) }) };
+}
+
+/** Of the copy that has begun on this connection. */
+export async function* readPieces(keys: Keys): AsyncGenerator<ArchivedPiece, void> {
   let next = requestPiece(keys);
   for (let piece = await next; piece !== null; piece = await next) {
     // The node prepares the next piece while this one is used.

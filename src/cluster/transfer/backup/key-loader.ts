@@ -7,6 +7,7 @@ import { sizeText } from '../../../base/text/figures.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { type ArchivedKey, byWholeKeys, endsKey } from '../../../contracts/archive/record.js';
 import type { EngineTraits } from '../../../contracts/report/engines.js';
+import type { Backend } from '../../api/backend.js';
 import { ClientError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
 import { CollectionLoader, type LoadOptions } from './collection-loader.js';
@@ -29,7 +30,14 @@ export class LoadCounts {
   expired = 0;
 }
 
-export type LoadTraits = Pick<EngineTraits, 'hasTransactions'>;
+export interface LoadTraits extends Pick<EngineTraits, 'hasTransactions'> {
+  /** A command may name only keys of one slot. */
+  readonly hasSlots?: boolean;
+}
+
+export function loadTraitsOf({ sharding, traits }: Backend): LoadTraits {
+  return { hasTransactions: traits.hasTransactions, hasSlots: Boolean(sharding) };
+}
 
 export class KeyLoader {
   /** Groups that are not acknowledged yet, oldest first. */
@@ -122,7 +130,7 @@ export class KeyLoader {
   private async sendCommands(
     keys: readonly ArchivedKey[],
     commandsFor: typeof loadCommands,
-    traits = this.traits,
+    traits = { hasTransactions: this.traits.hasTransactions && !this.traits.hasSlots },
   ): Promise<void> {
     const commands = commandsFor(keys, traits);
     try {

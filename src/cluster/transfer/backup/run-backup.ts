@@ -7,6 +7,7 @@ import { requireRestored } from '../../api/operation.js';
 import { NewFile } from './new-file.js';
 import { withOwnKeys } from './own-keys.js';
 import { type BackupSink, type SavedKeys, saveKeys } from './save-keys.js';
+import { copiesOf } from './shard-copies.js';
 
 export interface BackupRequest {
   readonly backend: Backend;
@@ -28,7 +29,7 @@ export async function runBackup(
   const nodes = node === null ? null : [node];
   try {
     return await withOwnKeys(backend, { nodes, timeoutMs }, signal, (keys) =>
-      saveKeys(backend, keys, file, (saved, about) =>
+      saveKeys(backend, copiesOf(backend, keys, { nodes, timeoutMs, signal }), file, (saved, about) =>
         progress.update(`Saved ${formatNumber(saved)} of about ${formatNumber(Math.max(saved, about))} keys`),
       ),
     );

@@ -20,7 +20,7 @@ import {
 import type { Patience } from '../../api/control.js';
 import { type Operation, operationOf } from '../../api/operation.js';
 import { ArchiveFile, type CheckedArchive } from './archive-file.js';
-import { KeyLoader, LoadCounts } from './key-loader.js';
+import { KeyLoader, LoadCounts, loadTraitsOf } from './key-loader.js';
 import { withOwnKeys } from './own-keys.js';
 import { PartialKeys } from './partial-keys.js';
 import { raiseTokens } from './raise-tokens.js';
@@ -81,7 +81,7 @@ export async function runRestore(
         async (keys) => {
           await raiseTokens(keys, archive.highestToken ?? null);
           // What clients have written since the first attempt is newer than the backup.
-          const loader = new KeyLoader(keys, backend.traits, counts, {
+          const loader = new KeyLoader(keys, loadTraitsOf(backend), counts, {
             keepsExisting: existing !== null,
             partial: new PartialKeys(backend.moveJournalFile, ''),
           });

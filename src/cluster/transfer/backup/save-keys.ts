@@ -2,8 +2,7 @@
 import { crc32 } from 'node:zlib';
 import { ArchiveWriter } from '../../../contracts/archive/archive-writer.js';
 import type { Backend } from '../../api/backend.js';
-import type { Keys } from '../../api/keys.js';
-import { copyKeys } from './copied-keys.js';
+import type { KeyCopies, ShardMoment } from './copied-keys.js';
 import type { NewFile } from './new-file.js';
 
 /** A new file, or a stream. */
@@ -18,17 +17,19 @@ export interface SavedKeys {
   readonly index: number | null;
   readonly term: number | null;
   readonly savedAt: string;
+  /** Only with shards, where each has its own log. */
+  readonly shards?: readonly ShardMoment[];
 }
 
 /** `onProgress` gets the number of keys so far and the approximate total. */
 export async function saveKeys(
-  { engine, name, password }: Backend,
-  keys: Keys,
+  { engine, name, password, sharding }: Backend,
+  copies: KeyCopies,
   file: BackupSink,
   onProgress: (saved: number, about: number) => void,
 ): Promise<SavedKeys> {
   const savedAt = new Date().toISOString();
-  const copy = await copyKeys(keys);
+  const copy = await copies.open();
   const { highestToken, index, keyCount, term } = copy.report;
   const writer = new ArchiveWriter(crc32);
   await file.write(
@@ -38,6 +39,7 @@ export async function saveKeys(
       savedAt,
       index,
       term,
+      ...(sharding ? { shards: sharding.shards } : {}),
       ...(password === null ? {} : { hadPassword: true }),
       ...(highestToken === null ? {} : { highestToken }),
     }),
@@ -46,7 +48,15 @@ export async function saveKeys(
     await file.write(writer.add(piece));
     onProgress(writer.keyCount, keyCount);
   }
-  await file.write(writer.end());
+  const ending = await copy.ending?.();
+  await file.write(writer.end(ending?.highestToken));
   await file.finish();
-  return { keys: writer.keyCount, bytes: file.length, index, term, savedAt };
+  return {
+    keys: writer.keyCount,
+    bytes: file.length,
+    index,
+    term,
+    savedAt,
+    ...(ending && { shards: ending.shards }),
+  };
 }

@@ -6,10 +6,7 @@ import {
   type KeyHead,
   readRecords,
 } from '../../../contracts/archive/record.js';
-import { BACKUP_FIELDS } from '../../../contracts/report/backup-report.js';
-import { readFields } from '../../../contracts/report/fields.js';
-import type { Keys } from '../../api/keys.js';
-import { copyKeys } from '../backup/copied-keys.js';
+import type { KeyCopies } from '../backup/copied-keys.js';
 import { type Fingerprint, Fingerprinter } from './fingerprint.js';
 
 /** `read`: keys so far, and roughly how many there are. */
@@ -25,7 +22,7 @@ export interface SourceRecord extends ArchivedKey {
 export interface KeySource {
   /** Roughly how many keys there are. */
   count(): Promise<number>;
-  /** The highest token of any lock when the last reading began. Left out where there are no locks. */
+  /** The highest token of any lock as of the last reading. Left out where there are no locks. */
   highestToken?(): number | null;
   read(isWanted: KeyChoice, onRead: OnRead): AsyncIterable<readonly SourceRecord[]>;
 }
@@ -36,13 +33,13 @@ export interface LiveRecord {
   readonly fingerprint: Fingerprint | null;
 }
 
-export function clusterSource(keys: Keys): KeySource {
+export function clusterSource(copies: KeyCopies): KeySource {
   let highestToken: number | null = null;
   return {
     highestToken: () => highestToken,
-    count: async () => readFields(BACKUP_FIELDS, await keys.send(['BACKUP', 'BEGIN'])).keyCount,
+    count: async () => (await copies.report()).keyCount,
     async *read(isWanted, onRead) {
-      const { pieces, report } = await copyKeys(keys);
+      const { ending, pieces, report } = await copies.open();
       highestToken = report.highestToken;
       let read = 0;
       for await (const { bytes, keyCount } of pieces) {
@@ -50,6 +47,7 @@ export function clusterSource(keys: Keys): KeySource {
         read += keyCount;
         onRead(read, Math.max(read, report.keyCount));
       }
+      if (ending !== undefined) ({ highestToken } = await ending());
     },
   };
 }

@@ -1,5 +1,7 @@
 /** Gives a move a connection to one of its sides, which ends with its work. */
+import { loadTraitsOf } from '../backup/key-loader.js';
 import { withOwnKeys } from '../backup/own-keys.js';
+import { copiesOf } from '../backup/shard-copies.js';
 import { clusterSource } from './live-keys.js';
 import type { MoveSide, SideConnection } from './move-side.js';
 
@@ -17,8 +19,8 @@ export async function withSide<T>(
   return withOwnKeys(side, { nodes: null, timeoutMs }, signal, (keys) =>
     work({
       send: (command, options) => keys.send(command, options),
-      source: clusterSource(keys),
-      traits: side.traits,
+      source: clusterSource(copiesOf(side, keys, { nodes: null, timeoutMs, signal })),
+      traits: loadTraitsOf(side),
     }),
   );
 }

@@ -2,12 +2,14 @@
  * A connection to a server of Redis or to a Redis Cluster, through ioredis. It never reconnects or sends a command twice: a
  * second RPUSH would change a list. The move repeats its pass instead.
  */
+
 import { isIP } from 'node:net';
 import { Cluster, Command, Redis, type RedisOptions } from 'ioredis';
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { ClientError } from '../../api/client-error.js';
 import type { Certificates, RedisAddress } from './redis-address.js';
-import { explainRedisError } from './redis-errors.js';
+import { explainRedisError, RedisRefusal } from './redis-errors.js';
 
 /** Earlier ones report neither exact expiry times nor the whole state of a stream. */
 const MAJOR_VERSION_MIN = 7;
@@ -27,6 +29,8 @@ export class RedisConnection {
   /** ioredis reports why a connection has failed only as an event. */
   private cause: unknown = null;
   private isClosed = false;
+  /** The server is a node of conclave with shards. */
+  hasShards = false;
 
   constructor(
     readonly address: RedisAddress,
@@ -64,7 +68,8 @@ export class RedisConnection {
       );
     }
     // Every node of conclave serves all slots, and all databases.
-    if (mode === 'cluster' && field('conclave_version') === '') await this.openCluster();
+    if (field('conclave_version') !== '') await this.selectAllShards();
+    else if (mode === 'cluster') await this.openCluster();
   }
 
   /** Replies have the shape of RESP2, with integers as numbers. Rejects with a `UserError` or `ClientError`. */
@@ -74,6 +79,20 @@ export class RedisConnection {
   close(): void {
     this.isClosed = true;
     this.client.disconnect();
+  }
+
+  /** Otherwise a scan would show only the shards that the node leads. */
+  private async selectAllShards(): Promise<void> {
+    const status = await this.send(['RAFT', 'STATUS', 'NODIGEST']).catch((error: unknown) => {
+      // Other engines have no such command, and no shards.
+      if (error instanceof RedisRefusal || (error instanceof ClientError && error.code === 'NOT_SUPPORTED'))
+        return [];
+      throw error;
+    });
+    this.hasShards =
+      Array.isArray(status) &&
+      status.some((name, at) => name === 'sharding' && Array.isArray(status[at + 1]));
+    if (this.hasShards) await this.send(['SHARD', 'SELECT', 'ALL']);
   }
 
   private async openCluster(): Promise<void> {

@@ -54,7 +54,9 @@ export class RedisSource implements KeySource {
 
   /** Those that have keys. Throws if they hold something that a move would lose. */
   private async databasesOf(master: Send): Promise<readonly { number: number; keyCount: number }[]> {
-    const { address, isCluster } = this.connection;
+    const { address, hasShards, isCluster } = this.connection;
+    // INFO answers even if a shard does not, so its keys would be missed.
+    if (hasShards) await master(['DBSIZE']);
     const lines = [...String(await master(['INFO', 'keyspace'])).matchAll(/^db(\d+):keys=(\d+).*$/gm)];
     return lines
       .filter(([, number]) => address.database === null || Number(number) === address.database)

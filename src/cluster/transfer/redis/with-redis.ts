@@ -25,7 +25,7 @@ export async function withRedis<T>(
     return await work({
       send,
       source: new RedisSource(connection),
-      traits: { hasTransactions: !connection.isCluster },
+      traits: { hasTransactions: !connection.isCluster, hasSlots: connection.hasShards },
     });
   } catch (error) {
     signal.throwIfAborted();

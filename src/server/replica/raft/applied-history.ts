@@ -9,7 +9,8 @@ import type { Host } from '../host.js';
 import type { ChangeHistory, HistoryReader, Present, Reading, ScopeCopy } from '../watch/history.js';
 import type { SharedMachine } from './shared-machine.js';
 
-const ANY_READ = { kind: 'single', database: 0, arguments: [VERSION_READ, ''] } as const;
+/** Once it is answered, this replica has applied every acknowledged write. So no other replica may answer it. */
+export const CATCH_UP_READ = { kind: 'single', database: 0, arguments: [VERSION_READ, ''] } as const;
 const SLICE_MS = 2;
 const SLICE_COMMITS_MAX = 4096;
 
@@ -29,7 +30,7 @@ export class AppliedHistory implements ChangeHistory {
   }
 
   confirm(done: (present: Present | ErrorReply) => void): void {
-    this.engine.read(ANY_READ, 'linearizable', (reply) =>
+    this.engine.read(CATCH_UP_READ, 'linearizable', (reply) =>
       done(reply instanceof ErrorReply ? reply : { revision: this.store.lastApplied, origin: '', term: 0 }),
     );
   }

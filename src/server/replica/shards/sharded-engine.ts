@@ -100,7 +100,7 @@ export class ShardedEngine implements RaftNodeEngine {
 
   copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
     answer(
-      new ErrorReply('NOTSUPPORTED each shard has its own moment, so copy the keys of one shard at a time'),
+      new ErrorReply('NOTSUPPORTED each shard is copied by itself. Send SHARD SELECT with its id first'),
     );
   }
 

@@ -12,20 +12,25 @@ import type { TakenSnapshots } from '../../../cluster/transfer/backup/take-snaps
 export function formatSaved(
   { name }: Backend,
   file: string,
-  { bytes, index, keys, term }: SavedKeys,
+  { bytes, index, keys, shards, term }: SavedKeys,
 ): string {
-  const moment =
-    index === null
+  const moment = shards
+    ? 'Each shard is as it was at one moment.'
+    : index === null
       ? 'Each key is as it was when it was read.'
       : `It contains every write up to log entry ${index}${term === null ? '' : ` of term ${term}`}.`;
   return `Saved ${formatCount(keys, 'key')} of cluster "${name}" to ${file === '-' ? 'standard output' : file} (${sizeText(bytes)}). ${moment}
-Restore it into a new cluster with: conclave restore ${shellWord(file)} --cluster NAME
+Restore it into a new cluster with: conclave restore ${shellWord(file)} --cluster NAME${shards ? ` --shards ${shards.length}` : ''}
 `;
 }
 
-export function formatRestored({ archive, expired, keys }: Restored): string {
+export function formatRestored({ archive, expired, keys, up }: Restored): string {
+  const shards =
+    archive.shards === undefined || up.status.sharding
+      ? ''
+      : ` It had ${formatCount(archive.shards, 'shard')}; without --shards, the new cluster has none.`;
   const left = expired === 0 ? '' : ` Left out ${formatCount(expired, 'key')} that expired since then.`;
-  return `Restored ${formatCount(keys, 'key')} of cluster "${archive.cluster}", saved at ${archive.savedAt}.${left}\n`;
+  return `Restored ${formatCount(keys, 'key')} of cluster "${archive.cluster}", saved at ${archive.savedAt}.${left}${shards}\n`;
 }
 
 /** Whole sentences. */
@@ -44,15 +49,14 @@ const SNAPSHOT_COLUMNS: readonly Column[] = [
 ];
 
 /** Empty if no node has taken a snapshot. */
-export function formatSnapshots(nodes: TakenSnapshots['nodes']): string {
+export function formatSnapshots(nodes: TakenSnapshots['nodes'], { sharding }: Backend): string {
   if (nodes.length === 0) return '';
+  // With shards, the index counts the batches in the file that a node's groups share, and is no entry of any of them.
+  const shown = <Cell>(cells: readonly Cell[]): readonly Cell[] => (sharding ? cells.toSpliced(1, 1) : cells);
   return formatTable(
-    SNAPSHOT_COLUMNS,
-    nodes.map(({ id, index, logBytesAfter, logBytesBefore }) => [
-      id,
-      String(index),
-      sizeText(logBytesBefore),
-      sizeText(logBytesAfter),
-    ]),
+    shown(SNAPSHOT_COLUMNS),
+    nodes.map(({ id, index, logBytesAfter, logBytesBefore }) =>
+      shown([id, String(index), sizeText(logBytesBefore), sizeText(logBytesAfter)]),
+    ),
   );
 }

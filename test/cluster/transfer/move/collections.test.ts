@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { replyText } from '../../../../src/base/resp/reply-text.js';
 import { Progress } from '../../../../src/base/system/progress.js';
 import type { Keys } from '../../../../src/cluster/api/keys.js';
-import { copyKeys } from '../../../../src/cluster/transfer/backup/copied-keys.js';
+import { copyKeys, wholeCopies } from '../../../../src/cluster/transfer/backup/copied-keys.js';
 import { KeyLoader } from '../../../../src/cluster/transfer/backup/key-loader.js';
 import { PartialKeys } from '../../../../src/cluster/transfer/backup/partial-keys.js';
 import { equalize } from '../../../../src/cluster/transfer/move/equalize.js';
@@ -131,7 +131,7 @@ test('keys of a type that conclave lacks are named, and the others are copied', 
   } as unknown as RedisConnection);
   const sides = {
     source,
-    target: clusterSource(to.keys),
+    target: clusterSource(wholeCopies(to.keys)),
     loader: new KeyLoader(to.keys, to.cluster.traits),
     journal: to.cluster.moveJournalFile,
   };

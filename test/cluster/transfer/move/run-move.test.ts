@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { ErrorReply, type Reply } from '../../../../src/base/resp/reply.js';
 import { Progress } from '../../../../src/base/system/progress.js';
 import type { Keys } from '../../../../src/cluster/api/keys.js';
+import { wholeCopies } from '../../../../src/cluster/transfer/backup/copied-keys.js';
 import { KeyLoader } from '../../../../src/cluster/transfer/backup/key-loader.js';
 import type { MoveRequest } from '../../../../src/cluster/transfer/move/claim-target.js';
 import { equalize, type Sides } from '../../../../src/cluster/transfer/move/equalize.js';
@@ -272,8 +273,8 @@ async function openSides({ from, to }: Pair): Promise<Sides> {
   const [source, target, writer] = [await from.keys(options), await to.keys(options), await to.keys(options)];
   onTestFinished(() => [source, target, writer].forEach((keys) => void keys.close()));
   return {
-    source: clusterSource(source),
-    target: clusterSource(target),
+    source: clusterSource(wholeCopies(source)),
+    target: clusterSource(wholeCopies(target)),
     journal: to.moveJournalFile,
     loader: new KeyLoader(writer, to.traits),
   };

@@ -1,6 +1,6 @@
 /**
  * BACKUP BEGIN | NEXT | END: a copy of all keys, sent in pieces that the client requests one by one, so neither side
- * holds much of it. The copy belongs to the connection and ends with it.
+ * holds much of it. The copy belongs to the connection and ends with it. With shards, it is a copy of the selected one.
  */
 
 import { APPLICATIONS_VERSION } from '../../../../base/resp/catalog/description.js';
@@ -8,9 +8,10 @@ import { BytesReply, ErrorReply, OK } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { BACKUP_FIELDS } from '../../../../contracts/report/backup-report.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
-import type { Answer } from '../../../replica/engine.js';
+import type { Answer, Engine } from '../../../replica/engine.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 import type { Client } from '../server-context.js';
+import { scopedEngine } from '../shards/shard-scope.js';
 
 const NOT_BEGUN = new ErrorReply('ERR BACKUP NEXT without BACKUP BEGIN on this connection');
 
@@ -33,13 +34,18 @@ export const backup: NodeBehaviour = {
 };
 
 function begin(client: Client, answer: Answer): void {
-  client.server.engine.copyKeys((copy) => {
+  const engine = scopedEngine(client);
+  if (engine instanceof ErrorReply) {
+    answer(engine);
+    return;
+  }
+  engine.copyKeys((copy) => {
     if (copy instanceof ErrorReply) {
       answer(copy);
       return;
     }
     client.heldCopy.hold(copy);
-    readHighestToken(client, (token) => {
+    readHighestToken(client, engine, (token) => {
       if (token instanceof ErrorReply) {
         client.heldCopy.end();
         answer(token);
@@ -48,8 +54,7 @@ function begin(client: Client, answer: Answer): void {
   });
 }
 
-function readHighestToken({ server }: Client, answer: Answer): void {
-  const { locks } = server.engine;
+function readHighestToken({ server }: Client, { locks }: Engine, answer: Answer): void {
   if (locks === undefined || server.information.clusterVersion() < APPLICATIONS_VERSION) answer(0);
   else locks.run({ type: 'floor', token: 0 }, answer);
 }

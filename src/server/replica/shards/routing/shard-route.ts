@@ -1,4 +1,5 @@
 /** The way from this node to one shard, and this node's end of the ways from the others. */
+
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
@@ -7,12 +8,17 @@ import type { NodeId, Term } from '../../../../protocols/consensus/types.js';
 import { decodeCommand, encodeCommand } from '../../../store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../../store/command.js';
 import type { Answer, Shard } from '../../engine.js';
+import { CATCH_UP_READ } from '../../raft/applied-history.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 import type { GroupMessage, RelayedRead } from '../../replica-message.js';
 import { RelayedReads } from './relayed-reads.js';
 import type { RouteParts } from './route-parts.js';
 import { ShardWrites } from './shard-writes.js';
+
+const NOT_SERVING = new ErrorReply(
+  'TRYAGAIN this replica is catching up or has left its shard; ask another one',
+);
 
 export interface RouteOptions extends Omit<RouteParts, 'local' | 'replicas'> {
   /** This node's replica in any state. */
@@ -85,8 +91,10 @@ export class ShardRoute implements Shard {
     const replica = this.options.replica();
     // A replica that has left the group gets no more entries, so its reads would wait for ever.
     if (replica !== null && this.local === null) {
-      for (const { answer, command } of replica.engine.reads.takeAll())
-        this.reads.read(command, 'linearizable', answer);
+      for (const { answer, command } of replica.engine.reads.takeAll()) {
+        if (command === CATCH_UP_READ) answer(NOT_SERVING);
+        else this.reads.read(command, 'linearizable', answer);
+      }
     }
     this.writes.update();
     this.reads.update();
