@@ -7,7 +7,7 @@ import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 export default class Trace extends KeyCommand {
   static override summary = 'Run a command and draw the messages it causes.';
   static override description =
-    `Runs the command after "--": put, get, del, incr, scan or exec with their flags, or any Redis command. Then draws a sequence diagram of the messages, disk writes and commits that it caused. Each message has the times at which it was sent and received, in milliseconds since the request of the client.
+    `Runs the command after "--": put, get, del, incr, scan or exec with their flags, or any Redis command. Then draws a sequence diagram of the messages, disk writes and commits that it caused. Each message has the times at which it was sent and received, in milliseconds since the request of the client. With shards, it names the shard and draws only the nodes that took part.
 
 An arrow that ends in "✗" was lost; one that ends in "?" went to a node that reports nothing, because it is down or paused. Exits with the code of the command.`;
   static override examples = [

@@ -3,7 +3,9 @@
  * data synced, values decided. Plain data, one JSON object per step. Messages of elections and snapshots are
  * left out on purpose: no command causes them.
  */
+
 import type { LogIndex, NodeId, Term } from '../../protocols/consensus/types.js';
+import type { ShardId } from '../shards/slots.js';
 
 /** For example `17.n2`: the counter, then the node that owns the ballot. */
 type BallotText = string;
@@ -42,7 +44,10 @@ type TracedRaftMessage =
       readonly refused: string | null;
     }
   | { readonly type: 'forward'; readonly requestId: number }
-  | { readonly type: 'forwardReply'; readonly requestId: number; readonly reply: string | null };
+  | { readonly type: 'forwardReply'; readonly requestId: number; readonly reply: string | null }
+  /** A node without a replica of the shard passes a read to one that has it. */
+  | { readonly type: 'read'; readonly requestId: number }
+  | { readonly type: 'readReply'; readonly requestId: number; readonly reply: string | null };
 
 type TracedPaxosMessage =
   | (TracedRegister & { readonly type: 'prepare' })
@@ -86,7 +91,7 @@ export type Step =
       readonly left: boolean;
     }
   | { readonly type: 'messageReceived'; readonly from: NodeId; readonly message: TracedMessage }
-  /** Raft: a follower forwards the write to its leader, where the steps have another origin. */
+  /** Raft: a follower forwards the write to its leader, or a node the read to a replica, where the steps have another origin. */
   | { readonly type: 'forwarded'; readonly origin: string; readonly requestId: number }
   | {
       readonly type: 'proposed';
@@ -129,6 +134,8 @@ export interface DurableRecord extends TracedRegister {
 /** A step with its node and time. */
 export type PlacedStep = Step & {
   readonly node: NodeId;
+  /** Left out for requests and replies, for the group of all nodes, and without shards. */
+  readonly shard?: ShardId;
   /** Milliseconds on the machine's monotonic clock, which all its processes share. */
   readonly timeMs: number;
   /** Counts up from the start of the node's process, to order its steps. */

@@ -5,6 +5,7 @@
 
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import { replyText } from '../../base/resp/reply-text.js';
+import type { ShardId } from '../../contracts/shards/slots.js';
 import { type PlacedStep, type Step, shortCommand, shortText } from '../../contracts/trace/steps.js';
 import type { Configuration, LogEntry, LogIndex, NodeId, Term } from '../../protocols/consensus/types.js';
 import type { PaxosMessage } from '../../protocols/paxos/messages.js';
@@ -13,40 +14,50 @@ import type { RegisterBallot } from '../../protocols/paxos/register.js';
 import type { ReadIndex } from '../../protocols/raft/messages.js';
 import type { Answer } from './engine.js';
 import type { ReplicaMessage } from './replica-message.js';
-import { questionOf, tracedMessage, tracedRegister } from './traced-message.js';
+import { questionOf, tracedMessages, tracedRegister } from './traced-message.js';
 
 export type StepListener = (step: PlacedStep) => void;
 
-export class StepFeed {
-  private followedOrigin: string | null = null;
-  private followed = false;
-  private readonly listeners = new Set<StepListener>();
-  private sequence = 0;
-  private requests = 0;
+/** What the feeds of all groups of a node have in common. */
+class NodeSteps {
+  origin: string | null = null;
+  isFollowed = false;
+  readonly listeners = new Set<StepListener>();
+  sequence = 0;
+  requests = 0;
+}
 
+export class StepFeed {
   /** `nowMs` is monotonic; nodes that are to be compared must share one clock. */
   constructor(
     private readonly node: NodeId,
     private readonly nowMs: () => number,
+    private readonly shard: ShardId | null = null,
+    private readonly shared = new NodeSteps(),
   ) {}
 
+  /** The same feed for the group of a shard. Its steps name the shard, since each has its own log indexes and rounds. */
+  about(shard: ShardId): StepFeed {
+    return new StepFeed(this.node, this.nowMs, shard, this.shared);
+  }
+
   get isFollowed(): boolean {
-    return this.followed;
+    return this.shared.isFollowed;
   }
 
   /** Returns a function that ends the subscription. */
   subscribe(listener: StepListener): () => void {
-    this.listeners.add(listener);
-    this.followed = true;
+    this.shared.listeners.add(listener);
+    this.shared.isFollowed = true;
     return () => {
-      this.listeners.delete(listener);
-      this.followed = this.listeners.size > 0;
+      this.shared.listeners.delete(listener);
+      this.shared.isFollowed = this.shared.listeners.size > 0;
     };
   }
 
   /** The request being passed to the engine right now; null if it is not traced. */
   get origin(): string | null {
-    return this.followedOrigin;
+    return this.shared.origin;
   }
 
   /** Handles a request of `client`: `carryOut` passes it to the engine with the callback for its answer. */
@@ -76,8 +87,8 @@ export class StepFeed {
   /** `left` is whether the message was sent, as far as this node knows. */
   messageSent(to: NodeId, message: ReplicaMessage, left: boolean): void {
     if (!this.isFollowed) return;
-    const traced = tracedMessage(message);
-    if (traced !== null) this.record({ type: 'messageSent', to, message: traced, left });
+    for (const { shard, traced } of tracedMessages(message))
+      this.record({ type: 'messageSent', to, message: traced, left }, shard);
   }
 
   /** Passes a message to `replica`, after recording it, so it comes before all steps that result from it. */
@@ -90,9 +101,12 @@ export class StepFeed {
       replica.receive(from, message);
       return;
     }
-    const traced = tracedMessage(message);
-    if (traced !== null) this.record({ type: 'messageReceived', from, message: traced });
-    const origin = message.type === 'forward' ? forwardedOrigin(from, message.requestId) : null;
+    let origin: string | null = null;
+    for (const { shard, traced } of tracedMessages(message)) {
+      this.record({ type: 'messageReceived', from, message: traced }, shard);
+      if (traced.type === 'forward' || traced.type === 'read')
+        origin = forwardedOrigin(from, traced.requestId);
+    }
     this.during(origin, () => replica.receive(from, message));
   }
 
@@ -119,7 +133,7 @@ export class StepFeed {
     if (origin !== null) this.record({ type: 'proposed', origin, index, term, majoritiesOf });
   }
 
-  /** The write of `origin` was forwarded to the leader. */
+  /** The write of `origin` was forwarded to the leader, or its read to a replica of the shard. */
   forwarded(origin: string | null, requestId: number): void {
     if (origin !== null) this.record({ type: 'forwarded', origin, requestId });
   }
@@ -172,8 +186,8 @@ export class StepFeed {
 
   /** Names the request of a client of this node. */
   private requestReceived(client: string, command: readonly BinaryString[]): string {
-    this.requests += 1;
-    const origin = `${this.node}/${this.requests}`;
+    this.shared.requests += 1;
+    const origin = `${this.node}/${this.shared.requests}`;
     this.record({ type: 'requestReceived', origin, client, command: shortCommand(command) });
     return origin;
   }
@@ -184,22 +198,28 @@ export class StepFeed {
 
   /** Everything that `action` passes to the engine is attributed to `origin`. */
   private during(origin: string | null, action: () => void): void {
-    this.followedOrigin = origin;
+    this.shared.origin = origin;
     try {
       action();
     } finally {
-      this.followedOrigin = null;
+      this.shared.origin = null;
     }
   }
 
-  private record(step: Step): void {
-    this.sequence += 1;
-    const placed: PlacedStep = { ...step, node: this.node, timeMs: this.nowMs(), sequence: this.sequence };
-    for (const listener of this.listeners) listener(placed);
+  private record(step: Step, shard = this.shard): void {
+    this.shared.sequence += 1;
+    const placed: PlacedStep = {
+      ...step,
+      ...(shard === null ? {} : { shard }),
+      node: this.node,
+      timeMs: this.nowMs(),
+      sequence: this.shared.sequence,
+    };
+    for (const listener of this.shared.listeners) listener(placed);
   }
 }
 
-/** The leader's name for a write that `follower` forwards. */
+/** The receiver's name for a write or read that `follower` forwards. */
 function forwardedOrigin(follower: NodeId, requestId: number): string {
   return `${follower}>${requestId}`;
 }

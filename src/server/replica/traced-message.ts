@@ -1,6 +1,7 @@
 /** A message between replicas as shown in the trace of a command, without its bulk data. */
 
 import { replyText } from '../../base/resp/reply-text.js';
+import { type ShardId, shardOfGroup } from '../../contracts/shards/slots.js';
 import { shortText, type TracedMessage, type TracedRegister } from '../../contracts/trace/steps.js';
 import { ballotText } from '../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../protocols/paxos/messages.js';
@@ -8,6 +9,25 @@ import type { RegisterBallot, RegisterValue } from '../../protocols/paxos/regist
 import type { AppendEntries, RaftMessage } from '../../protocols/raft/messages.js';
 import { shownContent } from '../store/single-key.js';
 import type { ReplicaMessage } from './replica-message.js';
+
+interface GroupsMessage {
+  /** Null without shards, and for the group of all nodes. */
+  readonly shard: ShardId | null;
+  readonly traced: TracedMessage;
+}
+
+/** The messages in a frame, each with its shard. */
+export function tracedMessages(message: ReplicaMessage): readonly GroupsMessage[] {
+  const of = (shard: ShardId | null, traced: TracedMessage | null): readonly GroupsMessage[] =>
+    traced === null ? [] : [{ shard, traced }];
+  const ofRaft = (each: RaftMessage): readonly GroupsMessage[] =>
+    of(shardOfGroup(each.groupId), tracedRaft(each));
+  if (message.type === 'raft') return ofRaft(message.message);
+  if (message.type === 'heartbeats') return message.messages.flatMap(ofRaft);
+  return message.type === 'shard'
+    ? of(message.shard, tracedMessage(message.message))
+    : of(null, tracedMessage(message));
+}
 
 /** Null for messages that no command caused. */
 export function tracedMessage(message: ReplicaMessage): TracedMessage | null {
@@ -19,11 +39,13 @@ export function tracedMessage(message: ReplicaMessage): TracedMessage | null {
     case 'survey':
       return { type: message.message.type, request: message.message.request };
     case 'forward':
-      return { type: 'forward', requestId: message.requestId };
-    case 'forwardReply': {
-      const { reply, requestId } = message;
+    case 'read':
+      return { type: message.type, requestId: message.requestId };
+    case 'forwardReply':
+    case 'readReply': {
+      const { reply, requestId, type } = message;
       return {
-        type: 'forwardReply',
+        type,
         requestId,
         reply: reply === null ? null : shortText(replyText(reply.value)),
       };

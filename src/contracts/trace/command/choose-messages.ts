@@ -45,8 +45,10 @@ class MessageChooser {
       case 'readIndexResponse':
         return scope.hasQuestion(message.question) ? ITSELF : null;
       case 'forward':
+      case 'read':
         return scope.hasForward(from, message.requestId) ? ITSELF : null;
       case 'forwardReply':
+      case 'readReply':
         return scope.hasForward(to, message.requestId) ? ITSELF : null;
       case 'chosen': {
         const chosen = message.registers.find((register) => scope.hasRegister(register));

@@ -2,7 +2,9 @@
  * The trace of one command: selects the steps that it caused from everything the nodes reported, sorted by
  * time.
  */
+
 import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { ShardId } from '../../shards/slots.js';
 import type { PlacedStep } from '../steps.js';
 import { type Arrow, inOrder, pairMessages } from './arrows.js';
 import { type ChosenArrow, chooseMessages } from './choose-messages.js';
@@ -19,6 +21,7 @@ export interface TracedNode {
 }
 
 export interface CommandTrace {
+  /** If the command used shards, only the nodes that took part. */
   readonly nodes: readonly TracedNode[];
   /** When the client sent its first request, on the machine's monotonic clock. */
   readonly startMs: number;
@@ -35,21 +38,43 @@ export function traceCommand(
   const [first] = asked;
   if (first === undefined) return null;
   const steps = inOrder(reported);
-  const scope = new Scope(asked, steps, nodes.length === 1);
+  const common = steps.filter(({ shard }) => shard === undefined);
+  const scope = new Scope(asked, common, nodes.length === 1);
   const followed = new Set(nodes.filter(({ presence }) => presence === 'followed').map(({ id }) => id));
-  const chosen = chooseMessages(pairMessages(steps), scope);
+  const chosen = chooseMessages(pairMessages(common), scope);
   const items: TraceItem[] = [
     // Among items of the same time, causes come before their effects.
     ...preparedNotes(chosen),
     ...asked.flatMap((request) => clientItems(request, scope, followed)),
     ...chosen.map((each) => messageItem(each, followed)),
-    ...chooseNotes(steps, scope),
+    ...chooseNotes(common, scope),
+    ...shardsIn(steps).flatMap((shard) => shardItems(shard, asked, steps, followed)),
   ];
+  const takesPart = ({ id }: TracedNode): boolean =>
+    items.some((item) => (item.type === 'note' ? item.node === id : item.from === id || item.to === id));
   return {
-    nodes,
+    nodes: shardsIn(items).length === 0 ? nodes : nodes.filter(takesPart),
     startMs: first.askedMs,
     items: items.sort((left, right) => startOf(left) - startOf(right)),
   };
+}
+
+/** The shards that steps or items name, in their order. */
+export function shardsIn(all: readonly { readonly shard?: ShardId }[]): readonly ShardId[] {
+  return [...new Set(all.flatMap(({ shard }) => shard ?? []))].sort((one, other) => one - other);
+}
+
+/** Log indexes, rounds and request numbers mean something only within one group, so each shard is searched by itself. */
+function shardItems(
+  shard: ShardId,
+  asked: readonly AskedRequest[],
+  all: readonly PlacedStep[],
+  followed: ReadonlySet<NodeId>,
+): readonly TraceItem[] {
+  const steps = all.filter((step) => step.shard === shard || step.type === 'requestReceived');
+  const scope = new Scope(asked, steps, false);
+  const messages = chooseMessages(pairMessages(steps), scope).map((each) => messageItem(each, followed));
+  return [...messages, ...chooseNotes(steps, scope)].map((item) => ({ ...item, shard }));
 }
 
 function messageItem({ about, arrow }: ChosenArrow, followed: ReadonlySet<NodeId>): MessageItem {

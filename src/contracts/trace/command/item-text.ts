@@ -74,6 +74,10 @@ export function messageText(message: Message): ItemText {
     case 'reply':
     case 'forwardReply':
       return replyText(message.reply ?? 'not the leader');
+    case 'read':
+      return { label: 'read', detail: 'to a node that has a replica of the shard' };
+    case 'readReply':
+      return replyText(message.reply ?? 'no replica');
     case 'readIndexResponse':
       return plain(message.refused === null ? `read index ${message.index}` : `refused: ${message.refused}`);
     case 'listKeys':

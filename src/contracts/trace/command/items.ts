@@ -1,5 +1,7 @@
 /** The items of a trace: messages between two lanes, and notes on a single lane. */
+
 import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { ShardId } from '../../shards/slots.js';
 import type { TracedMessage } from '../steps.js';
 
 /** The lane of the client. */
@@ -18,7 +20,12 @@ type ClientMessage =
  */
 export type Arrival = 'received' | 'notSent' | 'lost' | 'unknown';
 
-export interface MessageItem {
+interface Item {
+  /** Present if it happened in the group of a shard. */
+  readonly shard?: ShardId;
+}
+
+export interface MessageItem extends Item {
   readonly type: 'message';
   readonly from: NodeId;
   readonly to: NodeId;
@@ -54,7 +61,7 @@ export type NoteKind =
   | 'acceptanceDurable'
   | 'chosen';
 
-export interface NoteItem {
+export interface NoteItem extends Item {
   readonly type: 'note';
   readonly node: NodeId;
   readonly kind: NoteKind;

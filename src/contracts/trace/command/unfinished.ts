@@ -2,21 +2,36 @@
  * Whether more steps of a command are expected: pending answers, or nodes that have not received the outcome.
  */
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { CommandTrace } from './command-trace.js';
-import type { MessageItem, NoteItem } from './items.js';
+import { type CommandTrace, shardsIn } from './command-trace.js';
+import type { MessageItem, NoteItem, TraceItem } from './items.js';
 
 const ANSWERS: Readonly<Record<string, readonly string[]>> = {
   prepare: ['promise', 'rejected'],
   accept: ['accepted', 'rejected'],
   forward: ['forwardReply'],
+  read: ['readReply'],
   readIndex: ['readIndexResponse'],
   appendEntries: ['appendEntriesResponse'],
 };
 
 export function isUnfinished({ items, nodes }: CommandTrace): boolean {
   const followed = nodes.filter(({ presence }) => presence === 'followed').map(({ id }) => id);
+  return [undefined, ...shardsIn(items)].some((shard) =>
+    isGroupUnfinished(
+      items.filter((item) => item.shard === shard),
+      followed,
+    ),
+  );
+}
+
+function isGroupUnfinished(items: readonly TraceItem[], followed: readonly NodeId[]): boolean {
   const messages = items.filter((item) => item.type === 'message');
   const notes = items.filter((item) => item.type === 'note');
+  // Only the replicas of a shard get its entries. The leader has sent them by the time it applies them.
+  const mustApply = (node: NodeId): boolean =>
+    items[0]?.shard === undefined ||
+    notes.some((note) => note.node === node) ||
+    messages.some((message) => isAboutEntry(message) && message.to === node);
   const isOpen = (message: MessageItem): boolean =>
     message.arrival === 'lost' ||
     // The report of a followed node may still be in transit.
@@ -24,7 +39,7 @@ export function isUnfinished({ items, nodes }: CommandTrace): boolean {
     (followed.includes(message.to) && isUnanswered(message, messages));
   return (
     messages.some(isOpen) ||
-    isEntryUnapplied(messages, notes, followed) ||
+    isEntryUnapplied(messages, notes, followed.filter(mustApply)) ||
     isOutcomeUnreported(messages, notes, followed)
   );
 }

@@ -165,7 +165,7 @@ export class ShardedReplica implements NodeReplica {
     return new ShardRoute({
       shard,
       self: settings.id,
-      host,
+      host: { ...host, steps: host.steps.about(shard) },
       requestMs: settings.requestTimeoutMs,
       electionMs,
       replica: () => held.all.get(shard) ?? null,

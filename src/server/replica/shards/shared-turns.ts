@@ -52,6 +52,7 @@ export class SharedTurns {
     return {
       ...host,
       ...(shard !== null && { log: { info: logAt('info'), warn: logAt('warn'), error: logAt('error') } }),
+      steps: shard === null ? host.steps : host.steps.about(shard),
       defer: (action) => this.defer(action),
       every: (intervalMs, action) =>
         intervalMs === this.tickMs ? this.onTick(action) : host.every(intervalMs, action),

@@ -3,7 +3,7 @@
  */
 import { toText } from '../../../base/text/binary-text.js';
 import { toPrintable } from '../../../base/text/printable.js';
-import type { CommandTrace } from '../../../contracts/trace/command/command-trace.js';
+import { type CommandTrace, shardsIn } from '../../../contracts/trace/command/command-trace.js';
 import { itemText } from '../../../contracts/trace/command/item-text.js';
 import {
   type Arrival,
@@ -48,6 +48,8 @@ export interface NoteRow extends Row {
 export type DiagramRow = ArrowRow | NoteRow;
 
 export interface Diagram {
+  /** Such as `Shard 3`; left out if the command used no shard. */
+  readonly caption?: string;
   readonly lanes: readonly Lane[];
   readonly rows: readonly DiagramRow[];
 }
@@ -57,9 +59,19 @@ export function diagramOf(trace: CommandTrace): Diagram {
     id,
     title: presence === 'followed' ? id : `${id} (${presence === 'silent' ? 'timeout' : presence})`,
   }));
+  const shards = shardsIn(trace.items);
+  const row = (item: TraceItem): DiagramRow => {
+    const plain = rowOf(item, trace.startMs);
+    return shards.length > 1 && item.shard !== undefined
+      ? { ...plain, label: `s${item.shard} ${plain.label}` }
+      : plain;
+  };
   return {
+    ...(shards.length === 0
+      ? {}
+      : { caption: `${shards.length === 1 ? 'Shard' : 'Shards'} ${shards.join(', ')}` }),
     lanes: [{ id: CLIENT, title: CLIENT }, ...lanes],
-    rows: withoutRepetitions(trace.items.map((item) => rowOf(item, trace.startMs))),
+    rows: withoutRepetitions(trace.items.map(row)),
   };
 }
 

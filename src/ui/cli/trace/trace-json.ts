@@ -1,16 +1,20 @@
 /** A trace as JSON. Times are in milliseconds since the client's first request. */
 import { toText } from '../../../base/text/binary-text.js';
 import { roundToThousandth } from '../../../base/text/figures.js';
-import type { CommandTrace } from '../../../contracts/trace/command/command-trace.js';
+import { type CommandTrace, shardsIn } from '../../../contracts/trace/command/command-trace.js';
 import { itemText } from '../../../contracts/trace/command/item-text.js';
 import { startOf, type TraceItem } from '../../../contracts/trace/command/items.js';
 import { registerText } from '../../../contracts/trace/register-text.js';
 
 export function traceToJson({ items, nodes, startMs }: CommandTrace): object {
   const since = (ms: number | null): number | null => (ms === null ? null : roundToThousandth(ms - startMs));
+  const shards = shardsIn(items);
   return {
+    ...(shards.length === 0 ? {} : { shards }),
     nodes: nodes.map(({ id, presence }) => ({ id, presence })),
-    steps: items.map((item) => readable(itemToJson(item, since))),
+    steps: items.map((item) =>
+      readable({ ...itemToJson(item, since), ...(item.shard === undefined ? {} : { shard: item.shard }) }),
+    ),
     durationMs: since(Math.max(...items.map(endOf))),
   };
 }

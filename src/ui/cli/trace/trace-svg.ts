@@ -46,7 +46,7 @@ const STYLE = `
 
 /** `title` is the traced command. */
 export function drawTrace(diagram: Diagram, title: string): string {
-  return new Drawing(diagram).draw(title);
+  return new Drawing(diagram).draw(diagram.caption === undefined ? title : `${title} (${diagram.caption})`);
 }
 
 class Drawing {

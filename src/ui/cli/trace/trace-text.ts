@@ -30,7 +30,7 @@ const WIDTH_WITHOUT_SCREEN = 80;
 const LIST_TEXT_WIDTH_MIN = 20;
 
 /** Ends with a line break. */
-export function formatTrace({ lanes, rows }: Diagram, style: TextStyle): string {
+export function formatTrace({ caption, lanes, rows }: Diagram, style: TextStyle): string {
   const diagram = new SequenceDiagram(
     { lanes: lanes.map(({ id }) => id), indent: LANES_FROM, margin: MARGIN_WIDTH },
     { ...style, width: style.width ?? WIDTH_WITHOUT_SCREEN },
@@ -43,7 +43,8 @@ export function formatTrace({ lanes, rows }: Diagram, style: TextStyle): string 
           ...rows.flatMap((row) => diagram.draw(timesOf(row), row)),
         ]
       : listLines(rows, style);
-  return lines.map((line) => `${line}\n`).join('');
+  const heading = caption === undefined ? [] : wrapWords(caption, style.width ?? WIDTH_WITHOUT_SCREEN);
+  return [...heading, ...lines].map((line) => `${line}\n`).join('');
 }
 
 function listLines(rows: readonly DiagramRow[], { isUnicode, paint, width }: TextStyle): readonly string[] {

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { replyText } from '../../../../src/base/resp/reply-text.js';
 import { Progress } from '../../../../src/base/system/progress.js';
 import type { Keys } from '../../../../src/cluster/api/keys.js';
-import { copyKeys, wholeCopies } from '../../../../src/cluster/transfer/backup/copied-keys.js';
+import { wholeCopies } from '../../../../src/cluster/transfer/backup/copied-keys.js';
 import { KeyLoader } from '../../../../src/cluster/transfer/backup/key-loader.js';
 import { PartialKeys } from '../../../../src/cluster/transfer/backup/partial-keys.js';
 import { equalize } from '../../../../src/cluster/transfer/move/equalize.js';
@@ -88,7 +88,8 @@ test('a restore that continues replaces half a collection, and keeps what client
   const [from, to] = [await start('a'), await start('b')];
   await fillSample(from.send);
   const records: ArchivedKey[] = [];
-  for await (const { bytes } of (await copyKeys(from.keys)).pieces) records.push(...readRecords(bytes));
+  for await (const { bytes } of (await wholeCopies(from.keys).open()).pieces)
+    records.push(...readRecords(bytes));
   const restore = async (part: readonly ArchivedKey[], keepsExisting: boolean): Promise<void> => {
     const keys = await to.cluster.keys(OPTIONS);
     onTestFinished(() => keys.close());

@@ -36,9 +36,11 @@ export class RelayedReads {
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     const startedMs = this.parts.host.nowMs();
+    const { steps } = this.parts.host;
     const read = { command, consistency, answer, startedMs, asked: null, askedMs: startedMs, attempts: 0 };
     this.lastRequest += 1;
     this.reads.set(this.lastRequest, read);
+    steps.forwarded(steps.origin, this.lastRequest);
     this.ask(this.lastRequest, read, startedMs);
   }
 
