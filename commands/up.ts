@@ -13,14 +13,15 @@ import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
 export default class Up extends BaseCommand {
   static override summary = 'Start a cluster.';
   static override description =
-    `Creates a cluster, restarts a stopped one with its data, or starts the missing nodes of a running one. The nodes are processes that keep running after this command. Returns when the cluster is ready: it has a leader or, under Paxos, every node reaches a majority.
+    `Creates a cluster, restarts a stopped one with its data, or starts the missing nodes of a running one. The nodes are processes that keep running after this command. Returns when the cluster is ready: it has a leader, with shards one for each, or, under Paxos, every node reaches a majority.
 
-Nodes that cannot start are reported, and the others keep running. Exits with code 1 only if those are not a majority. After any other failure or an interruption, everything that was started is rolled back.`;
+Nodes that cannot start are reported, and the others keep running. Exits with code 1 only if those are not a majority, of the cluster or of a shard. After any other failure or an interruption, everything that was started is rolled back.`;
 
   static override examples = [
     '<%= config.bin %> up',
     '<%= config.bin %> up --endpoint',
     '<%= config.bin %> up --nodes 5 --cluster big',
+    '<%= config.bin %> up --nodes 5 --shards 16',
     '<%= config.bin %> up --engine paxos --cluster leaderless',
     '<%= config.bin %> up --engine etcd --cluster store',
     '<%= config.bin %> up --tempo slow',

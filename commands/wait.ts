@@ -1,8 +1,10 @@
 /** `conclave wait`. */
+
 import { custom } from '@oclif/core/flags';
 import { type Condition, parseCondition } from '../src/cluster/api/condition.js';
 import { type ClusterStatus, settledNodesOf } from '../src/cluster/api/status.js';
 import { ENGINES } from '../src/contracts/report/engines.js';
+import { chooseShard } from '../src/contracts/shards/shard-choice.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { reading } from '../src/ui/cli/flags/value-flags.js';
 
@@ -15,6 +17,8 @@ healthy: every node answers, can serve requests, and agrees on the leader.
 converged: healthy, and every node has applied the same log to the same state. Writes must have stopped.
 commit>=N: log index N is committed.
 
+With shards, the first three cover every shard, and commit>=N is about the group of all nodes. A number or key after a colon limits a condition to that shard: leader:3, healthy:key=user:1001, commit:3>=N.
+
 A Paxos cluster supports only healthy: every node answers and is connected to every other.
 
 Exits with code 1 if the cluster does not reach the state within --timeout.`;
@@ -22,6 +26,7 @@ Exits with code 1 if the cluster does not reach the state within --timeout.`;
   static override examples = [
     '<%= config.bin %> wait --for leader',
     '<%= config.bin %> wait --for converged --timeout 30s',
+    '<%= config.bin %> wait --for leader:key=user:1001',
     "<%= config.bin %> wait --for 'commit>=100' --json",
   ];
 
@@ -40,15 +45,20 @@ Exits with code 1 if the cluster does not reach the state within --timeout.`;
     const status = await this.context.interruptible((signal) =>
       backend.waitFor(flags.for, { timeoutMs, signal }),
     );
-    this.print(`${flags.for.text}: ${describe(status)}\n`);
+    this.print(`${flags.for.text}: ${describe(status, flags.for)}\n`);
     return status;
   }
 }
 
-function describe(status: ClusterStatus): string {
+function describe(status: ClusterStatus, { shard, type }: Condition): string {
   if (!ENGINES[status.engine].hasLeader) {
     return `${settledNodesOf(status).length} nodes, each connected to every other`;
   }
-  const leader = status.leader === null ? 'no leader' : `leader ${status.leader}`;
-  return `${leader}, term ${status.term ?? '-'}, commit index ${status.commitIndex ?? '-'}`;
+  const { sharding, shards } = status;
+  if (sharding !== undefined && shard === undefined && type !== 'commit') {
+    return shards.length === 1 ? 'the shard has a leader' : `all ${shards.length} shards have a leader`;
+  }
+  const chosen = shard === undefined ? undefined : shards[chooseShard(shard, sharding?.shards ?? 1)];
+  const { commitIndex, leader, term } = chosen ?? status;
+  return `${leader === null ? 'no leader' : `leader ${leader}`}, term ${term ?? '-'}, commit index ${commitIndex ?? '-'}`;
 }

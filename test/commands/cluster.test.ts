@@ -65,6 +65,7 @@ test('the JSON of status has the documented fields', async () => {
     'quorum',
     'electionTimeoutMs',
     'nodes',
+    'shards',
   ]);
   expect(Object.keys(status.nodes[0] ?? {})).toEqual([
     ...[

@@ -2,7 +2,7 @@
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
-import type { Sharding } from '../../contracts/shards/slots.js';
+import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { Condition } from './condition.js';
 import type { Control, Patience } from './control.js';
 import type { Keys, KeysOptions } from './keys.js';
@@ -43,8 +43,8 @@ export interface Backend {
   describe(timeoutMs: number): Promise<ClusterStatus>;
   /** Resolves with the status in which the condition held. Throws `TIMEOUT` with what is missing. */
   waitFor(condition: Condition, patience: Patience): Promise<ClusterStatus>;
-  /** The leader, confirmed by a majority. Throws `NO_LEADER`. */
-  leader(timeoutMs: number): Promise<{ readonly leader: string; readonly term: number }>;
+  /** The leader, confirmed by a majority. Throws `NO_LEADER`. `shard`: left out for the group of all nodes. */
+  leader(timeoutMs: number, shard?: ShardId): Promise<{ readonly leader: string; readonly term: number }>;
   /**
    * The nodes that match any of the selectors. Queries the cluster only if a selector is not a plain name.
    * Waits for the result of an election, unless `atOnce` is set.

@@ -8,6 +8,7 @@ import type { Backend } from './backend.js';
 import type { NodeFailure, Patience } from './control.js';
 import type { Operation } from './operation.js';
 import type { Settings, Tempo } from './settings.js';
+import type { ShardingChoice } from './sharding.js';
 import type { ClusterStatus } from './status.js';
 
 export interface ListedCluster {
@@ -20,6 +21,8 @@ export interface ListedCluster {
   /** Nodes whose process is suspended by a signal. */
   readonly paused: number;
   readonly ephemeral: boolean;
+  /** Present if the cluster has shards. */
+  readonly sharding?: Sharding;
   /** Client ports, in the order of the nodes. */
   readonly ports: readonly number[];
   readonly problem: string | null;
@@ -37,8 +40,8 @@ export interface UpRequest {
   /** Undefined: taken from the existing cluster, or from `defaults` for a new one. */
   readonly nodes?: number | undefined;
   readonly engine?: EngineName | undefined;
-  /** Undefined: every node of a new cluster has every key. */
-  readonly sharding?: Sharding | undefined;
+  /** Without `shards`, every node of a new cluster has every key. An existing cluster must match what is given. */
+  readonly sharding?: ShardingChoice | undefined;
   readonly ephemeral?: boolean | undefined;
   /** Adds or removes the endpoint; undefined: no change. */
   readonly endpoint?: boolean | undefined;
@@ -132,6 +135,7 @@ export type FindingKind =
   | 'faulty link'
   | 'recovering node'
   | 'no quorum'
+  | 'stuck move'
   | 'etcd alarm'
   | 'gateway warning'
   | 'foreign owner'
@@ -160,7 +164,8 @@ export interface Finding {
   readonly isOver?: true;
 }
 
-export interface EphemeralRequest extends Pick<UpRequest, 'dataBytesMax' | 'sharding'> {
+export interface EphemeralRequest extends Pick<UpRequest, 'dataBytesMax'> {
+  readonly sharding?: Sharding | undefined;
   readonly endpoint?: boolean | undefined;
   readonly engine: EngineName;
   readonly nodes: number;

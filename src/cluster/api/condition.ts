@@ -8,10 +8,12 @@ import { parseWhole } from '../../base/text/duration.js';
  * `leader`: a majority confirms the leader. `healthy`: every node answers, can serve, and agrees on the
  * leader; without leaders (Paxos), every node is connected to every other. `converged`: healthy, and every
  * node has applied the same log to the same state. `commit`: a majority answers and the index is committed.
+ *
+ * With shards, all but `commit` cover the group of all nodes and every shard. `shard`, as typed after a colon, limits one to that shard.
  */
 export type Condition =
-  | { readonly type: 'leader' | 'healthy' | 'converged'; readonly text: string }
-  | { readonly type: 'commit'; readonly text: string; readonly index: number };
+  | { readonly type: 'leader' | 'healthy' | 'converged'; readonly text: string; readonly shard?: string }
+  | { readonly type: 'commit'; readonly text: string; readonly index: number; readonly shard?: string };
 
 /** What is missing for `converged` if nodes have applied the same log with different results: part of the `TIMEOUT` error. */
 export const DIFFERENT_STATES = 'the nodes have different states';
@@ -20,6 +22,8 @@ const PLAIN = ['leader', 'healthy', 'converged'] as const;
 
 /** Throws a usage error for anything else. */
 export function parseCondition(text: string): Condition {
+  const [, word, shard, bound = ''] = /^\s*(\w+):(.*?)\s*(>=\s*\d+\s*)?$/s.exec(text) ?? [];
+  if (word !== undefined && shard !== undefined) return { ...parseCondition(word + bound), text, shard };
   const commit = /^commit>=(\d+)$/i.exec(text.replaceAll(' ', ''));
   if (commit !== null) {
     return { type: 'commit', text, index: parseWhole(commit[1] ?? '', 0, Number.MAX_SAFE_INTEGER) };

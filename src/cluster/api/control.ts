@@ -2,6 +2,7 @@
 
 import { UserError } from '../../base/errors/user-error.js';
 import type { ShardMove } from '../../contracts/shards/placement.js';
+import type { ShardId } from '../../contracts/shards/slots.js';
 import type { FaultControl } from './faults/fault-control.js';
 import type { ClusterStatus, Leadership } from './status.js';
 import type { OnUpgradeStep, UpgradeResult } from './upgrade.js';
@@ -135,14 +136,14 @@ export interface Control {
     patience: Patience,
     onProgress: OnCatchingUp,
   ): Promise<readonly NodeActionResult[]>;
-  /** Resolves once the node that `selector` matches leads. */
-  transfer(selector: string, patience: Patience): Promise<Leadership>;
+  /** Resolves once the node that `selector` matches leads. `shard`: left out for the group of all nodes. */
+  transfer(selector: string, patience: Patience, shard?: ShardId): Promise<Leadership>;
   /** Starts the node if it is down; null: the one with the newest data. Throws `HAS_MAJORITY` if nothing has to be lost. */
   examineSurvivor(node: string | null, patience: Patience): Promise<Survivor>;
   /** Gives up all other nodes, and resolves once the survivor is a cluster of its own, under the same name. */
   recover(survivor: Survivor, patience: Patience): Promise<ClusterStatus>;
   /** The leader transfers its leadership to the follower that is most up to date. Resolves once that one leads. */
-  stepDown(patience: Patience): Promise<Leadership>;
+  stepDown(patience: Patience, shard?: ShardId): Promise<Leadership>;
   /** Throws if `rebuild` would refuse the node, before the user is asked whether to delete its data. */
   checkRebuild(node: string): Promise<void>;
   /**

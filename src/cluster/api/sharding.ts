@@ -1,7 +1,10 @@
-/** Checks how a new cluster is to be split into shards, for the commands and the library. */
+/** Checks how a new cluster is to be split into shards, and names shards in messages. */
+
 import { usageError } from '../../base/errors/user-error.js';
+import { formatCount, listed } from '../../base/text/count.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import { DEFAULT_REPLICAS, type Sharding } from '../../contracts/shards/slots.js';
+import type { ShardStatus } from './status.js';
 
 /** As the user gave it. */
 export interface ShardingChoice {
@@ -46,4 +49,27 @@ export function shardingOf(
     );
   }
   return { shards, replicas: replicas ?? DEFAULT_REPLICAS, redirects };
+}
+
+/** Such as `16 shards of 3 replicas`. */
+export function describeSharding({ replicas, shards }: Sharding): string {
+  return `${formatCount(shards, 'shard')} of ${formatCount(replicas, 'replica')}`;
+}
+
+/** The flags that create such a cluster. */
+export function shardingFlags({ redirects, replicas, shards }: Sharding): string {
+  return `--shards ${shards}${replicas === DEFAULT_REPLICAS ? '' : ` --replicas ${replicas}`}${redirects ? ' --redirects' : ''}`;
+}
+
+/** `shard 3 (n1, n2, n4)`, or `shards 1, 3 and 7`. There must be at least one. */
+export function nameShards(shards: readonly Pick<ShardStatus, 'id' | 'replicas'>[]): string {
+  const [only] = shards;
+  if (only !== undefined && shards.length === 1)
+    return `shard ${only.id} (${only.replicas.toSorted().join(', ')})`;
+  return `shards ${listed(shards.map(({ id }) => String(id)))}`;
+}
+
+/** Such as `shards 1 and 3 have no leader`. */
+export function shardsLack(shards: readonly Pick<ShardStatus, 'id' | 'replicas'>[], what: string): string {
+  return `${nameShards(shards)} ${shards.length === 1 ? 'has' : 'have'} no ${what}`;
 }

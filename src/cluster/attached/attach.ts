@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { UserError } from '../../base/errors/user-error.js';
 import { makeFolder } from '../../base/system/make-folder.js';
 import type { EtcdAccess } from '../../contracts/configuration/configuration.js';
-import { FORMATS } from '../../contracts/versions/formats.js';
+import { versionFor } from '../../contracts/versions/formats.js';
 import {
   type AttachRequest,
   type AttachResult,
@@ -258,7 +258,7 @@ async function recordOf(home: Home, request: AttachRequest): Promise<ClusterReco
   });
   const { electionTimeoutMs, heartbeatMs } = chooseTiming('normal');
   return {
-    version: FORMATS.cluster.version,
+    version: versionFor('cluster', {}),
     name,
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),

@@ -4,7 +4,7 @@
  */
 
 import { ENGINES, type EngineName, type EngineTraits } from '../../contracts/report/engines.js';
-import type { Sharding } from '../../contracts/shards/slots.js';
+import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { Backend, NodeAddress } from '../api/backend.js';
 import { ClientError, withClusterOption } from '../api/client-error.js';
 import { clusterOption } from '../api/clusters.js';
@@ -85,13 +85,16 @@ export class LocalBackend implements Backend {
     return waitFor(this.home, this.record, requirement, timeoutMs, signal);
   }
 
-  async leader(timeoutMs: number): Promise<{ readonly leader: string; readonly term: number }> {
+  async leader(
+    timeoutMs: number,
+    shard?: ShardId,
+  ): Promise<{ readonly leader: string; readonly term: number }> {
     const [{ confirmedLeader }, { leaderlessError }] = await Promise.all([
       import('./state/confirm.js'),
       import('../api/selectors.js'),
     ]);
     if (!this.traits.hasLeader) throw leaderlessError();
-    return confirmedLeader(this.home, this.record, timeoutMs);
+    return confirmedLeader(this.home, this.record, timeoutMs, shard);
   }
 
   async resolve(selectors: readonly string[], timeoutMs: number, atOnce = false): Promise<readonly string[]> {

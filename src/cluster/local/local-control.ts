@@ -1,6 +1,7 @@
 /** Controls the nodes of a cluster on this machine. */
 
 import { UserError } from '../../base/errors/user-error.js';
+import type { ShardId } from '../../contracts/shards/slots.js';
 import { type Backend, resolveOne } from '../api/backend.js';
 import { clusterChanged, resizeCommands } from '../api/clusters.js';
 import type {
@@ -98,29 +99,31 @@ export class LocalControl implements Control {
     return recover(await this.context(), this.backend.name, survivor, this.confirmed(patience));
   }
 
-  async stepDown(patience: Patience): Promise<Leadership> {
+  async stepDown(patience: Patience, shard?: ShardId): Promise<Leadership> {
     const { bestSuccessor } = await import('./state/best-successor.js');
     const record = requireClusterRecord(this.home, this.backend.name);
-    return this.transfer(await bestSuccessor(this.home, record), patience);
+    return this.transfer(await bestSuccessor(this.home, record, shard), patience, shard);
   }
 
-  async transfer(selector: string, { timeoutMs, signal }: Patience): Promise<Leadership> {
+  async transfer(selector: string, { timeoutMs, signal }: Patience, shard?: ShardId): Promise<Leadership> {
     const { backend, home } = this;
     const { randomSuccessor, requireAbleToLead } = await import('./state/best-successor.js');
     const record = requireClusterRecord(home, backend.name);
     const target =
       this.normal(selector) === 'random'
-        ? await randomSuccessor(home, record)
+        ? await randomSuccessor(home, record, shard)
         : await resolveOne(backend, selector, timeoutMs);
-    await requireAbleToLead(home, record, target);
+    await requireAbleToLead(home, record, target, shard);
     // Only the leader can transfer leadership.
-    const leader = await resolveOne(backend, 'leader', timeoutMs);
+    const leader = await resolveOne(backend, shard === undefined ? 'leader' : `leader:${shard}`, timeoutMs);
     if (leader !== target) {
       const options = { nodes: [leader], consistency: 'linearizable', timeoutMs } as const;
-      await this.send(options, [backend.engine.toUpperCase(), 'TRANSFER', target], signal);
+      const scope = shard === undefined ? [] : [['SHARD', 'SELECT', String(shard)]];
+      await this.send(options, [...scope, [backend.engine.toUpperCase(), 'TRANSFER', target]], signal);
     }
     const { waitFor, leadershipOf } = await import('./state/wait-for.js');
-    const { term } = await waitFor(home, record, leadershipOf(target), timeoutMs, signal);
+    const status = await waitFor(home, record, leadershipOf(target, shard), timeoutMs, signal);
+    const { term } = (shard === undefined ? undefined : status.shards[shard]) ?? status;
     return { leader: target, term };
   }
 
@@ -196,7 +199,6 @@ export class LocalControl implements Control {
     return { home: this.home, entryFile: nodeEntryFile() };
   }
 
-  /** Throws the node's error reply, or the reason why it cannot be reached. */
   private normal(selector: string): string {
     return normalSelector(
       selector,
@@ -204,13 +206,18 @@ export class LocalControl implements Control {
     );
   }
 
-  private async send(options: KeysOptions, command: readonly string[], signal?: AbortSignal): Promise<void> {
+  /** Uses one connection for all commands. Throws the node's error reply, or the reason why it cannot be reached. */
+  private async send(
+    options: KeysOptions,
+    commands: readonly (readonly string[])[],
+    signal?: AbortSignal,
+  ): Promise<void> {
     const keys = await this.backend.keys(options);
     const startedMs = performance.now();
     const abort = (): void => keys.close();
     signal?.addEventListener('abort', abort, { once: true });
     try {
-      await keys.send(command);
+      for (const [place, command] of commands.entries()) await keys.send(command, { isBound: place > 0 });
     } catch (error) {
       signal?.throwIfAborted();
       throw await this.backend.explain(error, options.nodes, performance.now() - startedMs);

@@ -1,14 +1,28 @@
-/** Checks a request of `up` against a cluster that already exists. */
+/** Checks a request of `up`, mostly against a cluster that already exists. */
 
 import { usageError } from '../../base/errors/user-error.js';
-import { ENGINES } from '../../contracts/report/engines.js';
+import { formatCount } from '../../base/text/count.js';
+import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
+import { DEFAULT_REPLICAS, type Sharding } from '../../contracts/shards/slots.js';
 import { clusterOption, resizeCommands, type UpRequest } from '../api/clusters.js';
+import { shardingFlags, shardingOf } from '../api/sharding.js';
 import { chooseTiming } from './election-timing.js';
 import { findEtcd } from './processes/find-etcd.js';
 import { type ClusterRecord, removalCommand, settledMembersOf } from './registry/cluster-record.js';
 
+/** Engine and size may come from the settings, so only now can the shards be checked against them. */
+export function newSharding(
+  { sharding = {} }: UpRequest,
+  engine: EngineName,
+  nodes: number,
+): Sharding | undefined {
+  // The default fits a cluster of any size: a small one gets more replicas as it grows.
+  return shardingOf(sharding, { engine, nodes: sharding.replicas === DEFAULT_REPLICAS ? undefined : nodes });
+}
+
 /** The size, engine and ports of a cluster, and whether it is ephemeral, cannot change after its creation. */
 export function checkSameShape(record: ClusterRecord, request: UpRequest): void {
+  checkSameSharding(record, request);
   const members = settledMembersOf(record);
   const first = members[0];
   const differences = [
@@ -31,6 +45,32 @@ export function checkSameShape(record: ClusterRecord, request: UpRequest): void 
       ? resizeHint(record, request.nodes)
       : `Delete it first (${removalCommand(record)}), or create another one with --cluster NAME.`,
   );
+}
+
+function checkSameSharding({ name, sharding: own }: ClusterRecord, { sharding = {} }: UpRequest): void {
+  const {
+    shards,
+    replicas = own?.replicas ?? DEFAULT_REPLICAS,
+    redirects = own?.redirects ?? false,
+  } = sharding;
+  if (shards === undefined) return;
+  const wanted = { shards, replicas, redirects };
+  const difference = own === undefined ? 'it has no shards' : differenceOf(own, wanted);
+  if (difference === null) return;
+  throw usageError(
+    'CLUSTER_DIFFERS',
+    `The cluster "${name}" already exists, and ${difference}.`,
+    `Shards are fixed when a cluster is created. Copy the data to another one: conclave up ${shardingFlags(wanted)} -c NAME ; conclave move --from ${name} --to NAME`,
+  );
+}
+
+function differenceOf(own: Sharding, { redirects, replicas, shards }: Sharding): string | null {
+  if (own.shards !== shards) return `it has ${formatCount(own.shards, 'shard')}, not ${shards}`;
+  if (own.replicas !== replicas)
+    return `its shards have ${formatCount(own.replicas, 'replica')}, not ${replicas}`;
+  return own.redirects === redirects
+    ? null
+    : `it ${own.redirects ? 'redirects' : 'does not redirect'} clients`;
 }
 
 /** The size of a running cluster can change. */

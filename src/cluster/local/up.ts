@@ -37,7 +37,7 @@ import { awaitUsable, findEnded, type Judge } from './state/await-cluster.js';
 import { withoutRemovedVoters } from './state/can-start.js';
 import { clusterStatus, observeNodes, withUnfinished } from './state/status.js';
 import { describeProblem, groupTroubles } from './state/trouble.js';
-import { checkSameShape, withEtcdProgram, withMemoryLimit, withTiming } from './up-request.js';
+import { checkSameShape, newSharding, withEtcdProgram, withMemoryLimit, withTiming } from './up-request.js';
 
 const PORT_ATTEMPTS_MAX = 5;
 /** A few split votes in a row are bad luck; more are a fault. */
@@ -93,12 +93,13 @@ async function createCluster(
   );
   const { firstPort, passwordFile } = request.defaults;
   const engine = request.engine ?? request.defaults.engine;
+  const nodes = request.nodes ?? request.defaults.nodes;
   const plan: ClusterPlan = {
-    sharding: request.sharding,
     ...timing,
     name: request.name,
-    nodes: request.nodes ?? request.defaults.nodes,
+    nodes,
     engine,
+    sharding: newSharding(request, engine, nodes),
     ephemeral: request.ephemeral ?? false,
     basePort: request.basePort,
     firstPort,

@@ -13,6 +13,7 @@ import type { FaultCluster } from '../../contracts/faults/fault-kind.js';
 import { faultWordsOf } from '../../contracts/faults/fault-words.js';
 import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
 import { isSelectorWord, needsLeader, shardSelectorOf } from '../../contracts/report/node-names.js';
+import { chooseShard } from '../../contracts/shards/shard-choice.js';
 import type { Backend } from '../api/backend.js';
 import { faultCluster } from '../api/faults/begin-fault.js';
 import { realExecutorOf } from './real-executor.js';
@@ -79,13 +80,17 @@ export function formatSeconds(ms: number): string {
 }
 
 /** Checks names now. Who leads is only known when the step begins, but not every engine has a leader. */
-function withPlaceholders({ members, resolve }: FaultCluster, hasLeader: boolean): FaultCluster {
+function withPlaceholders({ members, resolve, shards }: FaultCluster, hasLeader: boolean): FaultCluster {
   const isFound = (selector: string): boolean =>
     (isSelectorWord(selector) || shardSelectorOf(selector) !== null) && (hasLeader || !needsLeader(selector));
   return {
     members,
-    resolve: async (selector) =>
-      isFound(selector.toLowerCase()) ? [`(${selector.toLowerCase()})`] : resolve(selector),
+    resolve: async (selector) => {
+      if (!isFound(selector.toLowerCase())) return resolve(selector);
+      const ofShard = shardSelectorOf(selector);
+      if (ofShard !== null && shards !== undefined) chooseShard(ofShard.shard, shards);
+      return [`(${selector.toLowerCase()})`];
+    },
   };
 }
 

@@ -41,7 +41,7 @@ export type { MemberAddress };
 /** One node's own view of its cluster. Ports and folders are fixed: a node never chooses them itself. */
 export interface NodeConfiguration {
   /** Format of this file. A node rejects versions that it does not know. */
-  readonly version: 1;
+  readonly version: number;
   readonly clusterName: string;
   /** Random, created once per cluster: keeps nodes of different clusters apart. */
   readonly clusterId: string;

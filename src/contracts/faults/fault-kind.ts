@@ -68,6 +68,8 @@ export interface FaultWords {
 export interface FaultCluster {
   /** All nodes, in order. */
   readonly members: readonly string[];
+  /** The number of shards, if it is known. */
+  readonly shards?: number;
   /** The nodes that match a selector, such as `n1,n2` or `leader`. Throws if none does. */
   resolve(selector: string): Promise<readonly string[]>;
 }

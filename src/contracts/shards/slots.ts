@@ -37,6 +37,13 @@ export function shardOfKey(key: BinaryString, shards: number): ShardId {
   return shardOfSlot(keySlot(key), shards);
 }
 
+/** Some key that belongs to the shard; always the same one. */
+export function keyInShard(shard: ShardId, shards: number): BinaryString {
+  let number = 0;
+  while (shardOfKey(String(number), shards) !== shard) number += 1;
+  return String(number);
+}
+
 export function slotsOf(shard: ShardId, shards: number): SlotRange {
   const firstOf = (id: ShardId): number => Math.ceil((id * SLOT_COUNT) / shards);
   return [firstOf(shard), firstOf(shard + 1) - 1];

@@ -23,11 +23,14 @@ export const FORMATS = {
   /** Only in a cluster with shards. */
   sharedLog: { version: 1, title: 'log of shards', code: 'DATA_TOO_NEW', magic: 'CONCGRP' },
   registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
-  /** Saved before a node starts. It keeps out releases before 0.2.0, which do not check the cluster version. */
-  cluster: { version: 2, title: 'cluster record', code: 'HOME_TOO_NEW' },
+  /**
+   * Saved before a node starts. Version 2 keeps out releases before 0.2.0, which do not check the cluster version. Only a cluster
+   * with shards has version 3, and version 2 of `node`.
+   */
+  cluster: { version: 3, title: 'cluster record', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the file. */
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
-  node: { version: 1, title: 'node configuration', code: 'HOME_TOO_NEW' },
+  node: { version: 2, title: 'node configuration', code: 'HOME_TOO_NEW' },
   endpoint: { version: 1, title: 'endpoint', code: 'HOME_TOO_NEW' },
   fault: { version: 1, title: 'fault', code: 'HOME_TOO_NEW' },
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
@@ -50,6 +53,13 @@ export const FORMATS = {
 
 export type FormatName = keyof typeof FORMATS;
 export type BinaryFormat = 'log' | 'durableMark' | 'snapshot' | 'store' | 'sharedLog' | 'registers';
+
+/** The version to write. Earlier releases would ignore the shards of a cluster, and find no keys. */
+export function versionFor(format: 'cluster' | 'node', cluster: { readonly sharding?: unknown }): number {
+  return cluster.sharding === undefined ? VERSIONS_WITHOUT_SHARDS[format] : FORMATS[format].version;
+}
+
+const VERSIONS_WITHOUT_SHARDS = { cluster: 2, node: 1 } as const;
 
 /** The magic with the current version. */
 export function magicOf(format: BinaryFormat): string {

@@ -17,7 +17,7 @@ const whole = (least: number): v.GenericSchema<number> =>
   v.message(v.pipe(v.number(), v.safeInteger(), v.minValue(least)), `a whole number of at least ${least}`);
 
 const NODE = v.object({
-  version: v.literal(FORMATS.node.version),
+  version: whole(1),
   ...v.entriesFromList(['clusterName', 'clusterId', 'nodeId', 'dataFolder'], text),
   clusterSecret: v.pipe(text, v.regex(/^[0-9a-f]{64}$/, '64 hexadecimal digits')),
   engine: v.picklist(ENGINE_NAMES, ENGINE_NAMES.map((name) => `"${name}"`).join(' or ')),
@@ -71,9 +71,9 @@ export function readConfiguration(file: string): NodeConfiguration {
     new FatalError('BAD_CONFIGURATION', `Cannot use the node configuration ${file}: ${problem}.`);
   const fields = parseFile(file, refuse);
   const { version } = fields;
-  if (typeof version === 'number' && version !== FORMATS.node.version) {
+  if (typeof version === 'number' && version > FORMATS.node.version) {
     throw refuse(
-      `it has format ${version}, but this version of conclave only supports format ${FORMATS.node.version}`,
+      `it has format ${version}, but this version of conclave only supports formats up to ${FORMATS.node.version}`,
     );
   }
   const result = v.safeParse(fields.engine === 'etcd' ? GATEWAY : NODE, fields, {

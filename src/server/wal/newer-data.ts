@@ -3,6 +3,7 @@
  * checksum of a header where they are: only the checksum distinguishes a later version from a flipped bit. Files that are
  * damaged or cannot be read pass here, since recovery reports those.
  */
+
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
@@ -10,6 +11,7 @@ import { type BinaryFormat, FORMATS } from '../../contracts/versions/formats.js'
 import { NewerFormatError, refuseNewer } from '../../contracts/versions/newer-format.js';
 import { DURABLE_MARK_POSITION, MARK_BYTES } from './log/durable-mark.js';
 import { SEGMENT_HEADER_BYTES, SEGMENT_SUFFIX } from './log/segment-header.js';
+import { GROUPS_FOLDER } from './shared/group-folders.js';
 import { HEADER_BYTES_MAX, TRAILER_BYTES } from './snapshots/snapshot-format.js';
 
 const CHECKSUM_BYTES = 4;
@@ -33,18 +35,24 @@ export function refuseNewerData(dataFolder: string): void {
     checkHeader('log', path, read(file, 0, SEGMENT_HEADER_BYTES));
     checkHeader('durableMark', path, read(file, DURABLE_MARK_POSITION, MARK_BYTES));
   });
-  forEachFile(join(dataFolder, 'snapshots'), '.snapshot', (file, path) => {
-    const headerBytes = Math.min(read(file, 12, 4).readUInt32LE(), HEADER_BYTES_MAX);
-    checkHeader('snapshot', path, read(file, 0, headerBytes));
-    const content = read(file, headerBytes, 32);
-    // The magic of the store follows its length.
-    const versions = { store: versionAt('store', content, 1), registers: versionAt('registers', content, 0) };
-    for (const format of ['store', 'registers'] as const) {
-      if (versions[format] > FORMATS[format].version && isContentIntact(file, headerBytes)) {
-        throw new NewerFormatError(format, path, versions[format]);
-      }
-    }
+  forEachFile(join(dataFolder, 'snapshots'), '.snapshot', checkSnapshot);
+  const groups = join(dataFolder, GROUPS_FOLDER);
+  ifReadable(() => {
+    for (const group of readdirSync(groups)) forEachFile(join(groups, group), '.snapshot', checkSnapshot);
   });
+}
+
+function checkSnapshot(file: number, path: string): void {
+  const headerBytes = Math.min(read(file, 12, 4).readUInt32LE(), HEADER_BYTES_MAX);
+  checkHeader('snapshot', path, read(file, 0, headerBytes));
+  const content = read(file, headerBytes, 32);
+  for (const format of ['store', 'registers', 'sharedLog'] as const) {
+    // The magic of the store follows its length.
+    const version = versionAt(format, content, format === 'store' ? 1 : 0);
+    if (version > FORMATS[format].version && isContentIntact(file, headerBytes)) {
+      throw new NewerFormatError(format, path, version);
+    }
+  }
 }
 
 function checkHeader(format: BinaryFormat, path: string, header: Buffer): void {

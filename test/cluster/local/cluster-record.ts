@@ -3,14 +3,14 @@
 import type { NodeAddress } from '../../../src/cluster/api/backend.js';
 import type { MemberChange } from '../../../src/cluster/api/operation.js';
 import type { ClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
-import { FORMATS } from '../../../src/contracts/versions/formats.js';
+import { versionFor } from '../../../src/contracts/versions/formats.js';
 
 export function clusterRecord(
   members: readonly NodeAddress[],
   changes: Partial<ClusterRecord> = {},
 ): ClusterRecord {
   return {
-    version: FORMATS.cluster.version,
+    version: versionFor('cluster', changes),
     name: 'default',
     clusterId: 'c0ffee',
     clusterSecret: '',

@@ -5,7 +5,7 @@ import { withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import { ETCD_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
-import { FORMATS } from '../../../contracts/versions/formats.js';
+import { versionFor } from '../../../contracts/versions/formats.js';
 import { type ClusterRecord, foundersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { nodeLimits } from '../registry/node-limits.js';
@@ -26,7 +26,7 @@ export function nodeDataFolder(home: Home, record: ClusterRecord, node: string):
 /** Writes `node.json`, readable by its owner only, since it holds the cluster's secret and password. */
 export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: string): void {
   const configuration: NodeConfiguration = {
-    version: FORMATS.node.version,
+    version: versionFor('node', record),
     clusterName: record.name,
     clusterId: record.clusterId,
     clusterSecret: record.clusterSecret,

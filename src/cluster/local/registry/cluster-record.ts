@@ -12,9 +12,9 @@ import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
 import type { MemberAddress as Address, EtcdAccess } from '../../../contracts/configuration/configuration.js';
 import { ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
-import type { Sharding } from '../../../contracts/shards/slots.js';
+import { SHARDS_MAX, type Sharding } from '../../../contracts/shards/slots.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
-import { FORMATS } from '../../../contracts/versions/formats.js';
+import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
 import { checkClusterName, clusterOption } from '../../api/clusters.js';
 import type { Operation } from '../../api/operation.js';
 import type { ProcessIdentity } from '../processes/process-identity.js';
@@ -40,7 +40,7 @@ interface AttachedEtcd {
 export type SavedOperation = Operation & { readonly worker?: ProcessIdentity };
 
 export interface ClusterRecord {
-  readonly version: 1 | typeof FORMATS.cluster.version;
+  readonly version: number;
   readonly name: string;
   readonly clusterId: string;
   /** 64 hexadecimal digits. Only the owner may read the file. */
@@ -245,8 +245,14 @@ const member = v.object({
   peerPort: v.number(),
   etcdPort: v.optional(v.number()),
 });
+const count = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
+const sharding = v.object({
+  shards: v.pipe(count, v.maxValue(SHARDS_MAX)),
+  replicas: count,
+  redirects: v.boolean(),
+});
 const RECORD = v.object({
-  version: v.picklist([1, FORMATS.cluster.version]),
+  version: v.picklist([1, 2, FORMATS.cluster.version]),
   engine: v.picklist(ENGINE_NAMES),
   ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
   ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),
@@ -254,6 +260,7 @@ const RECORD = v.object({
   ...v.entriesFromList(['founders', 'learners', 'joining'], v.optional(texts)),
   ...v.entriesFromList(['password', 'etcdProgram'], v.optional(v.string())),
   ...v.entriesFromList(['dataBytesMax', 'messageDelayMs'], v.optional(v.number())),
+  sharding: v.optional(sharding),
   members: v.pipe(v.array(member), v.nonEmpty()),
   operations: v.optional(v.array(operation)),
   runs: v.optional(
@@ -269,7 +276,11 @@ const RECORD = v.object({
 
 /** Whether all required fields exist and have the right type. */
 export function isRecord(value: unknown): value is ClusterRecord {
-  return v.is(RECORD, value);
+  if (!v.is(RECORD, value)) return false;
+  // Without its shards, the nodes of a cluster would take their data for damaged.
+  return value.sharding === undefined
+    ? value.version <= versionFor('cluster', value)
+    : value.engine === 'raft';
 }
 
 /** Every cluster whose file can be read; damaged files are reported separately. */

@@ -3,7 +3,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import type { Sharding } from '../../../contracts/shards/slots.js';
-import { FORMATS } from '../../../contracts/versions/formats.js';
+import { versionFor } from '../../../contracts/versions/formats.js';
 import type { Timing } from '../election-timing.js';
 import { knownEndpointPort } from '../endpoint/endpoint-file.js';
 import { findBasePort } from '../settings/settings-sources.js';
@@ -36,7 +36,7 @@ export async function planCluster(home: Home, plan: ClusterPlan): Promise<Cluste
       ? await chooseFreePorts(plan.nodes, plan.firstPort ?? findBasePort(home, process.env), reserved, needs)
       : await requirePorts(plan.nodes, plan.basePort, reserved, needs);
   return {
-    version: FORMATS.cluster.version,
+    version: versionFor('cluster', plan),
     name: plan.name,
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { markStep } from '../../../base/system/step.js';
-import { FORMATS } from '../../../contracts/versions/formats.js';
+import { versionFor } from '../../../contracts/versions/formats.js';
 import type { ClusterRecord } from './cluster-record.js';
 import type { Home } from './home.js';
 import { isThere, listFolder } from './presence.js';
@@ -17,7 +17,7 @@ export function saveClusterRecord(home: Home, record: ClusterRecord): void {
   withFileErrors(home.folder, () => {
     makeFolder(home.clusterFolder(record.name));
     const { operations = [], ...settled } = record;
-    const saved = { ...(operations.length === 0 ? settled : record), version: FORMATS.cluster.version };
+    const saved = { ...(operations.length === 0 ? settled : record), version: versionFor('cluster', record) };
     markStep();
     writeJson(home.recordFile(record.name), saved);
     markStep();

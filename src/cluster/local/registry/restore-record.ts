@@ -5,7 +5,7 @@ import { lstatSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
-import { FORMATS } from '../../../contracts/versions/formats.js';
+import { versionFor } from '../../../contracts/versions/formats.js';
 import { type ClusterRecord, isObject, isRecord, readJsonFile } from './cluster-record.js';
 import { runsOnDisk } from './data-folders.js';
 import type { Home } from './home.js';
@@ -38,11 +38,12 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     configuration;
   const { etcd, etcdProgram, founders, idleMsMax, messageDelayMs } = configuration;
   const record = {
-    version: FORMATS.cluster.version,
+    version: versionFor('cluster', configuration),
     name,
     clusterId,
     clusterSecret,
     engine,
+    ...(configuration.sharding === undefined ? {} : { sharding: configuration.sharding }),
     members,
     heartbeatMs,
     electionTimeoutMs,

@@ -9,8 +9,10 @@ import type { Patience } from '../../api/control.js';
 import type { SelectorContext } from '../../api/selectors.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { shardGroups } from './shard-groups.js';
 import { observeShards } from './shard-status.js';
 import { findLeader, type ObservedNode, observeNodes } from './status.js';
+import { noLeaderError } from './trouble.js';
 
 const ANSWER_MS_MAX = 1000;
 const POLL_MS = 50;
@@ -43,7 +45,7 @@ export async function observeAfterElection(
   }
 }
 
-/** What `selector` needs to know of the leaders and shards. Queries the nodes only if it needs anything. */
+/** What `selector` needs to know of the leaders and shards. Queries the nodes only if it needs anything. Throws if its shard lacks the leader. */
 export async function observeFor(
   home: Home,
   record: ClusterRecord,
@@ -55,5 +57,8 @@ export async function observeFor(
   if (ofShard === null && !needsLeader(selector)) return { leader: null, nodes: [] };
   const shard = ofShard === null ? null : chooseShard(ofShard.shard, record.sharding?.shards ?? 1);
   const nodes = await observeAfterElection(home, record, patience, atOnce || !needsLeader(selector), shard);
-  return { leader: findLeader(nodes)?.member.id ?? null, shards: observeShards(record, nodes), nodes };
+  const shards = shardGroups(record, nodes);
+  const group = shard === null ? undefined : shards[shard];
+  if (group?.leader === null && needsLeader(selector)) throw noLeaderError(home, record, nodes, group);
+  return { leader: findLeader(nodes)?.member.id ?? null, shards, nodes };
 }

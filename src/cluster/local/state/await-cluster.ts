@@ -1,17 +1,21 @@
 /** Waits until a cluster that was just started is ready. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
 import { durationText } from '../../../base/text/duration.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
+import { NodesFailedError } from '../../api/control.js';
+import { shardsLack } from '../../api/sharding.js';
 import { type ClusterStatus, settledNodesOf } from '../../api/status.js';
 import type { ClusterContext, LaunchedNode } from '../processes/launch.js';
 import { explainEnd } from '../processes/node-exit.js';
-import type { FailedNode } from '../processes/node-failure.js';
+import { describeFailures, type FailedNode } from '../processes/node-failure.js';
 import type { StartedNodes } from '../processes/start-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { nodesCutOff } from './reachability.js';
+import { type ShardGroup, shardGroups } from './shard-groups.js';
 import {
   findLeader,
   hasStarted,
@@ -22,6 +26,7 @@ import {
   settledAmong,
   summarize,
 } from './status.js';
+import { diagnoseShards } from './trouble.js';
 
 const POLL_MS = 20;
 const ANSWER_MS_MAX = 500;
@@ -37,7 +42,7 @@ export type Judge = (failed: readonly FailedNode[], isSettled: boolean) => void;
 
 /**
  * Resolves once every launched node has answered or exited and the cluster can serve: a leader has committed
- * an entry of its own term (Raft, section 8), or every node that answers reaches a majority (Paxos). If the
+ * an entry of its own term (Raft, section 8), also in each shard, or every node that answers reaches a majority (Paxos). If the
  * cluster can serve when the time is up, nodes that have not answered count as failed. Throws on timeout,
  * when `signal` is aborted, and whatever `judge` throws.
  */
@@ -49,6 +54,7 @@ export async function awaitUsable(
 ): Promise<{ readonly status: ClusterStatus; readonly failed: readonly FailedNode[] }> {
   const deadline = performance.now() + options.timeoutMs;
   const isUsable = usabilityOf(record);
+  const waitingAmong = shardWatch();
   let silent = launched.map(({ id }) => id);
   let wasReady = false;
   for (;;) {
@@ -62,7 +68,10 @@ export async function awaitUsable(
     const started = nodes.filter((node) => hasStarted(node, nodes)).map(({ member }) => member.id);
     silent = launched.map(({ id }) => id).filter((id) => !hasEnded(id) && !started.includes(id));
     const usable = status.quorum && isUsable(nodes);
-    const isReady = usable && silent.length === 0;
+    const waiting = waitingAmong(shardGroups(record, nodes));
+    const isReady = usable && silent.length === 0 && waiting.length === 0;
+    const stopped = usable && silent.length === 0 ? waiting.filter(lacksNodes) : [];
+    if (stopped.length > 0) throw shardsError(context.home, record, stopped, allFailed);
     // Check twice: a node may exit right after it has started, as on a full disk.
     if (isReady && wasReady) return { status, failed: allFailed };
     wasReady = isReady;
@@ -74,6 +83,7 @@ export async function awaitUsable(
       }
       const withSilent = [...allFailed, ...silent.map((id) => silentNode(record, id, options.timeoutMs))];
       judge(withSilent, true);
+      if (waiting.length > 0) throw shardsError(context.home, record, waiting, withSilent);
       return { status, failed: withSilent };
     }
     await sleep(POLL_MS, undefined, { signal: options.signal });
@@ -88,11 +98,52 @@ export function silentNode({ name }: ClusterRecord, id: string, waitedMs: number
 
 function usabilityOf(record: ClusterRecord): (nodes: readonly ObservedNode[]) => boolean {
   if (!ENGINES[record.engine].hasLeader) return (nodes) => nodesCutOff(settledAmong(nodes)).length === 0;
+  return leaderCheck();
+}
+
+function leaderCheck(): (nodes: readonly ObservedNode[]) => boolean {
   const commits = new CommitWatch();
   return (nodes) => {
     const leader = findLeader(nodes);
     return leader !== null && !isIsolated(leader, nodes) && commits.hasLeaderCommitted(nodes);
   };
+}
+
+/** The function that it returns picks the shards that cannot take writes yet. */
+function shardWatch(): (shards: readonly ShardGroup[]) => readonly ShardGroup[] {
+  const checks: ReturnType<typeof leaderCheck>[] = [];
+  return (shards) =>
+    shards.filter(({ id, nodes, quorum }) => {
+      checks[id] ??= leaderCheck();
+      return !checks[id](nodes) || !quorum;
+    });
+}
+
+/** Whether waiting is in vain, because a majority of its replicas has failed, or is paused or isolated. */
+function lacksNodes({ nodes }: ShardGroup): boolean {
+  const missing = nodes.filter((node) => node.process !== 'running' || isIsolated(node, nodes));
+  return nodes.length > 0 && 2 * missing.length >= nodes.length;
+}
+
+/** The other shards serve, so the nodes that have started keep running. */
+function shardsError(
+  home: Home,
+  record: ClusterRecord,
+  shards: readonly ShardGroup[],
+  failed: readonly FailedNode[],
+): NodesFailedError {
+  const diagnosis = diagnoseShards(home, record, shards);
+  const failures = describeFailures(failed);
+  const problem =
+    diagnosis === null
+      ? shardsLack(shards, 'leader yet')
+      : `${shardsLack(shards, 'quorum')}: ${diagnosis.problem}`;
+  return new NodesFailedError(
+    diagnosis === null ? 'NO_LEADER' : 'NO_QUORUM',
+    `In "${record.name}", ${problem}.${failures.map(({ id, message }) => `\n${id}: ${message}`).join('')}`,
+    failures[0]?.hint ?? diagnosis?.hint ?? `See: conclave status${clusterOption(record.name)}`,
+    failures,
+  );
 }
 
 /** The launched nodes whose processes have exited, each with the reason. */

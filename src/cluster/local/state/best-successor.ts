@@ -1,13 +1,16 @@
-/** Chooses the node that should lead next. */
+/** Chooses the node that should lead next. `shard` is left out for the group of all nodes. */
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import type { RaftReport } from '../../../contracts/report/raft-report.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import { clusterOption } from '../../api/clusters.js';
 import { leaderlessError } from '../../api/selectors.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { queryNode } from './node-probe.js';
+import { shardGroups } from './shard-groups.js';
 import { findLeader, ledReportOf, type ObservedNode, observeNodes } from './status.js';
 import { describeProblem, groupTroubles, noLeaderError, type Trouble } from './trouble.js';
 
@@ -16,20 +19,32 @@ const ANSWER_MS_MAX = 1000;
 const ONLY_FOR_CLIENTS: ReadonlySet<Trouble> = new Set(['locked', 'refusing']);
 
 /** The follower with the longest log, among those that answer the leader and have a vote. Throws if no one can lead. */
-export async function bestSuccessor(home: Home, record: ClusterRecord): Promise<string> {
-  const [best] = await successors(home, record);
+export async function bestSuccessor(home: Home, record: ClusterRecord, shard?: ShardId): Promise<string> {
+  const [best] = await successors(home, record, shard);
   return best;
 }
 
 /** Any follower that could take over. Throws if no one can lead. */
-export async function randomSuccessor(home: Home, record: ClusterRecord): Promise<string> {
-  const able = await successors(home, record);
+export async function randomSuccessor(home: Home, record: ClusterRecord, shard?: ShardId): Promise<string> {
+  const able = await successors(home, record, shard);
   return able[Math.floor(Math.random() * able.length)] ?? able[0];
 }
 
 /** Throws if `id` cannot lead now: it has no vote, or it is paused, for example. */
-export async function requireAbleToLead(home: Home, record: ClusterRecord, id: string): Promise<void> {
-  const { nodes, report } = await observeLeader(home, record);
+export async function requireAbleToLead(
+  home: Home,
+  record: ClusterRecord,
+  id: string,
+  shard?: ShardId,
+): Promise<void> {
+  const { nodes, report } = await observeLeader(home, record, shard);
+  if (shard !== undefined && !report.voters.includes(id)) {
+    throw new UserError(
+      'NO_VOTE',
+      `${id} cannot lead shard ${shard}, because it is not one of its replicas.`,
+      `Choose one of ${report.voters.toSorted().join(', ')}.`,
+    );
+  }
   if (!report.voters.includes(id)) {
     throw new UserError(
       'NO_VOTE',
@@ -45,8 +60,12 @@ export async function requireAbleToLead(home: Home, record: ClusterRecord, id: s
 }
 
 /** Those with the longest log first. */
-async function successors(home: Home, record: ClusterRecord): Promise<readonly [string, ...string[]]> {
-  const { report } = await observeLeader(home, record);
+async function successors(
+  home: Home,
+  record: ClusterRecord,
+  shard?: ShardId,
+): Promise<readonly [string, ...string[]]> {
+  const { report } = await observeLeader(home, record, shard);
   const [best, ...others] = followersOf(report)
     .filter(({ id, isActive }) => isActive && report.voters.includes(id))
     .sort((one, other) => other.lastIndex - one.lastIndex)
@@ -80,14 +99,21 @@ function followersOf(report: RaftReport | EtcdReport): Follower[] {
 
 interface ObservedLeader {
   readonly report: RaftReport | EtcdReport;
-  /** All nodes at the same time. */
+  /** All nodes of the group at the same time. */
   readonly nodes: readonly ObservedNode[];
 }
 
-async function observeLeader(home: Home, record: ClusterRecord): Promise<ObservedLeader> {
+async function observeLeader(home: Home, record: ClusterRecord, shard?: ShardId): Promise<ObservedLeader> {
   if (!ENGINES[record.engine].hasLeader) throw leaderlessError();
   const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
-  const report = ledReportOf(findLeader(nodes)?.report ?? null);
-  if (report === null) throw noLeaderError(home, record, nodes);
-  return { report, nodes };
+  const group = shard === undefined ? undefined : shardGroups(record, nodes)[shard];
+  const leader = findLeader(group?.nodes ?? nodes);
+  // Only the full report of a replica has its followers.
+  const answer =
+    leader === null || group === undefined
+      ? leader?.report
+      : await queryNode(record, leader.member, ANSWER_MS_MAX, 'without digest', shard);
+  const report = answer === 'wrong password' ? null : ledReportOf(answer ?? null);
+  if (report === null) throw noLeaderError(home, record, nodes, group);
+  return { report, nodes: group?.nodes ?? nodes };
 }

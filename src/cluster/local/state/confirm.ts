@@ -1,14 +1,18 @@
 /** Confirms that nodes can serve right now, with a read that needs a majority. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import { nodeReport } from '../../client/node-report.js';
 import { quorumRead } from '../../client/quorum-read.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
-import { findLeader, ledReportOf, type ObservedNode, observeNodes } from './status.js';
+import { missingReads } from './shard-conditions.js';
+import { type ShardGroup, shardGroups } from './shard-groups.js';
+import { findLeader, hasQuorum, isIsolated, ledReportOf, type ObservedNode, observeNodes } from './status.js';
 import { noLeaderError } from './trouble.js';
 
 const POLL_MS = 20;
@@ -22,12 +26,16 @@ const MESSAGES_MAX = 6;
 /** What to confirm: that the leader still leads, or that every node can serve. */
 export type RoundScope = 'leader' | 'every node';
 
-/** Null if it is confirmed, else what is missing. */
+/** Null if it is confirmed, else what is missing. `shards`: those that it is about; null for a cluster without shards. */
 export async function missingRound(
   record: ClusterRecord,
   nodes: readonly ObservedNode[],
   scope: RoundScope,
+  shards: readonly ShardGroup[] | null,
 ): Promise<string | null> {
+  if (shards !== null) {
+    return scope === 'leader' ? null : missingReads(record, nodes, shards, ANSWER_MS_MAX + delayMsOf(record));
+  }
   const leader = findLeader(nodes);
   const asked = scope === 'leader' ? nodes.filter((node) => node === leader) : nodes;
   const rounds = await Promise.all(asked.map((node) => isConfirmed(record, node)));
@@ -38,25 +46,49 @@ export async function missingRound(
 
 /**
  * The leader with its term, confirmed by a round. Throws `NO_LEADER` if there is no leader, or if none could
- * be confirmed within the time that an election takes.
+ * be confirmed within the time that an election takes. `shard`: left out for the group of all nodes.
  */
 export async function confirmedLeader(
   home: Home,
   record: ClusterRecord,
   timeoutMs: number,
+  shard?: ShardId,
 ): Promise<{ readonly leader: string; readonly term: number }> {
   const deadline = performance.now() + Math.min(timeoutMs, 2 * ANSWER_MS_MAX + 4 * record.electionTimeoutMs);
   for (let isFirst = true; ; isFirst = false) {
     const nodes = await observeNodes(home, record, Math.min(2 * ANSWER_MS_MAX, timeoutMs));
-    const node = findLeader(nodes);
+    const group = shard === undefined ? undefined : shardGroups(record, nodes)[shard];
+    const voters = group?.nodes ?? nodes;
+    const node = findLeader(voters);
     const term = ledReportOf(node?.report ?? null)?.term;
-    if (node !== null && term !== undefined && (await isConfirmed(record, node))) {
-      return { leader: node.member.id, term };
+    if (node !== null && term !== undefined) {
+      const holds = record.sharding === undefined ? await isConfirmed(record, node) : isFollowed(voters);
+      if (holds) return { leader: node.member.id, term };
     }
     const isOver = performance.now() >= deadline || (node === null && isFirst);
-    if (isOver) throw noLeaderError(home, record, nodes);
+    if (isOver) throw noLeaderError(home, record, nodes, group);
     await sleep(POLL_MS);
   }
+}
+
+/**
+ * Whether a majority has just reported to follow the leader in its term, so that no other can have been elected before. This confirms
+ * the groups of a cluster with shards, since that of all nodes has no keys to read.
+ */
+export function isFollowed(nodes: readonly ObservedNode[]): boolean {
+  const leader = findLeader(nodes);
+  if (leader === null || isIsolated(leader, nodes)) return false;
+  const reports = nodes.flatMap(({ report }) => ledReportOf(report) ?? []);
+  const term = Math.max(...reports.map((report) => report.term));
+  const following = nodes.filter((node) => {
+    const report = ledReportOf(node.report);
+    return node === leader || (report?.leader === leader.member.id && report.term === term);
+  });
+  return hasQuorum(nodes, following);
+}
+
+function delayMsOf({ messageDelayMs = 0 }: ClusterRecord): number {
+  return MESSAGES_MAX * messageDelayMs;
 }
 
 /** A leader with the same term before and after the round has led during the whole round. */
@@ -72,8 +104,7 @@ async function reportAfterRound(record: ClusterRecord, member: MemberAddress): P
   const options = { password: clientPassword(record), timeoutMs: ANSWER_MS_MAX };
   const connection = await connectToNode(member, options);
   try {
-    const delayMs = MESSAGES_MAX * (record.messageDelayMs ?? 0);
-    const reply = await connection.call(quorumRead(record.engine), ANSWER_MS_MAX + delayMs);
+    const reply = await connection.call(quorumRead(record.engine), ANSWER_MS_MAX + delayMsOf(record));
     if (reply instanceof ErrorReply) return null;
     const report = await nodeReport(connection, record.engine, ANSWER_MS_MAX);
     return report.clusterId === record.clusterId ? report : null;

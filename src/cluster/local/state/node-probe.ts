@@ -1,6 +1,7 @@
 /** Queries the status of one node, and checks that it is the right node. */
 
 import type { NodeReport } from '../../../contracts/report/node-report.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import { ClientError } from '../../api/client-error.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import { nodeReport, type ReportDetail } from '../../client/node-report.js';
@@ -17,18 +18,23 @@ export async function probeNode(
   return answer === 'wrong password' ? null : answer;
 }
 
-/** Like `probeNode`, but reports if the node needs a different password than the one in the record. */
+/**
+ * Like `probeNode`, but reports if the node needs a different password than the one in the record. With `shard`, the report is that of
+ * its replica.
+ */
 export async function queryNode(
   record: ClusterRecord,
   member: MemberAddress,
   deadlineMs: number,
   detail: ReportDetail = 'without digest',
+  shard?: ShardId,
 ): Promise<NodeReport | 'wrong password' | null> {
   const started = performance.now();
   try {
     const connection = await connectToNode(member, {
       password: clientPassword(record),
       timeoutMs: deadlineMs,
+      shard,
     });
     try {
       const remainingMs = Math.max(1, deadlineMs - (performance.now() - started));

@@ -4,6 +4,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { cuttersOf } from '../../../contracts/report/links.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
+import { nameShards } from '../../api/sharding.js';
 import { attachCommand } from '../registry/attach-command.js';
 import {
   type ClusterRecord,
@@ -14,6 +15,7 @@ import {
 import type { Home } from '../registry/home.js';
 import { canStart, withoutRemovedVoters } from './can-start.js';
 import { lossHint } from './intact-data.js';
+import type { ShardGroup } from './shard-groups.js';
 import {
   electoratesAmong,
   hasQuorum,
@@ -161,6 +163,27 @@ export function diagnose(
   return canServe(nodes) ? null : describeProblem(home, record, groupTroubles(nodes));
 }
 
+/** The replicas of `shards` that cannot take part, grouped by reason. Each node is listed once for a reason. */
+export function shardTroubles(shards: readonly ShardGroup[]): readonly TroubledNodes[] {
+  const all = shards.flatMap(({ nodes }) => groupTroubles(nodes));
+  return TROUBLES.map((trouble) => {
+    const alike = all.filter((group) => group.trouble === trouble);
+    const union = (field: 'causes' | 'ids'): readonly string[] =>
+      [...new Set(alike.flatMap((group) => group[field]))].sort();
+    return { trouble, ids: union('ids'), causes: union('causes') };
+  }).filter(({ ids }) => ids.length > 0);
+}
+
+/** Why those of `shards` that have no quorum lack it, and what to do about it; null if no reason is known. */
+export function diagnoseShards(
+  home: Home,
+  record: ClusterRecord,
+  shards: readonly ShardGroup[],
+): Diagnosis | null {
+  const groups = shardTroubles(shards.filter(({ quorum }) => !quorum));
+  return groups.length === 0 ? null : describeProblem(home, record, groups);
+}
+
 /** Describes the groups and the commands for all of them. `groups` must not be empty. */
 export function describeProblem(
   home: Home,
@@ -204,13 +227,21 @@ function adviseRecovery({ name }: ClusterRecord, ids: string): string {
   );
 }
 
-/** The error for a cluster without a leader; `nodes` show the reason. */
-export function noLeaderError(home: Home, record: ClusterRecord, nodes: readonly ObservedNode[]): UserError {
-  const diagnosis = diagnose(home, record, nodes);
+/** The error for a cluster, or one of its shards, without a leader; `nodes` show the reason. */
+export function noLeaderError(
+  home: Home,
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+  shard?: ShardGroup,
+): UserError {
+  const diagnosis =
+    shard === undefined ? diagnose(home, record, nodes) : diagnoseShards(home, record, [shard]);
+  const whole = record.sharding === undefined ? 'The cluster' : 'The group of all nodes of';
+  const subject = shard === undefined ? whole : `${nameShards([shard]).replace('s', 'S')} of`;
   const reason = diagnosis === null ? '' : `: ${diagnosis.problem}`;
   return new UserError(
     'NO_LEADER',
-    `The cluster "${record.name}" has no leader right now${reason}.`,
+    `${subject} "${record.name}" has no leader right now${reason}.`,
     diagnosis?.hint ?? `Wait for one with: conclave wait --for leader${clusterOption(record.name)}`,
   );
 }

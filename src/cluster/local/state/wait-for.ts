@@ -1,75 +1,37 @@
 /** Waits until a condition holds for a cluster. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { UserError } from '../../../base/errors/user-error.js';
 import { durationText } from '../../../base/text/duration.js';
-import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
+import { chooseShard } from '../../../contracts/shards/shard-choice.js';
 import { clusterOption } from '../../api/clusters.js';
-import { type Condition, DIFFERENT_STATES } from '../../api/condition.js';
 import { operationOf } from '../../api/operation.js';
-import { type ClusterStatus, settledNodesOf } from '../../api/status.js';
+import { nameShards } from '../../api/sharding.js';
+import type { ClusterStatus } from '../../api/status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { presentRecord } from '../registry/present-record.js';
-import { missingRound, type RoundScope } from './confirm.js';
-import { nodesNotFullyConnected } from './reachability.js';
-import {
-  findLeader,
-  ledReportOf,
-  type ObservedNode,
-  observeNodes,
-  settledAmong,
-  summarize,
-} from './status.js';
-import { describeProblem, diagnose, groupTroubles } from './trouble.js';
+import { isFollowed, missingRound } from './confirm.js';
+import { leadershipOf, missingAnswers, type Requirement, requirementOf } from './requirements.js';
+import { withDigests } from './shard-conditions.js';
+import { type ShardGroup, shardGroups } from './shard-groups.js';
+import { type ObservedNode, observeNodes, settledAmong, summarize } from './status.js';
+import { describeProblem, diagnose, diagnoseShards, groupTroubles } from './trouble.js';
+
+export { leadershipOf, type Requirement, requirementOf };
 
 const POLL_MS = 20;
 const ANSWER_MS_MAX = 500;
+const STILL_COMPARING = 'the nodes have not finished comparing their data';
 
-/** What a condition requires of the nodes. */
-export interface Requirement {
-  /** The condition as the user writes it. */
-  readonly name: string;
-  /** Whether the nodes must have the same data. Compared last, since they have to read all of it. */
-  readonly sameData?: true;
-  /** What a round has to confirm once nothing is missing, since the reports may already be out of date. */
-  readonly round?: RoundScope;
-  /** What to do after a time-out, if no node has a problem. */
-  readonly hint?: string;
-  /** Null if it holds, else what is missing. */
-  readonly missing: (nodes: readonly ObservedNode[], status: ClusterStatus) => string | null;
-}
-
-/** Throws a usage error if the condition makes no sense for `engine`. */
-export function requirementOf(condition: Condition, engine: EngineName): Requirement {
-  const { text: name, type } = condition;
-  if (ENGINES[engine].hasLeader) return sharedLogRequirement(condition);
-  if (type === 'healthy') return { name, round: 'every node', missing: missingConnections };
-  throw usageError(
-    'BAD_CONDITION',
-    `Cannot wait for "${name}": a Paxos cluster has no leader, no shared log and no commit index.`,
-    'Wait for "healthy" instead: every node answers and is connected to every other.',
-  );
-}
-
-function sharedLogRequirement(condition: Condition): Requirement {
-  const { text: name } = condition;
-  switch (condition.type) {
-    case 'commit':
-      return { name, missing: (_, status) => missingCommit(status, condition.index) };
-    case 'leader':
-      return { name, round: 'leader', missing: missingLeader };
-    case 'healthy':
-      return { name, round: 'every node', missing: missingHealth };
-    case 'converged':
-      return {
-        name,
-        sameData: true,
-        round: 'every node',
-        missing: missingConvergence,
-        hint: 'Nodes converge only after the last write. If clients are still writing, wait for "healthy" instead.',
-      };
-  }
+/** The groups that a requirement is about, as they were at one moment. */
+interface Scene {
+  readonly home: Home;
+  readonly record: ClusterRecord;
+  readonly nodes: readonly ObservedNode[];
+  /** False if it is about a single shard. */
+  readonly isOfAllNodes: boolean;
+  readonly shards: readonly ShardGroup[];
 }
 
 /** Resolves with the status in which the condition held. Throws `TIMEOUT` with what is missing. */
@@ -85,20 +47,20 @@ export async function waitFor(
     // A node that was removed meanwhile will never answer.
     const record = presentRecord(home, opened);
     const nodes = await observeNodes(home, record, Math.min(ANSWER_MS_MAX, timeoutMs));
-    const status = summarize(record, nodes);
-    const settled = settledAmong(nodes);
+    const scene = sceneOf(home, record, nodes, requirement);
     const restore = requirement.round === 'every node' ? operationOf(record, 'restore') : undefined;
     const missing =
-      requirement.missing(settled, status) ??
+      missingNow(scene, requirement) ??
       (restore === undefined ? null : 'the restore is not finished') ??
-      (requirement.sameData ? await missingSameData(home, record, requirement, deadline, signal) : null) ??
-      (await missingByRound(record, settled, requirement));
-    if (missing === null) return status;
+      (requirement.sameData ? await missingSameData(scene, requirement, deadline, signal) : null) ??
+      (await missingByRound(scene, requirement));
+    if (missing === null) return summarize(record, nodes);
     if (performance.now() >= deadline) {
-      const isSilent = missing === missingAnswers(settled);
+      const isSilent = missing === missingAnswers(settledAmong(nodes));
       const diagnosis = isSilent
         ? describeProblem(home, record, groupTroubles(nodes))
-        : diagnose(home, record, nodes);
+        : ((scene.isOfAllNodes ? diagnose(home, record, nodes) : null) ??
+          diagnoseShards(home, record, scene.shards));
       // Why a node does not answer says that it does not.
       const reasons = [...(isSilent ? [] : [missing]), ...(diagnosis === null ? [] : [diagnosis.problem])];
       throw new UserError(
@@ -112,108 +74,85 @@ export async function waitFor(
   }
 }
 
+function sceneOf(
+  home: Home,
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+  { coversShards, shard }: Requirement,
+): Scene {
+  const chosen = shard === undefined ? null : chooseShard(shard, record.sharding?.shards ?? 1);
+  const shards = shardGroups(record, nodes).filter(({ id }) =>
+    chosen === null ? coversShards : id === chosen,
+  );
+  return { home, record, nodes, shards, isOfAllNodes: chosen === null || record.sharding === undefined };
+}
+
+function missingNow({ isOfAllNodes, nodes, record, shards }: Scene, requirement: Requirement): string | null {
+  const ofAllNodes = isOfAllNodes ? missingInGroup(record, nodes, requirement) : null;
+  if (ofAllNodes !== null) return ofAllNodes;
+  for (const shard of shards) {
+    const isMoving = requirement.sameData === true && !shard.isSettled;
+    const missing =
+      missingInGroup(record, shard.nodes, requirement) ?? (isMoving ? 'replicas are moving' : null);
+    if (missing !== null) return inShard(shard, missing);
+  }
+  return null;
+}
+
+function missingInGroup(
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+  { missing, round }: Requirement,
+): string | null {
+  const found = missing(settledAmong(nodes), summarize({ ...record, sharding: undefined }, nodes));
+  if (found !== null || record.sharding === undefined || round === undefined) return found;
+  return isFollowed(nodes) ? null : 'no majority follows the leader';
+}
+
+function inShard(shard: ShardGroup, missing: string): string {
+  return `in ${nameShards([shard])}, ${missing}`;
+}
+
 function generalHint({ name }: ClusterRecord, { hint }: Requirement): string {
   const status = `See: conclave status${clusterOption(name)}`;
   return hint === undefined ? status : `${hint} ${status}`;
 }
 
-/** Gives the nodes until the deadline: a digest of gigabytes takes many seconds. */
+/** Gives the nodes until the deadline: a digest of gigabytes takes many seconds. One group at a time reads its keys. */
 async function missingSameData(
-  home: Home,
-  record: ClusterRecord,
-  { missing }: Requirement,
+  { home, isOfAllNodes, record, shards }: Scene,
+  requirement: Requirement,
   deadline: number,
   signal?: AbortSignal,
 ): Promise<string | null> {
-  const patienceMs = Math.max(ANSWER_MS_MAX, deadline - performance.now());
-  const nodes = await Promise.race([
-    observeNodes(home, record, patienceMs, 'with digest'),
-    sleep(2 * patienceMs, [], { signal, ref: false }),
-  ]);
-  const settled = settledAmong(nodes);
-  if (missingAnswers(settled) !== null) return 'the nodes have not finished comparing their data';
-  return missing(settled, summarize(record, nodes));
+  const compare = async (
+    observe: (patienceMs: number) => Promise<readonly ObservedNode[]>,
+  ): Promise<string | null> => {
+    const patienceMs = Math.max(ANSWER_MS_MAX, deadline - performance.now());
+    const done = new AbortController();
+    const either = signal === undefined ? done.signal : AbortSignal.any([signal, done.signal]);
+    const late = sleep(2 * patienceMs, [], { signal: either, ref: false });
+    const nodes = await Promise.race([observe(patienceMs), late]).finally(() => done.abort());
+    return missingAnswers(settledAmong(nodes)) === null
+      ? missingInGroup(record, nodes, requirement)
+      : STILL_COMPARING;
+  };
+  const ofAllNodes = isOfAllNodes
+    ? await compare((ms) => observeNodes(home, record, ms, 'with digest'))
+    : null;
+  if (ofAllNodes !== null) return ofAllNodes;
+  for (const shard of shards) {
+    const missing = await compare((ms) => withDigests(record, shard, ms));
+    if (missing !== null) return inShard(shard, missing);
+  }
+  return null;
 }
 
 async function missingByRound(
-  record: ClusterRecord,
-  nodes: readonly ObservedNode[],
+  { isOfAllNodes, nodes, record, shards }: Scene,
   { round }: Requirement,
 ): Promise<string | null> {
-  return round === undefined ? null : missingRound(record, nodes, round);
-}
-
-function missingConnections(nodes: readonly ObservedNode[], status: ClusterStatus): string | null {
-  const apart = nodesNotFullyConnected(nodes);
-  if (apart.length === 0) return missingAnswers(nodes) ?? missingRecovery(status);
-  return (
-    missingAnswers(nodes) ??
-    `${apart.join(', ')} ${apart.length === 1 ? 'is' : 'are'} not connected to every other node`
-  );
-}
-
-function missingAnswers(nodes: readonly ObservedNode[]): string | null {
-  const silent = nodes.filter((node) => node.report === null).map((node) => node.member.id);
-  return silent.length === 0
-    ? null
-    : `${silent.join(', ')} ${silent.length === 1 ? 'does' : 'do'} not answer`;
-}
-
-function missingLeader(nodes: readonly ObservedNode[]): string | null {
-  return findLeader(nodes) === null ? 'there is no leader' : null;
-}
-
-function missingRecovery(status: ClusterStatus): string | null {
-  const recovering = settledNodesOf(status)
-    .filter((node) => node.recovering !== undefined)
-    .map(({ id }) => id);
-  return recovering.length === 0
-    ? null
-    : `${recovering.join(', ')} ${recovering.length === 1 ? 'is' : 'are'} still recovering lost data`;
-}
-
-function missingHealth(nodes: readonly ObservedNode[], status: ClusterStatus): string | null {
-  const silence = missingAnswers(nodes);
-  if (silence !== null) return silence;
-  const notFollowing = nodes
-    .filter((node) => ledReportOf(node.report)?.leader !== status.leader)
-    .map((node) => node.member.id);
-  if (status.leader === null) return 'there is no leader';
-  const recovery = missingRecovery(status);
-  if (recovery !== null) return recovery;
-  return notFollowing.length > 0
-    ? `${notFollowing.join(', ')} ${notFollowing.length === 1 ? 'does' : 'do'} not follow the leader yet`
-    : null;
-}
-
-function missingConvergence(nodes: readonly ObservedNode[], status: ClusterStatus): string | null {
-  const health = missingHealth(nodes, status);
-  if (health !== null) return health;
-  const reports = nodes.map(({ member, report }) => ({ id: member.id, report: ledReportOf(report) }));
-  const most = Math.max(
-    ...reports.flatMap(({ report }) => [report?.lastApplied ?? 0, report?.lastLogIndex ?? 0]),
-  );
-  const behind = reports.filter(({ report }) => report?.lastApplied !== most).map(({ id }) => id);
-  if (behind.length > 0)
-    return `${behind.join(', ')} ${behind.length === 1 ? 'has' : 'have'} not applied index ${most} yet`;
-  const digests = new Set(reports.map(({ report }) => (report?.engine === 'raft' ? report.digest : null)));
-  return digests.size > 1 ? DIFFERENT_STATES : null;
-}
-
-function missingCommit(status: ClusterStatus, wanted: number): string | null {
-  if (!status.quorum) return 'no majority of the nodes answers';
-  const index = status.commitIndex ?? 0;
-  return index >= wanted ? null : `the commit index is ${index}`;
-}
-
-/** Requires that `node` leads, confirmed by a round. */
-export function leadershipOf(node: string): Requirement {
-  return {
-    name: `${node} leads`,
-    round: 'leader',
-    missing: (nodes) => {
-      const leader = findLeader(nodes)?.member.id ?? null;
-      return leader === node ? null : leader === null ? 'there is no leader' : `${leader} leads`;
-    },
-  };
+  if (round === undefined) return null;
+  const asked = isOfAllNodes ? settledAmong(nodes) : shards.flatMap((shard) => shard.nodes);
+  return missingRound(record, asked, round, record.sharding === undefined ? null : shards);
 }

@@ -110,13 +110,15 @@ export async function creationRequest(
   context: CommandContext,
 ): Promise<Omit<UpRequest, 'name' | 'wait' | 'rollback'>> {
   const { settings } = context.clusters;
+  const { redirects, replicas, shards } = flags;
+  const hasShards = shardingOf(flags, given) !== undefined;
   const passwordFile = given['password-file'];
   const defaultFile = (flags['password-file'] ?? settings.value('password-file')) || undefined;
   if (passwordFile === undefined && defaultFile !== undefined) await warnOfSpace(defaultFile, context);
   return {
     nodes: given.nodes,
     engine: given.engine,
-    sharding: shardingOf(flags, given),
+    sharding: hasShards ? { shards, replicas, redirects } : undefined,
     ephemeral: flags.ephemeral,
     endpoint: flags.endpoint,
     basePort: flags['base-port'],

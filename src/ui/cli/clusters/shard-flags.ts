@@ -1,9 +1,14 @@
-/** The flags that split a new cluster into shards. `shardingOf` checks them against each other. */
-import { boolean } from '@oclif/core/flags';
+/** The flags that split a new cluster into shards, and the one that chooses a shard. */
+
+import { boolean, string } from '@oclif/core/flags';
+import { readFrom } from '../../../base/errors/wrong-value.js';
+import type { Backend } from '../../../cluster/api/backend.js';
 import { NODES_MAX } from '../../../cluster/api/clusters.js';
-import { DEFAULT_REPLICAS, SHARDS_MAX } from '../../../contracts/shards/slots.js';
+import { chooseShard } from '../../../contracts/shards/shard-choice.js';
+import { DEFAULT_REPLICAS, SHARDS_MAX, type ShardId } from '../../../contracts/shards/slots.js';
 import { wholeFlag } from '../flags/value-flags.js';
 
+/** `shardingOf` checks them against each other. */
 export const shardFlags = {
   shards: wholeFlag(
     1,
@@ -23,3 +28,16 @@ export const shardFlags = {
     description: 'With --shards, answer MOVED as Redis Cluster does, instead of forwarding.',
   }),
 };
+
+/** For the commands about leaders. */
+export const shardFlag = string({
+  description: 'Shard, by its number or as key=KEY (default: the group of all nodes, which has no keys).',
+  helpValue: 'SHARD',
+});
+
+/** Undefined if none was typed, and in a cluster without shards, which is its own shard 0. Throws usage errors. */
+export function shardOf(typed: string | undefined, { sharding }: Backend): ShardId | undefined {
+  if (typed === undefined) return undefined;
+  const shard = readFrom('--shard', typed, (text) => chooseShard(text, sharding?.shards ?? 1));
+  return sharding === null ? undefined : shard;
+}
