@@ -24,6 +24,8 @@ interface NodeShares {
   applyMs(): number;
   /** The memory that the keys of the other groups take. */
   otherDataBytes(): number;
+  /** The other groups announce the long work of this one, too. */
+  announceLongWork(): void;
   batchesOf<Write>(group: BatchingGroup): Batches<Write>;
   /** Runs `action` once, at the latest at the next tick, together with those of the other groups. */
   soon(action: () => void): void;

@@ -95,6 +95,7 @@ export class ShardedReplica implements NodeReplica {
   start(): void {
     const { turns } = this.groups;
     turns.beforeFlush = () => this.announceChanges();
+    turns.onLongWork = () => this.noteActivity(this.settings.id);
     this.stopTicking = turns.onTick(() => turns.defer(() => this.tick()));
     for (const replica of this.replicas) replica.start();
   }

@@ -20,6 +20,8 @@ const APPLY_MS_MIN = 0.2;
 export class SharedTurns {
   /** Runs in every turn, after the work of the groups. */
   beforeFlush: () => void = () => {};
+  /** One of the groups is about to keep the node busy. */
+  onLongWork: () => void = () => {};
   private due: (() => void)[] = [];
   private readonly closing: (() => void)[] = [];
   private readonly soonDue: (() => void)[] = [];
@@ -66,6 +68,7 @@ export class SharedTurns {
       shares: {
         applyMs: () => Math.max(this.beganMs + APPLY_MS - host.nowMs(), APPLY_MS_MIN),
         otherDataBytes,
+        announceLongWork: () => this.soon(this.onLongWork),
         batchesOf: (group) => this.gathering.batchesOf(group),
         soon: (action) => this.soon(action),
       },

@@ -58,7 +58,7 @@ export class ScriptedWrites {
   tick(): void {
     const { core, store } = this.parts;
     if (core.role !== 'leader') this.slowIndex = 0;
-    else if (store.lastApplied < Math.min(this.slowIndex, core.lastLogIndex)) core.noteActivity(core.id);
+    else if (store.lastApplied < Math.min(this.slowIndex, core.lastLogIndex)) this.announceLongWork();
   }
 
   /** These writes are about to be proposed in this order. */
@@ -96,7 +96,7 @@ export class ScriptedWrites {
       return false;
     }
     if (this.slow?.write === write) {
-      core.noteActivity(core.id);
+      this.announceLongWork();
       if (nowMs < this.slow.readyMs) return false;
     }
     const awaited = Math.max(core.commitIndex, this.awaitedTerm === core.term ? this.awaitedIndex : 0);
@@ -180,5 +180,12 @@ export class ScriptedWrites {
       else if (!speculation.follow(write.payload, timeMs)) return;
       if (speculation.bytes > TURN_BYTES || host.nowMs() >= (this.turnEndMs ?? 0)) return;
     }
+  }
+
+  /** The whole node will be silent, so every group that it leads has to say so. */
+  private announceLongWork(): void {
+    const { core, host } = this.parts;
+    core.noteActivity(core.id);
+    host.shares?.announceLongWork();
   }
 }

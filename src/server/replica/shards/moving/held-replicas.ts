@@ -85,8 +85,7 @@ export class HeldReplicas {
       const news = newsOf(shard);
       if (replica === undefined || news === null || !this.parts.hasLeft(replica.core, news))
         this.leaving.delete(shard);
-      else if (replica.engine.unansweredWrites === 0 && !this.parts.isInUse(shard))
-        this.change(shard, this.drop(shard, replica));
+      else if (isIdle(replica) && !this.parts.isInUse(shard)) this.change(shard, this.drop(shard, replica));
     }
   }
 
@@ -132,4 +131,9 @@ export class HeldReplicas {
     await this.parts.log.drop(groupOf(shard));
     this.parts.host.log.info({ shard }, `shard ${shard}: has moved to other nodes; deleted its data`);
   }
+}
+
+/** Reads may be waiting for the rest of a long entry. */
+function isIdle({ engine }: RaftReplica): boolean {
+  return engine.unansweredWrites === 0 && engine.machine.isWhole;
 }
