@@ -12,6 +12,11 @@ const remainders = Uint16Array.from({ length: 256 }, (_, byte) => {
   return remainder;
 });
 
+/** Whether all keys that begin with this text have its slot. */
+export function hasHashTag(prefix: BinaryString): boolean {
+  return /^[^{]*\{[^}]+\}/.test(prefix);
+}
+
 /** 0 to 16383. If there is text between the first `{` and the next `}`, only that is hashed. */
 export function keySlot(key: BinaryString): number {
   const open = key.indexOf('{');

@@ -19,6 +19,7 @@ import type { ReadCommand, WriteCommand } from '../store/command.js';
 import type { Audience } from '../store/publication.js';
 import type { KeyCopy } from './key-copy.js';
 import type { Locks } from './locks/locks.js';
+import type { Stream, StreamReader } from './shards/streams/stream.js';
 import type { ChangeHistory } from './watch/history.js';
 
 /** Called exactly once, in the turn in which the reply is known. */
@@ -49,7 +50,10 @@ interface ReplicatedMachine {
    */
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
-  /** The committed changes of all keys, through whichever node. Null under Paxos, where no node learns of every change. */
+  /**
+   * The committed changes of all keys, through whichever node; with shards, those that this node has appended as a leader.
+   * Null under Paxos, where no node learns of every change.
+   */
   readonly changes: ChangeFeed | null;
   /** The changes by revision, for watchers. Left out by an engine that has no feed of changes. */
   readonly history?: ChangeHistory;
@@ -136,6 +140,8 @@ export interface Shards {
   readonly all: readonly Shard[];
   /** This node's replica in any state, also while it catches up or is about to be dropped; null if it has none. */
   replicaOf(shard: ShardId): RaftNodeEngine | null;
+  /** Opens a stream from a replica of the shard, on whichever node. */
+  follow(shard: ShardId, reader: StreamReader): Stream;
 }
 
 /** A count that grows as followers catch up; no more requests are sent for it after it is ended. */

@@ -13,6 +13,16 @@ export function noLeaderFound(waitedMs: number): ErrorReply {
   );
 }
 
+/** Names the shard and its nodes in the errors that say that something is wrong with it, not with the command. */
+export function inShard(
+  shard: { readonly id: number; readonly replicas: readonly NodeId[] },
+  error: ErrorReply,
+): ErrorReply {
+  const { code, detail } = error;
+  if (code !== 'CLUSTERDOWN' && code !== 'UNKNOWNOUTCOME') return error;
+  return new ErrorReply(`${code} shard ${shard.id} (${[...shard.replicas].sort().join(', ')}): ${detail}`);
+}
+
 export function readUnconfirmed(waitedMs: number): ErrorReply {
   return new ErrorReply(
     `CLUSTERDOWN the read could not be confirmed with a majority of the nodes within ${Math.round(waitedMs)} ms`,

@@ -87,6 +87,23 @@ interface ReadReply {
   readonly reply: ForwardOutcome;
 }
 
+/** The numbers are on the wire: never reorder. The reader sends the first three, and the source the others. */
+export const STREAM_STEPS = ['open', 'confirm', 'close', 'items', 'lost'] as const;
+
+/** Between the ends of a stream: see `shards/streams/stream.ts`. */
+export interface StreamMessage {
+  readonly type: 'stream';
+  readonly step: (typeof STREAM_STEPS)[number];
+  /** Chosen by the reader, anew for each opening. */
+  readonly streamId: number;
+  /** Counts the messages with items, from 1. */
+  readonly sequence: number;
+  /** The size of all items so far, or of those that the reader has passed on. */
+  readonly bytes: number;
+  /** The request, if the step is `open`. */
+  readonly items: readonly Reply[];
+}
+
 /** A message about one shard. Those of Raft name their group themselves. */
 export interface ShardMessage {
   readonly type: 'shard';
@@ -121,6 +138,7 @@ export type GroupMessage =
   | ProgressQuestion
   | ProgressAnswer
   | RelayedRead
+  | StreamMessage
   | ReadReply;
 type RaftReplicaMessage = RaftProtocol | GroupMessage | ShardMessage | Heartbeats | News;
 type PaxosReplicaMessage = PaxosProtocol | Survey;

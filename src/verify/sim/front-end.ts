@@ -1,8 +1,9 @@
 /** What stands between the clients and the engine in one process of a node, without sockets and the Redis protocol. */
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { ErrorReply } from '../../base/resp/reply.js';
-import { BlockedClients, type BlockingSettings } from '../../server/replica/blocking/blocked-clients.js';
+import { BlockedClients } from '../../server/replica/blocking/blocked-clients.js';
 import { waitOf } from '../../server/replica/blocking/parse-wait.js';
+import type { BlockingSettings } from '../../server/replica/blocking/waiting-room.js';
 import type { Answer, Engine } from '../../server/replica/engine.js';
 import type { Host } from '../../server/replica/host.js';
 import { parseLockRequest } from '../../server/replica/locks/lock-request.js';

@@ -64,6 +64,13 @@ async function prepare(
 
 function checked(reply: Reply, { address }: NodeConnection, { name, token }: Fence, command = ''): Reply {
   if (!(reply instanceof ErrorReply)) return reply;
+  if (reply.code === 'CROSSSLOT') {
+    throw new UserError(
+      reply.code,
+      `Nothing was written: with shards, the lock ${toPrintable(name)} can only fence keys in its own slot.`,
+      'Give the lock and the keys the same hash tag, as in the lock {price} and the keys price and {price}:date.',
+    );
+  }
   if (reply.code !== 'FENCED') throw clusterError(reply, address) ?? refusedBy(reply, command);
   throw new UserError(
     'FENCED',

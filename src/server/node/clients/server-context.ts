@@ -10,6 +10,7 @@ import type { MemberAddress } from '../../../protocols/consensus/types.js';
 import type { BlockedClients } from '../../replica/blocking/blocked-clients.js';
 import type { Engine } from '../../replica/engine.js';
 import type { StepFeed } from '../../replica/step-feed.js';
+import type { ShardWatchers } from '../../replica/watch/shard-watchers.js';
 import type { Watchers } from '../../replica/watch/watchers.js';
 import type { SyncCount } from '../../wal/files/counted-syncs.js';
 import type { EventFeed } from '../event-feed.js';
@@ -84,7 +85,7 @@ export interface ServerContext {
   readonly pause: ClientPause;
   readonly blockedClients: BlockedClients;
   /** Null if the engine has no history of changes. */
-  readonly watchers: Watchers | null;
+  readonly watchers: Watchers | ShardWatchers | null;
   /** The memory that all connections hold together. */
   readonly memory: ClientMemory;
   readonly turnShare: TurnShare;

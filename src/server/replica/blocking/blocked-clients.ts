@@ -1,24 +1,21 @@
 /**
- * Makes blocking commands wait on one node. The feed of changes says when to look at their keys again (`rounds.ts`); what a
- * client gets is always the reply of its own command, which the engine orders like any other.
- *
- * A waiter ends only between attempts, so no reply hides an element that was taken.
+ * The blocked clients of a node. Each shard has a waiting room of its own, so one without a majority neither holds up nor ends the
+ * waits on the others. Without shards, there is one room.
  */
-import { type BinaryString, ErrorReply, NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
-import type { ChangeListener } from '../../store/changes/change.js';
-import { WITHDRAWN } from '../error-replies.js';
-import { type BlockingEngine, type BlockingHost, isOver, Rounds } from './rounds.js';
+import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
+import { shardOfKey } from '../../../contracts/shards/slots.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
+import type { Engine, Shards } from '../engine.js';
+import { slotOfCommand } from '../shards/command-shard.js';
+import type { BlockingHost } from './rounds.js';
+import { shardEngine } from './shard-engine.js';
 import type { Wait } from './wait.js';
-import { type Waiter, type WaitingClient, WaitingLines } from './waiting-lines.js';
+import type { WaitingClient } from './waiting-lines.js';
+import { type BlockingSettings, type EndWait, WaitingRoom } from './waiting-room.js';
 
 /** All keys may have to be read in one turn. */
 const KEYS_MAX = 20_000;
-/** For how many request timeouts clients stay blocked while the node cannot reach a majority. */
-const PATIENCE_REQUESTS = 3;
-/** The longest delay of a timer. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
-export const UNBLOCKED = new ErrorReply('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 const TOO_MANY_KEYS = new ErrorReply(
   `ERR the clients of a node may wait for at most ${KEYS_MAX} keys in total; nothing was done`,
 );
@@ -26,37 +23,25 @@ const NO_FEED = new ErrorReply(
   'NOTSUPPORTED under Paxos a node does not learn of all changes, so it cannot wake a blocked client. Use the form that does not block',
 );
 
-/** `TIMEOUT` and `ERROR` as in CLIENT UNBLOCK; `LEFT` if the client is gone. */
-const ENDINGS = { TIMEOUT: NULL_ARRAY, ERROR: UNBLOCKED, LEFT: WITHDRAWN } as const;
-
-/** An attempt that is under way may still succeed, and the client then gets its reply. */
-export type EndWait = (reason: keyof typeof ENDINGS) => void;
-
-export interface BlockingSettings {
-  readonly requestTimeoutMs: number;
-  /** Whether a command has to wait for the end of a pause. Call `resume` then. */
-  isPaused?(name: string): boolean;
-}
+type NodeEngine = Pick<Engine, 'changes' | 'kind' | 'read' | 'write'> & { readonly shards?: Shards };
 
 export class BlockedClients {
-  private readonly lines = new WaitingLines();
-  private readonly rounds: Rounds;
-  private arrivals = 0;
-  /** Ends the subscription to the feed; null while no one waits. */
-  private unsubscribe: (() => void) | null = null;
+  /** By shard. */
+  private readonly rooms: readonly WaitingRoom[];
+  private count = 0;
 
   constructor(
-    private readonly engine: BlockingEngine,
-    private readonly host: BlockingHost,
-    { isPaused = () => false, requestTimeoutMs }: BlockingSettings,
+    private readonly engine: NodeEngine,
+    host: BlockingHost,
+    settings: BlockingSettings,
   ) {
-    const finish = (waiter: Waiter, reply: Reply): void => this.finish(waiter, reply);
-    const patienceMs = PATIENCE_REQUESTS * requestTimeoutMs;
-    this.rounds = new Rounds({ engine, host, lines: this.lines, patienceMs, isPaused, finish });
+    const { shards } = engine;
+    const engines = shards?.all.map((shard) => shardEngine(engine, shards, shard, host)) ?? [engine];
+    this.rooms = engines.map((each) => new WaitingRoom(each, host, settings));
   }
 
   get isEmpty(): boolean {
-    return this.lines.waiters.size === 0;
+    return this.count === 0;
   }
 
   /** Answers the client once its command has found something, or has ended in another way. */
@@ -66,27 +51,18 @@ export class BlockedClients {
       client.answer(refusal);
       return () => undefined;
     }
-    this.arrivals += 1;
-    const waiter: Waiter = {
-      wait,
-      client,
-      arrival: this.arrivals,
-      lines: wait.keys.map((key) => this.lines.open(wait.command.database, key)),
-      isBlocked: false,
-      isAttempting: false,
-      ending: undefined,
-      cancelTimer: () => undefined,
-    };
-    this.lines.add(waiter);
-    // Before its keys are read, so that no change falls between the two.
-    this.unsubscribe ??= this.engine.changes?.subscribe(this.listener) ?? null;
-    if (wait.timeoutMs > 0) this.endAfter(waiter, wait.timeoutMs);
-    this.rounds.admit(waiter);
-    return (reason) => this.end(waiter, ENDINGS[reason]);
+    this.count += 1;
+    return this.roomOf(wait.keys[0] ?? '').add(wait, {
+      blocked: () => client.blocked?.(),
+      answer: (reply) => {
+        this.count -= 1;
+        client.answer(reply);
+      },
+    });
   }
 
   isAwaited(database: number, key: BinaryString): boolean {
-    return this.lines.find(database, key) !== undefined;
+    return this.roomOf(key).isAwaited(database, key);
   }
 
   /**
@@ -97,53 +73,37 @@ export class BlockedClients {
     places: readonly (readonly [database: number, key: BinaryString])[],
     done: (error: ErrorReply | null) => void,
   ): void {
-    for (const [database, key] of places) this.lines.markKey(database, key);
-    if (this.isEmpty) done(null);
-    else this.rounds.afterServing(done);
+    const rooms = new Set(this.rooms.length === 1 ? this.rooms : places.map(([, key]) => this.roomOf(key)));
+    let left = rooms.size;
+    let failure: ErrorReply | null = null;
+    if (left === 0) done(null);
+    for (const room of rooms) {
+      room.afterServing(places, (error) => {
+        failure ??= error;
+        left -= 1;
+        if (left === 0) done(failure);
+      });
+    }
   }
 
   /** Looks at all keys again. */
   resume(): void {
-    this.lines.markAll();
-    this.rounds.wake();
+    for (const room of this.rooms) room.resume();
+  }
+
+  private roomOf(key: BinaryString): WaitingRoom {
+    const { rooms } = this;
+    const room = rooms[rooms.length === 1 ? 0 : shardOfKey(key, rooms.length)];
+    invariant(room !== undefined, 'a key has no shard');
+    return room;
   }
 
   private refusalOf({ command, keys }: Wait): ErrorReply | null {
     if (this.engine.changes === null) return NO_FEED;
+    const slot = this.engine.shards === undefined ? null : slotOfCommand(command);
+    if (slot instanceof ErrorReply) return slot;
     const newKeys = keys.filter((key) => !this.isAwaited(command.database, key)).length;
-    return keys.length > KEYS_MAX || this.lines.keyCount + newKeys > KEYS_MAX ? TOO_MANY_KEYS : null;
-  }
-
-  private readonly listener: ChangeListener = {
-    changed: ({ changes }) => {
-      for (const change of changes) this.lines.note(change);
-      this.rounds.wake();
-    },
-    missed: () => this.resume(),
-    live: () => this.resume(),
-  };
-
-  private endAfter(waiter: Waiter, leftMs: number): void {
-    waiter.cancelTimer = this.host.after(Math.min(leftMs, TIMER_MS_MAX), () => {
-      if (leftMs > TIMER_MS_MAX) this.endAfter(waiter, leftMs - TIMER_MS_MAX);
-      else this.end(waiter, NULL_ARRAY);
-    });
-  }
-
-  private end(waiter: Waiter, ending: Reply): void {
-    if (!isOver(waiter)) waiter.ending = ending;
-    if (isOver(waiter) && !waiter.isAttempting) this.finish(waiter, waiter.ending ?? null);
-  }
-
-  private finish(waiter: Waiter, reply: Reply): void {
-    if (!this.lines.waiters.has(waiter)) return;
-    waiter.cancelTimer();
-    this.lines.remove(waiter);
-    this.rounds.forget(waiter);
-    if (this.isEmpty) {
-      this.unsubscribe?.();
-      this.unsubscribe = null;
-    }
-    waiter.client.answer(reply);
+    const keyCount = this.rooms.reduce((count, room) => count + room.keyCount, newKeys);
+    return keys.length > KEYS_MAX || keyCount > KEYS_MAX ? TOO_MANY_KEYS : null;
   }
 }

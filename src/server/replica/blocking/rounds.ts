@@ -2,7 +2,8 @@
  * Serves the waiters of a node in rounds, one at a time. A round reads what the changed keys have, and then runs the commands of as
  * many waiters as will get something, in their order. Waiting itself writes nothing, so a failover leaves no outcome unknown.
  */
-import { ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';
+import type { ChangeListener } from '../../store/changes/change.js';
 import { SUPPLY_READ, type Supply, supplyOf } from '../../store/commands/supply.js';
 import type { Engine } from '../engine.js';
 import { changesUnseen } from '../error-replies.js';
@@ -18,7 +19,15 @@ const RETRY_MS = 100;
 const MOVES_MAX = 4;
 const ANY_READ = { kind: 'single', database: 0, arguments: [SUPPLY_READ, ''] } as const;
 
-export type BlockingEngine = Pick<Engine, 'changes' | 'kind' | 'read' | 'write'>;
+export interface KeyListener extends ChangeListener {
+  /** The feed of a shard reports only which keys have changed. */
+  touched(keys: readonly (readonly [database: number, key: BinaryString])[]): void;
+}
+
+export interface BlockingEngine extends Pick<Engine, 'kind' | 'read' | 'write'> {
+  readonly changes: { readonly isLive: boolean; subscribe(listener: KeyListener): () => void } | null;
+}
+
 export type BlockingHost = Pick<Host, 'after' | 'defer' | 'nowMs'>;
 
 interface RoundParts {

@@ -12,6 +12,12 @@ export interface LockWait {
   read(lock: Lock | ErrorReply): void;
 }
 
+/** Passes changes on to waits elsewhere. */
+interface LockFollower {
+  changed(name: BinaryString, lock: Lock): void;
+  missed(): void;
+}
+
 export type ReadLock = (name: BinaryString, done: (lock: Lock | ErrorReply) => void) => void;
 
 interface Line {
@@ -23,6 +29,7 @@ interface Line {
 
 export class LockWaits {
   private readonly lines = new Map<BinaryString, Line>();
+  private readonly followers = new Set<LockFollower>();
 
   constructor(private readonly readLock: ReadLock) {}
 
@@ -39,6 +46,12 @@ export class LockWaits {
     if (line?.waits.size === 0) this.lines.delete(name);
   }
 
+  /** Reports committed changes of all locks, until the returned function is called. */
+  follow(follower: LockFollower): () => void {
+    this.followers.add(follower);
+    return () => void this.followers.delete(follower);
+  }
+
   /** Reads the lock for a wait. */
   ask(name: BinaryString, wait: LockWait): void {
     const line = this.lines.get(name);
@@ -48,6 +61,7 @@ export class LockWaits {
   }
 
   changed(name: BinaryString, lock: Lock, isCommitted: boolean): void {
+    if (isCommitted) for (const follower of this.followers) follower.changed(name, lock);
     const line = this.lines.get(name);
     if (line === undefined) return;
     for (const wait of line.waits) if (wait.changed(lock, isCommitted)) line.asking.add(wait);
@@ -56,6 +70,7 @@ export class LockWaits {
 
   /** Any lock may have changed unreported. */
   missed(): void {
+    for (const follower of this.followers) follower.missed();
     for (const [name, line] of this.lines) {
       for (const wait of line.waits) line.asking.add(wait);
       this.read(name, line);

@@ -145,7 +145,7 @@ export class ReplicatedLocks implements Locks {
 
   private list(answer: Answer): void {
     const ask = (key: BinaryString, done: Answer): void => this.records.read([GroupCommand.List, key], done);
-    askGroups(ask, answer, (groups) =>
+    askAll(GROUP_KEYS, ask, answer, (groups) =>
       (groups as [BinaryString, BinaryString][][])
         .flat()
         .sort(([one], [other]) => (one < other ? -1 : 1))
@@ -159,7 +159,7 @@ export class ReplicatedLocks implements Locks {
       if (token === 0) this.records.read([GroupCommand.Floor, key], done);
       else this.records.write([GroupCommand.Floor, key, String(token)], done);
     };
-    askGroups(ask, answer, (tokens) => Math.max(...tokens.map(Number)));
+    askAll(GROUP_KEYS, ask, answer, (tokens) => Math.max(...tokens.map(Number)));
   }
 
   show(name: BinaryString, { leases, token }: Lock): Reply {
@@ -176,16 +176,17 @@ export class ReplicatedLocks implements Locks {
   }
 }
 
-/** Answers with the first error, or with what `combine` makes of the replies of all groups. */
-function askGroups(
-  ask: (key: BinaryString, done: Answer) => void,
+/** Answers with the first error, or with what `combine` makes of all replies. */
+export function askAll<Part>(
+  parts: readonly Part[],
+  ask: (part: Part, done: Answer) => void,
   answer: Answer,
   combine: (replies: readonly Reply[]) => Reply,
 ): void {
   const replies: Reply[] = [];
-  for (const key of GROUP_KEYS) {
-    ask(key, (reply) => {
-      if (replies.push(reply) < GROUP_KEYS.length) return;
+  for (const part of parts) {
+    ask(part, (reply) => {
+      if (replies.push(reply) < parts.length) return;
       answer(replies.find((each) => each instanceof ErrorReply) ?? combine(replies));
     });
   }

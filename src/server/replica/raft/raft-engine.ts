@@ -44,6 +44,9 @@ import type { SnapshotKeeper } from './snapshot-keeper.js';
 import { PendingWrites } from './writes/pending-writes.js';
 import { WriteRouting } from './writes/write-routing.js';
 
+/** A leader applies the entries of earlier terms before its own, so few terms can have entries left. */
+const LED_TERMS_MAX = 16;
+
 export interface EngineSettings extends StatusSettings {
   readonly requestMs: number;
   readonly electionMs: number;
@@ -74,6 +77,9 @@ export class RaftEngine implements RaftNodeEngine {
   private readonly awaitingDigest: DigestAnswer[] = [];
   private readonly memberChanges: MemberChanges;
   private readonly clockEntries: ClockEntries;
+  /** The latest terms in which this process has led, and the term of the entry that is being applied. */
+  private ledTerms: readonly Term[] = [];
+  private applyingTerm: Term = 0;
 
   constructor(
     private readonly parts: RaftParts,
@@ -241,10 +247,16 @@ export class RaftEngine implements RaftNodeEngine {
       this.pending.applied(entry.index, entry.term, OK);
       return true;
     }
+    this.applyingTerm = entry.term;
     const reply = this.machine.apply(entry);
     if (reply === undefined) return false;
     this.pending.applied(entry.index, entry.term, reply);
     return true;
+  }
+
+  /** Whether this process has appended the command that is being applied. That is true of one process in the cluster. */
+  get isApplyingOwnEntry(): boolean {
+    return this.ledTerms.includes(this.applyingTerm);
   }
 
   /** The machine has applied entries up to `index`, which reads may be waiting for. */
@@ -276,6 +288,8 @@ export class RaftEngine implements RaftNodeEngine {
 
   /** Handles core events that decide the outcome of requests. */
   observe(event: RaftEvent): void {
+    if (event.type === 'roleChanged' && event.to === 'leader')
+      this.ledTerms = [event.term, ...this.ledTerms].slice(0, LED_TERMS_MAX);
     if (event.type === 'leaderChanged') this.writes.retryWaiting();
     if (event.type === 'configurationChanged') this.memberChanges.trace(event);
     if (event.type === 'transferEnded') this.transferEnded(event.target, event.succeeded);

@@ -6,10 +6,11 @@ import type { SingleCommand, WriteCommand } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import { RECORD_READ, VERSION_READ } from '../../store/commands/internal-reads.js';
 import { SUPPLY_READ } from '../../store/commands/supply.js';
+import { FENCE_CHECK } from '../../store/locks/handlers.js';
 
 const CROSS_SLOT = new ErrorReply("CROSSSLOT Keys in request don't hash to the same slot");
-/** Their first argument is a key. */
-const INTERNAL_READS: ReadonlySet<string> = new Set([RECORD_READ, SUPPLY_READ, VERSION_READ]);
+/** Their first argument is a key, or the name of a lock, which lives in the same shard as such a key. */
+const INTERNAL_READS: ReadonlySet<string> = new Set([FENCE_CHECK, RECORD_READ, SUPPLY_READ, VERSION_READ]);
 
 /** The slot of all keys of a command; null if it names none. */
 export function slotOfCommand(command: WriteCommand): number | ErrorReply | null {

@@ -6,6 +6,7 @@ import type { SnapshotReport } from '../../../contracts/report/snapshot-report.j
 import { type ShardId, type Sharding, shardOfSlot } from '../../../contracts/shards/slots.js';
 import type { MemberChange } from '../../../protocols/consensus/member-change.js';
 import type { Configuration, LogEntry, LogIndex, NodeId } from '../../../protocols/consensus/types.js';
+import type { ChangeFeed } from '../../store/changes/change.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
 import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine, Shards } from '../engine.js';
 import type { KeyCopy } from '../key-copy.js';
@@ -16,6 +17,7 @@ import type { LogTrimmer } from './log-trimmer.js';
 import type { Placements } from './moving/placements.js';
 import type { ShardRoute } from './routing/shard-route.js';
 import { shardingReport } from './sharding-report.js';
+import type { ShardFeeds } from './waits/shard-feeds.js';
 
 export interface ShardedEngineParts {
   readonly sharding: Sharding;
@@ -25,12 +27,13 @@ export interface ShardedEngineParts {
   readonly routes: readonly ShardRoute[];
   readonly placements: Placements;
   readonly trimmer: LogTrimmer;
+  readonly feeds: ShardFeeds;
 }
 
 export class ShardedEngine implements RaftNodeEngine {
   readonly kind = 'raft';
   readonly shards: Shards;
-  readonly changes = null;
+  readonly changes: ChangeFeed;
   /** Writes to different shards have no order. */
   readonly orderedTerm = null;
   readonly messages: MessageSource;
@@ -41,9 +44,15 @@ export class ShardedEngine implements RaftNodeEngine {
   constructor(private readonly parts: ShardedEngineParts) {
     const { cluster, held, routes, sharding } = parts;
     this.cluster = cluster.engine;
-    this.shards = { sharding, all: routes, replicaOf: (shard) => held.get(shard)?.engine ?? null };
+    this.shards = {
+      sharding,
+      all: routes,
+      replicaOf: (shard) => held.get(shard)?.engine ?? null,
+      follow: (shard, reader) => parts.feeds.follow(shard, reader),
+    };
     this.messages = cluster.engine.messages;
-    this.locks = cluster.engine.locks;
+    this.locks = parts.feeds.locks;
+    this.changes = parts.feeds.changes;
     this.replicaCounts = cluster.engine.replicaCounts;
   }
 
@@ -108,11 +117,11 @@ export class ShardedEngine implements RaftNodeEngine {
     this.parts.trimmer.take(answer);
   }
 
+  /** The group of all nodes still takes the messages of the last writes: `ShardedReplica.handOver` stops it. */
   stopTakingWork(): void {
     const { held, routes } = this.parts;
     for (const { writes } of routes) writes.stop();
     for (const { engine } of held.values()) engine.stopTakingWork();
-    this.cluster.stopTakingWork();
   }
 
   get unansweredWrites(): number {

@@ -18,6 +18,7 @@ import { Directory, newsOf } from './routing/directory.js';
 import { ShardRoute } from './routing/shard-route.js';
 import { ShardedEngine } from './sharded-engine.js';
 import type { ShardedSettings } from './sharded-settings.js';
+import { ShardFeeds } from './waits/shard-feeds.js';
 
 /** The simulator replaces these to plant bugs. */
 export interface ShardedRules {
@@ -32,6 +33,7 @@ export class ShardedReplica implements NodeReplica {
   private readonly directory: Directory;
   private readonly placements: Placements;
   private readonly trimmer: LogTrimmer;
+  private readonly feeds: ShardFeeds;
   private readonly electionMs: number;
   /** The peers that this node can send to. */
   private readonly peers = new Set<NodeId>();
@@ -53,7 +55,7 @@ export class ShardedReplica implements NodeReplica {
       self: id,
       log: groups.log,
       host,
-      open: (shard) => groups.openShard(shard),
+      open: async (shard) => this.feeds.add(await groups.openShard(shard)),
       isInUse: (shard) => this.routes[shard]?.writes.usesReplica === true,
       hasLeft: rules.hasLeft ?? hasLeft,
     });
@@ -65,7 +67,25 @@ export class ShardedReplica implements NodeReplica {
     this.routes = shardIds(sharding.shards).map((shard) => this.routeTo(shard));
     this.trimmer = new LogTrimmer(groups.log, () => this.replicas, host, snapshotLogBytes);
     const { held, placements, routes, trimmer } = this;
-    this.engine = new ShardedEngine({ sharding, cluster, held: held.all, routes, placements, trimmer });
+    this.feeds = new ShardFeeds({
+      self: id,
+      host,
+      electionMs: this.electionMs,
+      requestMs: settings.requestTimeoutMs,
+      cluster,
+      held: held.all,
+      routes,
+      send: (shard, to, message) => groups.turns.sendAbout(shard, to, message),
+    });
+    this.engine = new ShardedEngine({
+      feeds: this.feeds,
+      sharding,
+      cluster,
+      held: held.all,
+      routes,
+      placements,
+      trimmer,
+    });
   }
 
   /** Recovers the state on disk. The node does nothing before `start`. Throws the errors of `RaftReplica.open`. */
@@ -107,6 +127,8 @@ export class ShardedReplica implements NodeReplica {
   receive(from: NodeId, message: ReplicaMessage): void {
     if (message.type === 'raft') this.step(message.message);
     else if (message.type === 'heartbeats') for (const each of message.messages) this.step(each);
+    else if (message.type === 'shard' && message.message.type === 'stream')
+      this.feeds.receive(message.shard, from, message.message);
     else if (message.type === 'shard') this.routes[message.shard]?.receive(from, message.message);
     else if (message.type === 'news') this.learn(from, message.shards);
     else this.cluster.receive(from, message);
@@ -128,6 +150,7 @@ export class ShardedReplica implements NodeReplica {
     this.peers.delete(peer);
     for (const replica of this.replicas) replica.peerDown(peer);
     for (const route of this.routes) route.peerLost(peer);
+    this.feeds.peerLost(peer);
     for (const [shard, mover] of this.groups.movers) mover.peerLost(peer, this.placements.targetOf(shard));
   }
 
@@ -138,7 +161,8 @@ export class ShardedReplica implements NodeReplica {
   async handOver(isConnected: (peer: NodeId) => boolean, patienceMs: number): Promise<void> {
     this.isHandingOver = true;
     await Promise.all([
-      ...this.replicas.map((replica) => replica.handOver(isConnected, patienceMs)),
+      ...[...this.held.all.values()].map((replica) => replica.handOver(isConnected, patienceMs)),
+      this.handOverCluster(isConnected, patienceMs),
       waitUntil(() => this.routes.every(({ writes }) => writes.isIdle), patienceMs, this.host),
     ]);
   }
@@ -159,6 +183,14 @@ export class ShardedReplica implements NodeReplica {
 
   private get replicas(): readonly RaftReplica[] {
     return [this.cluster, ...this.held.all.values()];
+  }
+
+  /** The writes that the shards are still answering may publish messages. */
+  private async handOverCluster(isConnected: (peer: NodeId) => boolean, patienceMs: number): Promise<void> {
+    const { cluster, engine, feeds, host } = this;
+    await waitUntil(() => engine.unansweredWrites === 0 && feeds.relay.isIdle, patienceMs, host);
+    cluster.engine.stopTakingWork();
+    await cluster.handOver(isConnected, patienceMs);
   }
 
   private routeTo(shard: ShardId): ShardRoute {
@@ -189,6 +221,7 @@ export class ShardedReplica implements NodeReplica {
     if (this.stopTicking === null) return;
     const { directory, groups, held, host, placements } = this;
     for (const route of this.routes) route.update();
+    this.feeds.tick();
     held.dropLeaving((shard) => directory.get(shard));
     if (!this.isHandingOver) {
       for (const [shard, replica] of held.all)

@@ -17,7 +17,10 @@ const COPIES_MAX = 16;
 /** How often the output of a slow client is looked at. */
 const PAUSE_MS = 10;
 
-const TOO_MANY = new ErrorReply(
+export const OTHER_HISTORY = compacted(
+  'the cluster was restored, recovered or replaced, so its revisions are other ones',
+);
+export const TOO_MANY_WATCHERS = new ErrorReply(
   `TRYAGAIN a node serves at most ${WATCHERS_MAX} watchers; end some, or use another node`,
 );
 const TOO_MANY_COPIES = new ErrorReply(
@@ -58,14 +61,13 @@ export class Watchers {
   }
 
   private refusalOf({ from, history, isInitial, scope }: WatchRequest, present: Present): ErrorReply | null {
-    if (history !== null && !this.continues(history, present))
-      return compacted('the cluster was restored, recovered or replaced, so its revisions are other ones');
+    if (history !== null && !this.continues(history, present)) return OTHER_HISTORY;
     if (from !== null && from > present.revision + 1) {
       return compacted(
         `revision ${from} is ahead of the cluster, which is at ${present.revision}; it may have been restored or recovered`,
       );
     }
-    if (this.all.size >= WATCHERS_MAX) return TOO_MANY;
+    if (this.all.size >= WATCHERS_MAX) return TOO_MANY_WATCHERS;
     return isInitial && scope.isPrefix && this.copying.size >= COPIES_MAX ? TOO_MANY_COPIES : null;
   }
 

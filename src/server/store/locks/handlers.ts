@@ -2,11 +2,11 @@
  * The internal commands of locks, whose arguments a node has checked. None of them compares times: a lease ends by a
  * command, when a node has measured that it is over (`server/replica/locks/lease-timers.ts`).
  */
-import { LOCK_WAITERS_MAX } from '../../../base/resp/lock-limits.js';
+import { LOCK_WAITERS_MAX, LOCKS_LISTED_MAX } from '../../../base/resp/lock-limits.js';
 import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';
 import type { Handler } from '../commands/execution.js';
 import { isHeldWith, type Lease, type Lock, tokenOf } from './lock.js';
-import { groupKeyOf, LockGroup } from './lock-group.js';
+import { GROUP_KEYS, groupKeyOf, LockGroup } from './lock-group.js';
 import { FENCED, LOCK_LOST, nextToken, TOO_MANY_LOCKS, TOO_MANY_WAITERS } from './rules.js';
 
 /** Followed by a name and a token. These come first in a transaction, which ends if one answers `FENCED`. */
@@ -30,7 +30,7 @@ export const LockCommand = {
 
 /** Each is followed by the key of a group. */
 export const GroupCommand = {
-  /** Answers pairs of a name and a text. */
+  /** Answers pairs of a name and a text. Without a key, which only nodes with shards send: the first ones of all groups. */
   List: '#LOCKLIST',
   /** Raises the highest token to the next argument, if any, and answers it. */
   Floor: '#LOCKFLOOR',
@@ -114,6 +114,13 @@ const shorten: LockHandler = ({ lock, nowMs, save }, pairs) => {
   return OK;
 };
 
+const list: Handler = (execution, [, key]) => {
+  if (key !== undefined) return new LockGroup(execution, key).texts();
+  return GROUP_KEYS.flatMap((each) => new LockGroup(execution, each).texts())
+    .sort(([one], [other]) => (one < other ? -1 : 1))
+    .slice(0, LOCKS_LISTED_MAX);
+};
+
 const floor: Handler = (execution, [, key = '', token = '0']) => {
   const group = new LockGroup(execution, key);
   const highest = Math.max(group.highestToken, Number(token));
@@ -129,6 +136,6 @@ export const lockHandlers: ReadonlyMap<string, Handler> = new Map<string, Handle
   [LockCommand.Break, onLock(breakLock)],
   [LockCommand.Shorten, onLock(shorten)],
   [LockCommand.Read, (execution, [, name = '']) => new LockGroup(execution, groupKeyOf(name)).textOf(name)],
-  [GroupCommand.List, (execution, [, key = '']) => new LockGroup(execution, key).texts()],
+  [GroupCommand.List, list],
   [GroupCommand.Floor, floor],
 ]);

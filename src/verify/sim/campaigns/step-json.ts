@@ -52,6 +52,7 @@ function transmissionToJson({ number, from, to, message }: Transmission): Record
     case 'news':
     case 'read':
     case 'readReply':
+    case 'stream':
       return { ...common, message: { type: message.type } };
     case 'progressQuestion':
     case 'progressAnswer':

@@ -1,10 +1,11 @@
 /** Blocked clients on real replicas in virtual time: order, number of attempts, failovers and partitions. */
 import { expect, it } from 'vitest';
 import { NULL_ARRAY, type Reply } from '../../../../src/base/resp/reply.js';
-import { BlockedClients, type EndWait } from '../../../../src/server/replica/blocking/blocked-clients.js';
+import { BlockedClients } from '../../../../src/server/replica/blocking/blocked-clients.js';
 import { waitOf } from '../../../../src/server/replica/blocking/parse-wait.js';
 import type { BlockingEngine } from '../../../../src/server/replica/blocking/rounds.js';
 import type { Wait } from '../../../../src/server/replica/blocking/wait.js';
+import type { EndWait } from '../../../../src/server/replica/blocking/waiting-room.js';
 import type { Engine } from '../../../../src/server/replica/engine.js';
 import { leaderLost, overwritten } from '../../../../src/server/replica/error-replies.js';
 import type { Host } from '../../../../src/server/replica/host.js';

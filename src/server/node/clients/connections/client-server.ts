@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
+import { ShardWatchers } from '../../../replica/watch/shard-watchers.js';
 import { Watchers } from '../../../replica/watch/watchers.js';
 import { CommandStatistics } from '../activity/command-statistics.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
@@ -12,6 +13,7 @@ import { Subscriptions } from '../pubsub/subscriptions.js';
 import { TurnShare } from '../requests/turn-share.js';
 import { announceFailovers } from '../sentinel/failover-news.js';
 import type { ServerContext, ServerStatistics } from '../server-context.js';
+import { shardsOf } from '../shards/shard-scope.js';
 import { ClientMemory } from './client-memory.js';
 import { ClientPause } from './client-pause.js';
 import { ClientPort } from './client-port.js';
@@ -51,10 +53,13 @@ export type ClientServerOptions = Omit<
 >;
 
 /** The gateways of an attached etcd have different cluster ids, and the same revisions. */
-function watchersOf({ configuration, engine }: ClientServerOptions): Watchers | null {
+function watchersOf({ configuration, engine }: ClientServerOptions): ServerContext['watchers'] {
+  const { clusterId, limits } = configuration;
+  const shards = shardsOf(engine);
+  if (shards !== null) return new ShardWatchers(shards, TIMERS, clusterId, limits.requestTimeoutMs);
   const isAttached = engine.kind === 'etcd' && !configuration.etcdProgram;
   if (engine.history === undefined) return null;
-  return new Watchers(engine.history, TIMERS, isAttached ? '' : configuration.clusterId);
+  return new Watchers(engine.history, TIMERS, isAttached ? '' : clusterId);
 }
 
 export class ClientServer {

@@ -3,7 +3,7 @@
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../../protocols/consensus/types.js';
-import { UNBLOCKED } from '../../../replica/blocking/blocked-clients.js';
+import { UNBLOCKED } from '../../../replica/blocking/waiting-room.js';
 import type { Answer, RaftNodeEngine } from '../../../replica/engine.js';
 import { type Integer, parseInteger } from '../../../store/commands/integers.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';

@@ -1,8 +1,8 @@
 /** The blocking commands of one connection, and its reads that follow a push to which other clients have a claim. */
 import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
-import type { EndWait } from '../../../replica/blocking/blocked-clients.js';
 import { isNothing, type Wait } from '../../../replica/blocking/wait.js';
+import type { EndWait } from '../../../replica/blocking/waiting-room.js';
 import type { Answer } from '../../../replica/engine.js';
 import { WITHDRAWN } from '../../../replica/error-replies.js';
 import { commandTable } from '../../../store/commands/command-table.js';

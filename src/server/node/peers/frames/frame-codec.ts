@@ -18,7 +18,14 @@ import { MalformedFrameError } from './malformed-frame-error.js';
 import { decodeMessage, encodeMessage, readInteger } from './message-codec.js';
 import { decodePaxosMessage, encodePaxosMessage } from './paxos-message-codec.js';
 import { decodeReply, encodeReply } from './reply-codec.js';
-import { decodeHeartbeats, decodeNews, encodeHeartbeats, encodeNews } from './shard-codec.js';
+import {
+  decodeHeartbeats,
+  decodeNews,
+  decodeStream,
+  encodeHeartbeats,
+  encodeNews,
+  encodeStream,
+} from './shard-codec.js';
 import { decodeSurveyMessage, encodeSurveyMessage } from './survey-codec.js';
 
 /** The numbers are on the wire: never renumber. */
@@ -36,6 +43,7 @@ const HEARTBEATS = 10;
 const NEWS = 11;
 const READ = 12;
 const READ_REPLY = 13;
+const STREAM = 14;
 const ANNOUNCEMENT_BYTES = 3;
 
 const NOT_LEADER = 0;
@@ -123,6 +131,10 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage): void {
       output.writeByte(NEWS);
       encodeNews(output, frame.shards);
       return;
+    case 'stream':
+      output.writeByte(STREAM);
+      encodeStream(output, frame);
+      return;
     case 'read':
       output.writeByte(READ);
       output.writeFloat64(frame.requestId);
@@ -204,6 +216,8 @@ function readGroupMessage(kind: number, reader: PayloadReader): GroupMessage {
         isStale: reader.readByte() === 1,
         payload: readRest(reader),
       };
+    case STREAM:
+      return decodeStream(reader);
     case READ_REPLY:
       return { type: 'readReply', requestId: readRequestId(reader), reply: readOutcome(reader) };
     default:

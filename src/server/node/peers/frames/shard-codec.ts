@@ -1,10 +1,12 @@
-/** The frames that carry something for several shards at once. */
+/** The frames that only nodes with shards send. */
 import { asBuffer } from '../../../../base/bytes/as-buffer.js';
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import { PayloadReader } from '../../../../base/bytes/payload-reader.js';
+import type { Reply } from '../../../../base/resp/reply.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
-import type { ShardNews } from '../../../replica/replica-message.js';
+import { type ShardNews, STREAM_STEPS, type StreamMessage } from '../../../replica/replica-message.js';
+import { MalformedFrameError } from './malformed-frame-error.js';
 import {
   decodeMessage,
   encodeMessage,
@@ -12,6 +14,7 @@ import {
   readInteger,
   writeConfiguration,
 } from './message-codec.js';
+import { decodeReply, encodeReply } from './reply-codec.js';
 
 const LENGTH_BYTES = 4;
 
@@ -54,4 +57,21 @@ export function decodeNews(reader: PayloadReader): readonly ShardNews[] {
     });
   }
   return shards;
+}
+
+export function encodeStream(output: OutputBuffer, message: StreamMessage): void {
+  output.writeByte(STREAM_STEPS.indexOf(message.step));
+  output.writeFloat64(message.streamId);
+  output.writeFloat64(message.sequence);
+  output.writeFloat64(message.bytes);
+  for (const item of message.items) encodeReply(output, item);
+}
+
+export function decodeStream(reader: PayloadReader): StreamMessage {
+  const step = STREAM_STEPS[reader.readByte()];
+  if (step === undefined) throw new MalformedFrameError('unknown step of a stream');
+  const head = { streamId: readInteger(reader), sequence: readInteger(reader), bytes: readInteger(reader) };
+  const items: Reply[] = [];
+  while (reader.position < reader.bytes.length) items.push(decodeReply(reader));
+  return { type: 'stream', step, ...head, items };
 }

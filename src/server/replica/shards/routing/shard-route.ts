@@ -8,6 +8,7 @@ import type { NodeId, Term } from '../../../../protocols/consensus/types.js';
 import { decodeCommand, encodeCommand } from '../../../store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../../store/command.js';
 import type { Answer, Shard } from '../../engine.js';
+import { inShard } from '../../error-replies.js';
 import { CATCH_UP_READ } from '../../raft/applied-history.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
@@ -112,12 +113,7 @@ export class ShardRoute implements Shard {
     });
   }
 
-  /** These errors say that something is wrong with the shard, not with the command. */
   private named(reply: Reply): Reply {
-    if (!(reply instanceof ErrorReply)) return reply;
-    const { code, detail } = reply;
-    if (code !== 'CLUSTERDOWN' && code !== 'UNKNOWNOUTCOME') return reply;
-    const nodes = [...this.replicas].sort().join(', ');
-    return new ErrorReply(`${code} shard ${this.id} (${nodes}): ${detail}`);
+    return reply instanceof ErrorReply ? inShard(this, reply) : reply;
   }
 }
