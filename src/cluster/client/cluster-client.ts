@@ -66,6 +66,8 @@ export class ClusterClient {
   private connection: NodeConnection | null = null;
   /** Connections that accept no more calls, and close once the pending ones are answered. */
   private retired: NodeConnection[] = [];
+  /** Resolves once the attempt to connect has ended, in whichever way; null if there is none. */
+  private opening: Promise<void> | null = null;
   private readonly closing = new AbortController();
 
   /** Connects on the first command. */
@@ -155,6 +157,22 @@ export class ClusterClient {
     if (this.isClosed) throw closed();
     const existing = this.usable(attempt);
     if (existing !== null && (isBound || (await this.isAlive(existing, attempt)))) return existing;
+    if (this.opening !== null) {
+      // A command for each of a thousand keys must not open a thousand connections.
+      await this.opening;
+      const shared = this.usable(attempt);
+      if (shared !== null) return shared;
+    }
+    const connecting = this.connectAnew(attempt);
+    const ended = (): void => {
+      this.opening = null;
+    };
+    this.opening = connecting.then(ended, ended);
+    return connecting;
+  }
+
+  private async connectAnew(attempt: Attempt): Promise<NodeConnection> {
+    if (this.isClosed) throw closed();
     const opened = await this.open(attempt, attempt.left);
     // In the meantime another call may have opened a connection too, or the client may have been closed.
     const other = this.usable(attempt);

@@ -197,6 +197,7 @@ describe('choosing a node', () => {
     const client = open([first]);
     await Promise.all(Array.from({ length: 20 }, () => client.call(['INCR', 'a'])));
     expect(first.commands).toHaveLength(20);
+    expect(first.requests.filter(([name]) => name === 'HELLO')).toHaveLength(1);
     await eventually(() => expect(first.sockets.size).toBe(1));
   });
 });
