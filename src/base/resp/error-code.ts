@@ -32,6 +32,8 @@ export type ErrorCode =
   | 'FENCED'
   /** The changes that a watcher needs next are not in the history of this node. */
   | 'COMPACTED'
+  /** Another node leads the shard of the key, in a cluster with redirects. */
+  | 'MOVED'
   /** The disk is full. */
   | 'MISCONF'
   /** The data has reached its limit on memory. */

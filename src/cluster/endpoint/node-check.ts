@@ -1,7 +1,8 @@
-/** Checks whether one node can serve, with a read that needs a majority. */
+/** Checks whether one node can serve, with a read that needs a majority, or by the slots that it reaches. */
 
 import { ErrorReply, MapReply } from '../../base/resp/reply.js';
 import { PROBE_NAME } from '../../contracts/report/probe-name.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { type ClusterIdentity, connectToNode } from '../client/connect-to-node.js';
@@ -13,6 +14,7 @@ export interface ServedCluster extends ClusterIdentity {
   readonly nodes: readonly NodeAddress[];
   /** One character per byte. */
   readonly password: string | null;
+  readonly sharding?: Sharding | undefined;
   readonly electionTimeoutMs: number;
   /** How long a node may take to answer that it has no majority. */
   readonly requestTimeoutMs: number;
@@ -28,6 +30,8 @@ export class NodeCheck {
   silentMs: number | null = null;
   /** Assumed until it says otherwise. Under Paxos, it holds for every node. */
   leads = true;
+  /** With shards: how many slots the node could serve at its last check. */
+  slots = 0;
   private connection: NodeConnection | null = null;
   private isRunning = false;
   private isWanted = false;
@@ -37,6 +41,7 @@ export class NodeCheck {
     readonly address: NodeAddress,
     private readonly cluster: () => ServedCluster,
     private readonly served: () => void,
+    private readonly mostSlots: () => number,
   ) {}
 
   /** Begins a check now, or after the one in progress. */
@@ -48,6 +53,7 @@ export class NodeCheck {
       this.isWanted = false;
       await this.check().catch((error: unknown) => {
         if (!(error instanceof ClientError)) throw error;
+        this.slots = 0;
         this.connection?.close();
       });
     }
@@ -72,9 +78,22 @@ export class NodeCheck {
     const hello = await this.connection.call(['HELLO', '3', 'SETNAME', PROBE_NAME], timeoutMs);
     this.silentMs = null;
     this.leads = hello instanceof MapReply && new Map(hello.entries).get('role') === 'master';
-    if ((await this.connection.call(quorumRead(cluster.engine), timeoutMs)) instanceof ErrorReply) return;
+    if (!(await this.canServe(this.connection, cluster))) return;
     this.servedMs = beganMs;
     this.doubtedMs = null;
     this.served();
+  }
+
+  /**
+   * With shards, no single read can tell: a shard that is down is down for every node. The nodes also disagree for a moment
+   * after each failure, so a node only fails if another one serves at least twice as many slots.
+   */
+  private async canServe(connection: NodeConnection, cluster: ServedCluster): Promise<boolean> {
+    const { engine, requestTimeoutMs, sharding } = cluster;
+    if (sharding === undefined)
+      return !((await connection.call(quorumRead(engine), requestTimeoutMs)) instanceof ErrorReply);
+    const state = await connection.call(['CLUSTER', 'INFO'], requestTimeoutMs);
+    this.slots = Number(/cluster_slots_ok:(\d+)/.exec(typeof state === 'string' ? state : '')?.[1] ?? 0);
+    return 2 * this.slots > this.mostSlots();
   }
 }

@@ -1,12 +1,18 @@
 /**
  * Passes the bytes of a client to one node and back. It never parses or keeps them, and a connection never moves to another
  * node, so no command can be repeated. The node checks the password.
+ *
+ * With shards, the clients of the endpoint see one server with all keys: it selects all shards for them, which also ends `MOVED`.
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { encodeRequest } from '../../base/resp/encode-request.js';
 import type { Route, Router } from './router.js';
 
 const NO_NODE = '-CLUSTERDOWN No node of the cluster accepts connections. See: conclave status\r\n';
+
+const SELECT_ALL = encodeRequest(['SHARD', 'DEFAULT', 'ALL']);
+const SELECTED = Buffer.from('+OK\r\n');
 
 /** Shared by all connections: allocating a buffer for each read costs more than copying a short reply. */
 const replies = Buffer.allocUnsafe(256 * 1024);
@@ -22,19 +28,31 @@ export async function relay(client: Socket, router: Router): Promise<void> {
     const route = await router.choose(refused);
     if (client.destroyed) return;
     if (route === null) return void client.resume().end(NO_NODE, () => client.destroy());
-    if (await join(client, route)) return;
+    if (await join(client, route, router.hasShards)) return;
     refused.add(route);
   }
 }
 
 /** False if the node did not accept the connection; then it has received nothing. */
-async function join(client: Socket, { check: { address }, clients }: Route): Promise<boolean> {
+async function join(
+  client: Socket,
+  { check: { address }, clients }: Route,
+  hasShards: boolean,
+): Promise<boolean> {
+  let hiddenBytes = hasShards ? SELECTED.length : 0;
+  const receive = (bytes: number): boolean => {
+    // Anything else is the error with which the node refuses the connection.
+    if (hiddenBytes === SELECTED.length && replies[0] !== SELECTED[0]) hiddenBytes = 0;
+    const start = Math.min(hiddenBytes, bytes);
+    hiddenBytes -= start;
+    return start === bytes || send(client, Buffer.from(replies.subarray(start, bytes)));
+  };
   const node = connect({
     host: address.host,
     port: address.clientPort,
     noDelay: true,
     // Returning false pauses the node until the client has caught up.
-    onread: { buffer: replies, callback: (bytes) => send(client, Buffer.from(replies.subarray(0, bytes))) },
+    onread: { buffer: replies, callback: receive },
   });
   const leave = (): void => {
     clients.delete(client);
@@ -50,6 +68,7 @@ async function join(client: Socket, { check: { address }, clients }: Route): Pro
     leave();
     return false;
   }
+  if (hasShards) send(node, SELECT_ALL);
   client.on('drain', () => node.resume());
   node.on('close', () => client.destroySoon());
   client.on('data', (requests) => send(node, requests) || client.pause());

@@ -92,6 +92,16 @@ export class Router {
     }
   }
 
+  get hasShards(): boolean {
+    return this.cluster.sharding !== undefined;
+  }
+
+  /** The most slots that a node which answers can serve. */
+  private mostSlots(): number {
+    const answering = [...this.routes.values()].filter(({ check }) => ageMs(check.silentMs) < this.doubtMs);
+    return Math.max(0, ...answering.map(({ check }) => check.slots));
+  }
+
   private get doubtMs(): number {
     return Math.max(DOUBT_MS_MIN, DOUBT_ELECTIONS * this.cluster.electionTimeoutMs);
   }
@@ -114,7 +124,12 @@ export class Router {
       this.news.emit('news');
     };
     const route: Route = {
-      check: new NodeCheck(node, () => this.cluster, served),
+      check: new NodeCheck(
+        node,
+        () => this.cluster,
+        served,
+        () => this.mostSlots(),
+      ),
       clients: new Set(),
       misses: 0,
     };

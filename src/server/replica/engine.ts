@@ -97,7 +97,7 @@ interface OrderedReads {
 
 export interface RaftNodeEngine extends ReplicatedMachine, OrderedReads {
   readonly kind: 'raft';
-  /** Present in a cluster with shards. Whatever names no key is then about the group of all nodes. */
+  /** Present in a cluster with shards. Commands without a key then cover all shards; the status and the log are those of the group of all nodes. */
   readonly shards?: Shards;
   status(): RaftStatus;
   /**
@@ -128,6 +128,7 @@ export interface Shard {
   readonly replicas: readonly NodeId[];
   /** This node's replica while it is a voter and not recovering; otherwise null. Do not keep it: replicas move. */
   readonly local: RaftNodeEngine | null;
+  readonly replicaCounts: RaftNodeEngine['replicaCounts'];
   /** Like those of an engine. The writes of this node reach the shard's log in the order of the calls. */
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
@@ -142,6 +143,9 @@ export interface Shards {
   replicaOf(shard: ShardId): RaftNodeEngine | null;
   /** Opens a stream from a replica of the shard, on whichever node. */
   follow(shard: ShardId, reader: StreamReader): Stream;
+  /** Like those of the engine, but a command without a key covers only these shards. A write needs at least one. */
+  write(command: WriteCommand, covered: readonly Shard[], answer: Answer): void;
+  read(command: ReadCommand, consistency: Consistency, covered: readonly Shard[], answer: Answer): void;
 }
 
 /** A count that grows as followers catch up; no more requests are sent for it after it is ended. */

@@ -4,7 +4,7 @@
  *
  * Commands on whole databases are deliberately left out: only the engine can list keys.
  */
-import { hasKeys } from '../../base/resp/catalog/command-keys.js';
+import { coversDatabases } from '../../base/resp/catalog/command-keys.js';
 import { isScriptCommand } from '../../base/resp/catalog/scripts.js';
 import { REPLY_BYTES_MAX } from '../../base/resp/limits.js';
 import type { Reply } from '../../base/resp/reply.js';
@@ -29,10 +29,7 @@ const DATABASE_READS: ReadonlySet<string> = new Set([COUNT_KEYS_IN_SLOT_READ, KE
 /** Whether a command is about all keys of one or more databases. */
 export function isAboutDatabases({ arguments: [name = ''] }: SingleCommand): boolean {
   const specification = commandTable.get(name)?.specification;
-  if (specification === undefined) return DATABASE_READS.has(name);
-
-  const { description } = specification;
-  return !hasKeys(description) && description.group !== 'scripting' && description.group !== 'pubsub';
+  return specification === undefined ? DATABASE_READS.has(name) : coversDatabases(specification.description);
 }
 
 export class FetchedKeysMachine {

@@ -7,6 +7,11 @@ export function hasKeys({ hasKeyBehindSubcommand, keys, movableKeys }: CommandDe
   return keys !== undefined || movableKeys !== undefined || hasKeyBehindSubcommand === true;
 }
 
+/** For a command of the replicated machine: whether it is about all keys of one or more databases. */
+export function coversDatabases(description: CommandDescription): boolean {
+  return !hasKeys(description) && description.group !== 'scripting' && description.group !== 'pubsub';
+}
+
 /** Empty if the arguments are too malformed to tell. */
 export function keysOf(
   { hasKeyBehindSubcommand, keys: positions, movableKeys }: CommandDescription,

@@ -8,7 +8,7 @@ import type { ProcessReport } from '../../../contracts/report/process-report.js'
 import type { ShardScope } from '../../../contracts/shards/slots.js';
 import type { MemberAddress } from '../../../protocols/consensus/types.js';
 import type { BlockedClients } from '../../replica/blocking/blocked-clients.js';
-import type { Engine } from '../../replica/engine.js';
+import type { Engine, Shard } from '../../replica/engine.js';
 import type { StepFeed } from '../../replica/step-feed.js';
 import type { ShardWatchers } from '../../replica/watch/shard-watchers.js';
 import type { Watchers } from '../../replica/watch/watchers.js';
@@ -141,6 +141,10 @@ export interface Client extends Receiver {
   stale: boolean;
   /** What commands without a key cover (SHARD SELECT). */
   shardScope: ShardScope;
+  /** What RESET returns to. */
+  defaultShardScope: ShardScope;
+  /** For WAIT. */
+  readonly writtenShards: Set<Shard>;
   /** Continues with its requests and its input, as far as it may. */
   resume(): void;
   /** Leaves MULTI and forgets the watched keys. */

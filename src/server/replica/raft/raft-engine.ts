@@ -38,7 +38,7 @@ import { MemberChanges, notLeader } from './member-changes.js';
 import { RaftLocks } from './raft-locks.js';
 import type { RaftParts } from './raft-parts.js';
 import { raftStatus, type StatusSettings } from './raft-status.js';
-import { ReplicaCounts } from './replica-counts.js';
+import { countedGroup, ReplicaCounts } from './replica-counts.js';
 import { SharedMachine } from './shared-machine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
 import { PendingWrites } from './writes/pending-writes.js';
@@ -96,7 +96,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.pending = new PendingWrites(settings.requestMs);
     this.writes = new WriteRouting(parts, this.pending, settings.requestMs, settings.electionMs);
     this.locks = new RaftLocks(parts, this, () => this.writes.announceCommit());
-    this.replicaCounts = new ReplicaCounts(core, host, turns);
+    this.replicaCounts = new ReplicaCounts(countedGroup(core), host, turns);
     this.memberChanges = new MemberChanges(core, host, settings.requestMs);
     this.reads = new LinearizableReads(
       host,

@@ -1,5 +1,6 @@
 /** Dependencies shared by the parts of a Raft replica. */
 import type { RaftCore } from '../../../protocols/raft/core.js';
+import type { ScriptShard } from '../../store/commands/scripts/script-slots.js';
 import type { Store } from '../../store/store.js';
 import type { GroupLog } from '../../wal/group-log.js';
 import type { Host } from '../host.js';
@@ -15,6 +16,8 @@ export interface RaftParts {
   readonly clock: LogClock;
   /** Infinity if the data may take any amount of memory. */
   readonly dataBytesMax: number;
+  /** Present if the group is a shard. */
+  readonly shard?: ScriptShard | undefined;
   readonly host: Pick<
     Host,
     'after' | 'clusterVersion' | 'defer' | 'interpreter' | 'nowMs' | 'random' | 'shares' | 'steps' | 'wallMs'

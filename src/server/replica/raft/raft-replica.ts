@@ -54,7 +54,7 @@ export class RaftReplica implements NodeReplica {
     const clock = new LogClock(host, store);
     const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
     this.engine = new RaftEngine(
-      { core, store, wal, clock, dataBytesMax, host, turns },
+      { core, store, wal, clock, dataBytesMax, shard: settings.shard, host, turns },
       {
         tickMs: settings.tickMs,
         heartbeatMs: settings.raft.heartbeatTicks * settings.tickMs,

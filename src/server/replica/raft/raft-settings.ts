@@ -1,6 +1,7 @@
 /** Settings of a Raft replica: its place in the cluster, timing and limits. */
 import type { Configuration, GroupId } from '../../../protocols/consensus/types.js';
 import type { RaftOptions } from '../../../protocols/raft/options.js';
+import type { ScriptShard } from '../../store/commands/scripts/script-slots.js';
 import type { CommonSettings } from '../common-settings.js';
 
 /** Timing in ticks, and limits, of the Raft core. */
@@ -25,6 +26,8 @@ export interface RaftReplicaSettings extends CommonSettings {
   readonly raft: RaftTuning;
   /** Default: the group of all nodes. */
   readonly groupId?: GroupId;
+  /** Present if the group is a shard. */
+  readonly shard?: ScriptShard;
   /** The recent changes that are kept for watchers. Default: `HISTORY_BYTES_MAX`. */
   readonly historyBytesMax?: number;
 }

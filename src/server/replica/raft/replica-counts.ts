@@ -7,8 +7,7 @@ import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { ReplicaCount } from '../engine.js';
 import type { Host } from '../host.js';
-import type { FollowersProgress } from '../replica-message.js';
-import type { Turns } from '../turns.js';
+import type { FollowersProgress, GroupMessage } from '../replica-message.js';
 
 /** Leaves room to count up within the range of exact integers in a double. */
 const FIRST_QUESTION_MAX = 2 ** 52;
@@ -21,20 +20,46 @@ interface Followed {
   reached: number;
 }
 
+/** A Raft group, as one node sees it. */
+export interface CountedGroup {
+  /** Null if the node knows of none, or is the leader itself. */
+  otherLeader(): NodeId | null;
+  term(): Term;
+  voterCount(): number;
+  /** See `leaderProgress`. */
+  ownProgress(): FollowersProgress | null;
+}
+
+export function countedGroup(core: RaftCore): CountedGroup {
+  return {
+    otherLeader: () => (core.leader === core.id ? null : core.leader),
+    term: () => core.term,
+    voterCount: () => core.committedConfiguration.voters.length,
+    ownProgress: () => leaderProgress(core),
+  };
+}
+
+/** Null unless `core` leads and knows how far earlier leaders had committed. */
+export function leaderProgress(core: RaftCore): FollowersProgress | null {
+  const { commitIndex, role, term } = core;
+  if (role !== 'leader' || core.termAt(commitIndex) !== term) return null;
+  return { commitIndex, matchIndexes: core.followers().map(({ matchIndex }) => matchIndex) };
+}
+
 export class ReplicaCounts {
   private readonly followed = new Set<Followed>();
   private lastQuestion: number | null = null;
   private hasAskedInTick = false;
 
   constructor(
-    private readonly core: RaftCore,
+    private readonly group: CountedGroup,
     private readonly host: Pick<Host, 'random'>,
-    private readonly turns: Pick<Turns, 'send'>,
+    private readonly turns: { send(to: NodeId, message: GroupMessage): unknown },
   ) {}
 
   /** How many followers are already known to have every write answered here. */
   known(): number {
-    const progress = this.ownProgress();
+    const progress = this.group.ownProgress();
     return progress === null ? this.leastFollowers() : countAt(progress, progress.commitIndex);
   }
 
@@ -46,7 +71,7 @@ export class ReplicaCounts {
     this.ask();
     return {
       now: () => {
-        const progress = this.ownProgress();
+        const progress = this.group.ownProgress();
         if (progress !== null) take(followed, progress);
         return followed.reached;
       },
@@ -60,14 +85,14 @@ export class ReplicaCounts {
    * two terms may differ, so progress on one log says nothing about the other.
    */
   asked(node: NodeId, term: Term, question: number): void {
-    const progress = term === this.core.term ? this.ownProgress() : null;
+    const progress = term === this.group.term() ? this.group.ownProgress() : null;
     if (progress !== null)
       this.turns.send(node, { type: 'progressAnswer', requestId: question, term, ...progress });
   }
 
   /** The answer of the leader of `term`. */
   answered(term: Term, question: number, progress: FollowersProgress): void {
-    if (term !== this.core.term) return;
+    if (term !== this.group.term()) return;
     if (question === this.lastQuestion) this.hasAskedInTick = false;
     for (const followed of this.followed) if (question >= followed.firstQuestion) take(followed, progress);
   }
@@ -78,11 +103,15 @@ export class ReplicaCounts {
   }
 
   private ask(): void {
-    const { leader, term } = this.core;
-    if (this.hasAskedInTick || leader === null || leader === this.core.id) return;
+    const leader = this.group.otherLeader();
+    if (this.hasAskedInTick || leader === null) return;
     this.hasAskedInTick = true;
     this.lastQuestion = this.questionsAsked() + 1;
-    this.turns.send(leader, { type: 'progressQuestion', requestId: this.lastQuestion, term });
+    this.turns.send(leader, {
+      type: 'progressQuestion',
+      requestId: this.lastQuestion,
+      term: this.group.term(),
+    });
   }
 
   /**
@@ -94,16 +123,9 @@ export class ReplicaCounts {
     return this.lastQuestion;
   }
 
-  /** Null if this node is not the leader, or does not know yet how far earlier leaders had committed. */
-  private ownProgress(): FollowersProgress | null {
-    const { commitIndex, role, term } = this.core;
-    if (role !== 'leader' || this.core.termAt(commitIndex) !== term) return null;
-    return { commitIndex, matchIndexes: this.core.followers().map(({ matchIndex }) => matchIndex) };
-  }
-
   /** An answered write is on a majority of the voters, of which only one is the leader. */
   private leastFollowers(): number {
-    return Math.floor(this.core.committedConfiguration.voters.length / 2);
+    return Math.floor(this.group.voterCount() / 2);
   }
 }
 

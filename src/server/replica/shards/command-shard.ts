@@ -5,7 +5,10 @@ import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import type { SingleCommand, WriteCommand } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import { RECORD_READ, VERSION_READ } from '../../store/commands/internal-reads.js';
+import { COUNT_KEYS_IN_SLOT_READ } from '../../store/commands/long-handlers.js';
+import { isFlush } from '../../store/commands/scripts/scripts.js';
 import { SUPPLY_READ } from '../../store/commands/supply.js';
+import { isAboutDatabases } from '../../store/fetched-keys.js';
 import { FENCE_CHECK } from '../../store/locks/handlers.js';
 
 const CROSS_SLOT = new ErrorReply("CROSSSLOT Keys in request don't hash to the same slot");
@@ -14,8 +17,21 @@ const INTERNAL_READS: ReadonlySet<string> = new Set([FENCE_CHECK, RECORD_READ, S
 
 /** The slot of all keys of a command; null if it names none. */
 export function slotOfCommand(command: WriteCommand): number | ErrorReply | null {
+  if (command.kind === 'single' && command.arguments[0] === COUNT_KEYS_IN_SLOT_READ)
+    return Number(command.arguments[1]);
+  return slotOfKeys(keysIn(command));
+}
+
+/** A transaction is one entry in the log of one shard. Null if the command can be part of it. */
+export function refusalInTransaction(command: SingleCommand, shardCount: number): ErrorReply | null {
+  if (shardCount === 1 || !(isAboutDatabases(command) || isFlush(command.arguments))) return null;
+  const name = isFlush(command.arguments) ? 'SCRIPT FLUSH' : command.arguments[0];
+  return new ErrorReply(`NOTSUPPORTED ${name} covers several shards, but a transaction runs in one`);
+}
+
+export function slotOfKeys(keys: readonly BinaryString[]): number | ErrorReply | null {
   let slot: number | null = null;
-  for (const key of keysIn(command)) {
+  for (const key of keys) {
     const next = keySlot(key);
     if ((slot ?? next) !== next) return CROSS_SLOT;
     slot = next;

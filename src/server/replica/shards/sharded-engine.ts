@@ -1,9 +1,9 @@
-/** The engine of a node with shards. A command goes to the shard of its keys, and all else to the group of all nodes. */
+/** The engine of a node with shards. Commands go to the shards, and questions about the cluster to the group of all nodes. */
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { RaftStatus } from '../../../contracts/report/raft-report.js';
 import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
-import { type ShardId, type Sharding, shardOfSlot } from '../../../contracts/shards/slots.js';
+import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
 import type { MemberChange } from '../../../protocols/consensus/member-change.js';
 import type { Configuration, LogEntry, LogIndex, NodeId } from '../../../protocols/consensus/types.js';
 import type { ChangeFeed } from '../../store/changes/change.js';
@@ -12,7 +12,8 @@ import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine, S
 import type { KeyCopy } from '../key-copy.js';
 import type { Locks } from '../locks/locks.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
-import { slotOfCommand } from './command-shard.js';
+import type { CommandRouter } from './command-router.js';
+import { leastCounts } from './keyless/least-counts.js';
 import type { LogTrimmer } from './log-trimmer.js';
 import type { Placements } from './moving/placements.js';
 import type { ShardRoute } from './routing/shard-route.js';
@@ -25,6 +26,7 @@ export interface ShardedEngineParts {
   readonly cluster: RaftReplica;
   readonly held: ReadonlyMap<ShardId, RaftReplica>;
   readonly routes: readonly ShardRoute[];
+  readonly router: CommandRouter;
   readonly placements: Placements;
   readonly trimmer: LogTrimmer;
   readonly feeds: ShardFeeds;
@@ -49,23 +51,22 @@ export class ShardedEngine implements RaftNodeEngine {
       all: routes,
       replicaOf: (shard) => held.get(shard)?.engine ?? null,
       follow: (shard, reader) => parts.feeds.follow(shard, reader),
+      write: (command, covered, answer) => parts.router.write(command, covered, answer),
+      read: (command, consistency, covered, answer) =>
+        parts.router.read(command, consistency, covered, answer),
     };
     this.messages = cluster.engine.messages;
     this.locks = parts.feeds.locks;
     this.changes = parts.feeds.changes;
-    this.replicaCounts = cluster.engine.replicaCounts;
+    this.replicaCounts = leastCounts(routes);
   }
 
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
-    const group = this.groupOf(command);
-    if (group instanceof ErrorReply) answer(group);
-    else group.write(command, answer, isWanted);
+    this.parts.router.write(command, this.parts.routes, answer, isWanted);
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
-    const group = this.groupOf(command);
-    if (group instanceof ErrorReply) answer(group);
-    else group.read(command, consistency, answer);
+    this.parts.router.read(command, consistency, this.parts.routes, answer);
   }
 
   readInOrder(command: ReadCommand, answer: Answer): void {
@@ -129,12 +130,6 @@ export class ShardedEngine implements RaftNodeEngine {
       (count, { engine }) => count + engine.unansweredWrites,
       this.cluster.unansweredWrites,
     );
-  }
-
-  private groupOf(command: WriteCommand): Pick<RaftNodeEngine, 'read' | 'write'> | ErrorReply {
-    const slot = slotOfCommand(command);
-    if (typeof slot !== 'number') return slot ?? this.cluster;
-    return this.parts.routes[shardOfSlot(slot, this.parts.sharding.shards)] ?? this.cluster;
   }
 
   private withShards(status: RaftStatus): RaftStatus {

@@ -10,6 +10,7 @@ import type { Host } from '../host.js';
 import { type NodeReplica, waitUntil } from '../node-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../raft/raft-replica.js';
 import type { ReplicaMessage, ShardNews } from '../replica-message.js';
+import { CommandRouter } from './command-router.js';
 import { LogTrimmer } from './log-trimmer.js';
 import { HeldReplicas, hasLeft } from './moving/held-replicas.js';
 import { Placements } from './moving/placements.js';
@@ -77,8 +78,16 @@ export class ShardedReplica implements NodeReplica {
       routes,
       send: (shard, to, message) => groups.turns.sendAbout(shard, to, message),
     });
+    const router = new CommandRouter({
+      self: id,
+      cluster: cluster.engine,
+      all: routes,
+      host,
+      electionMs: this.electionMs,
+    });
     this.engine = new ShardedEngine({
       feeds: this.feeds,
+      router,
       sharding,
       cluster,
       held: held.all,

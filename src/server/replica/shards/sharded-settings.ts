@@ -55,6 +55,7 @@ export function shardSettings(
   return {
     ...common,
     groupId: groupOf(shard),
+    shard: { id: shard, count: settings.sharding.shards },
     bootstrap: { ...newConfiguration(founders), placement: FIRST_PLACEMENT, mayRejoin: true },
     historyBytesMax: shareOf(HISTORY_BYTES_MAX),
     raft: {

@@ -27,6 +27,7 @@ import { EventFeed } from '../../../../src/server/node/event-feed.js';
 import { ClientFaults } from '../../../../src/server/node/faults/client-faults.js';
 import { NodeFaults } from '../../../../src/server/node/faults/node-faults.js';
 import { MessageFeed } from '../../../../src/server/node/message-feed.js';
+import type { Engine } from '../../../../src/server/replica/engine.js';
 import { StepFeed } from '../../../../src/server/replica/step-feed.js';
 import { freePort } from '../../../cluster/local/free-ports.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
@@ -51,6 +52,8 @@ export interface HostOptions {
   readonly limits?: Partial<NodeLimits>;
   readonly password?: string;
   readonly engine?: LocalEngine;
+  /** Serves the clients instead of `engine`. */
+  readonly realEngine?: Engine;
   readonly information?: Partial<NodeInformation>;
   /** A free port by default. */
   readonly port?: number;
@@ -121,7 +124,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
   });
   const server = new ClientServer({
     configuration: configuration(port, options),
-    engine,
+    engine: options.realEngine ?? engine,
     events,
     messages,
     steps,

@@ -15,6 +15,7 @@ import type { ReplicaMessage } from '../../../../src/server/replica/replica-mess
 import { ShardedReplica } from '../../../../src/server/replica/shards/sharded-replica.js';
 import { StepFeed } from '../../../../src/server/replica/step-feed.js';
 import { commandTable } from '../../../../src/server/store/commands/command-table.js';
+import type { Interpreter } from '../../../../src/server/store/commands/scripts/interpreter.js';
 import { EventQueue } from '../../../../src/verify/sim/event-queue.js';
 import { plain } from '../../store/machine.js';
 import { SimulatedDisk } from '../../wal/simulated-disk.js';
@@ -46,6 +47,8 @@ export class ShardedNodes {
   carries: (sent: Sent) => boolean = () => true;
   snapshotLogBytes = 1e9;
   dataBytesMax = 1e9;
+  redirects = false;
+  interpreter: Interpreter | null = null;
   private readonly queue = new EventQueue();
   private readonly random = new Random(1, 'shards');
   private readonly lives = new Map<string, { isAlive: boolean }>();
@@ -100,7 +103,7 @@ export class ShardedNodes {
       dataBytesMax,
       bootstrap: newConfiguration(this.ids),
       raft: RAFT,
-      sharding: { shards, replicas, redirects: false },
+      sharding: { shards, replicas, redirects: this.redirects },
     };
     const node = await ShardedReplica.open(settings, this.hostOf(id, disk));
     const peers = [...this.running];
@@ -208,6 +211,7 @@ export class ShardedNodes {
     const ignore = () => {};
     return {
       fileSystem,
+      ...(this.interpreter && { interpreter: this.interpreter }),
       log: { info: ignore, warn: ignore, error: ignore },
       nowMs: () => queue.nowMs,
       wallMs: () => 1e12 + Math.floor(queue.nowMs),

@@ -33,6 +33,8 @@ export class Session implements Client, InputHolder {
   database = 0;
   stale = false;
   shardScope: Client['shardScope'] = 'LED';
+  defaultShardScope = this.shardScope;
+  readonly writtenShards: Client['writtenShards'] = new Set();
   readonly address: string;
   readonly localAddress: string;
   readonly connectedMs = performance.now();

@@ -4,6 +4,7 @@ import { type BinaryString, ErrorReply, OK } from '../../../../base/resp/reply.j
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import type { Client } from '../server-context.js';
 
+export const NO_AUTHENTICATION = new ErrorReply('NOAUTH Authentication required.');
 const WRONG_PASSWORD = new ErrorReply('WRONGPASS invalid username-password pair or user is disabled.');
 const NO_PASSWORD = new ErrorReply(
   'ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?',

@@ -9,6 +9,7 @@ import { parseInteger } from '../../../store/commands/integers.js';
 import { upToZero } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import type { Client } from '../server-context.js';
+import { shardsOf } from '../shards/shard-scope.js';
 import { checkPassword } from './auth.js';
 import { setName } from './client.js';
 
@@ -55,8 +56,8 @@ function takeOptions(client: Client, options: readonly BinaryString[]): ErrorRep
 
 function describe(client: Client): Reply {
   const { engine } = client.server;
-  // Under Paxos, every node accepts every write.
-  const isMaster = engine.kind === 'paxos' || engine.status().role === 'leader';
+  // Under Paxos and with shards, every node accepts writes.
+  const isMaster = engine.kind === 'paxos' || shardsOf(engine) !== null || engine.status().role === 'leader';
   return new MapReply([
     ['server', 'redis'],
     ['version', REDIS_VERSION],

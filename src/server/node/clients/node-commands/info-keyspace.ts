@@ -1,63 +1,83 @@
 /** The section `# Keyspace` of INFO. */
 
-import type { Reply } from '../../../../base/resp/reply.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
+import type { Engine } from '../../../replica/engine.js';
 import type { SingleCommand } from '../../../store/command.js';
 import { KEYSPACE_READ } from '../../../store/commands/internal-reads.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
 import type { Client } from '../server-context.js';
+import { coveredShards, shardsOf } from '../shards/shard-scope.js';
+import { Topology } from '../shards/topology.js';
 
 type KeyspaceField = readonly [database: string, figures: string];
+/** An engine, or one shard. */
+type Group = Pick<Engine, 'read'>;
+
+interface Figures {
+  keys: number;
+  expires: number;
+  /** The sum of the times to live. */
+  leftMs: number;
+}
 
 /** Monitoring must work without a majority, so it waits no longer than this for one. */
 const PATIENCE_MS = 200;
 
 /**
  * One field for each database that has keys. The counts include every acknowledged write if a majority
- * answers in time; otherwise they show what this node has applied. A Paxos node counts the keys of its own
+ * answers in time; otherwise they show what one replica has applied. A Paxos node counts the keys of its own
  * acceptor.
  */
 export function keyspaceFields(client: Client, done: (fields: readonly KeyspaceField[]) => void): void {
-  let isDone = false;
-  const finish = (fields: readonly KeyspaceField[]): void => {
-    if (isDone) return;
-    isDone = true;
-    done(fields);
+  const totals = Array.from({ length: DATABASE_COUNT }, () => ({ keys: 0, expires: 0, leftMs: 0 }));
+  const groups = groupsOf(client);
+  let left = groups.length * DATABASE_COUNT;
+  const count = (group: Group): void => {
+    for (const [database, total] of totals.entries()) {
+      group.read(readOf(database), 'stale', (reply) => {
+        const [keys = 0, expires = 0, averageMs = 0] = Array.isArray(reply) ? reply.map(Number) : [];
+        total.keys += keys;
+        total.expires += expires;
+        total.leftMs += expires * averageMs;
+        left -= 1;
+        if (left === 0) done(totals.flatMap(fieldsOf));
+      });
+    }
   };
-  const { engine } = client.server;
-  const countHere = (): void => {
-    if (!isDone) readAll(client, finish);
-  };
-  if (!ENGINES[engine.kind].hasSharedLog) {
-    countHere();
-    return;
+  if (left === 0) done([]);
+  for (const group of groups) {
+    if (ENGINES[client.server.engine.kind].hasSharedLog) catchUp(group, () => count(group));
+    else count(group);
   }
-  const timer = setTimeout(countHere, PATIENCE_MS);
-  // Once this read is answered, this node has applied every acknowledged write.
-  engine.read(readOf(0), 'linearizable', () => {
-    clearTimeout(timer);
-    countHere();
-  });
 }
 
-function readAll({ server }: Client, done: (fields: readonly KeyspaceField[]) => void): void {
-  const fields: (KeyspaceField | null)[] = [];
-  let left = DATABASE_COUNT;
-  for (let database = 0; database < DATABASE_COUNT; database += 1) {
-    server.engine.read(readOf(database), 'stale', (reply) => {
-      fields[database] = fieldOf(database, reply);
-      left -= 1;
-      if (left === 0) done(fields.filter((field) => field !== null));
-    });
-  }
+/** Leaves out the shards that no node can count. */
+function groupsOf(client: Client): readonly Group[] {
+  const { server } = client;
+  const shards = shardsOf(server.engine);
+  if (shards === null) return [server.engine];
+  const topology = new Topology(server, shards);
+  return coveredShards(client).filter((shard) => topology.reachesReplicaOf(shard));
+}
+
+/** Calls `next` once: when the replica has applied every acknowledged write, or when time is up. */
+function catchUp(group: Group, next: () => void): void {
+  let isDone = false;
+  const finish = (): void => {
+    clearTimeout(timer);
+    if (isDone) return;
+    isDone = true;
+    next();
+  };
+  const timer = setTimeout(finish, PATIENCE_MS);
+  group.read(readOf(0), 'linearizable', finish);
 }
 
 function readOf(database: number): SingleCommand {
   return { kind: 'single', database, arguments: [KEYSPACE_READ] };
 }
 
-function fieldOf(database: number, reply: Reply): KeyspaceField | null {
-  if (!Array.isArray(reply) || reply[0] === 0) return null;
-  const [keys, expires, averageMs] = reply;
-  return [`db${database}`, `keys=${keys},expires=${expires},avg_ttl=${averageMs}`];
+function fieldsOf({ expires, keys, leftMs }: Figures, database: number): readonly KeyspaceField[] {
+  const averageMs = expires === 0 ? 0 : Math.round(leftMs / expires);
+  return keys === 0 ? [] : [[`db${database}`, `keys=${keys},expires=${expires},avg_ttl=${averageMs}`]];
 }

@@ -12,6 +12,7 @@ import { RAFT_FIELDS } from '../../../../contracts/report/raft-report.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 import { connectedMembers } from '../connected-members.js';
 import type { Client } from '../server-context.js';
+import { shardsOf } from '../shards/shard-scope.js';
 import { keyspaceFields } from './info-keyspace.js';
 import { wallMicroseconds } from './time.js';
 
@@ -176,7 +177,7 @@ function mebibytes(bytes: number): string {
   return `${(bytes / (KIBIBYTE * KIBIBYTE)).toFixed(2)}M`;
 }
 
-/** Under Paxos, every node accepts every write, and no node is a replica of another. */
+/** Under Paxos and with shards, every node accepts writes, and none is only a replica of another. */
 const LEADERLESS_REPLICATION: readonly Field[] = [
   ['role', 'master'],
   ['connected_slaves', 0],
@@ -185,7 +186,7 @@ const LEADERLESS_REPLICATION: readonly Field[] = [
 function replicationFields({ server }: Client): readonly Field[] {
   const { engine, information } = server;
   const status = engine.status();
-  if (status.engine === 'paxos') return LEADERLESS_REPLICATION;
+  if (status.engine === 'paxos' || shardsOf(engine) !== null) return LEADERLESS_REPLICATION;
   if (status.role === 'leader') {
     return [
       ['role', 'master'],

@@ -17,7 +17,7 @@ export const reset: NodeBehaviour = {
     client.database = 0;
     client.name = '';
     client.stale = false;
-    client.shardScope = 'LED';
+    client.shardScope = client.defaultShardScope;
     client.protocol = 2;
     client.authenticated = client.server.configuration.password === null;
     return RESET;

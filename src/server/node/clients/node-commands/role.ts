@@ -10,14 +10,15 @@ import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import { connectedMembers } from '../connected-members.js';
 import type { Client } from '../server-context.js';
+import { shardsOf } from '../shards/shard-scope.js';
 
 export const role: NodeBehaviour = { inTransaction: true, run: immediately(roleOf) };
 
 function roleOf({ server }: Client): Reply {
   const { engine, information } = server;
   const status = engine.status();
-  // Under Paxos, every node accepts every write, and no node is a replica of another.
-  if (status.engine === 'paxos') return ['master', 0, []];
+  // Under Paxos and with shards, every node accepts writes, and none is only a replica of another.
+  if (status.engine === 'paxos' || shardsOf(engine) !== null) return ['master', 0, []];
   const members = information.members();
   if (status.role !== 'leader') {
     const leader = members.find(({ id }) => id === status.leader);

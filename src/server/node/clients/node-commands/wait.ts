@@ -4,11 +4,13 @@ import { ErrorReply } from '../../../../base/resp/reply.js';
 import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../../protocols/consensus/types.js';
 import { UNBLOCKED } from '../../../replica/blocking/waiting-room.js';
-import type { Answer, RaftNodeEngine } from '../../../replica/engine.js';
+import type { Answer, RaftNodeEngine, ReplicaCount } from '../../../replica/engine.js';
+import { leastCounts } from '../../../replica/shards/keyless/least-counts.js';
 import { type Integer, parseInteger } from '../../../store/commands/integers.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 import type { Client } from '../server-context.js';
+import { shardsOf } from '../shards/shard-scope.js';
 import { timeoutOf } from './timeout-argument.js';
 
 const POLL_MS = 5;
@@ -43,22 +45,26 @@ function answerByRaft(
   timeoutMs: number,
   answer: Answer,
 ): void {
-  const known = engine.replicaCounts.known();
-  const { id, leader } = engine.status();
-  const canAsk = leader !== null && leader !== id;
+  // With shards, it is about those that the connection has written to.
+  const written = [...client.writtenShards];
+  const counts = written.length === 0 ? engine.replicaCounts : leastCounts(written);
+  const groups = written.length === 0 ? (shardsOf(engine)?.all ?? [engine.status()]) : written;
+  const known = counts.known();
+  const canAsk = groups.some(
+    ({ leader }) => leader !== null && leader !== client.server.configuration.nodeId,
+  );
   if (client.isExecuting || (known >= wanted && !canAsk)) answer(known);
   // With a timeout of 0, it waits until the client disconnects.
-  else poll(client, engine, wanted, timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs, answer);
+  else poll(client, counts.follow(), wanted, timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs, answer);
 }
 
 function poll(
   client: Client,
-  engine: RaftNodeEngine,
+  replicas: ReplicaCount,
   wanted: Integer,
   timeoutMs: number,
   answer: Answer,
 ): void {
-  const replicas = engine.replicaCounts.follow();
   const deadlineMs = performance.now() + timeoutMs;
   // A lost leader must not block a client that already has enough replicas.
   const askedUntilMs = performance.now() + client.server.configuration.electionTimeoutMs;

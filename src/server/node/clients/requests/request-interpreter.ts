@@ -18,13 +18,15 @@ import { showToMonitors } from '../activity/monitor.js';
 import type { NodeCommand } from '../catalog/node-command.js';
 import { nodeCommands } from '../catalog/node-commands.js';
 import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
+import { NO_AUTHENTICATION } from '../node-commands/auth.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
 import type { Client } from '../server-context.js';
+import { ShardRequests } from '../shards/shard-requests.js';
+import { shardsOf } from '../shards/shard-scope.js';
 import { BlockingRequests } from './blocking-requests.js';
 import { answered, type Request } from './request.js';
 import { Transaction } from './transaction.js';
 
-const NO_AUTHENTICATION = new ErrorReply('NOAUTH Authentication required.');
 /** Limited, because all watched keys are written to the log with the transaction. */
 const WATCHED_KEYS_MAX = 1024;
 const WATCHED_BYTES_MAX = 1024 * 1024;
@@ -46,12 +48,16 @@ function discarded(refusal: ErrorReply): ErrorReply {
 
 export class RequestInterpreter {
   readonly blocking: BlockingRequests;
+  /** Null in a cluster without shards. */
+  private readonly sharded: ShardRequests | null;
   private transaction: Transaction | null = null;
   private watched: WatchedKey[] = [];
   private watchedBytes = 0;
 
   constructor(private readonly client: Client) {
     this.blocking = new BlockingRequests(client);
+    const shards = shardsOf(client.server.engine);
+    this.sharded = shards === null ? null : new ShardRequests(client, shards);
   }
 
   /** The approximate size of queued commands and watched keys, in bytes. */
@@ -99,12 +105,16 @@ export class RequestInterpreter {
       return answered(this.refuse(name, client.authenticated ? unknownCommand(raw) : NO_AUTHENTICATION));
     }
     const tally = client.server.commandStatistics.tallyOf(specification, raw);
-    const refusal = this.refusalOf(specification, raw, command) ?? unfit;
+    const commandArguments = name === raw[0] ? raw : [name, ...raw.slice(1)];
+    const refusal =
+      this.refusalOf(specification, raw, command) ??
+      unfit ??
+      this.sharded?.refusalOf(commandArguments, this.transaction !== null) ??
+      null;
     if (refusal !== null) {
       tally.rejected += 1;
       return answered(this.refuse(name, refusal));
     }
-    const commandArguments = name === raw[0] ? raw : [name, ...raw.slice(1)];
     this.blocking.note(commandArguments);
     if (this.transaction !== null && !CONTROL_COMMANDS.has(name)) {
       return answered(this.transaction.enqueue({ command, arguments: commandArguments, raw, tally }));
@@ -167,6 +177,8 @@ export class RequestInterpreter {
   private machineRequest(name: string, commandArguments: readonly BinaryString[]): Request {
     const { database, stale } = this.client;
     const command = { kind: 'single', database, arguments: commandArguments } as const;
+    const scoped = this.sharded?.scopedRequest(command) ?? null;
+    if (scoped !== null) return scoped;
     const known = commandTable.get(name);
     const wait = waitOf(command);
     if (wait !== null) return this.blocking.request(wait);
@@ -212,6 +224,8 @@ export class RequestInterpreter {
       return answered(new ErrorReply('EXECABORT Transaction discarded because of previous errors.'));
     }
     const command = transaction.toCommand(client, watched);
+    const refusal = this.sharded?.refusalOfTransaction(command, transaction.writes) ?? null;
+    if (refusal !== null) return answered(refusal);
     const needsMachine = command.commands.length > 0 || watched.length > 0;
     return {
       type: 'alone',
@@ -222,7 +236,7 @@ export class RequestInterpreter {
         };
         if (!needsMachine) transaction.merge(client, [], answer);
         else {
-          client.server.engine.write(command, (reply) => {
+          (this.sharded ?? client.server.engine).write(command, (reply) => {
             if (Array.isArray(reply)) transaction.merge(client, reply, answer);
             else answer(reply instanceof ErrorReply && reply.code === 'OOM' ? discarded(reply) : reply);
           });

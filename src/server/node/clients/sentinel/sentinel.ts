@@ -8,11 +8,15 @@ import { ENGINES } from '../../../../contracts/report/engines.js';
 import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
-import { canServe, epochOf, isReachable, masterFirst, nodeHash } from '../node-commands/cluster.js';
+import { canServe, epochOf, isReachable, masterFirst, nodeHash } from '../cluster/masters.js';
 import type { Client } from '../server-context.js';
+import { shardsOf } from '../shards/shard-scope.js';
 
 const NO_LEADER = new ErrorReply(
   'NOTSUPPORTED Sentinel needs a leader, and Paxos has none. Connect to any node',
+);
+const MANY_LEADERS = new ErrorReply(
+  'NOTSUPPORTED Sentinel needs one leader, and each shard has its own. Use a cluster client, or the endpoint',
 );
 const NO_SUCH_MASTER = new ErrorReply('ERR No such master with that name');
 const NO_FAILOVER = new ErrorReply(
@@ -26,6 +30,7 @@ export const sentinel: NodeBehaviour = {
     const { configuration, engine } = client.server;
     const subcommand = upperCase(given);
     if (!ENGINES[engine.kind].hasLeader) return NO_LEADER;
+    if (shardsOf(engine) !== null) return MANY_LEADERS;
     if (subcommand === 'MYID') return nodeHash(client, configuration.nodeId);
     const isKnown = name === undefined || name === configuration.clusterName;
     if (isKnown) return answerAbout(client, subcommand);

@@ -1,20 +1,30 @@
-/** SHARD SELECT id|ALL|LED and SHARD LIST. A cluster without shards answers as if it had one, shard 0. */
+/**
+ * SHARD LIST, SHARD SELECT id|ALL|LED, and SHARD DEFAULT, which is like SELECT but outlasts RESET. The endpoint sends that for its
+ * clients, before they authenticate. A cluster without shards answers as if it had one, shard 0.
+ */
 import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { slotsOf } from '../../../../contracts/shards/slots.js';
 import { votersOf } from '../../../../protocols/consensus/quorum.js';
 import type { Shard } from '../../../replica/engine.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
-import { epochOf } from '../node-commands/cluster.js';
+import { epochOf } from '../cluster/masters.js';
+import { NO_AUTHENTICATION } from '../node-commands/auth.js';
 import type { Client } from '../server-context.js';
 import { shardsOf } from './shard-scope.js';
 
 type ListedShard = Pick<Shard, 'id' | 'leader' | 'term' | 'replicas'>;
 
 export const shardCommand: NodeBehaviour = {
-  run: immediately((client, [, subcommand = '', scope = '']) =>
-    upperCase(subcommand) === 'SELECT' ? select(client, scope) : list(client),
-  ),
+  beforeAuthentication: true,
+  run: immediately((client, [, given = '', scope = '']) => {
+    const subcommand = upperCase(given);
+    if (subcommand !== 'DEFAULT' && !client.authenticated) return NO_AUTHENTICATION;
+    if (subcommand === 'LIST') return list(client);
+    const reply = select(client, scope);
+    if (subcommand === 'DEFAULT' && reply === OK) client.defaultShardScope = client.shardScope;
+    return reply;
+  }),
 };
 
 function select(client: Client, argument: BinaryString): Reply {

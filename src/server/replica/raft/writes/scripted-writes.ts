@@ -160,8 +160,9 @@ export class ScriptedWrites {
     timeMs: number,
     isOutOfMemory: boolean,
   ): void {
-    const { host } = this.parts;
+    const { host, shard } = this.parts;
     const conditions = {
+      shard,
       interpreter,
       isOutOfMemory,
       clusterVersion: host.clusterVersion(),

@@ -1,17 +1,21 @@
 /** The way from this node to one shard, and this node's end of the ways from the others. */
 
+import { REPLY_BYTES_MAX } from '../../../../base/resp/limits.js';
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import { votersOf } from '../../../../protocols/consensus/quorum.js';
 import type { NodeId, Term } from '../../../../protocols/consensus/types.js';
 import { decodeCommand, encodeCommand } from '../../../store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../../store/command.js';
+import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import type { Answer, Shard } from '../../engine.js';
 import { inShard } from '../../error-replies.js';
 import { CATCH_UP_READ } from '../../raft/applied-history.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
+import { type CountedGroup, leaderProgress, ReplicaCounts } from '../../raft/replica-counts.js';
 import type { GroupMessage, RelayedRead } from '../../replica-message.js';
 import { RelayedReads } from './relayed-reads.js';
 import type { RouteParts } from './route-parts.js';
@@ -33,6 +37,7 @@ export interface RouteOptions extends Omit<RouteParts, 'local' | 'replicas'> {
 export class ShardRoute implements Shard {
   readonly id: ShardId;
   readonly writes: ShardWrites;
+  readonly replicaCounts: ReplicaCounts;
   private readonly reads: RelayedReads;
 
   constructor(private readonly options: RouteOptions) {
@@ -40,6 +45,16 @@ export class ShardRoute implements Shard {
     const parts: RouteParts = { ...options, local: () => this.local, replicas: () => this.replicas };
     this.writes = new ShardWrites(parts);
     this.reads = new RelayedReads(parts);
+    const group: CountedGroup = {
+      otherLeader: () => (this.leader === options.self ? null : this.leader),
+      term: () => this.term,
+      voterCount: () => (options.known()?.configuration.voters ?? this.replicas).length,
+      ownProgress: () => {
+        const replica = options.serving();
+        return replica === null ? null : leaderProgress(replica.core);
+      },
+    };
+    this.replicaCounts = new ReplicaCounts(group, options.host, options);
   }
 
   get local(): RaftEngine | null {
@@ -75,6 +90,8 @@ export class ShardRoute implements Shard {
     const { replica, send } = this.options;
     if (message.type === 'read') this.answerRead(from, message);
     else if (message.type === 'readReply') this.reads.answered(from, message.requestId, message.reply);
+    else if (message.type === 'progressAnswer')
+      this.replicaCounts.answered(message.term, message.requestId, message);
     else if (message.type === 'forward' && replica() === null) {
       send(from, { type: 'forwardReply', requestId: message.requestId, reply: null });
     } else replica()?.receive(from, message);
@@ -99,6 +116,7 @@ export class ShardRoute implements Shard {
     }
     this.writes.update();
     this.reads.update();
+    this.replicaCounts.tick();
   }
 
   private answerRead(from: NodeId, { isStale, payload, requestId }: RelayedRead): void {
@@ -108,7 +126,9 @@ export class ShardRoute implements Shard {
       options.send(from, { type: 'readReply', requestId, reply: null });
       return;
     }
-    local.read(command, isStale ? 'stale' : 'linearizable', (value) => {
+    local.read(command, isStale ? 'stale' : 'linearizable', (reply) => {
+      // A frame that is too long would be dropped, and the read would be repeated until it times out.
+      const value = replyBytesMax(reply) > REPLY_BYTES_MAX ? REPLY_TOO_LONG : reply;
       options.send(from, { type: 'readReply', requestId, reply: { value } });
     });
   }

@@ -24,6 +24,7 @@ import { databaseNumberOf } from '../databases.js';
 import type { Execution, Handler } from '../execution.js';
 import type { Effects } from './effects.js';
 import { type Invocation, ScriptAborted } from './interpreter.js';
+import type { ScriptSlots } from './script-slots.js';
 
 const UNKNOWN_COMMAND = new ErrorReply('ERR Unknown Redis command called from script');
 const WRONG_ARITY = new ErrorReply('ERR Wrong number of args calling Redis command from script');
@@ -55,6 +56,8 @@ export class ScriptCalls implements Invocation {
     private readonly execution: Execution,
     private readonly effects: Effects,
     private readonly permissions: Permissions,
+    /** Null in a cluster without shards. */
+    private readonly slots: ScriptSlots | null,
   ) {}
 
   call(words: BinaryString[]): Reply {
@@ -100,7 +103,12 @@ export class ScriptCalls implements Invocation {
     if (!mayGrow && !this.hasWritten && isGrowing(words)) return OUT_OF_MEMORY;
     if (words.length > REQUEST_ARGUMENTS_MAX) return TOO_MANY_ARGUMENTS;
     for (const word of words) if (word.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
-    return checkVersion(specification, clusterVersion) ?? checkSizes(specification, words);
+    return (
+      checkVersion(specification, clusterVersion) ??
+      checkSizes(specification, words) ??
+      this.slots?.refusalOf(specification.description, words) ??
+      null
+    );
   }
 }
 

@@ -22,6 +22,7 @@ import {
   SHARE_KEYS,
 } from './script-cache.js';
 import { type Permissions, ScriptCalls } from './script-calls.js';
+import { type ScriptShard, ScriptSlots } from './script-slots.js';
 import { flagsOf } from './shebang.js';
 
 export const NO_SCRIPT = new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
@@ -30,6 +31,7 @@ const TOO_MANY_KEYS = new ErrorReply("ERR Number of keys can't be greater than n
 const NEGATIVE_KEYS = new ErrorReply("ERR Number of keys can't be negative");
 const BAD_FLUSH = new ErrorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
 const WRITE_FLAG = new ErrorReply('ERR Can not execute a script with write flag using *_ro command.');
+const NO_CLUSTER_FLAG = new ErrorReply("ERR Can not run script on cluster, 'no-cluster' flag is set.");
 const NO_OOM_FLAG = new ErrorReply(
   "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'",
 );
@@ -58,6 +60,8 @@ export interface ScriptRequest {
   readonly clusterVersion: number;
   /** False if the engine has already put the texts of EVAL into the cache. */
   readonly keepsEvaluated: boolean;
+  /** Present if the keys are those of a shard. */
+  readonly shard?: ScriptShard | undefined;
 }
 
 export class Scripts {
@@ -76,8 +80,10 @@ export class Scripts {
       ? this.find(execution, source.toLowerCase())
       : this.load(execution, source, Origin.Evaluated).script;
     const permissions = this.permissionsOf(script.text, command.endsWith('_RO'));
+    const slots = this.slotsOf(script.text, keyCount > 0 ? words[3] : undefined);
     const { databaseNumber } = execution;
-    const reply = script.run(new ScriptCalls(words, keyCount, execution, this.request.effects, permissions));
+    const { effects } = this.request;
+    const reply = script.run(new ScriptCalls(words, keyCount, execution, effects, permissions, slots));
     execution.select(databaseNumber);
     if (replyBytesMax(reply) > execution.replyBytesLeft) throw new ScriptAborted(REPLY_TOO_LONG);
     return reply;
@@ -93,6 +99,14 @@ export class Scripts {
     if (mayWrite && isReadOnly) refuse(WRITE_FLAG);
     if (mayWrite && isOutOfMemory && !flags.includes('allow-oom')) refuse(NO_OOM_FLAG);
     return { mayWrite, mayGrow: true, clusterVersion };
+  }
+
+  private slotsOf(text: BinaryString, firstKey: BinaryString | undefined): ScriptSlots | null {
+    const { shard } = this.request;
+    if (shard === undefined) return null;
+    const flags = flagsOf(text) ?? [];
+    if (flags.includes('no-cluster')) refuse(NO_CLUSTER_FLAG);
+    return new ScriptSlots(shard, firstKey, flags.includes('allow-cross-slot-keys'));
   }
 
   private manage(execution: Execution, words: readonly BinaryString[]): Reply {

@@ -4,7 +4,7 @@ import { splitArguments } from '../../../../base/resp/split-arguments.js';
 import { refuse } from '../../refusal.js';
 
 const FLAGS_OPTION = 'flags=';
-/** The last three concern replicas and shards of Redis, and change nothing here. */
+/** `allow-stale` changes nothing here, and the last two only matter in a cluster with shards. */
 const FLAGS = ['no-writes', 'allow-oom', 'allow-stale', 'no-cluster', 'allow-cross-slot-keys'] as const;
 
 export type ScriptFlag = (typeof FLAGS)[number];

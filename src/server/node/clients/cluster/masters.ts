@@ -1,0 +1,64 @@
+/** The nodes as clients of Redis Cluster and Sentinel see them. Without shards, the leader is the master of all slots. */
+import { createHash } from 'node:crypto';
+import { isQuorum, isVoter, majorityOf } from '../../../../protocols/consensus/quorum.js';
+import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
+import { connectedMembers } from '../connected-members.js';
+import type { Client } from '../server-context.js';
+
+const ID_DIGITS = 40;
+
+/** Forty hexadecimal digits, as clients of a Redis cluster expect them. */
+export function nodeHash(client: Client, id: string): string {
+  const { clusterId } = client.server.configuration;
+  return createHash('sha256').update(`${clusterId}\0${id}`).digest('hex').slice(0, ID_DIGITS);
+}
+
+/**
+ * Any node that reaches a majority serves every command, so it can stand in for a leader. A node that is cut off must not
+ * attract clients: it names the last leader that it knew, or else a node on the other side.
+ */
+function masterOf({ server }: Client): NodeId {
+  const { configuration, engine, events, information } = server;
+  const { leader } = engine.status();
+  if (leader !== null) return leader;
+  const self = configuration.nodeId;
+  const peers = information.peers().filter(({ id }) => isVoter(engine.configuration, id));
+  const cut = peers.filter(({ receiving, sending }) => sending === 'cut' || receiving === 'cut');
+  const linked = peers.filter((peer) => peer.connected && !cut.includes(peer));
+  const last = peers.find(({ id }) => id === events.lastLeader);
+  const hasMajority = isQuorum(
+    engine.configuration,
+    (id) => id === self || linked.some((peer) => peer.id === id),
+  );
+  if (!hasMajority) return (cut.find((peer) => peer === last) ?? cut[0] ?? last)?.id ?? self;
+  // If the process of the last leader has ended, an election is under way.
+  return last !== undefined && (last.connected || cut.includes(last)) ? last.id : self;
+}
+
+export function masterFirst(client: Client): readonly MemberAddress[] {
+  const master = masterOf(client);
+  const members = client.server.information.members();
+  return [
+    ...members.filter((member) => member.id === master),
+    ...members.filter((member) => member.id !== master),
+  ];
+}
+
+/** The epoch is the leader's term. Paxos has no number that all nodes share. */
+export function epochOf({ server }: Client): number {
+  const status = server.engine.status();
+  return status.engine === 'paxos' ? 0 : status.term;
+}
+
+/** Whether there is a leader or, under Paxos, a connected majority. */
+export function canServe({ server }: Client): boolean {
+  const status = server.engine.status();
+  if (status.engine !== 'paxos') return status.leader !== null;
+  return 1 + connectedMembers(server.information).length >= majorityOf(status.nodes.length);
+}
+
+export function isReachable(client: Client, id: string): boolean {
+  const { configuration, information } = client.server;
+  if (id === configuration.nodeId) return true;
+  return information.peers().some((peer) => peer.id === id && peer.connected);
+}

@@ -1,0 +1,88 @@
+/** Sends each command to the groups that it is about. No key ever reaches the group of all nodes. */
+import { ErrorReply } from '../../../base/resp/reply.js';
+import type { Consistency } from '../../../contracts/report/engines.js';
+import { shardOfSlot } from '../../../contracts/shards/slots.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { ReadCommand, WriteCommand } from '../../store/command.js';
+import { hasScripts } from '../../store/commands/scripts/script-entries.js';
+import { isAboutDatabases } from '../../store/fetched-keys.js';
+import type { Answer, RaftNodeEngine, Shard } from '../engine.js';
+import type { Host } from '../host.js';
+import { refusalInTransaction, slotOfCommand } from './command-shard.js';
+import { DatabaseRead } from './keyless/database-reads.js';
+import { writeDatabases } from './keyless/database-writes.js';
+import { ShardScripts } from './keyless/shard-scripts.js';
+
+export interface RouterParts {
+  readonly self: NodeId;
+  /** The group of all nodes. */
+  readonly cluster: Pick<RaftNodeEngine, 'read' | 'write'>;
+  /** By id. */
+  readonly all: readonly Shard[];
+  readonly host: Pick<Host, 'after' | 'interpreter' | 'random'>;
+  readonly electionMs: number;
+}
+
+export class CommandRouter {
+  private readonly scripts: ShardScripts;
+
+  constructor(private readonly parts: RouterParts) {
+    this.scripts = new ShardScripts(parts.all, parts.host, 2 * parts.electionMs);
+  }
+
+  /** `covered`: the shards that the command is about if it names no key; not empty. */
+  write(command: WriteCommand, covered: readonly Shard[], answer: Answer, isWanted?: () => boolean): void {
+    const shard = this.refusalOf(command) ?? this.shardOf(command);
+    if (shard instanceof ErrorReply) answer(shard);
+    else if (command.kind !== 'clock' && hasScripts(command))
+      this.scripts.write(shard ?? this.nearest(covered), command, answer);
+    else if (shard !== null) shard.write(command, answer, isWanted);
+    else if (command.kind === 'single' && isAboutDatabases(command)) writeDatabases(command, covered, answer);
+    else if (isOnlyMessages(command)) this.parts.cluster.write(command, answer, isWanted);
+    else this.nearest(covered).write(command, answer, isWanted);
+  }
+
+  /** `covered` may be empty here. */
+  read(command: ReadCommand, consistency: Consistency, covered: readonly Shard[], answer: Answer): void {
+    const { all, host } = this.parts;
+    const shard = this.shardOf(command);
+    if (shard instanceof ErrorReply) answer(shard);
+    else if (shard !== null) shard.read(command, consistency, answer);
+    else if (isAboutDatabases(command))
+      new DatabaseRead(command, consistency, covered, answer).run(all, host.random);
+    else this.nearest(all).read(command, consistency, answer);
+  }
+
+  private refusalOf(command: WriteCommand): ErrorReply | null {
+    if (command.kind !== 'transaction') return null;
+    for (const each of command.commands) {
+      const refusal = refusalInTransaction(each, this.parts.all.length);
+      if (refusal !== null) return refusal;
+    }
+    return null;
+  }
+
+  private shardOf(command: WriteCommand): Shard | ErrorReply | null {
+    const { all } = this.parts;
+    const slot = slotOfCommand(command);
+    return typeof slot === 'number' ? (all[shardOfSlot(slot, all.length)] ?? null) : slot;
+  }
+
+  /** For a command that any shard can run: the one that is most certain to have a majority. */
+  private nearest(shards: readonly Shard[]): Shard {
+    const led = shards.filter(({ leader }) => leader !== null);
+    const shard =
+      led.find(({ leader }) => leader === this.parts.self) ??
+      led.find(({ local }) => local !== null) ??
+      led[0] ??
+      shards[0];
+    invariant(shard !== undefined, 'a write covers no shard');
+    return shard;
+  }
+}
+
+function isOnlyMessages(command: WriteCommand): boolean {
+  if (command.kind === 'transaction') return command.commands.every(isOnlyMessages);
+  return command.kind === 'single' && /^S?PUBLISH$/.test(command.arguments[0] ?? '');
+}
