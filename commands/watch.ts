@@ -9,12 +9,14 @@ import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { ProgramError } from '../src/ui/cli/run/run-program.js';
 import { runForChange } from '../src/ui/cli/watch/change-program.js';
 import { changeLine, changeToJson, stateLine } from '../src/ui/cli/watch/change-text.js';
-import { checkProgram, scopeOf, splitWords } from '../src/ui/cli/watch/watch-arguments.js';
+import { checkProgram, fromFlag, scopeOf, splitWords } from '../src/ui/cli/watch/watch-arguments.js';
 
 export default class Watch extends KeyCommand {
   static override summary = 'Follow the changes of keys.';
   static override description =
     `Prints every change once, in commit order: its revision, its type (put, delete, expire, flush or swap), the key and, for a string, the value. The changes of a transaction have the same revision. If a node fails or is cut off, the watch resumes on another. With --json, each line is an object; bytes that are not UTF-8 are in "keyBase64" and "valueBase64".
+
+With shards, a prefix without a hash tag covers all of them, and each has its own revisions and order. A line then begins with SHARD:REVISION, and JSON has "shard" and "position". The position, a revision for each shard, is the value for --from; it is also printed at the end, and is in CONCLAVE_WATCH_POSITION.
 
 With a command after "--", runs it for one change after the other instead. It gets the value on standard input, and CONCLAVE_WATCH_REVISION, CONCLAVE_WATCH_TYPE and CONCLAVE_WATCH_KEY in its environment.
 
@@ -33,8 +35,9 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
   static override flags = {
     ...atFlag,
     prefix: stringFlag({ description: 'Watch all keys that start with this text.', helpValue: 'TEXT' }),
-    from: wholeFlag(0)({
-      description: 'Begin with the changes of this revision (default: the next one).',
+    from: fromFlag({
+      description:
+        'Begin with the changes of this revision, or at a position across shards (default: the next one).',
       helpValue: 'REVISION',
       exclusive: ['initial'],
     }),
@@ -52,17 +55,23 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
     if (command !== null) checkProgram(command, this.context.ownsTerminal);
     const { from, initial } = flags;
     let left = flags.count ?? Number.POSITIVE_INFINITY;
-    const onState = (state: WatchState): void => this.remark(stateLine(state));
+    let position: readonly number[] | undefined;
+    const onState = (state: WatchState): void => {
+      if (state.kind === 'live' && !initial) position ??= state.revisions?.map((revision) => revision + 1);
+      this.remark(stateLine(state));
+    };
     await this.follow((signal) =>
       withKeys(this.access({ ...flags, consistency: 'linearizable' }), async (keys) => {
         for await (const change of keys.watchChanges({ ...scope, from, initial, signal, onState })) {
           if (command === null) this.show(change);
           else await runForChange(command, change, signal);
+          if (command === null || !signal.aborted) position = change.position ?? position;
           left -= 1;
           if (left === 0) return;
         }
       }),
     );
+    if (position !== undefined) this.remark(`To continue: --from ${position.join(',')}\n`);
   }
 
   /** An error is one line, too. */

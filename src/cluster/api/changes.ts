@@ -15,22 +15,39 @@ export interface KeyChange {
   readonly initial?: true;
   /** Whether it is the last change of its revision. */
   readonly last: boolean;
+  /** Only for a prefix whose keys are in several shards. Revision, order, `last`, `flush` and `swap` are then about this shard. */
+  readonly shard?: number;
+  /** With `shard`: the `from` that continues after this change, or repeats its revision unless it is `last`. Of the initial keys, only the final one has it. */
+  readonly position?: readonly number[];
 }
 
 export type WatchState =
-  /** All changes after `revision` will come. The initial keys come after this state. */
-  | { readonly kind: 'live'; readonly node: string; readonly revision: number }
+  /** All changes after `revision` will come. The initial keys come after this state. Across shards, `revisions` has one for each. */
+  | {
+      readonly kind: 'live';
+      readonly node: string;
+      readonly revision: number;
+      readonly revisions?: readonly number[];
+    }
   /** The node was left, and another is being looked for. */
   | { readonly kind: 'lost'; readonly reason: string };
 
 export type ChangesRequest = ({ readonly key: BinaryString } | { readonly prefix: BinaryString }) & {
   /** 0 by default. */
   readonly database?: number | undefined;
-  /** The first revision that is wanted. By default, the next one. */
-  readonly from?: number | undefined;
+  /** The first revision that is wanted. By default, the next one. Across shards, one for each: see `KeyChange.position`. */
+  readonly from?: number | readonly number[] | undefined;
   /** Begins with the keys that exist, sorted. Not together with `from`. */
   readonly initial?: boolean | undefined;
   /** Ends the iteration without an error. */
   readonly signal?: AbortSignal | undefined;
   readonly onState?: ((state: WatchState) => void) | undefined;
 };
+
+/** For one shard, or a cluster without shards. */
+export type GroupRequest = ChangesRequest & { readonly from?: number | undefined };
+
+/** The revision for people: `120`, or `3:120` in shard 3. */
+export function revisionText({ revision, shard }: KeyChange): string {
+  return shard === undefined ? String(revision) : `${shard}:${revision}`;
+}

@@ -1,7 +1,7 @@
 /** How far a watcher has come: turns the pushes of one node after another into changes, and says how to resume. */
 import { CHANGE_TYPES, type WatchPushKind } from '../../base/resp/changes.js';
 import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../base/resp/reply.js';
-import type { ChangesRequest, KeyChange } from './changes.js';
+import type { GroupRequest, KeyChange } from './changes.js';
 
 /** What a reply means. An error ends the watch on this node. */
 export type WatchStep =
@@ -17,7 +17,7 @@ export class WatchPosition {
   /** Held back until they are complete, because another node would send those of another revision. */
   private initial: (readonly Reply[])[] = [];
 
-  constructor(private readonly request: ChangesRequest) {}
+  constructor(private readonly request: GroupRequest) {}
 
   /** The command for a new connection, on which the database is selected. */
   resume(): readonly BinaryString[] {

@@ -21,7 +21,7 @@ import type { NodeConnection } from './node-connection.js';
 import { quorumRead, shardQuorumRead } from './quorum-read.js';
 import { changesNothing, readsKeys } from './read-commands.js';
 import { clusterError } from './translate-errors.js';
-import { watchChanges } from './watch-changes.js';
+import { watchChanges } from './watch/watch-changes.js';
 
 /** How long to wait before retrying on an overloaded cluster. */
 const OVERLOADED_PAUSE_MS = 50;

@@ -57,8 +57,8 @@ export interface Leader {
 }
 
 export type WatchOptions = ({ readonly key: string } | { readonly prefix: string }) & {
-  /** The first revision that is wanted; by default the next one. */
-  readonly from?: number | undefined;
+  /** The first revision that is wanted; by default the next one. For a prefix across shards, the `position` of a change. */
+  readonly from?: number | readonly number[] | undefined;
   /** Begins with the keys that exist. */
   readonly initial?: boolean | undefined;
   /** Ends the iteration without an error. */
@@ -81,6 +81,10 @@ export interface Change {
   readonly initial?: true;
   /** Whether it is the last change of its revision. */
   readonly last: boolean;
+  /** Only for a prefix across shards. Each has its own revisions and order, and reports `flush` and `swap` for its own keys. */
+  readonly shard?: number;
+  /** With `shard`: the `from` that continues after the complete revisions so far. Of the initial keys, only the final one has it. */
+  readonly position?: readonly number[];
 }
 
 /** Uses any node that answers. Every method rejects with a `UserError`. */

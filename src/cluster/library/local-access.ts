@@ -126,7 +126,7 @@ export class LocalAccess {
     }
     const scope = 'key' in options ? { key: encoded(options.key) } : { prefix: encoded(options.prefix) };
     const { from, initial } = options;
-    requireNumber('from', from, 0);
+    for (const revision of [from].flat()) requireNumber('from', revision, 0);
     const isLive = new Promise<void>((resolve) => {
       setTimeout(resolve, this.timeoutMs).unref();
       const onState = ({ kind }: { readonly kind: string }): void =>

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { toBytes, toText } from '../../../base/text/binary-text.js';
-import type { KeyChange } from '../../../cluster/api/changes.js';
+import { type KeyChange, revisionText } from '../../../cluster/api/changes.js';
 import { explainStartFailure, ProgramError } from '../run/run-program.js';
 
 /** Ctrl-C reaches the program by itself. A signal that only conclave got is passed on after this long. */
@@ -38,8 +38,10 @@ export async function runForChange(
   // A signal to the whole group may be seen after the end of the program.
   if (exitCode !== 0) await new Promise((resolve) => setImmediate(resolve));
   if (exitCode === 0 || signal.aborted) return;
-  const again = change.initial === true ? '--initial' : `--from ${change.revision}`;
-  const message = `"${name}" failed with exit code ${exitCode} for a change of revision ${change.revision}.`;
+  const { initial, position, revision, shard = 0 } = change;
+  const again =
+    initial === true ? '--initial' : `--from ${position?.with(shard, revision).join(',') ?? revision}`;
+  const message = `"${name}" failed with exit code ${exitCode} for a change of revision ${revisionText(change)}.`;
   throw new ProgramError(
     'COMMAND_FAILED',
     message,
@@ -49,11 +51,13 @@ export async function runForChange(
 }
 
 /** A variable can hold only text without a zero byte. Undefined removes one that was inherited. */
-function environmentOf({ key, revision, type }: KeyChange): NodeJS.ProcessEnv {
+function environmentOf({ key, position, revision, shard, type }: KeyChange): NodeJS.ProcessEnv {
   const text = key === null || key.includes('\0') ? null : toText(key);
   return {
     ...process.env,
     CONCLAVE_WATCH_REVISION: String(revision),
+    CONCLAVE_WATCH_SHARD: shard?.toString(),
+    CONCLAVE_WATCH_POSITION: position?.join(','),
     CONCLAVE_WATCH_TYPE: type,
     CONCLAVE_WATCH_KEY: text ?? undefined,
     CONCLAVE_WATCH_KEY_BASE64: key !== null && text === null ? toBytes(key).toString('base64') : undefined,

@@ -2,21 +2,24 @@
 import { toJsonField } from '../../../base/text/binary-text.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintable, visible } from '../../../base/text/printable.js';
-import type { KeyChange, WatchState } from '../../../cluster/api/changes.js';
+import { type KeyChange, revisionText, type WatchState } from '../../../cluster/api/changes.js';
 
 /** Fields are separated by tabs, which a key or value never shows. */
-export function changeLine({ key, revision, type, value }: KeyChange, paint: Paint): string {
+export function changeLine(change: KeyChange, paint: Paint): string {
+  const { key, type, value } = change;
   const texts = [key, value].flatMap((text) => (typeof text === 'string' ? toPrintable(text) : []));
-  return `${[paint('dim', String(revision)), paint(type === 'put' ? 'green' : 'red', type), ...texts].join('\t')}\n`;
+  return `${[paint('dim', revisionText(change)), paint(type === 'put' ? 'green' : 'red', type), ...texts].join('\t')}\n`;
 }
 
-export function changeToJson({ initial, key, revision, type, value }: KeyChange): object {
+export function changeToJson({ initial, key, position, revision, shard, type, value }: KeyChange): object {
   const valueField = value === undefined ? {} : toJsonField('value', value);
-  return { revision, type, ...toJsonField('key', key), ...valueField, ...(initial && { initial }) };
+  const place = { ...(shard !== undefined && { shard }), ...(position && { position: position.join(',') }) };
+  return { revision, type, ...toJsonField('key', key), ...valueField, ...(initial && { initial }), ...place };
 }
 
 export function stateLine(state: WatchState): string {
-  return state.kind === 'live'
+  if (state.kind === 'lost') return `Looking for another node: ${visible(state.reason)}\n`;
+  return state.revisions === undefined
     ? `Watching on ${state.node}, after revision ${state.revision}.\n`
-    : `Looking for another node: ${visible(state.reason)}\n`;
+    : `Watching ${state.revisions.length} shards on ${state.node}.\n`;
 }

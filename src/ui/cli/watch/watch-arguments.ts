@@ -1,12 +1,23 @@
 /** The arguments of `conclave watch`, which may have a key, a command, both or neither. */
+import { custom } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
 import { WATCH_PREFIX_BYTES_MAX } from '../../../base/resp/changes.js';
 import { KEY_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toBinary } from '../../../base/text/binary-text.js';
+import { parseWhole } from '../../../base/text/duration.js';
+import { reading } from '../flags/value-flags.js';
 import { checkCommand } from '../run/run-program.js';
 
 const EXAMPLE = 'Example: conclave watch --prefix config/ -- ./reload.sh';
+
+/** A revision, or one for each shard with commas between them. */
+export const fromFlag = custom<number | readonly number[]>({
+  parse: reading((text) => {
+    const revisionIn = (part: string): number => parseWhole(part, 0, Number.MAX_SAFE_INTEGER);
+    return text.includes(',') ? text.split(',').map(revisionIn) : revisionIn(text);
+  }),
+});
 
 /** No command begins with a dash, so such a word after `--` is the key, and another `--` may follow. */
 export function splitWords(words: readonly string[]): { own: string[]; command: string[] | null } {

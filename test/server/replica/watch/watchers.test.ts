@@ -1,7 +1,7 @@
 /** Watchers on real replicas in virtual time. */
 import { expect, it } from 'vitest';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
-import type { ChangesRequest } from '../../../../src/cluster/api/changes.js';
+import type { GroupRequest } from '../../../../src/cluster/api/changes.js';
 import { WatchPosition } from '../../../../src/cluster/api/watch-position.js';
 import type { Host } from '../../../../src/server/replica/host.js';
 import type { ChangeHistory } from '../../../../src/server/replica/watch/history.js';
@@ -17,7 +17,7 @@ class Client {
   error = '';
   isFull = false;
 
-  constructor(request: ChangesRequest) {
+  constructor(request: GroupRequest) {
     this.position = new WatchPosition(request);
   }
 

@@ -3,6 +3,7 @@ import { Box } from 'ink';
 import type { ReactElement } from 'react';
 import { toPrintable } from '../../../../base/text/printable.js';
 import type { Span } from '../../../../base/text/span.js';
+import { revisionText } from '../../../../cluster/api/changes.js';
 import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { Coordination, RecentChange } from '../../model/coordination.js';
 import { Cell, Row } from './cell.js';
@@ -21,7 +22,7 @@ interface ChangeListProps {
 
 export function ChangeList({ changes, height, watch, width }: ChangeListProps): ReactElement {
   const shown = changes.slice(Math.max(0, changes.length - height + 1));
-  const digits = Math.max(0, ...shown.map((one) => (one.type === 'gap' ? 0 : String(one.revision).length)));
+  const digits = Math.max(0, ...shown.map((one) => (one.type === 'gap' ? 0 : revisionText(one).length)));
   return (
     <Box flexDirection="column" width={width} height={height} flexShrink={0} overflow="hidden">
       <Row>
@@ -54,12 +55,12 @@ interface ChangeProps {
 function Change({ change, digits, width }: ChangeProps): ReactElement {
   if (change.type === 'gap')
     return <Cell text={`changes may be missing: ${change.reason}`} colour="yellow" width={width} />;
-  const { key, revision, type, value } = change;
+  const { key, type, value } = change;
   const rest = width - digits - 2 - TYPE_COLUMNS;
   const keyColumns = value === undefined ? rest : Math.floor(rest / 2);
   return (
     <>
-      <Cell text={String(revision).padStart(digits)} dim width={digits + 2} />
+      <Cell text={revisionText(change).padStart(digits)} dim width={digits + 2} />
       <Cell text={type} colour={type === 'put' ? 'green' : 'red'} width={TYPE_COLUMNS} />
       <Cell text={key === null ? 'all keys' : toPrintable(key)} dim={key === null} width={keyColumns} />
       {value !== undefined && <Cell text={toPrintable(value)} width={rest - keyColumns} />}

@@ -1,64 +1,43 @@
-/** Follows changes on one node after another. See `Keys.watchChanges`. */
+/** Follows the changes of one shard, or of a cluster without shards, on one node after another. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sentence, UserError } from '../../base/errors/user-error.js';
-import { WATCH_PROGRESS_MS } from '../../base/resp/changes.js';
-import { ErrorReply, type Reply } from '../../base/resp/reply.js';
-import type { Sharding } from '../../contracts/shards/slots.js';
-import type { NodeAddress } from '../api/backend.js';
-import type { ChangesRequest, KeyChange } from '../api/changes.js';
-import { ClientError } from '../api/client-error.js';
-import { WatchPosition } from '../api/watch-position.js';
-import { connectToAny } from './connect-to-any.js';
-import type { ClusterIdentity } from './connect-to-node.js';
-import { describeAddress } from './node-address.js';
-import type { NodeConnection } from './node-connection.js';
-import { clusterError } from './translate-errors.js';
+import { sentence, UserError } from '../../../base/errors/user-error.js';
+import { WATCH_PROGRESS_MS } from '../../../base/resp/changes.js';
+import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
+import type { NodeAddress } from '../../api/backend.js';
+import type { GroupRequest, KeyChange } from '../../api/changes.js';
+import { ClientError } from '../../api/client-error.js';
+import { WatchPosition } from '../../api/watch-position.js';
+import { connectToAny } from '../connect-to-any.js';
+import type { ClusterIdentity } from '../connect-to-node.js';
+import { describeAddress } from '../node-address.js';
+import type { NodeConnection } from '../node-connection.js';
+import { clusterError } from '../translate-errors.js';
 
 /** A node that sends nothing for this long hangs or is cut off. */
 const SILENT_MS_MAX = 5 * WATCH_PROGRESS_MS;
 const RETRY_MS = 100;
 /** With more than this waiting for the consumer, the connection is closed, and opened again once all is consumed. */
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
+const SHARD_WAITING_BYTES_MAX = WAITING_BYTES_MAX / 4;
 const CHANGE_BYTES = 64;
 
 /** See `ClusterClientOptions`. */
-interface WatchOptions {
+export interface WatchOptions {
   readonly members: () => readonly NodeAddress[];
   readonly password: string | null;
   readonly cluster?: () => ClusterIdentity;
   readonly sharding?: Sharding | null | undefined;
+  /** For a prefix whose keys are in all shards. */
+  readonly shard?: ShardId;
   readonly timeoutMs: number;
   readonly patienceMs?: number;
 }
 
 type Failure = ClientError | UserError;
 
-export async function* watchChanges(
-  options: WatchOptions,
-  request: ChangesRequest,
-  closing: AbortSignal,
-): AsyncGenerator<KeyChange, void> {
-  const ending = new AbortController();
-  const end = (): void => ending.abort();
-  const signals = request.signal === undefined ? [closing] : [closing, request.signal];
-  if (signals.some(({ aborted }) => aborted)) return;
-  for (const signal of signals) signal.addEventListener('abort', end);
-  const watch = new Watch(options, request, ending.signal);
-  try {
-    for (let batch = await watch.next(); batch !== null; batch = await watch.next()) {
-      for (const change of batch) {
-        if (ending.signal.aborted) return;
-        yield change;
-      }
-    }
-  } finally {
-    end();
-    for (const signal of signals) signal.removeEventListener('abort', end);
-  }
-}
-
-class Watch {
+export class GroupWatch {
   private readonly position: WatchPosition;
   private waiting: (readonly KeyChange[])[] = [];
   private waitingBytes = 0;
@@ -70,20 +49,49 @@ class Watch {
   private lastFailure: Failure | null = null;
   /** When to stop trying. A watch that has begun waits for ever, unless a node has refused it for good. */
   private deadlineMs: number;
+  private readonly waitingBytesMax: number;
 
   constructor(
     private readonly options: WatchOptions,
-    private readonly request: ChangesRequest,
+    private readonly request: GroupRequest,
     private readonly signal: AbortSignal,
   ) {
     this.position = new WatchPosition(request);
     this.deadlineMs = performance.now() + options.timeoutMs;
+    this.waitingBytesMax = options.shard === undefined ? WAITING_BYTES_MAX : SHARD_WAITING_BYTES_MAX;
     signal.addEventListener('abort', () => this.connection?.close());
+  }
+
+  /** All changes up to this one have arrived. Null until the first node has begun. */
+  get revision(): number | null {
+    return this.position.revision;
   }
 
   /** Null once the signal is aborted. */
   async next(): Promise<readonly KeyChange[] | null> {
-    while (this.waiting.length === 0 && !this.signal.aborted) {
+    await this.ready();
+    return this.signal.aborted ? null : this.take();
+  }
+
+  begun(): Promise<void> {
+    return this.until(() => this.revision !== null);
+  }
+
+  /** Resolves once there are changes to take. */
+  ready(): Promise<void> {
+    return this.until(() => this.waiting.length > 0);
+  }
+
+  take(): readonly KeyChange[] {
+    const changes = this.waiting.flat();
+    this.waiting = [];
+    this.waitingBytes = 0;
+    return changes;
+  }
+
+  /** Also ends when the signal is aborted. Only one call may wait at a time. */
+  private async until(isDone: () => boolean): Promise<void> {
+    while (!isDone() && !this.signal.aborted) {
       if (this.connection === null) await this.connect();
       else {
         await new Promise<void>((resolve) => {
@@ -91,10 +99,6 @@ class Watch {
         });
       }
     }
-    const changes = this.waiting.flat();
-    this.waiting = [];
-    this.waitingBytes = 0;
-    return this.signal.aborted ? null : changes;
   }
 
   private async connect(): Promise<void> {
@@ -117,6 +121,7 @@ class Watch {
         password,
         cluster: cluster?.(),
         sharding: this.options.sharding,
+        shard: this.options.shard,
         timeoutMs,
         signal,
       });
@@ -155,7 +160,7 @@ class Watch {
       silence.refresh();
       const refusal = this.receive(reply, address);
       if (refusal !== null) leave(refusal);
-      else if (this.waitingBytes > WAITING_BYTES_MAX) leave(null);
+      else if (this.waitingBytes > this.waitingBytesMax) leave(null);
     };
     this.connection = connection;
     connection.follow(this.position.resume(), received, () => {
@@ -180,6 +185,7 @@ class Watch {
     if (kind === 'following' && !this.isLive) {
       this.isLive = true;
       this.request.onState?.({ kind: 'live', node: address.id, revision: this.position.revision ?? 0 });
+      this.wake?.();
     }
     if (changes.length === 0) return null;
     this.waiting.push(changes);
