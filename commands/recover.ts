@@ -12,7 +12,9 @@ export default class Recover extends BaseCommand {
   static override description =
     `The cluster keeps its name and continues with everything that the chosen node has, alone. Writes that only the lost nodes had are gone. The command says what that may be, and asks first. The lost nodes can never come back: the new cluster has another identity.
 
-Refused while the cluster has a majority, or could have one. To replace a single lost node: <%= config.bin %> node replace.`;
+With shards, the node takes the newest copy of each shard from all intact nodes.
+
+Refused while the cluster and each of its shards has a majority, or could have one. To replace a single lost node: <%= config.bin %> node replace.`;
   static override examples = [
     '<%= config.bin %> recover',
     '<%= config.bin %> recover --from n2 --yes --cluster big',

@@ -10,7 +10,7 @@ export default class NodeRebuild extends BaseCommand {
   static override description =
     `Sets aside the remaining data of the node, starts it empty, and returns once it has received all acknowledged data from the others. Until then, it cannot vote and does not count towards a majority.
 
-Requires a leader and a majority of all nodes without this one.`;
+Requires a leader and a majority of all nodes without this one. With shards, each of its shards needs a majority without it, too.`;
   static override examples = [
     '<%= config.bin %> node rebuild n2',
     '<%= config.bin %> node rebuild n2 --yes --timeout 5m',
@@ -44,8 +44,8 @@ Requires a leader and a majority of all nodes without this one.`;
     const timeoutMs = this.timeoutMs(flags);
     const progress = this.progress();
     const node = await this.context.interruptible((signal) =>
-      control.rebuild(args.node, { timeoutMs, signal }, (held, all) =>
-        progress.update(`${args.node} has ${held} of ${all} entries`),
+      control.rebuild(args.node, { timeoutMs, signal }, (held, all, unit) =>
+        progress.update(`${args.node} has ${held} of ${all} ${unit}`),
       ),
     );
     progress.clear();

@@ -34,6 +34,8 @@ export interface CatchingUp {
 
 export type OnCatchingUp = (progress: readonly CatchingUp[]) => void;
 
+export type OnRebuilding = (held: number, all: number, unit: 'entries' | 'shards') => void;
+
 /** A node that did not start although others did, as `--json` prints it. */
 export interface NodeFailure {
   readonly id: string;
@@ -66,6 +68,14 @@ export interface NodeActionResult {
   readonly setAside?: string;
 }
 
+/** The shards whose majority is lost for good. All others keep every acknowledged write. */
+export interface LostShards {
+  /** No copy of these is left. */
+  readonly empty: readonly ShardId[];
+  /** These have a copy, which may lack their last writes. */
+  readonly withoutMajority: readonly ShardId[];
+}
+
 /** What one node still has after a majority was lost for good. */
 export interface Survivor {
   readonly id: string;
@@ -79,6 +89,8 @@ export interface Survivor {
   readonly better: string | null;
   /** Without a common log: the other intact nodes, whose newer values it takes. */
   readonly merged: readonly string[];
+  /** Present if the cluster has shards. */
+  readonly shards?: LostShards;
   /** An interrupted command has given up the others already, so there is nothing left to ask. */
   readonly isConfirmed: boolean;
 }
@@ -148,13 +160,9 @@ export interface Control {
   checkRebuild(node: string): Promise<void>;
   /**
    * Sets aside the remaining data of a node that is down, and resolves once the node has recovered everything
-   * from the others. `onProgress`: how many log entries the node and the leader have.
+   * from the others. `onProgress`: how many log entries the node and the leader have; then how many of its shards it has.
    */
-  rebuild(
-    node: string,
-    patience: Patience,
-    onProgress: (held: number, all: number) => void,
-  ): Promise<NodeActionResult>;
+  rebuild(node: string, patience: Patience, onProgress: OnRebuilding): Promise<NodeActionResult>;
   /**
    * Those of the named nodes that are down and may have lost writes. `names`: node names separated by commas,
    * or `all`.

@@ -13,6 +13,7 @@ import type {
   NodeActionResult,
   NodeLoss,
   OnCatchingUp,
+  OnRebuilding,
   Patience,
   Survivor,
 } from '../api/control.js';
@@ -133,11 +134,7 @@ export class LocalControl implements Control {
     await checkRebuild(this.home, this.backend.name, node);
   }
 
-  async rebuild(
-    node: string,
-    patience: Patience,
-    onProgress: (held: number, all: number) => void,
-  ): Promise<NodeActionResult> {
+  async rebuild(node: string, patience: Patience, onProgress: OnRebuilding): Promise<NodeActionResult> {
     const [{ rebuildNode }, context] = await Promise.all([import('./nodes/rebuild-node.js'), this.context()]);
     return rebuildNode(context, this.backend.name, node, { ...this.confirmed(patience), onProgress });
   }

@@ -19,6 +19,7 @@ import {
 } from '../api/upgrade.js';
 import { knownEndpointPort } from './endpoint/endpoint-file.js';
 import { startEndpoint, stopEndpoint } from './endpoint/endpoint-process.js';
+import { awaitWholeShards } from './members/whole-shards.js';
 import { restart } from './nodes/start-actions.js';
 import { firstReleaseNodes } from './processes/first-release.js';
 import { nodeEntryFile } from './processes/launch.js';
@@ -167,7 +168,9 @@ class Upgrade {
     const healthy = { ...requirementOf({ type: 'healthy', text: 'healthy' }, record.engine), hint };
     // Slow clusters need time for an election.
     const timeoutMs = patience.timeoutMs + 4 * record.electionTimeoutMs;
-    return (await waitFor(home, record, healthy, timeoutMs, patience.signal)).leader;
+    const { leader } = await waitFor(home, record, healthy, timeoutMs, patience.signal);
+    await awaitWholeShards(home, record, neededMembersOf(record), patience);
+    return leader;
   }
 
   private async awaitClusterVersion(): Promise<void> {
@@ -221,6 +224,8 @@ function downtimeOf(record: ClusterRecord, { isAtOnce, outdated }: UpgradePlan):
   if (outdated.length === 0) return null;
   if (isAtOnce) return 'the old nodes cannot connect to new ones, so the cluster stops and starts';
   if (record.attached !== undefined) return 'the gateway restarts, while etcd keeps running';
+  if ((record.sharding?.replicas ?? SERVING_VOTERS_MIN) < SERVING_VOTERS_MIN)
+    return `with fewer than ${SERVING_VOTERS_MIN} replicas, a shard has no majority while one of its nodes restarts`;
   if (votingMembersOf(record).length >= SERVING_VOTERS_MIN) return null;
   return `with fewer than ${SERVING_VOTERS_MIN} voters, no majority is left while one restarts`;
 }

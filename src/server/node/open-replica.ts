@@ -44,9 +44,9 @@ const openers = {
   raft: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) => {
     const { sharding } = configuration;
     const settings = { ...raftSettings(configuration), isSoleSurvivor };
-    return sharding === undefined
-      ? RaftReplica.open(settings, host)
-      : ShardedReplica.open({ ...settings, sharding }, host);
+    if (sharding === undefined) return RaftReplica.open(settings, host);
+    const folders = isSoleSurvivor ? intactFolders(configuration) : [];
+    return ShardedReplica.open({ ...settings, sharding, intactFolders: folders }, host);
   },
   paxos: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) =>
     PaxosReplica.open(
@@ -67,7 +67,7 @@ const openers = {
   },
 };
 
-/** The note of a survivor lists the data folders of the other intact voters, relative to its own. */
+/** The note of a survivor lists the data folders of the other intact nodes, relative to its own. */
 function intactFolders({ dataFolder }: NodeConfiguration): readonly string[] {
   const lines = readFileSync(join(dataFolder, SURVIVOR_FILE), 'utf8').split('\n');
   return lines

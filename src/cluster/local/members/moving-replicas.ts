@@ -12,24 +12,32 @@ import type { OnCatchingUp } from '../../api/control.js';
 import { type ObservedNode, reportsOf } from '../state/observed-node.js';
 import { observeShards } from '../state/shard-status.js';
 import { electoratesAmong, isIsolated, observeNodes } from '../state/status.js';
-import type { ProgressDeadline } from './progress-deadline.js';
 import { type RequestContext, stalledHint } from './request-change.js';
-import { describeStuck, isBlocked, isStopped } from './stuck-shards.js';
+import { describeStuck, isBlocked, isStopped, noteProgress } from './stuck-shards.js';
 
 const POLL_MS = 100;
 const ANSWER_MS_MAX = 1000;
 
 /**
  * The shards, once each has a majority; none for a cluster without shards. One that has none could not leave its nodes, and must
- * not lose them. Throws `NO_QUORUM`.
+ * not lose them. `rebuilt`: only the shards that this node may have matter, and it does not count. Throws `NO_QUORUM`.
  */
-export async function requireShardMajorities(context: RequestContext): Promise<readonly ShardState[]> {
+export async function requireShardMajorities(
+  context: RequestContext,
+  rebuilt?: string,
+): Promise<readonly ShardState[]> {
   const { deadline, home, record, signal } = context;
   if (record.sharding === undefined) return [];
   for (;;) {
     const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
-    const shards = observeShards(record, nodes);
-    const lacking = shards.filter(({ quorum }) => !quorum);
+    const shards = observeShards(
+      record,
+      nodes.filter(({ member }) => member.id !== rebuilt),
+    );
+    const lacking = shards.filter(
+      ({ quorum, replicas, reports }) =>
+        !quorum && (rebuilt === undefined || reports.size === 0 || replicas.includes(rebuilt)),
+    );
     if (lacking.length === 0) return shards;
     const stopped = lacking.filter((shard) => isStopped(shard, nodes));
     if (stopped.length > 0 || deadline.isOver) {
@@ -37,11 +45,11 @@ export async function requireShardMajorities(context: RequestContext): Promise<r
         { home, record, nodes },
         stopped.length > 0 ? stopped : lacking,
       );
-      throw new UserError(
-        'NO_QUORUM',
-        `The members of "${record.name}" cannot change while ${problem}.`,
-        hint,
-      );
+      const what =
+        rebuilt === undefined
+          ? `The members of "${record.name}" cannot change`
+          : `${rebuilt} cannot be rebuilt`;
+      throw new UserError('NO_QUORUM', `${what} while ${problem}.`, hint);
     }
     await sleep(POLL_MS, undefined, { signal });
   }
@@ -75,7 +83,7 @@ export async function awaitMoves(
       onProgress([{ id: ids.join(), done, all, unit: 'replicas', moves }]);
       if (pending.length === 0) return;
       deadline.advance('replicas', done + shards.length - pending.length);
-      for (const shard of pending) noteProgress(deadline, shard);
+      for (const shard of pending) noteProgress(deadline, shard, shard.learners);
     }
     if (pending?.every((shard) => isBlocked(shard, nodes))) {
       const { hint, problem } = describeStuck({ home, record, nodes }, pending);
@@ -100,14 +108,6 @@ function knowsPlacement(nodes: readonly ObservedNode[]): boolean {
   return (
     sharding?.holders.length === voters.length && sharding.holders.every(({ name }) => voters.includes(name))
   );
-}
-
-/** A large shard takes long, so what its new replicas receive counts, too. */
-function noteProgress(deadline: ProgressDeadline, { id, learners, reports }: ShardState): void {
-  for (const [node, { lastLogIndex, snapshotBytesSent }] of reports) {
-    if (learners.includes(node)) deadline.advance(`${id} ${node} entries`, lastLogIndex);
-    deadline.advance(`${id} ${node} bytes`, snapshotBytesSent ?? 0);
-  }
 }
 
 function stalledError(

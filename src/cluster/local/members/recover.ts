@@ -29,12 +29,13 @@ import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
 import { recoveredFrom } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
-import { compareCopies, rankCopies } from '../state/best-copy.js';
+import { compareCopies, hasOneLog, rankCopies } from '../state/best-copy.js';
 import { withoutRemovedVoters } from '../state/can-start.js';
 import { intactMembers, isIntactMajority, lossHint } from '../state/intact-data.js';
 import { observeNodes } from '../state/status.js';
 import { canServe } from '../state/trouble.js';
 import { restartCluster } from '../up.js';
+import { findLostShards } from './lost-shards.js';
 
 const ANSWER_MS_MAX = 1000;
 
@@ -52,7 +53,7 @@ export function examineSurvivor(
   return withOperationLock(home, cluster, 'recover', patience, async () => {
     const record = requireClusterRecord(home, cluster);
     const survivor = await chooseSurvivor(home, record, id);
-    if (survivor.isConfirmed) return survivor;
+    if (survivor.isConfirmed || record.sharding !== undefined) return survivor;
     const processes = await processesBeforeStart(
       home,
       record,
@@ -77,11 +78,15 @@ export function recover(
   const { home } = context;
   return withOperationLock(home, cluster, 'recover', wait, async () => {
     let record = requireClusterRecord(home, cluster);
-    const { better, id, isConfirmed, merged, others } = await chooseSurvivor(home, record, confirmed.id);
+    const { better, id, isConfirmed, merged, others, shards } = await chooseSurvivor(
+      home,
+      record,
+      confirmed.id,
+    );
     if (!isConfirmed) {
       const isAsConfirmed = isDeepStrictEqual(
-        [better, merged, others],
-        [confirmed.better, confirmed.merged, confirmed.others],
+        [better, merged, others, shards],
+        [confirmed.better, confirmed.merged, confirmed.others, confirmed.shards],
       );
       if (!isAsConfirmed) throw clusterChanged(cluster);
       await stopNodes(
@@ -132,16 +137,19 @@ async function chooseSurvivor(home: Home, record: ClusterRecord, wanted: string 
       lossHint(home, record, intact) ?? `The other nodes are a majority. Run: conclave doctor`,
     );
   }
-  await requireLostMajority(home, record, intact);
+  const shards = record.sharding && (await findLostShards(home, record, record.sharding, intact));
+  if (shards === undefined || shards.empty.length + shards.withoutMajority.length === 0)
+    await requireLostMajority(home, record, intact);
   const isOther = (id: string): boolean => id !== own.id;
-  // A node without a vote may still have keys that were deleted long ago.
+  // Under Paxos, a node without a vote may still have keys that were deleted long ago.
   const voters = votingMembersOf(withoutRemovedVoters(home, record)).filter((id) => intact.includes(id));
   return {
     ...own,
     others: settledMembersOf(record)
       .map(({ id }) => id)
       .filter(isOther),
-    merged: ENGINES[record.engine].hasSharedLog ? [] : voters.filter(isOther),
+    merged: hasOneLog(record) ? [] : (shards === undefined ? voters : intact).filter(isOther),
+    ...(shards && { shards }),
     lastWriteMs: null,
     better: compareCopies(record, best, own) > 0 ? best.id : null,
     isConfirmed: false,

@@ -8,6 +8,7 @@ import type { Home } from '../registry/home.js';
 import { canStart } from '../state/can-start.js';
 import type { ObservedNode } from '../state/observed-node.js';
 import { type Diagnosis, describeTroubles, groupTroubles, remediesFor } from '../state/trouble.js';
+import type { ProgressDeadline } from './progress-deadline.js';
 import { stalledHint } from './request-change.js';
 
 export interface ShardScene {
@@ -35,6 +36,18 @@ export function isStopped(
 export function isBlocked(shard: ShardState, nodes: readonly ObservedNode[]): boolean {
   const awaited = awaitedBy(shard);
   return isStopped(shard, nodes) || nodes.some((node) => hasEnded(node) && awaited.includes(node.member.id));
+}
+
+/** A large shard takes long, so what its replicas on the nodes `behind` receive counts as progress. */
+export function noteProgress(
+  deadline: ProgressDeadline,
+  { id, reports }: ShardState,
+  behind: readonly string[],
+): void {
+  for (const [node, { lastLogIndex, snapshotBytesSent }] of reports) {
+    if (behind.includes(node)) deadline.advance(`${id} ${node} entries`, lastLogIndex);
+    deadline.advance(`${id} ${node} bytes`, snapshotBytesSent ?? 0);
+  }
 }
 
 /** Describes the first of `shards`, which must not be empty, and counts the others. */

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
+import { awaitWholeShards } from '../members/whole-shards.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
 import { requirePermission } from '../processes/permission.js';
@@ -21,6 +22,7 @@ import {
   votingMembersOf,
 } from '../registry/cluster-record.js';
 import { observeFor } from '../state/after-election.js';
+import { observeNodes } from '../state/status.js';
 import type { NodeContext } from './node-action.js';
 import { restart, start } from './start-actions.js';
 
@@ -28,6 +30,7 @@ export type { NodeAction, NodeActionResult } from '../../api/control.js';
 
 const POLL_MS = 20;
 const SIGNAL_MS_MAX = 2000;
+const ANSWER_MS_MAX = 1000;
 const STARTING: readonly NodeAction[] = ['start', 'restart'];
 
 /** Throws a `UserError` for an unknown cluster, node or selector, and if too few nodes start. */
@@ -94,7 +97,7 @@ async function carryOut(
     case 'start':
       return start(scene, ids);
     case 'restart':
-      return restart(scene, ids);
+      return restartAndCatchUp(scene, ids);
     case 'stop': {
       const outcomes = await stopNodes(scene.context.home, scene.record.name, ids, stopGraceMs(scene.record));
       return ids.map((id) => ({ id, outcome: outcomes.get(id) ?? 'was not running', pid: null }));
@@ -106,6 +109,20 @@ async function carryOut(
     case 'resume':
       return signalAll(scene, ids, 'SIGCONT', ['resumed', 'was not paused'], 'running');
   }
+}
+
+/** A script that restarts one node after the other must not stop a shard. With faults or nodes that are down, that cannot be promised. */
+async function restartAndCatchUp(
+  scene: NodeContext,
+  ids: readonly string[],
+): Promise<readonly NodeActionResult[]> {
+  const { context, record, wait } = scene;
+  const results = await restart(scene, ids);
+  if (record.sharding === undefined) return results;
+  const nodes = await observeNodes(context.home, record, ANSWER_MS_MAX);
+  if (nodes.every(({ report }) => report?.faults.length === 0))
+    await awaitWholeShards(context.home, record, ids, wait);
+  return results;
 }
 
 /** Resolves once the processes are in the state that the signal causes. */

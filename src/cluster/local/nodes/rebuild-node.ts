@@ -13,8 +13,11 @@ import { durationText } from '../../../base/text/duration.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { decodeLoss, encodeLoss, LOSS_FILE } from '../../../server/wal/loss.js';
 import { clusterOption } from '../../api/clusters.js';
-import type { NodeActionResult } from '../../api/control.js';
+import type { NodeActionResult, OnRebuilding } from '../../api/control.js';
 import { renewEtcdMember } from '../members/etcd-members.js';
+import { requireShardMajorities } from '../members/moving-replicas.js';
+import { requestContext } from '../members/request-change.js';
+import { awaitWholeShards } from '../members/whole-shards.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { nodeDataFolder } from '../processes/node-files.js';
 import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
@@ -33,15 +36,14 @@ import { remove } from '../registry/remove.js';
 import { lossHint } from '../state/intact-data.js';
 import { findLeader, hasQuorum, ledReportOf, type ObservedNode, observeNodes } from '../state/status.js';
 import { diagnose } from '../state/trouble.js';
-import { readNodeLoss } from './node-loss.js';
+import { readGroupLosses, readNodeLoss } from './node-loss.js';
 import { start } from './start-actions.js';
 
 const POLL_MS = 50;
 const ANSWER_MS_MAX = 1000;
 
 export interface RebuildOptions extends LockWait {
-  /** How many log entries the node and the leader have. */
-  readonly onProgress?: (held: number, all: number) => void;
+  readonly onProgress?: OnRebuilding;
 }
 
 /**
@@ -90,8 +92,9 @@ export async function checkRebuild(home: Home, cluster: string, id: string): Pro
   const processes = await processesBeforeStart(home, record, [id]);
   const isRunning = (processes.get(id) ?? []).length > 0;
   const isBeingRebuilt =
-    readNodeLoss(home, record, id)?.of === 'disk' ||
-    existsSync(folderAside(nodeDataFolder(home, record, id)));
+    [readNodeLoss(home, record, id), ...readGroupLosses(home, record, id).values()].some(
+      (loss) => loss?.of === 'disk',
+    ) || existsSync(folderAside(nodeDataFolder(home, record, id)));
   if (isRunning && !isBeingRebuilt) throw stillRunning(record, id);
   const hint = isRunning ? null : lossHint(home, record);
   if (hint === null) return;
@@ -137,7 +140,7 @@ async function requireQuorumOfOthers(
     const running = nodes.filter(({ member, process }) => member.id !== id && process === 'running');
     try {
       checkQuorumOfOthers(record, nodes, id);
-      return;
+      break;
     } catch (error) {
       if (
         !isMajority(
@@ -150,6 +153,7 @@ async function requireQuorumOfOthers(
       await sleep(POLL_MS, undefined, { signal });
     }
   }
+  await requireShardMajorities(requestContext(home, record, { timeoutMs, signal }), id);
 }
 
 /** The other nodes that follow one leader and have lost nothing must be a majority of all nodes. */
@@ -230,10 +234,10 @@ async function awaitRecovery(
     const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
     const node = nodes.find(({ member }) => member.id === id);
     const own = ledReportOf(node?.report ?? null);
-    if (own !== null && own.recovering === null && own.lastApplied > 0) return;
+    if (own !== null && own.recovering === null && own.lastApplied > 0) break;
     if (node?.process === 'crashed' || node?.process === 'stopped') throw exitedEarly(record, id);
     const all = ledReportOf(findLeader(nodes)?.report ?? null)?.lastLogIndex ?? 0;
-    options.onProgress?.(own?.lastLogIndex ?? 0, all);
+    options.onProgress?.(own?.lastLogIndex ?? 0, all, 'entries');
     if (performance.now() >= deadline) {
       const diagnosis = diagnose(home, record, nodes);
       throw new UserError(
@@ -248,4 +252,7 @@ async function awaitRecovery(
     }
     await sleep(POLL_MS, undefined, { signal: options.signal });
   }
+  await awaitWholeShards(home, record, [id], options, (whole, all) =>
+    options.onProgress?.(whole, all, 'shards'),
+  );
 }

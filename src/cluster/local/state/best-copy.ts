@@ -13,8 +13,13 @@ const ANSWER_MS_MAX = 1000;
 
 export interface DataCopy {
   readonly id: string;
-  /** Its last entry; null if that is unknown, or if the engine has no common log. */
+  /** Its last entry; null if that is unknown, or if the cluster has no common log. */
   readonly last: LogPosition | null;
+}
+
+/** If not, no node has the newest data of everything, so a survivor takes what the others have. */
+export function hasOneLog({ engine, sharding }: ClusterRecord): boolean {
+  return ENGINES[engine].hasSharedLog && sharding === undefined;
 }
 
 /** The best copy first. Among equal ones, voters come first. */
@@ -23,7 +28,7 @@ export async function rankCopies(
   record: ClusterRecord,
   ids: readonly string[],
 ): Promise<readonly DataCopy[]> {
-  const { hasOwnData, hasSharedLog } = ENGINES[record.engine];
+  const { hasOwnData } = ENGINES[record.engine];
   const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
   const lastOf = async (id: string): Promise<LogPosition | null> => {
     const report = ledReportOf(nodes.find(({ member }) => member.id === id)?.report ?? null);
@@ -35,7 +40,7 @@ export async function rankCopies(
   const copies: DataCopy[] = [];
   for (const id of new Set([...votingMembersOf(record).filter((one) => ids.includes(one)), ...ids])) {
     // `examineData` says why a log cannot be read.
-    copies.push({ id, last: hasSharedLog ? await lastOf(id).catch(() => null) : null });
+    copies.push({ id, last: hasOneLog(record) ? await lastOf(id).catch(() => null) : null });
   }
   return copies.sort((one, other) => compareCopies(record, other, one));
 }

@@ -83,7 +83,7 @@ export class RaftReplica implements NodeReplica {
     makeCore: MakeRaftCore = (options, recovered) => new RaftCore(options, recovered),
     storage?: GroupStorage,
   ): Promise<RaftReplica> {
-    if (settings.isSoleSurvivor === true) await becomeSoleVoter(settings, host, storage);
+    if (settings.isSoleSurvivor === true) await becomeSoleVoter(settings, host);
     const machine = await recoverMachine(settings, host, storage);
     const replica = new RaftReplica(settings, host, machine, makeCore);
     const { loss } = machine;

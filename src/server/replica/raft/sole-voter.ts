@@ -7,9 +7,14 @@
 
 import { encodeConfiguration } from '../../../protocols/consensus/configuration.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
-import { EntryKind, LogEntry } from '../../../protocols/consensus/types.js';
+import {
+  type Configuration,
+  EntryKind,
+  type HardState,
+  LogEntry,
+} from '../../../protocols/consensus/types.js';
 import { createRaftCore } from '../../../protocols/raft/create-core.js';
-import type { GroupStorage } from '../../wal/group-log.js';
+import type { LogPosition } from '../../wal/log/log-checks.js';
 import type { Host } from '../host.js';
 import type { RaftReplicaSettings } from './raft-settings.js';
 import { recoverMachine } from './recover-machine.js';
@@ -19,30 +24,38 @@ import { recoverMachine } from './recover-machine.js';
  * committed or not, becomes committed with it: each of these entries may have been acknowledged. Call it before the replica
  * is opened. Throws the errors of `recoverMachine`.
  */
-export async function becomeSoleVoter(
-  settings: RaftReplicaSettings,
-  host: Host,
-  storage?: GroupStorage,
-): Promise<void> {
-  const { wal, snapshots, state } = await recoverMachine(settings, host, storage);
+export async function becomeSoleVoter(settings: RaftReplicaSettings, host: Host): Promise<void> {
+  const { wal, snapshots, state } = await recoverMachine(settings, host);
   const { id, bootstrap } = settings;
   const core = createRaftCore({ id, voters: bootstrap.voters, random: host.random, recovered: state });
-  const { configuration, lastLogIndex, term } = core;
-  const others = membersOf(configuration).filter((member) => member !== id);
-  const alone = {
-    voters: [id],
-    votersOutgoing: [],
-    learners: [],
-    removed: [...configuration.removed, ...others],
-    addresses: bootstrap.addresses.filter((address) => address.id === id),
-  };
-  const entry = new LogEntry(lastLogIndex + 1, term + 1, EntryKind.Configuration, encodeConfiguration(alone));
-  const hardState = { currentTerm: term + 1, votedFor: id };
+  const { configuration, lastLogIndex, lastLogTerm, term } = core;
+  const end = { index: lastLogIndex, term: lastLogTerm };
+  const change = soleVoterChange(settings, configuration, { end, hardState: { currentTerm: term } });
   await new Promise<void>((resolve, reject) => {
     wal.onFailure = reject;
-    wal.append({ sequence: 1, hardState, entries: [entry] }, resolve);
+    wal.append({ sequence: 1, ...change }, resolve);
   });
   await wal.close();
   await snapshots.close();
+  const others = membersOf(configuration).filter((member) => member !== id);
   host.log.warn({ lastLogIndex, term, others }, 'continues as the only voter of a new cluster');
+}
+
+/** What to append to a log with this end, whose newest configuration is `configuration`. */
+export function soleVoterChange(
+  { bootstrap, id }: RaftReplicaSettings,
+  configuration: Configuration,
+  { end, hardState }: { readonly end: LogPosition; readonly hardState: Pick<HardState, 'currentTerm'> },
+): { readonly hardState: HardState; readonly entries: readonly LogEntry[] } {
+  const alone: Configuration = {
+    ...configuration,
+    voters: [id],
+    votersOutgoing: [],
+    learners: [],
+    removed: [...configuration.removed, ...membersOf(configuration).filter((member) => member !== id)],
+    addresses: bootstrap.addresses.filter((address) => address.id === id),
+  };
+  const term = Math.max(hardState.currentTerm, end.term) + 1;
+  const entry = new LogEntry(end.index + 1, term, EntryKind.Configuration, encodeConfiguration(alone));
+  return { hardState: { currentTerm: term, votedFor: id }, entries: [entry] };
 }

@@ -20,6 +20,7 @@ import { ShardRoute } from './routing/shard-route.js';
 import { ShardedEngine } from './sharded-engine.js';
 import type { ShardedSettings } from './sharded-settings.js';
 import { ShardFeeds } from './waits/shard-feeds.js';
+import { becomeSoleSurvivor } from './sole-survivor.js';
 
 /** The simulator replaces these to plant bugs. */
 export interface ShardedRules {
@@ -103,6 +104,7 @@ export class ShardedReplica implements NodeReplica {
     host: Host,
     rules: ShardedRules = {},
   ): Promise<ShardedReplica> {
+    if (settings.isSoleSurvivor === true) await becomeSoleSurvivor(settings, host);
     const groups = await NodeGroups.open(settings, host, rules.makeCore);
     const replica = new ShardedReplica(settings, host, groups, await groups.openCluster(), rules);
     await replica.held.open();

@@ -14,6 +14,8 @@ const FIRST_PLACEMENT = { version: 1 };
 /** Limits on memory and on the size of the log are those of the whole node. */
 export interface ShardedSettings extends RaftReplicaSettings {
   readonly sharding: Sharding;
+  /** For a sole survivor: the data folders of the other nodes that it takes newer copies from. */
+  readonly intactFolders?: readonly string[];
 }
 
 export function firstPlacement({ bootstrap, sharding }: ShardedSettings): ShardPlacement {
@@ -31,6 +33,8 @@ export function clusterGroupSettings(settings: ShardedSettings): RaftReplicaSett
   return {
     ...settings,
     bootstrap: { ...bootstrap, placement: FIRST_PLACEMENT },
+    // The groups become its own together: see `sole-survivor.ts`.
+    isSoleSurvivor: false,
     tickMs: ticks * tickMs,
     // The length of the shared log decides: see `log-trimmer.ts`.
     snapshotLogBytes: Number.POSITIVE_INFINITY,

@@ -102,13 +102,22 @@ export async function verifySnapshotContent(
   shape: SnapshotShape,
   visit: (piece: Buffer) => void,
 ): Promise<void> {
+  for await (const piece of snapshotContent(file, path, shape)) visit(piece);
+}
+
+/** The same pieces for a caller that has to wait between them. Throws DamagedSnapshotError after the last one. */
+export async function* snapshotContent(
+  file: DiskFile,
+  path: string,
+  shape: SnapshotShape,
+): AsyncGenerator<Buffer, void, undefined> {
   let checksum = 0;
   const buffer = Buffer.allocUnsafeSlow(Math.min(READ_BYTES, shape.contentBytes));
   for (let offset = 0; offset < shape.contentBytes; offset += READ_BYTES) {
     const target = buffer.subarray(0, Math.min(READ_BYTES, shape.contentBytes - offset));
     const piece = await readPart(file, path, shape.contentStart + offset, target);
     checksum = crc32(piece, checksum);
-    visit(piece);
+    yield piece;
   }
   if (checksum !== shape.contentChecksum) {
     throw new DamagedSnapshotError(path, 'its content has a wrong checksum');

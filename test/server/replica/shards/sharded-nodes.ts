@@ -16,6 +16,8 @@ import { ShardedReplica } from '../../../../src/server/replica/shards/sharded-re
 import { StepFeed } from '../../../../src/server/replica/step-feed.js';
 import { commandTable } from '../../../../src/server/store/commands/command-table.js';
 import type { Interpreter } from '../../../../src/server/store/commands/scripts/interpreter.js';
+import type { FileSystem } from '../../../../src/server/wal/files/file-system.js';
+import { forwardingTo } from '../../../../src/server/wal/files/forwarding.js';
 import { EventQueue } from '../../../../src/verify/sim/event-queue.js';
 import { plain } from '../../store/machine.js';
 import { SimulatedDisk } from '../../wal/simulated-disk.js';
@@ -89,7 +91,8 @@ export class ShardedNodes {
     return this;
   }
 
-  async start(id: string): Promise<void> {
+  /** `intact`: it continues alone, with the data of these nodes, which are down. */
+  async start(id: string, intact?: readonly string[]): Promise<void> {
     const disk = this.disks.get(id) ?? new SimulatedDisk();
     this.disks.set(id, disk);
     const { dataBytesMax, replicas, shards, snapshotLogBytes } = this;
@@ -104,8 +107,10 @@ export class ShardedNodes {
       bootstrap: newConfiguration(this.ids),
       raft: RAFT,
       sharding: { shards, replicas, redirects: this.redirects },
+      isSoleSurvivor: intact !== undefined,
+      intactFolders: intact?.map((other) => `/${other}/data`) ?? [],
     };
-    const node = await ShardedReplica.open(settings, this.hostOf(id, disk));
+    const node = await ShardedReplica.open(settings, this.hostOf(id, intact ? this.withOtherDisks(disk) : disk));
     const peers = [...this.running];
     this.running.set(id, node);
     node.start();
@@ -182,7 +187,20 @@ export class ShardedNodes {
     }
   }
 
-  private hostOf(id: string, fileSystem: SimulatedDisk): Host {
+  /** `/n2/data` is the data folder of n2. */
+  private withOtherDisks(own: SimulatedDisk): FileSystem {
+    const at = (path: string): [FileSystem, string] => {
+      const [, id = '', rest = ''] = /^\/(n\d+)(.*)$/.exec(path) ?? [];
+      return id === '' ? [own, path] : [this.disks.get(id) as SimulatedDisk, rest];
+    };
+    return {
+      ...forwardingTo(own),
+      open: (path, mode) => at(path)[0].open(at(path)[1], mode),
+      list: (path) => at(path)[0].list(at(path)[1]),
+    };
+  }
+
+  private hostOf(id: string, fileSystem: FileSystem): Host {
     const { queue, random } = this;
     const life = { isAlive: true };
     this.lives.set(id, life);

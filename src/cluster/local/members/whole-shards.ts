@@ -1,0 +1,81 @@
+/** Waits until nodes that have started again count for all their shards, so that another node may go down. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UserError } from '../../../base/errors/user-error.js';
+import { durationText } from '../../../base/text/duration.js';
+import type { ShardState } from '../../../contracts/report/shard-state.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
+import { clusterOption } from '../../api/clusters.js';
+import type { Patience } from '../../api/control.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { observeShards } from '../state/shard-status.js';
+import { observeNodes } from '../state/status.js';
+import { ProgressDeadline } from './progress-deadline.js';
+import { stalledHint } from './request-change.js';
+import { describeStuck, hasEnded, isStopped, noteProgress, type ShardScene } from './stuck-shards.js';
+
+const POLL_MS = 50;
+const ANSWER_MS_MAX = 1000;
+/** Slow clusters need time for an election. */
+const ELECTION_TIMEOUTS = 4;
+
+/**
+ * Resolves once each replica on `ids` follows a leader and has what that had committed meanwhile; at once without shards.
+ * `timeoutMs` counts only while there is no progress. Throws `NODE_ENDED`, `NO_QUORUM` and `TIMEOUT`.
+ */
+export async function awaitWholeShards(
+  home: Home,
+  record: ClusterRecord,
+  ids: readonly string[],
+  { signal, timeoutMs }: Patience,
+  onProgress: (whole: number, all: number) => void = () => {},
+): Promise<void> {
+  if (record.sharding === undefined) return;
+  const deadline = new ProgressDeadline(timeoutMs + ELECTION_TIMEOUTS * record.electionTimeoutMs);
+  const goals = new Map<ShardId, number>();
+  for (;;) {
+    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+    const shards = observeShards(record, nodes).filter(({ replicas }) =>
+      replicas.some((id) => ids.includes(id)),
+    );
+    for (const { commitIndex, id, leader } of shards)
+      if (leader !== null && !goals.has(id)) goals.set(id, commitIndex ?? 0);
+    const behindIn = (shard: ShardState): readonly string[] =>
+      shard.replicas.filter((id) => ids.includes(id) && !isWhole(shard, id, goals.get(shard.id)));
+    const pending = shards.filter((shard) => behindIn(shard).length > 0);
+    onProgress(shards.length - pending.length, shards.length);
+    const [first] = pending;
+    if (first === undefined) return;
+    deadline.advance('shards', shards.length - pending.length);
+    for (const shard of pending) noteProgress(deadline, shard, behindIn(shard));
+    const scene = { home, record, nodes };
+    requireRunning(scene, pending.flatMap(behindIn));
+    const lacking = pending.filter((shard) => (deadline.isOver ? !shard.quorum : isStopped(shard, nodes)));
+    if (lacking.length > 0) {
+      const { hint, problem } = describeStuck(scene, lacking);
+      throw new UserError('NO_QUORUM', `${ids.join(', ')} cannot catch up, because ${problem}.`, hint);
+    }
+    if (deadline.isOver) {
+      const problem = `${behindIn(first).join(', ')} has not caught up with shard ${first.id}`;
+      throw new UserError(
+        'TIMEOUT',
+        `No progress for ${durationText(deadline.timeoutMs)}: ${problem}.`,
+        stalledHint(scene, nodes),
+      );
+    }
+    await sleep(POLL_MS, undefined, { signal });
+  }
+}
+
+function isWhole({ leader, reports }: ShardState, id: string, goal = Number.POSITIVE_INFINITY): boolean {
+  const report = reports.get(id);
+  return leader !== null && report?.leader === leader && !report.isRecovering && report.commitIndex >= goal;
+}
+
+function requireRunning({ nodes, record }: ShardScene, ids: readonly string[]): void {
+  const id = nodes.find((node) => hasEnded(node) && ids.includes(node.member.id))?.member.id;
+  if (id === undefined) return;
+  const hint = `To see why: conclave logs ${id}${clusterOption(record.name)}`;
+  throw new UserError('NODE_ENDED', `${id} exited before it had caught up with its shards.`, hint);
+}
