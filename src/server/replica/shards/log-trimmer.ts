@@ -11,24 +11,40 @@ import { snapshotIsBusy } from '../error-replies.js';
 import type { Host } from '../host.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 
+/** Replicas leave a node one after the other, and a new snapshot would interrupt the sending of an older one. */
+const QUIET_MS = 1000;
+/** Of the size at which the log is trimmed anyway. A smaller log is not worth the snapshots. */
+const RECLAIMED_SHARE_MIN = 1 / 16;
+
 export class LogTrimmer {
   /** `appendedBytes` of the log when the last snapshots began. */
   private sinceBytes: number;
   /** The entry of the shared log that the snapshots cover; null if the log before it is deleted. */
   private coveredIndex: LogIndex | null = null;
+  /** When the last group left whose entries may still be in the log. */
+  private droppedMs: number | null = null;
   private isBusy = false;
   private isStopped = false;
 
   constructor(
     private readonly log: SharedLog,
     private readonly groups: () => readonly RaftReplica[],
-    private readonly host: Pick<Host, 'failed' | 'log'>,
+    private readonly host: Pick<Host, 'failed' | 'log' | 'nowMs'>,
     private readonly snapshotLogBytes: number,
   ) {
     this.sinceBytes = -log.bytes;
   }
 
+  /** A group has left this node. Its entries have to go, too, even if the log never grows again. */
+  groupDropped(): void {
+    if (this.log.bytes >= RECLAIMED_SHARE_MIN * this.snapshotLogBytes) this.droppedMs = this.host.nowMs();
+  }
+
   tick(): void {
+    if (this.isReclaimDue()) {
+      this.droppedMs = null;
+      this.take(() => {});
+    }
     const grownBytes = this.log.appendedBytes - this.sinceBytes;
     if (this.isBusy || grownBytes < this.snapshotLogBytes / 2) return;
     // It grows with the data, so that large shards are not rewritten after little new log.
@@ -47,6 +63,11 @@ export class LogTrimmer {
 
   stop(): void {
     this.isStopped = true;
+  }
+
+  private isReclaimDue(): boolean {
+    if (this.isBusy || this.droppedMs === null || this.host.nowMs() - this.droppedMs < QUIET_MS) return false;
+    return this.groups().every(({ core }) => core.snapshotsSent().length === 0);
   }
 
   private async takeNow(): Promise<SnapshotReport | ErrorReply> {

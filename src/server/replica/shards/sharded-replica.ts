@@ -19,8 +19,8 @@ import { Directory, newsOf } from './routing/directory.js';
 import { ShardRoute } from './routing/shard-route.js';
 import { ShardedEngine } from './sharded-engine.js';
 import type { ShardedSettings } from './sharded-settings.js';
-import { ShardFeeds } from './waits/shard-feeds.js';
 import { becomeSoleSurvivor } from './sole-survivor.js';
+import { ShardFeeds } from './waits/shard-feeds.js';
 
 /** The simulator replaces these to plant bugs. */
 export interface ShardedRules {
@@ -59,6 +59,7 @@ export class ShardedReplica implements NodeReplica {
       host,
       open: async (shard) => this.feeds.add(await groups.openShard(shard)),
       isInUse: (shard) => this.routes[shard]?.writes.usesReplica === true,
+      dropped: () => this.trimmer.groupDropped(),
       hasLeft: rules.hasLeft ?? hasLeft,
     });
     this.directory = new Directory((news) => {

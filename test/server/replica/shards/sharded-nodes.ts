@@ -110,7 +110,10 @@ export class ShardedNodes {
       isSoleSurvivor: intact !== undefined,
       intactFolders: intact?.map((other) => `/${other}/data`) ?? [],
     };
-    const node = await ShardedReplica.open(settings, this.hostOf(id, intact ? this.withOtherDisks(disk) : disk));
+    const node = await ShardedReplica.open(
+      settings,
+      this.hostOf(id, intact ? this.withOtherDisks(disk) : disk),
+    );
     const peers = [...this.running];
     this.running.set(id, node);
     node.start();

@@ -50,13 +50,20 @@ it('begins shards without a copy empty, and moves replicas again although placem
     await nodes.settle();
   }
   await forEachShard(nodes, 'n1', (key) => `SET ${key} value`);
-  const expected = nodes.states().map(({ replicas }) => (['n1', 'n2'].includes(replicas.join()) ? 'value' : null));
+  const expected = nodes
+    .states()
+    .map(({ replicas }) => (['n1', 'n2'].includes(replicas.join()) ? 'value' : null));
   expect(new Set(expected).size).toBe(2);
   for (const id of nodes.ids) nodes.kill(id);
   await nodes.start('n1', ['n2']);
   await nodes.settle();
   await nodes.start('n5');
-  for (const change of [{ addByName: ['n5'] }, { promote: ['n5'] }, { demote: ['n1'] }, { promote: ['n1'] }]) {
+  for (const change of [
+    { addByName: ['n5'] },
+    { promote: ['n5'] },
+    { demote: ['n1'] },
+    { promote: ['n1'] },
+  ]) {
     await nodes.pass(300);
     expect(await nodes.change(change)).toBe('OK');
     await nodes.settle();

@@ -26,6 +26,8 @@ export interface HeldReplicasParts {
   open(shard: ShardId): Promise<RaftReplica>;
   /** Whether clients of this node wait for answers of its replica. */
   isInUse(shard: ShardId): boolean;
+  /** A replica was deleted. */
+  dropped(): void;
   /** `hasLeft`, unless the simulator plants a bug. */
   hasLeft(core: RaftCore, news: ShardNews): boolean;
 }
@@ -129,6 +131,7 @@ export class HeldReplicas {
     await replica.keeper.installed();
     await replica.close();
     await this.parts.log.drop(groupOf(shard));
+    this.parts.dropped();
     this.parts.host.log.info({ shard }, `shard ${shard}: has moved to other nodes; deleted its data`);
   }
 }
