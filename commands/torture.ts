@@ -14,6 +14,7 @@ Exits with code 0 if the cluster kept its promises, with 1 if it did not, and wi
   static override examples = [
     '<%= config.bin %> torture',
     '<%= config.bin %> torture --engine paxos --nodes 3 --time 5m',
+    '<%= config.bin %> torture --shards 16 --time 5m',
     '<%= config.bin %> torture --faults kill,partition --seed 42',
     '<%= config.bin %> torture --existing --cluster staging --faults none',
     '<%= config.bin %> torture --runs 100 --json',

@@ -48,6 +48,7 @@ export default class FaultChaos extends BaseCommand {
       kinds,
       nodes: backend.nodes.map(({ id }) => id),
       engine: backend.engine,
+      shards: backend.sharding?.shards,
     });
     if (steps.length === 0) {
       throw usageError(

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { ErrorReply, OK, type Reply } from '../../src/base/resp/reply.js';
 import { nodeReport } from '../../src/cluster/client/node-report.js';
 import { LOSS_FILE } from '../../src/server/wal/loss.js';
-import { wipeLastBatch } from '../server/wal/wipe-last-batch.js';
+import { wipeLastBatch } from '../../src/server/wal/wipe-last-batch.js';
 import { Cluster } from './cluster.js';
 
 const ANSWER_MS_MAX = 30_000;
@@ -32,7 +32,7 @@ test.each([
   // Faults outlast the processes.
   await cluster.command('fault', 'heal');
   const { dataFolder } = cluster.configuration('n2');
-  wipeLastBatch(join(dataFolder, 'log'), part);
+  expect(wipeLastBatch(join(dataFolder, 'log'), part)).toBe(true);
 
   await cluster.revive('n2', 'n3');
   // In parallel, since each of them waits for a majority until the request times out.

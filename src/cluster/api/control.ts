@@ -163,6 +163,8 @@ export interface Control {
    * from the others. `onProgress`: how many log entries the node and the leader have; then how many of its shards it has.
    */
   rebuild(node: string, patience: Patience, onProgress: OnRebuilding): Promise<NodeActionResult>;
+  /** A fault: damages the last write of a node that is down, if the others can restore it, and resolves once they have. */
+  damageTail(node: string, patience: Patience): Promise<void>;
   /**
    * Those of the named nodes that are down and may have lost writes. `names`: node names separated by commas,
    * or `all`.

@@ -25,6 +25,7 @@ export function attachedControl(home: Home, backend: Backend): Control {
     recover: refuse,
     checkRebuild: refuse,
     rebuild: refuse,
+    damageTail: refuse,
     losses: async () => [],
     acceptLoss: refuse,
     takeDown: refuse,

@@ -139,6 +139,11 @@ export class LocalControl implements Control {
     return rebuildNode(context, this.backend.name, node, { ...this.confirmed(patience), onProgress });
   }
 
+  async damageTail(node: string, patience: Patience): Promise<void> {
+    const [{ damageTail }, context] = await Promise.all([import('./nodes/damage-tail.js'), this.context()]);
+    await damageTail(context, this.backend.name, node, this.confirmed(patience));
+  }
+
   async losses(selector: string): Promise<readonly NodeLoss[]> {
     const { readNodeLoss } = await import('./nodes/node-loss.js');
     const record = requireClusterRecord(this.home, this.backend.name);

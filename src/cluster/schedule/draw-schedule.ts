@@ -13,10 +13,12 @@ export interface ScheduleChoices {
   readonly durationMs: number;
   /** Average time from the start of a fault to the next one. */
   readonly intervalMs: number;
-  /** Of `DRAWABLE_KINDS`. */
+  /** Of `DRAWABLE_KINDS`. One that is listed twice is drawn twice as often. */
   readonly kinds: readonly string[];
   readonly nodes: readonly string[];
   readonly engine: EngineName;
+  /** Their number, if the cluster has shards. */
+  readonly shards?: number | undefined;
 }
 
 const DRAWABLE = FAULT_KINDS.filter(({ draw }) => draw !== undefined);
@@ -53,7 +55,7 @@ const SHARE_MAX = 1.5;
 
 /** Steps in order of time, each with its duration. */
 export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[] {
-  const { durationMs, engine, intervalMs, kinds, seed } = choices;
+  const { durationMs, engine, intervalMs, kinds, seed, shards } = choices;
   if (durationMs / Math.max(intervalMs, TIME_MS) > STEPS_MAX) {
     throw usageError(
       'SCHEDULE_TOO_LONG',
@@ -64,7 +66,12 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
   let { nodes } = choices;
   const random = new Random(seed, 'schedule');
   const { hasLeader } = ENGINES[engine];
-  const target = (): string => (hasLeader && random.chance(0.5) ? 'leader' : random.pick(nodes));
+  const leader = (): string => {
+    const shard = shards === undefined ? undefined : random.integer(0, shards);
+    // The group of all nodes counts like one more shard.
+    return shard === shards ? 'leader' : `leader:${shard}`;
+  };
+  const target = (): string => (hasLeader && random.chance(0.5) ? leader() : random.pick(nodes));
   const steps: ScheduledStep[] = [];
   let atMs = drawTime(random, 0, intervalMs);
   while (kinds.length > 0) {

@@ -70,7 +70,7 @@ const EXECUTORS: Readonly<Record<ActionName, Executor | null>> = {
     return { forMs: 0 };
   },
   'power-loss': null,
-  'damaged-tail': null,
+  'damaged-tail': damageTail,
   'read-error': null,
   'clogged-link': null,
   'lost-connection': null,
@@ -128,15 +128,8 @@ function onProcesses(action: NodeAction, reversal?: NodeAction): Executor {
   };
 }
 
-/** The data goes only when the fault ends, and only if the others can restore it then. */
-async function loseDisk({
-  backend,
-  control,
-  forMs,
-  nodes,
-  patience,
-  toTheEnd,
-}: Request): Promise<Partial<BegunAction>> {
+async function loseDisk(request: Request): Promise<Partial<BegunAction>> {
+  const { backend, control, toTheEnd } = request;
   if (!backend.traits.hasSharedLog) {
     throw new UserError(
       'NOT_SUPPORTED',
@@ -144,10 +137,30 @@ async function loseDisk({
       'Use: members replace NODE',
     );
   }
+  return loseData(request, (node) => control.rebuild(node, toTheEnd, ignore));
+}
+
+async function damageTail(request: Request): Promise<Partial<BegunAction>> {
+  const { backend, control, toTheEnd } = request;
+  if (!backend.traits.hasSharedLog || !backend.traits.hasOwnData) {
+    throw new UserError(
+      'NOT_SUPPORTED',
+      `Only the log of a Raft node can be damaged, and this cluster has ${backend.engine}.`,
+      'Use: conclave sim --schedule FILE',
+    );
+  }
+  return loseData(request, (node) => control.damageTail(node, toTheEnd));
+}
+
+/** The data goes only when the fault ends, and only if the others can restore it then. */
+async function loseData(
+  { backend, control, forMs, nodes, patience, toTheEnd }: Request,
+  loseAndRecover: (node: string) => Promise<unknown>,
+): Promise<Partial<BegunAction>> {
   const node = await resolveOne(backend, nodes.join(), patience.timeoutMs);
   await control.act('kill', node, patience);
   const end = (): Promise<unknown> =>
-    control.rebuild(node, toTheEnd, ignore).finally(() => control.act('start', node, toTheEnd));
+    loseAndRecover(node).finally(() => control.act('start', node, toTheEnd));
   return { forMs: forMs ?? 0, end };
 }
 

@@ -20,13 +20,17 @@ const WRITE_MARGIN_MS = 1000;
 export const channelOf = (prefix: string): string => `${prefix}${CHANNEL}`;
 
 /** `prefix` begins the name of every key. */
-export function keyGroupsOf({ traits }: Backend, plan: TorturePlan, prefix: string): readonly KeyGroup[] {
+export function keyGroupsOf(
+  { sharding, traits }: Backend,
+  plan: TorturePlan,
+  prefix: string,
+): readonly KeyGroup[] {
   const length = Math.min(plan.keys, Math.ceil(plan.clients / CLIENTS_PER_GROUP));
   return Array.from({ length }, (_, place) => {
     const random = new Random(plan.seed, `keys ${place}`);
     const keys = Math.ceil((plan.keys - place) / length);
     return new KeyGroup({
-      prefix: `${prefix}${place + 1}`,
+      ...(sharding === null ? { prefix: `${prefix}${place + 1}` } : { prefix, tag: String(place + 1) }),
       keys,
       workload: plan.workload,
       channel: channelOf(prefix),

@@ -20,15 +20,17 @@ export function formatFault(fault: FaultPeriod, run: TortureRun): string {
   const words = fault.text.split(/[ ,]/);
   if (fault.nodes.some((node) => words.includes(node))) return fault.text;
   const isEveryNode = fault.nodes.length >= run.nodes.length;
-  const nodes = isEveryNode && words.includes('leader') ? leadersAt(fault.fromMs, run) : fault.nodes;
+  const selector = words.find((word) => /^leader(:\d+)?$/.test(word));
+  const nodes = isEveryNode && selector !== undefined ? leadersAt(selector, fault.fromMs, run) : fault.nodes;
   return nodes.length === 0 || nodes.length >= run.nodes.length
     ? fault.text
     : `${fault.text} (${nodes.join(',\u00a0')})`;
 }
 
 /** A partition concerns all nodes, but its text may name the leader. */
-function leadersAt(atMs: number, { leaders }: TortureRun): readonly string[] {
+function leadersAt(selector: string, atMs: number, { leaders }: TortureRun): readonly string[] {
   return leaders
+    .filter(({ shard }) => selector === (shard === undefined ? 'leader' : `leader:${shard}`))
     .filter(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs)
     .map(({ leader }) => leader);
 }

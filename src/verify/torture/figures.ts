@@ -1,6 +1,8 @@
 /** The figures of a run, for its summary. */
+import { shardIds } from '../../contracts/shards/slots.js';
 import type { LeaderPeriod, Outcome, TortureRun } from './run.js';
 
+/** With shards: the elections of all groups, and the gaps of the shard that had the worst. */
 export interface Leadership {
   /** How often a node became leader. */
   readonly elections: number;
@@ -30,14 +32,15 @@ export interface RunFigures {
   readonly coordination: CoordinationFigures | null;
 }
 
-export function figuresOf({ coordination, endedMs, faults, leaders, operations }: TortureRun): RunFigures {
+export function figuresOf(run: TortureRun): RunFigures {
+  const { coordination, faults, leaders, operations } = run;
   const outcomes = { acknowledged: 0, refused: 0, unknown: 0 };
   for (const { outcome } of operations) outcomes[outcome] += 1;
   return {
     operations: operations.length,
     outcomes,
     faults: faults.length,
-    leadership: leaders.length === 0 ? null : leadershipOf(leaders, endedMs),
+    leadership: leaders.length === 0 ? null : leadershipOf(run),
     coordination: coordination.length === 0 ? null : coordinationOf(coordination),
   };
 }
@@ -53,13 +56,23 @@ function coordinationOf(records: TortureRun['coordination']): CoordinationFigure
   };
 }
 
-function leadershipOf(leaders: readonly LeaderPeriod[], endedMs: number): Leadership {
-  const begins = [...leaders.map(({ fromMs }) => fromMs), endedMs];
-  const ends = [0, ...leaders.map(({ untilMs }) => untilMs)];
-  const gaps = begins.map((beginMs, place) => Math.max(0, beginMs - (ends[place] ?? 0)));
+function leadershipOf({ endedMs, leaders, sharding }: TortureRun): Leadership {
+  const groups = sharding === undefined ? [undefined] : shardIds(sharding.shards);
+  const gaps = groups.map((group) =>
+    gapsBetween(
+      leaders.filter(({ shard }) => shard === group),
+      endedMs,
+    ),
+  );
   return {
     elections: leaders.filter(({ fromMs }) => fromMs > 0).length,
-    longestGapMs: Math.max(...gaps),
-    gapsMs: gaps.reduce((total, gap) => total + gap, 0),
+    longestGapMs: Math.max(...gaps.flat()),
+    gapsMs: Math.max(...gaps.map((ofGroup) => ofGroup.reduce((total, gap) => total + gap, 0))),
   };
+}
+
+function gapsBetween(leaders: readonly LeaderPeriod[], endedMs: number): readonly number[] {
+  const begins = [...leaders.map(({ fromMs }) => fromMs), endedMs];
+  const ends = [0, ...leaders.map(({ untilMs }) => untilMs)];
+  return begins.map((beginMs, place) => Math.max(0, beginMs - (ends[place] ?? 0)));
 }

@@ -1,11 +1,14 @@
 /** What a torture run does. The same plan gives the same commands and faults, but not the same timing. */
 
 import type { EngineName } from '../../contracts/report/engines.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { WorkloadName } from '../workload/workload.js';
 
 export interface TorturePlan {
   readonly engine: EngineName;
   readonly nodes: number;
+  /** Of a temporary cluster. */
+  readonly sharding?: Sharding | undefined;
   readonly durationMs: number;
   readonly clients: number;
   /** Operations of all clients per second. */

@@ -1,7 +1,9 @@
 /** What a torture run did and saw: all that its verdict and its report are made from. */
 
+import { formatCount } from '../../base/text/count.js';
 import type { FaultPeriod } from '../../cluster/schedule/schedule.js';
 import type { EngineName } from '../../contracts/report/engines.js';
+import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { Violation } from '../check/verdict.js';
 import type { Outcome, RunOperation } from '../workload/operation-log.js';
@@ -11,13 +13,15 @@ export type { Outcome, RunOperation };
 
 /** A time during which one node led. Gaps between them are times without a leader. */
 export interface LeaderPeriod {
+  /** Left out for the group of all nodes, which is the only one in a cluster without shards. */
+  readonly shard?: ShardId | undefined;
   readonly leader: string;
   readonly term: number;
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
-export type Leader = Pick<LeaderPeriod, 'leader' | 'term'>;
+export type Leader = Pick<LeaderPeriod, 'leader' | 'shard' | 'term'>;
 
 /** Something that a correct cluster never does. */
 export type Finding =
@@ -39,12 +43,19 @@ export type Finding =
   /** The cluster did not serve again after all faults had ended. */
   | { readonly type: 'no recovery'; readonly message: string }
   /** In one term. */
-  | { readonly type: 'two leaders'; readonly term: number; readonly message: string }
+  | {
+      readonly type: 'two leaders';
+      readonly shard?: ShardId | undefined;
+      readonly term: number;
+      readonly message: string;
+    }
   | { readonly type: 'node lost'; readonly node: string; readonly message: string };
 
 export interface TortureRun {
   readonly engine: EngineName;
   readonly nodes: readonly string[];
+  /** Left out without shards. */
+  readonly sharding?: Pick<Sharding, 'replicas' | 'shards'> | undefined;
   readonly seed: number;
   /** Milliseconds since the epoch. */
   readonly startedAt: number;
@@ -55,7 +66,7 @@ export interface TortureRun {
   /** What the clients of locks and watchers did and saw. */
   readonly coordination: readonly CoordinationRecord[];
   readonly faults: readonly FaultPeriod[];
-  /** Empty for an engine without leaders. */
+  /** In the order of their start. Empty for an engine without leaders. */
   readonly leaders: readonly LeaderPeriod[];
   /** `Unknown`: a check reached its limits, or the run was interrupted before the final reads. */
   readonly verdict: 'Ok' | 'Illegal' | 'Unknown';
@@ -66,12 +77,18 @@ export interface TortureRun {
 
 /** A run that has not been judged. */
 export interface RecordedRun extends Omit<TortureRun, 'leaders' | 'verdict' | 'reason' | 'findings'> {
-  /** The leader when the run began. */
-  readonly firstLeader: Leader | null;
+  /** The leader of each group when the run began. */
+  readonly firstLeaders: readonly Leader[];
   /** All events since then, without samples. */
   readonly events: readonly ClusterEvent[];
   /** What was found by looking at the nodes, and by subscribers. */
   readonly observed: readonly Finding[];
   /** Why the run has no complete history; null if it has one. */
   readonly incomplete: string | null;
+}
+
+/** To follow the number of nodes: `, 16 shards of 3 replicas`, or nothing. */
+export function shardingText({ sharding }: TortureRun): string {
+  if (sharding === undefined) return '';
+  return `, ${formatCount(sharding.shards, 'shard')} of ${formatCount(sharding.replicas, 'replica')}`;
 }

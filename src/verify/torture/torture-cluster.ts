@@ -18,6 +18,7 @@ import { historyOf, OperationLog } from '../workload/operation-log.js';
 import { channelOf, clientsOf, keyGroupsOf } from './clients.js';
 import { FaultLog } from './cluster/fault-log.js';
 import { readFinally } from './cluster/final-reads.js';
+import { leadersOf } from './cluster/leader-periods.js';
 import { LostNodes } from './cluster/lost-nodes.js';
 import { endFaults, type MissingNode, recover } from './cluster/recover.js';
 import { CoordinationLoad } from './coordination/coordination-load.js';
@@ -133,9 +134,8 @@ class Torture {
 
   private async recordAll(): Promise<RecordedRun> {
     const { backend, folder, isShared, plan, signal } = this.request;
-    const { leader, term } = await backend.describe(ANSWER_MS_MAX);
-    const firstLeader = leader === null || term === null ? null : { leader, term };
-    await this.saveBeginning(firstLeader);
+    const firstLeaders = leadersOf(await backend.describe(ANSWER_MS_MAX));
+    await this.saveBeginning(firstLeaders);
     const background = [this.guard(this.load.start()), this.guard(this.observe())];
     if (plan.workload === 'all') background.push(this.guard(this.coordination.run(this.ending.signal)));
     if (plan.workload === 'all' && backend.traits.hasSharedLog)
@@ -150,11 +150,11 @@ class Torture {
     // A temporary cluster has no older lines than those about its start.
     const since = isShared ? { sinceMs: this.startedAt } : {};
     await folder.writeLogs(await backend.watch.readLogs(null, since));
-    return this.recorded(firstLeader);
+    return this.recorded(firstLeaders);
   }
 
   /** What remains if this process is killed. */
-  private async saveBeginning(firstLeader: Leader | null): Promise<void> {
+  private async saveBeginning(firstLeaders: readonly Leader[]): Promise<void> {
     const { backend, folder, plan } = this.request;
     const reason = 'The run was killed before its end.';
     await folder.writeResult({
@@ -164,11 +164,12 @@ class Torture {
       findings: [],
       engine: backend.engine,
       nodes: backend.nodes.map(({ id }) => id),
+      sharding: backend.sharding ?? undefined,
       seed: plan.seed,
       startedAt: this.startedAt,
       healedMs: null,
       endedMs: null,
-      leaders: firstLeader === null ? [] : [{ ...firstLeader, fromMs: 0, untilMs: 0 }],
+      leaders: firstLeaders.map((leader) => ({ ...leader, fromMs: 0, untilMs: 0 })),
     });
   }
 
@@ -269,13 +270,14 @@ class Torture {
     this.request.folder.add(EVENTS_FILE, event);
   }
 
-  private recorded(firstLeader: Leader | null): RecordedRun {
+  private recorded(firstLeaders: readonly Leader[]): RecordedRun {
     const { backend, plan } = this.request;
     const endedMs = this.nowMs();
     const faults = this.faults.periods.toSorted((one, other) => one.fromMs - other.fromMs);
     return {
       engine: backend.engine,
       nodes: this.firstMembers,
+      sharding: backend.sharding ?? undefined,
       seed: plan.seed,
       startedAt: this.startedAt,
       healedMs: this.healedMs ?? endedMs,
@@ -283,7 +285,7 @@ class Torture {
       operations: this.log.operations,
       coordination: this.coordinated,
       faults,
-      firstLeader,
+      firstLeaders,
       events: this.events,
       observed: [...this.observed, ...this.lost.judge(faults), ...this.wrongMessages()],
       incomplete: this.incomplete,

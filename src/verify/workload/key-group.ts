@@ -23,12 +23,16 @@ const SEVERAL_KEYS: Weights = [
 ];
 
 const OPERATIONS_MAX = 1000;
+/** Each set of keys is in one shard, so they change sooner, to reach all shards. */
+const TAGGED_OPERATIONS_MAX = 250;
 /** The share of the sets of keys that have only strings, in a workload of all types. */
 const STRINGS_CHANCE = 0.25;
 
 export interface KeyGroupOptions {
   /** Begins the names of its keys. */
   readonly prefix: string;
+  /** For a cluster with shards: begins a hash tag after the prefix, so that each set of keys has a slot of its own. */
+  readonly tag?: string;
   /** In addition, there are counters. */
   readonly keys: number;
   readonly workload: WorkloadName;
@@ -54,7 +58,8 @@ export class KeyGroup {
   }
 
   next(isRead: boolean): Request {
-    if (this.operations >= OPERATIONS_MAX) this.renew();
+    const operationsMax = this.options.tag === undefined ? OPERATIONS_MAX : TAGGED_OPERATIONS_MAX;
+    if (this.operations >= operationsMax) this.renew();
     this.operations += 1;
     const command = isRead ? this.source.nextRead() : this.source.next();
     const { generation } = this;
@@ -73,10 +78,11 @@ export class KeyGroup {
   }
 
   private createSource(): OperationSource {
-    const { channel, keys, prefix, random, traits, workload } = this.options;
+    const { channel, keys, prefix, random, tag, traits, workload } = this.options;
     const weights = traits.hasTransactions ? [...ONE_KEY, ...SEVERAL_KEYS] : ONE_KEY;
     const isOfStrings = workload === 'strings' || random.chance(STRINGS_CHANCE);
     const mix = isOfStrings ? { keys, weights } : withApplications({ keys, weights }, traits, random);
-    return new OperationSource(mix, random, `${prefix}.${this.generation}:`, channel);
+    const name = tag === undefined ? `.${this.generation}` : `{${tag}.${this.generation}}`;
+    return new OperationSource(mix, random, `${prefix}${name}:`, channel);
   }
 }

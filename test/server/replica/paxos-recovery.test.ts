@@ -12,8 +12,8 @@ import { DamagedLogError, LostWritesError } from '../../../src/server/wal/errors
 import { nodeFileSystem } from '../../../src/server/wal/files/node-file-system.js';
 import { SEGMENT_HEADER_BYTES, segmentSequence } from '../../../src/server/wal/log/segment-header.js';
 import { LOSS_FILE, noteLoss } from '../../../src/server/wal/loss.js';
+import { wipeLastBatch } from '../../../src/server/wal/wipe-last-batch.js';
 import { eventually } from '../../eventually.js';
-import { wipeLastBatch } from '../wal/wipe-last-batch.js';
 import { PaxosCluster, TUNING } from './paxos-cluster.js';
 
 const ALL = ['n1', 'n2', 'n3'];
@@ -29,7 +29,7 @@ async function withLoss(holder = 'n1'): Promise<void> {
   expect(await cluster.ask(holder, 'SET', 'k', 'gold')).toBe(OK);
   await eventually(() => expect(valueAt('n2', 'k')).not.toBeNull());
   await cluster.stop(holder, 'n2');
-  wipeLastBatch(join(cluster.folder, 'n2', 'log'), 0.5);
+  expect(wipeLastBatch(join(cluster.folder, 'n2', 'log'), 0.5)).toBe(true);
 }
 
 function engineOf(id: string): PaxosEngine {
@@ -131,7 +131,7 @@ describe('a node does not start', () => {
     await cluster.start('n1');
     expect(await cluster.ask('n1', 'SET', 'k', 'gold')).toBe(OK);
     await cluster.stop('n1');
-    wipeLastBatch(join(cluster.folder, 'n1', 'log'), 0);
+    expect(wipeLastBatch(join(cluster.folder, 'n1', 'log'), 0)).toBe(true);
     await expect(cluster.start('n1')).rejects.toThrow(LostWritesError);
     // The next start fails too.
     await expect(cluster.start('n1')).rejects.toThrow(/Acknowledged writes may be lost: .* is damaged/);

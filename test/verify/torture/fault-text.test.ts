@@ -3,7 +3,10 @@ import { expect, it } from 'vitest';
 import { faultsAround, formatFault } from '../../../src/verify/torture/fault-text.js';
 import { sampleRun } from './timeline/sample-run.js';
 
-const leaders = [{ leader: 'n2', term: 1, fromMs: 0, untilMs: 2000 }];
+const leaders = [
+  { leader: 'n2', term: 1, fromMs: 0, untilMs: 2000 },
+  { shard: 3, leader: 'n1', term: 1, fromMs: 0, untilMs: 2000 },
+];
 const run = { ...sampleRun({ durationMs: 2000 }), nodes: ['n1', 'n2', 'n3'], leaders };
 
 it.each([
@@ -12,6 +15,7 @@ it.each([
   ['partition n1,n2', ['n1', 'n2'], 'partition n1,n2'],
   ['kill n1', ['n1'], 'kill n1'],
   ['partition leader', ['n1', 'n2', 'n3'], 'partition leader (n2)'],
+  ['partition leader:3', ['n1', 'n2', 'n3'], 'partition leader:3 (n1)'],
   ['delay 5ms', ['n1', 'n2', 'n3'], 'delay 5ms'],
 ])('%s at %j is described as "%s"', (text, nodes, expected) => {
   expect(formatFault({ text, nodes, fromMs: 0, untilMs: 1 }, run)).toBe(expected);

@@ -128,7 +128,7 @@ function stillRunning(record: ClusterRecord, id: string): UserError {
 }
 
 /** Nodes that have just started may still be electing a leader, so it waits for that. */
-async function requireQuorumOfOthers(
+export async function requireQuorumOfOthers(
   home: Home,
   record: ClusterRecord,
   id: string,
@@ -223,7 +223,7 @@ function exitedEarly(record: ClusterRecord, id: string): UserError {
   );
 }
 
-async function awaitRecovery(
+export async function awaitRecovery(
   home: Home,
   record: ClusterRecord,
   id: string,

@@ -59,7 +59,11 @@ export const ACTION_KINDS: readonly FaultKind<Action>[] = [
   members,
   onNodes('transfer', 'Transfer leadership to a node.', { isInstant: true }),
   onNodes('power-loss', 'Cut the power. Unsynced data is kept, lost or torn.'),
-  onNodes('damaged-tail', 'Kill a node and damage the last batch of its log.'),
+  onNodes('damaged-tail', 'Kill a node and damage the last batch of its log.', {
+    process: 'ends',
+    isDestructive: true,
+    draw,
+  }),
   onNodes('read-error', 'Make disk reads fail.'),
   onNodes('clogged-link', 'Hold back the messages of nodes, and deliver them later.'),
   onNodes('lost-connection', 'Break the connections to peers, which reconnect.', { isInstant: true }),

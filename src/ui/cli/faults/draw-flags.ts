@@ -10,7 +10,7 @@ export const seedFlag = wholeFlag(0)({
 });
 
 export const kindsFlag = custom<readonly string[]>({ parse: reading(parseDrawnKinds) })({
-  description: `Kinds of faults, separated by commas (default: all): ${DRAWABLE_KINDS.join(', ')}. lost-disk and members are drawn only if named.`,
+  description: `Kinds of faults, separated by commas (default: all): ${DRAWABLE_KINDS.join(', ')}. lost-disk, members and damaged-tail are drawn only if named.`,
   helpValue: 'KINDS',
 });
 

@@ -109,7 +109,8 @@ function drawnSchedules(flags: ChaosFlags, engine: EngineName): Schedules {
     // After the highest seed comes 0.
     const seed = Number(BigInt.asUintN(53, BigInt(first) + BigInt(run)));
     return {
-      plan: async ({ nodes }) => drawSchedule({ ...choices, seed, nodes: nodes.map(({ id }) => id) }),
+      plan: async ({ nodes, sharding }) =>
+        drawSchedule({ ...choices, seed, nodes: nodes.map(({ id }) => id), shards: sharding?.shards }),
       drawnBy: `--chaos --seed ${seed}${others}`,
     };
   };

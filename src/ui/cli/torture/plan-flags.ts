@@ -6,10 +6,12 @@ import { usageError } from '../../../base/errors/user-error.js';
 import { alternatives } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import { NODES_MAX } from '../../../cluster/api/clusters.js';
+import { type ShardingChoice, shardingOf } from '../../../cluster/api/sharding.js';
 import { DRAWABLE_KINDS, DRAWN_KINDS, parseDrawnKinds } from '../../../cluster/schedule/draw-schedule.js';
 import { ENGINE_NAMES, ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { TorturePlan } from '../../../verify/torture/plan.js';
 import { WORKLOAD_NAMES, type WorkloadName } from '../../../verify/workload/workload.js';
+import { shardFlags } from '../clusters/shard-flags.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 
 const NODES_MIN = 3;
@@ -24,6 +26,8 @@ const OPERATIONS_MAX = 1_000_000;
 /** Large enough that drawn seeds rarely repeat, short enough to read out loud. */
 const DRAWN_SEEDS_END = 1_000_000;
 const NO_FAULTS = 'none';
+/** With shards, these are drawn more often: they make replicas move and recover. */
+const OF_REPLICAS = ['members', 'members', 'members', 'members', 'lost-disk', 'damaged-tail'];
 
 export const tortureFlags = {
   engine: option({
@@ -39,6 +43,8 @@ export const tortureFlags = {
     description: `Number of nodes, ${NODES_MIN} to ${NODES_MAX} (default: ${NODES}).`,
     helpValue: 'COUNT',
   }),
+  shards: shardFlags.shards,
+  replicas: shardFlags.replicas,
   time: durationFlag({
     char: 't',
     default: 60_000,
@@ -81,7 +87,7 @@ export const tortureFlags = {
     char: 'f',
     default: async () => DRAWN_KINDS,
     defaultHelp: async () => 'all',
-    description: `Kinds of faults, separated by commas, or ${NO_FAULTS}. Kinds: ${DRAWABLE_KINDS.join(', ')}. With --existing or etcd, lost-disk and members are drawn only if named.`,
+    description: `Kinds of faults, separated by commas, or ${NO_FAULTS}. Kinds: ${DRAWABLE_KINDS.join(', ')}. With --existing or etcd, lost-disk and members are drawn only if named; so is damaged-tail, except with --shards.`,
     helpValue: 'LIST',
   }),
   schedule: fileFlag({
@@ -104,7 +110,7 @@ export const tortureFlags = {
   existing: boolean({
     description:
       'Use the running cluster that --cluster names. Only keys that begin with "torture:" are changed.',
-    exclusive: ['engine', 'nodes'],
+    exclusive: ['engine', 'nodes', 'shards', 'replicas'],
   }),
   output: fileFlag({
     char: 'o',
@@ -113,7 +119,7 @@ export const tortureFlags = {
   }),
 };
 
-export interface TortureFlags {
+export interface TortureFlags extends ShardingChoice {
   readonly engine?: EngineName | undefined;
   readonly nodes?: number | undefined;
   /** In milliseconds. */
@@ -130,7 +136,9 @@ export interface TortureFlags {
 /** `schedule`: see `TorturePlan`. Throws a usage error if the flags contradict each other. */
 export function planOf(flags: TortureFlags, schedule: string | null): TorturePlan {
   const { clients, engine = 'raft', keys, nodes = NODES, rate, time, workload } = flags;
-  const faults = flags.faults === DRAWN_KINDS && !flags.existing ? allKinds(engine) : flags.faults;
+  const sharding = shardingOf(flags, { engine, nodes });
+  const usual = sharding === undefined ? allKinds(engine) : [...DRAWABLE_KINDS, ...OF_REPLICAS];
+  const faults = flags.faults === DRAWN_KINDS && !flags.existing ? usual : flags.faults;
   if (time < TIME_MS_MIN) {
     throw usageError('BAD_DURATION', `--time ${time}ms is less than a second.`, 'For example: --time 60s');
   }
@@ -146,6 +154,7 @@ export function planOf(flags: TortureFlags, schedule: string | null): TorturePla
   return {
     engine,
     nodes,
+    sharding,
     durationMs: time,
     clients,
     ratePerSecond: rate,
@@ -161,8 +170,10 @@ function parseFaults(text: string): readonly string[] {
   return text.trim().toLowerCase() === NO_FAULTS ? [] : parseDrawnKinds(text);
 }
 
-/** A temporary cluster may also lose members and, if its engine can rebuild a node, disks. */
+/** A temporary cluster may also lose members and, if its engine can rebuild a node, disks. What a seed draws depends on this list. */
 function allKinds(engine: EngineName): readonly string[] {
   const { hasOwnData, hasSharedLog } = ENGINES[engine];
-  return hasOwnData ? DRAWABLE_KINDS.filter((kind) => hasSharedLog || kind !== 'lost-disk') : DRAWN_KINDS;
+  return hasOwnData
+    ? DRAWABLE_KINDS.filter((kind) => kind !== 'damaged-tail' && (hasSharedLog || kind !== 'lost-disk'))
+    : DRAWN_KINDS;
 }

@@ -12,7 +12,16 @@ interface FindingJson {
 export interface RunJson
   extends Pick<
     TortureRun,
-    'verdict' | 'reason' | 'engine' | 'nodes' | 'seed' | 'startedAt' | 'healedMs' | 'endedMs' | 'leaders'
+    | 'verdict'
+    | 'reason'
+    | 'engine'
+    | 'nodes'
+    | 'sharding'
+    | 'seed'
+    | 'startedAt'
+    | 'healedMs'
+    | 'endedMs'
+    | 'leaders'
   > {
   readonly findings: readonly FindingJson[];
   readonly figures: unknown;
@@ -26,6 +35,7 @@ export function runToJson(run: TortureRun): RunJson {
     findings: findings.map(findingToJson),
     engine,
     nodes,
+    sharding: run.sharding,
     seed,
     startedAt,
     healedMs,

@@ -4,7 +4,7 @@ import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { type CoordinationFigures, figuresOf } from '../../../verify/torture/figures.js';
-import type { TortureRun } from '../../../verify/torture/run.js';
+import { shardingText, type TortureRun } from '../../../verify/torture/run.js';
 import type { TortureProgress } from '../../../verify/torture/torture-cluster.js';
 import { formatFindings } from './finding-text.js';
 
@@ -34,7 +34,7 @@ function formatFigures(run: TortureRun): string {
   const { coordination, faults, leadership, operations, outcomes } = figuresOf(run);
   const { acknowledged, refused, unknown } = outcomes;
   const lines = [
-    `${run.nodes.length} nodes with ${run.engine}, seed ${run.seed}, ${durationText(run.endedMs)}`,
+    `${run.nodes.length} nodes with ${run.engine}${shardingText(run)}, seed ${run.seed}, ${durationText(run.endedMs)}`,
     `${formatCount(operations, 'operation')}: ${formatNumber(acknowledged)} acknowledged, ${formatNumber(refused)} refused, ${formatNumber(unknown)} of unknown outcome`,
     ...(coordination === null ? [] : coordinationLines(coordination)),
     formatCount(faults, 'fault') +
@@ -42,7 +42,7 @@ function formatFigures(run: TortureRun): string {
     ...(leadership === null || leadership.gapsMs === 0
       ? []
       : [
-          `${durationText(leadership.gapsMs)} without a leader, ${durationText(leadership.longestGapMs)} at most at a time`,
+          `${durationText(leadership.gapsMs)} without a leader${run.sharding === undefined ? '' : ' in the worst shard'}, ${durationText(leadership.longestGapMs)} at most at a time`,
         ]),
   ];
   return lines.map((line) => `${line}\n`).join('');

@@ -75,8 +75,8 @@ function record(request: TortureRequest, signal: AbortSignal): Promise<Recording
   if (existing !== null) return withKeysOf(existing, (prefix) => recordOn(existing, prefix, request, signal));
   return clusters.withEphemeral('torture', async (start) => {
     progress.update('Starting the cluster …');
-    const { engine, nodes } = plan;
-    const backend = await start({ engine, nodes, tempo: 'normal', wait: true }, signal);
+    const { engine, nodes, sharding } = plan;
+    const backend = await start({ engine, nodes, sharding, tempo: 'normal', wait: true }, signal);
     return recordOn(backend, '', request, signal);
   });
 }
@@ -111,6 +111,14 @@ async function scheduleOf(
 ): Promise<readonly ScheduledStep[]> {
   if (schedule !== null) return parseSchedule(schedule, backend);
   const nodes = backend.nodes.map(({ id }) => id);
-  const { engine } = backend;
-  return drawSchedule({ seed, durationMs, intervalMs: FAULT_INTERVAL_MS, kinds: faults, nodes, engine });
+  const { engine, sharding } = backend;
+  return drawSchedule({
+    seed,
+    durationMs,
+    intervalMs: FAULT_INTERVAL_MS,
+    kinds: faults,
+    nodes,
+    engine,
+    shards: sharding?.shards,
+  });
 }

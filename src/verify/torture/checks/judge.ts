@@ -24,7 +24,7 @@ export async function judge(
   limits: JudgeLimits,
   onProgress: (progress: CheckProgress) => void,
 ): Promise<TortureRun> {
-  const { events, firstLeader, incomplete, observed, ...run } = recorded;
+  const { events, firstLeaders, incomplete, observed, ...run } = recorded;
   const { coordination, faults, operations } = run;
   const startedMs = performance.now();
   const elapsedMs = (): number => performance.now() - startedMs;
@@ -38,7 +38,7 @@ export async function judge(
     ...findSharedTerms(events),
     ...observed,
   ];
-  const judged = { ...run, leaders: leaderPeriods(firstLeader, events, faults, run), findings };
+  const judged = { ...run, leaders: leaderPeriods(firstLeaders, events, faults, run), findings };
   const reason = incomplete ?? (result.verdict === 'Unknown' ? REASONS[result.exceeded] : null);
   if (findings.length > 0) return { ...judged, verdict: 'Illegal', reason: null };
   return { ...judged, verdict: reason === null ? 'Ok' : 'Unknown', reason };

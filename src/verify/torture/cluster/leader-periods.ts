@@ -1,7 +1,9 @@
 /** Determines who led when, from the events of the nodes and the faults. */
 
+import type { ClusterStatus } from '../../../cluster/api/status.js';
 import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
-import type { ClusterEvent } from '../../../contracts/trace/events.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
+import { type ClusterEvent, concernsShard } from '../../../contracts/trace/events.js';
 import type { Leader, LeaderPeriod } from '../run.js';
 import { stopsNodes } from './stopping-faults.js';
 
@@ -11,8 +13,35 @@ interface RunTime {
   readonly endedMs: number;
 }
 
-/** `first`: the leader when the run began. `events`: all since then, in order of time. */
+/** Of the group of all nodes, and of each shard. */
+export function leadersOf(status: ClusterStatus): readonly Leader[] {
+  const shards = status.sharding === undefined ? [] : status.shards;
+  return [{ ...status, id: undefined }, ...shards].flatMap(({ id, leader, term }) =>
+    leader === null || term === null ? [] : [{ shard: id, leader, term }],
+  );
+}
+
+/** `first`: the leaders when the run began. `events`: all since then, in order of time. */
 export function leaderPeriods(
+  first: readonly Leader[],
+  events: readonly ClusterEvent[],
+  faults: readonly FaultPeriod[],
+  time: RunTime,
+): readonly LeaderPeriod[] {
+  const groups = new Set([...first, ...events].map(({ shard }) => shard));
+  return [...groups]
+    .flatMap((shard) => {
+      const own = events.filter((event) => isOfGroup(event, shard));
+      return periodsOfGroup(first.find((leader) => leader.shard === shard) ?? null, own, faults, time);
+    })
+    .sort((one, other) => one.fromMs - other.fromMs);
+}
+
+function isOfGroup(event: ClusterEvent, shard: ShardId | undefined): boolean {
+  return shard === undefined ? event.shard === undefined : concernsShard(event, shard);
+}
+
+function periodsOfGroup(
   first: Leader | null,
   events: readonly ClusterEvent[],
   faults: readonly FaultPeriod[],
@@ -26,7 +55,8 @@ export function leaderPeriods(
     const isNew = event.type === 'roleChanged' && event.to === 'leader' && event.term > (current?.term ?? 0);
     const isOver = isNew || (event.node === current?.leader && endsLeadership(event));
     if (isOver && current !== null) periods.push({ ...current, untilMs: atMs });
-    if (isOver) current = isNew ? { leader: event.node, term: event.term, fromMs: atMs } : null;
+    if (isOver)
+      current = isNew ? { shard: event.shard, leader: event.node, term: event.term, fromMs: atMs } : null;
   }
   if (current !== null) periods.push({ ...current, untilMs: endedMs });
   return periods

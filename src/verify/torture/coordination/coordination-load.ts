@@ -1,14 +1,17 @@
 /** The clients of locks and, where the engine has watch, watchers and the writers of what they watch. */
 import { setMaxListeners } from 'node:events';
 import { Random } from '../../../base/random/random.js';
+import { shardOfKey } from '../../../contracts/shards/slots.js';
 import { isOperatingError, RoamingClient } from '../../workload/clients/roaming-client.js';
 import { LockClient } from './lock-client.js';
 import { COUNTERS, MARK } from './records.js';
 import { pause, RETRY_MS, type Scene } from './scene.js';
-import { Watcher } from './watcher.js';
+import { type Counters, Watcher } from './watcher.js';
 
 const LOCKS = 2;
 const CLIENTS_PER_LOCK = 3;
+const WATCHED_SHARDS_MAX = 3;
+/** These two are for each set of counters. */
 const WATCHERS = 3;
 const WRITERS = 2;
 /** Of each writer: more than it can have unanswered at one node. */
@@ -18,17 +21,19 @@ const CATCH_UP_MS_MAX = 30_000;
 const LOOK_MS = 20;
 
 export class CoordinationLoad {
-  private readonly watchedPrefix: string;
+  private readonly counters: readonly Counters[];
   private readonly watchers: readonly Watcher[];
   private readonly stopping = new AbortController();
-  /** The highest value of the counters that a writer was told. */
-  private acknowledged = 0;
+  /** The highest value of each set of counters that a writer was told. */
+  private readonly acknowledged = new Map<Counters, number>();
 
   constructor(private readonly scene: Scene) {
-    this.watchedPrefix = `${scene.prefix}watched:`;
-    this.watchers = Array.from(
-      { length: scene.backend.traits.hasSharedLog ? WATCHERS : 0 },
-      (_, place) => new Watcher(scene, `w${place + 1}`, this.watchedPrefix, place > 0),
+    this.counters = scene.backend.traits.hasSharedLog ? countersOf(scene) : [];
+    this.watchers = this.counters.flatMap((counters, set) =>
+      Array.from(
+        { length: WATCHERS },
+        (_, place) => new Watcher(scene, `w${set * WATCHERS + place + 1}`, counters, place > 0),
+      ),
     );
   }
 
@@ -42,8 +47,8 @@ export class CoordinationLoad {
       const lock = `${scene.prefix}lock:${(place % LOCKS) + 1}`;
       return new LockClient(scene, `h${place + 1}`, lock, stopping.signal).run();
     });
-    const writers = Array.from({ length: watchers.length === 0 ? 0 : WRITERS }, (_, place) =>
-      this.count(place),
+    const writers = this.counters.flatMap((counters, set) =>
+      Array.from({ length: WRITERS }, (_, place) => this.count(counters, set * WRITERS + place)),
     );
     return Promise.all([...holders, ...writers, ...watchers.map((watcher) => watcher.run(ending))]);
   }
@@ -55,31 +60,36 @@ export class CoordinationLoad {
 
   /** Waits for the watchers of a cluster that has recovered, and records how far they should be. */
   async catchUp(signal: AbortSignal): Promise<void> {
-    const { acknowledged: count, scene, watchers } = this;
+    const { scene, watchers } = this;
+    const acknowledged = new Map(this.acknowledged);
+    const goalOf = ({ counters }: Watcher): number => acknowledged.get(counters) ?? 0;
     const endMs = scene.nowMs() + CATCH_UP_MS_MAX;
     // Nodes of an earlier release serve no watcher at all.
     if (watchers.every(({ hasBegun }) => !hasBegun)) return;
-    while (watchers.some((watcher) => watcher.count < count) && scene.nowMs() < endMs) {
+    while (watchers.some((watcher) => watcher.count < goalOf(watcher)) && scene.nowMs() < endMs) {
       await pause(LOOK_MS, signal);
       signal.throwIfAborted();
     }
-    for (const { watch } of watchers) scene.record({ type: 'watch end', watch, atMs: scene.nowMs(), count });
+    for (const watcher of watchers)
+      scene.record({ type: 'watch end', ...watcher.present, count: goalOf(watcher) });
   }
 
-  private async count(place: number): Promise<void> {
+  private async count(counters: Counters, place: number): Promise<void> {
     const { backend, seed } = this.scene;
+    const { acknowledged } = this;
     const { signal } = this.stopping;
     const random = new Random(seed, `watched writer ${place}`);
     const client = new RoamingClient(backend, { node: place, answerMsMax: backend.patienceMs });
-    const increments = COUNTERS.map((counter) => ['INCR', `${this.watchedPrefix}${counter}`]);
+    const increments = COUNTERS.map((counter) => ['INCR', `${counters.prefix}${counter}`]);
     try {
       for (let number = 0; !signal.aborted; number += 1) {
-        const mark = `${this.watchedPrefix}${MARK}${place}:${number % MARKS}`;
+        const mark = `${counters.prefix}${MARK}${place}:${number % MARKS}`;
         const commands = [...increments, ['SET', mark, String(number)]];
         try {
           await client.connect();
           const { response } = await client.send({ kind: 'transaction', commands });
-          if (Array.isArray(response)) this.acknowledged = Math.max(this.acknowledged, Number(response[0]));
+          if (Array.isArray(response))
+            acknowledged.set(counters, Math.max(acknowledged.get(counters) ?? 0, Number(response[0])));
         } catch (error) {
           if (!isOperatingError(error)) throw error;
           await pause(RETRY_MS, signal);
@@ -90,4 +100,17 @@ export class CoordinationLoad {
       client.close();
     }
   }
+}
+
+/** One set, or with shards one in each of a few shards, which the seed chooses. */
+function countersOf({ backend: { sharding }, prefix: runPrefix, seed }: Scene): readonly Counters[] {
+  const commonPrefix = `${runPrefix}watched:`;
+  if (sharding === null) return [{ prefix: commonPrefix, commonPrefix }];
+  const byShard = new Map<number, Counters>();
+  for (let tag = 0; byShard.size < Math.min(WATCHED_SHARDS_MAX, sharding.shards); tag += 1) {
+    const prefix = `${commonPrefix}{${seed}.${tag}}:`;
+    const shard = shardOfKey(prefix, sharding.shards);
+    byShard.set(shard, { prefix, commonPrefix, shard });
+  }
+  return [...byShard.values()];
 }

@@ -4,8 +4,8 @@ import { COUNTERS, type CoordinationRecord, type SeenRevision, timeText } from '
 
 export function judgeWatches(records: readonly CoordinationRecord[]): readonly Finding[] {
   const newest = new Map<string, SeenRevision>();
-  /** By count, the first watch that saw it as a change. */
-  const first = new Map<number, SeenRevision>();
+  /** By shard and count, the first watch that saw it as a change. */
+  const first = new Map<string, SeenRevision>();
   const findings = new Map<string, Finding>();
   for (const record of records) {
     if ((record.type !== 'revision' && record.type !== 'watch end') || findings.has(record.watch)) continue;
@@ -42,11 +42,12 @@ function findWrongStep(last: SeenRevision | undefined, seen: SeenRevision): stri
   return found === expected ? null : `revision ${revision} has ${found} instead of ${expected}`;
 }
 
-function findDisagreement(first: Map<number, SeenRevision>, seen: SeenRevision): string | null {
+function findDisagreement(first: Map<string, SeenRevision>, seen: SeenRevision): string | null {
   if (seen.isInitial) return null;
   const count = countOf(seen);
-  const other = first.get(count) ?? seen;
-  first.set(count, other);
+  const write = `${seen.shard} ${count}`;
+  const other = first.get(write) ?? seen;
+  first.set(write, other);
   return other.revision === seen.revision
     ? null
     : `write ${count} has revision ${seen.revision}, but revision ${other.revision} for watch ${other.watch}`;

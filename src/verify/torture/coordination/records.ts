@@ -26,8 +26,8 @@ const FENCED_WRITE = v.object({
   replaced: v.nullable(v.string()),
 });
 
-/** A watch begins with the initial keys, and lasts through all connections until it gets COMPACTED. */
-const OF_WATCH = { watch: v.string(), atMs: v.number() };
+/** A watch begins with the initial keys, and lasts through all connections until it gets COMPACTED. It is about one shard. */
+const OF_WATCH = { watch: v.string(), shard: v.optional(v.number()), atMs: v.number() };
 
 /** All changes of one revision. Each write adds 1 to all counters and sets a mark, in one transaction. */
 const REVISION = v.object({

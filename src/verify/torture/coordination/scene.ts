@@ -10,7 +10,7 @@ export const RETRY_MS = 200;
 const ANSWER_MS_MAX = 3000;
 
 export interface Scene {
-  readonly backend: Pick<Backend, 'keys' | 'nodes' | 'patienceMs' | 'traits'>;
+  readonly backend: Pick<Backend, 'keys' | 'nodes' | 'patienceMs' | 'sharding' | 'traits'>;
   /** Begins the name of every key and lock. */
   readonly prefix: string;
   readonly seed: number;

@@ -1,12 +1,23 @@
 /** Watches the counters and records every revision. After COMPACTED it begins a new watch, as an application would. */
 import { Random } from '../../../base/random/random.js';
 import type { ChangesRequest, KeyChange } from '../../../cluster/api/changes.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import { isOperatingError } from '../../workload/clients/roaming-client.js';
-import { MARK } from './records.js';
+import { MARK, type SeenRevision } from './records.js';
 import { openKeys, pause, RETRY_MS, type Scene, someNodes } from './scene.js';
 
 const STAY_MS_MAX = 6000;
 const ABSENCE_MS_MAX = 2000;
+
+/** Counters that rise together, and the marks of their writes. */
+export interface Counters {
+  /** Begins their names. */
+  readonly prefix: string;
+  /** Begins the names of the counters of all shards. */
+  readonly commonPrefix: string;
+  /** Left out without shards. */
+  readonly shard?: ShardId;
+}
 
 export class Watcher {
   /** The value that it saw last. */
@@ -22,15 +33,15 @@ export class Watcher {
   constructor(
     private readonly scene: Scene,
     private readonly name: string,
-    private readonly prefix: string,
+    readonly counters: Counters,
     private readonly roams: boolean,
   ) {
     this.random = new Random(scene.seed, `watcher ${name}`);
   }
 
-  /** The name of the present watch. */
-  get watch(): string {
-    return `${this.name}.${this.watches}`;
+  /** What every record says about the present watch. */
+  get present(): Pick<SeenRevision, 'atMs' | 'shard' | 'watch'> {
+    return { watch: `${this.name}.${this.watches}`, shard: this.counters.shard, atMs: this.scene.nowMs() };
   }
 
   /** Until `signal` is aborted. Rejects only for a bug. */
@@ -42,7 +53,7 @@ export class Watcher {
       } catch (error) {
         if (!isOperatingError(error)) throw error;
         if (error.code === 'COMPACTED') {
-          scene.record({ type: 'compacted', watch: this.watch, atMs: scene.nowMs() });
+          scene.record({ type: 'compacted', ...this.present });
           this.watches += 1;
           this.revision = null;
           this.count = 0;
@@ -53,12 +64,14 @@ export class Watcher {
   }
 
   private async follow(signal: AbortSignal): Promise<void> {
-    const { prefix, random, roams, scene } = this;
+    const { random, roams, scene } = this;
+    const { commonPrefix, prefix } = this.counters;
     const keys = await openKeys(scene, roams ? someNodes(scene, random) : null);
     const leaving = roams ? setTimeout(() => keys.close(), random.between(0, STAY_MS_MAX)) : undefined;
     const request: ChangesRequest = {
       ...(this.revision === null ? { initial: true } : { from: this.revision + 1 }),
-      prefix,
+      // One that stays watches all shards at once, as long as it does not have to name a revision.
+      prefix: roams || this.revision !== null ? prefix : commonPrefix,
       signal,
       onState: () => {
         this.hasBegun = true;
@@ -67,6 +80,7 @@ export class Watcher {
     let changes: KeyChange[] = [];
     try {
       for await (const change of keys.watchChanges(request)) {
+        if (change.key?.startsWith(prefix) === false) continue;
         changes.push(change);
         if (!change.last) continue;
         this.record(change, changes);
@@ -79,14 +93,14 @@ export class Watcher {
   }
 
   private record({ initial, revision }: KeyChange, all: readonly KeyChange[]): void {
-    const { prefix, scene } = this;
+    const { scene } = this;
+    const { prefix } = this.counters;
     this.revision = revision;
     const changes = all.filter(({ key }) => key?.startsWith(`${prefix}${MARK}`) !== true);
     this.count = Number(changes.at(-1)?.value);
     scene.record({
       type: 'revision',
-      watch: this.watch,
-      atMs: scene.nowMs(),
+      ...this.present,
       revision,
       isInitial: initial === true,
       writes: all.length - changes.length,

@@ -13,6 +13,7 @@ import { readUserFile } from '../../../base/input/user-file.js';
 import { REQUEST_BYTES_MAX } from '../../../base/resp/limits.js';
 import { toText } from '../../../base/text/binary-text.js';
 import { ENGINE_NAMES } from '../../../contracts/report/engines.js';
+import { SHARDS_MAX } from '../../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { HistoryError } from '../../check/history.js';
@@ -32,12 +33,20 @@ const period = { fromMs: v.number(), untilMs: v.number() };
 const RESULT = fields({
   engine: v.picklist(ENGINE_NAMES),
   nodes: v.array(v.string()),
+  sharding: v.optional(
+    v.looseObject({
+      shards: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(SHARDS_MAX)),
+      replicas: v.number(),
+    }),
+  ),
   seed: v.number(),
   startedAt: v.number(),
   incomplete: v.nullable(v.string()),
   healedMs: v.nullable(v.number()),
   endedMs: v.nullable(v.number()),
-  leaders: v.array(v.object({ leader: v.string(), term: v.number(), ...period })),
+  leaders: v.array(
+    v.object({ shard: v.optional(v.number()), leader: v.string(), term: v.number(), ...period }),
+  ),
   findings: v.array(v.looseObject({ type: v.string() })),
 });
 const FAULT = fields({ text: v.string(), nodes: v.array(v.string()), ...period });
@@ -50,7 +59,7 @@ const EVENT = v.pipe(
 /** Throws a usage error if `path` is not the folder of a run. */
 export async function readRun(path: string): Promise<RecordedRun> {
   const result = readResult(path);
-  const { engine, incomplete, nodes, seed, startedAt } = result;
+  const { engine, incomplete, nodes, seed, sharding, startedAt } = result;
   const coordinationFile = join(path, COORDINATION_FILE);
   const [history, faults, events, coordination] = await Promise.all([
     readHistory(join(path, HISTORY_FILE)),
@@ -62,6 +71,7 @@ export async function readRun(path: string): Promise<RecordedRun> {
   return {
     engine,
     nodes,
+    sharding,
     seed,
     startedAt,
     incomplete,
@@ -70,7 +80,7 @@ export async function readRun(path: string): Promise<RecordedRun> {
     operations: history.operations,
     coordination,
     faults: faults.toSorted((one, other) => one.fromMs - other.fromMs),
-    firstLeader: result.leaders.find(({ fromMs }) => fromMs === 0) ?? null,
+    firstLeaders: result.leaders.filter(({ fromMs }) => fromMs === 0),
     events,
     observed: result.findings.filter((finding): finding is Finding => OBSERVED.includes(finding.type)),
   };

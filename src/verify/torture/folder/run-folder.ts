@@ -22,7 +22,10 @@ type LineFile = typeof HISTORY_FILE | typeof FAULTS_FILE | typeof EVENTS_FILE | 
 
 /** The content of `result.json`, or at least this. */
 export interface SavedResult
-  extends Pick<TortureRun, 'verdict' | 'reason' | 'engine' | 'nodes' | 'seed' | 'startedAt' | 'leaders'>,
+  extends Pick<
+      TortureRun,
+      'verdict' | 'reason' | 'engine' | 'nodes' | 'sharding' | 'seed' | 'startedAt' | 'leaders'
+    >,
     Pick<RecordedRun, 'incomplete'> {
   readonly findings: ReadonlyArray<{ readonly type: Finding['type'] }>;
   /** Null: the run has not come this far. */

@@ -33,7 +33,7 @@ export function incidentTitle(finding: Finding, last: LastOperation | null): str
     case 'no recovery':
       return 'The cluster did not recover after the last fault';
     case 'two leaders':
-      return `Term ${finding.term} had two leaders`;
+      return `Term ${finding.term}${finding.shard === undefined ? '' : ` of shard ${finding.shard}`} had two leaders`;
     case 'node lost':
       return `Node ${finding.node} was lost`;
   }

@@ -6,7 +6,8 @@ import { lengthText, momentText } from './time-text.js';
 
 const ROWS_MAX = 1000;
 
-export function periodLists({ faults, leaders }: TortureRun): readonly Html[] {
+export function periodLists({ faults, leaders, sharding }: TortureRun): readonly Html[] {
+  const ifSharded = (cell: string): readonly string[] => (sharding === undefined ? [] : [cell]);
   return [
     listOf(
       'Faults',
@@ -15,8 +16,11 @@ export function periodLists({ faults, leaders }: TortureRun): readonly Html[] {
     ),
     listOf(
       'Leaders',
-      ['Leader', 'Term'],
-      leaders.map((period) => ({ ...period, cells: [period.leader, String(period.term)] })),
+      [...ifSharded('Shard'), 'Leader', 'Term'],
+      leaders.map((period) => ({
+        ...period,
+        cells: [...ifSharded(String(period.shard ?? 'all nodes')), period.leader, String(period.term)],
+      })),
     ),
   ];
 }

@@ -7,7 +7,7 @@ import { roundToThousandth } from '../../../base/text/figures.js';
 import { formatReply } from '../../../base/text/reply-text.js';
 import { clipped, formatCommand } from '../../check/operation-text.js';
 import { formatFault } from '../fault-text.js';
-import type { RunOperation, TortureRun } from '../run.js';
+import type { LeaderPeriod, RunOperation, TortureRun } from '../run.js';
 import { byInterest } from './by-interest.js';
 import { embeddedJson } from './embedded.js';
 import type { Incident } from './incidents.js';
@@ -41,9 +41,7 @@ export function pictureOf(run: TortureRun, incidents: readonly Incident[]): Pict
     sliceMs: slices.lengthMs,
     slices: slices.summarize(run.operations),
     faults: run.faults.slice(0, PERIODS_MAX).map((fault) => period(formatFault(fault, run), fault)),
-    leaders: run.leaders
-      .slice(0, PERIODS_MAX)
-      .map(({ leader, term, ...times }) => period(`${leader}, term\u00a0${term}`, times)),
+    leaders: run.leaders.slice(0, PERIODS_MAX).map((leader) => leaderPeriod(leader, run)),
     incidents: incidents.map(({ atMs, fromMs, untilMs, contradicting, missed, related }) => ({
       atMs,
       fromMs,
@@ -112,6 +110,13 @@ function remaindersOf(
     ...([Math.floor(cell / slices.count), cell % slices.count] as const),
     ...counts,
   ]);
+}
+
+/** With shards, the first row is that of the group of all nodes, and each shard has one below. */
+function leaderPeriod({ leader, shard, term, ...times }: LeaderPeriod, { sharding }: TortureRun): Period {
+  if (sharding === undefined) return period(`${leader}, term\u00a0${term}`, times);
+  const group = shard === undefined ? 'all\u00a0nodes' : `shard\u00a0${shard}`;
+  return { ...period(`${leader}, ${group}, term\u00a0${term}`, times), row: (shard ?? -1) + 1 };
 }
 
 function period(text: string, { fromMs, untilMs }: Omit<Period, 'text'>): Period {

@@ -36,6 +36,8 @@ export interface Period {
   readonly text: string;
   readonly fromMs: number;
   readonly untilMs: number;
+  /** Left out if any row will do. */
+  readonly row?: number;
 }
 
 /** Where a cluster broke a promise. */

@@ -3,7 +3,7 @@
 import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import { figuresOf, type Leadership } from '../figures.js';
-import type { TortureRun } from '../run.js';
+import { shardingText, type TortureRun } from '../run.js';
 import { type Html, html } from './html.js';
 import { OUTCOMES } from './picture.js';
 import { latencyOf } from './slices.js';
@@ -16,9 +16,10 @@ export function verdictOf({ findings, verdict }: TortureRun): string {
   return verdict === 'Unknown' ? 'No verdict' : `${formatCount(findings.length, 'violation')} found`;
 }
 
-export function describeCluster({ engine, nodes, seed }: TortureRun): string {
+export function describeCluster(run: TortureRun): string {
+  const { engine, nodes, seed } = run;
   const name = `${engine[0]?.toUpperCase()}${engine.slice(1)}`;
-  return `${name}, ${formatCount(nodes.length, 'node')}, seed ${seed}`;
+  return `${name}, ${formatCount(nodes.length, 'node')}${shardingText(run)}, seed ${seed}`;
 }
 
 export function verdictSection(run: TortureRun): Html {

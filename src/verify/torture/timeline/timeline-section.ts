@@ -24,7 +24,7 @@ ${incidentButton(picture)}
 <div id="cursor" hidden></div>
 ${track('axis', html``)}
 ${run.faults.length === 0 ? [] : track('faults', html`<h3>Faults</h3>`)}
-${run.leaders.length === 0 ? [] : track('leaders', html`<h3>Leader</h3>`)}
+${run.leaders.length === 0 ? [] : track('leaders', html`<h3>${run.sharding === undefined ? 'Leader' : 'Leaders of all nodes and of each shard'}</h3>`)}
 ${track('throughput', html`<h3>Operations per second</h3>`)}
 ${track('latency', html`<h3>Latency</h3>${legend({ median: 'median', high: '99 %', max: 'maximum' })}`)}
 ${track('clients', html`<h3>Clients</h3>${legend({ acknowledged: 'acknowledged', refused: 'refused', unknown: 'unknown outcome', ...incidentMeanings(picture) })}`)}

@@ -27,3 +27,19 @@ it('accepts a leader that is reported twice, and one that another node replaces'
   ];
   expect(findSharedTerms(events)).toEqual([]);
 });
+
+it('each shard has terms of its own', () => {
+  const won = (node: string, shard: number): ClusterEvent => ({
+    ...roleChanged(node, 1, 'candidate', 'leader'),
+    shard,
+  });
+  const events = [roleChanged('n1', 1, 'candidate', 'leader'), won('n2', 0), won('n3', 1), won('n1', 1)];
+  expect(findSharedTerms(events)).toEqual([
+    {
+      type: 'two leaders',
+      shard: 1,
+      term: 1,
+      message: 'n1 and n3 both won the election of term 1 in shard 1.',
+    },
+  ]);
+});

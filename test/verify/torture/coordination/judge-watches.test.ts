@@ -37,6 +37,12 @@ test('a revision may hold several writes, if it has the changes of all', () => {
   expect(judgeWatches([seen(1), seen(3, { writes: 2 })])).toHaveLength(1);
 });
 
+test('only the watches of the same shard have to agree on revisions', () => {
+  const other = (shard: number): SeenRevision => seen(1, { watch: 'w4.1', shard, revision: 9 });
+  expect(judgeWatches([seen(1, { shard: 0 }), other(1)])).toEqual([]);
+  expect(judgeWatches([seen(1, { shard: 0 }), other(0)])).toHaveLength(1);
+});
+
 test.each<[string, CoordinationRecord[]]>([
   ['revision 30 has a=3 b=3 instead of a=2 b=2', [seen(1), seen(3), seen(5)]],
   ['revision 20 has a=2 b=2 instead of a=1 b=1', [seen(2)]],

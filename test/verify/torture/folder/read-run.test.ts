@@ -69,7 +69,7 @@ it('reads what was written', async () => {
     ...{ engine: 'raft', nodes: ['n1', 'n2', 'n3'], seed: 7, startedAt: 1000, healedMs: 7, endedMs: 7 },
     operations: [...log.operations, { ...open, outcome: 'unknown', response: null }],
     ...{ faults: [FAULT], events: [EVENT], observed: [], coordination: [], incomplete: RESULT.incomplete },
-    firstLeader: RESULT.leaders[0],
+    firstLeaders: [RESULT.leaders[0]],
   });
 });
 

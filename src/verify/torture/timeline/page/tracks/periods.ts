@@ -21,7 +21,7 @@ export class Periods implements Track {
     readonly name: 'faults' | 'leaders',
     private readonly periods: readonly Period[],
     private readonly colour: keyof Colours,
-    /** With a single row, labels stay within their boxes, so that a gap looks like one. */
+    /** For periods without a row of their own. With a single row, labels stay within their boxes, so that a gap looks like one. */
     private readonly rowsMax: number,
   ) {}
 

@@ -13,13 +13,14 @@ export interface Slot {
 }
 
 /**
- * Each period gets the first row in which it touches neither a period nor a label. Without a free row, it gets the one that
+ * Unless it has its own, each period gets the first row in which it touches neither a period nor a label. Without a free row, it gets the one that
  * is free soonest, and the label before it is shortened. Depends on the zoom, but not on what is visible, so that labels
  * stay in their rows while the chart moves.
  */
 export function arrange(periods: readonly Period[], rowCount: number, pixelsPerMs: number): readonly Slot[] {
   const ends = Array.from({ length: rowCount }, () => Number.NEGATIVE_INFINITY);
-  const rows = periods.map(({ fromMs, text, untilMs }) => {
+  const rows = periods.map(({ fromMs, row: ownRow, text, untilMs }) => {
+    if (ownRow !== undefined) return ownRow;
     const start = fromMs * pixelsPerMs;
     const free = ends.findIndex((end) => end + GAP_PX <= start);
     const row = free === -1 ? ends.indexOf(Math.min(...ends)) : free;
@@ -31,7 +32,7 @@ export function arrange(periods: readonly Period[], rowCount: number, pixelsPerM
     .map((row, place) => ({ row, start: (periods[place]?.fromMs ?? 0) * pixelsPerMs }))
     .reverse()
     .map(({ row, start }) => {
-      const endPx = (next[row] ?? 0) - GAP_PX;
+      const endPx = (next[row] ?? Number.POSITIVE_INFINITY) - GAP_PX;
       next[row] = start;
       return { row, endPx };
     })

@@ -1,0 +1,28 @@
+/** What the flags of `conclave torture` plan. */
+import { expect, it } from 'vitest';
+import { DRAWN_KINDS, drawSchedule } from '../../../../src/cluster/schedule/draw-schedule.js';
+import { planOf, type TortureFlags } from '../../../../src/ui/cli/torture/plan-flags.js';
+
+const FLAGS: TortureFlags = {
+  time: 60_000,
+  clients: 10,
+  rate: 500,
+  keys: 8,
+  workload: 'all',
+  faults: DRAWN_KINDS,
+};
+
+it('only runs with shards tear logs unasked, so the seeds of other runs keep their faults', () => {
+  expect(planOf({ ...FLAGS, shards: 4 }, null).faults).toContain('damaged-tail');
+  expect(planOf(FLAGS, null).faults).not.toContain('damaged-tail');
+});
+
+it.each(['paxos', 'etcd'] as const)('%s refuses shards', (engine) => {
+  expect(() => planOf({ ...FLAGS, engine, shards: 4 }, null)).toThrow('Only a Raft cluster can have shards');
+});
+
+it('drawn faults strike the leader of every shard, and that of all nodes', () => {
+  const choices = { seed: 1, durationMs: 100_000, intervalMs: 1000, kinds: ['kill'], nodes: ['n1'] };
+  const targets = drawSchedule({ ...choices, engine: 'raft', shards: 2 }).map(({ words }) => words[1]);
+  expect(new Set(targets)).toEqual(new Set(['n1', 'leader', 'leader:0', 'leader:1']));
+});
