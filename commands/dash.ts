@@ -11,6 +11,8 @@ export default class Dash extends BaseCommand {
   static override description =
     `Shows the leader, the log of every node, the network between them, locks, and events as they happen. Keys kill, pause, start and stop nodes, and split the network; press ? for the full list. The cluster keeps running when you quit.
 
+A cluster with shards opens on a grid of shards by nodes; Enter opens a shard.
+
 In a pipe, prints one event per line; with --json, as JSON.`;
   static override examples = [
     '<%= config.bin %> dash',

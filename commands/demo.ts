@@ -1,9 +1,12 @@
 /** `conclave demo`. */
+
 import { constants } from 'node:os';
 import { boolean, option } from '@oclif/core/flags';
 import { TEMPOS } from '../src/cluster/api/settings.js';
+import { shardingOf } from '../src/cluster/api/sharding.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
+import { shardFlags } from '../src/ui/cli/clusters/shard-flags.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
 import type { DemoPlan } from '../src/ui/cli/demo/run-demo.js';
 import type { CommandLine } from '../src/ui/dashboard/command-line.js';
@@ -16,10 +19,13 @@ export default class Demo extends BaseCommand {
   static override description =
     `On a terminal, opens the dashboard on a temporary three-node cluster, with a guided tour: elect a leader, write, kill the leader, fail over and catch up. The tour follows what really happens; q quits.
 
+With --shards, the tour has five nodes: look up a key, kill its leader while other shards serve, and add a node.
+
 In a pipe or with --text, prints the same story with real events and measured times. The cluster is deleted afterwards.`;
   static override examples = [
     '<%= config.bin %> demo',
     '<%= config.bin %> demo --engine paxos',
+    '<%= config.bin %> demo --shards 8',
     '<%= config.bin %> demo --readonly',
     '<%= config.bin %> demo --text',
     '<%= config.bin %> demo --json',
@@ -31,6 +37,7 @@ In a pipe or with --text, prints the same story with real events and measured ti
     engine: engineFlag(
       'Consensus engine: raft and etcd have to elect a new leader; paxos has no leader to lose.',
     ),
+    shards: shardFlags.shards,
     tempo: option({
       options: TEMPOS,
       description:
@@ -48,24 +55,25 @@ In a pipe or with --text, prints the same story with real events and measured ti
     const { flags } = await this.parse(Demo);
     const { isTerminal } = await import('../src/ui/dashboard/plain/print-dashboard.js');
     const engine = flags.engine ?? this.clusters.settings.value('engine');
-    const { tempo } = flags;
+    const { shards, tempo } = flags;
+    const sharding = shardingOf({ shards }, { engine });
     if (!this.jsonEnabled() && !flags.text && isTerminal(process)) {
       await this.context.interruptible((signal) =>
-        this.guide({ engine, tempo: tempo ?? 'slow' }, flags.readonly, signal),
+        this.guide({ engine, sharding, tempo: tempo ?? 'slow' }, flags.readonly, signal),
       );
       return undefined;
     }
-    return this.printStory({ engine, tempo: tempo ?? 'normal' });
+    return this.printStory({ engine, sharding, tempo: tempo ?? 'normal' });
   }
 
   private async guide(plan: DemoPlan, isReadonly: boolean, signal: AbortSignal): Promise<void> {
-    const [{ NODES }, { openTour }] = await Promise.all([
+    const [{ nodesFor }, { openTour }] = await Promise.all([
       import('../src/ui/cli/demo/steps.js'),
       import('../src/ui/dashboard/tour/open-tour.js'),
     ]);
     const { clusters } = this;
     const endedBy = await clusters.withEphemeral('demo', async (start) => {
-      const backend = await start({ ...plan, nodes: NODES, wait: false }, signal);
+      const backend = await start({ ...plan, nodes: nodesFor(plan.sharding), wait: false }, signal);
       const commandLine = isReadonly ? null : await this.openSession(backend.name);
       return openTour({ clusters, backend, commandLine, timeoutMs: TIMEOUT_MS, signal });
     });

@@ -47,6 +47,8 @@ export interface Membership {
   /** Distinguishes two clusters of the same name; left out where there is only one, as in a replay. */
   readonly identity?: string;
   readonly engine: EngineName;
+  /** The number of shards; left out if the cluster has none. */
+  readonly shards?: number | undefined;
   readonly nodes: readonly { readonly id: string; readonly port: number | null }[];
 }
 

@@ -37,11 +37,11 @@ export function shardOfKey(key: BinaryString, shards: number): ShardId {
   return shardOfSlot(keySlot(key), shards);
 }
 
-/** Some key that belongs to the shard; always the same one. */
-export function keyInShard(shard: ShardId, shards: number): BinaryString {
-  let number = 0;
-  while (shardOfKey(String(number), shards) !== shard) number += 1;
-  return String(number);
+/** Some key that belongs to the shard: the first of `prefix` and a number, counting up from `from`. */
+export function keyInShard(shard: ShardId, shards: number, prefix = '', from = 0): BinaryString {
+  let number = from;
+  while (shardOfKey(`${prefix}${number}`, shards) !== shard) number += 1;
+  return `${prefix}${number}`;
 }
 
 export function slotsOf(shard: ShardId, shards: number): SlotRange {

@@ -1,4 +1,5 @@
 /** The source of a dashboard's data: a live cluster or a replay. The views do not depend on which. */
+import type { ShardId } from '../../contracts/shards/slots.js';
 import type { Coordination } from './model/coordination.js';
 import type { Inspection, Membership, Observation, RegisterInspection } from './model/observation.js';
 
@@ -14,6 +15,8 @@ export interface DashboardSource {
   readonly inspect: ((node: string) => Promise<Inspection>) | null;
   /** Fetches some Paxos registers, that of `key` first unless `key` is empty. Null if the source has none. */
   readonly inspectRegisters: ((key: string) => Promise<readonly RegisterInspection[]>) | null;
+  /** A source for the replicas of one shard. Left out if there are only the reports of whole nodes. */
+  ofShard?(shard: ShardId): DashboardSource;
   /** Left out if the source knows no locks and changes. */
   readonly coordination?: CoordinationFeed;
 }

@@ -1,4 +1,5 @@
 /** The live view of `status --watch`: the header and nodes of the dashboard, but not full screen. */
+
 import { Box, render, useApp, useInput } from 'ink';
 import { type ReactElement, useSyncExternalStore } from 'react';
 import { Interruption } from '../../base/system/interruption.js';
@@ -8,6 +9,7 @@ import { Lines } from './view/lines.js';
 import { bannerLines } from './view/panels/banner-lines.js';
 import { headerLine } from './view/panels/header-lines.js';
 import { nodeLines } from './view/panels/node-lines.js';
+import { gridLines } from './view/shards/grid-lines.js';
 import { ThemeContext, themeFor, useTheme } from './view/theme.js';
 import { useSuspension } from './view/use-suspension.js';
 import { useTerminalSize } from './view/use-terminal-size.js';
@@ -35,18 +37,21 @@ export async function watchLive(source: DashboardSource): Promise<number> {
   }
 }
 
+/** The header, the warning and the last line; at full height, Ink would clear the terminal. */
+const OTHER_ROWS = 4;
+
 interface StatusWatchProps {
   readonly store: DashboardStore;
   /** Called on Ctrl-C, before the view closes. */
   readonly onInterrupt?: () => void;
 }
 
-/** One frame: header, warning, one row per node, and how to quit. */
+/** One frame: header, warning, one row per node or shard, and how to quit. */
 export function StatusWatch({ store, onInterrupt }: StatusWatchProps): ReactElement {
   const { exit } = useApp();
   const isAway = useSuspension();
   const theme = useTheme();
-  const { columns } = useTerminalSize();
+  const { columns, rows } = useTerminalSize();
   const state = useSyncExternalStore(store.subscribe, store.current);
   useInput((input, key) => {
     const isInterrupt = key.ctrl && input === 'c';
@@ -58,7 +63,12 @@ export function StatusWatch({ store, onInterrupt }: StatusWatchProps): ReactElem
   const lines = [
     headerLine(state, theme, columns),
     ...bannerLines(state, [], theme, columns),
-    ...nodeLines(state, { selected: '', group: null }, theme, columns),
+    ...(state.shards === null
+      ? nodeLines(state, { selected: '', group: null }, theme, columns)
+      : gridLines(state, { selected: '', shard: null }, theme, {
+          width: columns,
+          height: rows - OTHER_ROWS,
+        })),
     [{ text: 'q quit', dim: true }],
   ];
   return (

@@ -1,4 +1,5 @@
 /** Holds the state to show, and notifies the view of changes at a limited rate. */
+import type { ShardId } from '../../contracts/shards/slots.js';
 import { type ClusterState, emptyState } from './model/cluster-state.js';
 import { hasSlowTimer } from './model/election-timer.js';
 import { History, type Past } from './model/history.js';
@@ -17,6 +18,7 @@ const GATHER_MS = 10;
 export class DashboardStore extends Observable {
   private newest: ClusterState;
   private shown: ClusterState;
+  private opened: { readonly source: DashboardSource; readonly stop: () => void } | null = null;
   private notifiedMs = Number.NEGATIVE_INFINITY;
   private timer: NodeJS.Timeout | undefined;
 
@@ -34,6 +36,7 @@ export class DashboardStore extends Observable {
     const stop = this.source.start(this.observe);
     return () => {
       clearTimeout(this.timer);
+      this.stopShard();
       stop();
     };
   }
@@ -42,12 +45,41 @@ export class DashboardStore extends Observable {
     const isMinor = isMinorMessage(this.newest, observation);
     this.newest = observe(this.newest, observation);
     this.past.add(this.newest);
+    // Another cluster may have taken the name.
+    if (this.newest.opened === null) this.stopShard();
     if (isMinor) return;
     this.timer ??= setTimeout(
       this.notify,
       Math.max(GATHER_MS, this.notifiedMs + FRAME_MS - performance.now()),
     );
   };
+
+  /** Observes the replicas of a shard in addition to the cluster; null: no longer. Shown at once, since keys depend on it. */
+  openShard(shard: ShardId | null): void {
+    this.stopShard();
+    const source = shard === null ? undefined : this.source.ofShard?.(shard);
+    this.observe({ type: 'opened', timeMs: this.source.nowMs(), shard });
+    if (source !== undefined) {
+      let isOpen = true;
+      const stop = source.start((observation) => {
+        if (isOpen) this.observe({ type: 'ofShard', observation });
+      });
+      this.opened = {
+        source,
+        stop: () => {
+          isOpen = false;
+          stop();
+        },
+      };
+    }
+    clearTimeout(this.timer);
+    this.notify();
+  }
+
+  /** The source of the opened shard, or else that of the cluster. */
+  get focusedSource(): DashboardSource {
+    return this.opened?.source ?? this.source;
+  }
 
   /** Adds an action that is about to start to the timeline. */
   logAttempt(text: string): void {
@@ -66,6 +98,11 @@ export class DashboardStore extends Observable {
 
   readonly current = (): ClusterState => this.shown;
 
+  private stopShard(): void {
+    this.opened?.stop();
+    this.opened = null;
+  }
+
   private readonly notify = (): void => {
     this.timer = undefined;
     this.shown = this.newest;
@@ -75,6 +112,8 @@ export class DashboardStore extends Observable {
 }
 
 /** Heartbeats of a fast cluster come all the time. They appear with the next frame, but are not worth one of their own. */
-function isMinorMessage({ nodes, traffic }: ClusterState, observation: Observation): boolean {
+function isMinorMessage({ nodes, opened, traffic }: ClusterState, observation: Observation): boolean {
+  if (observation.type === 'ofShard')
+    return opened === null || isMinorMessage(opened, observation.observation);
   return observation.type === 'message' && isRepetition(traffic, observation) && !nodes.some(hasSlowTimer);
 }

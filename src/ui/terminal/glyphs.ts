@@ -22,6 +22,10 @@ export interface Glyphs {
   readonly absent: string;
   readonly compacted: string;
   readonly overwritten: string;
+  /** A replica that moves to a node, one that moves away, and one without a vote until it has recovered. */
+  readonly arriving: string;
+  readonly leaving: string;
+  readonly recovering: string;
   /** A key on the ring. */
   readonly key: string;
   readonly pointer: string;
@@ -61,6 +65,9 @@ export const UNICODE: Glyphs = {
   absent: '·',
   compacted: '▒',
   overwritten: '╳',
+  arriving: '↓',
+  leaving: '↑',
+  recovering: 'r',
   key: '◆',
   pointer: '▲',
   ellipsis: '…',
@@ -95,6 +102,9 @@ export const ASCII: Glyphs = {
   absent: '.',
   compacted: '%',
   overwritten: '!',
+  arriving: 'v',
+  leaving: '<',
+  recovering: 'r',
   key: '@',
   pointer: '^',
   ellipsis: '...',

@@ -15,6 +15,9 @@ import { membership, NOON_MS } from './cluster.js';
 class HandFedSource implements DashboardSource {
   feed: (observation: Observation) => void = () => undefined;
   coordination?: CoordinationFeed;
+  /** The source of the shard that was opened last. */
+  opened: HandFedSource | null = null;
+  isStopped = false;
 
   constructor(
     readonly membership: Membership,
@@ -24,7 +27,14 @@ class HandFedSource implements DashboardSource {
 
   start(observe: (observation: Observation) => void): () => void {
     this.feed = observe;
-    return () => undefined;
+    return () => {
+      this.isStopped = true;
+    };
+  }
+
+  ofShard(): DashboardSource {
+    this.opened = new HandFedSource(this.membership, null, []);
+    return this.opened;
   }
 
   nowMs(): number {
@@ -40,6 +50,10 @@ class HandFedSource implements DashboardSource {
   readonly inspect = async (): Promise<Inspection> => this.inspection ?? { entries: [], lines: [] };
 }
 
+function placeOf(shard: number | undefined): string {
+  return shard === undefined ? '' : ` in shard ${shard}`;
+}
+
 class NotedActions implements DashboardActions {
   readonly ownsProcesses = true;
   readonly asked: string[] = [];
@@ -48,8 +62,8 @@ class NotedActions implements DashboardActions {
   /** Adding a node takes until this resolves. */
   catchingUp: Promise<void> = Promise.resolve();
 
-  async perform(action: NodeAction, node: string): Promise<string> {
-    this.asked.push(`${action} ${node}`);
+  async perform(action: NodeAction, node: string, shard?: number): Promise<string> {
+    this.asked.push(`${action} ${node}${placeOf(shard)}`);
     if (this.failure !== null) throw this.failure;
     return `${action} of ${node} done`;
   }
@@ -71,8 +85,8 @@ class NotedActions implements DashboardActions {
     return 'n4 added';
   }
 
-  async write(node: string): Promise<string> {
-    this.asked.push(`write ${node}`);
+  async write(node: string, shard?: number): Promise<string> {
+    this.asked.push(`write ${node}${placeOf(shard)}`);
     return 'wrote a key';
   }
 
@@ -111,6 +125,7 @@ class EchoingCommands implements CommandLine {
 interface DeskOptions {
   readonly nodes?: number;
   readonly engine?: Membership['engine'];
+  readonly shards?: number;
   readonly canAct?: boolean;
   readonly inspection?: Inspection;
   readonly registers?: readonly RegisterInspection[];
@@ -127,7 +142,7 @@ export class Desk {
   hasLeft = false;
 
   constructor(options: DeskOptions = {}) {
-    const members = membership(options.nodes, options.engine);
+    const members = { ...membership(options.nodes, options.engine), shards: options.shards };
     this.source = new HandFedSource(members, options.inspection ?? null, options.registers ?? []);
     const { replay = null } = options;
     const past = replay === null ? new History() : new Recording(replay.fromMs, replay.toMs);

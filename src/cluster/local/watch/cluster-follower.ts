@@ -103,11 +103,12 @@ export class ClusterFollower implements Observing {
     }
   }
 
-  private membershipOf({ engine, members, name }: ClusterRecord): Membership {
+  private membershipOf({ engine, members, name, sharding }: ClusterRecord): Membership {
     return {
       cluster: name,
       identity: this.identity,
       engine,
+      shards: sharding?.shards,
       nodes: members.map(({ id, clientPort }) => ({ id, port: clientPort })),
     };
   }

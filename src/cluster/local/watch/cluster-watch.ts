@@ -1,7 +1,7 @@
 /** Watches the nodes of a cluster: receives their events and polls their reports. */
 
 import type { ShardId } from '../../../contracts/shards/slots.js';
-import type { ClusterEvent } from '../../../contracts/trace/events.js';
+import { type ClusterEvent, isSample } from '../../../contracts/trace/events.js';
 import type { Observation } from '../../api/observation.js';
 import { followMessages } from '../../client/follow-messages.js';
 import { NodeEvents } from '../../client/node-events.js';
@@ -92,7 +92,9 @@ export class ClusterWatch {
       isPatient: true,
     };
     const report = (event: ClusterEvent): void => {
-      this.observe({ type: 'event', event });
+      // The commit indexes of all shards are in the next reports, which is often enough.
+      const isSkipped = this.shard === undefined && event.shard !== undefined && isSample(event);
+      if (!isSkipped) this.observe({ type: 'event', event });
       this.pollSoon();
     };
     const events = new NodeEvents(member, options, {

@@ -59,14 +59,8 @@ export class LocalWatch implements Watch {
 
   async observe(observe: (observation: Observation) => void, shard?: ShardId): Promise<Observing> {
     const { ClusterFollower } = await import('./cluster-follower.js');
-    // As the viewer knows it: the follower reports what has changed since. A shard is opened later, in the cluster
-    // that has the name by then.
-    return new ClusterFollower(
-      this.home,
-      shard === undefined ? this.opened : this.currentRecord(),
-      observe,
-      shard,
-    );
+    // As the viewer knows it: the follower reports what has changed since.
+    return new ClusterFollower(this.home, this.opened, observe, shard);
   }
 
   async inspectNode(node: string, shard?: ShardId): Promise<Inspection> {

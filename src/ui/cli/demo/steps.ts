@@ -1,4 +1,4 @@
-/** What the Raft and Paxos demos share: a temporary cluster, a key to write and read, and measured times. */
+/** What the demos share: a temporary cluster, a key to write and read, and measured times. */
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { formatCount } from '../../../base/text/count.js';
@@ -7,12 +7,15 @@ import type { StartCluster } from '../../../cluster/api/clusters.js';
 import type { Tempo } from '../../../cluster/api/settings.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
+import type { Sharding } from '../../../contracts/shards/slots.js';
 import { type Access, withKeys } from '../cluster-access.js';
 import { processContext } from '../command-context.js';
 import { getKey, putKey } from '../keys/key-operations.js';
 import type { Stage } from './stage.js';
 
-export const NODES = 3;
+const NODES = 3;
+/** More than a shard has replicas, so that each node has only some of the keys. */
+const NODES_WITH_SHARDS = 5;
 export const TIMEOUT_MS = 10_000;
 /** The time limit of one write attempt while the cluster fails over. */
 const ATTEMPT_MS = 1000;
@@ -26,14 +29,21 @@ export interface DemoContext {
   readonly signal: AbortSignal;
 }
 
+export function nodesFor(sharding: Sharding | undefined): number {
+  return sharding === undefined ? NODES : NODES_WITH_SHARDS;
+}
+
 export async function startCluster(
   demo: DemoContext,
   engine: EngineName,
+  sharding?: Sharding,
 ): Promise<{ backend: Backend; status: ClusterStatus }> {
   const { stage, start, signal, tempo } = demo;
-  stage.title('Start: three real processes, each with its own port and data folder');
+  stage.title(
+    `Start: ${sharding === undefined ? 'three' : 'five'} real processes, each with its own port and data folder`,
+  );
   const startedMs = performance.now();
-  const backend = await start({ engine, nodes: NODES, tempo, wait: true }, signal);
+  const backend = await start({ engine, nodes: nodesFor(sharding), sharding, tempo, wait: true }, signal);
   const status = await backend.describe(TIMEOUT_MS);
   for (const node of status.nodes) {
     stage.say(`${node.id}: pid ${node.pid}, listening on ${node.host}:${node.port}`);
@@ -99,6 +109,6 @@ export function since(startedMs: number): number {
   return Math.round(performance.now() - startedMs);
 }
 
-function accessOf(backend: Backend): Access {
+export function accessOf(backend: Backend): Access {
   return { backend, consistency: 'linearizable', timeoutMs: TIMEOUT_MS, context: processContext };
 }

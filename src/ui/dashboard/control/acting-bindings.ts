@@ -8,6 +8,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     hint: 'kill',
     group: 'act',
     help: 'kill it (SIGKILL)',
+    withShards: { opened: { help: 'kill it (SIGKILL), with its replicas of other shards' } },
     needsProcesses: true,
     run: ({ acting }) => acting?.perform('kill'),
   },
@@ -44,6 +45,11 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     hint: 'make leader',
     group: 'act',
     help: 'transfer leadership to it',
+    withShards: {
+      closed: { help: 'transfer leadership of the selected shard to it' },
+      elsewhere: { help: 'transfer leadership of the group of all nodes to it' },
+      opened: { help: 'transfer leadership of this shard to it' },
+    },
     leaderless: { help: 'no effect: Paxos has no leader', hint: null },
     run: ({ acting }) => acting?.perform('transfer'),
   },
@@ -89,6 +95,10 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     hint: 'write',
     group: 'act',
     help: 'write a key through it',
+    withShards: {
+      closed: { help: 'write a key of the selected shard through it' },
+      opened: { help: 'write a key of this shard through it' },
+    },
     run: ({ acting }) => acting?.write(),
   },
   {
@@ -97,6 +107,10 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     hint: null,
     group: 'act',
     help: 'start or stop continuous writes through it',
+    withShards: {
+      closed: { help: 'start or stop continuous writes to every shard through it' },
+      opened: { help: 'start or stop continuous writes to this shard through it' },
+    },
     run: ({ acting }) => acting?.toggleWrites(),
   },
   {

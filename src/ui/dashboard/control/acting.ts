@@ -2,10 +2,11 @@
 
 import { errorMessage } from '../../../base/errors/user-error.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { DashboardActions, NodeAction } from '../actions.js';
 import type { NodeState } from '../model/cluster-state.js';
 import type { DashboardStore } from '../store.js';
-import type { ViewState } from './view-state.js';
+import { selectsShards, type ViewState } from './view-state.js';
 
 const NO_LEADERSHIP = 'Paxos has no leader: any node can propose.';
 
@@ -69,7 +70,7 @@ export class Acting {
 
   write(): void {
     const node = this.selectedNode();
-    if (node !== undefined) this.attempt('write', () => this.actions.write(node.id));
+    if (node !== undefined) this.attempt('write', () => this.actions.write(node.id, this.selectedShard()));
   }
 
   toggleWrites(): void {
@@ -78,10 +79,13 @@ export class Acting {
     const node = writingThrough === null ? (this.selectedNode()?.id ?? null) : null;
     if (node === writingThrough) return;
     view.change({ writingThrough: node });
+    const shard = store.current().opened?.shard?.id;
+    const place =
+      store.current().shards === null ? '' : ` to ${shard === undefined ? 'every shard' : `shard ${shard}`}`;
     store.logAction(
-      node === null ? 'continuous writes stopped' : `continuous writes started through ${node}`,
+      node === null ? 'continuous writes stopped' : `continuous writes${place} started through ${node}`,
     );
-    actions.setSteadyWrites(node, (text, failed) => store.logAction(text, failed));
+    actions.setSteadyWrites(node, (text, failed) => store.logAction(text, failed), shard);
   }
 
   private selectedNode(): NodeState | undefined {
@@ -89,9 +93,17 @@ export class Acting {
     return this.store.current().nodes.find(({ id }) => id === selected);
   }
 
+  /** The opened shard, or the selected one while the user sees it. */
+  private selectedShard(): ShardId | undefined {
+    const [state, ui] = [this.store.current(), this.view.current()];
+    return selectsShards(state, ui) ? ui.shard : state.opened?.shard?.id;
+  }
+
   private act(action: NodeAction, node: string): void {
-    const text = action === 'transfer' ? `transfer leadership to ${node}` : `${action} ${node}`;
-    this.begin(text, () => this.actions.perform(action, node));
+    const shard = this.selectedShard();
+    const place = shard === undefined ? '' : ` of shard ${shard}`;
+    const text = action === 'transfer' ? `transfer leadership${place} to ${node}` : `${action} ${node}`;
+    this.begin(text, () => this.actions.perform(action, node, shard));
   }
 
   /** Logged when it begins and again when it is done, so that its effects appear below the first entry. */

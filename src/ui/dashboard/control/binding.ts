@@ -1,5 +1,6 @@
 /** A key of the dashboard with its action, help text and hint. */
 import type { Controller } from './controller.js';
+import type { ShardPlace } from './shard-choice.js';
 
 export interface Binding {
   readonly keys: readonly string[];
@@ -11,6 +12,8 @@ export interface Binding {
   readonly group: 'look' | 'time' | 'replay' | 'act' | 'command' | 'other';
   /** Replaces `help` and `hint` for engines without a leader. */
   readonly leaderless?: Pick<Binding, 'help' | 'hint'>;
+  /** Replaces `help` and `hint` for a cluster with shards, depending on where the user is. */
+  readonly withShards?: Partial<Record<ShardPlace, Partial<Pick<Binding, 'help' | 'hint'>>>>;
   /** Only where the nodes have the data themselves, and so a network and members of their own. */
   readonly needsOwnData?: true;
   /** Only where conclave started the nodes. */

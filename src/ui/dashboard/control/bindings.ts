@@ -8,6 +8,11 @@ import { VIEWS, viewTitle } from './view-state.js';
 
 const PAGE = 10;
 
+/** The help of a key while the grid is the first view. */
+function inGrid(help: string): NonNullable<Binding['withShards']> {
+  return { closed: { help }, elsewhere: { help }, fixed: { help } };
+}
+
 const BINDINGS: readonly Binding[] = [
   {
     keys: VIEWS.map((_, position) => String(position + 1)),
@@ -16,6 +21,7 @@ const BINDINGS: readonly Binding[] = [
     group: 'look',
     help: viewTitles('raft'),
     leaderless: { help: viewTitles('paxos'), hint: 'views' },
+    withShards: inGrid(viewTitles('raft').replace('overview', 'grid')),
     run: (controller, key) => controller.show(VIEWS[Number(key) - 1] ?? 'overview'),
   },
   {
@@ -40,6 +46,7 @@ const BINDINGS: readonly Binding[] = [
     hint: null,
     group: 'look',
     help: 'select a node; scroll the timeline view',
+    withShards: inGrid('select a shard in views 1 and 5, else a node; scroll the timeline'),
     run: (controller, key) => controller.move(key === 'up' || key === 'k' ? -1 : 1),
   },
   {
@@ -48,7 +55,12 @@ const BINDINGS: readonly Binding[] = [
     hint: null,
     group: 'look',
     help: 'scroll the timeline by a page',
-    run: (controller, key) => controller.scroll(key === 'pageup' ? PAGE : -PAGE),
+    withShards: inGrid('scroll the shards or the timeline by a page'),
+    run: (controller, key) => {
+      const rows = key === 'pageup' ? -PAGE : PAGE;
+      if (controller.shards.isActive) controller.shards.move(rows);
+      else controller.scroll(-rows);
+    },
   },
   {
     keys: ['return'],
@@ -56,7 +68,14 @@ const BINDINGS: readonly Binding[] = [
     hint: 'details',
     group: 'look',
     help: 'details of the selected node',
-    run: (controller) => controller.toggle('details'),
+    withShards: {
+      closed: { help: 'open the selected shard in all views', hint: 'open' },
+    },
+    run: (controller) => {
+      const { shards } = controller;
+      if (shards.isActive && shards.canOpen) shards.open();
+      else controller.toggle('details');
+    },
   },
   {
     keys: ['i'],
@@ -72,6 +91,7 @@ const BINDINGS: readonly Binding[] = [
     hint: null,
     group: 'look',
     help: 'back',
+    withShards: { opened: { help: 'back, and in the end to the grid of all shards', hint: 'grid' } },
     run: (controller) => controller.back(),
   },
   {
@@ -108,10 +128,14 @@ const BINDINGS: readonly Binding[] = [
     hint: null,
     group: 'time',
     help: 'the same while frozen; otherwise previous and next view',
+    withShards: {
+      closed: { help: 'the same while frozen; otherwise select a node', hint: 'node' },
+    },
     run: (controller, key) => {
       const step = key === 'left' ? -1 : 1;
-      if (controller.current().frozen === null) controller.showNext(step);
-      else controller.step(step);
+      if (controller.current().frozen !== null) controller.step(step);
+      else if (controller.shards.isActive) controller.select(step);
+      else controller.showNext(step);
     },
   },
   {
@@ -203,7 +227,12 @@ export function bindings(can: Abilities): readonly Binding[] {
       (isOffered[group] ?? true) && (hasOwnData || !needsOwnData) && (can.ownsProcesses || !needsProcesses),
   );
   const worded = hasLeader ? offered : offered.map((binding) => ({ ...binding, ...binding.leaderless }));
-  return [...worded, leaveBinding(can.leaving)];
+  const { shards } = can;
+  const placed =
+    shards === undefined
+      ? worded
+      : worded.map((binding) => ({ ...binding, ...binding.withShards?.[shards] }));
+  return [...placed, leaveBinding(can.leaving)];
 }
 
 function viewTitles(engine: EngineName): string {

@@ -1,8 +1,9 @@
 /** Turns keys into changes of the view and actions on the cluster. Drawing happens elsewhere. */
+
 import type { EngineName } from '../../../contracts/report/engines.js';
 import type { DashboardActions } from '../actions.js';
 import type { CommandLine } from '../command-line.js';
-import type { ClusterState } from '../model/cluster-state.js';
+import { type ClusterState, focusOf } from '../model/cluster-state.js';
 import { Observable } from '../observable.js';
 import { Player } from '../replay/player.js';
 import type { Replay } from '../replay/replay.js';
@@ -11,6 +12,7 @@ import { Acting } from './acting.js';
 import { Console } from './console.js';
 import { EMPTY_LINE, edit } from './line-editor.js';
 import { Partitioning } from './partitioning.js';
+import { ShardChoice, type ShardPlace } from './shard-choice.js';
 import { subjectOf, VIEWS, type View, type ViewState } from './view-state.js';
 
 export interface ControllerParts {
@@ -39,6 +41,8 @@ export interface Abilities {
   /** Whether the dashboard shows a replay, not a live cluster. */
   readonly replay: boolean;
   readonly engine: EngineName;
+  /** Left out without shards. */
+  readonly shards?: ShardPlace | undefined;
   /** What quitting does, for the help. */
   readonly leaving: string;
 }
@@ -52,6 +56,7 @@ export class Controller extends Observable {
   readonly partitioning: Partitioning | null;
   /** Plays a replay; null for a live cluster. */
   readonly player: Player | null;
+  readonly shards: ShardChoice;
   private state: ViewState;
   private readonly stopKeepingSelection: () => void;
 
@@ -66,10 +71,12 @@ export class Controller extends Observable {
     this.acting = acting;
     this.partitioning =
       acting === null ? null : new Partitioning(store, view, (group) => acting.partition(group));
+    this.shards = new ShardChoice(store, view);
     this.commands = commandLine === null ? null : new Console(commandLine, parts.leave);
     this.player = replay === null ? null : new Player(replay, view);
     this.state = {
       view: parts.view ?? 'overview',
+      shard: 0,
       overlay: null,
       explainsRule: false,
       selected: store.source.membership.nodes[0]?.id ?? '',
@@ -95,7 +102,7 @@ export class Controller extends Observable {
       command: this.commands !== null,
       replay: this.player !== null,
     };
-    return { ...abilities, engine: this.engine, leaving };
+    return { ...abilities, engine: this.engine, leaving, shards: this.shards.place };
   }
 
   readonly current = (): ViewState => this.state;
@@ -157,19 +164,21 @@ export class Controller extends Observable {
     else if (filter !== '') this.change({ filter: '' });
     else if (frozen !== null && this.player === null) this.change({ frozen: null });
     else if (scroll > 0) this.change({ scroll: 0 });
+    else if (this.parts.store.current().opened !== null) this.shards.close();
     else this.show('overview');
   }
 
-  /** Scrolls the timeline view; elsewhere selects another node. The help handles its own scrolling. */
+  /** Scrolls the timeline view; elsewhere selects another shard or node. The help handles its own scrolling. */
   move(step: 1 | -1): void {
     if (this.state.overlay === 'help') return;
     if (this.state.view === 'timeline' && this.state.overlay === null) this.scroll(-step);
+    else if (this.shards.isActive) this.shards.move(step);
     else this.select(step);
   }
 
   /** Selects the next or previous node. */
   select(step: 1 | -1): void {
-    const names = this.parts.store.current().nodes.map(({ id }) => id);
+    const names = focusOf(this.parts.store.current()).nodes.map(({ id }) => id);
     const position = names.indexOf(this.state.selected) + step;
     this.change({ selected: names[(position + names.length) % names.length] ?? '' });
   }
@@ -177,7 +186,7 @@ export class Controller extends Observable {
   /** Positive: back in time. */
   scroll(entries: number): void {
     if (this.state.overlay === 'help') return;
-    const last = Math.max(0, this.shown().timeline.entries.length - 1);
+    const last = Math.max(0, focusOf(this.shown()).timeline.entries.length - 1);
     this.change({ scroll: Math.min(last, Math.max(0, this.state.scroll + entries)) });
   }
 
@@ -215,7 +224,10 @@ export class Controller extends Observable {
   stepToEvent(direction: 1 | -1): void {
     const frozen = this.hold();
     if (frozen === null) return;
-    const timelineAt = (position: number): unknown => frozen.frames[position]?.timeline;
+    const timelineAt = (position: number): unknown => {
+      const frame = frozen.frames[position];
+      return frame && focusOf(frame).timeline;
+    };
     let { position } = frozen;
     const start = timelineAt(position);
     do position += direction;
@@ -242,7 +254,8 @@ export class Controller extends Observable {
 
   /** Keeps an existing node selected when nodes are removed, or a new cluster has others. */
   private readonly keepSelection = (): void => {
-    const { nodes } = this.parts.store.current();
+    this.shards.keepSelection();
+    const { nodes } = focusOf(this.parts.store.current());
     const [first] = nodes;
     if (first === undefined || nodes.some(({ id }) => id === this.state.selected)) return;
     this.change({ selected: first.id });
@@ -272,7 +285,7 @@ export class Controller extends Observable {
 
   /** The input takes effect with every key. */
   private typed(text: string): Partial<ViewState> {
-    return this.showsKeys ? { key: text } : { filter: text, scroll: 0 };
+    return this.showsKeys ? { key: text, ...this.shards.ofKey(text) } : { filter: text, scroll: 0 };
   }
 
   private change(changes: Partial<ViewState>): void {

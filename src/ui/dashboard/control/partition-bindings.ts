@@ -22,10 +22,10 @@ export const PARTITION_BINDINGS: readonly Pick<Binding, 'keys' | 'label' | 'hint
     run: ({ partitioning }) => partitioning?.close(),
   },
   {
-    keys: ['up', 'down', 'k', 'j'],
+    keys: ['up', 'down', 'k', 'j', 'left', 'right'],
     label: 'Up Down',
     hint: 'select',
-    run: (controller, key) => controller.select(key === 'up' || key === 'k' ? -1 : 1),
+    run: (controller, key) => controller.select(['up', 'k', 'left'].includes(key) ? -1 : 1),
   },
   {
     keys: ['1', '2', '3', '4', '5', '6', '7', '8', '9'],

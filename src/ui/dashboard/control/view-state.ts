@@ -1,5 +1,7 @@
 /** The state of the view that keys change, as plain data. */
+
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import type { EditedLine } from './line-editor.js';
 
@@ -16,6 +18,25 @@ export function subjectOf(engine: EngineName): 'log' | 'registers' | 'members' {
 /** The name of a view in the help. */
 export function viewTitle(view: View, engine: EngineName): string {
   return view === 'log' ? subjectOf(engine) : view;
+}
+
+/** With shards, these views show the group of all nodes until a shard is opened. */
+const GROUP_VIEWS: readonly View[] = ['log', 'links', 'messages'];
+
+export function showsGroupOfAllNodes(
+  { opened, shards }: ClusterState,
+  { overlay, view }: ViewState,
+): boolean {
+  return (
+    shards !== null &&
+    opened === null &&
+    (overlay === 'details' || (overlay === null && GROUP_VIEWS.includes(view)))
+  );
+}
+
+/** Whether the screen shows all shards, of which the user selects one: in the grid, and on the ring. */
+export function selectsShards({ opened, shards }: ClusterState, { overlay, view }: ViewState): boolean {
+  return shards !== null && opened === null && overlay === null && (view === 'overview' || view === 'ring');
 }
 
 interface Frozen {
@@ -43,6 +64,8 @@ export interface Selection {
 
 export interface ViewState extends Selection {
   readonly view: View;
+  /** The selected row of the grid; 0 without shards. */
+  readonly shard: ShardId;
   readonly overlay: 'help' | 'details' | null;
   /** Whether the rule that was at work last is explained, below the view. */
   readonly explainsRule: boolean;

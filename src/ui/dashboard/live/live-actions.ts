@@ -1,9 +1,11 @@
 /** Performs the actions of the dashboard on a running cluster. */
+
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import type { CatchingUp, NodeActionResult } from '../../../cluster/api/control.js';
 import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
+import { keyInShard, type ShardId, shardIds, shardOfKey } from '../../../contracts/shards/slots.js';
 import type { HistoryCommand } from '../../../verify/check/history.js';
 import { type ClientPlan, Load } from '../../../verify/workload/clients/load.js';
 import { RoamingClient, type Target } from '../../../verify/workload/clients/roaming-client.js';
@@ -13,7 +15,10 @@ import { WriteNotices } from './write-notices.js';
 
 /** Writes cycle through this many keys, so that they never fill the store. */
 const KEYS = 100;
+const KEY_PREFIX = 'dashboard:';
 const STEADY_PAUSE_MS = 50;
+/** In a second, over all shards. */
+const STEADY_WRITES_MAX = 50;
 /** A node rejects a write for lack of a quorum within the patience of the cluster. */
 const MARGIN_MS = 2000;
 
@@ -33,15 +38,15 @@ export class LiveActions implements DashboardActions {
     this.ownsProcesses = clusters.find(cluster)?.control?.ownsProcesses ?? true;
   }
 
-  async perform(action: NodeAction, node: string): Promise<string> {
+  async perform(action: NodeAction, node: string, shard?: ShardId): Promise<string> {
     const { timeoutMs } = this;
     // Opened for every action: the cluster may have been replaced, or have new ports.
     const backend = this.clusters.open(this.cluster);
     const control = controlOf(backend);
     switch (action) {
       case 'transfer': {
-        const { leader, term } = await control.transfer(node, { timeoutMs });
-        return `leadership transferred to ${leader} in term ${term}`;
+        const { leader, term } = await control.transfer(node, { timeoutMs }, shard);
+        return `leadership${shard === undefined ? '' : ` of shard ${shard}`} transferred to ${leader} in term ${term}`;
       }
       case 'isolate':
         await beginFault(backend, ['isolate', node], timeoutMs);
@@ -75,10 +80,10 @@ export class LiveActions implements DashboardActions {
     return outcomesText(results);
   }
 
-  async write(node: string): Promise<string> {
+  async write(node: string, shard?: ShardId): Promise<string> {
     const backend = this.clusters.open(this.cluster);
     const writer = new RoamingClient(backend, { node, answerMsMax: backend.patienceMs + MARGIN_MS });
-    const { command, key } = this.nextWrite();
+    const { command, key } = this.nextWrite(shard, backend.sharding?.shards ?? 1);
     this.writers.add(writer);
     try {
       const by = await writer.connect();
@@ -87,22 +92,22 @@ export class LiveActions implements DashboardActions {
       if (error !== undefined) throw error;
       const tookMs = Math.round(performance.now() - startedMs);
       const why = by === node ? '' : ` (${node} is unreachable)`;
-      return `wrote ${key}: acknowledged after ${tookMs} ms by ${by}${why}`;
+      const place = backend.sharding === null ? '' : ` to shard ${shardOfKey(key, backend.sharding.shards)}`;
+      return `wrote ${key}${place}: acknowledged after ${tookMs} ms by ${by}${why}`;
     } finally {
       this.writers.delete(writer);
       writer.close();
     }
   }
 
-  setSteadyWrites(node: string | null, notify: (text: string, failed: boolean) => void): void {
+  setSteadyWrites(
+    node: string | null,
+    notify: (text: string, failed: boolean) => void,
+    shard?: ShardId,
+  ): void {
     this.steady?.close();
     this.steady = null;
     if (node === null) return;
-    const notices = new WriteNotices(node, (text, failed) => {
-      if (this.steady === load) notify(text, failed);
-    });
-    const ended = ({ error }: Answer, by: string): void =>
-      error === undefined ? notices.acknowledged(by) : notices.failed(error);
     // Opened whenever it is needed: the cluster may have been replaced.
     const open = (): Backend => this.clusters.open(this.cluster);
     const target: Target = {
@@ -111,19 +116,31 @@ export class LiveActions implements DashboardActions {
       },
       keys: (options) => open().keys(options),
     };
-    const writer: ClientPlan = {
-      name: 'dashboard',
-      node,
-      get answerMsMax() {
-        return open().patienceMs + MARGIN_MS;
-      },
-      next: () => [{ command: this.nextWrite().command, ended }],
-      pauseMs: () => STEADY_PAUSE_MS,
-      unreachable: (error) => notices.failed(error),
+    const count = this.clusters.find(this.cluster)?.sharding?.shards ?? 1;
+    // Each shard has a writer of its own, so that one without a leader does not hold up the others.
+    const shards = shard === undefined ? shardIds(count) : [shard];
+    const report = (text: string, failed: boolean): void => {
+      if (this.steady === load) notify(text, failed);
     };
-    const load = new Load(target, [writer], null);
+    const route = { node };
+    const writers = shards.map((id): ClientPlan => {
+      const notices = new WriteNotices(route, report, count === 1 ? null : id);
+      const ended = ({ error }: Answer, by: string): void =>
+        error === undefined ? notices.acknowledged(by) : notices.failed(error);
+      return {
+        name: 'dashboard',
+        node,
+        get answerMsMax() {
+          return open().patienceMs + MARGIN_MS;
+        },
+        next: () => [{ command: this.nextWrite(id, count).command, ended }],
+        pauseMs: () => Math.max(STEADY_PAUSE_MS, (shards.length * 1000) / STEADY_WRITES_MAX),
+        unreachable: (error) => notices.failed(error),
+      };
+    });
+    const load = new Load(target, writers, null);
     this.steady = load;
-    load.start().catch((error: Error) => notices.failed(error));
+    load.start().catch((error: Error) => notify(`write failed: ${error.message}`, true));
   }
 
   close(): void {
@@ -132,9 +149,15 @@ export class LiveActions implements DashboardActions {
     for (const writer of this.writers) writer.close();
   }
 
-  private nextWrite(): { readonly key: string; readonly command: HistoryCommand } {
+  /** `shard`: undefined for any. A cluster that has just taken the name may have fewer shards. */
+  private nextWrite(
+    shard: ShardId | undefined,
+    shards: number,
+  ): { readonly key: string; readonly command: HistoryCommand } {
     this.writes += 1;
-    const key = `dashboard:${this.writes % KEYS}`;
+    const from = this.writes % KEYS;
+    const key =
+      shard === undefined ? `${KEY_PREFIX}${from}` : keyInShard(shard % shards, shards, KEY_PREFIX, from);
     return { key, command: single('SET', key, String(this.writes)) };
   }
 }

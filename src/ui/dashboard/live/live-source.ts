@@ -1,4 +1,5 @@
 /** Observes a running cluster, even if it is stopped, deleted or replaced in the meantime. */
+
 import type { Backend } from '../../../cluster/api/backend.js';
 import type {
   Inspection,
@@ -7,6 +8,7 @@ import type {
   RegisterInspection,
 } from '../../../cluster/api/observation.js';
 import type { Observing } from '../../../cluster/api/watch.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { DashboardSource } from '../source.js';
 import { LiveCoordination } from './live-coordination.js';
 
@@ -15,17 +17,19 @@ export class LiveSource implements DashboardSource {
   readonly coordination: LiveCoordination;
   private observing: Promise<Observing> | null = null;
 
-  /** `reopen` finds the cluster that has the name at the moment. */
+  /** `reopen` finds the cluster that has the name at the moment. `shard`: see `Watch.observe`. */
   constructor(
     private readonly backend: Backend,
     reopen = (): Backend => backend,
+    private readonly shard?: ShardId,
   ) {
     this.coordination = new LiveCoordination(reopen);
-    const { clusterId, engine, name, nodes } = backend;
+    const { clusterId, engine, name, nodes, sharding } = backend;
     this.membership = {
       cluster: name,
       identity: clusterId,
       engine,
+      shards: sharding?.shards,
       nodes: nodes.map(({ id, clientPort }) => ({ id, port: clientPort })),
     };
   }
@@ -35,7 +39,7 @@ export class LiveSource implements DashboardSource {
   }
 
   start(observe: (observation: Observation) => void): () => void {
-    const observing = this.backend.watch.observe(observe);
+    const observing = this.backend.watch.observe(observe, this.shard);
     this.observing = observing;
     return () => {
       this.coordination.close();
@@ -43,11 +47,15 @@ export class LiveSource implements DashboardSource {
     };
   }
 
+  ofShard(shard: ShardId): DashboardSource {
+    return new LiveSource(this.backend, undefined, shard);
+  }
+
   showMessages(isShown: boolean): void {
     void this.observing?.then((one) => one.showMessages(isShown));
   }
 
-  readonly inspect = (node: string): Promise<Inspection> => this.backend.watch.inspectNode(node);
+  readonly inspect = (node: string): Promise<Inspection> => this.backend.watch.inspectNode(node, this.shard);
 
   readonly inspectRegisters = (key: string): Promise<readonly RegisterInspection[]> =>
     this.backend.watch.inspectRegisters(key);

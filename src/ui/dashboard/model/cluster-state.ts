@@ -1,4 +1,5 @@
 /** The state of a cluster at one moment, as immutable data. Every observation creates a new state. */
+
 import { describesLinks } from '../../../contracts/faults/node-fault.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import { isCutOff } from '../../../contracts/report/links.js';
@@ -9,6 +10,7 @@ import {
   membersOf,
 } from '../../../contracts/report/membership.js';
 import { type PaxosFigures, sumOfFigures } from '../../../contracts/report/paxos-report.js';
+import type { ShardId, SlotRange } from '../../../contracts/shards/slots.js';
 import { type DecisionHistory, NO_DECISIONS } from './decision-history.js';
 import type { NodeRun } from './node-run.js';
 import type {
@@ -65,6 +67,12 @@ export interface ClusterState {
   /** As in `Membership`; null if omitted there. */
   readonly identity: string | null;
   readonly engine: EngineName;
+  /** The number of shards, if this is a whole cluster with shards: roles and logs are then those of the group of all nodes. */
+  readonly shards: number | null;
+  /** The shard that the user has opened, as if it were a cluster of its replicas; null if none is open. */
+  readonly opened: ClusterState | null;
+  /** Null unless this is the state of an opened shard. */
+  readonly shard: { readonly id: ShardId; readonly slots: SlotRange } | null;
   /** Why the cluster does not exist at the moment, as a sentence; null if it exists. */
   readonly absent: string | null;
   /** The latest time that was observed. */
@@ -78,11 +86,14 @@ export interface ClusterState {
 }
 
 export function emptyState(membership: Membership): ClusterState {
-  const { cluster, engine, identity = null, nodes } = membership;
+  const { cluster, engine, identity = null, nodes, shards = null } = membership;
   return {
     cluster,
     identity,
     engine,
+    shards,
+    opened: null,
+    shard: null,
     absent: null,
     nowMs: 0,
     nodes: nodes.map(({ id, port }) => unknownNode(id, port)),
@@ -91,6 +102,11 @@ export function emptyState(membership: Membership): ClusterState {
     traffic: NO_TRAFFIC,
     revision: 0,
   };
+}
+
+/** What the views show and the keys act on: the opened shard, or else the cluster. */
+export function focusOf(state: ClusterState): ClusterState {
+  return state.opened ?? state;
 }
 
 export function unknownNode(id: string, port: number | null): NodeState {

@@ -1,11 +1,17 @@
 /**
  * The input of the model. A live cluster and a replayed simulation produce the same kinds of observations.
  */
+
 import type { Observation as Observed } from '../../../cluster/api/observation.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 
 export type * from '../../../cluster/api/observation.js';
 
-/** Adds `attempt`: an action that the user has just started, as a sentence. */
 export type Observation =
   | Observed
-  | { readonly type: 'attempt'; readonly timeMs: number; readonly text: string };
+  /** An action that the user has just started, as a sentence. */
+  | { readonly type: 'attempt'; readonly timeMs: number; readonly text: string }
+  /** The user has opened a shard, or closed it (null). */
+  | { readonly type: 'opened'; readonly timeMs: number; readonly shard: ShardId | null }
+  /** Observed of the replicas of the opened shard. */
+  | { readonly type: 'ofShard'; readonly observation: Observation };

@@ -1,4 +1,5 @@
 /** Computes the next state from the current state and one observation. */
+
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import { clusterAbsent, membershipChanged } from './change-of-cluster.js';
@@ -10,29 +11,46 @@ import type { NodeReport, Observation, PaxosReport } from './observation.js';
 import { recordProposals } from './proposal-history.js';
 import { reportAfter } from './report-after-event.js';
 import { restarted, restartNews } from './restart.js';
+import { eventOfReplicas, openShard, withReplicas } from './shards/opened-shard.js';
+import { heldBy, totalCommit } from './shards/shard-rows.js';
+import { shardStoryOf } from './shards/shard-story.js';
 import { noted, processChange } from './timeline/notes.js';
 import { addAccount, addEvent } from './timeline/timeline.js';
+import type { Timeline } from './timeline/timeline-entry.js';
 import { isRepetition, trafficAfterEvent, trafficAfterMessage } from './traffic.js';
 
 export function observe(state: ClusterState, observation: Observation): ClusterState {
   const taken = take(state, observation);
   const nodes = taken.nodes === state.nodes ? taken.nodes : withKnownLogs(taken.nodes);
-  const seen = { ...taken, nodes };
+  const opened = taken.opened && withReplicas(taken.opened, { ...taken, nodes });
+  const seen = { ...taken, nodes, opened };
   const nowMs = Math.max(state.nowMs, timeOf(observation));
   const decisions = recordDecisions(seen.decisions, nowMs, decidedIn(seen));
   const isNews = observation.type === 'message' && !isRepetition(state.traffic, observation);
-  const isChange = isNews || seen.timeline !== state.timeline || isWorthAStep(state.nodes, seen.nodes);
+  const isChange =
+    isNews ||
+    hasShardChanged(state.opened, opened) ||
+    seen.timeline !== state.timeline ||
+    isWorthAStep(state.nodes, seen.nodes);
   return { ...seen, nowMs, decisions, revision: state.revision + (isChange ? 1 : 0) };
+}
+
+function hasShardChanged(before: ClusterState | null, after: ClusterState | null): boolean {
+  return before?.shard !== after?.shard || before?.revision !== after?.revision;
 }
 
 /** The total of committed entries or chosen operations; null before the first report. */
 function decidedIn(state: ClusterState): number | null {
+  // Each node reports only some shards, so an earlier total would jump.
+  if (state.shards !== null)
+    return state.nodes.some(({ process }) => process === 'unknown') ? null : totalCommit(state) || null;
   if (ENGINES[state.engine].hasSharedLog) return highestCommit(state) || null;
   if (state.nodes.every(({ report }) => report === null)) return null;
   return state.nodes.reduce((total, { proposals }) => total + proposals.chosen, 0);
 }
 
 function timeOf(observation: Observation): number {
+  if (observation.type === 'ofShard') return timeOf(observation.observation);
   return observation.type === 'event' ? observation.event.time : observation.timeMs;
 }
 
@@ -48,20 +66,47 @@ function take(state: ClusterState, observation: Observation): ClusterState {
       return membershipChanged(state, observation.timeMs, observation.membership);
     case 'absent':
       return clusterAbsent(state, observation.timeMs, observation.text);
+    case 'opened':
+      return { ...state, opened: openShard(state, observation.shard) };
+    case 'ofShard':
+      return { ...state, opened: state.opened && takeOfShard(state.opened, observation.observation) };
     case 'attempt': {
       const account = noted('attempt', null, observation.timeMs, 'action', observation.text);
-      return { ...state, timeline: addAccount(state.timeline, account) };
+      return {
+        ...state,
+        timeline: addAccount(state.timeline, account),
+        opened: state.opened && observe(state.opened, observation),
+      };
     }
     case 'action': {
       const { timeMs, text, failed } = observation;
       const account = noted('action', null, timeMs, failed ? 'trouble' : 'action', text);
-      return { ...state, timeline: addAccount(state.timeline, account) };
+      return {
+        ...state,
+        timeline: addAccount(state.timeline, account),
+        opened: state.opened && observe(state.opened, observation),
+      };
     }
   }
 }
 
+/** Changes of the cluster and failures to connect are observed of the whole cluster, too. */
+function takeOfShard(opened: ClusterState, observation: Observation): ClusterState {
+  if (observation.type === 'report' || observation.type === 'message') return observe(opened, observation);
+  const event = observation.type === 'event' ? eventOfReplicas(opened, observation.event) : null;
+  return event === null ? opened : observe(opened, { type: 'event', event });
+}
+
+function timelineAfter({ shards, timeline }: ClusterState, event: ClusterEvent): Timeline {
+  if (shards === null) return addEvent(timeline, event);
+  const account = shardStoryOf(event);
+  return account === null ? timeline : addAccount(timeline, account);
+}
+
 function takeEvent(state: ClusterState, event: ClusterEvent): ClusterState {
-  const timeline = addEvent(state.timeline, event);
+  const timeline = timelineAfter(state, event);
+  // The reports here are those of the group of all nodes.
+  if (event.shard !== undefined) return { ...state, timeline };
   const nodes = changeNode(state.nodes, event.node, (node) => {
     const discarded =
       event.type === 'entriesDiscarded'
@@ -149,8 +194,15 @@ function isWorthAStep(before: readonly NodeState[], after: readonly NodeState[])
     const { process, isReachable, discarded } = node;
     if (process !== old.process || isReachable !== old.isReachable || discarded !== old.discarded)
       return true;
+    if (lookOfShards(old) !== lookOfShards(node)) return true;
     return !isSameReport(old.report, node.report) || node.savedFaults.join() !== old.savedFaults.join();
   });
+}
+
+function lookOfShards(node: NodeState): string {
+  return heldBy(node)
+    .map(({ shard, role, term, commitIndex, isRecovering }) => [shard, role, term, commitIndex, isRecovering])
+    .join();
 }
 
 function isSameReport(one: NodeReport | null, other: NodeReport | null): boolean {

@@ -1,4 +1,5 @@
 /** The state of a cluster as one line of text, and as one JSON value. */
+import { formatCount } from '../../../base/text/count.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import {
@@ -17,15 +18,33 @@ import {
   votesIn,
   votesMissing,
 } from '../model/cluster-state.js';
+import { isServing, type ShardRow, shardRows, totalCommit } from '../model/shards/shard-rows.js';
 
 /**
  * As in `leader n2, term 3, quorum 3 of 3, commit 17; n1 running follower, …` or, under Paxos,
  * `quorum 3 of 3, chosen 17, rounds/op 1.06, conflicts 1; n1 running, …`.
  */
 export function statusLine(state: ClusterState): string {
-  const facts = ENGINES[state.engine].hasLeader ? leaderFacts(state) : proposalFacts(state);
   if (state.absent !== null) return `no cluster: ${state.absent}`;
+  if (state.shards !== null) return shardsLine(state, state.shards);
+  const facts = ENGINES[state.engine].hasLeader ? leaderFacts(state) : proposalFacts(state);
   return `${facts.join(', ')}; ${state.nodes.map((node) => nodeText(node, state)).join(', ')}`;
+}
+
+/** As in `7 of 8 shards serving, shard 3 no majority, commits 170; n1 leads 4, n2 crashed, …`. */
+function shardsLine(state: ClusterState, shards: number): string {
+  const rows = shardRows(state);
+  const facts = [
+    `${rows.filter(isServing).length} of ${formatCount(shards, 'shard')} serving`,
+    ...rows
+      .filter(({ condition }) => condition !== 'serving')
+      .map(({ condition, id }) => `shard ${id} ${condition}`),
+    `commits ${totalCommit(state)}`,
+  ];
+  const nodes = state.nodes.map((node) =>
+    nodeText(node, state, `leads ${rows.filter(({ leader }) => leader === node.id).length}`),
+  );
+  return `${facts.join(', ')}; ${nodes.join(', ')}`;
 }
 
 function leaderFacts(state: ClusterState): readonly string[] {
@@ -68,7 +87,20 @@ export function toJson(state: ClusterState): Readonly<Record<string, unknown>> {
     ...(hasSharedLog ? {} : { paxos: paxosFigures(state) }),
     quorum: votesMissing(state) === 0,
     nodes: state.nodes.map((node) => nodeToJson(node, hasSharedLog)),
+    ...(state.shards !== null && { shards: shardRows(state).map(shardToJson) }),
   };
+}
+
+function shardToJson({
+  commitIndex,
+  id,
+  leader,
+  quorum,
+  replicas,
+  slots,
+  term,
+}: ShardRow): Readonly<Record<string, unknown>> {
+  return { id, slots, leader, term, commitIndex, replicas, quorum };
 }
 
 function nodeToJson(node: NodeState, hasSharedLog: boolean): Readonly<Record<string, unknown>> {
@@ -85,9 +117,13 @@ function nodeToJson(node: NodeState, hasSharedLog: boolean): Readonly<Record<str
   };
 }
 
-function nodeText(node: NodeState, cluster: ClusterState): string {
+function nodeText(
+  node: NodeState,
+  cluster: ClusterState,
+  part: string | undefined = ledReport(node)?.role,
+): string {
   const state = node.process === 'running' && !isPresent(node) ? 'does not answer' : node.process;
-  const role = isPresent(node) ? ledReport(node)?.role : undefined;
+  const role = isPresent(node) ? part : undefined;
   const faults = [...(isIsolated(node, cluster) ? ['isolated'] : []), ...ownFaults(node)];
   return `${node.id} ${role ?? state}${faults.length === 0 ? '' : ` (${faults.join(', ')})`}`;
 }

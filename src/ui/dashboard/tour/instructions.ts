@@ -15,12 +15,38 @@ export const KEYS: Instructions = {
   partition: (node) => [`Partition: select ${node}, press P, then Enter. H heals it.`],
 };
 
-export function commandsFor(cluster: string): Instructions {
-  const inShell = (command: string): string => `In another shell: conclave ${command} -c ${cluster}`;
+/** The same for the tour of a cluster with shards, whose grid has a column for each node. */
+export interface ShardInstructions extends Pick<Instructions, 'kill' | 'start'> {
+  readonly add: string;
+  write(key: string): string;
+}
+
+export const SHARD_KEYS: ShardInstructions = {
+  add: 'Press a to add a node.',
+  write: () => 'Press W to keep writing to every shard.',
+  kill: (node) => `Select ${node} with Left/Right, then press K to kill it.`,
+  start: (node) => `Select ${node} with Left/Right, then press s to start it.`,
+};
+
+export function shardCommandsFor(cluster: string): ShardInstructions {
+  const { kill, start } = commandsFor(cluster);
   return {
-    write: inShell('put greeting hello'),
-    kill: (node) => inShell(`node kill ${node}`),
-    start: (node) => inShell(`node start ${node}`),
+    kill,
+    start,
+    add: inShell('node add', cluster),
+    write: (key) => inShell(`put ${key} Ada`, cluster),
+  };
+}
+
+function inShell(command: string, cluster: string): string {
+  return `In another shell: conclave ${command} -c ${cluster}`;
+}
+
+export function commandsFor(cluster: string): Instructions {
+  return {
+    write: inShell('put greeting hello', cluster),
+    kill: (node) => inShell(`node kill ${node}`, cluster),
+    start: (node) => inShell(`node start ${node}`, cluster),
     partition: (node) => [
       'Try a partition. In another shell:',
       `  conclave fault partition ${node} --for 30s -c ${cluster}`,

@@ -5,8 +5,8 @@ import type { CommandLine } from '../command-line.js';
 import { LiveActions } from '../live/live-actions.js';
 import { LiveSource } from '../live/live-source.js';
 import { loadDashboard } from '../load.js';
-import { commandsFor, KEYS } from './instructions.js';
-import { tourOf } from './scripts.js';
+import { commandsFor, KEYS, SHARD_KEYS, shardCommandsFor } from './instructions.js';
+import { shardTourOf, tourOf } from './scripts.js';
 
 interface TourOptions {
   readonly clusters: Clusters;
@@ -22,12 +22,15 @@ export async function openTour(options: TourOptions): Promise<NodeJS.Signals | n
   const { clusters, backend, commandLine, timeoutMs, signal } = options;
   const { openDashboard } = await loadDashboard();
   const instructions = commandLine === null ? commandsFor(backend.name) : KEYS;
+  const shardInstructions = commandLine === null ? shardCommandsFor(backend.name) : SHARD_KEYS;
+  const hasShards = backend.sharding !== null;
   return openDashboard({
     source: new LiveSource(backend),
     actions: commandLine === null ? null : new LiveActions(clusters, backend.name, timeoutMs),
     commandLine,
-    caption: (store) => tourOf(backend.engine, store, instructions),
-    view: 'messages',
+    caption: (store) =>
+      hasShards ? shardTourOf(store, shardInstructions) : tourOf(backend.engine, store, instructions),
+    view: hasShards ? 'overview' : 'messages',
     leaving: 'quit and delete this cluster',
     signal,
   });

@@ -1,4 +1,5 @@
 /** The whole screen: header, banner, one view, and the bottom line. */
+
 import { Box, useInput } from 'ink';
 import { type ReactElement, useSyncExternalStore } from 'react';
 import type { Line } from '../../../base/text/span.js';
@@ -6,8 +7,8 @@ import { bindings, press } from '../control/bindings.js';
 import type { Console } from '../control/console.js';
 import type { Controller } from '../control/controller.js';
 import { keyNames } from '../control/key-names.js';
-import { subjectOf, type ViewState } from '../control/view-state.js';
-import type { ClusterState } from '../model/cluster-state.js';
+import { showsGroupOfAllNodes, subjectOf, type ViewState } from '../control/view-state.js';
+import { type ClusterState, focusOf } from '../model/cluster-state.js';
 import type { Caption } from '../source.js';
 import type { DashboardStore } from '../store.js';
 import { LocksView } from './coordination/locks-view.js';
@@ -21,6 +22,8 @@ import { headerLine } from './panels/header-lines.js';
 import { partitionLines } from './panels/partition-lines.js';
 import { explanationLines } from './panels/rule-lines.js';
 import { scrubberLine } from './panels/scrubber-line.js';
+import { GROUP_NOTE, REPLAY_NOTE } from './shards/shard-sentences.js';
+import { GridView, ShardRingView } from './shards/shard-views.js';
 import { useTheme } from './theme.js';
 import { useTerminalSize } from './use-terminal-size.js';
 import type { ViewProps } from './view-props.js';
@@ -54,7 +57,6 @@ const VIEW_COMPONENTS = {
   timeline: TimelineView,
   ring: RingView,
   messages: MessagesView,
-  locks: LocksView,
 } as const;
 
 export function Dashboard({ store, controller, caption }: DashboardProps): ReactElement {
@@ -66,13 +68,14 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
   useInput((input, key) => {
     for (const name of keyNames(input, key)) press(controller, name);
   });
-  const state = controller.shown();
+  const cluster = controller.shown();
+  const state = focusOf(cluster);
   const top = [
-    headerLine(state, theme, columns),
-    ...bannerLines(state, ui.frozen?.note ?? captionText, theme, columns),
+    headerLine(state, theme, columns, showsGroupOfAllNodes(cluster, ui)),
+    ...bannerLines(state, ui.frozen?.note ?? captionText, theme, columns, noteOf(cluster, controller)),
   ];
   const scrubber = scrubberLine(ui, theme, columns);
-  const explanation = [...explanationOf(state, ui, columns), ...partitionLines(state, ui)];
+  const explanation = [...explanationOf(state, ui, columns), ...partitionLines(cluster, ui)];
   // One row less than the terminal: at full height, Ink clears the terminal for every frame.
   const height = Math.max(0, rows - 2 - top.length - explanation.length - (scrubber === null ? 0 : 1));
   const { commands } = controller;
@@ -87,7 +90,8 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
       <Box height={height - commandRows} flexShrink={0}>
         <Content
           controller={controller}
-          view={{ state, ui, source: store.source, width: columns, height: height - commandRows }}
+          whole={{ state: cluster, source: store.source }}
+          view={{ state, ui, source: store.focusedSource, width: columns, height: height - commandRows }}
         />
       </Box>
       <Lines lines={explanation} width={columns} />
@@ -97,6 +101,15 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
       <Lines lines={scrubber === null ? [footer] : [scrubber, footer]} width={columns} />
     </Box>
   );
+}
+
+/** Says what the views are about, where a cluster with shards leaves room for doubt. */
+function noteOf(cluster: ClusterState, controller: Controller): string | null {
+  const { shard } = focusOf(cluster);
+  if (shard !== null)
+    return `Shard ${shard.id} has the slots ${shard.slots.join('-')}. Esc returns to all shards.`;
+  if (showsGroupOfAllNodes(cluster, controller.current())) return GROUP_NOTE;
+  return controller.can.shards === 'fixed' ? REPLAY_NOTE : null;
 }
 
 function explanationOf(state: ClusterState, ui: ViewState, columns: number): readonly Line[] {
@@ -113,12 +126,17 @@ function useConsoleIsOpen(commands: Console | null): boolean {
 interface ContentProps {
   readonly controller: Controller;
   readonly view: ViewProps;
+  /** The cluster, even if a shard is opened. */
+  readonly whole: Pick<ViewProps, 'source' | 'state'>;
 }
 
-function Content({ controller, view }: ContentProps): ReactElement {
+function Content({ controller, view, whole }: ContentProps): ReactElement {
   const { overlay } = view.ui;
   if (overlay === 'help') return <Help can={controller.can} width={view.width} height={view.height} />;
   if (overlay === 'details') return <Details {...view} />;
+  if (view.ui.view === 'locks') return <LocksView {...view} {...whole} />;
+  if (view.ui.view === 'ring' && whole.state.shards !== null) return <ShardRingView {...view} {...whole} />;
+  if (view.ui.view === 'overview' && view.state.shards !== null) return <GridView {...view} />;
   const View =
     view.ui.view === 'log' ? SUBJECT_VIEWS[subjectOf(view.state.engine)] : VIEW_COMPONENTS[view.ui.view];
   return <View {...view} />;

@@ -15,7 +15,7 @@ interface HelpProps {
 }
 
 export function Help({ can, width, height }: HelpProps): ReactElement {
-  const lines = helpLines(bindings(can), can.engine, useTheme());
+  const lines = helpLines(bindings(can), can, useTheme());
   const room = Math.max(1, height - 1);
   const topMax = lines.length <= height ? 0 : lines.length - room;
   const [wanted, setTop] = useState(0);

@@ -8,7 +8,9 @@ let notices: WriteNotices;
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['performance'] });
   reports = [];
-  notices = new WriteNotices('n1', (text, failed) => reports.push(`${failed ? 'bad' : 'good'}: ${text}`));
+  notices = new WriteNotices({ node: 'n1' }, (text, failed) =>
+    reports.push(`${failed ? 'bad' : 'good'}: ${text}`),
+  );
 });
 
 afterEach(() => {

@@ -17,7 +17,7 @@ const SAME_ENTRIES = 40;
 /** How often processes are checked: a crash or resume may be noticed this much later. */
 const LOOK_MS = 200;
 /** Kinds that happen only once per key: a late report of one adds nothing new. */
-const ONCE: ReadonlySet<string> = new Set(['election', 'pre-vote', 'leader']);
+const ONCE: ReadonlySet<string> = new Set(['election', 'pre-vote', 'leader', 'group members']);
 
 export function sentenceOf(entry: TimelineEntry): string {
   return entry.toText(entry);

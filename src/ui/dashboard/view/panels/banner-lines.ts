@@ -9,20 +9,24 @@ import {
   leaderOf,
   votesMissing,
 } from '../../model/cluster-state.js';
+import { shardTrouble } from '../shards/shard-sentences.js';
 import type { Theme } from '../theme.js';
 import { faultSentences } from './fault-sentences.js';
 
-/** Always at least one line, so that the panels below stay in place when a warning appears. */
+/** Always at least one line, so that the panels below stay in place when a warning appears. `note`: shown while there is none. */
 export function bannerLines(
   state: ClusterState,
   caption: readonly string[],
   { glyphs }: Theme,
   width: number,
+  note: string | null = null,
 ): readonly Line[] {
   const trouble = troubleOf(state);
   const banner: Line =
     trouble === null
-      ? BLANK
+      ? note === null
+        ? BLANK
+        : [{ text: note, dim: true }]
       : [{ text: cut(` ${trouble} `, width, glyphs.ellipsis), inverse: true, bold: true, colour: 'red' }];
   const captionLines = caption.map(
     (text): Line => [{ text: cut(text, width, glyphs.ellipsis), bold: true, colour: 'cyan' }],
@@ -38,10 +42,10 @@ function troubleOf(state: ClusterState): string | null {
   if (!nodes.some(isPresent)) {
     return nodes.every(({ report }) => report === null)
       ? 'No node has answered yet.'
-      : 'The cluster is down. This is its last known state.';
+      : `${state.shard === null ? 'The cluster is' : 'All replicas of this shard are'} down. This is its last known state.`;
   }
   // A narrow screen may cut off the lost quorum, but the header shows it as well.
-  const missing = missingText(state);
+  const missing = state.shards === null ? missingText(state) : shardTrouble(state);
   const troubles = [...faultSentences(state), ...(missing === null ? [] : [missing])];
   return troubles.length === 0 ? null : troubles.join(' ');
 }
@@ -52,7 +56,7 @@ function missingText(state: ClusterState): string | null {
   const isolated = state.nodes.filter((node) => isIsolated(node, state));
   if (missing > 0 && missing <= isolated.length) return 'No quorum: no group has a majority.';
   if (missing > 0) {
-    return `No quorum: ${missing === 1 ? 'one more node is' : `${missing} more nodes are`} needed to serve requests.`;
+    return `No quorum: ${missing === 1 ? 'one more node is' : `${missing} more nodes are`} needed to serve ${state.shard === null ? 'requests' : 'this shard'}.`;
   }
   return ENGINES[state.engine].hasLeader && leaderOf(state) === null
     ? 'No leader: waiting for an election.'

@@ -11,6 +11,9 @@ import { editedLine } from './console-lines.js';
 const HINT_ORDER = [
   'help',
   'quit',
+  'grid',
+  'open',
+  'node',
   'command',
   'play',
   'step',

@@ -1,6 +1,6 @@
 /** The first line: the cluster, its leader and term, quorum, progress, and throughput. */
 
-import { formatNumber } from '../../../../base/text/count.js';
+import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { compact } from '../../../../base/text/figures.js';
 import { type Line, type Span, spread, widthOf } from '../../../../base/text/span.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
@@ -10,6 +10,7 @@ import { sparkline } from '../../../terminal/plot.js';
 import {
   type ClusterState,
   highestCommit,
+  isPresent,
   leaderOf,
   newestTerm,
   paxosFigures,
@@ -17,17 +18,24 @@ import {
   votesMissing,
 } from '../../model/cluster-state.js';
 import { decisionsBySecond, decisionsPerSecond } from '../../model/decision-history.js';
+import { isMoving, isServing, shardRows, totalCommit } from '../../model/shards/shard-rows.js';
 import { ROLE_COLOURS, type Theme } from '../theme.js';
 
 const SPARK_COLUMNS_MAX = 30;
 const GAP = '   ';
 
-export function headerLine(state: ClusterState, theme: Theme, width: number): Line {
+/** `showsGroup`: the cluster has shards, but the view is about the group of all nodes. */
+export function headerLine(state: ClusterState, theme: Theme, width: number, showsGroup = false): Line {
+  const group = showsGroup ? 'all nodes' : state.shard && `shard ${state.shard.id}`;
   const name: Line = [
     { text: state.cluster, bold: true },
-    { text: ` ${state.engine}`, dim: true },
+    ...(group === null
+      ? [{ text: ` ${state.engine}`, dim: true }]
+      : [{ text: ' ' }, { text: ` ${group} `, bold: true, inverse: true }]),
   ];
-  const left = joined([name, ...facts(state, theme.glyphs)], width);
+  const left = joined([name, ...facts(state, theme.glyphs, showsGroup)], width);
+  // The throughput is that of the shards.
+  if (showsGroup) return left;
   const rate: Line = [
     { text: `${compact(decisionsPerSecond(state.decisions, state.nowMs)).padStart(5)}/s`, bold: true },
   ];
@@ -39,10 +47,11 @@ export function headerLine(state: ClusterState, theme: Theme, width: number): Li
   return spread(left, [{ text: spark, colour: 'cyan' }, { text: ' ' }, ...rate], width);
 }
 
-function facts(state: ClusterState, glyphs: Glyphs): readonly Line[] {
+function facts(state: ClusterState, glyphs: Glyphs, showsGroup: boolean): readonly Line[] {
   if (state.nodes.every(({ process }) => process === 'unknown')) {
     return [[{ text: `connecting ${glyphs.ellipsis}`, dim: true }]];
   }
+  if (state.shards !== null && !showsGroup) return shardFacts(state, state.shards);
   return ENGINES[state.engine].hasLeader ? leaderFacts(state, glyphs) : proposalFacts(state);
 }
 
@@ -60,6 +69,19 @@ function leaderFacts(state: ClusterState, glyphs: Glyphs): readonly Line[] {
     figure('term', String(newestTerm(state) ?? '-')),
     [quorumOf(state)],
     figure('commit', formatNumber(highestCommit(state))),
+  ];
+}
+
+function shardFacts(state: ClusterState, shards: number): readonly Line[] {
+  const rows = shardRows(state);
+  const serving = rows.filter(isServing).length;
+  const moving = rows.filter(isMoving).length;
+  const text = `${serving}/${formatCount(shards, 'shard')} serving`;
+  return [
+    [serving === shards ? { text, colour: 'green' } : { text, colour: 'red', bold: true }],
+    figure('nodes', `${state.nodes.filter(isPresent).length}/${state.nodes.length}`),
+    ...(moving === 0 ? [] : [figure('moving', String(moving))]),
+    figure('commits', formatNumber(totalCommit(state))),
   ];
 }
 

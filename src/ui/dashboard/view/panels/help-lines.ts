@@ -1,8 +1,10 @@
 /** The help page: all keys by group, and a legend. */
 
 import { BLANK, type Line } from '../../../../base/text/span.js';
-import { ENGINES, type EngineName } from '../../../../contracts/report/engines.js';
+import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { Binding } from '../../control/binding.js';
+import type { Abilities } from '../../control/controller.js';
+import { signsText } from '../shards/replica-signs.js';
 import type { Theme } from '../theme.js';
 
 const GROUPS = [
@@ -15,12 +17,17 @@ const GROUPS = [
 ] as const;
 const LABEL_COLUMNS = 12;
 
-export function helpLines(bindings: readonly Binding[], engine: EngineName, theme: Theme): readonly Line[] {
+export function helpLines(
+  bindings: readonly Binding[],
+  { engine, shards }: Abilities,
+  theme: Theme,
+): readonly Line[] {
   const groups = GROUPS.flatMap(([group, title]) => {
     const members = bindings.filter((binding) => binding.group === group && binding.label !== '');
     return members.length === 0 ? [] : [[{ text: title, dim: true }], ...members.map(keyLine), BLANK];
   });
-  return [...groups, ...legend(ENGINES[engine].hasSharedLog ? logSigns(theme) : proposalSigns(theme))];
+  const signs = ENGINES[engine].hasSharedLog ? logSigns(theme) : proposalSigns(theme);
+  return [...groups, ...legend([...(shards === undefined ? [] : gridSigns(theme)), ...signs])];
 }
 
 function keyLine({ label, help }: Binding): Line {
@@ -29,6 +36,14 @@ function keyLine({ label, help }: Binding): Line {
 
 function legend(texts: readonly string[]): readonly Line[] {
   return [[{ text: 'LEGEND', dim: true }], ...texts.map((text): Line => [{ text: `  ${text}` }])];
+}
+
+function gridSigns({ glyphs }: Theme): readonly string[] {
+  return [
+    signsText(['leader', 'follower', 'candidate', 'recovering', 'none'], glyphs),
+    `${signsText(['arriving', 'leaving'], glyphs)}: the ring moves the replica; it arrives as a learner`,
+    `${signsText(['down', 'paused', 'silent', 'cut off'], glyphs)} from a majority of the shard`,
+  ];
 }
 
 function proposalSigns({ glyphs }: Theme): readonly string[] {

@@ -46,7 +46,7 @@ const NOTE: readonly Line[] = [
 ];
 
 /** Null if a picture does not fit. */
-function radiusFor(width: number, height: number): number | null {
+export function radiusFor(width: number, height: number): number | null {
   const radius = Math.min(
     RADIUS_MAX,
     Math.floor((height - 1) / 2),
@@ -125,7 +125,7 @@ function colourOf(rank: number): Colour | undefined {
 }
 
 /** Puts `right` next to `left`, starting at column `at`. */
-function beside(left: readonly Line[], right: readonly Line[], at: number): readonly Line[] {
+export function beside(left: readonly Line[], right: readonly Line[], at: number): readonly Line[] {
   return Array.from({ length: Math.max(left.length, right.length) }, (_, row) => {
     const line = left[row] ?? [];
     return [...line, { text: ' '.repeat(Math.max(1, at - widthOf(line))) }, ...(right[row] ?? [])];
