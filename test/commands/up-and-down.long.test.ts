@@ -1,9 +1,11 @@
 /** Starting and stopping when things go wrong, and the demo: no process or file may be left behind. */
+
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { freeBasePort } from '../cluster/local/free-ports.js';
+import { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;
@@ -140,6 +142,32 @@ test('the demo prints its story and leaves nothing behind', async () => {
   }
   expect(conclave.pids()).toEqual([]);
   expect(readdirSync(conclave.home.folder)).toEqual([]);
+});
+
+test('the demo of shards survives a kill and moves replicas; other engines refuse it', async () => {
+  const result: Record<string, unknown> = await conclave.json('demo', '--shards', '8');
+  expect(result).toMatchObject({ key: 'user:1001', slot: 5712, shard: 2, addedNode: 'n6', movedReplicas: 6 });
+  expect(result.newLeader).not.toBe(result.leader);
+  expect(readdirSync(conclave.home.folder)).toEqual([]);
+  expect((await conclave.run(['demo', '--shards', '8', '--engine', 'paxos'])).code).toBe(2);
+});
+
+test('the guided tour of shards notices real writes, and an opened shard shows its own log', async () => {
+  const env = { CONCLAVE_HOME: conclave.home.folder, LC_ALL: 'C.UTF-8' };
+  const terminal = new PseudoTerminal(['demo', '--shards', '4', '--tempo', 'normal'], { rows: 40, env });
+  try {
+    await terminal.waitFor('2 of 8: user:1001 has slot 5712: shard 1');
+    terminal.send('W');
+    await terminal.waitFor('3 of 8: Shard 1 has committed a write');
+    terminal.send('\r');
+    await terminal.waitFor(/shard 0 +★ n\d leads +term \d+ +quorum 3\/3/);
+    terminal.send('\r');
+    await terminal.waitFor(/SET dashboard:\d+/);
+    terminal.send('q');
+    await terminal.waitFor('The demo cluster was deleted');
+  } finally {
+    await terminal.close();
+  }
 });
 
 test('the demo uses the engine from the environment', async () => {

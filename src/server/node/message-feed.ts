@@ -3,10 +3,10 @@
  * look at a set. Under load it is thinned out: elections are always complete, of anything else a few a second are.
  */
 
-import { type ShardId, shardOfGroup } from '../../contracts/shards/slots.js';
+import type { ShardId } from '../../contracts/shards/slots.js';
 import { isHeartbeat, type PeerMessage, type SentMessage } from '../../contracts/trace/peer-message.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
-import { peerMessage } from '../replica/peer-message.js';
+import { partsOf, peerMessage } from '../replica/peer-message.js';
 import type { ReplicaMessage } from '../replica/replica-message.js';
 
 export type MessageListener = (message: SentMessage) => void;
@@ -75,19 +75,5 @@ export class MessageFeed {
     if (usedUpToMs > timeMs + BURST_MAX * PAUSE_MS) return false;
     this.usedUpToMs.set(kind, usedUpToMs);
     return true;
-  }
-}
-
-/** The messages in a frame, each with its shard. */
-function partsOf(frame: ReplicaMessage): readonly (readonly [ShardId | null, ReplicaMessage])[] {
-  switch (frame.type) {
-    case 'heartbeats':
-      return frame.messages.flatMap((message) => partsOf({ type: 'raft', message }));
-    case 'raft':
-      return [[shardOfGroup(frame.message.groupId), frame]];
-    case 'shard':
-      return [[frame.shard, frame.message]];
-    default:
-      return [[null, frame]];
   }
 }

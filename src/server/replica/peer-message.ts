@@ -3,6 +3,7 @@
  * contents, since it runs for every message while someone watches the cluster.
  */
 
+import { type ShardId, shardOfGroup } from '../../contracts/shards/slots.js';
 import type { PeerMessage } from '../../contracts/trace/peer-message.js';
 import { ballotText } from '../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../protocols/paxos/messages.js';
@@ -21,6 +22,20 @@ export function peerMessage(message: ReplicaMessage): PeerMessage | null {
       return { type: message.type };
     default:
       return null;
+  }
+}
+
+/** The messages in a frame, each with its shard; null for the group of all nodes. */
+export function partsOf(frame: ReplicaMessage): readonly (readonly [ShardId | null, ReplicaMessage])[] {
+  switch (frame.type) {
+    case 'heartbeats':
+      return frame.messages.flatMap((message) => partsOf({ type: 'raft', message }));
+    case 'raft':
+      return [[shardOfGroup(frame.message.groupId), frame]];
+    case 'shard':
+      return [[frame.shard, frame.message]];
+    default:
+      return [[null, frame]];
   }
 }
 

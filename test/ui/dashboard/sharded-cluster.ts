@@ -55,5 +55,6 @@ function replicaReport(shard: number, voters: readonly string[], node: string): 
     isCommitted: true,
     placementVersion: 1,
     dataBytes: 0,
+    snapshotBytesSent: 0,
   };
 }

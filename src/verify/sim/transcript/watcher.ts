@@ -8,7 +8,7 @@ import { figuresOf } from '../../../contracts/report/paxos-report.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import type { SentMessage } from '../../../contracts/trace/peer-message.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import { peerMessage } from '../../../server/replica/peer-message.js';
+import { partsOf, peerMessage } from '../../../server/replica/peer-message.js';
 import type { SimulatedLink, Transmission } from '../network.js';
 import type { Plan } from '../plan.js';
 import type { ProcessChange, SimulatedNode } from '../simulated-node.js';
@@ -89,8 +89,10 @@ export class Watcher {
     return sightings;
   }
 
+  /** A replay cannot open a shard, so the messages of shards are left out. */
   private watchMessage(timeMs: number, { arrivesMs, from, message, to }: Transmission): void {
-    const shown = peerMessage(message);
+    const own = partsOf(message).find(([shard]) => shard === null)?.[1];
+    const shown = own === undefined ? null : peerMessage(own);
     if (shown !== null) this.sightings.push({ type: 'message', from, to, timeMs, arrivesMs, message: shown });
   }
 

@@ -14,7 +14,11 @@ const PATIENCE_MS = 7700;
 function actionsOn(nodes: readonly ListeningNode[]): LiveActions {
   const open = (): object => {
     if (nodes.length === 0) throw new UserError('NOT_RUNNING', 'The cluster is gone.');
-    return { ...targetOf({ members: nodes.map(({ address }) => address) }), patienceMs: PATIENCE_MS };
+    return {
+      ...targetOf({ members: nodes.map(({ address }) => address) }),
+      patienceMs: PATIENCE_MS,
+      sharding: null,
+    };
   };
   const actions = new LiveActions({ open, find: () => null } as unknown as Clusters, 'default', 1000);
   onTestFinished(() => actions.close());
