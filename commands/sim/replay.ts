@@ -36,7 +36,7 @@ Exits with code 1 if the run violates an invariant.`;
     plan: fileFlag({
       description: 'Plan file written by "conclave sim shrink --output FILE".',
       helpValue: 'FILE',
-      exclusive: ['engine', 'time', 'nodes', 'workload', 'faults', 'schedule', 'bug'],
+      exclusive: ['engine', 'time', 'nodes', 'shards', 'replicas', 'workload', 'faults', 'schedule', 'bug'],
     }),
     ...planFlags,
     from: momentFlag({

@@ -45,6 +45,7 @@ const SWITCH_CHANCE_AFTER_FAILURE = 0.5;
 /** One request that has not been answered yet. */
 interface Pending {
   readonly client: string;
+  readonly source: OperationSource;
   readonly command: HistoryCommand;
   readonly invoked: number;
   isOver: boolean;
@@ -53,7 +54,7 @@ interface Pending {
 export class Clients {
   /** The operations in the order in which they finished, without those that certainly had no effect. */
   readonly history: Operation[] = [];
-  private readonly source: OperationSource;
+  private readonly sources: readonly OperationSource[];
   private readonly sessions: readonly Session[];
   private hurryUntilMs = 0;
   private stopped = false;
@@ -67,8 +68,10 @@ export class Clients {
     private readonly queue: EventQueue,
     private readonly random: Random,
     private readonly observer: ClientObserver,
+    /** The workload runs on a set of keys for each of these. */
+    prefixes: readonly string[] = [''],
   ) {
-    this.source = new OperationSource(workload, random);
+    this.sources = prefixes.map((prefix) => new OperationSource(workload, random, prefix));
     this.sessions = createSessions(workload);
     for (const session of this.sessions) this.pause(session);
   }
@@ -116,9 +119,10 @@ export class Clients {
       return;
     }
     session.isPausing = false;
-    const command = session.isReader ? this.source.nextRead() : this.source.next();
+    const source = this.drawSource();
+    const command = session.isReader ? source.nextRead() : source.next();
     const client = `${session.name}.${session.generation}`;
-    const pending: Pending = { client, command, invoked: this.queue.nowMs, isOver: false };
+    const pending: Pending = { client, source, command, invoked: this.queue.nowMs, isOver: false };
     const end = (reply?: Reply): void => {
       if (pending.isOver) return;
       this.finish(pending, reply);
@@ -132,6 +136,11 @@ export class Clients {
     node.faults.passRequest(() => this.send(node, command, answered));
     const patienceMs = session.isReader ? this.workload.readerPatienceMs : this.writerPatienceMs;
     this.queue.after(patienceMs, () => end());
+  }
+
+  private drawSource(): OperationSource {
+    const [only, other] = this.sources;
+    return only !== undefined && other === undefined ? only : this.random.pick(this.sources);
   }
 
   /** The session's node, or another one if that is down; null if all are down. */
@@ -159,7 +168,7 @@ export class Clients {
     this.observer.completed(client, command, reply ?? null);
     if (reply !== undefined && isRefusal(reply)) return;
     const isKnown = reply !== undefined && !isUnknown(reply);
-    if (!isKnown) this.source.noteUnknown(command);
+    if (!isKnown) pending.source.noteUnknown(command);
     const completed = isKnown ? this.queue.nowMs : null;
     this.history.push({ client, command, invoked, completed, response: isKnown ? reply : null });
   }

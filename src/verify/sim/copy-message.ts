@@ -4,6 +4,8 @@ import type { ReplicaMessage } from '../../server/replica/replica-message.js';
 
 export function copyOf(message: ReplicaMessage): ReplicaMessage {
   if (message.type === 'forward') return { ...message, payload: message.payload.slice() };
+  if (message.type === 'shard' && 'payload' in message.message)
+    return { ...message, message: { ...message.message, payload: message.message.payload.slice() } };
   if (message.type !== 'raft') return message;
   const inner = message.message;
   if (inner.type === 'installSnapshot') {

@@ -56,8 +56,9 @@ function digestTransmission(digest: TraceDigest, { number, from, to, message }: 
   if (message.type === 'raft') digestMessage(digest, message.message);
   else if (message.type === 'paxos') digestPaxos(digest, message.message);
   else if (message.type === 'survey') digest.addText(message.message.type);
-  else if ('requestId' in message) digest.add(message.requestId);
-  else digest.addText(message.type);
+  else if (message.type === 'heartbeats') for (const each of message.messages) digestMessage(digest, each);
+  else if (message.type === 'news') for (const { commitIndex } of message.shards) digest.add(commitIndex);
+  else digest.add((message.type === 'shard' ? message.message : message).requestId);
 }
 
 function digestPaxos(digest: TraceDigest, message: PaxosMessage): void {

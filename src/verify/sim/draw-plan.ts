@@ -21,8 +21,9 @@ import {
   type PlanChoices,
   type PlannedSchedule,
 } from './plan.js';
+import { MOVING_RUNS, SHARDED_FOUNDERS, withShards } from './shards/shard-plan.js';
 
-const NODES_MAX = 7;
+const FOUNDERS: readonly number[] = [1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
 /** The share of runs in which the members of the cluster change. */
 const CHANGING_RUNS = 0.2;
 /** The share of runs whose clients use only strings. */
@@ -37,7 +38,8 @@ const LONG_ELEMENTS_CHUNK_BYTES_MIN = 1_000;
 const AFTER_SCHEDULE_MS = 5_000;
 
 export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
-  const drawn = drawRaftPlan(seed, choices);
+  const ofRaft = drawRaftPlan(seed, choices);
+  const drawn = choices.sharding === undefined ? ofRaft : withShards(ofRaft, choices.sharding);
   const plan = withWorkload(choices.engine === 'paxos' ? asPaxosPlan(drawn) : drawn, choices);
   return choices.schedule === undefined ? plan : withSchedule(plan, choices.schedule, choices.durationMs);
 }
@@ -47,13 +49,22 @@ function withWorkload(plan: Plan, choices: PlanChoices): Plan {
   const types = new Random(plan.seed, 'types');
   const drawn = !types.chance(STRING_RUNS) ? 'all' : types.chance(LOCK_RUNS) ? 'locks' : 'strings';
   const name = choices.workload ?? (drawn === 'all' && types.chance(WATCH_RUNS) ? 'watch' : drawn);
-  if (name === 'strings') return plan;
+  if (name === 'strings' || (name === 'locks' && plan.sharding)) return plan;
   if (name === 'locks') return { ...plan, locks: drawLockPlan(new Random(plan.seed, 'locks')) };
   const workload = withApplications(
     plan.workload,
     ENGINES[plan.engine],
     new Random(plan.seed, 'applications'),
   );
+  if (plan.sharding)
+    return {
+      ...plan,
+      snapshotChunkBytesMax: Math.max(plan.snapshotChunkBytesMax, LONG_ELEMENTS_CHUNK_BYTES_MIN),
+      workload: {
+        ...workload,
+        weights: workload.weights.filter(([kind]) => kind !== 'publish' && kind !== 'blockingPop'),
+      },
+    };
   const chunkBytesMin = workload.elementBytes === 0 ? 0 : LONG_ELEMENTS_CHUNK_BYTES_MIN;
   const snapshotChunkBytesMax = Math.max(plan.snapshotChunkBytesMax, chunkBytesMin);
   const isWatched = name === 'watch' && plan.engine === 'raft';
@@ -112,7 +123,8 @@ function asPaxosPlan(plan: Plan): Plan {
 function drawRaftPlan(seed: number, choices: PlanChoices): Plan {
   const random = new Random(seed, 'plan');
   const durationMs = choices.durationMs ?? DEFAULT_DURATION_MS;
-  const founders = choices.nodeCount ?? random.pick([1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, NODES_MAX]);
+  const founders =
+    choices.nodeCount ?? random.pick(choices.sharding === undefined ? FOUNDERS : SHARDED_FOUNDERS);
   const spareCount = changesMembers(random, choices) ? drawSpareCount(random.stream('spares')) : 0;
   const nodes = numberedNodes(founders + spareCount);
   const heartbeatTicks = random.integer(1, 4);
@@ -142,6 +154,7 @@ function drawRaftPlan(seed: number, choices: PlanChoices): Plan {
 }
 
 /** Whether the members of the cluster change. */
-function changesMembers(random: Random, { faults }: PlanChoices): boolean {
-  return faults?.includes('members') ?? random.stream('membership').chance(CHANGING_RUNS);
+function changesMembers(random: Random, { faults, sharding }: PlanChoices): boolean {
+  const share = sharding === undefined ? CHANGING_RUNS : MOVING_RUNS;
+  return faults?.includes('members') ?? random.stream('membership').chance(share);
 }

@@ -4,21 +4,26 @@
  */
 
 import { ErrorReply } from '../../base/resp/reply.js';
+import { type ShardId, shardOfKey } from '../../contracts/shards/slots.js';
 import { isQuorum, isVoter } from '../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { Clients } from './clients.js';
 import type { SimulatedEngine } from './engines/engine.js';
 import type { EventQueue } from './event-queue.js';
+import { newestLogOf, replicaOf } from './shards/replicas.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { ViolationError } from './violation.js';
 
 const LOOK_AGAIN_MS = 50;
+const DIFFERENT_STATES = 'the nodes did not reach the same state';
 /** Messages that were held back may arrive seconds late. */
 const LATE_MESSAGES_MS = 6_000;
 
 export class Liveness {
   private over = false;
-  private written = false;
+  /** The keys that no write has reached yet. */
+  private readonly unwritten: Set<string>;
+  private problem = DIFFERENT_STATES;
   private readonly deadlineMs: number;
 
   constructor(
@@ -28,9 +33,12 @@ export class Liveness {
     private readonly engine: SimulatedEngine,
     recoveryMs: number,
     private readonly violated: (error: ViolationError) => void,
+    /** One for the keys of each shard. */
+    prefixes: readonly string[],
   ) {
     this.deadlineMs = queue.nowMs + LATE_MESSAGES_MS + recoveryMs;
-    this.tryWrite(0);
+    this.unwritten = new Set(prefixes.map((prefix) => `${prefix}calm`));
+    for (const key of this.unwritten) this.tryWrite(key, 0);
     this.lookAgain();
   }
 
@@ -39,18 +47,18 @@ export class Liveness {
     return this.over;
   }
 
-  private tryWrite(place: number): void {
+  private tryWrite(key: string, place: number): void {
     const members = this.engine.membersAmong(this.nodes);
     const node = members[place % members.length];
     if (node === undefined || this.over) return;
     let isAnswered = false;
-    this.clients.send(node, { kind: 'single', words: ['SET', 'calm', 'yes'] }, (reply) => {
+    this.clients.send(node, { kind: 'single', words: ['SET', key, 'yes'] }, (reply) => {
       isAnswered = true;
-      if (reply instanceof ErrorReply) this.tryWrite(place + 1);
-      else this.written = true;
+      if (reply instanceof ErrorReply) this.tryWrite(key, place + 1);
+      else this.unwritten.delete(key);
     });
     this.queue.after(this.deadlineMs / 4, () => {
-      if (!isAnswered && !this.written) this.tryWrite(place + 1);
+      if (!isAnswered && this.unwritten.has(key)) this.tryWrite(key, place + 1);
     });
   }
 
@@ -59,9 +67,12 @@ export class Liveness {
       if (this.over) return;
       // A disk operation that was in progress when the last fault ended may still fail and end its node.
       for (const node of this.nodes) node.start();
-      const members = new Set([...this.engine.membersAmong(this.nodes), ...votersOfNewestLog(this.nodes)]);
-      acceptHarmlessLosses([...members]);
-      if (this.written && this.clients.isIdle && this.hasRecovered()) this.over = true;
+      const members = this.engine.membersAmong(this.nodes);
+      for (const shard of this.nodes[0]?.groups ?? []) {
+        const voters = votersOfNewestLog(this.nodes, shard);
+        acceptHarmlessLosses([...new Set([...(shard === null ? members : []), ...voters])], shard);
+      }
+      if (this.unwritten.size === 0 && this.clients.isIdle && this.hasRecovered()) this.over = true;
       else if (this.queue.nowMs < this.deadlineMs) this.lookAgain();
       else this.tooLate();
     });
@@ -69,7 +80,12 @@ export class Liveness {
 
   private hasRecovered(): boolean {
     try {
-      return this.engine.hasRecovered(this.engine.membersAmong(this.nodes));
+      const members = this.engine.membersAmong(this.nodes);
+      const problem = this.engine.hasRecovered(members)
+        ? (this.engine.unfinishedWork?.(members) ?? null)
+        : DIFFERENT_STATES;
+      this.problem = problem ?? DIFFERENT_STATES;
+      return problem === null;
     } catch (error) {
       if (!(error instanceof ViolationError)) throw error;
       this.end(error);
@@ -78,7 +94,10 @@ export class Liveness {
   }
 
   private tooLate(): void {
-    const what = this.written ? 'the nodes did not reach the same state' : 'no write succeeded';
+    const [key] = this.unwritten;
+    const shards = this.nodes[0]?.sharding?.shards;
+    const where = key === undefined || shards === undefined ? '' : ` in shard ${shardOfKey(key, shards)}`;
+    const what = key === undefined ? this.problem : `no write succeeded${where}`;
     this.end(
       new ViolationError(
         'liveness',
@@ -94,10 +113,8 @@ export class Liveness {
 }
 
 /** After all nodes have restarted, none knows which changes of the members are committed until there is a leader. */
-function votersOfNewestLog(nodes: readonly SimulatedNode[]): readonly SimulatedNode[] {
-  const [newest] = nodes
-    .flatMap(({ raft }) => raft?.core ?? [])
-    .sort((one, other) => other.lastLogTerm - one.lastLogTerm || other.lastLogIndex - one.lastLogIndex);
+function votersOfNewestLog(nodes: readonly SimulatedNode[], shard: ShardId | null): readonly SimulatedNode[] {
+  const newest = newestLogOf(nodes.flatMap(({ replica }) => replicaOf(replica, shard)?.core ?? []));
   return newest === undefined ? [] : nodes.filter(({ id }) => isVoter(newest.configuration, id));
 }
 
@@ -105,12 +122,16 @@ function votersOfNewestLog(nodes: readonly SimulatedNode[]): readonly SimulatedN
  * While one node is recovering lost data, the others need every remaining vote. If a power loss tore the logs
  * of some of them, an operator has to confirm that nothing was lost, as with `--accept-loss`.
  */
-function acceptHarmlessLosses(nodes: readonly SimulatedNode[]): void {
-  const lost = nodes.map(({ raft }) => raft?.core.lost ?? null);
+function acceptHarmlessLosses(nodes: readonly SimulatedNode[], shard: ShardId | null): void {
+  const replicas = nodes.map(({ replica }) => replicaOf(replica, shard));
+  // A voter without a replica has lost its disk, and gets a new one only from a leader.
+  const lost = nodes.map(({ raft }, place) =>
+    raft === null ? null : replicas[place] ? replicas[place].core.lost : 'disk',
+  );
   const hasVote = (id: NodeId): boolean => lost[nodes.findIndex((node) => node.id === id)] === null;
-  const hasQuorum = nodes.every(({ raft }) => raft === null || isQuorum(raft.configuration, hasVote));
+  const hasQuorum = replicas.every((each) => each === null || isQuorum(each.configuration, hasVote));
   if (hasQuorum || !lost.some((each) => each === 'tail' || each === 'disk')) return;
   nodes.forEach((node, place) => {
-    if (lost[place] === 'torn' && !node.isDamaged) node.acceptLoss();
+    if (lost[place] === 'torn' && !node.isDamaged) node.acceptLoss([shard]);
   });
 }

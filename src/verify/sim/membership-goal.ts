@@ -29,7 +29,12 @@ export function nextChange(
   if (joining.length > 0) return { ...NO_CHANGE, add: joining.map(addressOf) };
   const promote = wanted.filter((id) => !configuration.voters.includes(id));
   const others = members.filter((id) => !wanted.includes(id));
-  const change = { ...NO_CHANGE, promote, ...changeOfOthers(configuration, others, leaving) };
+  // With shards, a voter is demoted first, which moves its replicas away.
+  const mustDemote =
+    configuration.placement !== undefined && others.some((id) => configuration.voters.includes(id));
+  const step = mustDemote && leaving !== 'kept' ? 'demoted' : leaving;
+  const isTooEarly = configuration.placement !== undefined && promote.length > 0 && !mustDemote;
+  const change = { ...NO_CHANGE, promote, ...changeOfOthers(configuration, isTooEarly ? [] : others, step) };
   return change.promote.length + change.demote.length + change.remove.length > 0 ? change : null;
 }
 
@@ -48,8 +53,15 @@ function addressOf(id: NodeId): MemberAddress {
 }
 
 /** For transcripts. */
-export function commandOf({ add, promote, demote, remove }: MemberChange): HistoryCommand {
-  const parts = { ADD: add.map(({ id }) => id), PROMOTE: promote, DEMOTE: demote, REMOVE: remove };
+export function commandOf({ add, promote, demote, remove, placement }: MemberChange): HistoryCommand {
+  const weightOf = (id: NodeId): readonly string[] =>
+    placement === undefined ? [] : ['WEIGHT', String(placement.weights?.[id] ?? 1)];
+  const parts = {
+    ADD: add.flatMap(({ id }) => [id, ...weightOf(id)]),
+    PROMOTE: promote,
+    DEMOTE: demote,
+    REMOVE: remove,
+  };
   const words = Object.entries(parts).flatMap(([verb, ids]) => (ids.length === 0 ? [] : [verb, ...ids]));
   return { kind: 'single', words };
 }

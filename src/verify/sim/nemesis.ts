@@ -2,9 +2,11 @@
 
 import { UserError } from '../../base/errors/user-error.js';
 import type { Random } from '../../base/random/random.js';
-import { normalSelector, resolveSelector } from '../../cluster/api/selectors.js';
+import { normalSelector, resolveSelector, type SelectorContext } from '../../cluster/api/selectors.js';
 import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
 import { ENGINES, type OwnEngineName } from '../../contracts/report/engines.js';
+import { shardIds } from '../../contracts/shards/slots.js';
+import { votersOf } from '../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { EventQueue } from './event-queue.js';
 import type { PlannedFault } from './faults/planned-fault.js';
@@ -12,6 +14,7 @@ import { beginRules, EXECUTORS, type Executor, leaderAmong } from './faults/simu
 import { VARIANTS } from './faults/variants.js';
 import type { Network } from './network.js';
 import type { Operator } from './operator.js';
+import { newestLogOf, replicaOf } from './shards/replicas.js';
 import type { SimulatedNode } from './simulated-node.js';
 
 /**
@@ -66,7 +69,8 @@ export class Nemesis {
   private startSchedule(): void {
     const { engine, nodes, queue } = this.ports;
     const isStarting = nodes.some(({ isDeployed, replica }) => isDeployed && replica === null);
-    if (ENGINES[engine].hasLeader ? leaderAmong(nodes) === undefined : isStarting) {
+    const isElecting = nodes[0]?.groups.some((shard) => leaderAmong(nodes, shard) === undefined);
+    if (ENGINES[engine].hasLeader ? isElecting : isStarting) {
       queue.after(POLL_MS, () => this.startSchedule());
       return;
     }
@@ -81,7 +85,9 @@ export class Nemesis {
   private due(fault: PlannedFault): void {
     const { nodes } = this.ports;
     const { target } = fault;
-    const leader = leaderAmong(nodes);
+    // The time picks the group, so that a plan without the other faults strikes the same one.
+    const groups = nodes[0]?.groups ?? [];
+    const leader = leaderAmong(nodes, groups[Math.floor(fault.atMs) % groups.length]);
     if (target === 'new leader') this.awaitingElection.push(fault);
     else
       this.strike(
@@ -103,7 +109,15 @@ export class Nemesis {
       .filter(({ isPaused, replica }) => replica !== null && !isPaused)
       .map(({ id }) => id);
     const leader = leaderAmong(nodes.filter(({ isPaused }) => !isPaused))?.id ?? null;
-    const cluster = { cluster: '', engine, members, voters: members, leader, random: random.next };
+    const cluster = {
+      cluster: '',
+      engine,
+      members,
+      voters: members,
+      leader,
+      shards: this.shards,
+      random: random.next,
+    };
     const resolve = async (typed: string): Promise<readonly string[]> => {
       const selector = normalSelector(typed, members);
       const eligible = selector === 'random' && running.length > 0 ? running : members;
@@ -115,6 +129,19 @@ export class Nemesis {
     });
     if (step !== undefined) this.beginStep(fault, step);
     this.planning = null;
+  }
+
+  /** For selectors. */
+  private get shards(): SelectorContext['shards'] {
+    const { nodes } = this.ports;
+    const running = nodes.filter(({ isPaused }) => !isPaused);
+    return shardIds(nodes[0]?.sharding?.shards ?? 0).map((shard) => {
+      const newest = newestLogOf(
+        nodes.flatMap(({ lastReplica }) => replicaOf(lastReplica, shard)?.core ?? []),
+      );
+      const replicas = newest === undefined ? [] : votersOf(newest.configuration);
+      return { leader: leaderAmong(running, shard)?.id ?? null, replicas };
+    });
   }
 
   private beginStep(fault: PlannedFault, step: StepPlan): void {

@@ -11,6 +11,7 @@ import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
 import type { ClientObserver } from './clients.js';
 import type { EventQueue } from './event-queue.js';
 import { commandOf, type MembershipGoal, nextChange } from './membership-goal.js';
+import { hasSpareVoter } from './shards/survival.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { ViolationError } from './violation.js';
 
@@ -21,6 +22,7 @@ const PAUSE_MS_MAX = 200;
 const PATIENCE_MS = 1_000;
 /** How long a removed node may keep running. */
 const FORMER_MS_MAX = 4_000;
+const WEIGHTS: readonly number[] = [0.5, 1, 1, 3];
 
 export interface OperatorPorts {
   readonly nodes: readonly SimulatedNode[];
@@ -88,7 +90,8 @@ export class Operator {
   private ask(node: SimulatedNode, goal: MembershipGoal, done: () => void): void {
     const { observer } = this.ports;
     const engine = node.replica?.engine;
-    const change = engine === undefined ? null : nextChange(engine.configuration, goal);
+    const change =
+      engine === undefined ? null : this.withWeights(nextChange(engine.configuration, goal), node);
     if (
       engine === undefined ||
       change === null ||
@@ -107,12 +110,20 @@ export class Operator {
     });
   }
 
+  private withWeights(change: MemberChange | null, { sharding }: SimulatedNode): MemberChange | null {
+    if (change === null || change.add.length === 0 || sharding === undefined) return change;
+    const weights = Object.fromEntries(change.add.map(({ id }) => [id, this.ports.random.pick(WEIGHTS)]));
+    return { ...change, placement: { version: 0, weights } };
+  }
+
   /**
    * Whether the members could decide nothing without a node that has lost acknowledged data. Such a node could never
    * recover, since that takes a decision of the others. The leader refuses such changes too, once it knows of the loss.
    */
   private needsDamaged(configuration: Configuration): boolean {
     const damaged = this.ports.nodes.filter(({ isDamaged }) => isDamaged).map(({ id }) => id);
+    const sharding = this.ports.nodes[0]?.sharding;
+    if (sharding !== undefined && damaged.length > 0 && !hasSpareVoter(configuration, sharding)) return true;
     return !isQuorum(configuration, (id) => !damaged.includes(id));
   }
 

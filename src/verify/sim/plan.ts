@@ -10,6 +10,7 @@ import type { PlannedFault } from './faults/planned-fault.js';
 import type { LockPlan } from './locks/lock-plan.js';
 import type { Latency } from './network.js';
 import type { PaxosPlan } from './paxos-plan.js';
+import type { PlannedSharding } from './shards/shard-plan.js';
 
 /** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. */
 export const SIMULATED_WORKLOADS = [...WORKLOAD_NAMES, 'locks', 'watch'] as const;
@@ -18,6 +19,7 @@ export type SimulatedWorkload = (typeof SIMULATED_WORKLOADS)[number];
 export interface Plan {
   readonly seed: number;
   readonly engine: OwnEngineName;
+  readonly sharding?: PlannedSharding | undefined;
   /** How long faults and clients are active. After that, the cluster is left undisturbed. */
   readonly durationMs: number;
   /** Every node of the run. */
@@ -48,6 +50,8 @@ export interface Plan {
 export interface PlanChoices {
   /** Default: Raft. */
   readonly engine?: OwnEngineName;
+  /** Only for Raft. */
+  readonly sharding?: PlannedSharding;
   readonly durationMs?: number;
   /** The number of founders. */
   readonly nodeCount?: number;

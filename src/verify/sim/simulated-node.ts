@@ -4,18 +4,21 @@
  */
 
 import type { Random } from '../../base/random/random.js';
+import { groupOf, type ShardId } from '../../contracts/shards/slots.js';
 import type { ReplicaEvent } from '../../contracts/trace/events.js';
 import { FORMATS } from '../../contracts/versions/formats.js';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
+import { GROUP_ID } from '../../protocols/consensus/types.js';
 import type { Engine } from '../../server/replica/engine.js';
 import type { Host } from '../../server/replica/host.js';
-import { RaftReplica } from '../../server/replica/raft/raft-replica.js';
+import type { RaftReplica } from '../../server/replica/raft/raft-replica.js';
 import type { ReplicaMessage } from '../../server/replica/replica-message.js';
 import { StepFeed } from '../../server/replica/step-feed.js';
 import type { Interpreter } from '../../server/store/commands/scripts/interpreter.js';
 import { DiskFailureError, LostWritesError } from '../../server/wal/errors.js';
 import type { FileSystem } from '../../server/wal/files/file-system.js';
-import { encodeLoss, LOSS_FILE, type Loss } from '../../server/wal/loss.js';
+import { decodeLoss, encodeLoss, LOSS_FILE, type Loss } from '../../server/wal/loss.js';
+import { groupFolder } from '../../server/wal/shared/group-folders.js';
 import { NodeClock } from './clock.js';
 import { damageLastBatch } from './disk/damage.js';
 import { SimulatedDisk } from './disk/simulated-disk.js';
@@ -24,6 +27,8 @@ import type { OpenReplica, Sabotage, SimulatedReplica } from './engines/open-rep
 import type { EventQueue } from './event-queue.js';
 import { NodeFaults } from './faults/node-faults.js';
 import type { FrontEnd } from './front-end.js';
+import { groupsOf, replicaOf } from './shards/replicas.js';
+import type { PlannedSharding } from './shards/shard-plan.js';
 import { ViolationError } from './violation.js';
 
 /** The delay of `setImmediate`: long enough to batch messages that arrive together. */
@@ -39,6 +44,9 @@ export interface NodePorts {
   readonly interpreter?: Interpreter;
   /** See `SimulatedEngine`. */
   readonly recoversFrom: readonly Loss['of'][];
+  readonly sharding?: PlannedSharding | undefined;
+  /** Whether the node has recovered in all its shards. */
+  hasRecoveredShards?(node: SimulatedNode): boolean;
   /** Returns false if there is no connection. */
   send(from: NodeId, to: NodeId, message: ReplicaMessage): boolean;
   record(node: NodeId, event: ReplicaEvent): void;
@@ -65,6 +73,8 @@ export class SimulatedNode {
   readonly faults: NodeFaults;
   /** Spare nodes are not part of the cluster yet, and retired ones no longer. */
   isDeployed = false;
+  /** That of the running process, or else of the last one. */
+  lastReplica: SimulatedReplica | null = null;
   private incarnation: Incarnation | null = null;
   private paused = false;
   private damaged = false;
@@ -74,8 +84,7 @@ export class SimulatedNode {
 
   constructor(
     readonly id: NodeId,
-    /** The configuration of the last process, or of the founders. */
-    private lastConfiguration: Configuration,
+    private readonly founders: Configuration,
     private readonly openReplica: OpenReplica,
     private readonly ports: NodePorts,
     private readonly sabotage: Sabotage = {},
@@ -96,19 +105,25 @@ export class SimulatedNode {
     return this.incarnation?.frontEnd ?? null;
   }
 
-  /** The replica if the engine is Raft, else null. */
+  /** The replica of the group of all nodes if the engine is Raft, else null. */
   get raft(): RaftReplica | null {
-    return this.replica instanceof RaftReplica ? this.replica : null;
+    return replicaOf(this.replica, null);
+  }
+
+  get sharding(): PlannedSharding | undefined {
+    return this.ports.sharding;
   }
 
   /** The members as this node last knew them. */
   get configuration(): Configuration {
-    return this.replica?.configuration ?? this.lastConfiguration;
+    return this.lastReplica?.configuration ?? this.founders;
   }
 
   /** The node may have lost acknowledged data and has not recovered yet. */
   get isDamaged(): boolean {
-    return this.damaged && !this.hasForgottenLoss;
+    // Replicas that the node gets after its recovery are new, not damaged.
+    this.damaged &&= !this.hasForgottenLoss;
+    return this.damaged;
   }
 
   get recoversFrom(): readonly Loss['of'][] {
@@ -149,6 +164,7 @@ export class SimulatedNode {
       .then((replica) => {
         if (this.incarnation !== incarnation) return;
         incarnation.replica = replica;
+        this.lastReplica = replica;
         this.run(incarnation, () => {
           replica.start();
           incarnation.frontEnd = this.ports.openFrontEnd?.(replica.engine, host) ?? null;
@@ -172,7 +188,7 @@ export class SimulatedNode {
     if (of === 'disk') {
       this.disk.wipe();
       const note = encodeLoss({ of, reason: 'its disk was lost' });
-      this.disk.put(this.lossFile, Buffer.from(note));
+      this.disk.put(`/${this.id}/${LOSS_FILE}`, Buffer.from(note));
     }
     this.damaged = true;
     this.hasRecovered = false;
@@ -183,9 +199,13 @@ export class SimulatedNode {
    * Restarts the node on the assumption that the end of its log held no acknowledged data, as an operator can
    * decide. This is correct unless the node was damaged.
    */
-  acceptLoss(): void {
+  acceptLoss(groups: readonly (ShardId | null)[] = this.groups): void {
     this.kill();
-    this.disk.delete(this.lossFile);
+    for (const path of groups.map((shard) => `${this.folderOf(shard)}/${LOSS_FILE}`)) {
+      const loss = decodeLoss(Buffer.from(this.disk.names.get(path)?.current ?? []).toString());
+      // A new replica has such a record, too.
+      if (this.sharding === undefined || loss?.of === 'torn') this.disk.delete(path);
+    }
     this.start();
   }
 
@@ -235,15 +255,34 @@ export class SimulatedNode {
   }
 
   transferLeadership(target: NodeId): void {
-    this.plan(0, () => this.raft?.engine.transferLeadership(target, () => {}));
+    this.plan(0, () => {
+      for (const shard of this.groups)
+        replicaOf(this.replica, shard)?.engine.transferLeadership(target, () => {});
+    });
+  }
+
+  /** The shards, and null for the group of all nodes. */
+  get groups(): readonly (ShardId | null)[] {
+    return groupsOf(this.sharding?.shards ?? 0);
+  }
+
+  /** Whether a group's record of a loss would survive a power loss. */
+  keepsLoss(shard: ShardId | null): boolean {
+    return this.disk.keeps(`${this.folderOf(shard)}/${LOSS_FILE}`);
+  }
+
+  hasFilesOf(shard: ShardId): boolean {
+    const prefix = `${this.folderOf(shard)}/`;
+    return [...this.disk.names.keys()].some((path) => path.startsWith(prefix));
   }
 
   private get hasForgottenLoss(): boolean {
-    return this.hasRecovered && !this.disk.keeps(this.lossFile);
+    return this.hasRecovered && !this.keepsLoss(null) && (this.ports.hasRecoveredShards?.(this) ?? true);
   }
 
-  private get lossFile(): string {
-    return `/${this.id}/${LOSS_FILE}`;
+  private folderOf(shard: ShardId | null): string {
+    if (this.sharding === undefined) return `/${this.id}`;
+    return groupFolder(`/${this.id}`, shard === null ? GROUP_ID : groupOf(shard));
   }
 
   private run(incarnation: Incarnation, action: () => void): void {
@@ -264,7 +303,6 @@ export class SimulatedNode {
     if (this.incarnation === null) return;
     // Data torn by a later power loss does not count as damage.
     this.damaged = this.isDamaged;
-    this.lastConfiguration = this.configuration;
     this.incarnation = null;
     this.paused = false;
     this.ports.changed(this, change, why);
@@ -318,7 +356,7 @@ export class SimulatedNode {
       flush: () => {},
       record: (event) => {
         if (this.incarnation !== incarnation) return;
-        if (event.type === 'recoveryEnded') this.hasRecovered = true;
+        if (event.type === 'recoveryEnded' && event.shard === undefined) this.hasRecovered = true;
         ports.record(this.id, event);
       },
       failed: (error) => this.failed(incarnation, error),

@@ -22,6 +22,7 @@ import type { EngineWatch, SimulatedEngine } from './engines/engine.js';
 import type { Sabotage } from './engines/open-replica.js';
 import { paxosEngine } from './engines/paxos.js';
 import { raftEngine } from './engines/raft.js';
+import { shardedEngine } from './engines/sharded.js';
 import { EventQueue } from './event-queue.js';
 import { FrontEnd } from './front-end.js';
 import { TimeCheck } from './invariants/time-is-right.js';
@@ -31,6 +32,9 @@ import { Nemesis } from './nemesis.js';
 import { Network, type SimulatedLink } from './network.js';
 import { Operator } from './operator.js';
 import { foundersOf, type Plan } from './plan.js';
+import type { ShardCounts } from './shards/shard-counts.js';
+import { everyPrefixOf, keyPrefixesOf } from './shards/shard-plan.js';
+import { hasRecoveredShards } from './shards/survival.js';
 import { SimulatedNode } from './simulated-node.js';
 import type { Step } from './steps.js';
 import { type Violation, ViolationError } from './violation.js';
@@ -60,6 +64,8 @@ export interface RunResult {
   readonly grants: number;
   /** The number of changes that watchers received. */
   readonly watched: number;
+  /** Only with shards. */
+  readonly shardCounts?: ShardCounts;
   /** `Unknown`: the history was too hard to check within the bounds. Null: the run ended with a violation. */
   readonly linearizability: CheckResult['verdict'] | null;
 }
@@ -89,7 +95,7 @@ export class Simulation {
     private readonly interpreterOf: (random: () => number) => Interpreter,
   ) {
     const random = new Random(plan.seed, 'run');
-    this.engine = ENGINES[plan.engine];
+    this.engine = plan.sharding === undefined ? ENGINES[plan.engine] : shardedEngine(plan.sharding);
     this.watch = this.engine.watch(plan);
     this.network = new Network(this.queue, random.stream('network'), plan.latency, {
       sent: (transmission) => {
@@ -130,6 +136,7 @@ export class Simulation {
       delivered: this.subscriptions.reduce((count, { messages }) => count + messages.length, 0),
       grants: this.lockClients?.grantCount ?? 0,
       watched: this.watchClients?.changeCount ?? 0,
+      ...(this.watch.shardCounts && { shardCounts: this.watch.shardCounts }),
       linearizability: verdict,
     };
   }
@@ -149,7 +156,11 @@ export class Simulation {
 
   private createNode(id: NodeId, random: Random): SimulatedNode {
     const { plan } = this;
+    const { sharding } = plan;
     const ports = {
+      sharding,
+      hasRecoveredShards: (node: SimulatedNode) =>
+        sharding === undefined || hasRecoveredShards(node, this.nodes, sharding),
       queue: this.queue,
       random,
       interpreter: this.interpreterOf(random.next),
@@ -158,6 +169,7 @@ export class Simulation {
       send: (from: NodeId, to: NodeId, message: ReplicaMessage) => this.send(from, to, message),
       record: (id: NodeId, event: Extract<Step, { type: 'event' }>['event']) => {
         this.step({ type: 'event', timeMs: this.nowMs, node: id, event });
+        this.watch.recorded?.(event);
         const node = event.type === 'roleChanged' && event.to === 'leader' ? this.byId.get(id) : undefined;
         if (node !== undefined) this.nemesis.elected(node);
       },
@@ -191,7 +203,15 @@ export class Simulation {
 
   private createClients(random: Random): Clients {
     const { plan, nodes, queue } = this;
-    return new Clients(plan.workload, 2 * plan.requestTimeoutMs, nodes, queue, random, this.clientObserver);
+    return new Clients(
+      plan.workload,
+      2 * plan.requestTimeoutMs,
+      nodes,
+      queue,
+      random,
+      this.clientObserver,
+      keyPrefixesOf(plan),
+    );
   }
 
   private createLockClients(random: Random): LockClients | null {
@@ -300,8 +320,14 @@ export class Simulation {
       node.start();
     }
     const { plan, nodes, queue, clients, engine } = this;
-    return new Liveness(nodes, queue, clients, engine, engine.recoveryMs(plan), (error) =>
-      this.violated(error),
+    return new Liveness(
+      nodes,
+      queue,
+      clients,
+      engine,
+      engine.recoveryMs(plan),
+      (error) => this.violated(error),
+      everyPrefixOf(plan),
     );
   }
 
@@ -321,8 +347,13 @@ export class Simulation {
     const { clients, clientObserver, engine, nodes, plan } = this;
     const hadWrongClocks = plan.faults.some(({ name }) => findKind(name)?.name === 'clock');
     if (this.violation !== null || !hadWrongClocks) return;
-    const check = new TimeCheck(nodes, engine.membersAmong(nodes), clients, clientObserver, (error) =>
-      this.violated(error),
+    const check = new TimeCheck(
+      nodes,
+      engine.membersAmong(nodes),
+      clients,
+      clientObserver,
+      (error) => this.violated(error),
+      keyPrefixesOf(plan)[0],
     );
     const deadlineMs = this.nowMs + engine.recoveryMs(plan);
     await this.runUntil(() => check.isOver || this.nowMs > deadlineMs);

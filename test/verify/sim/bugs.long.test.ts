@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { engineOf, plantedBugs, workloadOf } from '../../../src/verify/sim/bugs/bugs.js';
+import { choicesOf, engineOf, plantedBugs } from '../../../src/verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../src/verify/sim/bugs/planted-bug.js';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
@@ -26,7 +26,7 @@ const rows: readonly Found[] = [...page.matchAll(/^\| `([a-z-]+)` +\| +(\d+) \| 
 
 function planOf(bug: PlantedBug, seed: number): Plan {
   const engine = engineOf(bug);
-  return drawPlan(seed, { workload: workloadOf(bug), ...(engine === null ? {} : { engine }) });
+  return drawPlan(seed, { ...choicesOf(bug), ...(engine === null ? {} : { engine }) });
 }
 
 async function tryAt(bug: PlantedBug, seed: number): Promise<Found | null> {
@@ -55,7 +55,7 @@ describe('a planted bug is found at the seed in docs/SIMULATOR.md:', () => {
     // The same run without the bug has no violation, so the bug caused it.
     expect(
       (await simulate(planOf(bug, seed))).violation,
-      `conclave sim --seed ${seed} --workload ${workloadOf(bug)}`,
+      `seed ${seed} with ${JSON.stringify(choicesOf(bug))}`,
     ).toBeNull();
   });
 });
@@ -75,7 +75,12 @@ describe('the list of planted bugs', () => {
       expect(bug.story, name).toMatch(/\.$/);
       expect(bug.source.length, name).toBeGreaterThan(10);
       expect(
-        bug.makeCore ?? bug.makePaxosCore ?? bug.wrapRaftLocks ?? bug.wrapHistory ?? bug.wrapDisk,
+        bug.makeCore ??
+          bug.shardRules ??
+          bug.makePaxosCore ??
+          bug.wrapRaftLocks ??
+          bug.wrapHistory ??
+          bug.wrapDisk,
         name,
       ).toBeDefined();
     }

@@ -2,9 +2,10 @@
  * A node of a cluster with shards. It is a member of the group of all nodes, which decides the placement, and has a replica of
  * some shards. Each of these groups is a `RaftReplica`, as is the only group of a node without shards.
  */
+
 import { type ShardId, shardIds, shardOfGroup } from '../../../contracts/shards/slots.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
-import type { Configuration, NodeId, Term } from '../../../protocols/consensus/types.js';
+import type { Configuration, LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { Host } from '../host.js';
 import { type NodeReplica, waitUntil } from '../node-replica.js';
@@ -13,6 +14,7 @@ import type { ReplicaMessage, ShardNews } from '../replica-message.js';
 import { CommandRouter } from './command-router.js';
 import { LogTrimmer } from './log-trimmer.js';
 import { HeldReplicas, hasLeft } from './moving/held-replicas.js';
+import type { nextChange } from './moving/next-step.js';
 import { Placements } from './moving/placements.js';
 import { NodeGroups } from './node-groups.js';
 import { Directory, newsOf } from './routing/directory.js';
@@ -26,6 +28,7 @@ import { ShardFeeds } from './waits/shard-feeds.js';
 export interface ShardedRules {
   readonly makeCore?: MakeRaftCore;
   readonly hasLeft?: typeof hasLeft;
+  readonly nextChange?: typeof nextChange;
 }
 
 export class ShardedReplica implements NodeReplica {
@@ -49,7 +52,7 @@ export class ShardedReplica implements NodeReplica {
     private readonly groups: NodeGroups,
     /** The group of all nodes. */
     readonly cluster: RaftReplica,
-    rules: ShardedRules,
+    private readonly rules: ShardedRules,
   ) {
     const { id, raft, sharding, snapshotLogBytes, tickMs } = settings;
     this.electionMs = raft.electionTimeoutTicksMin * tickMs;
@@ -122,6 +125,11 @@ export class ShardedReplica implements NodeReplica {
 
   get term(): Term {
     return this.cluster.term;
+  }
+
+  /** See `SharedLog`. */
+  get checkpointIndex(): LogIndex {
+    return this.groups.log.checkpointIndex;
   }
 
   start(): void {
@@ -237,7 +245,7 @@ export class ShardedReplica implements NodeReplica {
     held.dropLeaving((shard) => directory.get(shard));
     if (!this.isHandingOver) {
       for (const [shard, replica] of held.all)
-        groups.movers.get(shard)?.tick(replica, placements.targetOf(shard));
+        groups.movers.get(shard)?.tick(replica, placements.targetOf(shard), this.rules.nextChange);
     }
     groups.measureData(held.all);
     this.trimmer.tick();

@@ -86,6 +86,11 @@ export class SharedLog {
     return this.writer.lastIndex;
   }
 
+  /** The entries of the shared log up to here are given up. */
+  get checkpointIndex(): LogIndex {
+    return this.checkpoints.latest()?.index ?? 0;
+  }
+
   /** See `GroupLog`. */
   get bytes(): number {
     return this.writer.wal.bytes;
@@ -136,7 +141,7 @@ export class SharedLog {
       ({ places }) => places.oldest?.sharedIndex ?? Number.POSITIVE_INFINITY,
     );
     const index = Math.min(this.lastIndex, Math.min(...needed) - 1);
-    if (index <= (this.checkpoints.latest()?.index ?? 0)) return;
+    if (index <= this.checkpointIndex) return;
     const content = encodeCheckpoint([...this.logs].map(([group, log]) => stateOf(group, log)));
     // Whatever has replaced the entries to be deleted, and all that the checkpoint says, must be durable before it.
     await this.writer.write([]);

@@ -2,6 +2,7 @@
 
 import type { Paint } from '../../../base/text/paint.js';
 import type { CampaignProgress, CampaignResult } from '../../../verify/sim/campaigns/campaign.js';
+import type { ShardCounts } from '../../../verify/sim/shards/shard-counts.js';
 import { secondsText } from '../../../verify/sim/transcript/fault-text.js';
 import { countText, nodesText, simulatedText, spanText } from './figures.js';
 import { flagWords, type PlanRequest } from './plan-flags.js';
@@ -34,12 +35,23 @@ export function formatVerdict(result: CampaignResult, elapsedMs: number, paint: 
     `${countText(runs, 'run')}, ${simulatedText(simulatedMs)} in ${spanText(elapsedMs)} (${ratio}x real time), ${found}`,
     paint('dim', `${seeds}, digest ${digest}`),
   ];
+  if (result.shardCounts !== undefined) lines.push(paint('dim', shardCountsText(result.shardCounts)));
   if (unchecked > 0) {
     lines.push(
       `${countText(unchecked, 'history', 'histories')} too hard to check for linearizability; all other checks were made`,
     );
   }
   return lines.map((line) => `${line}\n`).join('');
+}
+
+function shardCountsText({ checkpoints, drops, moves, rejoins, snapshots }: ShardCounts): string {
+  return [
+    countText(moves, 'move'),
+    `${countText(drops, 'replica')} deleted`,
+    `${rejoins} returned`,
+    `${countText(snapshots, 'snapshot')} sent`,
+    countText(checkpoints, 'checkpoint'),
+  ].join(', ');
 }
 
 /** The violation, the last events before it, and how to replay it. Ends with a line break. */
@@ -75,6 +87,8 @@ export interface SimReport {
   readonly steps: number;
   readonly operations: number;
   readonly unchecked: number;
+  /** Only with shards. */
+  readonly shardCounts?: ShardCounts;
   readonly violations: readonly ReportedViolation[];
 }
 
@@ -99,6 +113,7 @@ export function reportOf(result: CampaignResult, request: PlanRequest, elapsedMs
     steps,
     operations,
     unchecked,
+    ...(result.shardCounts && { shardCounts: result.shardCounts }),
     violations: found === null ? [] : [reportViolation(found, request)],
   };
 }

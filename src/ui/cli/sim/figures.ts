@@ -19,9 +19,14 @@ export function countText(count: number, one: string, many = `${one}s`): string 
 }
 
 /** For example `5 nodes`, or `5 nodes and 2 spare ones`. */
-export function nodesText({ nodes, founders }: Pick<Plan, 'nodes' | 'founders'>): string {
+export function nodesText({
+  nodes,
+  founders,
+  sharding,
+}: Pick<Plan, 'nodes' | 'founders' | 'sharding'>): string {
   const spares = nodes.length - founders;
-  return `${countText(founders, 'node')}${spares === 0 ? '' : ` and ${countText(spares, 'spare one')}`}`;
+  const shards = sharding === undefined ? '' : ` with ${countText(sharding.shards, 'shard')}`;
+  return `${countText(founders, 'node')}${spares === 0 ? '' : ` and ${countText(spares, 'spare one')}`}${shards}`;
 }
 
 function spanParts(timeMs: number): readonly [string, string] {

@@ -1,4 +1,5 @@
 /** Reads a schedule for the simulator, and finds a cluster that fits it. */
+
 import { closest, findChoice } from '../../../base/errors/did-you-mean.js';
 import { splitList } from '../../../base/text/list.js';
 import { NODES_MAX } from '../../../cluster/api/clusters.js';
@@ -6,6 +7,7 @@ import { normalSelector, resolveSelector } from '../../../cluster/api/selectors.
 import { type CheckedStep, readSchedule } from '../../../cluster/schedule/schedule.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { reasonAgainstName, SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
+import { shardIds } from '../../../contracts/shards/slots.js';
 import { numberedNodes, type PlanChoices, type PlannedSchedule } from '../../../verify/sim/plan.js';
 
 const NODES_MIN = 3;
@@ -13,12 +15,21 @@ const NODES_MIN = 3;
 /** Without a chosen size, the cluster is the smallest one on which every step is valid. Throws usage errors. */
 export async function fitSchedule(
   text: string,
-  { engine = 'raft', nodeCount }: PlanChoices,
+  { engine = 'raft', nodeCount, sharding }: PlanChoices,
 ): Promise<PlannedSchedule> {
   const { hasLeader } = ENGINES[engine];
   const own = await ownNames(text);
   const read = (members: readonly string[]): Promise<readonly CheckedStep[]> => {
-    const cluster = { cluster: '', engine, members, voters: members, eligible: members, leader: null };
+    const shards = shardIds(sharding?.shards ?? 0).map(() => ({ leader: null, replicas: members }));
+    const cluster = {
+      cluster: '',
+      shards,
+      engine,
+      members,
+      voters: members,
+      eligible: members,
+      leader: null,
+    };
     const resolve = async (selector: string): Promise<readonly string[]> =>
       resolveSelector(normalSelector(selector, members), { ...cluster, random: () => 0 });
     return readSchedule(text, { members, resolve }, hasLeader);

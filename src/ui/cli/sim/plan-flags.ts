@@ -9,10 +9,12 @@ import { formatDuration, parseWhole } from '../../../base/text/duration.js';
 import { splitList } from '../../../base/text/list.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { NODES_MAX } from '../../../cluster/api/clusters.js';
+import { shardingOf } from '../../../cluster/api/sharding.js';
 import { FAULT_KINDS, findKind, requireKind } from '../../../contracts/faults/catalogue.js';
 import type { FaultKind } from '../../../contracts/faults/fault-kind.js';
 import { OWN_ENGINE_NAMES, type OwnEngineName } from '../../../contracts/report/engines.js';
-import { engineOf, workloadOf } from '../../../verify/sim/bugs/bugs.js';
+import { DEFAULT_REPLICAS, SHARDS_MAX } from '../../../contracts/shards/slots.js';
+import { choicesOf, engineOf } from '../../../verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
 import { drawPlan } from '../../../verify/sim/draw-plan.js';
 import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
@@ -23,6 +25,7 @@ import {
   SIMULATED_WORKLOADS,
   type SimulatedWorkload,
 } from '../../../verify/sim/plan.js';
+import { shardFlags } from '../clusters/shard-flags.js';
 import type { CommandContext } from '../command-context.js';
 import { readTextFile } from '../faults/text-file.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
@@ -52,6 +55,14 @@ export const planFlags = {
     description: `Number of nodes, 1 to ${NODES_MAX}. Default: drawn from the seed.`,
     helpValue: 'COUNT',
   }),
+  shards: wholeFlag(
+    1,
+    SHARDS_MAX,
+  )({
+    description: `Number of shards, 1 to ${SHARDS_MAX}; only under raft. Default: none, unless the planted bug needs them.`,
+    helpValue: 'COUNT',
+  }),
+  replicas: shardFlags.replicas,
   workload: option({
     options: SIMULATED_WORKLOADS,
     description:
@@ -84,6 +95,8 @@ export interface PlanFlags {
   /** In milliseconds. */
   readonly time?: number | undefined;
   readonly nodes?: number | undefined;
+  readonly shards?: number | undefined;
+  readonly replicas?: number | undefined;
   readonly workload?: SimulatedWorkload | undefined;
   readonly schedule?: string | undefined;
   readonly faults?: readonly string[] | undefined;
@@ -108,11 +121,15 @@ export async function readPlanFlags(flags: PlanFlags, context: CommandContext): 
 }
 
 /** Throws usage errors. */
-export function parsePlanFlags({ engine, time, nodes, workload, faults, bug }: PlanFlags): PlanRequest {
+export function parsePlanFlags(flags: PlanFlags): PlanRequest {
+  const { engine, time, nodes, workload, faults, bug } = flags;
   const planted = bug === undefined ? null : findBug(bug);
+  const chosen = engineChoice(engine, planted);
+  const sharding = shardingOf(flags, { ...chosen, nodes });
   return {
     choices: {
-      ...engineChoice(engine, planted),
+      ...chosen,
+      ...(sharding && { sharding: { shards: sharding.shards, replicas: sharding.replicas } }),
       ...(time === undefined ? {} : { durationMs: time }),
       ...(nodes === undefined ? {} : { nodeCount: nodes }),
       ...(workload === undefined ? {} : { workload }),
@@ -145,17 +162,20 @@ export function parseSeed(text: string): number {
 }
 
 export function planOf(seed: number, { choices, bug }: PlanRequest): Plan {
-  return drawPlan(seed, bug === null ? choices : { workload: workloadOf(findBug(bug)), ...choices });
+  return drawPlan(seed, bug === null ? choices : { ...choicesOf(findBug(bug)), ...choices });
 }
 
 /** The flags that reproduce the plan, each with a space before it; may be empty. */
 export function flagWords({ choices, bug, scheduleFile }: PlanRequest): string {
-  const { engine, durationMs, nodeCount, workload, faults } = choices;
+  const { engine, durationMs, nodeCount, sharding, workload, faults } = choices;
   const words: string[] = [];
   const isOfBug = bug !== null && engineOf(findBug(bug)) === engine;
   if (engine !== undefined && !isOfBug) words.push(`--engine ${engine}`);
   if (durationMs !== undefined) words.push(`--time ${formatDuration(durationMs)}`);
   if (nodeCount !== undefined) words.push(`--nodes ${nodeCount}`);
+  if (sharding !== undefined) words.push(`--shards ${sharding.shards}`);
+  if (sharding !== undefined && sharding.replicas !== DEFAULT_REPLICAS)
+    words.push(`--replicas ${sharding.replicas}`);
   if (workload !== undefined) words.push(`--workload ${workload}`);
   if (faults !== undefined) words.push(`--faults ${faults.length === 0 ? NO_FAULTS : faults.join(',')}`);
   if (scheduleFile !== undefined) words.push(`--schedule ${shellWord(scheduleFile)}`);

@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import { fields } from '../../../base/input/schema.js';
 import { LOCK_TTL_MS_MAX, LOCK_TTL_MS_MIN } from '../../../base/resp/lock-limits.js';
 import { OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
+import { SHARDS_MAX } from '../../../contracts/shards/slots.js';
 import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
 import { PLAN_NODES_MAX, type Plan } from '../../../verify/sim/plan.js';
 import { OPERATION_KINDS } from '../../../verify/workload/workload.js';
@@ -33,8 +34,9 @@ const word = v.pipe(v.string(), v.regex(/^[!-~]+$/, 'expected a word of a schedu
 const drawnFault = fields({ name: v.picklist(VARIANT_NAMES), ...faultFields });
 const scheduledFault = fields({ name: word, ...faultFields, words: v.array(word) });
 
-export const planSchema: v.GenericSchema<unknown, Plan> = fields({
+const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   engine: v.picklist(OWN_ENGINE_NAMES),
+  sharding: v.optional(fields({ shards: whole(1, SHARDS_MAX), replicas: whole(1, PLAN_NODES_MAX) })),
   paxos: fields({
     resendTicks: count,
     roundsMax: count,
@@ -83,3 +85,8 @@ export const planSchema: v.GenericSchema<unknown, Plan> = fields({
   watchers: v.optional(whole(1, 1000)),
   faults: v.array(v.lazy((fault) => ('words' in Object(fault) ? scheduledFault : drawnFault))),
 });
+
+export const planSchema: v.GenericSchema<unknown, Plan> = v.pipe(
+  anyPlan,
+  v.check(({ engine, sharding }) => engine === 'raft' || sharding === undefined, 'only Raft can have shards'),
+);

@@ -1,8 +1,9 @@
 /** All planted bugs, by name. */
 
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
+import { DEFAULT_REPLICAS } from '../../../contracts/shards/slots.js';
 import type { Sabotage } from '../engines/open-replica.js';
-import type { SimulatedWorkload } from '../plan.js';
+import type { PlanChoices } from '../plan.js';
 import { acknowledgeBeforeFsync } from './acknowledge-before-fsync.js';
 import { appendWithoutConsistencyCheck } from './append-without-consistency-check.js';
 import { changeSkippedAtSnapshot } from './applications/change-skipped-at-snapshot.js';
@@ -33,6 +34,9 @@ import { preVoteResetsVote } from './pre-vote-resets-vote.js';
 import { readFromAnyNode } from './read-from-any-node.js';
 import { readIndexBeforeFirstCommit } from './read-index-before-first-commit.js';
 import { readWithoutReadIndex } from './read-without-read-index.js';
+import { droppedBeforeCommit } from './shards/dropped-before-commit.js';
+import { formerReplicaReads } from './shards/former-replica-reads.js';
+import { oldPlacementFollowed } from './shards/old-placement-followed.js';
 import { snapshotKeepsConflictingSuffix } from './snapshot-keeps-conflicting-suffix.js';
 import { snapshotMovesBackwards } from './snapshot-moves-backwards.js';
 import { termNotPersisted } from './term-not-persisted.js';
@@ -81,8 +85,11 @@ const raftBugs: readonly PlantedBug[] = [
   wipedNodeVotes,
 ];
 
+const shardBugs: readonly PlantedBug[] = [droppedBeforeCommit, formerReplicaReads, oldPlacementFollowed];
+const SHARDING_OF_BUGS = { shards: 4, replicas: DEFAULT_REPLICAS };
+
 export const plantedBugs: ReadonlyMap<string, PlantedBug> = new Map(
-  [...raftBugs, ...paxosBugs].map((bug) => [bug.name, bug]),
+  [...raftBugs, ...paxosBugs, ...shardBugs].map((bug) => [bug.name, bug]),
 );
 
 /** What the planted bug of this name changes; nothing if null. */
@@ -96,9 +103,12 @@ export function sabotageOf(name: string | null): Sabotage {
 /** The engine that has the bug; null if it is in the disk, which both engines share. */
 export function engineOf(bug: PlantedBug): OwnEngineName | null {
   if (bug.makePaxosCore !== undefined) return 'paxos';
-  return (bug.makeCore ?? bug.wrapRaftLocks ?? bug.wrapHistory) === undefined ? null : 'raft';
+  return (bug.makeCore ?? bug.shardRules ?? bug.wrapRaftLocks ?? bug.wrapHistory) === undefined
+    ? null
+    : 'raft';
 }
 
-export function workloadOf(bug: PlantedBug): SimulatedWorkload {
-  return bug.workload ?? 'strings';
+/** What a run needs to show the bug, unless the user chooses. */
+export function choicesOf({ shardRules, workload = 'strings' }: PlantedBug): PlanChoices {
+  return { workload, ...(shardRules && { sharding: SHARDING_OF_BUGS }) };
 }

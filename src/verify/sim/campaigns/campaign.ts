@@ -2,8 +2,10 @@
  * Simulates many seeds in parallel, up to the first violation. The result depends on the seeds alone: runs
  * beyond the first violation, which only started because of the parallelism, do not count.
  */
+
 import { TraceDigest } from '../digest.js';
 import type { Plan } from '../plan.js';
+import { addShardCounts, type ShardCounts } from '../shards/shard-counts.js';
 import type { Violation } from '../violation.js';
 import type { RunOutcome } from './worker-protocol.js';
 
@@ -25,6 +27,8 @@ export interface CampaignResult {
   readonly operations: number;
   /** The number of runs whose history was too hard to check for linearizability. */
   readonly unchecked: number;
+  /** Only with shards. */
+  readonly shardCounts?: ShardCounts;
   readonly found: FoundViolation | null;
 }
 
@@ -78,6 +82,7 @@ function combine({ seed, planOf }: CampaignRequest, outcomes: readonly RunOutcom
   const total = (of: (outcome: RunOutcome) => number): number =>
     outcomes.reduce((subtotal, outcome) => subtotal + of(outcome), 0);
   const violation = outcomes.at(-1)?.violation ?? null;
+  const counts = outcomes.flatMap(({ shardCounts }) => shardCounts ?? []);
   return {
     seed,
     runs: outcomes.length,
@@ -86,6 +91,7 @@ function combine({ seed, planOf }: CampaignRequest, outcomes: readonly RunOutcom
     steps: total((outcome) => outcome.steps),
     operations: total((outcome) => outcome.operations),
     unchecked: total((outcome) => (outcome.linearizability === 'Unknown' ? 1 : 0)),
+    ...(counts.length > 0 && { shardCounts: counts.reduce(addShardCounts) }),
     found: violation === null ? null : { plan: planOf(seed + outcomes.length - 1), violation },
   };
 }

@@ -2,6 +2,8 @@
 
 import { roundToThousandth } from '../../../base/text/figures.js';
 import { replyToJson } from '../../../base/text/reply-text.js';
+import { shardOfGroup } from '../../../contracts/shards/slots.js';
+import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
 import type { HistoryCommand } from '../../check/history.js';
 import type { Transmission } from '../network.js';
 import type { Step } from '../steps.js';
@@ -36,41 +38,42 @@ export function stepToJson(step: Step): Record<string, unknown> {
 }
 
 function transmissionToJson({ number, from, to, message }: Transmission): Record<string, unknown> {
-  const common = { number, from, to };
+  return { number, from, to, message: messageToJson(message) };
+}
+
+function messageToJson(message: ReplicaMessage): object {
   switch (message.type) {
     case 'forward':
-      return {
-        ...common,
-        message: { type: message.type, requestId: message.requestId, term: message.term },
-      };
-    case 'forwardReply': {
+      return { type: message.type, requestId: message.requestId, term: message.term };
+    case 'read':
+      return { type: message.type, requestId: message.requestId };
+    case 'forwardReply':
+    case 'readReply': {
       const reply = message.reply === null ? null : { value: replyToJson(message.reply.value) };
-      return { ...common, message: { type: message.type, requestId: message.requestId, reply } };
+      return { type: message.type, requestId: message.requestId, reply };
     }
     case 'shard':
+      return { ...messageToJson(message.message), shard: message.shard };
     case 'heartbeats':
-    case 'news':
-    case 'read':
-    case 'readReply':
-    case 'stream':
-      return { ...common, message: { type: message.type } };
-    case 'progressQuestion':
-    case 'progressAnswer':
-      return { ...common, message };
+      return { type: message.type, messages: message.messages.map(raftToJson) };
     case 'raft':
-      return { ...common, message: raftToJson(message.message) };
+      return raftToJson(message.message);
     case 'paxos': {
       const { groupId: _, from: __, to: ___, ...content } = message.message;
-      return { ...common, message: content };
+      return content;
     }
     case 'survey':
-      return { ...common, message: message.message };
+      return message.message;
+    default:
+      return message;
   }
 }
 
 type Raft = Extract<Transmission['message'], { readonly type: 'raft' }>['message'];
 
-function raftToJson({ groupId: _, from: __, to: ___, ...message }: Raft): Record<string, unknown> {
+function raftToJson({ groupId, from: _, to: __, ...content }: Raft): Record<string, unknown> {
+  const shard = shardOfGroup(groupId);
+  const message = shard === null ? content : { ...content, shard };
   if (message.type === 'installSnapshot') return { ...message, data: message.data.length };
   if (message.type !== 'appendEntries') return message;
   const entries = message.entries.map(({ index, term, kind, dataBytes }) => ({

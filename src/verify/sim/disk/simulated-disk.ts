@@ -99,9 +99,9 @@ class MountedDisk implements FileSystem {
   async list(folder: string): Promise<readonly string[]> {
     await this.ports.perform('list', folder);
     const prefix = `${folder}/`;
-    return [...this.disk.names.keys()]
-      .filter((path) => path.startsWith(prefix))
-      .map((path) => path.slice(prefix.length));
+    const paths = [...this.disk.names.keys()].filter((path) => path.startsWith(prefix));
+    // A folder exists as long as it has files.
+    return [...new Set(paths.map((path) => path.slice(prefix.length).replace(/\/.*/, '')))];
   }
 
   async rename(from: string, to: string): Promise<void> {

@@ -2,10 +2,12 @@
  * What differs between engines in a simulation: how to open a replica, its invariants, and when the cluster
  * has recovered.
  */
+import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
 import type { Loss } from '../../../server/wal/loss.js';
 import type { Plan } from '../plan.js';
+import type { ShardCounts } from '../shards/shard-counts.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import type { OpenReplica, Sabotage, SimulatedReplica } from './open-replica.js';
 
@@ -13,6 +15,9 @@ import type { OpenReplica, Sabotage, SimulatedReplica } from './open-replica.js'
 export interface EngineWatch {
   /** The number of committed entries or chosen values. */
   readonly committedCount: number;
+  readonly shardCounts?: ShardCounts;
+  /** Called for each event of a node. */
+  recorded?(event: ReplicaEvent): void;
   /** Called after each step of a node. */
   stepped(node: NodeId, replica: SimulatedReplica): void;
   /** Called for each message that a node sends. */
@@ -34,4 +39,6 @@ export interface SimulatedEngine {
   membersAmong(nodes: readonly SimulatedNode[]): readonly SimulatedNode[];
   /** Whether the cluster of these members has recovered. Throws `ViolationError` if it never can. */
   hasRecovered(members: readonly SimulatedNode[]): boolean;
+  /** What the cluster still has to do once it has recovered, as a clause in the past tense; null if nothing. */
+  unfinishedWork?(members: readonly SimulatedNode[]): string | null;
 }

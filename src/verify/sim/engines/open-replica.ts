@@ -5,6 +5,7 @@ import type { Host } from '../../../server/replica/host.js';
 import type { Locks } from '../../../server/replica/locks/locks.js';
 import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/paxos/paxos-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../../../server/replica/raft/raft-replica.js';
+import type { ShardedReplica, ShardedRules } from '../../../server/replica/shards/sharded-replica.js';
 import type { ChangeHistory } from '../../../server/replica/watch/history.js';
 import type { FileSystem } from '../../../server/wal/files/file-system.js';
 import type { NodeClock } from '../clock.js';
@@ -13,7 +14,7 @@ import type { NodeClock } from '../clock.js';
 export const SEGMENT_BYTES = 32_768;
 
 /** Invariants inspect the state of these replicas. */
-export type SimulatedReplica = RaftReplica | PaxosReplica;
+export type SimulatedReplica = RaftReplica | ShardedReplica | PaxosReplica;
 
 export type OpenReplica = (host: Host, clock: NodeClock) => Promise<SimulatedReplica>;
 
@@ -21,6 +22,7 @@ export type OpenReplica = (host: Host, clock: NodeClock) => Promise<SimulatedRep
 export interface Sabotage {
   readonly makeCore?: (clock: NodeClock) => MakeRaftCore;
   readonly makePaxosCore?: MakePaxosCore;
+  readonly shardRules?: Omit<ShardedRules, 'makeCore'>;
   readonly wrapRaftLocks?: (locks: Locks, engine: RaftNodeEngine) => Locks;
   readonly wrapHistory?: (history: ChangeHistory) => ChangeHistory;
   readonly wrapDisk?: (disk: FileSystem) => FileSystem;

@@ -23,7 +23,7 @@ const CATCH_UP_MS = 30_000;
 export const raftEngine: SimulatedEngine = {
   recoversFrom: ['tail', 'disk'],
   openReplica: (plan, id, { makeCore }) => {
-    return (host, clock) => RaftReplica.open(settingsOf(plan, id), host, makeCore?.(clock));
+    return (host, clock) => RaftReplica.open(raftSettingsOf(plan, id), host, makeCore?.(clock));
   },
   watch: (plan) => new RaftWatch(plan.nodes, foundersOf(plan)),
   recoveryMs: (plan) => CATCH_UP_MS + ELECTIONS_MAX * 2 * plan.electionTimeoutTicks * plan.tickMs,
@@ -36,17 +36,22 @@ export const raftEngine: SimulatedEngine = {
   },
   hasRecovered: (members) => {
     const replicas = members.flatMap(({ raft }) => raft ?? []);
-    if (replicas.length < members.length || replicas.some(({ core }) => core.lost !== null)) return false;
-    if (replicas.some(({ configuration }) => isJoint(configuration))) return false;
-    const states = replicas.map(({ core, engine }) => `${engine.status().lastApplied} ${core.lastLogIndex}`);
-    if (new Set(states).size > 1) return false;
-    const digests = new Set<string>();
-    // Virtual time stands still, so a long task is never interrupted.
-    for (const { engine } of replicas) engine.digest((digest) => digests.add(digest));
-    if (digests.size === 1) return true;
-    throw new ViolationError('state machines agree', 'the state machines differ after the same entry');
+    return replicas.length === members.length && haveSameState(replicas);
   },
 };
+
+/** Whether the replicas of one group are at rest at the same entry. Throws `ViolationError` if their data differs there. */
+export function haveSameState(replicas: readonly RaftReplica[]): boolean {
+  if (replicas.some(({ core }) => core.lost !== null)) return false;
+  if (replicas.some(({ configuration }) => isJoint(configuration))) return false;
+  const states = replicas.map(({ core, engine }) => `${engine.status().lastApplied} ${core.lastLogIndex}`);
+  if (new Set(states).size > 1) return false;
+  const digests = new Set<string>();
+  // Virtual time stands still, so a long task is never interrupted.
+  for (const { engine } of replicas) engine.digest((digest) => digests.add(digest));
+  if (digests.size === 1) return true;
+  throw new ViolationError('state machines agree', 'the state machines differ after the same entry');
+}
 
 class RaftWatch implements EngineWatch {
   private readonly observers: ReadonlyMap<NodeId, NodeObserver>;
@@ -82,7 +87,7 @@ class RaftWatch implements EngineWatch {
   }
 }
 
-function settingsOf(plan: Plan, id: NodeId): RaftReplicaSettings {
+export function raftSettingsOf(plan: Plan, id: NodeId): RaftReplicaSettings {
   return {
     id,
     bootstrap: newConfiguration(foundersOf(plan)),

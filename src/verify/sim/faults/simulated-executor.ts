@@ -1,12 +1,16 @@
 /** Carries out the faults of the catalogue on a simulated cluster. */
+
 import type { Random } from '../../../base/random/random.js';
 import type { ActionName, Rules } from '../../../contracts/faults/fault-kind.js';
 import { concerns, type NodeFault } from '../../../contracts/faults/node-fault.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import { isQuorum } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Loss } from '../../../server/wal/loss.js';
 import type { Network } from '../network.js';
 import type { Operator } from '../operator.js';
+import { replicaOf } from '../shards/replicas.js';
+import { shardsSurviveLossOf } from '../shards/survival.js';
 import type { SimulatedNode } from '../simulated-node.js';
 
 /** The parts of the simulation that a fault may change. */
@@ -96,10 +100,14 @@ function beginRule(network: Network, node: SimulatedNode, fault: NodeFault): End
   });
 }
 
-/** The leader of the highest term. */
-export function leaderAmong(nodes: readonly SimulatedNode[]): SimulatedNode | undefined {
-  const leaders = nodes.filter((node) => node.raft?.core.role === 'leader');
-  return leaders.sort((a, b) => (b.raft?.core.term ?? 0) - (a.raft?.core.term ?? 0))[0];
+/** The leader of the highest term, in a shard or in the group of all nodes. */
+export function leaderAmong(
+  nodes: readonly SimulatedNode[],
+  shard: ShardId | null = null,
+): SimulatedNode | undefined {
+  const termOf = ({ replica }: SimulatedNode): number => replicaOf(replica, shard)?.term ?? 0;
+  const leaders = nodes.filter(({ replica }) => replicaOf(replica, shard)?.core.role === 'leader');
+  return leaders.sort((a, b) => termOf(b) - termOf(a))[0];
 }
 
 type NodeChange = (node: SimulatedNode, amount: number) => void;
@@ -138,6 +146,7 @@ function damage(of: Loss['of']): Executor {
       isQuorum(configuration, (id) => id !== node.id),
     );
     if (!areOthersEnough || others.some(({ isDamaged }) => isDamaged)) return () => {};
+    if (node.sharding !== undefined && !shardsSurviveLossOf(node, nodes, node.sharding)) return () => {};
     node.kill();
     node.damage(of, random.next);
     return () => node.start();

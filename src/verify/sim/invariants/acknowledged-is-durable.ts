@@ -51,6 +51,10 @@ class DurabilityWatch implements Watch {
     this.byNode.delete(node);
   }
 
+  dropped(node: NodeId): void {
+    this.byNode.delete(node);
+  }
+
   private of(node: NodeId): Promised {
     const promised = this.byNode.get(node) ?? { term: 0, index: 0, indexTerm: 0 };
     this.byNode.set(node, promised);

@@ -41,6 +41,10 @@ class Electable implements Watch {
     }
   }
 
+  dropped(node: NodeId): void {
+    this.cores.delete(node);
+  }
+
   /** The nodes whose log is not more up to date, and whose vote counts. */
   private supportersOf(candidate: RaftCore): readonly NodeId[] {
     const { lastLogTerm, lastLogIndex } = candidate;

@@ -45,6 +45,10 @@ class Acknowledgements implements Watch {
     this.leaders.delete(node);
   }
 
+  dropped(node: NodeId): void {
+    this.leaders.delete(node);
+  }
+
   /** A leader that commits an entry may append a new configuration in the same step, so the earlier one counts. */
   private checkCommit(node: NodeId, before: NodeState, now: NodeState): void {
     const configuration = this.knowledge.configurations.at(before.lastLogIndex, before.lastLogTerm);

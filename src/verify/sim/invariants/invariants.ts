@@ -1,4 +1,5 @@
 /** All invariants of Raft that hold after every step, and the class that checks them. */
+
 import { newConfiguration } from '../../../protocols/consensus/configuration.js';
 import type { LogIndex, NodeId } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
@@ -16,8 +17,10 @@ import { logMatching } from './log-matching.js';
 import { LoggedConfigurations } from './logged-configurations.js';
 import { nothingGoesBack } from './nothing-goes-back.js';
 import { oneVotePerTerm } from './one-vote-per-term.js';
+import { placementsAdvance } from './placements-advance.js';
 import { removedForGood } from './removed-for-good.js';
 import { stateMachineSafety } from './state-machine-safety.js';
+import { survivesMoves } from './survives-moves.js';
 
 export const invariants: readonly Invariant[] = [
   electionSafety,
@@ -34,6 +37,13 @@ export const invariants: readonly Invariant[] = [
   removedForGood,
 ];
 
+/** A node may leave a shard and come back. */
+export const shardInvariants: readonly Invariant[] = [
+  ...invariants.filter((invariant) => invariant !== removedForGood),
+  survivesMoves,
+  placementsAdvance,
+];
+
 export class InvariantWatch {
   private readonly committed = new Map<LogIndex, Committed>();
   private readonly configurations: LoggedConfigurations;
@@ -42,10 +52,10 @@ export class InvariantWatch {
   private readonly messageWatches: readonly Watch[];
 
   /** `founders`: the voters at the start. */
-  constructor(founders: readonly NodeId[]) {
+  constructor(founders: readonly NodeId[], checked: readonly Invariant[] = invariants) {
     this.configurations = new LoggedConfigurations(newConfiguration(founders));
     const { committed, configurations } = this;
-    this.watches = invariants.map((invariant) => invariant.watch({ configurations, committed }));
+    this.watches = checked.map((invariant) => invariant.watch({ configurations, committed }));
     this.messageWatches = this.watches.filter((watch) => watch.sent !== undefined);
   }
 
@@ -70,6 +80,11 @@ export class InvariantWatch {
 
   damaged(node: NodeId): void {
     for (const watch of this.watches) watch.damaged?.(node);
+  }
+
+  /** Throws `ViolationError`. */
+  dropped(node: NodeId): void {
+    for (const watch of this.watches) watch.dropped?.(node);
   }
 
   private noteCommitted({ core, before, now }: Observation): void {

@@ -30,6 +30,8 @@ export class TimeCheck {
     private readonly clients: Clients,
     private readonly observer: ClientObserver,
     private readonly violated: (error: ViolationError) => void,
+    /** Keeps the keys in one shard, since each shard has its own time. */
+    private readonly prefix = '',
   ) {
     for (const { clock } of nodes) clock.correct();
     this.continueWith(null);
@@ -46,12 +48,13 @@ export class TimeCheck {
       const when = `after all clocks were set ${way} by an hour`;
       const wrong = yield* this.checkNewKey(key, when);
       if (wrong !== null) return wrong;
-      if ((yield ['GET', 't1']) !== null) return `${when}, the expired key t1 exists`;
+      if ((yield ['GET', `${this.prefix}t1`]) !== null) return `${when}, the expired key t1 exists`;
     }
     return null;
   }
 
-  private *checkNewKey(key: string, when: string): Script {
+  private *checkNewKey(name: string, when: string): Script {
+    const key = this.prefix + name;
     const earliestMs = this.node.clock.wallMs() + TTL_MS - ROUNDING_MS;
     yield ['SET', key, 'v', 'PX', String(TTL_MS)];
     const latestMs = this.node.clock.wallMs() + TTL_MS + ROUNDING_MS;

@@ -1,7 +1,9 @@
 /** The label of a message's arrow: its name as in a trace or the dashboard, then details that set it apart in a whole run. */
+import { type ShardId, shardOfGroup } from '../../../contracts/shards/slots.js';
 import { messageText } from '../../../contracts/trace/command/item-text.js';
 import { peerMessageLabel } from '../../../contracts/trace/peer-message.js';
 import { registerText } from '../../../contracts/trace/register-text.js';
+import { membersOf } from '../../../protocols/consensus/quorum.js';
 import { ballotText } from '../../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../../protocols/paxos/messages.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
@@ -12,6 +14,32 @@ import { payloadText } from './command-text.js';
 
 /** `isDelivered`: the message arrives, so the label includes details that matter only to the receiver. */
 export function messageLabel(message: ReplicaMessage, isDelivered = true): string {
+  switch (message.type) {
+    case 'heartbeats':
+      return message.messages
+        .map((each) => messageLabel({ type: 'raft', message: each }, isDelivered))
+        .join('; ');
+    case 'news':
+      return message.shards
+        .map(
+          ({ configuration, shard, term }) =>
+            `leads shard ${shard} t${term} on ${membersOf(configuration).join(' ')}`,
+        )
+        .join('; ');
+    case 'shard':
+      return inShard(message.shard, plainLabel(message.message, isDelivered));
+    case 'raft':
+      return inShard(shardOfGroup(message.message.groupId), plainLabel(message, isDelivered));
+    default:
+      return plainLabel(message, isDelivered);
+  }
+}
+
+function inShard(shard: ShardId | null, label: string): string {
+  return shard === null ? label : `shard ${shard}: ${label}`;
+}
+
+function plainLabel(message: ReplicaMessage, isDelivered: boolean): string {
   const [traced, peer] = [tracedMessage(message), peerMessage(message)];
   const text = traced && messageText(traced);
   const name = text?.label ?? (peer === null ? '' : peerMessageLabel(peer));
@@ -22,6 +50,10 @@ export function messageLabel(message: ReplicaMessage, isDelivered = true): strin
       return paxosLabel(message.message, name) + (isDelivered && text?.detail ? ` (${text.detail})` : '');
     case 'forward':
       return `${name} ${payloadText(message.payload)}`;
+    case 'read':
+      return `read ${payloadText(message.payload)}`;
+    case 'readReply':
+      return message.reply === null ? 'no replica here' : 'result of the read';
     case 'progressQuestion':
       return 'follower progress?';
     case 'progressAnswer':

@@ -2,7 +2,9 @@
  * Decides which messages are news. Heartbeats, retransmissions, and answers that only confirm known facts
  * would bury the rest.
  */
+
 import type { AppendEntries, AppendEntriesResponse, RaftMessage } from '../../../protocols/raft/messages.js';
+import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
 import type { Transmission } from '../network.js';
 import { messageLabel } from './message-label.js';
 
@@ -28,9 +30,23 @@ const RETRANSMITTED: ReadonlySet<RaftMessage['type']> = new Set<RaftMessage['typ
 export class News {
   private readonly links = new Map<string, Link>();
 
-  /** Also records the content of the message. `isLost`: it never arrived. */
+  /** What is news in a message, which may carry several; null if nothing. `isLost`: it never arrived. */
+  newsIn(transmission: Transmission, isLost: boolean): ReplicaMessage | null {
+    const { message } = transmission;
+    const isNews = (part: ReplicaMessage): boolean => this.isNews({ ...transmission, message: part }, isLost);
+    if (message.type === 'heartbeats') {
+      const messages = message.messages.filter((each) => isNews({ type: 'raft', message: each }));
+      return messages.length === 0 ? null : { ...message, messages };
+    }
+    if (message.type !== 'news') return isNews(message) ? message : null;
+    const shards = message.shards.filter((each) => isNews({ type: 'news', shards: [each] }));
+    return shards.length === 0 ? null : { ...message, shards };
+  }
+
+  /** Also records the content of the message. */
   isNews(transmission: Transmission, isLost: boolean): boolean {
-    if (transmission.message.type === 'paxos') return this.isNewsOfPaxos(transmission, isLost);
+    if (transmission.message.type === 'paxos' || transmission.message.type === 'news')
+      return this.isFirst(transmission, isLost);
     if (transmission.message.type !== 'raft') return true;
     const { message } = transmission.message;
     if (!RETRANSMITTED.has(message.type)) return true;
@@ -51,7 +67,7 @@ export class News {
   /**
    * Retransmissions are not news, and neither are `chosen` messages: the reply to the client shows the same.
    */
-  private isNewsOfPaxos(transmission: Transmission, isLost: boolean): boolean {
+  private isFirst(transmission: Transmission, isLost: boolean): boolean {
     const { message } = transmission;
     if (message.type === 'paxos' && message.message.type === 'chosen') return false;
     const link = this.linkOf(transmission, 0);
@@ -74,8 +90,8 @@ export class News {
   }
 
   /** Each new term starts over: what a follower confirms to a new leader is news. */
-  private linkOf({ from, to }: Transmission, term: number): Link {
-    const name = `${from} ${to}`;
+  private linkOf({ from, message, to }: Transmission, term: number): Link {
+    const name = `${from} ${to} ${message.type === 'raft' ? message.message.groupId : ''}`;
     const known = this.links.get(name);
     if (known !== undefined && known.term >= term) return known;
     const link = { term, commitIndex: known?.commitIndex ?? 0, matchIndex: 0, shown: new Map() };

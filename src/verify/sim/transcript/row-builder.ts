@@ -91,9 +91,11 @@ export class RowBuilder {
   }
 
   private rowOfArrow(timeMs: number, transmission: Transmission, lost: string | null): TimedRow | null {
-    const isNews = this.news.isNews(transmission, lost !== null);
+    const news = this.news.newsIn(transmission, lost !== null);
+    const isNews = news !== null;
     if (!isNews && !this.isVerbose) return null;
-    const { from, to, message } = transmission;
+    const { from, to } = transmission;
+    const message = this.isVerbose || news === null ? transmission.message : news;
     const tone = lost !== null ? 'bad' : isNews ? 'plain' : 'quiet';
     const label = lost === null ? messageLabel(message) : `${messageLabel(message, false)} (${lost})`;
     return { type: 'arrow', timeMs, tone, from, to, label, arrival: lost === null ? 'received' : 'lost' };
@@ -107,7 +109,9 @@ export class RowBuilder {
     const { process, role: before, term: termBefore } = this.stateOf(node);
     const role = event.type === 'roleChanged' ? event.to : before;
     const term = 'term' in event ? event.term : termBefore;
-    this.known.set(node, { process, role: term === null ? null : role, term: term ?? 0 });
+    // A lane shows the node's part in the group of all nodes.
+    if (event.shard === undefined)
+      this.known.set(node, { process, role: term === null ? null : role, term: term ?? 0 });
     const tone = eventTone(event);
     if (tone === 'quiet' && !this.isVerbose) return null;
     return this.note(timeMs, node, eventPredicate({ ...event, node, time: timeMs, sequence: 0 }), tone);

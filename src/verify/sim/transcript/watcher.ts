@@ -129,6 +129,7 @@ function raftFields(report: ObservedRaft): readonly unknown[] {
     ...[report.role, report.term, report.votedFor, report.leader],
     ...[report.commitIndex, report.lastApplied, report.lastLogIndex, report.firstLogIndex],
     ...[report.snapshotIndex, report.votesGranted, report.votesRefused],
+    report.sharding && JSON.stringify(report.sharding.held),
     ...report.followers.map(
       ({ state, matchIndex, recentlyActive }) => `${state}${matchIndex}${recentlyActive}`,
     ),

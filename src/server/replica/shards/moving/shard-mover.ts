@@ -27,7 +27,7 @@ export class ShardMover {
   }
 
   /** The turn of this tick carries out what is begun here. */
-  tick({ core, engine }: RaftReplica, target: Target): void {
+  tick({ core, engine }: RaftReplica, target: Target, changeToward = nextChange): void {
     if (core.role !== 'leader') return;
     const leading = this.leading(core);
     const [preferred] = target.nodes;
@@ -39,7 +39,7 @@ export class ShardMover {
     this.term = core.term;
     this.version = target.version;
     this.commitIndexBefore = core.commitIndex;
-    const change = nextChange(leading, target);
+    const change = changeToward(leading, target);
     // A refusal is temporary, or the next tick finds another step.
     if (change !== null && !('refused' in core.changeMembers(change))) return;
     const isDue =

@@ -1,0 +1,31 @@
+/** The Raft engine with shards in simulations. */
+import { ShardedReplica } from '../../../server/replica/shards/sharded-replica.js';
+import { foundersOf } from '../plan.js';
+import { unsettledShard } from '../shards/settled.js';
+import type { PlannedSharding } from '../shards/shard-plan.js';
+import { ShardWatch } from '../shards/shard-watch.js';
+import type { SimulatedEngine } from './engine.js';
+import { raftEngine, raftSettingsOf } from './raft.js';
+
+/** Smaller than without shards, so that trimming the shared log often deletes some. */
+const SEGMENT_BYTES = 16_384;
+
+export function shardedEngine(sharding: PlannedSharding): SimulatedEngine {
+  return {
+    ...raftEngine,
+    openReplica: (plan, id, { makeCore, shardRules }) => {
+      const settings = {
+        ...raftSettingsOf(plan, id),
+        segmentBytes: SEGMENT_BYTES,
+        sharding: { ...sharding, redirects: false },
+      };
+      return (host, clock) =>
+        ShardedReplica.open(settings, host, {
+          ...shardRules,
+          ...(makeCore && { makeCore: makeCore(clock) }),
+        });
+    },
+    watch: (plan) => new ShardWatch(foundersOf(plan), sharding),
+    unfinishedWork: (members) => unsettledShard(members, sharding),
+  };
+}
