@@ -3,6 +3,7 @@
 import { ErrorReply, type Reply, SimpleString } from '../../base/resp/reply.js';
 import type { PaxosMessage } from '../../protocols/paxos/messages.js';
 import type { RaftMessage } from '../../protocols/raft/messages.js';
+import type { GroupMessage } from '../../server/replica/replica-message.js';
 import type { TraceDigest } from './digest.js';
 import type { Transmission } from './network.js';
 import type { Step } from './steps.js';
@@ -58,7 +59,12 @@ function digestTransmission(digest: TraceDigest, { number, from, to, message }: 
   else if (message.type === 'survey') digest.addText(message.message.type);
   else if (message.type === 'heartbeats') for (const each of message.messages) digestMessage(digest, each);
   else if (message.type === 'news') for (const { commitIndex } of message.shards) digest.add(commitIndex);
-  else digest.add((message.type === 'shard' ? message.message : message).requestId);
+  else if (message.type === 'shard') digestRequest(digest, message.message);
+  else digestRequest(digest, message);
+}
+
+function digestRequest(digest: TraceDigest, message: GroupMessage): void {
+  digest.add(message.type === 'stream' ? message.streamId : message.requestId);
 }
 
 function digestPaxos(digest: TraceDigest, message: PaxosMessage): void {

@@ -52,6 +52,8 @@ function messageToJson(message: ReplicaMessage): object {
       const reply = message.reply === null ? null : { value: replyToJson(message.reply.value) };
       return { type: message.type, requestId: message.requestId, reply };
     }
+    case 'stream':
+      return { ...message, items: message.items.map(replyToJson) };
     case 'shard':
       return { ...messageToJson(message.message), shard: message.shard };
     case 'heartbeats':

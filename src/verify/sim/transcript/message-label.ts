@@ -52,6 +52,8 @@ function plainLabel(message: ReplicaMessage, isDelivered: boolean): string {
       return `${name} ${payloadText(message.payload)}`;
     case 'read':
       return `read ${payloadText(message.payload)}`;
+    case 'stream':
+      return `stream: ${message.step}`;
     case 'readReply':
       return message.reply === null ? 'no replica here' : 'result of the read';
     case 'progressQuestion':
