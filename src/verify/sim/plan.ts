@@ -4,17 +4,19 @@
 
 import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import type { OwnEngineName } from '../../contracts/report/engines.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import { WORKLOAD_NAMES, type Workload } from '../workload/workload.js';
 import type { PlannedFault } from './faults/planned-fault.js';
 import type { LockPlan } from './locks/lock-plan.js';
 import type { Latency } from './network.js';
 import type { PaxosPlan } from './paxos-plan.js';
-import type { PlannedSharding } from './shards/shard-plan.js';
 
 /** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. */
 export const SIMULATED_WORKLOADS = [...WORKLOAD_NAMES, 'locks', 'watch'] as const;
 export type SimulatedWorkload = (typeof SIMULATED_WORKLOADS)[number];
+
+export type PlannedSharding = Pick<Sharding, 'replicas' | 'shards'>;
 
 export interface Plan {
   readonly seed: number;

@@ -27,8 +27,8 @@ import type { OpenReplica, Sabotage, SimulatedReplica } from './engines/open-rep
 import type { EventQueue } from './event-queue.js';
 import { NodeFaults } from './faults/node-faults.js';
 import type { FrontEnd } from './front-end.js';
+import type { PlannedSharding } from './plan.js';
 import { groupsOf, replicaOf } from './shards/replicas.js';
-import type { PlannedSharding } from './shards/shard-plan.js';
 import { ViolationError } from './violation.js';
 
 /** The delay of `setImmediate`: long enough to batch messages that arrive together. */

@@ -1,8 +1,7 @@
 /** The Raft engine with shards in simulations. */
 import { ShardedReplica } from '../../../server/replica/shards/sharded-replica.js';
-import { foundersOf } from '../plan.js';
+import { foundersOf, type PlannedSharding } from '../plan.js';
 import { unsettledShard } from '../shards/settled.js';
-import type { PlannedSharding } from '../shards/shard-plan.js';
 import { ShardWatch } from '../shards/shard-watch.js';
 import type { SimulatedEngine } from './engine.js';
 import { raftEngine, raftSettingsOf } from './raft.js';

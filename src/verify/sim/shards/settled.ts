@@ -4,9 +4,9 @@ import type { ShardId } from '../../../contracts/shards/slots.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { haveSameState } from '../engines/raft.js';
+import type { PlannedSharding } from '../plan.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { replicaOf } from './replicas.js';
-import type { PlannedSharding } from './shard-plan.js';
 
 /** What is still wrong with a shard, as a clause; null if nothing. The members must agree on the group of all nodes. */
 export function unsettledShard(members: readonly SimulatedNode[], sharding: PlannedSharding): string | null {

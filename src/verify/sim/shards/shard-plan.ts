@@ -1,9 +1,7 @@
 /** What differs in the plan of a run with shards. */
 import { Random } from '../../../base/random/random.js';
-import { type ShardId, type Sharding, shardIds, shardOfKey } from '../../../contracts/shards/slots.js';
-import type { Plan } from '../plan.js';
-
-export type PlannedSharding = Pick<Sharding, 'replicas' | 'shards'>;
+import { type ShardId, shardIds, shardOfKey } from '../../../contracts/shards/slots.js';
+import type { Plan, PlannedSharding } from '../plan.js';
 
 /** Most clusters have more nodes than a shard has replicas. */
 export const SHARDED_FOUNDERS: readonly number[] = [1, 3, 3, 4, 4, 5, 5, 6];

@@ -10,10 +10,10 @@ import type { EngineWatch } from '../engines/engine.js';
 import type { SimulatedReplica } from '../engines/open-replica.js';
 import { InvariantWatch, invariants, shardInvariants } from '../invariants/invariants.js';
 import { NodeObserver } from '../observation.js';
+import type { PlannedSharding } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import { groupsOf, replicaOf } from './replicas.js';
 import { NO_SHARD_COUNTS, type ShardCounts } from './shard-counts.js';
-import type { PlannedSharding } from './shard-plan.js';
 
 /** A node's last replica of a group, until the node is seen without one. */
 interface Held {

@@ -3,9 +3,9 @@ import { type ShardId, shardIds } from '../../../contracts/shards/slots.js';
 import { isQuorum, membersOf } from '../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
+import type { PlannedSharding } from '../plan.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { currentConfigurations, replicaOf } from './replicas.js';
-import type { PlannedSharding } from './shard-plan.js';
 
 /** A smaller group needs every voter. */
 const VOTERS_MIN = 3;
