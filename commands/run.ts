@@ -39,6 +39,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     '<%= config.bin %> run --chaos --runs 20 --shrink -- npm test',
     '<%= config.bin %> run --schedule outage.txt -- npm test',
     '<%= config.bin %> run --nodes 5 --engine paxos -- pytest',
+    '<%= config.bin %> run --nodes 5 --shards 16 --redirects -- npm test',
     '<%= config.bin %> run --fault "delay 10ms" --fault "drop --probability 0.01" -- go test ./...',
     "<%= config.bin %> run --endpoint -- sh -c 'conclave node kill leader && redis-cli -u $REDIS_URL set a 1'",
   ];

@@ -12,7 +12,7 @@ const ANSWER_MS_MAX = 1000;
 export default class Status extends BaseCommand {
   static override summary = 'Show the state of a cluster.';
   static override description =
-    'Queries every node; nothing is cached. With --watch in a pipe, prints the status again whenever it changes; with --json, one object per line.';
+    'Queries every node; nothing is cached. With shards, it also lists those: a replica that is still to come has a plus, one that is to leave a minus. With --watch in a pipe, prints the status again whenever it changes; with --json, one object per line.';
   static override examples = [
     '<%= config.bin %> status',
     '<%= config.bin %> status --watch',

@@ -1,12 +1,17 @@
 /** `conclave ring lookup`. */
+
 import { string } from '@oclif/core/args';
 import { boolean } from '@oclif/core/flags';
 import { usageError } from '../../src/base/errors/user-error.js';
 import { requireStandardInput } from '../../src/base/input/standard-input.js';
 import { toBinary } from '../../src/base/text/binary-text.js';
+import type { Ring } from '../../src/protocols/ring/index.js';
+import { givenFlags } from '../../src/ui/cli/flags/given-flags.js';
 import { wholeFlag } from '../../src/ui/cli/flags/value-flags.js';
+import { LineFormatter } from '../../src/ui/cli/ring/lookup-stream.js';
 import { formatPlaced, place, placedToJson } from '../../src/ui/cli/ring/lookup-text.js';
 import { RingCommand, ringFlags } from '../../src/ui/cli/ring/ring-command.js';
+import { ShardLookup } from '../../src/ui/cli/ring/shard-lookup.js';
 
 const STANDARD_INPUT = '-';
 
@@ -15,7 +20,9 @@ export default class RingLookup extends RingCommand {
   static override description =
     `Prints the hash of each key, the token that covers it, its owner, and its preference list: the nodes that hold replicas, owner first.
 
-With -, reads keys from standard input, one per line, and prints one line for each: key, hash, token, owner and preference list, separated by tabs, or JSON with --json.`;
+For a cluster with shards, prints the slot of each key, its shard, and the replicas and leader that the nodes report. In JSON, hash and token are then those of the shard, and the owner is its leader, or else the replica that should lead.
+
+With -, reads keys from standard input, one per line, and prints one line for each: key, hash, token, owner and preference list, with shards also slot, shard and leader, separated by tabs, or JSON with --json.`;
   static override examples = [
     '<%= config.bin %> ring lookup user:1001 user:1002',
     '<%= config.bin %> ring lookup user:1001 --nodes a,b,c:2 --json',
@@ -46,12 +53,12 @@ With -, reads keys from standard input, one per line, and prints one line for ea
   };
 
   async run(): Promise<void> {
-    const { args, flags } = await this.parse(RingLookup);
-    const ring = this.ring(flags);
+    const { args, flags, raw } = await this.parse(RingLookup);
+    const status = await this.shardedStatus(flags);
+    const source =
+      status === null ? this.ring(flags) : new ShardLookup(status, givenFlags(flags, raw).replicas);
     if (!args.keys.includes(STANDARD_INPUT)) {
-      const placed = args.keys.map((key) => place(ring, toBinary(key), flags.replicas));
-      if (this.jsonEnabled()) this.context.write(placed.map((each) => `${placedToJson(each)}\n`).join(''));
-      else this.print(formatPlaced(placed, this.paint));
+      this.lookUp(source, args.keys.map(toBinary), flags.replicas);
       return;
     }
     if (args.keys.length > 1) {
@@ -63,8 +70,24 @@ With -, reads keys from standard input, one per line, and prints one line for ea
     requireStandardInput(this.context);
     const { lookupStandardInput } = await import('../../src/ui/cli/ring/lookup-standard-input.js');
     const format = this.jsonEnabled() ? 'ndjson' : 'tsv';
+    const formatter =
+      source instanceof ShardLookup
+        ? source.formatter(format)
+        : new LineFormatter(source, flags.replicas, format);
     await this.follow((signal) =>
-      lookupStandardInput(ring, flags, format, (text) => this.context.writeMessage(text), signal),
+      lookupStandardInput(formatter, flags.raw, (text) => this.context.writeMessage(text), signal),
     );
+  }
+
+  private lookUp(source: Ring | ShardLookup, keys: readonly string[], replicas: number): void {
+    const write = (lines: readonly string[]): void => this.context.write(`${lines.join('\n')}\n`);
+    if (source instanceof ShardLookup) {
+      if (this.jsonEnabled()) write(keys.map((key) => source.toJson(key)));
+      else this.print(source.formatTable(keys, this.paint));
+      return;
+    }
+    const placed = keys.map((key) => place(source, key, replicas));
+    if (this.jsonEnabled()) write(placed.map(placedToJson));
+    else this.print(formatPlaced(placed, this.paint));
   }
 }

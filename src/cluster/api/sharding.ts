@@ -18,37 +18,45 @@ const REASONS: Readonly<Record<Exclude<EngineName, 'raft'>, string>> = {
   etcd: 'etcd keeps all keys in one Raft group',
 };
 
-/** Undefined without `shards`. Checks the engine and the number of nodes if they are known. Throws usage errors. */
+/**
+ * Undefined without `shards`. Checks the engine and the number of nodes if they are known. Throws usage errors, in which `written` shows
+ * a choice as the user would write it.
+ */
 export function shardingOf(
   { redirects = false, replicas, shards }: ShardingChoice,
   {
     engine = 'raft',
     nodes,
   }: { readonly engine?: EngineName | undefined; readonly nodes?: number | undefined },
+  written = asFlag,
 ): Sharding | undefined {
   if (shards === undefined) {
     if (replicas === undefined && !redirects) return undefined;
     throw usageError(
       'USAGE',
-      `${replicas === undefined ? '--redirects' : '--replicas'} needs --shards: without shards, every node has every key.`,
-      'Add, for example: --shards 16',
+      `${written(replicas === undefined ? 'redirects' : 'replicas')} needs ${written('shards')}: without shards, every node has every key.`,
+      `Add, for example, ${written('shards', 16)}.`,
     );
   }
   if (engine !== 'raft') {
     throw usageError(
       'USAGE',
       `Only a Raft cluster can have shards: ${REASONS[engine]}.`,
-      'Leave out --shards, or use --engine raft.',
+      `Leave out ${written('shards')}, or use ${written('engine', 'raft')}.`,
     );
   }
   if (replicas !== undefined && nodes !== undefined && replicas > nodes) {
     throw usageError(
       'USAGE',
       `${replicas} replicas of each shard need ${replicas} nodes, but the cluster would have ${nodes}.`,
-      `Use --nodes ${replicas}, or --replicas ${nodes}.`,
+      `Use ${written('nodes', replicas)}, or ${written('replicas', nodes)}.`,
     );
   }
   return { shards, replicas: replicas ?? DEFAULT_REPLICAS, redirects };
+}
+
+function asFlag(name: string, value?: number | string): string {
+  return value === undefined ? `--${name}` : `--${name} ${value}`;
 }
 
 /** Such as `16 shards of 3 replicas`. */

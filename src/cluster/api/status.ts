@@ -3,6 +3,7 @@
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { PaxosFigures } from '../../contracts/report/paxos-report.js';
 import type { RaftReport } from '../../contracts/report/raft-report.js';
+import type { ShardingReport } from '../../contracts/report/shard-report.js';
 import type { ShardState } from '../../contracts/report/shard-state.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { UnfinishedOperation } from './operation.js';
@@ -99,6 +100,8 @@ export interface ClusterStatus {
   readonly nodes: readonly NodeStatus[];
   /** Present if the cluster was created with shards. */
   readonly sharding?: Sharding;
+  /** With shards, if a node answers: the nodes of the ring that places them, with their weights. */
+  readonly holders?: ShardingReport['holders'];
   /** In order. A Raft cluster without shards has the one shard 0; the other engines have none. */
   readonly shards: readonly ShardStatus[];
 }

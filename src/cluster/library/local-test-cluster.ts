@@ -2,6 +2,7 @@
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import { isFaultId } from '../../contracts/report/node-names.js';
+import { chooseShard } from '../../contracts/shards/shard-choice.js';
 import { type Backend, controlOf } from '../api/backend.js';
 import { parseCondition } from '../api/condition.js';
 import type { NodeAction } from '../api/control.js';
@@ -40,9 +41,18 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
     return environmentOf(this.backend, this.home);
   }
 
-  async leader(): Promise<string> {
-    const { leader } = await this.run(() => this.backend.waitFor(parseCondition('leader'), this.patience));
-    return leader ?? '';
+  leader(shardOrKey?: number | string): Promise<string> {
+    const { backend, patience } = this;
+    return this.run(async () => {
+      if (shardOrKey === undefined)
+        return (await backend.waitFor(parseCondition('leader'), patience)).leader ?? '';
+      const typed = Number.isInteger(shardOrKey)
+        ? String(shardOrKey)
+        : `key=${requireText(shardOrKey as string)}`;
+      const shard = chooseShard(typed, backend.sharding?.shards ?? 1);
+      const status = await backend.waitFor(parseCondition(`leader:${shard}`), patience);
+      return (status.shards[shard] ?? status).leader ?? '';
+    });
   }
 
   async waitFor(condition: WaitCondition): Promise<void> {

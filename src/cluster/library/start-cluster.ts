@@ -4,8 +4,10 @@ import { usageError } from '../../base/errors/user-error.js';
 import { alternatives } from '../../base/text/count.js';
 import { WAIT_MS_MAX } from '../../base/text/duration.js';
 import { ENGINE_NAMES, type EngineName } from '../../contracts/report/engines.js';
+import { SHARDS_MAX } from '../../contracts/shards/slots.js';
 import { NODES_MAX } from '../api/clusters.js';
 import { parseMemoryLimit } from '../api/memory-limit.js';
+import { shardingOf } from '../api/sharding.js';
 import { withEphemeralCluster } from '../local/ephemeral-cluster.js';
 import { temporaryHome } from '../local/registry/temporary-home.js';
 import { userErrorOf } from './errors.js';
@@ -17,12 +19,21 @@ import type { ClusterOptions } from './test-cluster.js';
 export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTestCluster> {
   const { endpoint, engine = 'raft', nodes = 3, timeoutMs = TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
-    checkOptions(nodes, engine);
+    checkOptions({ ...options, nodes, engine });
+    const sharding = shardingOf(options, { engine, nodes }, asOption);
     const dataBytesMax =
       options.maxMemory === undefined ? undefined : parseMemoryLimit(String(options.maxMemory));
     const home = temporaryHome();
     const removed = withEphemeralCluster(home, 'default', async (start) => {
-      const request = { endpoint, engine, nodes, dataBytesMax, tempo: 'normal', wait: true } as const;
+      const request = {
+        endpoint,
+        engine,
+        nodes,
+        sharding,
+        dataBytesMax,
+        tempo: 'normal',
+        wait: true,
+      } as const;
       const backend = await start(request, new AbortController().signal);
       await new Promise<void>((end) => {
         const stop = (): Promise<void> => {
@@ -39,14 +50,32 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTe
 }
 
 /** Also for callers without types. */
-function checkOptions(nodes: number, engine: EngineName): void {
-  if (!Number.isInteger(nodes) || nodes < 1 || nodes > NODES_MAX) {
-    throw usageError(
-      'BAD_NUMBER',
-      `nodes must be a whole number from 1 to ${NODES_MAX}, not ${JSON.stringify(nodes)}.`,
-    );
+function checkOptions({
+  engine,
+  nodes,
+  redirects,
+  replicas,
+  shards,
+}: ClusterOptions & { readonly engine: EngineName }): void {
+  checkCount('nodes', nodes, NODES_MAX);
+  checkCount('shards', shards, SHARDS_MAX);
+  checkCount('replicas', replicas, NODES_MAX);
+  if (redirects !== undefined && typeof redirects !== 'boolean') {
+    throw usageError('USAGE', `redirects must be true or false, not ${JSON.stringify(redirects)}.`);
   }
   if (!ENGINE_NAMES.includes(engine)) {
     throw usageError('USAGE', `engine must be ${alternatives(ENGINE_NAMES)}, not ${engine}.`);
   }
+}
+
+function checkCount(name: string, count: number | undefined, most: number): void {
+  if (count === undefined || (Number.isInteger(count) && count >= 1 && count <= most)) return;
+  throw usageError(
+    'BAD_NUMBER',
+    `${name} must be a whole number from 1 to ${most}, not ${JSON.stringify(count)}.`,
+  );
+}
+
+function asOption(name: string, value?: number | string): string {
+  return value === undefined ? name : `${name}: ${JSON.stringify(value)}`;
 }

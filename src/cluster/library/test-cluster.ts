@@ -10,6 +10,12 @@ export interface ClusterOptions {
   readonly nodes?: number | undefined;
   /** `raft` (the default) has a leader; `paxos` decides each key separately. */
   readonly engine?: EngineName | undefined;
+  /** Splits the keys into 1 to 64 shards, with the slots of Redis Cluster. Only under Raft. By default every node has every key. */
+  readonly shards?: number | undefined;
+  /** With `shards`: the number of nodes that have each shard; 3 by default. */
+  readonly replicas?: number | undefined;
+  /** With `shards`: nodes answer `MOVED` as Redis Cluster does, instead of forwarding. Default: false. */
+  readonly redirects?: boolean | undefined;
   /** Memory for the data of each node, in bytes or such as `'64mb'`; by default a share of the machine's. */
   readonly maxMemory?: number | string | undefined;
   /** How long each operation may take, in milliseconds; 10,000 by default. */
@@ -18,15 +24,22 @@ export interface ClusterOptions {
 
 /**
  * Names nodes: `n1`, `n1,n3` or `['n1', 'n3']`, `leader`, `followers`, `random`, `minority`, `majority` or `all`. A random choice
- * is made among the nodes on which the action has an effect.
+ * is made among the nodes on which the action has an effect. For one shard: `leader:3`, `followers:3`, `replicas:key=user:1001`.
  */
 export type Selector = string | readonly string[];
 
 /**
  * `leader`: a majority confirms the leader. `healthy`: every node answers and can serve. `converged`: healthy, and every node has
  * applied the same log to the same data. `commit>=N`: log index N is committed. Only `healthy` exists under Paxos.
+ * With shards, the first three cover every shard, unless a number or a key follows: `leader:3`, `healthy:key=user:1001`.
  */
-export type WaitCondition = 'leader' | 'healthy' | 'converged' | `commit>=${number}`;
+export type WaitCondition =
+  | 'leader'
+  | 'healthy'
+  | 'converged'
+  | `commit>=${number}`
+  | `${'leader' | 'healthy' | 'converged'}:${string}`
+  | `commit:${string}>=${number}`;
 
 export interface TestNode {
   /** Such as `n1`. */
@@ -47,8 +60,11 @@ export interface TestCluster extends ClusterAccess {
   /** `REDIS_URL` and more, for programs that the test starts: the variables of `conclave run`. */
   readonly environment: Readonly<Record<string, string>>;
 
-  /** The name of the leader. Waits until a majority confirms one. */
-  leader(): Promise<string>;
+  /**
+   * The name of the leader. Waits until a majority confirms one. With shards, pass the number of a shard or a key; otherwise it is the
+   * leader of the group of all nodes, which has no keys.
+   */
+  leader(shardOrKey?: number | string): Promise<string>;
   waitFor(condition: WaitCondition): Promise<void>;
 
   /** Ends processes without warning, as a crash or power failure would. Returns the names of the nodes, like the next five. */

@@ -1,8 +1,10 @@
 /**
- * Checks whether a stopped node could start from its data folder: log, newest snapshot and recorded losses.
+ * Checks whether a stopped node could start from its data folder: log, newest snapshot and recorded losses,
+ * and with shards those of each group.
  * Uses the node's own recovery code and changes nothing. Reads one segment at a time and keeps only the terms
  * of the entries, so memory stays bounded for a log of any size.
  */
+
 import { dirname, join } from 'node:path';
 import { GROUP_ID } from '../../protocols/consensus/types.js';
 import { checkLogIsNew, logHasExisted } from './begun.js';
@@ -12,12 +14,14 @@ import type { ReadOnlyFileSystem } from './files/file-system.js';
 import { isLocked } from './files/folder-lock.js';
 import { dataFolderStamp } from './files/folder-stamp.js';
 import { readOnlyNodeFileSystem } from './files/node-file-system.js';
-import { EntryTerms } from './log/kept-entries.js';
+import type { KeptEntries } from './log/kept-entries.js';
 import type { LogPosition } from './log/log-checks.js';
 import { connectToSnapshot, recoverSegments } from './log/recovery.js';
 import { judgeTail } from './log/tail.js';
 import { greaterLoss, type Loss, readLoss } from './loss.js';
 import { refuseNewerData } from './newer-data.js';
+import { groupFolder } from './shared/group-folders.js';
+import { NeededSnapshots } from './shared/needed-snapshots.js';
 import { peekSnapshot } from './snapshots/open-snapshot.js';
 import { verifySnapshotContent } from './snapshots/snapshot-format.js';
 
@@ -42,8 +46,14 @@ export async function examineData(
 
 async function findFault(dataFolder: string, onRead: (bytes: number) => void): Promise<DataFault | null> {
   try {
-    const snapshot = await examineSnapshot(readOnlyNodeFileSystem, join(dataFolder, 'snapshots'), onRead);
-    return await examineLog(readOnlyNodeFileSystem, join(dataFolder, 'log'), snapshot, onRead);
+    const entries = new NeededSnapshots(join(dataFolder, 'log'));
+    const snapshot = await examineSnapshot(readOnlyNodeFileSystem, join(dataFolder, 'snapshots'), (piece) => {
+      onRead(piece.length);
+      entries.addSnapshotPiece(piece);
+    });
+    entries.endSnapshot(snapshot?.index ?? 0);
+    const loss = await examineLog(readOnlyNodeFileSystem, join(dataFolder, 'log'), snapshot, entries, onRead);
+    return await examineGroups(dataFolder, entries, loss, onRead);
   } catch (error) {
     if (error instanceof DamagedLogError || error instanceof DamagedSnapshotError) return error;
     if (error instanceof DiskFailureError) return error;
@@ -51,18 +61,44 @@ async function findFault(dataFolder: string, onRead: (bytes: number) => void): P
   }
 }
 
+/**
+ * Returns the loss of the node. A loss of a single shard does not count, since every new replica begins with one. `loss`: that of the
+ * shared log.
+ */
+async function examineGroups(
+  dataFolder: string,
+  { groups }: NeededSnapshots,
+  loss: Loss | null,
+  onRead: (bytes: number) => void,
+): Promise<Loss | null> {
+  let ofNode = loss;
+  for (const [group, neededIndex] of groups) {
+    const folder = groupFolder(dataFolder, group);
+    const snapshot = await examineSnapshot(readOnlyNodeFileSystem, folder, (piece) => onRead(piece.length));
+    const own = await readLoss(readOnlyNodeFileSystem, folder);
+    if (group === GROUP_ID) ofNode = greaterLoss(loss, own);
+    // A group that has lost data anyway starts without its snapshot: see `SharedLog`.
+    if ((snapshot?.index ?? 0) < neededIndex && (loss ?? own) === null) {
+      throw new DamagedLogError(
+        folder,
+        0,
+        `the snapshot of group ${group} up to entry ${neededIndex} is missing`,
+      );
+    }
+  }
+  return ofNode;
+}
+
 async function examineSnapshot(
   fileSystem: ReadOnlyFileSystem,
   folder: string,
-  onRead: (bytes: number) => void,
+  visit: (piece: Buffer) => void,
 ): Promise<LogPosition | null> {
   const found = await peekSnapshot(fileSystem, folder);
   if (found === null) return null;
   const { file, path, shape } = found;
   try {
-    await attempt(path, 'read', () =>
-      verifySnapshotContent(file, path, shape, (piece) => onRead(piece.length)),
-    );
+    await attempt(path, 'read', () => verifySnapshotContent(file, path, shape, visit));
     return shape.metadata;
   } finally {
     await file.close();
@@ -74,10 +110,10 @@ async function examineLog(
   fileSystem: ReadOnlyFileSystem,
   folder: string,
   snapshot: LogPosition | null,
+  entries: KeptEntries,
   onRead: (bytes: number) => void,
 ): Promise<Loss | null> {
   const names = await attempt(folder, 'read', () => fileSystem.list(folder));
-  const entries = new EntryTerms();
   const recovered = await recoverSegments({ fileSystem, folder, names, groupId: GROUP_ID, entries, onRead });
   if (recovered === null) await checkLogIsNew(fileSystem, folder, snapshot);
   const isBegun = await logHasExisted(fileSystem, dirname(folder));

@@ -29,6 +29,7 @@ function describe(home: Home, name: string): ListedCluster {
     running: states.filter((ofNode) => ofNode.includes('running')).length,
     paused: states.filter((ofNode) => ofNode.includes('paused') && !ofNode.includes('running')).length,
     ephemeral: record.ephemeral,
+    ...(record.sharding === undefined ? {} : { sharding: record.sharding }),
     ports: record.members.map((member) => member.clientPort),
     problem: null,
   };

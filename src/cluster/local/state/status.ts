@@ -12,6 +12,7 @@ import {
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { figuresOf, sumOfFigures } from '../../../contracts/report/paxos-report.js';
 import type { RaftReport } from '../../../contracts/report/raft-report.js';
+import { newestSharding } from '../../../contracts/report/shard-state.js';
 import type { ClusterStatus, NodeProcessState, NodeStatus } from '../../api/status.js';
 import type { ReportDetail } from '../../client/node-report.js';
 import { faultNames } from '../faults/fault-files.js';
@@ -188,6 +189,8 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
   const otherVersions = otherVersionsOf(record, reportsOf(nodes));
   const warnings = nodes[0]?.warnings ?? [];
   const figures = described.flatMap(({ paxos }) => paxos ?? []);
+  const ring =
+    record.sharding && newestSharding(reportsOf(nodes).filter((report) => report.engine === 'raft'));
   const status = {
     cluster: record.name,
     engine: record.engine,
@@ -202,6 +205,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...(otherVersions.length === 0 ? {} : { otherVersions }),
     nodes: described,
     ...(record.sharding === undefined ? {} : { sharding: record.sharding }),
+    ...(ring ? { holders: ring.holders } : {}),
   };
   return { ...status, shards: describeShards(record, nodes, status) };
 }

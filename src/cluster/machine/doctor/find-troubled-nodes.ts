@@ -30,6 +30,7 @@ import {
 } from '../../local/state/trouble.js';
 import type { Examination, Problem } from './findings.js';
 import { describeFullMemory } from './memory.js';
+import { shardProblems } from './shard-problems.js';
 
 const ANSWER_MS_MAX = 1000;
 
@@ -69,6 +70,13 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
         ),
         ...describeFullMemory(record, nodes),
         ...describeQuorum(record, nodes, earlier),
+        ...shardProblems(
+          record,
+          nodes,
+          nodes
+            .filter((node) => earlier.some((one) => isAbout(one, record, node)))
+            .map(({ member }) => member.id),
+        ),
       ];
     }),
   );
@@ -173,7 +181,8 @@ function describeQuorum(
 ): readonly Problem[] {
   const isUp = nodes.some(({ process }) => process === 'running' || process === 'paused');
   if (!isUp || canServe(nodes)) return [];
-  const message = `"${record.name}" has no quorum: ${describeTroubles(groupTroubles(nodes))}.`;
+  const group = record.sharding === undefined ? '' : 'The group of all nodes of ';
+  const message = `${group}"${record.name}" has no quorum: ${describeTroubles(groupTroubles(nodes))}.`;
   const startable = settledAmong(nodes).filter((node) => !earlier.some((one) => isAbout(one, record, node)));
   return [problem(record, 'no quorum', message, commandsFor(record, groupTroubles(nodes, startable)))];
 }

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 /** Two stamps are equal if nothing was written between them. An inaccessible file is compared by its error. */
 export async function dataFolderStamp(dataFolder: string): Promise<string> {
   const stamps: string[] = [];
-  for (const folder of ['', 'log', 'snapshots']) {
+  const groups = (await namesIn(join(dataFolder, 'groups'))).map((name) => join('groups', name));
+  for (const folder of ['', 'log', 'snapshots', ...groups]) {
     const path = join(dataFolder, folder);
     for (const name of ['.', ...(await namesIn(path))])
       stamps.push(`${name} ${await stampOf(join(path, name))}`);

@@ -1,5 +1,6 @@
 /** The list of clusters as a table. */
 
+import { formatCount } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
 import type { ListedCluster } from '../../../cluster/api/clusters.js';
@@ -22,7 +23,10 @@ export function formatClusters(clusters: readonly ListedCluster[], paint: Paint)
       `${cluster.running}/${cluster.nodes}`,
       cluster.engine ?? '-',
       formatPorts(cluster.ports),
-      cluster.ephemeral ? 'ephemeral' : '',
+      [
+        ...(cluster.sharding ? [formatCount(cluster.sharding.shards, 'shard')] : []),
+        ...(cluster.ephemeral ? ['ephemeral'] : []),
+      ].join(', '),
     ]),
   );
 }

@@ -7,7 +7,7 @@ import type { ShardMove } from '../../../contracts/shards/placement.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { formatFailures } from './failures-text.js';
 
-const SELECTOR_HELP = `Nodes such as n1 or n1,n3, or one of ${SELECTOR_WORDS.join(', ')}. These words select only nodes on which the command has an effect.`;
+const SELECTOR_HELP = `Nodes such as n1 or n1,n3, or one of ${SELECTOR_WORDS.join(', ')}. These words select only nodes on which the command has an effect. With shards, leader is that of the group of all nodes; for one shard, use leader:3, followers:3 or replicas:key=user:1001.`;
 
 export interface NodeActionOutput {
   readonly cluster: string;

@@ -5,6 +5,7 @@ import { durationText, formatUptime } from '../../../base/text/duration.js';
 import type { Paint, Style } from '../../../base/text/paint.js';
 import { type Column, formatTable } from '../../../base/text/table.js';
 import { describeUnfinished } from '../../../cluster/api/operation.js';
+import { describeSharding } from '../../../cluster/api/sharding.js';
 import type {
   ClusterStatus,
   NodeProcessState,
@@ -15,6 +16,7 @@ import { describeOtherVersion } from '../../../cluster/api/upgrade.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import { isLongPause } from '../../../contracts/report/process-report.js';
+import { describeServing, formatShards, isServing, shardProblems } from './shards-text.js';
 
 /** A column with a value that only one engine has. */
 interface EngineColumn extends Column {
@@ -84,7 +86,7 @@ const PROCESS_COLOURS: Readonly<Record<NodeProcessState, Style>> = {
 
 /** One line about the cluster, then a table of its nodes, and what does not fit into it: several faults of one node, and long pauses. */
 export function formatStatus(status: ClusterStatus, paint: Paint): string {
-  const { columns } = ENGINE_TEXTS[status.engine];
+  const columns = status.sharding === undefined ? ENGINE_TEXTS[status.engine].columns : shardColumns(status);
   const table = formatTable(
     [...FIRST_COLUMNS, ...columns, ...LAST_COLUMNS],
     status.nodes.map((node) => formatNode(node, columns, paint)),
@@ -101,7 +103,16 @@ export function formatStatus(status: ClusterStatus, paint: Paint): string {
   notes.push(...(status.warnings ?? []));
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
-  return `${formatHeadline(status, paint)}\n${formatEndpoint(status, paint)}\n${table}${paragraph}`;
+  const shards = status.sharding === undefined ? '' : `\n${formatShards(status, paint)}`;
+  return `${formatHeadline(status, paint)}\n${formatEndpoint(status, paint)}\n${table}${shards}${paragraph}`;
+}
+
+/** The role and log of a node are those of the group of all nodes, which say nothing about keys. */
+function shardColumns({ shards }: ClusterStatus): readonly EngineColumn[] {
+  return [
+    number('SHARDS', ({ id }) => shards.filter(({ replicas }) => replicas.includes(id)).length),
+    number('LEADS', ({ id }) => shards.filter((shard) => isServing(shard) && shard.leader === id).length),
+  ];
 }
 
 function formatEndpoint({ endpoint }: ClusterStatus, paint: Paint): string {
@@ -120,14 +131,19 @@ function notesOn({ faults, id, longestPauseMs }: NodeStatus, electionTimeoutMs: 
 }
 
 function formatHeadline(status: ClusterStatus, paint: Paint): string {
-  const parts = [
-    `cluster ${paint('bold', status.cluster)}`,
-    `engine ${status.engine}`,
+  const { password, sharding } = status;
+  const cluster = [`cluster ${paint('bold', status.cluster)}`, `engine ${status.engine}`];
+  const group = [
     ...ENGINE_TEXTS[status.engine].describe(status, paint),
     status.quorum ? paint('green', 'quorum') : paint('red', 'no quorum'),
-    ...(status.password ? ['password'] : []),
   ];
-  return parts.join('   ');
+  const options = [...(sharding?.redirects ? ['redirects'] : []), ...(password ? ['password'] : [])];
+  if (sharding === undefined) return [...cluster, ...group, ...options].join('   ');
+  return [
+    [...cluster, describeSharding(sharding), describeServing(status, paint)].join('   '),
+    ['group of all nodes', ...group, ...options].join('   '),
+    ...shardProblems(status, paint),
+  ].join('\n');
 }
 
 function describeLed({ commitIndex, leader, term }: ClusterStatus, paint: Paint): readonly string[] {

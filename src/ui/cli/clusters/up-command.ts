@@ -13,6 +13,7 @@ import {
 import { type ClusterStatus, settledNodesOf } from '../../../cluster/api/status.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { CommandContext } from '../command-context.js';
+import { isServing } from './shards-text.js';
 import { formatStatus } from './status-text.js';
 
 export interface UpCommandOptions {
@@ -63,7 +64,9 @@ export function formatUpResult({ outcome, started, ephemeral, status }: UpResult
   const { port } = status.endpoint ?? nodes.find((node) => node.reachable) ?? nodes[0] ?? {};
   const hints = [
     `conclave put greeting hello${option}`,
-    `conclave node kill ${hasLeader ? 'leader' : 'random'}${option}`,
+    ...(status.sharding === undefined
+      ? [`conclave node kill ${hasLeader ? 'leader' : 'random'}${option}`]
+      : [`conclave ring lookup greeting${option}`, `conclave node kill leader:key=greeting${option}`]),
     `redis-cli -c -p ${port}${status.password ? ' --askpass' : ''}`,
   ];
   const sentences = {
@@ -88,6 +91,9 @@ function describeProgress(status: ClusterStatus): string {
   const answering = nodes.filter((node) => node.reachable).length;
   const start = `Starting "${status.cluster}": ${answering} of ${nodes.length} nodes answer`;
   if (!ENGINES[status.engine].hasLeader) return `${start} …`;
+  const { sharding, shards } = status;
+  if (sharding !== undefined)
+    return `${start}, ${shards.filter(isServing).length} of ${shards.length} shards have a leader …`;
   const leader = status.leader === null ? 'no leader yet' : `${status.leader} leads`;
   return `${start}, term ${status.term ?? '-'}, ${leader} …`;
 }

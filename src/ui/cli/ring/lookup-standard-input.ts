@@ -1,15 +1,13 @@
 /** Looks up keys from standard input and writes the results to standard output. */
 import { once } from 'node:events';
 import { inputChunks } from '../../../base/input/lines.js';
-import type { Ring } from '../../../protocols/ring/index.js';
 import { writeOutput } from '../../terminal/standard-streams.js';
-import { keysOf, type LineFormat, LineFormatter, lookupLines } from './lookup-stream.js';
+import { type KeyFormatter, keysOf, lookupLines } from './lookup-stream.js';
 
 /** Returns at the end of the input, or when `signal` is aborted. */
 export async function lookupStandardInput(
-  ring: Ring,
-  { replicas, raw }: { readonly replicas: number; readonly raw: boolean },
-  format: LineFormat,
+  formatter: KeyFormatter,
+  raw: boolean,
   warn: (text: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
@@ -20,12 +18,7 @@ export async function lookupStandardInput(
       await once(process.stdout, 'drain', { signal }).catch(() => undefined);
   };
   try {
-    await lookupLines(
-      keysOf(inputChunks('-', signal), raw, warn),
-      write,
-      new LineFormatter(ring, replicas, format),
-      signal,
-    );
+    await lookupLines(keysOf(inputChunks('-', signal), raw, warn), write, formatter, signal);
   } catch (error) {
     // Destroying the input on abort makes it fail, which is expected.
     if (!signal.aborted) throw error;

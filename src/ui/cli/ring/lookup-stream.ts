@@ -17,11 +17,16 @@ const CACHED_MAX = 2 ** 16;
 
 export type LineFormat = 'tsv' | 'ndjson';
 
+export interface KeyFormatter {
+  /** With its line break, as a binary string. */
+  line(key: BinaryString): BinaryString;
+}
+
 /** Reads until the end of `input` or until `signal` is aborted. */
 export async function lookupLines(
   input: AsyncIterable<readonly BinaryString[]>,
   write: WriteChunk,
-  formatter: LineFormatter,
+  formatter: KeyFormatter,
   signal: AbortSignal,
 ): Promise<void> {
   let pending = '';
@@ -72,7 +77,7 @@ export async function* keysOf(
 }
 
 /** Formats lines as binary strings: one character per byte of UTF-8. */
-export class LineFormatter {
+export class LineFormatter implements KeyFormatter {
   /** The part of a line after the hash, by position on the ring. */
   private readonly endings = new Map<number, BinaryString>();
 

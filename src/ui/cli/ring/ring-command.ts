@@ -1,6 +1,9 @@
 /** The base of the ring commands: the flags that describe a ring, and the ring itself. */
+
 import { custom, option } from '@oclif/core/flags';
 import { UserError } from '../../../base/errors/user-error.js';
+import type { Backend } from '../../../cluster/api/backend.js';
+import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { HASH_NAMES, type HashName, Ring, type RingOptions } from '../../../protocols/ring/index.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
@@ -9,6 +12,7 @@ import { withRingErrors } from './ring-errors.js';
 
 /** More tokens for one node have no benefit and would not fit in memory. */
 const VIRTUAL_NODES_MAX = 1_000_000;
+const ANSWER_MS_MAX = 1000;
 
 /** Options of the ring, apart from its nodes. */
 export const ringOptionFlags = {
@@ -45,13 +49,37 @@ export interface RingFlags extends GlobalFlags {
 export abstract class RingCommand extends BaseCommand {
   /** Uses `--nodes`, or the nodes of the cluster, which does not have to run. Throws a `UserError`. */
   protected ring(flags: RingFlags): Ring {
-    const nodes = flags.nodes ?? this.memberNames(flags);
+    const nodes = flags.nodes ?? this.cluster(flags).nodes.map(({ id }) => id);
     return withRingErrors(() => Ring.of(nodes, ringOptions(flags)));
   }
 
-  private memberNames(flags: RingFlags): readonly string[] {
+  /** The status of the cluster if it has shards; null if it has none, or if the flags describe a ring of their own. */
+  protected async shardedStatus(flags: RingFlags): Promise<ClusterStatus | null> {
+    if (flags.nodes !== undefined) return null;
+    const backend = this.cluster(flags);
+    if (backend.sharding === null) return null;
+    if (flags.hash !== undefined || flags['virtual-nodes'] !== undefined) {
+      this.warnOf(
+        `With --hash or --virtual-nodes, this is not the ring that places the shards of "${backend.name}".`,
+      );
+      return null;
+    }
+    const status = await backend.describe(Math.min(this.timeoutMs(flags), ANSWER_MS_MAX));
+    if (status.holders === undefined) {
+      this.warnOf(
+        `No node of "${backend.name}" answers, so this assumes equal weights and no unfinished move.`,
+      );
+    }
+    return status;
+  }
+
+  private warnOf(text: string): void {
+    this.context.writeMessage(`Warning: ${text}\n`);
+  }
+
+  private cluster(flags: RingFlags): Backend {
     try {
-      return this.backend(flags).nodes.map((member) => member.id);
+      return this.backend(flags);
     } catch (error) {
       if (!(error instanceof UserError) || error.code !== 'UNKNOWN_CLUSTER') throw error;
       const hint = `${error.hint}\nOr list nodes, which needs no cluster: --nodes a,b,c`;

@@ -4,6 +4,7 @@ import { factor, percent } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
+import type { ShardStatus } from '../../../cluster/api/status.js';
 import { type Balance, balanceOf, type Ring } from '../../../protocols/ring/index.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
 import { NodeStyles } from './node-styles.js';
@@ -42,16 +43,58 @@ export function showRing(ring: Ring): ShownRing {
 const LISTED_MAX = 100;
 const BAR_COLUMNS_MAX = 30;
 
-export function formatRing(ring: Ring, shown: ShownRing, glyphs: Glyphs, paint: Paint): string {
+/** `shards`: those that the ring places, if it is the ring of a cluster with shards. */
+export function formatRing(
+  ring: Ring,
+  shown: ShownRing,
+  glyphs: Glyphs,
+  paint: Paint,
+  shards?: readonly ShardStatus[],
+): string {
   const styles = new NodeStyles(ring.nodes.length, glyphs, paint);
   const caption = [
     paint('bold', `${shown.nodes.length} ${shown.nodes.length === 1 ? 'node' : 'nodes'}`),
     `${shown.tokens} tokens`,
     shown.hash,
   ];
+  if (shards !== undefined) {
+    return `${drawRing(ring, styles, caption)}\n${formatHolders(shown, shards, styles)}\n${formatSlots(shards)}`;
+  }
   const hidden = shown.nodes.length - LISTED_MAX;
   const rest = hidden > 0 ? `and ${hidden} more nodes\n` : '';
   return `${drawRing(ring, styles, caption)}\n${formatShares(shown, styles)}${rest}\n${formatBalance(shown)}\n`;
+}
+
+/** Loads are bounded, so a node's share of the ring says little about its data. Its replicas do. */
+function formatHolders({ nodes }: ShownRing, shards: readonly ShardStatus[], styles: NodeStyles): string {
+  const columns = [
+    { title: '' },
+    { title: 'NODE' },
+    { title: 'WEIGHT', alignRight: true },
+    { title: 'REPLICAS', alignRight: true },
+    { title: 'SHARDS' },
+  ];
+  const rows = nodes.map(({ name, weight }, rank) => {
+    const held = shards.filter(({ replicas }) => replicas.includes(name)).map(({ id }) => id);
+    return [styles.mark(rank), name, String(weight), String(held.length), held.join(' ')];
+  });
+  return formatTable(columns, rows);
+}
+
+function formatSlots(shards: readonly ShardStatus[]): string {
+  const columns = [
+    { title: 'SHARD', alignRight: true },
+    { title: 'SLOTS' },
+    { title: 'REPLICAS' },
+    { title: 'LEADER' },
+  ];
+  const rows = shards.map(({ id, leader, quorum, replicas, slots }) => [
+    String(id),
+    slots.join('-'),
+    replicas.toSorted().join(', '),
+    (quorum ? leader : null) ?? 'none',
+  ]);
+  return formatTable(columns, rows);
 }
 
 function formatShares(shown: ShownRing, styles: NodeStyles): string {

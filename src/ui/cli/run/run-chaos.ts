@@ -1,4 +1,5 @@
 /** Runs a command under schedules until it fails, then reports and shrinks the failure. Standard output stays the command's. */
+
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
@@ -6,6 +7,7 @@ import { makeFolder } from '../../../base/system/make-folder.js';
 import { formatCount } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import { shellWord } from '../../../base/text/shell-word.js';
+import { shardingFlags } from '../../../cluster/api/sharding.js';
 import { formatSchedule, type ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import { type ChaosFlags, type Schedules, TRIES } from './chaos-flags.js';
 import { faultsOf, shrinkSchedule } from './shrink-schedule.js';
@@ -109,6 +111,7 @@ export class ChaosRuns {
     const { cluster, command, faults } = this.setup;
     const words = [
       `conclave run --nodes ${cluster.nodes} --engine ${cluster.engine}${cluster.endpoint ? '' : ' --no-endpoint'}`,
+      ...(cluster.sharding === undefined ? [] : [shardingFlags(cluster.sharding)]),
       ...(cluster.dataBytesMax === undefined ? [] : [`--max-memory ${cluster.dataBytesMax}`]),
       ...faults.map((fault) => `--fault ${shellWord(fault.join(' '))}`),
     ];

@@ -8,6 +8,7 @@ import {
 } from '../../../base/resp/catalog/catalog.js';
 import { quote } from '../../../base/text/printable.js';
 import { SETTING_NAMES } from '../../../cluster/api/settings.js';
+import { SHARD_WORDS } from '../../../contracts/report/node-names.js';
 import type { CommandFlag } from '../../cli/command-table.js';
 import { DEFINITIONS } from '../session/settings.js';
 import type { FoundVerb, Verbs } from '../session/verbs.js';
@@ -29,6 +30,7 @@ export interface Lookups {
 }
 
 const SELECTORS = ['leader', 'followers', 'random', 'minority', 'majority', 'all'];
+const SHARD_SELECTOR = /^(?:leader|followers|replicas):key=/;
 const ONE_NODE = ['leader', 'random'];
 const CONDITIONS = ['leader', 'healthy', 'converged', 'commit>='];
 const QUOTED = /[\s"'\\\p{Cc}\p{Cf}]|^$/u;
@@ -54,6 +56,9 @@ async function offer(
   if (first === undefined) return firstWords(prefix, verbs);
   if (first.startsWith('.')) return before.length === 1 ? settingValues(first.slice(1), lookups) : [];
   if (first === 'help' || first === '?') return helpWords(before.slice(1), verbs);
+  const [selector] = SHARD_SELECTOR.exec(prefix) ?? [];
+  if (selector !== undefined)
+    return (await lookups.keys(prefix.slice(selector.length))).map((key) => selector + key);
   const found = verbs.find(before);
   const seconds =
     before.length === 1 ? verbs.commandsOf(first).map((entry) => entry.name.split(' ')[1] ?? '') : [];
@@ -97,7 +102,7 @@ async function afterVerb(
       return lookups.keys(prefix);
     case 'selector':
     case 'nodes':
-      return [...lookups.nodes(), ...SELECTORS];
+      return [...lookups.nodes(), ...SELECTORS, ...shardSelectors(prefix)];
     case 'node':
       return [...lookups.nodes(), ...ONE_NODE];
     case 'setting':
@@ -105,6 +110,11 @@ async function afterVerb(
     default:
       return [];
   }
+}
+
+/** Only once the word and its colon are typed, since most clusters have no shards. */
+function shardSelectors(prefix: string): readonly string[] {
+  return prefix.includes(':') ? SHARD_WORDS.map((word) => `${word}:key=`) : [];
 }
 
 function flagValues({ choices, name, valueName }: CommandFlag, lookups: Lookups): readonly string[] {

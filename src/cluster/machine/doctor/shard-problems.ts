@@ -1,0 +1,65 @@
+/** Finds shards that cannot serve, replicas that do not count, and moves that cannot continue. */
+import { clusterOption, type FindingKind } from '../../api/clusters.js';
+import { nameShards, shardsLack } from '../../api/sharding.js';
+import type { ClusterRecord } from '../../local/registry/cluster-record.js';
+import type { ObservedNode } from '../../local/state/observed-node.js';
+import { type ShardGroup, shardGroups } from '../../local/state/shard-groups.js';
+import {
+  describeTroubles,
+  groupTroubles,
+  remediesFor,
+  shardTroubles,
+  type TroubledNodes,
+} from '../../local/state/trouble.js';
+import type { Problem } from './findings.js';
+
+/** `failed`: the nodes that cannot start. Their own findings have the remedies. */
+export function shardProblems(
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+  failed: readonly string[],
+): readonly Problem[] {
+  // Without any answer, nothing is known of the shards, and the cluster is down or has no quorum at all.
+  if (nodes.every(({ report }) => report === null)) return [];
+  const shards = shardGroups(record, nodes);
+  const problem = (kind: FindingKind, text: string, groups: readonly TroubledNodes[]): Problem => {
+    const curable = groups.map((group) => ({
+      ...group,
+      causes: group.causes.filter((id) => !failed.includes(id)),
+    }));
+    const fallback = `conclave status${clusterOption(record.name)}`;
+    const command = remediesFor(record, curable).join(' ; ') || (failed.length === 0 ? fallback : undefined);
+    const message = `In "${record.name}", ${text}${groups.length === 0 ? '' : `: ${describeTroubles(groups)}`}.`;
+    return { finding: { kind, cluster: record.name, message, remedy: null, command }, repair: null };
+  };
+  const stopped = shards.filter(({ quorum }) => !quorum);
+  const troublesOf = (some: readonly ShardGroup[]): readonly TroubledNodes[] =>
+    groupTroubles(
+      nodes,
+      nodes.filter(({ member }) => some.some((shard) => isAwaited(member.id, shard))),
+    );
+  const stuck = shards.filter((shard) => shard.quorum && troublesOf([shard]).length > 0);
+  return [
+    ...(stopped.length === 0
+      ? []
+      : [problem('no quorum', shardsLack(stopped, 'quorum'), shardTroubles(stopped))]),
+    ...(stuck.length === 0
+      ? []
+      : [problem('stuck move', `${nameShards(stuck)} cannot finish moving`, troublesOf(stuck))]),
+    ...nodes.flatMap((node) => {
+      const recovering = shards.filter((shard) => isRecovering(node, shard));
+      return recovering.length === 0
+        ? []
+        : problem('recovering node', `${node.member.id} is recovering ${nameShards(recovering)}`, []);
+    }),
+  ];
+}
+
+function isAwaited(id: string, { planned, replicas }: ShardGroup): boolean {
+  return planned.includes(id) && !replicas.includes(id);
+}
+
+/** A new replica also starts as recovering, but has no vote then. A node that recovers as a whole has a finding of its own. */
+function isRecovering({ member: { id }, report }: ObservedNode, { replicas, reports }: ShardGroup): boolean {
+  return report?.recovering === null && replicas.includes(id) && reports.get(id)?.isRecovering === true;
+}
