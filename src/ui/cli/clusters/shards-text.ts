@@ -36,11 +36,11 @@ export function shardProblems(status: ClusterStatus, paint: Paint): readonly str
   if (nodes.every(({ process }) => process === 'stopped')) return [];
   const stopped = shards.filter((shard) => !shard.quorum);
   const electing = shards.filter((shard) => shard.quorum && shard.leader === null);
-  const moving = shards.filter((shard) => isMoving(shard));
+  const moving = shards.filter(isMoving);
   const warnings = [
     ...(electing.length === 0 ? [] : [shardsLack(electing, 'leader at the moment')]),
     ...(moving.length === 0 ? [] : [`the replicas of ${nameShards(moving)} are moving`]),
-    ...(quorum ? [] : ['without a majority of all nodes, members cannot change, nor messages be published']),
+    ...(quorum ? [] : ['changing the members and publishing messages need a majority of all nodes']),
   ];
   return [
     ...(stopped.length === 0
