@@ -169,6 +169,11 @@ export class ShardedNodes {
     if (this.nowMs >= deadlineMs) throw new Error('the shards did not settle');
   }
 
+  /** For what runs beside the replicas, on the same time. */
+  get timers(): Pick<Host, 'after' | 'defer' | 'nowMs'> {
+    return this.hostOf('test', new SimulatedDisk());
+  }
+
   /** Returns the function that ends it. */
   every(intervalMs: number, action: () => void): () => void {
     return this.hostOf('test', new SimulatedDisk()).every(intervalMs, action);
