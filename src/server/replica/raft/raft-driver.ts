@@ -32,6 +32,8 @@ export interface DriverTimes {
 }
 
 export class RaftDriver {
+  /** While this is set, the messages of the core are dropped. */
+  isSilent = false;
   private cancelTick: (() => void) | null = null;
   private announcedCommit = 0;
   private readonly core: RaftCore;
@@ -141,7 +143,7 @@ export class RaftDriver {
   private readonly effectPorts: EffectPorts<RaftMessage> = {
     // A node whose disk hangs must stop sending, so that the others can replace it.
     send: (message) => {
-      if (!this.diskHangs) this.host.send(message.to, { type: 'raft', message });
+      if (!this.diskHangs && !this.isSilent) this.host.send(message.to, { type: 'raft', message });
     },
     persist: (persist) => {
       this.disk.began(bytesOf(persist.entries), this.host.nowMs());

@@ -185,10 +185,16 @@ export class RaftReplica implements NodeReplica {
 
   /** The recovered data was passed to the disk before this, so it is durable once this is. */
   private forgetLoss(): void {
-    const { machine, host } = this;
+    const { core, driver, machine, host } = this;
+    // The leader of a shard changes the voters as soon as it hears of the recovery. If a restart then undid the recovery, the
+    // new voters might have no majority without this one, which it would need to recover again.
+    driver.isSilent = core.configuration.mayRejoin === true && core.role !== 'leader';
     machine.wal.append({ sequence: 0, hardState: null, entries: [] }, () => {
       this.forgetting = forgetLoss(host.fileSystem, machine.folder).then(
-        () => host.log.info({}, 'recovered the lost data'),
+        () => {
+          driver.isSilent = false;
+          host.log.info({}, 'recovered the lost data');
+        },
         (error: unknown) => host.failed(error),
       );
     });

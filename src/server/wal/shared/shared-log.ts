@@ -5,7 +5,7 @@
 import { newConfiguration } from '../../../protocols/consensus/configuration.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { GroupId, LogIndex } from '../../../protocols/consensus/types.js';
-import { DamagedLogError, type DiskFailureError } from '../errors.js';
+import { DamagedLogError, type DiskFailureError, isOutOfRoom } from '../errors.js';
 import type { FileSystem } from '../files/file-system.js';
 import type { GroupStorage, OpenedGroupLog } from '../group-log.js';
 import { EMPTY_LOG, type LogPosition } from '../log/log-checks.js';
@@ -112,7 +112,10 @@ export class SharedLog {
   /** Begins empty groups, all or none. The record of their loss is durable before they are. Throws DiskFailureError. */
   async create(groups: readonly GroupId[], loss: Loss | null): Promise<void> {
     invariant(!groups.some((group) => this.logs.has(group)), 'a group is created twice');
-    await this.folders.prepare(groups, loss);
+    await this.folders.prepare(groups, loss).catch(async (error: unknown) => {
+      if (isOutOfRoom(error)) for (const group of groups) await this.folders.empty(group);
+      throw error;
+    });
     for (const group of groups) this.logs.set(group, new GroupImage(EMPTY_LOG));
     await this.writer.write(groups.map((group) => emptyPart(group, 'create')));
   }
