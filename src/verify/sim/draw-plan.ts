@@ -49,22 +49,13 @@ function withWorkload(plan: Plan, choices: PlanChoices): Plan {
   const types = new Random(plan.seed, 'types');
   const drawn = !types.chance(STRING_RUNS) ? 'all' : types.chance(LOCK_RUNS) ? 'locks' : 'strings';
   const name = choices.workload ?? (drawn === 'all' && types.chance(WATCH_RUNS) ? 'watch' : drawn);
-  if (name === 'strings' || (name === 'locks' && plan.sharding)) return plan;
+  if (name === 'strings') return plan;
   if (name === 'locks') return { ...plan, locks: drawLockPlan(new Random(plan.seed, 'locks')) };
   const workload = withApplications(
     plan.workload,
     ENGINES[plan.engine],
     new Random(plan.seed, 'applications'),
   );
-  if (plan.sharding)
-    return {
-      ...plan,
-      snapshotChunkBytesMax: Math.max(plan.snapshotChunkBytesMax, LONG_ELEMENTS_CHUNK_BYTES_MIN),
-      workload: {
-        ...workload,
-        weights: workload.weights.filter(([kind]) => kind !== 'publish' && kind !== 'blockingPop'),
-      },
-    };
   const chunkBytesMin = workload.elementBytes === 0 ? 0 : LONG_ELEMENTS_CHUNK_BYTES_MIN;
   const snapshotChunkBytesMax = Math.max(plan.snapshotChunkBytesMax, chunkBytesMin);
   const isWatched = name === 'watch' && plan.engine === 'raft';

@@ -225,7 +225,7 @@ export class Simulation {
     const { nodes, options, plan, queue } = this;
     if (plan.watchers === undefined) return null;
     const violated = (error: ViolationError): void => this.violated(error);
-    return new WatchClients(plan.watchers, {
+    return new WatchClients(plan, plan.watchers, {
       nodes,
       queue,
       random,
@@ -302,7 +302,9 @@ export class Simulation {
   private observe(node: SimulatedNode): void {
     // Comes before the invariants, which may end the run, so that the final state is visible.
     this.lookAt(node);
-    if (node.replica !== null) this.watch.stepped(node.id, node.replica);
+    if (node.replica === null) return;
+    this.watch.stepped(node.id, node.replica);
+    this.watchClients?.stepped(node.replica);
   }
 
   private observeMessage(from: NodeId, message: ReplicaMessage): void {
@@ -362,7 +364,7 @@ export class Simulation {
   private checkHistory(): CheckResult['verdict'] {
     const { verdict, error } = checkOperations(this.clients.history);
     if (error !== null) this.violated(error);
-    const problem = judgeMessages(this.clients.history, this.subscriptions);
+    const problem = judgeMessages(this.clients.history, this.subscriptions, this.plan.sharding === undefined);
     if (problem !== null) this.violated(new ViolationError('messages are right', problem));
     return verdict;
   }

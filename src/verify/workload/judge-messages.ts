@@ -22,8 +22,10 @@ interface Publication {
 export function judgeMessages(
   history: readonly Operation[],
   subscriptions: readonly Subscription[],
+  /** False with shards, where the messages of a script are published after its reply. */
+  ordersScripts = true,
 ): string | null {
-  const judge = new MessageJudge(history.flatMap(publicationOf));
+  const judge = new MessageJudge(history.flatMap(publicationOf), ordersScripts);
   for (const subscription of subscriptions) {
     const problem = judge.problemOf(subscription);
     if (problem !== null) return `a subscriber of ${subscription.node} received ${problem}`;
@@ -43,7 +45,10 @@ class MessageJudge {
   /** By counter and value: the publication whose increment gave that value. */
   private readonly owners = new Map<string, Publication>();
 
-  constructor(publications: readonly Publication[]) {
+  constructor(
+    publications: readonly Publication[],
+    private readonly ordersScripts: boolean,
+  ) {
     this.byName = new Map(publications.map((each) => [each.name, each]));
     for (const each of publications) {
       const { completed, response } = each.operation;
@@ -62,6 +67,7 @@ class MessageJudge {
       if (received.has(publication)) return `${name} twice`;
       received.add(publication);
       if (!this.isCommitted(publication, count)) return `"${message}" from a script that was not committed`;
+      if (publication.counter !== null && !this.ordersScripts) continue;
       const { client, completed, invoked } = publication.operation;
       const latest = latestByClient.get(client);
       if (latest === undefined || latest.operation.invoked <= invoked)

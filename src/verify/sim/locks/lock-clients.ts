@@ -1,10 +1,12 @@
 /** The clients of a run that compete for locks. They have judges of their own, and are not part of the history. */
+
 import type { Random } from '../../../base/random/random.js';
 import type { Reply } from '../../../base/resp/reply.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ClientObserver, Clients } from '../clients.js';
 import type { EventQueue } from '../event-queue.js';
 import type { Plan } from '../plan.js';
+import { keyPrefixesOf } from '../shards/shard-plan.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { ViolationError } from '../violation.js';
 import { Contender, type ContenderPorts, single } from './contender.js';
@@ -39,9 +41,11 @@ export class LockClients {
     const drifts = plan.faults.some(
       ({ name, words }) => name === 'clock-drift' || words?.join().includes('drift'),
     );
+    const prefixes = keyPrefixesOf(plan);
     this.judges = Array.from(
       { length: locks },
-      (_, place) => new LockJudge(`lock${place + 1}`, drifts ? 0 : ttlMs, nowMs),
+      (_, place) =>
+        new LockJudge(`${prefixes[place % prefixes.length]}lock${place + 1}`, drifts ? 0 : ttlMs, nowMs),
     );
     const after: ContenderPorts['after'] = (delayMs, action) =>
       queue.after(delayMs, () => {

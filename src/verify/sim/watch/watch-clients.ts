@@ -1,16 +1,25 @@
 /** Clients that watch keys, change nodes and read slowly. Each must get every change once and in order, or COMPACTED. */
+
 import type { Random } from '../../../base/random/random.js';
 import { WATCH_PROGRESS_MS } from '../../../base/resp/changes.js';
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { ChangesRequest } from '../../../cluster/api/changes.js';
 import { WatchPosition } from '../../../cluster/api/watch-position.js';
+import { shardOfKey } from '../../../contracts/shards/slots.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { Engine } from '../../../server/replica/engine.js';
+import type { Answer, Engine } from '../../../server/replica/engine.js';
 import type { Host } from '../../../server/replica/host.js';
+import { ShardWatchers } from '../../../server/replica/watch/shard-watchers.js';
+import type { WatchRequest } from '../../../server/replica/watch/watch-request.js';
 import { parseWatchRequest } from '../../../server/replica/watch/watch-request.js';
+import type { Watcher, WatchOutput } from '../../../server/replica/watch/watcher.js';
 import { Watchers } from '../../../server/replica/watch/watchers.js';
-import type { Sabotage } from '../engines/open-replica.js';
+import type { ChangeFeed } from '../../../server/store/changes/change.js';
+import type { Sabotage, SimulatedReplica } from '../engines/open-replica.js';
 import type { EventQueue } from '../event-queue.js';
+import type { Plan } from '../plan.js';
+import { replicaOf } from '../shards/replicas.js';
+import { keyPrefixesOf } from '../shards/shard-plan.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { ViolationError } from '../violation.js';
 import { TrueChanges } from './true-changes.js';
@@ -29,7 +38,17 @@ interface WatchPorts {
   violated(error: ViolationError): void;
 }
 
+type AddWatcher = (request: WatchRequest, output: WatchOutput, answer: Answer) => Pick<Watcher, 'end'> | null;
+
+/** The keys that have one order of revisions: those of a shard, or all. */
+interface Keys {
+  readonly prefix: string;
+  readonly shard: number | null;
+  readonly truth: TrueChanges;
+}
+
 interface Watch {
+  readonly truth: TrueChanges;
   readonly request: ChangesRequest;
   readonly position: WatchPosition;
   refusals: number;
@@ -38,22 +57,43 @@ interface Watch {
 export class WatchClients {
   /** The number of changes that all clients have got. */
   changeCount = 0;
-  private readonly truth = new TrueChanges();
-  private readonly watchers = new Map<NodeId, Watchers>();
+  private readonly keys: readonly Keys[];
+  private readonly followed = new WeakSet<ChangeFeed>();
+  private readonly watchers = new Map<NodeId, AddWatcher>();
   private isStopped = false;
 
   constructor(
+    private readonly plan: Plan,
     count: number,
     private readonly ports: WatchPorts,
   ) {
+    this.keys = keyPrefixesOf(plan).map((prefix) => {
+      const shard = plan.sharding === undefined ? null : shardOfKey(prefix, plan.sharding.shards);
+      return { prefix, shard, truth: new TrueChanges() };
+    });
     for (let client = 0; client < count; client += 1) this.connectSoon(this.newWatch());
   }
 
   /** Call it when a process is ready for clients. */
-  opened(node: NodeId, { changes, history }: Engine, host: Host): void {
-    if (history === undefined) return;
-    changes?.subscribe({ changed: (commit) => this.truth.add(commit), missed: () => undefined });
-    this.watchers.set(node, new Watchers(this.ports.sabotage.wrapHistory?.(history) ?? history, host, ''));
+  opened(node: NodeId, engine: Engine, host: Host): void {
+    const { history } = engine;
+    if (engine.kind === 'raft' && engine.shards !== undefined) {
+      const watchers = new ShardWatchers(engine.shards, host, '', this.plan.requestTimeoutMs);
+      this.watchers.set(node, (request, output, answer) => watchers.add(request, 'ALL', output, answer));
+    } else if (history !== undefined) {
+      const watchers = new Watchers(this.ports.sabotage.wrapHistory?.(history) ?? history, host, '');
+      this.watchers.set(node, (request, output, answer) => watchers.add(request, output, answer));
+    }
+  }
+
+  /** Call it after each step of a node, which may have a new replica. */
+  stepped(replica: SimulatedReplica): void {
+    for (const { shard, truth } of this.keys) {
+      const feed = replicaOf(replica, shard)?.engine.changes;
+      if (feed === undefined || this.followed.has(feed)) continue;
+      this.followed.add(feed);
+      feed.subscribe({ changed: (commit) => truth.add(commit), missed: () => undefined });
+    }
   }
 
   stop(): void {
@@ -62,10 +102,12 @@ export class WatchClients {
 
   private newWatch(): Watch {
     const { random } = this.ports;
-    const key = this.truth.lastKey ?? '';
-    const scope = random.pick([{ prefix: '' }, { prefix: '' }, { prefix: key.slice(0, -1) }, { key }]);
+    const { prefix, truth } = this.keys.length === 1 ? (this.keys[0] as Keys) : random.pick(this.keys);
+    const key = truth.lastKey ?? prefix;
+    const similar = key.slice(0, Math.max(prefix.length, key.length - 1));
+    const scope = random.pick([{ prefix }, { prefix }, { prefix: similar }, { key }]);
     const request = { ...scope, ...random.pick([{}, { initial: true }, { from: 1 }]) };
-    return { request, position: new WatchPosition(request), refusals: 0 };
+    return { truth, request, position: new WatchPosition(request), refusals: 0 };
   }
 
   private connectSoon(watch: Watch): void {
@@ -83,7 +125,7 @@ export class WatchClients {
     const request = parseWatchRequest(0, watch.position.resume());
     if (request instanceof ErrorReply) throw new Error(request.message);
     let isOpen = true;
-    let watcher: ReturnType<Watchers['add']> | undefined;
+    let watcher: ReturnType<AddWatcher> | undefined;
     const leave = (): void => {
       if (!isOpen) return;
       isOpen = false;
@@ -97,14 +139,14 @@ export class WatchClients {
     const fullShare = random.pick([0, 0, 0.3, 0.95]);
     const output = { push, isFull: () => random.chance(fullShare) };
     node.plan(LATENCY_MS, () => {
-      if (isOpen) watcher = this.watchers.get(node.id)?.add(request, output, push);
+      if (isOpen) watcher = this.watchers.get(node.id)?.(request, output, push);
     });
     queue.after(random.between(0, STAY_MS_MAX), leave);
   }
 
   /** Returns false if the node has ended the watch. */
   private receive(watch: Watch, node: NodeId, reply: Reply): boolean {
-    const { position, request } = watch;
+    const { position, request, truth } = watch;
     const before = position.revision;
     const step = position.receive(reply);
     if (step instanceof ErrorReply) {
@@ -115,8 +157,8 @@ export class WatchClients {
     if (revision === null || (before === null && request.initial !== true)) return true;
     const problem =
       before === null
-        ? this.truth.judgeKeys(request, revision, step.changes)
-        : this.truth.judgeStep(request, before, revision, step.changes);
+        ? truth.judgeKeys(request, revision, step.changes)
+        : truth.judgeStep(request, before, revision, step.changes);
     if (problem !== null)
       this.ports.violated(new ViolationError('watchers get every change', `a watcher on ${node} ${problem}`));
     if (revision !== before) watch.refusals = 0;
