@@ -173,6 +173,14 @@ test('doctor tells a damaged snapshot of a shard from a newer and a missing one'
   );
 });
 
+test('doctor does not advise to rebuild nodes once a shard has lost a majority of its replicas', async () => {
+  const { replicas } = await lookUp();
+  rmSync(join(conclave.home.nodeFolder('default', replicas[1] ?? ''), 'data'), { recursive: true });
+  const findings = await doctor();
+  expect(findings).toMatch(/Too few replicas of shards? .* Run: conclave recover/);
+  expect(findings).not.toContain('node rebuild');
+});
+
 test('a test cluster with shards survives the loss of the leader of a key', async () => {
   const cluster = await startCluster({ shards: 4, redirects: true, timeoutMs: 60_000 });
   try {

@@ -58,7 +58,9 @@ export function shardStates(nodes: readonly ReportingNode[]): readonly ShardStat
 let cached: { readonly key: string; readonly placement: ShardPlacement } | null = null;
 
 /** Tools ask many times a second, and the answer rarely changes. */
-function placementOf(sharding: ShardingReport): ShardPlacement {
+export function placementOf(
+  sharding: Pick<ShardingReport, 'holders' | 'replicas' | 'shards'>,
+): ShardPlacement {
   const key = JSON.stringify([sharding.holders, sharding.shards, sharding.replicas]);
   if (cached?.key !== key) cached = { key, placement: placeShards(sharding.holders, sharding) };
   return cached.placement;

@@ -141,7 +141,10 @@ function shardsError(
   return new NodesFailedError(
     diagnosis === null ? 'NO_LEADER' : 'NO_QUORUM',
     `In "${record.name}", ${problem}.${failures.map(({ id, message }) => `\n${id}: ${message}`).join('')}`,
-    failures[0]?.hint ?? diagnosis?.hint ?? `See: conclave status${clusterOption(record.name)}`,
+    // Whether a node that failed can be rebuilt depends on what the others have of each shard.
+    failures.length > 0
+      ? 'Run: conclave doctor'
+      : (diagnosis?.hint ?? `See: conclave status${clusterOption(record.name)}`),
     failures,
   );
 }

@@ -1,7 +1,6 @@
 /** The shards of a cluster as its nodes show them, including what faults and silent nodes mean for each. */
 import { reachMajority } from '../../../contracts/report/links.js';
-import { type ShardState, shardStates } from '../../../contracts/report/shard-state.js';
-import { placeShards } from '../../../contracts/shards/placement.js';
+import { placementOf, type ShardState, shardStates } from '../../../contracts/report/shard-state.js';
 import { type Sharding, slotsOf } from '../../../contracts/shards/slots.js';
 import type { ClusterStatus, ShardStatus } from '../../api/status.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
@@ -43,7 +42,7 @@ export function describeShards(
 
 function unseenShards(record: ClusterRecord, sharding: Sharding): readonly ShardState[] {
   const holders = votingMembersOf(record).map((name) => ({ name, weight: 1 }));
-  return placeShards(holders, sharding).map((planned, id) => ({
+  return placementOf({ ...sharding, holders }).map((planned, id) => ({
     id,
     slots: slotsOf(id, sharding.shards),
     leader: null,

@@ -1,6 +1,9 @@
 /** Finds nodes that are down and would fail to start, or would not count toward a majority. */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import { listed } from '../../../base/text/count.js';
+import { recoverCommand } from '../../api/operation-commands.js';
+import { findLostShards } from '../../local/members/lost-shards.js';
 import { settledProcessesOf } from '../../local/processes/stop-nodes.js';
 import {
   type ClusterRecord,
@@ -10,7 +13,12 @@ import {
 } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 import { rankCopies } from '../../local/state/best-copy.js';
-import { adviseOnLoss, intactMembers, isIntactMajority } from '../../local/state/intact-data.js';
+import {
+  adviseOnLoss,
+  intactMembers,
+  isIntactMajority,
+  type LossAdvice,
+} from '../../local/state/intact-data.js';
 import { type Examination, type Problem, problemOfError } from './findings.js';
 import { faultOf, faultOfRunning, type NodeFault } from './node-faults.js';
 
@@ -51,7 +59,12 @@ async function withPossibleCures(
   const intact = intactMembers(home, record).filter((id) => !lost.includes(id));
   const isLost = lost.length > 0 && !isIntactMajority(home, record, intact);
   const best = isLost ? (await rankCopies(home, record, intact)).slice(0, 1).map(({ id }) => id) : null;
-  const advice = best === null ? null : adviseOnLoss(record, best);
+  const advice =
+    best !== null
+      ? adviseOnLoss(record, best)
+      : lost.length > 0
+        ? await adviseOnShards(home, record, intact)
+        : null;
   // A node that is about to leave needs no repair.
   const open = problems.filter(
     ({ failedNodes = [] }) => isLost || !failedNodes.some((id) => isBeingChanged(record, id)),
@@ -65,6 +78,22 @@ async function withPossibleCures(
       finding: { ...finding, message: `${finding.message} ${message}`.trimEnd(), command },
     };
   });
+}
+
+/** A shard may have lost a majority although most nodes are intact. Null if none has. */
+async function adviseOnShards(
+  home: Home,
+  record: ClusterRecord,
+  intact: readonly string[],
+): Promise<LossAdvice | null> {
+  if (record.sharding === undefined) return null;
+  const { empty, withoutMajority } = await findLostShards(home, record, record.sharding, intact);
+  const shards = [...empty, ...withoutMajority].sort((one, other) => one - other).map(String);
+  if (shards.length === 0) return null;
+  return {
+    message: `Too few replicas of ${shards.length === 1 ? 'shard' : 'shards'} ${listed(shards)} are intact to restore the others from them. Restore the lost data folders as the nodes left them, or continue with what the other nodes have.`,
+    command: recoverCommand(record.name, null),
+  };
 }
 
 /** Null if the processes cannot be listed; another search reports that. */

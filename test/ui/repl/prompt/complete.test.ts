@@ -22,6 +22,8 @@ test.each([
   ['.cluster ', ['default', 'test']],
   ['node ', ['kill', 'start']],
   ['node k', ['kill']],
+  ['kill replicas:', ['replicas:key=']],
+  ['kill leader:key=us', ['leader:key=user:1', 'leader:key=user:2']],
   ['kill ', ['all', 'followers', 'leader', 'majority', 'minority', 'n1', 'n2', 'n3', 'random']],
   ['transfer r', ['random']],
   ['put a 1 --i', ['--if-absent']],
