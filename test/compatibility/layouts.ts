@@ -202,6 +202,11 @@ const FRAMES: readonly ReplicaMessage[] = [
   { type: 'forwardReply', requestId: 1, reply: { value: ['text', 2, null, true] } },
   { type: 'progressQuestion', requestId: 1, term: 2 },
   { type: 'progressAnswer', requestId: 1, term: 2, commitIndex: 3, matchIndexes: [4, 5] },
+  {
+    type: 'shard',
+    shard: 1,
+    message: { type: 'stream', step: 'items', streamId: 2, sequence: 3, bytes: 4, items: [null] },
+  },
 ];
 
 export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {

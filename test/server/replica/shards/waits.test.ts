@@ -91,18 +91,18 @@ describe('blocking commands', () => {
     expect(later).toEqual([]);
   });
 
-  it('wake on a node without a replica although a report is lost, or its source is cut off', async () => {
+  it('wake on a node without a replica although its source is cut off, or a report is lost', async () => {
     const { nodes, leader, follower, outsider, key, answered, block, loseItems } = await start();
     const first = block(outsider, `BLPOP ${key} 0`);
     await nodes.pass(100);
-    loseItems();
-    await nodes.ask(leader, `RPUSH ${key} 1`);
-    expect(await answered(first)).toEqual([key, '1']);
     // The source still answers the outsider, but learns of no changes.
-    const second = block(outsider, `BLPOP ${key} 0`);
-    await nodes.pass(100);
     nodes.carries = ({ from, to }) => ![from, to].includes(leader) || [from, to].includes(outsider);
     await nodes.until(() => ![null, leader].includes(nodes.node(follower).routes[0]?.leader ?? null));
+    await nodes.ask(follower, `RPUSH ${key} 1`);
+    expect(await answered(first)).toEqual([key, '1']);
+    const second = block(outsider, `BLPOP ${key} 0`);
+    await nodes.pass(100);
+    loseItems();
     await nodes.ask(follower, `RPUSH ${key} 2`);
     expect(await answered(second)).toEqual([key, '2']);
   });

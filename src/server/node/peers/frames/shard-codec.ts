@@ -64,6 +64,7 @@ export function encodeStream(output: OutputBuffer, message: StreamMessage): void
   output.writeFloat64(message.streamId);
   output.writeFloat64(message.sequence);
   output.writeFloat64(message.bytes);
+  output.writeCount(message.items.length);
   for (const item of message.items) encodeReply(output, item);
 }
 
@@ -72,6 +73,7 @@ export function decodeStream(reader: PayloadReader): StreamMessage {
   if (step === undefined) throw new MalformedFrameError('unknown step of a stream');
   const head = { streamId: readInteger(reader), sequence: readInteger(reader), bytes: readInteger(reader) };
   const items: Reply[] = [];
-  while (reader.position < reader.bytes.length) items.push(decodeReply(reader));
+  for (let left = reader.readCount(); left > 0; left -= 1) items.push(decodeReply(reader));
+  reader.expectEnd();
   return { type: 'stream', step, ...head, items };
 }

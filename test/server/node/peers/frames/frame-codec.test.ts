@@ -24,7 +24,7 @@ import {
 import { FrameReader } from '../../../../../src/server/node/peers/frames/frame-reader.js';
 import { MalformedFrameError } from '../../../../../src/server/node/peers/frames/malformed-frame-error.js';
 import type { SurveyMessage } from '../../../../../src/server/replica/paxos/survey-messages.js';
-import type { ReplicaMessage } from '../../../../../src/server/replica/replica-message.js';
+import { type ReplicaMessage, STREAM_STEPS } from '../../../../../src/server/replica/replica-message.js';
 
 /** Entries are equal if their content is, wherever they are stored. */
 expect.addEqualityTesters([
@@ -305,6 +305,14 @@ const frames: fc.Arbitrary<ReplicaMessage> = fc.oneof(
   paxosMessages.map((message): ReplicaMessage => ({ type: 'paxos', message })),
   surveyMessages.map((message): ReplicaMessage => ({ type: 'survey', message })),
   fc.record({ type: fc.constant('forward' as const), requestId: integer, term: integer, payload: bytes }),
+  fc.record({
+    type: fc.constant('stream' as const),
+    step: fc.constantFrom(...STREAM_STEPS),
+    streamId: integer,
+    sequence: integer,
+    bytes: integer,
+    items: fc.array(replies, { maxLength: 3 }),
+  }),
   fc.record({ type: fc.constant('progressQuestion' as const), requestId: integer, term: integer }),
   fc.record({
     type: fc.constant('progressAnswer' as const),
