@@ -11,11 +11,14 @@ import {
 } from '../../src/ui/cli/ring/ring-change.js';
 import { RingCommand, ringFlags } from '../../src/ui/cli/ring/ring-command.js';
 import { readRing } from '../../src/ui/cli/ring/ring-file.js';
+import { formatShardChange, type ShardChange, shardChange } from '../../src/ui/cli/ring/shard-change.js';
 
 export default class RingDiff extends RingCommand {
   static override summary = 'Show which keys move when the ring changes.';
   static override description =
-    'Prints the exact fraction of keys that move between each pair of nodes, and the smallest fraction that has to move. Change the ring with --add and --remove, or compare it with another one with --to.';
+    `Prints the exact fraction of keys that move between each pair of nodes, and the smallest fraction that has to move. Change the ring with --add and --remove, or compare it with another one with --to.
+
+On a cluster with shards, --add and --remove list the replicas that "node add" and "node remove" would move.`;
   static override examples = [
     '<%= config.bin %> ring diff --add n4',
     '<%= config.bin %> ring diff --nodes a,b,c --remove b --add d:2',
@@ -39,7 +42,7 @@ export default class RingDiff extends RingCommand {
     }),
   };
 
-  async run(): Promise<RingChange> {
+  async run(): Promise<RingChange | ShardChange> {
     const { flags } = await this.parse(RingDiff);
     const { add, remove, to } = flags;
     if (add === undefined && remove === undefined && to === undefined) {
@@ -50,6 +53,15 @@ export default class RingDiff extends RingCommand {
       );
     }
     const ring = this.ring(flags);
+    const isOwnRing = [flags.nodes, flags.hash, flags['virtual-nodes'], to].every(
+      (flag) => flag === undefined,
+    );
+    const backend = isOwnRing ? this.backend(flags) : null;
+    if (backend?.sharding) {
+      const moving = shardChange(await backend.describe(this.timeoutMs(flags)), add ?? [], remove ?? []);
+      this.print(formatShardChange(moving, this.paint));
+      return moving;
+    }
     const change = changeBetween(
       ring,
       to === undefined ? changedRing(ring, add ?? [], remove ?? []) : readRing(to, ring),

@@ -24,7 +24,8 @@ export class HistoryClients {
     const clients = Array.from({ length: GROUPS }, (_, place) => {
       const random = new Random(seed, `group ${place}`);
       const group = new KeyGroup({
-        prefix: `g${place}`,
+        // Commands with several keys need them in one slot.
+        prefix: `{g${place}}`,
         keys: KEYS,
         workload: 'strings',
         traits: ENGINES[engine],

@@ -7,7 +7,14 @@ import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { canStart } from '../state/can-start.js';
 import type { ObservedNode } from '../state/observed-node.js';
-import { type Diagnosis, describeTroubles, groupTroubles, remediesFor } from '../state/trouble.js';
+import { shardGroups } from '../state/shard-groups.js';
+import {
+  type Diagnosis,
+  describeProblem,
+  describeTroubles,
+  groupTroubles,
+  remediesFor,
+} from '../state/trouble.js';
 import type { ProgressDeadline } from './progress-deadline.js';
 import { stalledHint } from './request-change.js';
 
@@ -63,34 +70,24 @@ function awaitedBy({ planned, replicas }: ShardState): readonly string[] {
   return planned.filter((id) => !replicas.includes(id));
 }
 
-function describeNoMajority(scene: ShardScene, { id, replicas, reports }: ShardState): Diagnosis {
+function describeNoMajority(scene: ShardScene, { id, reports }: ShardState): Diagnosis {
   const { home, nodes, record } = scene;
   // If no replica answers, any silent node may have one.
-  const suspects = nodes.filter(({ member }) => reports.size === 0 || replicas.includes(member.id));
-  const groups = groupTroubles(nodes, suspects);
-  const recovering = replicas.filter((node) => reports.get(node)?.isRecovering === true);
-  const reasons = [
-    ...(groups.length === 0 ? [] : [describeTroubles(groups)]),
-    ...(recovering.length === 0 ? [] : [`it is recovering on ${recovering.join(', ')}`]),
-  ];
+  const suspects = reports.size === 0 ? nodes : (shardGroups(record, nodes)[id]?.nodes ?? []);
+  const groups = groupTroubles(suspects, suspects);
+  if (groups.length === 0) return { problem: `shard ${id} has no majority`, hint: stalledHint(scene, nodes) };
   const lost = suspects.filter((node) => hasEnded(node) && !canStart(home, record, node.member.id));
-  const remedies = remediesFor(
-    record,
-    groupTroubles(
-      nodes,
-      suspects.filter((node) => !lost.includes(node)),
-    ),
+  const curable = groupTroubles(
+    suspects,
+    suspects.filter((node) => !lost.includes(node)),
   );
-  const recover = recoverCommand(record.name, null);
   const names = lost.map(({ member }) => member.id).join(', ');
   return {
-    problem: `shard ${id} has no majority${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}`,
+    problem: `shard ${id} has no majority: ${describeTroubles(groups)}`,
     hint:
-      remedies.length === 0 && lost.length > 0
-        ? `Restore the data of ${names} as it was left. If it is lost for good, continue with what the others have: ${recover}`
-        : remedies.length > 0
-          ? `Run: ${remedies.join(' ; ')}`
-          : stalledHint(scene, nodes),
+      curable.length > 0
+        ? describeProblem(home, record, curable).hint
+        : `Restore the data of ${names} as it was left. If it is lost for good, continue with what the others have: ${recoverCommand(record.name, null)}`,
   };
 }
 

@@ -6,6 +6,8 @@ test.each([
   ['RAFT PROMOTE REPLACING n1'],
   ['RAFT PROMOTE n2 REPLACING'],
   ['RAFT PROMOTE REPLACING'],
+  ['RAFT PROMOTE n2 DEMOTING'],
+  ['RAFT ADD n4 127.0.0.1 7404 7504 WEIGHT'],
   ['RAFT ADD n4 127.0.0.1 7404 7504 n5'],
   ['RAFT ADD n4 127.0.0.1 7404 none'],
 ])('%s is a syntax error, and changes nothing', async (command) => {
@@ -33,4 +35,17 @@ test('a new node needs two different ports', async () => {
     '-ERR n4 needs two different ports',
     'OK',
   ]);
+});
+
+test('a weight needs shards, and has bounds: every node builds a ring from it', async () => {
+  const host = await startHost();
+  const client = await host.connect();
+  const add = async (weight: string) =>
+    (await client.ask(`RAFT ADD n4 127.0.0.1 7404 7504 WEIGHT ${weight}`))[0];
+  expect(await add('2')).toMatch(/^-ERR a weight needs shards/);
+  Object.assign(host.engine.configuration, { placement: { version: 1 } });
+  for (const weight of ['0', '-1', '1e9', 'Infinity', 'heavy'])
+    expect(await add(weight)).toMatch(/from 0.1 to 10/);
+  expect(await add('0.5')).toBe('OK');
+  expect(host.engine.memberChanges).toMatchObject([{ placement: { weights: { n4: 0.5 } } }]);
 });

@@ -1,0 +1,69 @@
+/** Which replicas would move if nodes were added to a cluster with shards, or removed from it. */
+
+import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { percent } from '../../../base/text/figures.js';
+import type { Paint } from '../../../base/text/paint.js';
+import { clusterOption } from '../../../cluster/api/clusters.js';
+import type { ClusterStatus } from '../../../cluster/api/status.js';
+import {
+  movesBetween,
+  placeShards,
+  reasonAgainstWeight,
+  replicasMoved,
+  type ShardMove,
+} from '../../../contracts/shards/placement.js';
+import { Ring } from '../../../protocols/ring/index.js';
+import { movesTable } from '../clusters/moves-text.js';
+import type { NamedNode } from './node-names.js';
+import { changedRing } from './ring-change.js';
+
+export interface ShardChange {
+  /** Of all shards together, before or after the change, whichever is more. */
+  readonly replicas: number;
+  readonly replicasMoved: number;
+  /** The same as a fraction. */
+  readonly moved: number;
+  readonly moves: readonly ShardMove[];
+}
+
+/** Moves that are under way already count, too, as they will for the command that makes the change. Throws a `UserError`. */
+export function shardChange(
+  { cluster, holders: present, nodes, sharding, shards }: ClusterStatus,
+  added: readonly NamedNode[],
+  removed: readonly string[],
+): ShardChange {
+  if (sharding === undefined || present === undefined) {
+    throw new UserError(
+      'UNREACHABLE',
+      `No node of "${cluster}" answers, and only its nodes know where the shards are.`,
+      `Run: conclave up${clusterOption(cluster)}`,
+    );
+  }
+  for (const { name, weight } of added) {
+    const reason = reasonAgainstWeight(weight);
+    if (reason !== null)
+      throw usageError('BAD_WEIGHT', `Cannot add ${name}: ${reason}.`, 'Example: --add n6:2');
+  }
+  const ring = Ring.of(present);
+  // A learner has no replicas.
+  const isLearner = (name: string): boolean =>
+    nodes.some(({ id }) => id === name) && ring.nodes.every((node) => node.name !== name);
+  const holders = changedRing(
+    ring,
+    added,
+    removed.filter((name) => !isLearner(name)),
+  ).nodes;
+  if (holders.length === 0)
+    throw usageError('NO_NODES', 'No node would be left for the shards.', 'Remove fewer nodes.');
+  const before = shards.map(({ replicas }) => replicas);
+  const after = placeShards(holders, sharding);
+  const moves = movesBetween(before, after);
+  const replicas = Math.max(before.flat().length, after.flat().length);
+  return { replicas, replicasMoved: replicasMoved(moves), moved: replicasMoved(moves) / replicas, moves };
+}
+
+export function formatShardChange(change: ShardChange, paint: Paint): string {
+  const count = paint('bold', `${change.replicasMoved} of ${change.replicas}`);
+  const table = change.moves.length === 0 ? '' : `\n${movesTable(change.moves)}`;
+  return `${count} replicas move (${percent(change.moved, 1)})\n${table}`;
+}
