@@ -293,7 +293,12 @@ class Torture {
   }
 
   private wrongMessages(): readonly Finding[] {
-    const problem = judgeMessages(historyOf(this.log.operations), this.subscribers.subscriptions);
+    const ordersScripts = this.request.backend.sharding === null;
+    const problem = judgeMessages(
+      historyOf(this.log.operations),
+      this.subscribers.subscriptions,
+      ordersScripts,
+    );
     return problem === null
       ? []
       : [{ type: 'wrong message', message: `Publish/subscribe failed: ${problem}.` }];
