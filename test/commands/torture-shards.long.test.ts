@@ -1,5 +1,5 @@
 /** `conclave torture` on clusters with shards. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { ClusterEvent } from '../../src/contracts/trace/events.js';
@@ -22,9 +22,11 @@ async function torture(schedule: string, ...flags: string[]): Promise<RunReport>
 }
 
 test('shards keep their promises while replicas move, a log is torn and a disk is lost', async () => {
-  const schedule = '0s members replace n2\n2s damaged-tail n1\n4s lost-disk n3\n';
+  // Replicas cannot move to n1 while it is down, so the replacement has to be continued.
+  const schedule = '0s damaged-tail n1 --for 2s\n0s members replace n2\n4s lost-disk n3 --for 1s\n';
   const run = await torture(schedule, '--nodes', '4', '--shards', '4', '--time', '5s');
   expect(run).toMatchObject({ verdict: 'Ok', findings: [], sharding: { shards: 4, replicas: 3 } });
+  expect(readdirSync(join(run.folder, 'logs'))).toEqual(['n1.log', 'n3.log', 'n4.log', 'n5.log']);
   expect(new Set(run.leaders.map(({ shard }) => shard))).toEqual(new Set([undefined, 0, 1, 2, 3]));
   const lines = readFileSync(join(run.folder, 'events.ndjson'), 'utf8').trim().split('\n');
   const recovered = lines

@@ -30,6 +30,16 @@ interface Request extends Omit<BegunAction, 'end'> {
 /** Returns what differs from the request. */
 type Executor = (request: Request) => Promise<Partial<BegunAction>>;
 
+/** With shards, a change of the members that fails with one of these is continued by the same request. */
+const INTERRUPTIONS: readonly string[] = [
+  'UNKNOWN_OUTCOME',
+  'NO_QUORUM',
+  'NODE_ENDED',
+  'TIMEOUT',
+  'CLUSTER_BUSY',
+];
+const CHANGE_ATTEMPTS_MAX = 3;
+
 const ignore = (): void => {};
 
 /** Null: only the simulator can do it. */
@@ -46,23 +56,21 @@ const EXECUTORS: Readonly<Record<ActionName, Executor | null>> = {
   },
   'lost-disk': loseDisk,
   async add({ backend, control, patience, toTheEnd }) {
-    await awaitLeader(backend, patience);
-    const added = await control.add({ count: 1, name: null, asLearners: false }, toTheEnd, ignore);
+    const added = await changeMembers(backend, patience, () =>
+      control.add({ count: 1, name: null, asLearners: false }, toTheEnd, ignore),
+    );
     const nodes = added.map(({ id }) => id);
-    const end = async (): Promise<void> => {
-      await awaitLeader(backend, toTheEnd);
-      await control.change('remove', nodes.join(), toTheEnd, ignore);
-    };
+    const end = (): Promise<unknown> =>
+      changeMembers(backend, toTheEnd, () => control.change('remove', nodes.join(), toTheEnd, ignore));
     return { nodes, end };
   },
   async remove({ backend, control, nodes, patience, toTheEnd }) {
-    await awaitLeader(backend, patience);
-    await control.change('remove', nodes.join(), toTheEnd, ignore);
+    await changeMembers(backend, patience, () => control.change('remove', nodes.join(), toTheEnd, ignore));
     return { forMs: 0 };
   },
   async replace({ backend, control, nodes, patience, toTheEnd }) {
-    await awaitLeader(backend, patience);
-    for (const node of nodes) await control.replace(node, null, toTheEnd, ignore);
+    for (const node of nodes)
+      await changeMembers(backend, patience, () => control.replace(node, null, toTheEnd, ignore));
     return { forMs: 0 };
   },
   async transfer({ control, nodes, patience }) {
@@ -164,7 +172,19 @@ async function loseData(
   return { forMs: forMs ?? 0, end };
 }
 
-/** A change of the members locks the cluster. If it waited for a majority itself, no killed node could start again. */
-async function awaitLeader(backend: Backend, patience: Patience): Promise<void> {
+/**
+ * A change of the members locks the cluster. If it waited for a majority itself, no killed node could start again. With shards, it
+ * also stops halfway if replicas have to move to a node that is down; it is continued once all nodes are back.
+ */
+async function changeMembers<T>(backend: Backend, patience: Patience, change: () => Promise<T>): Promise<T> {
   if (backend.traits.hasLeader) await backend.waitFor(parseCondition('leader'), patience);
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await change();
+    } catch (error) {
+      const isInterrupted = error instanceof UserError && INTERRUPTIONS.includes(error.code);
+      if (backend.sharding === null || !isInterrupted || attempt === CHANGE_ATTEMPTS_MAX) throw error;
+    }
+    await backend.waitFor(parseCondition('healthy'), patience);
+  }
 }
