@@ -26,7 +26,12 @@ export class WatchedRun {
     private readonly bug: string | null,
   ) {
     const nodes = plan.nodes.map((id) => ({ id, port: null }));
-    this.membership = { cluster: `seed ${plan.seed}`, engine: plan.engine, nodes };
+    this.membership = {
+      cluster: `seed ${plan.seed}`,
+      engine: plan.engine,
+      shards: plan.sharding?.shards,
+      nodes,
+    };
     this.title = `${planTitle(plan)}${bug === null ? '' : `; planted bug: ${bug}`}`;
     this.ended = new Promise((resolve) => {
       this.begin = resolve;

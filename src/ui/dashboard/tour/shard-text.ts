@@ -43,7 +43,7 @@ function textOf(
       return [`Shard ${id} has committed a write. Now take its leader away.`, instructions.kill(node)];
     case 'fail over':
       return [
-        `${node} is down. Shards that still serve: ${rows.filter(isServing).length} of ${rows.length}.`,
+        `${node} is down. Shards that still serve: ${rows.filter(isServing).length}/${rows.length}.`,
         waitText(shard, state, instructions),
       ];
     case 'start':

@@ -26,7 +26,7 @@ test('the tour follows a write, a failover and a move', () => {
   expect(textAt({ change: () => ({ dataBytes: 40 }) })).toContain(
     `Select ${leader} with Left/Right, then press K`,
   );
-  expect(textAt({ crashed: [leader] })).toContain(`Shards that still serve: ${spared} of 8`);
+  expect(textAt({ crashed: [leader] })).toContain(`Shards that still serve: ${spared}/8`);
   const change: ShardedScene['change'] = (shard, node) => ({
     commitIndex: 12,
     ...(shard === 2 && node === heir && { role: 'leader' }),

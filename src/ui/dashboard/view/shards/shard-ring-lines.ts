@@ -21,6 +21,9 @@ const DOTS = 48;
 /** The columns that the text keeps, for the shards of each node. */
 const TEXT_COLUMNS_EXTRA = 14;
 
+/** With more shards, only the chosen one and those that move have their number. */
+const NUMBERED_SHARDS_MAX = 24;
+
 let places: readonly number[] | null = null;
 
 /** The place of a shard does not depend on the nodes. */
@@ -122,7 +125,18 @@ function pictureLines(
     const { row, column } = positionOnPicture((at * RING_SIZE) / DOTS, radius);
     cells[row]?.splice(column, 1, dot);
   }
-  for (const shard of new Set([chosen, ...rows.filter(isMoving), ...rows])) {
+  const isCrowded = rows.length > NUMBERED_SHARDS_MAX;
+  const marks = new Set([blank, dot]);
+  // A shard that fails covers one that serves.
+  for (const shard of isCrowded
+    ? [...rows.filter(isServing), ...rows.filter((row) => !isServing(row))]
+    : []) {
+    const { row, column } = positionOnPicture(placeOf(shard), radius);
+    const mark = signOf(isServing(shard) ? 'follower' : 'down', glyphs);
+    marks.add(mark);
+    cells[row]?.splice(column, 1, mark);
+  }
+  for (const shard of new Set([chosen, ...rows.filter(isMoving), ...(isCrowded ? [] : rows)])) {
     const label = labelOf(shard, shard === chosen, glyphs);
     const letters = [...label.text].map((text) => ({ ...label, text }));
     for (let inward = 0; inward < radius - 1; inward += 1) {
@@ -133,7 +147,7 @@ function pictureLines(
         Math.min(line.length - letters.length, column + 2 * inward - Math.floor(letters.length / 2)),
       );
       const around = line.slice(Math.max(0, start - 1), start + letters.length + 1);
-      if (around.some((cell) => cell !== blank && cell !== dot)) continue;
+      if (around.some((cell) => !marks.has(cell))) continue;
       line.splice(start, letters.length, ...letters);
       break;
     }
