@@ -1,4 +1,4 @@
-/** `npm run screenshot`: saves pictures of the dashboard on real clusters to docs/failover.svg and docs/dashboard.svg. */
+/** `npm run screenshot`: saves pictures of the dashboard on real clusters to docs/. */
 import { fileURLToPath } from 'node:url';
 import { runTypeScript } from '../run-typescript.js';
 

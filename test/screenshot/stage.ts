@@ -1,14 +1,14 @@
 /** A dashboard in a pseudo-terminal, on a real cluster that exists only for a picture. */
+
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Tempo } from '../../src/cluster/api/settings.js';
+import { RUN } from '../commands/run-file.js';
 import { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 
-const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
 /** Shown in the picture. */
 const CLUSTER = 'default';
 
@@ -21,13 +21,15 @@ interruption.catch(() => undefined);
 
 export interface Stage {
   readonly tempo: Tempo;
+  /** More flags for `up`. */
+  readonly flags?: readonly string[];
   readonly columns: number;
   readonly rows: number;
 }
 
 /** Returns what `play` returns. The cluster is deleted in any case, also after Ctrl-C. */
 export async function onStage<Result>(
-  { tempo, ...size }: Stage,
+  { tempo, flags = [], ...size }: Stage,
   play: (terminal: PseudoTerminal) => Promise<Result>,
 ): Promise<Result> {
   const home = mkdtempSync(join(tmpdir(), 'conclave-screenshot-'));
@@ -36,7 +38,7 @@ export async function onStage<Result>(
       env: { ...process.env, CONCLAVE_HOME: home },
     });
   };
-  const start = conclave('up', '--cluster', CLUSTER, '--tempo', tempo);
+  const start = conclave('up', '--cluster', CLUSTER, '--tempo', tempo, ...flags);
   let terminal: PseudoTerminal | null = null;
   try {
     await Promise.race([start, interruption]);

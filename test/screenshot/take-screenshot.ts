@@ -1,8 +1,9 @@
-/** Saves two pictures of the dashboard on real clusters: an animated failover, and the overview. */
+/** Saves three pictures of the dashboard on real clusters: an animated failover, the overview, and the grid of shards. */
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { animationOf, durationMsOf, type Frame } from './animation.js';
 import { filmFailover } from './film-failover.js';
+import { showGrid } from './show-grid.js';
 import { showOverview } from './show-overview.js';
 import { onStage } from './stage.js';
 import { svgOf } from './svg.js';
@@ -12,6 +13,8 @@ const FAILOVER =
   'The conclave dashboard shows the messages between three nodes. The leader replicates a write to both followers. Then it is killed. The election timer of a follower runs out, it asks for votes and becomes the leader, and the next write succeeds.';
 const OVERVIEW =
   'The conclave dashboard: three nodes with their roles, terms and commit indexes; their logs, entry by entry; the messages between them; and a timeline in which the leader is killed and a new one is elected while writes continue.';
+const GRID =
+  'The conclave dashboard of a cluster with shards: a row for each of twelve shards with its leader, term and commit index, and a column for each of five nodes. One node was killed, and its shards have elected new leaders.';
 
 /** After a split vote, the next election takes as long again. Such a film is too long for a picture. */
 const FILM_MS_MAX = 20_000;
@@ -40,4 +43,11 @@ const cells = await onStage({ tempo: 'normal', columns: 112, rows: 30 }, async (
   return terminal.cells;
 });
 save('dashboard.svg', svgOf(cells, { title: TITLE, description: OVERVIEW }));
+
+const flags = ['--nodes', '5', '--shards', '12'];
+const grid = await onStage({ tempo: 'normal', flags, columns: 100, rows: 27 }, async (terminal) => {
+  await showGrid(terminal);
+  return terminal.cells;
+});
+save('shards.svg', svgOf(grid, { title: TITLE, description: GRID }));
 process.exit(0);

@@ -1,10 +1,11 @@
 /** Runs a command in a real pseudo-terminal, for tests that type keys and read the screen. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { IPty } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
+import { RUN } from '../../commands/run-file.js';
 import { type ScreenCell, screenCells } from './screen-cell.js';
 
 const pty = await import('@lydell/node-pty').catch(() => null);
@@ -41,7 +42,6 @@ export function ctrl(letter: string): string {
 }
 
 const WAIT_MS_MAX = 60_000;
-const RUN = fileURLToPath(new URL('../../../bin/run.js', import.meta.url));
 /** Records the terminal modes before and after the command, and the process ID of the command. */
 const SCRIPT =
   'trap : INT; stty -g >"$NOTES/before"; sh -c \'echo $$ >"$NOTES/pid"; exec "$@"\' sh "$@"; code=$?; stty -g >"$NOTES/after"; exit $code';
