@@ -3,10 +3,10 @@
 import { string } from '@oclif/core/args';
 import { boolean, string as stringFlag } from '@oclif/core/flags';
 import { formatJson } from '../src/base/text/printable.js';
-import { chooseShard } from '../src/contracts/shards/shard-choice.js';
 import type { ClusterEvent } from '../src/contracts/trace/events.js';
 import { EVENT_TYPES } from '../src/contracts/trace/events.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { shardChoiceFlag, shardOf } from '../src/ui/cli/clusters/shard-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { chooseEvents } from '../src/ui/cli/logs/event-choice.js';
 import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
@@ -47,9 +47,8 @@ With shards, an event names its shard. Elections and commits without one are tho
       description: 'Show only events of this type; repeatable.',
       helpValue: 'TYPE',
     }),
-    shard: stringFlag({
+    shard: shardChoiceFlag({
       description: 'Show only the events of this shard, or of that of key=KEY, and those about whole nodes.',
-      helpValue: 'SHARD',
     }),
     text: boolean({ description: 'Print a time and a sentence instead of JSON.' }),
   };
@@ -59,10 +58,7 @@ With shards, an event names its shard. Elections and commits without one are tho
     const { count, type: types = [] } = flags;
     const backend = this.backend(flags);
     const timeoutMs = this.timeoutMs(flags);
-    const chosen =
-      flags.shard === undefined ? undefined : chooseShard(flags.shard, backend.sharding?.shards ?? 1);
-    // Without shards, every event is about the one group.
-    const shard = backend.sharding === null ? undefined : chosen;
+    const shard = shardOf(flags.shard, backend);
     const nodes = args.nodes === undefined ? null : await backend.resolve(args.nodes, timeoutMs);
     const isText = flags.text && !this.jsonEnabled();
     const format = (event: ClusterEvent): string =>

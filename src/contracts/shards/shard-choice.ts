@@ -11,17 +11,19 @@ const KEY_PREFIX = /^key=/i;
  * usage errors.
  */
 export function chooseShard(text: string, shards: number): ShardId {
-  if (KEY_PREFIX.test(text)) return shardOfKey(toBinary(text.replace(KEY_PREFIX, '')), shards);
+  checkShardChoice(text);
   if (/^\s*[+-]?\d+\s*$/.test(text)) return requireShard(text.trim(), shards);
-  // A list of shards must not pass for a key, which would choose the wrong nodes.
-  if (text.trim() === '' || text.includes(',')) {
-    throw usageError(
-      'UNKNOWN_SHARD',
-      `${quoted(text)} does not name one shard.`,
-      'Use a number, such as 3, or a key, such as key=user:1001.',
-    );
-  }
-  return shardOfKey(toBinary(text), shards);
+  return shardOfKey(toBinary(text.replace(KEY_PREFIX, '')), shards);
+}
+
+/** Needs no cluster. A list of shards must not pass for a key, which would choose the wrong nodes. */
+export function checkShardChoice(text: string): void {
+  if (KEY_PREFIX.test(text) || (text.trim() !== '' && !text.includes(','))) return;
+  throw usageError(
+    'UNKNOWN_SHARD',
+    `${quoted(text)} does not name one shard.`,
+    'Use a number, such as 3, or a key, such as key=user:1001.',
+  );
 }
 
 function requireShard(digits: string, shards: number): ShardId {

@@ -56,6 +56,7 @@ const BAD_VALUES: Readonly<Record<string, readonly string[]>> = {
   'PUT:GET': ['', ' ', '80', '0:0', '80:', '1:2:3', '-1:2', '50/50'],
   FILE: ['', ' '],
   NODE: ['', ' ', 'n1,n2', 'n 1'],
+  SHARD: ['', ' ', '1,2'],
   NAME: ['', ' ', 'a/b', '../up'],
   'NAME:TOKEN': ['', ' ', 'job', 'job:', ':7', 'job:-1', 'job:1.5', 'job:9007199254740992'],
   CLUSTER: ['', ' ', 'a/b', '../up'],

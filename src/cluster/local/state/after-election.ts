@@ -23,12 +23,12 @@ const ELECTION_TIMEOUTS_MAX = 10;
  * The nodes once one of them leads, too few run to elect one, or time is up. With `atOnce`, as they are now. `shard`: the group to
  * wait for; null: that of all nodes.
  */
-export async function observeAfterElection(
+async function observeAfterElection(
   home: Home,
   record: ClusterRecord,
   { signal, timeoutMs }: Patience,
-  atOnce = false,
-  shard: ShardId | null = null,
+  atOnce: boolean,
+  shard: ShardId | null,
 ): Promise<readonly ObservedNode[]> {
   const deadline = performance.now() + Math.min(timeoutMs, ELECTION_TIMEOUTS_MAX * record.electionTimeoutMs);
   for (;;) {

@@ -1,12 +1,12 @@
 /** The flags that split a new cluster into shards, and the one that chooses a shard. */
 
-import { boolean, string } from '@oclif/core/flags';
+import { boolean, custom } from '@oclif/core/flags';
 import { readFrom } from '../../../base/errors/wrong-value.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { NODES_MAX } from '../../../cluster/api/clusters.js';
-import { chooseShard } from '../../../contracts/shards/shard-choice.js';
+import { checkShardChoice, chooseShard } from '../../../contracts/shards/shard-choice.js';
 import { DEFAULT_REPLICAS, SHARDS_MAX, type ShardId } from '../../../contracts/shards/slots.js';
-import { wholeFlag } from '../flags/value-flags.js';
+import { reading, wholeFlag } from '../flags/value-flags.js';
 
 /** `shardingOf` checks them against each other. */
 export const shardFlags = {
@@ -29,10 +29,18 @@ export const shardFlags = {
   }),
 };
 
-/** For the commands about leaders. */
-export const shardFlag = string({
-  description: 'Shard, by its number or as key=KEY (default: the group of all nodes, which has no keys).',
+/** A number or a key, for `shardOf`. */
+export const shardChoiceFlag = custom<string>({
+  parse: reading((text) => {
+    checkShardChoice(text);
+    return text;
+  }),
   helpValue: 'SHARD',
+});
+
+/** For the commands about leaders. */
+export const shardFlag = shardChoiceFlag({
+  description: 'Shard, by its number or as key=KEY (default: the group of all nodes, which has no keys).',
 });
 
 /** Undefined if none was typed, and in a cluster without shards, which is its own shard 0. Throws usage errors. */
