@@ -52,6 +52,8 @@ export interface NodePorts {
   record(node: NodeId, event: ReplicaEvent): void;
   /** Called when a process is ready for clients. */
   openFrontEnd?(engine: Engine, host: Host): FrontEnd;
+  /** Called when an operation of the disk has ended, which continues a chain of promises. */
+  diskAnswered?(): void;
   /** Called after each step of the node. */
   stepped(node: SimulatedNode): void;
   changed(node: SimulatedNode, change: ProcessChange, why: string): void;
@@ -330,6 +332,7 @@ export class SimulatedNode {
       const complete = (): void =>
         this.planIn(incarnation, delayMs, () => {
           const error = faults.errorOf(operation);
+          ports.diskAnswered?.();
           if (error === null) resolve();
           else reject(error);
         });

@@ -70,6 +70,9 @@ export interface RunResult {
   readonly linearizability: CheckResult['verdict'] | null;
 }
 
+/** A node with shards has longer chains of promises. At one link for each event, it would take seconds to start. */
+const LINKS_AFTER_DISK = 32;
+
 const ENGINES = { raft: raftEngine, paxos: paxosEngine };
 
 export class Simulation {
@@ -87,6 +90,7 @@ export class Simulation {
   private readonly subscriptions: Subscription[] = [];
   private violation: Violation | null = null;
   private steps = 0;
+  private linksDue = 0;
 
   constructor(
     private readonly plan: Plan,
@@ -151,6 +155,7 @@ export class Simulation {
       // Each turn resolves one link of a chain of promises. Longer chains continue with the next events,
       // always in the same order.
       await this.nemesis.planning;
+      for (; this.linksDue > 0; this.linksDue -= 1) await null;
     }
   }
 
@@ -172,6 +177,9 @@ export class Simulation {
         this.watch.recorded?.(event);
         const node = event.type === 'roleChanged' && event.to === 'leader' ? this.byId.get(id) : undefined;
         if (node !== undefined) this.nemesis.elected(node);
+      },
+      diskAnswered: () => {
+        if (sharding !== undefined) this.linksDue = LINKS_AFTER_DISK;
       },
       stepped: (node: SimulatedNode) => this.observe(node),
       changed: (node: SimulatedNode, change: Extract<Step, { type: 'process' }>['change'], why: string) => {

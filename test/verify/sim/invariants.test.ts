@@ -16,7 +16,7 @@ import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { Sabotage } from '../../../src/verify/sim/engines/open-replica.js';
 import type { Committed } from '../../../src/verify/sim/invariants/invariant.js';
-import { invariants } from '../../../src/verify/sim/invariants/invariants.js';
+import { invariants, shardInvariants } from '../../../src/verify/sim/invariants/invariants.js';
 import type { Observation } from '../../../src/verify/sim/observation.js';
 
 const VOTERS = ['n1', 'n2', 'n3'];
@@ -82,7 +82,7 @@ class Run {
   private readonly watch;
 
   constructor(name: string, inForce: Configuration = newConfiguration(VOTERS)) {
-    const invariant = invariants.find((each) => each.name === name);
+    const invariant = [...invariants, ...shardInvariants].find((each) => each.name === name);
     if (invariant === undefined) throw new Error(`unknown invariant ${name}`);
     this.watch = invariant.watch({ configurations: { at: () => inForce }, committed: this.committed });
   }
@@ -94,6 +94,11 @@ class Run {
 
   stepped(shape: Shape): this {
     this.watch.stepped?.(observationOf(shape));
+    return this;
+  }
+
+  lost(how: 'damaged' | 'dropped', node: string): this {
+    this.watch[how]?.(node);
     return this;
   }
 
@@ -308,5 +313,24 @@ describe('a simulation', () => {
       (...args: ConstructorParameters<typeof RaftCore>) =>
         new BreaksDown(...args);
     expect(await violationWith(makeCore)).toBe('no internal errors');
+  });
+});
+
+describe('committed entries survive moves', () => {
+  const NAME = 'committed entries survive moves';
+  const committed = (inForce?: Configuration) =>
+    new Run(NAME, inForce).stepped({ node: 'n2', log: [1] }).stepped({ log: [1], commit: 1 });
+
+  it('needs a majority of the voters, also after a restart, unless a fault has destroyed their data', () => {
+    expect(() => new Run(NAME).stepped({ log: [1], commit: 1 })).toThrow(/missing on n2, n3/);
+    expect(() => committed().stepped({ node: 'n2' })).toThrow(/missing on n2, n3/);
+    expect(() => committed().lost('damaged', 'n2').lost('dropped', 'n2')).not.toThrow();
+  });
+
+  it('lets a node delete its replica only once no committed configuration needs it', () => {
+    expect(() => committed(configuration(['n1', 'n2'])).lost('dropped', 'n3')).not.toThrow();
+    expect(() => committed(configuration(['n1', 'n2'], VOTERS)).lost('dropped', 'n3')).toThrow(
+      /still a voter/,
+    );
   });
 });

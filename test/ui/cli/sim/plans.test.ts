@@ -199,6 +199,15 @@ describe('a plan file', () => {
     expect(readPlanFile(file)).toEqual(saved);
   });
 
+  it('has version 4 with shards, which only Raft may have', async () => {
+    const saved = { plan: drawPlan(1, { sharding: { shards: 4, replicas: 2 } }), bug: null, invariant: 'x' };
+    writePlanFile(file, saved);
+    expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(4);
+    expect(readPlanFile(file)).toEqual(saved);
+    writePlanFile(file, { ...saved, plan: { ...saved.plan, engine: 'paxos' } });
+    expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'MALFORMED_PLAN' });
+  });
+
   it('is rejected if it has a newer version or an unknown bug', async () => {
     writeFileSync(file, '{"version":5}');
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'PLAN_TOO_NEW' });
