@@ -27,6 +27,7 @@ it('replicas leave a demoted node and return to it, and a node is demoted before
   const labels = steps.map((step) => rows.build(step)?.label);
   expect(labels).toContain('leads shard 1 t1 on n1 n2');
   expect(labels).toContainEqual(expect.stringMatching(/^shard 1: append /));
+  expect(labels).toContainEqual(expect.stringMatching(/^shard 1: became leader /));
   expect(steps.map(stepToJson)).toContainEqual(
     expect.objectContaining({ message: expect.objectContaining({ type: 'appendEntries', shard: 1 }) }),
   );

@@ -35,7 +35,7 @@ export function messageLabel(message: ReplicaMessage, isDelivered = true): strin
   }
 }
 
-function inShard(shard: ShardId | null, label: string): string {
+export function inShard(shard: ShardId | null, label: string): string {
   return shard === null ? label : `shard ${shard}: ${label}`;
 }
 

@@ -14,7 +14,7 @@ import type { Transmission } from '../network.js';
 import type { Step } from '../steps.js';
 import { answerText, commandText } from './command-text.js';
 import { faultClause, secondsText } from './fault-text.js';
-import { messageLabel } from './message-label.js';
+import { inShard, messageLabel } from './message-label.js';
 import { News } from './news.js';
 import { processPredicate, violationText } from './step-sentence.js';
 
@@ -114,7 +114,8 @@ export class RowBuilder {
       this.known.set(node, { process, role: term === null ? null : role, term: term ?? 0 });
     const tone = eventTone(event);
     if (tone === 'quiet' && !this.isVerbose) return null;
-    return this.note(timeMs, node, eventPredicate({ ...event, node, time: timeMs, sequence: 0 }), tone);
+    const text = eventPredicate({ ...event, node, time: timeMs, sequence: 0 });
+    return this.note(timeMs, node, inShard(event.shard ?? null, text), tone);
   }
 
   private rowOfProcess({ timeMs, node, change, why }: StepOf<'process'>): TimedRow {
