@@ -1,5 +1,5 @@
 /** Runs the programs in `programs/`, which use real libraries, and says what each must report. */
-import { spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { extname, join } from 'node:path';
@@ -158,12 +158,17 @@ export function testProgram(name: keyof typeof PROGRAMS, nodesOf: () => Promise<
   });
 }
 
+/** Starts a file of `programs/` with its interpreter. */
+export function startProgram(file: string, variables: NodeJS.ProcessEnv): ChildProcessWithoutNullStreams {
+  return start(INTERPRETERS[extname(file)]!, [file], variables);
+}
+
 /** The program has its own process group, so that its workers end with the test too. */
-export async function runToEnd(
+function start(
   program: string,
   words: readonly string[],
-  variables: NodeJS.ProcessEnv = {},
-): Promise<{ readonly code: number; readonly stdout: string; readonly stderr: string }> {
+  variables: NodeJS.ProcessEnv,
+): ChildProcessWithoutNullStreams {
   const child = spawn(program, words, { cwd: FOLDER, env: { ...process.env, ...variables }, detached: true });
   onTestFinished(() => {
     try {
@@ -172,6 +177,15 @@ export async function runToEnd(
       // The group has ended by itself.
     }
   });
+  return child;
+}
+
+export async function runToEnd(
+  program: string,
+  words: readonly string[],
+  variables: NodeJS.ProcessEnv = {},
+): Promise<{ readonly code: number; readonly stdout: string; readonly stderr: string }> {
+  const child = start(program, words, variables);
   const [[code], stdout, stderr] = await Promise.all([
     once(child, 'exit'),
     text(child.stdout),

@@ -7,9 +7,11 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { findProgram } from '../../../src/base/system/programs.js';
+import type { ClusterStatus } from '../../../src/cluster/api/status.js';
 import { endpointFile } from '../../../src/cluster/local/endpoint/endpoint-file.js';
 import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { saveOperation } from '../../../src/cluster/local/registry/operations.js';
+import { shardOfKey } from '../../../src/contracts/shards/slots.js';
 import { eventually } from '../../eventually.js';
 import { EndpointCluster } from './endpoint-cluster.js';
 
@@ -95,4 +97,31 @@ test('a taken port or a damaged file is reported with a way out', async () => {
   expect((await cluster.failure('env')).hint).toContain('conclave up --no-endpoint ; conclave up --endpoint');
   expect(await cluster.up('--no-endpoint')).toBeUndefined();
   expect((await cluster.up('--endpoint')).port).toBeGreaterThan(port);
+});
+
+test('with shards, a client sees all keys and no redirection, also once half of the nodes are lost', async () => {
+  const cluster = new EndpointCluster();
+  await cluster.up(
+    '--endpoint',
+    '--nodes',
+    '6',
+    '--shards',
+    '4',
+    '--redirects',
+    '--election-timeout',
+    '1000',
+  );
+  const { redis } = await cluster.connect();
+  const keys = Array.from({ length: 20 }, (_, at) => `key${at}`);
+  for (const key of keys) await redis.set(key, 'kept');
+  expect([await redis.dbsize(), (await redis.keys('*')).sort()]).toEqual([keys.length, [...keys].sort()]);
+  const { nodes, shards }: ClusterStatus = await cluster.json('status');
+  const { replicas } = shards[shardOfKey('key0', 4)]!;
+  await cluster.output('node', 'kill', nodes.flatMap(({ id }) => (replicas.includes(id) ? [] : id)).join());
+  const next = await cluster.connect();
+  expect(await next.redis.append('key0', ' and changed')).toBe('kept and changed'.length);
+  // The node that the endpoint prefers is alive, but serves nothing.
+  await cluster.output('fault', 'isolate', next.node);
+  await next.closed;
+  expect(await (await cluster.connect()).redis.get('key0')).toBe('kept and changed');
 });

@@ -1,0 +1,92 @@
+/** Clients of Redis Cluster work on shards, and stay connected through a failover and a new node. */
+import { text } from 'node:stream/consumers';
+import { expect, test } from 'vitest';
+import { shardOfKey } from '../../src/contracts/shards/slots.js';
+import { Cluster, hasProgram } from '../process/cluster.js';
+import { NPM_INSTALL, PROGRAMS, runToEnd, startProgram } from './programs.js';
+
+const SHARDS = 8;
+const PATIENCE = { timeout: 60_000, interval: 50 };
+const HAS_CLIENTS = PROGRAMS.bullmq.isInstalled && PROGRAMS.RQ.isInstalled && hasProgram('redis-cli');
+
+const keysOf = (prefix: string): string[] => Array.from({ length: 24 }, (_, at) => `${prefix}:${at}`).sort();
+const TAGS = [0, 1].map((shard) => keysOf('tag').find((key) => shardOfKey(key, SHARDS) === shard));
+
+/** A program of `programs/cluster/`. */
+function startClient(file: string, port: number) {
+  const variables = { REDIS_URL: `redis://127.0.0.1:${port}`, HASH_TAGS: JSON.stringify(TAGS) };
+  const child = startProgram(`cluster/${file}`, variables);
+  const errors = text(child.stderr);
+  let output = '';
+  child.stdout.on('data', (chunk) => {
+    output += chunk;
+  });
+  const rounds = (): number => output.split('round\n').length;
+  return {
+    /** Until a round that began after this call has succeeded. */
+    async completeRound(): Promise<void> {
+      const wanted = rounds() + 2;
+      await expect
+        .poll(() => rounds() >= wanted || child.exitCode !== null, { ...PATIENCE, message: file })
+        .toBe(true);
+      if (child.exitCode !== null) throw new Error(`${file}: ${await errors}`);
+    },
+    async report(): Promise<unknown> {
+      const closed = new Promise((resolve) => child.on('close', resolve));
+      child.stdin.end();
+      expect(await closed, await errors).toBe(0);
+      return JSON.parse(output.replaceAll('round\n', ''));
+    },
+  };
+}
+
+test.skipIf(!HAS_CLIENTS).each([
+  { mode: 'forward', flags: [] },
+  { mode: 'redirect', flags: ['--redirects'] },
+])(
+  `cluster clients work on nodes that $mode (needs ${NPM_INSTALL}, python3-rq, redis-tools)`,
+  async ({ flags }) => {
+    // An election that a busy machine causes would move a shard in the middle of a scan.
+    const timing = ['--election-timeout', '1500'];
+    const cluster = await Cluster.up({ nodes: 3, flags: ['--shards', String(SHARDS), ...timing, ...flags] });
+    const shards = async () => JSON.parse(await cluster.command('status', '--json')).shards;
+    const victim = (await shards())[0].leader;
+    const { clientPort } = cluster.member(cluster.others(victim)[0]!);
+    const cli = async (...words: string[]) =>
+      (await runToEnd('redis-cli', ['-p', String(clientPort), ...words])).stdout;
+    const clients = ['ioredis.js', 'node-redis.js', 'redis_py.py', 'bullmq.js'].map((file) =>
+      startClient(file, clientPort),
+    );
+    const allWork = async (value: string): Promise<void> => {
+      await Promise.all(clients.map((client) => client.completeRound()));
+      await expect.poll(() => cli('-c', 'set', TAGS[0]!, value), PATIENCE).toBe('OK\n');
+      expect(await cli('-c', 'get', TAGS[0]!)).toBe(`${value}\n`);
+    };
+
+    await allWork('first');
+    expect(await cli('get', TAGS[0]!)).toMatch(flags.length === 0 ? /^first/ : /^MOVED/);
+    await cluster.signal(victim, 'SIGKILL');
+    await allWork('after the failover');
+    await cluster.start(victim);
+    await cluster.command('node', 'add');
+    const isInPlace = ({
+      isSettled,
+      leader,
+      planned,
+    }: {
+      isSettled: boolean;
+      leader: string;
+      planned: string[];
+    }) => isSettled && leader === planned[0];
+    await expect.poll(async () => (await shards()).every(isInPlace), PATIENCE).toBe(true);
+    await allWork('with a new node');
+
+    const masters = new Set((await shards()).map(({ leader }: { leader: string }) => leader)).size;
+    expect(await Promise.all(clients.map((client) => client.report()))).toEqual([
+      ...['ioredis', 'node-redis', 'redis-py'].map((name) => ({ masters, keys: keysOf(name) })),
+      { states: ['completed'] },
+    ]);
+    expect(await cli('--cluster', 'check', `127.0.0.1:${clientPort}`)).toContain('All 16384 slots covered');
+  },
+  240_000,
+);

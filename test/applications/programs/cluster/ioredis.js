@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { Cluster } from 'ioredis';
+import { address } from '../support.js';
+import { keysOf, runRounds } from './rounds.js';
+
+const scripts = { read: { numberOfKeys: 1, lua: "return redis.call('get', KEYS[1])" } };
+const connect = () => new Cluster([address], { scripts, slotsRefreshTimeout: 10_000 }).on('error', () => {});
+const cluster = connect();
+
+async function round(value) {
+  for (const key of keysOf('ioredis')) {
+    const [[failure], [, inScript]] = await cluster.multi().set(key, value).read(key).exec();
+    assert.ifError(failure);
+    assert.deepEqual([inScript, await cluster.get(key)], [value, value]);
+  }
+}
+
+await runRounds(round, async () => {
+  const fresh = connect();
+  await fresh.ping();
+  const streams = fresh.nodes('master').map((node) => node.scanStream({ match: 'ioredis:*' }).toArray());
+  return { masters: streams.length, keys: (await Promise.all(streams)).flat(2).sort() };
+});

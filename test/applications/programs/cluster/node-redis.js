@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { createCluster } from 'redis';
+import { keysOf, runRounds } from './rounds.js';
+
+const options = {
+  rootNodes: [{ url: process.env.REDIS_URL }],
+  // By default, commands wait for a failed node, and the client looks for another one only after 5 s.
+  defaults: { disableOfflineQueue: true },
+  topologyRefreshOnReconnectionAttemptStrategy: 100,
+};
+const connect = () =>
+  createCluster(options)
+    .on('error', () => {})
+    .connect();
+const cluster = await connect();
+const read = await cluster.scriptLoad("return redis.call('get', KEYS[1])");
+
+async function round(value) {
+  for (const key of keysOf('node-redis')) {
+    assert.deepEqual(await cluster.multi().set(key, value).get(key).exec(), ['OK', value]);
+    assert.equal(await cluster.evalSha(read, { keys: [key] }), value);
+  }
+}
+
+await runRounds(round, async () => {
+  const fresh = await connect();
+  const keys = [];
+  for (const master of fresh.masters) {
+    const node = await fresh.nodeClient(master);
+    for await (const page of node.scanIterator({ MATCH: 'node-redis:*' })) keys.push(...page);
+  }
+  return { masters: fresh.masters.length, keys: keys.sort() };
+});
