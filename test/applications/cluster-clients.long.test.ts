@@ -10,7 +10,8 @@ const PATIENCE = { timeout: 60_000, interval: 50 };
 const HAS_CLIENTS = PROGRAMS.bullmq.isInstalled && PROGRAMS.RQ.isInstalled && hasProgram('redis-cli');
 
 const keysOf = (prefix: string): string[] => Array.from({ length: 24 }, (_, at) => `${prefix}:${at}`).sort();
-const TAGS = [0, 1].map((shard) => keysOf('tag').find((key) => shardOfKey(key, SHARDS) === shard));
+const NAMES = Array.from({ length: 1000 }, (_, at) => `tag${at}`);
+const TAGS = [0, 1].map((shard) => NAMES.find((name) => shardOfKey(name, SHARDS) === shard));
 
 /** A program of `programs/cluster/`. */
 function startClient(file: string, port: number) {
