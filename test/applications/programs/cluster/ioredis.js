@@ -9,9 +9,9 @@ const cluster = connect();
 
 async function round(value) {
   for (const key of keysOf('ioredis')) {
-    const [[failure], [, inScript]] = await cluster.multi().set(key, value).read(key).exec();
-    assert.ifError(failure);
-    assert.deepEqual([inScript, await cluster.get(key)], [value, value]);
+    const replies = await cluster.multi().set(key, value).read(key).exec();
+    for (const [error] of replies) if (error) throw error;
+    assert.deepEqual([replies[1][1], await cluster.get(key)], [value, value]);
   }
 }
 

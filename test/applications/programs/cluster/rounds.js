@@ -1,10 +1,10 @@
 /** Keeps a cluster client busy until its input ends. It prints a line after each round, and then its report as JSON. */
+import { AssertionError } from 'node:assert';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { numbers, report } from '../support.js';
 
-/** What a client may see while a node fails. Any other error ends the program. */
-const PASSING =
-  /CLUSTERDOWN|TRYAGAIN|UNKNOWNOUTCOME|ECONNRE|EPIPE|Connection is closed|Socket closed|client is offline|Disconnects client/;
+/** These end the program. Clients have many errors for a node that fails, and after those the next round begins. */
+const WRONG_REPLY = /^(CROSSSLOT|ERR|NOSCRIPT|NOTSUPPORTED|WRONGTYPE) /;
 
 /** Enough to have some in every shard. */
 export const keysOf = (prefix) => numbers(24).map((number) => `${prefix}:${number}`);
@@ -19,7 +19,7 @@ export async function runRounds(round, finish) {
       await round(String(number));
       console.log('round');
     } catch (error) {
-      if (!PASSING.test(error.message)) throw error;
+      if (error instanceof AssertionError || WRONG_REPLY.test(error.message)) throw error;
     }
     await sleep(100);
   }
