@@ -47,6 +47,8 @@ export class ShardedNodes {
   readonly disks = new Map<string, SimulatedDisk>();
   /** Returns false to lose a message. */
   carries: (sent: Sent) => boolean = () => true;
+  /** A longer frame is refused, as by a queue that is nearly full. */
+  frameBytesMax = Number.POSITIVE_INFINITY;
   snapshotLogBytes = 1e9;
   dataBytesMax = 1e9;
   redirects = false;
@@ -229,7 +231,9 @@ export class ShardedNodes {
     };
     const send = (to: string, message: ReplicaMessage) => {
       if (!this.running.has(to)) return false;
-      const copy = decodeFrame(encodedFrame(message).subarray(FRAME_LENGTH_BYTES), id, to);
+      const frame = encodedFrame(message);
+      if (frame.length > this.frameBytesMax) return false;
+      const copy = decodeFrame(frame.subarray(FRAME_LENGTH_BYTES), id, to);
       if (this.carries({ from: id, to, message }))
         queue.after(0.5, () => this.running.get(to)?.receive(id, copy));
       return true;

@@ -25,6 +25,11 @@ const NOT_SERVING = new ErrorReply(
   'TRYAGAIN this replica is catching up or has left its shard; ask another one',
 );
 
+const SHORT_REPLY_BYTES_MAX = 4096;
+const TOO_MANY_REPLIES = new ErrorReply(
+  'TRYAGAIN too many long replies are on their way between the nodes; request less data at a time',
+);
+
 export interface RouteOptions extends Omit<RouteParts, 'local' | 'replicas'> {
   /** This node's replica in any state. */
   replica(): RaftReplica | null;
@@ -127,9 +132,12 @@ export class ShardRoute implements Shard {
       return;
     }
     local.read(command, isStale ? 'stale' : 'linearizable', (reply) => {
-      // A frame that is too long would be dropped, and the read would be repeated until it times out.
-      const value = replyBytesMax(reply) > REPLY_BYTES_MAX ? REPLY_TOO_LONG : reply;
-      options.send(from, { type: 'readReply', requestId, reply: { value } });
+      const send = (value: Reply): boolean =>
+        options.send(from, { type: 'readReply', requestId, reply: { value } });
+      // Without an error, a reply that does not fit would be asked for again and again, until the read times out.
+      const bytes = replyBytesMax(reply);
+      if (bytes > REPLY_BYTES_MAX) send(REPLY_TOO_LONG);
+      else if (!send(reply) && bytes > SHORT_REPLY_BYTES_MAX) send(TOO_MANY_REPLIES);
     });
   }
 

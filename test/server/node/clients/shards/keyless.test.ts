@@ -1,7 +1,9 @@
 /** Commands without a key in a cluster with shards: what they cover, and what they refuse. */
 import { beforeAll, describe, expect, test } from 'vitest';
+import { coversDatabases } from '../../../../../src/base/resp/catalog/command-keys.js';
 import { keySlot } from '../../../../../src/base/resp/key-slot.js';
 import { shardOfKey } from '../../../../../src/contracts/shards/slots.js';
+import { commandTable } from '../../../../../src/server/store/commands/command-table.js';
 import { single } from '../../../replica/virtual-cluster.js';
 import { type Ask, ServedShards } from './served-shards.js';
 
@@ -32,6 +34,18 @@ async function scan(connections: readonly Ask[], options = 'COUNT 3'): Promise<s
   }
   return found.sort();
 }
+
+test('every command of the store names its keys, except those that shards handle together', () => {
+  const keyless = [...commandTable].filter(([, { specification }]) =>
+    coversDatabases(specification.description),
+  );
+  expect(
+    keyless
+      .map(([name]) => name)
+      .sort()
+      .join(' '),
+  ).toBe('DBSIZE FLUSHALL FLUSHDB KEYS RANDOMKEY SCAN SWAPDB');
+});
 
 test('a client that asks every node sees each key once', async () => {
   await filled('n1');
@@ -102,13 +116,16 @@ test('a transaction takes neither keys of two slots nor a command that covers se
   ]);
 });
 
-test('a relayed reply that is too long is an error', async () => {
+test('a relayed reply that is too long, or finds no room, is an error', async () => {
   const key = nodes.keyOf(0);
   const ask = await nodes.connect(nodes.stranger(0));
   await ask(['SET', key, 'x'.repeat(100_000)]);
   expect(await nodes.ask(nodes.stranger(0), `MGET${` ${key}`.repeat(700)}`)).toEqual([
     expect.stringMatching(/ERR .*reply/),
   ]);
+  nodes.frameBytesMax = 50_000;
+  expect(await ask(`GET ${key}`)).toEqual([expect.stringMatching(/^-TRYAGAIN too many long replies/)]);
+  nodes.frameBytesMax = Number.POSITIVE_INFINITY;
 });
 
 test('WAIT counts the followers of the shards that the connection has written to', async () => {
