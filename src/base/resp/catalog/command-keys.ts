@@ -3,7 +3,7 @@ import type { BinaryString } from '../reply.js';
 import type { CommandDescription } from './description.js';
 
 /** Whether a command names the keys that it uses. */
-export function hasKeys({ hasKeyBehindSubcommand, keys, movableKeys }: CommandDescription): boolean {
+function hasKeys({ hasKeyBehindSubcommand, keys, movableKeys }: CommandDescription): boolean {
   return keys !== undefined || movableKeys !== undefined || hasKeyBehindSubcommand === true;
 }
 
