@@ -165,7 +165,8 @@ class ShardWatch implements StreamReader, WatchHandle {
     if (this.isFull()) this.heardMs = host.nowMs();
     const waitedMs = host.nowMs() - this.heardMs;
     const leftMs = requestMs + (this.isAnswered ? 2 * WATCH_PROGRESS_MS : 0) - waitedMs;
+    // A remainder too small to advance the clock would be waited for again and again, so it is rounded up.
     if (leftMs <= 0) this.end(this.compacted ?? readUnconfirmed(waitedMs));
-    else this.cancelCheck = host.after(Math.min(leftMs, WATCH_PROGRESS_MS), () => this.check());
+    else this.cancelCheck = host.after(Math.min(Math.ceil(leftMs), WATCH_PROGRESS_MS), () => this.check());
   }
 }
