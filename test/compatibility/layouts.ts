@@ -23,6 +23,8 @@ import { SingleKeyMachine } from '../../src/server/store/single-key.js';
 import { encodeBatch } from '../../src/server/wal/log/batch.js';
 import { DurableMarkEncoder } from '../../src/server/wal/log/durable-mark.js';
 import { encodeSegmentHeader } from '../../src/server/wal/log/segment-header.js';
+import { encodeCheckpoint } from '../../src/server/wal/shared/checkpoint.js';
+import { emptyPart } from '../../src/server/wal/shared/parts.js';
 import {
   encodeSnapshotHeader,
   encodeSnapshotTrailer,
@@ -200,6 +202,24 @@ const FRAMES: readonly ReplicaMessage[] = [
   ...SURVEY.map((message) => ({ type: 'survey', message }) as const),
   { type: 'forward', requestId: 1, term: 2, payload: salt },
   { type: 'forwardReply', requestId: 1, reply: { value: ['text', 2, null, true] } },
+  { type: 'heartbeats', messages: RAFT.slice(0, 2) },
+  {
+    type: 'news',
+    shards: [
+      {
+        shard: 1,
+        term: 2,
+        commitIndex: 3,
+        configuration: {
+          ...metadata.configuration,
+          placement: { version: 4, weights: { n1: 0.5 } },
+          mayRejoin: true,
+        },
+      },
+    ],
+  },
+  { type: 'shard', shard: 1, message: { type: 'read', requestId: 2, isStale: true, payload: salt } },
+  { type: 'shard', shard: 1, message: { type: 'readReply', requestId: 2, reply: null } },
   { type: 'progressQuestion', requestId: 1, term: 2 },
   { type: 'progressAnswer', requestId: 1, term: 2, commitIndex: 3, matchIndexes: [4, 5] },
   {
@@ -253,6 +273,13 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
     encodeValue('conclave/0/key', new SingleRecord('\x00\x03\x01fv', Encoding.Hash, null)),
     'latin1',
   ),
+  'parts of the shared log, in a checkpoint': encodeCheckpoint([
+    emptyPart(2, 'create'),
+    { ...emptyPart(2, 'append'), hardState, entries: [new LogEntry(1, 7, EntryKind.Command, salt)] },
+    { ...emptyPart(2, 'reset'), reset: position },
+    { ...emptyPart(3, 'covered'), hardState: { currentTerm: 7, votedFor: null }, reset: position },
+    emptyPart(3, 'drop'),
+  ]),
   backup: backup(),
   'collection in a backup': collectionPart(),
   ...Object.fromEntries(
