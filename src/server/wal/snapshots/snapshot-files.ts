@@ -78,6 +78,7 @@ export class SnapshotFiles {
     metadata: SnapshotMetadata,
     chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
   ): Promise<boolean> {
+    if (this.isClosing) return Promise.resolve(false);
     const written = this.writeNew(metadata, chunks);
     this.writing = Promise.allSettled([this.writing, written]);
     return written;

@@ -282,6 +282,15 @@ test('closing gives up a snapshot that is being written', async () => {
   expect(await text(await open(disk))).toBe('old');
 });
 
+test('a snapshot that begins after closing leaves the folder alone, which may have a new owner', async () => {
+  const disk = new SimulatedDisk();
+  const snapshots = await open(disk);
+  await snapshots.close();
+  const { steps } = disk;
+  expect(await snapshots.write(metadata(10), contentOf('late'))).toBe(false);
+  expect(disk.steps).toBe(steps);
+});
+
 describe('at start', () => {
   test('a snapshot with a changed byte, or cut anywhere, is rejected by file name', async () => {
     const disk = new SimulatedDisk();
