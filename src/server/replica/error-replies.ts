@@ -150,3 +150,7 @@ export function snapshotFailed(): ErrorReply {
     'ERR the snapshot could not be written, probably because the disk is full; the log is kept',
   );
 }
+
+export const NOT_SERVING = new ErrorReply(
+  'TRYAGAIN this replica is catching up or has left its shard; ask another one',
+);

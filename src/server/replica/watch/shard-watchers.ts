@@ -7,7 +7,7 @@ import { hasHashTag } from '../../../base/resp/key-slot.js';
 import { ErrorReply, isError, OK, type PushReply, type Reply } from '../../../base/resp/reply.js';
 import { type ShardScope, shardOfKey } from '../../../contracts/shards/slots.js';
 import type { Answer, Shard, Shards } from '../engine.js';
-import { inShard, readUnconfirmed } from '../error-replies.js';
+import { inShard, NOT_SERVING, readUnconfirmed } from '../error-replies.js';
 import type { Host } from '../host.js';
 import { watchWords } from '../shards/streams/sources.js';
 import type { Stream, StreamReader } from '../shards/streams/stream.js';
@@ -155,6 +155,8 @@ class ShardWatch implements StreamReader, WatchHandle {
   }
 
   private refused(error: ErrorReply): void {
+    // The stream is about to leave that replica anyway.
+    if (error.message === NOT_SERVING.message) return;
     if (isError(error, 'COMPACTED') && this.stream?.rejectSource() === true) this.compacted = error;
     else this.end(error);
   }

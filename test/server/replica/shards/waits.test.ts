@@ -228,6 +228,24 @@ describe('while a replica leaves a node and returns', () => {
     expect([watcher.values(), late.values()]).toEqual([counting(count), counting(count)]);
     expect([watcher.of('ended'), opened.length]).toEqual([[], 1]);
   });
+
+  it('its watchers continue although it was just asking for a majority', async () => {
+    const { nodes, leader, follower, key, watch } = await start();
+    const watcher = watch(follower, `KEY ${key}`);
+    await nodes.pass(100);
+    let isAsking = false;
+    nodes.carries = ({ from, message }) => {
+      if (from !== follower || message.type !== 'raft' || message.message.type !== 'readIndex') return true;
+      isAsking = true;
+      return false;
+    };
+    await nodes.until(() => isAsking);
+    await nodes.change({ demote: [follower] });
+    await nodes.until(() => !nodes.node(follower).held.all.has(0));
+    await nodes.ask(leader, `INCR ${key}`);
+    await nodes.pass(300);
+    expect([watcher.of('ended'), watcher.values()]).toEqual([[], ['1']]);
+  });
 });
 
 function snapshot(nodes: ShardedNodes, id: string): unknown[] {

@@ -11,7 +11,7 @@ import { decodeCommand, encodeCommand } from '../../../store/codec/command-codec
 import type { ReadCommand, WriteCommand } from '../../../store/command.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import type { Answer, Shard } from '../../engine.js';
-import { inShard } from '../../error-replies.js';
+import { inShard, NOT_SERVING } from '../../error-replies.js';
 import { CATCH_UP_READ } from '../../raft/applied-history.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
@@ -20,10 +20,6 @@ import type { GroupMessage, RelayedRead } from '../../replica-message.js';
 import { RelayedReads } from './relayed-reads.js';
 import type { RouteParts } from './route-parts.js';
 import { ShardWrites } from './shard-writes.js';
-
-const NOT_SERVING = new ErrorReply(
-  'TRYAGAIN this replica is catching up or has left its shard; ask another one',
-);
 
 const SHORT_REPLY_BYTES_MAX = 4096;
 const TOO_MANY_REPLIES = new ErrorReply(
