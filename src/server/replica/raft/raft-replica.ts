@@ -6,7 +6,13 @@
  */
 
 import { isQuorum, votersOf } from '../../../protocols/consensus/quorum.js';
-import { type Configuration, GROUP_ID, type NodeId, type Term } from '../../../protocols/consensus/types.js';
+import {
+  type Configuration,
+  GROUP_ID,
+  type GroupId,
+  type NodeId,
+  type Term,
+} from '../../../protocols/consensus/types.js';
 import { RaftCore } from '../../../protocols/raft/core.js';
 import type { RaftOptions, RecoveredState } from '../../../protocols/raft/options.js';
 import { LostWritesError } from '../../wal/errors.js';
@@ -89,6 +95,10 @@ export class RaftReplica implements NodeReplica {
     const { loss } = machine;
     if (loss !== null && isAlone(replica.core, loss)) throw new LostWritesError(loss.reason);
     return replica;
+  }
+
+  get groupId(): GroupId {
+    return this.settings.groupId ?? GROUP_ID;
   }
 
   get configuration(): Configuration {
@@ -205,7 +215,7 @@ export class RaftReplica implements NodeReplica {
     return {
       ...settings.raft,
       id: settings.id,
-      groupId: settings.groupId ?? GROUP_ID,
+      groupId: this.groupId,
       incarnation: 1 + Math.floor(host.random() * INCARNATIONS),
       random: host.random,
       readEntries: (from, to) => machine.wal.read(from, to),

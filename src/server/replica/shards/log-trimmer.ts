@@ -21,8 +21,8 @@ export class LogTrimmer {
   private sinceBytes: number;
   /** The entry of the shared log that the snapshots cover; null if the log before it is deleted. */
   private coveredIndex: LogIndex | null = null;
-  /** When the last group left whose entries may still be in the log. */
-  private droppedMs: number | null = null;
+  /** Since when the log has entries to get rid of although it may never grow: of a group that left, or of earlier runs. */
+  private wasteMs: number | null;
   private isBusy = false;
   private isStopped = false;
 
@@ -32,17 +32,20 @@ export class LogTrimmer {
     private readonly host: Pick<Host, 'failed' | 'log' | 'nowMs'>,
     private readonly snapshotLogBytes: number,
   ) {
-    this.sinceBytes = -log.bytes;
+    // The groups have applied nothing yet, so snapshots taken now would cover none of a long log.
+    const isLong = log.bytes >= snapshotLogBytes;
+    this.sinceBytes = isLong ? 0 : -log.bytes;
+    this.wasteMs = isLong ? host.nowMs() : null;
   }
 
   /** A group has left this node. Its entries have to go, too, even if the log never grows again. */
   groupDropped(): void {
-    if (this.log.bytes >= RECLAIMED_SHARE_MIN * this.snapshotLogBytes) this.droppedMs = this.host.nowMs();
+    if (this.log.bytes >= RECLAIMED_SHARE_MIN * this.snapshotLogBytes) this.wasteMs = this.host.nowMs();
   }
 
   tick(): void {
     if (this.isReclaimDue()) {
-      this.droppedMs = null;
+      this.wasteMs = null;
       this.take(() => {});
     }
     const grownBytes = this.log.appendedBytes - this.sinceBytes;
@@ -66,8 +69,11 @@ export class LogTrimmer {
   }
 
   private isReclaimDue(): boolean {
-    if (this.isBusy || this.droppedMs === null || this.host.nowMs() - this.droppedMs < QUIET_MS) return false;
-    return this.groups().every(({ core }) => core.snapshotsSent().length === 0);
+    if (this.isBusy || this.wasteMs === null || this.host.nowMs() - this.wasteMs < QUIET_MS) return false;
+    // A group without a leader cannot apply its log, and one that is recovering may be busy with a snapshot of its leader.
+    return this.groups().every(
+      ({ core }) => core.leader !== null && core.lost === null && core.snapshotsSent().length === 0,
+    );
   }
 
   private async takeNow(): Promise<SnapshotReport | ErrorReply> {
@@ -95,8 +101,13 @@ export class LogTrimmer {
     this.coveredIndex = null;
     if (this.isStopped) return;
     for (const { keeper } of this.groups()) keeper.compact();
+    // The next snapshot of such a group frees its entries. Writing them again could take as long as the whole log has taken.
+    const spared = this.groups().filter(({ core }) => core.appliedIndex > core.snapshotIndex);
     try {
-      await this.log.trim(coveredIndex);
+      await this.log.trim(
+        coveredIndex,
+        spared.map(({ groupId }) => groupId),
+      );
     } catch (error) {
       if (!isOutOfRoom(error)) throw error;
       this.host.log.warn({}, 'disk full: could not shorten the log');

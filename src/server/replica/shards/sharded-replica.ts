@@ -168,6 +168,7 @@ export class ShardedReplica implements NodeReplica {
 
   peerDown(peer: NodeId): void {
     this.peers.delete(peer);
+    this.directory.peerLost(peer);
     for (const replica of this.replicas) replica.peerDown(peer);
     for (const route of this.routes) route.peerLost(peer);
     this.feeds.peerLost(peer);

@@ -134,11 +134,12 @@ export class SharedLog {
   }
 
   /**
-   * Deletes the segments that no group needs. What groups still need of the entries up to `sharedIndex` is written again first.
-   * Throws DiskFailureError.
+   * Deletes the segments that no group needs. What groups still need of the entries up to `sharedIndex` is written again first,
+   * except for the groups in `spared`. Throws DiskFailureError.
    */
-  async trim(sharedIndex: LogIndex): Promise<void> {
-    for (const log of this.logs.values()) if (log instanceof LogShare) log.carryPast(sharedIndex);
+  async trim(sharedIndex: LogIndex, spared: readonly GroupId[] = []): Promise<void> {
+    for (const [group, log] of this.logs)
+      if (log instanceof LogShare && !spared.includes(group)) log.carryPast(sharedIndex);
     await this.writer.write([]);
     const needed = [...this.logs.values()].map(
       ({ places }) => places.oldest?.sharedIndex ?? Number.POSITIVE_INFINITY,

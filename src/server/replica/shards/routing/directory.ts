@@ -13,8 +13,10 @@ export interface KnownShard extends ShardNews {
 
 export class Directory {
   private readonly known = new Map<ShardId, KnownShard>();
+  /** The shards whose leader may have restarted since its last news. */
+  private readonly doubted = new Set<ShardId>();
 
-  /** `learned` is called for all news that is not older than what is known. */
+  /** `learned` is called for all news that replaces what is known. */
   constructor(private readonly learned: (news: KnownShard) => void) {}
 
   /** Null if no leader of the shard was heard since this node started. */
@@ -24,10 +26,18 @@ export class Directory {
 
   learn(leader: NodeId, news: ShardNews): void {
     const known = this.known.get(news.shard);
-    if (known !== undefined && (news.term - known.term || news.commitIndex - known.commitIndex) < 0) return;
+    const isOlder =
+      known !== undefined && (news.term - known.term || news.commitIndex - known.commitIndex) < 0;
+    if (isOlder && !(known.leader === leader && this.doubted.has(news.shard))) return;
+    this.doubted.delete(news.shard);
     const learned = { ...news, leader };
     this.known.set(news.shard, learned);
     this.learned(learned);
+  }
+
+  /** Its next news counts even if it seems older: after a loss of data that someone has accepted, terms go back. */
+  peerLost(peer: NodeId): void {
+    for (const { leader, shard } of this.known.values()) if (leader === peer) this.doubted.add(shard);
   }
 
   /** Whether a leader has something to say that is not known here yet. */
