@@ -9,6 +9,8 @@
 import type { Term } from '../../../../protocols/consensus/types.js';
 import type { Engine } from '../../../replica/engine.js';
 import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
+import { isPublishing } from '../pubsub/pubsub.js';
+import { shardsOf } from '../shards/shard-scope.js';
 import type { ReadRequest, Request } from './request.js';
 
 /**
@@ -17,17 +19,23 @@ import type { ReadRequest, Request } from './request.js';
  */
 const FOLLOWED_MAX = 1000;
 
+type RunningType = Request['type'] | 'message';
+
 export class RunningRequests {
   private count = 0;
   /**
-   * The type of the running requests: reads, writes (including reads that follow them), or one that runs
-   * alone.
+   * The type of the running requests: reads, writes (including reads that follow them), messages of a cluster with
+   * shards, or one that runs alone.
    */
-  private type: Request['type'] = 'read';
+  private type: RunningType = 'read';
   /** The term in which the log keeps the order of all running writes; null if there is no such term. */
   private orderedTerm: Term | null = null;
 
-  constructor(private readonly engine: Engine) {}
+  private readonly hasShards: boolean;
+
+  constructor(private readonly engine: Engine) {
+    this.hasShards = shardsOf(engine) !== null;
+  }
 
   /** Nothing may start until the running request is answered. */
   get isAlone(): boolean {
@@ -58,7 +66,10 @@ export class RunningRequests {
   }
 
   /** Only one log orders a script with other writes. Other engines order by key, and a script may use any. */
-  private typeOf(request: Request): Request['type'] {
+  private typeOf(request: Request): RunningType {
+    // With shards, messages have a log of their own. One that announces a write must not arrive before it.
+    if (this.hasShards && request.type === 'write' && isPublishing(request.command.arguments[0] ?? ''))
+      return 'message';
     const isUnordered =
       request.type === 'write' && this.engine.kind !== 'raft' && hasScripts(request.command);
     return isUnordered ? 'alone' : request.type;

@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { coversDatabases } from '../../../../../src/base/resp/catalog/command-keys.js';
 import { keySlot } from '../../../../../src/base/resp/key-slot.js';
-import { shardOfKey } from '../../../../../src/contracts/shards/slots.js';
+import { groupOf, shardOfKey } from '../../../../../src/contracts/shards/slots.js';
 import { commandTable } from '../../../../../src/server/store/commands/command-table.js';
 import { single } from '../../../replica/virtual-cluster.js';
 import { type Ask, ServedShards } from './served-shards.js';
@@ -179,6 +179,23 @@ describe('scripts', () => {
     nodes.node('n1').cluster.engine.read(single('DBSIZE'), 'stale', (size) => sizes.push(size));
     expect(sizes).toEqual([0]);
   });
+});
+
+test('a message does not overtake the writes before it in a pipeline', async () => {
+  const ask = await nodes.connect('n1');
+  const group = groupOf(shardOfKey('price', SHARDS));
+  const untilMs = nodes.nowMs + 100;
+  let deliveredMs = 0;
+  nodes.node('n1').engine.messages.listen({
+    deliver: () => {
+      deliveredMs = nodes.nowMs;
+    },
+    missed: () => {},
+  });
+  nodes.carries = ({ message }) =>
+    nodes.nowMs >= untilMs || message.type !== 'raft' || message.message.groupId !== group;
+  expect(await ask('SET price 2', 'PUBLISH changed price')).toEqual(['OK', 0]);
+  expect(deliveredMs).toBeGreaterThan(untilMs);
 });
 
 test('while a shard is down, a flush says what it has left out, and scripts work in the others', async () => {
