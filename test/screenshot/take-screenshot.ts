@@ -12,7 +12,7 @@ const TITLE = 'conclave dash';
 const FAILOVER =
   'The conclave dashboard shows the messages between three nodes. The leader replicates a write to both followers. Then it is killed. The election timer of a follower runs out, it asks for votes and becomes the leader, and the next write succeeds.';
 const OVERVIEW =
-  'The conclave dashboard: three nodes with their roles, terms and commit indexes; their logs, entry by entry; the messages between them; and a timeline in which the leader is killed and a new one is elected while writes continue.';
+  'The conclave dashboard: three nodes with their roles, terms and commit indexes; their logs, entry by entry; the links between them; and a timeline in which the leader is killed and a new one is elected while writes continue.';
 const GRID =
   'The conclave dashboard of a cluster with shards: a row for each of twelve shards with its leader, term and commit index, and a column for each of five nodes. One node was killed, and its shards have elected new leaders.';
 

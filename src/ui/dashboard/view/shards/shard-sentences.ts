@@ -9,7 +9,7 @@ export const GROUP_NOTE = 'The group of all nodes places the shards and has no k
 export const REPLAY_NOTE = 'A replay cannot open a shard; --text prints the steps of all shards.';
 
 /** As in `shard 3`, `shards 3 and 7` or `12 shards`. */
-export function shardsText(rows: readonly { readonly id: number }[]): string {
+function shardsText(rows: readonly { readonly id: number }[]): string {
   if (rows.length > LISTED_MAX) return `${rows.length} shards`;
   return `${rows.length === 1 ? 'shard' : 'shards'} ${listed(rows.map(({ id }) => String(id)))}`;
 }
