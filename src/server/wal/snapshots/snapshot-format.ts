@@ -102,7 +102,14 @@ export async function verifySnapshotContent(
   shape: SnapshotShape,
   visit: (piece: Buffer) => void,
 ): Promise<void> {
-  for await (const piece of snapshotContent(file, path, shape)) visit(piece);
+  // Not through `snapshotContent`: its longer chain of promises would change every simulated run that reads a snapshot.
+  let checksum = 0;
+  for (const [position, target] of contentRanges(shape)) {
+    const piece = await readPart(file, path, position, target);
+    checksum = crc32(piece, checksum);
+    visit(piece);
+  }
+  checkContent(path, shape, checksum);
 }
 
 /** The same pieces for a caller that has to wait between them. Throws DamagedSnapshotError after the last one. */
@@ -112,16 +119,23 @@ export async function* snapshotContent(
   shape: SnapshotShape,
 ): AsyncGenerator<Buffer, void, undefined> {
   let checksum = 0;
-  const buffer = Buffer.allocUnsafeSlow(Math.min(READ_BYTES, shape.contentBytes));
-  for (let offset = 0; offset < shape.contentBytes; offset += READ_BYTES) {
-    const target = buffer.subarray(0, Math.min(READ_BYTES, shape.contentBytes - offset));
-    const piece = await readPart(file, path, shape.contentStart + offset, target);
+  for (const [position, target] of contentRanges(shape)) {
+    const piece = await readPart(file, path, position, target);
     checksum = crc32(piece, checksum);
     yield piece;
   }
-  if (checksum !== shape.contentChecksum) {
-    throw new DamagedSnapshotError(path, 'its content has a wrong checksum');
-  }
+  checkContent(path, shape, checksum);
+}
+
+/** The position of each piece, and the buffer for it, which is reused. */
+function* contentRanges({ contentBytes, contentStart }: SnapshotShape): Iterable<readonly [number, Buffer]> {
+  const buffer = Buffer.allocUnsafeSlow(Math.min(READ_BYTES, contentBytes));
+  for (let offset = 0; offset < contentBytes; offset += READ_BYTES)
+    yield [contentStart + offset, buffer.subarray(0, Math.min(READ_BYTES, contentBytes - offset))];
+}
+
+function checkContent(path: string, { contentChecksum }: SnapshotShape, checksum: number): void {
+  if (checksum !== contentChecksum) throw new DamagedSnapshotError(path, 'its content has a wrong checksum');
 }
 
 /** Fills `target` and returns it. */
