@@ -24,6 +24,7 @@ import { countSyncs } from '../wal/files/counted-syncs.js';
 import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
 import { nodeFileSystem } from '../wal/files/node-file-system.js';
 import { ClientServer } from './clients/connections/client-server.js';
+import { collectGarbageSoon } from './collect-garbage.js';
 import { MemberNames } from './etcd-process/election-events.js';
 import { EtcdProcess } from './etcd-process/etcd-process.js';
 import { EventFeed } from './event-feed.js';
@@ -205,6 +206,7 @@ export class ClusterNode {
         if (MEMBER_EVENTS.has(event.type)) this.connectMembers();
       },
       steps,
+      freeMemory: collectGarbageSoon,
       failed,
     };
   }

@@ -61,6 +61,8 @@ export interface Host {
   record(event: ReplicaEvent): void;
   /** Records the steps of commands while there are subscribers. */
   readonly steps: StepFeed;
+  /** Many keys were given up, so their memory can go back to the system. */
+  freeMemory?(): void;
   /** Present if other groups run on this node, too. */
   readonly shares?: NodeShares;
   /** The replica cannot continue; its process must end. */

@@ -105,7 +105,7 @@ export interface StreamMessage {
 }
 
 /** A message about one shard. Those of Raft name their group themselves. */
-export interface ShardMessage {
+interface ShardMessage {
   readonly type: 'shard';
   readonly shard: ShardId;
   readonly message: GroupMessage;

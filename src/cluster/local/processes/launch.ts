@@ -19,6 +19,8 @@ import { identityOf, type ProcessIdentity } from './process-identity.js';
 const MEMORY_FLAGS = ['--min-semi-space-size=8', '--max-semi-space-size=8', '--initial-old-space-size=32'];
 /** Warnings about the libraries of a node are of no interest to those who read its log. */
 const NODE_FLAGS = [...MEMORY_FLAGS, '--no-deprecation'];
+/** Lets a node free the memory of a replica that has moved away. */
+const SHARD_FLAGS = ['--expose-gc'];
 /**
  * Only glibc reads these settings. Keys, logs and messages are outside the JavaScript heap. With huge pages they cause
  * fewer page faults, which are slow on virtual machines. Large buffers go back to the system when they are freed, while
@@ -79,7 +81,12 @@ function launchNode(context: ClusterContext, record: ClusterRecord, id: string):
     const logOffset = fstatSync(descriptor).size;
     const child = execa(
       process.execPath,
-      [...NODE_FLAGS, context.entryFile, home.nodeConfigurationFile(record.name, id)],
+      [
+        ...NODE_FLAGS,
+        ...(record.sharding === undefined ? [] : SHARD_FLAGS),
+        context.entryFile,
+        home.nodeConfigurationFile(record.name, id),
+      ],
       {
         detached: true,
         cleanup: false,

@@ -34,6 +34,11 @@ export class SharedGathering {
     return this.deciding.length > 1;
   }
 
+  /** A group has left the node, and the newest batch must not keep its keys in memory. */
+  forget(): void {
+    this.deciding = [];
+  }
+
   /** Call this at the beginning of each turn. It wakes the groups whose writes are due. */
   release(): void {
     let undecided = 0;

@@ -95,6 +95,7 @@ export class SharedTurns {
     });
     return () => {
       this.ticked.delete(action);
+      this.gathering.forget();
       if (this.ticked.size > 0) return;
       this.cancelTick?.();
       this.cancelTick = null;

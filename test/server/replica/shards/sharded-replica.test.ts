@@ -1,4 +1,6 @@
 /** Nodes with shards: routing, shared costs and moving replicas. */
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { groupOf } from '../../../../src/contracts/shards/slots.js';
 import { ShardedNodes } from './sharded-nodes.js';
@@ -203,6 +205,21 @@ describe('moving replicas', () => {
     expect(nodes.node(former).held.all.get(0)?.core.lost).toBe('disk');
     await nodes.settle();
     expect(await nodes.ask(former, `GET ${nodes.keyOf(0)}`)).toEqual(['v']);
+  });
+
+  it('nothing keeps the keys of a replica in memory once it has left', async () => {
+    setFlagsFromString('--expose-gc');
+    const nodes = await new ShardedNodes(4, 4).up();
+    const references = [...nodes.node('n1').held.all.values()].map(
+      ({ engine }) => new WeakRef(engine.changes),
+    );
+    await nodes.ask('n1', ...[0, 1, 2, 3].map((shard) => `SET ${nodes.keyOf(shard)} v`));
+    await nodes.change({ demote: ['n1'] });
+    await nodes.settle();
+    await nodes.pass(1000);
+    runInNewContext('gc')();
+    expect(references.length).toBeGreaterThan(0);
+    expect(references.filter((reference) => reference.deref() !== undefined)).toHaveLength(0);
   });
 
   it('a node is removed only once no shard has it', async () => {

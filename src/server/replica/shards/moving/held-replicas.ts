@@ -21,7 +21,7 @@ const NEW_REPLICA: Loss = { of: 'disk', reason: 'the replica is new on this node
 export interface HeldReplicasParts {
   readonly self: NodeId;
   readonly log: SharedLog;
-  readonly host: Pick<Host, 'failed' | 'log'>;
+  readonly host: Pick<Host, 'failed' | 'freeMemory' | 'log'>;
   /** Opens the replica of a group that the log has. */
   open(shard: ShardId): Promise<RaftReplica>;
   /** Whether clients of this node wait for answers of its replica. */
@@ -132,6 +132,7 @@ export class HeldReplicas {
     await replica.close();
     await this.parts.log.drop(groupOf(shard));
     this.parts.dropped();
+    this.parts.host.freeMemory?.();
     this.parts.host.log.info({ shard }, `shard ${shard}: has moved to other nodes; deleted its data`);
   }
 }
