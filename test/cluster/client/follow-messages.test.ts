@@ -7,7 +7,7 @@ import { deadAddress } from './listening-node.js';
 
 const VOTE_REQUEST = {
   type: 'raft',
-  message: { type: 'requestVote', term: 4, preVote: false },
+  message: { type: 'requestVote', groupId: 1, term: 4, preVote: false },
 } as Parameters<Host['messages']['sent']>[1];
 
 async function follow(

@@ -80,6 +80,7 @@ it('parses every field with its type', async () => {
       { id: 'n3', state: 'probe', matchIndex: 0, nextIndex: 1, inflightMessages: 0, recentlyActive: false },
     ],
     snapshotsSent: [],
+    sharding: null,
     faults: ['isolated'],
     members: [{ id: 'n1', host: '127.0.0.1', port: 7401, peerPort: 7501 }],
     peers: [

@@ -70,7 +70,10 @@ export class LogShare implements GroupLog {
     this.writer.wal.checkDisk();
   }
 
-  /** Later appends are dropped. Those before it are durable once the shared log is closed. */
+  /**
+   * Later appends are dropped. Those before it are durable once the shared log is closed, but the group is not told: its files may
+   * be gone by then.
+   */
   close(): Promise<void> {
     this.isClosed = true;
     return Promise.resolve();
@@ -101,7 +104,7 @@ export class LogShare implements GroupLog {
     this.unfinishedParts += 1;
     const { offset, sharedIndex } = this.writer.add(part, () => {
       this.unfinishedParts -= 1;
-      done();
+      if (!this.isClosed) done();
     });
     if (part.reset !== null) this.places.clear();
     const first = part.entries[0];

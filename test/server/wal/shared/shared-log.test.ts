@@ -147,3 +147,14 @@ test('a group whose snapshot is missing does not pass for an empty one', async (
   for (const path of disk.files().keys()) if (path.startsWith('/data/groups/2/')) await disk.remove(path);
   await expect(openGroup(await openLog(disk), disk, 2)).rejects.toThrow(DamagedLogError);
 });
+
+test('a closed group does not hear of its last appends, which would make it touch files that are being deleted', async () => {
+  const disk = new SimulatedDisk();
+  const log = await openLog(disk);
+  const { wal } = await openGroup(log, disk, 2);
+  let isTold = false;
+  void append(wal, [entry(1, 1)]).then(() => (isTold = true));
+  await wal.close();
+  await log.drop(2);
+  expect(isTold).toBe(false);
+});
