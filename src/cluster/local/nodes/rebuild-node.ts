@@ -12,6 +12,7 @@ import { makeFolder } from '../../../base/system/make-folder.js';
 import { durationText } from '../../../base/text/duration.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { decodeLoss, encodeLoss, LOSS_FILE } from '../../../server/wal/loss.js';
+import { NEW_REPLICA } from '../../../server/wal/shared/group-folders.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult, OnRebuilding } from '../../api/control.js';
 import { renewEtcdMember } from '../members/etcd-members.js';
@@ -93,7 +94,7 @@ export async function checkRebuild(home: Home, cluster: string, id: string): Pro
   const isRunning = (processes.get(id) ?? []).length > 0;
   const isBeingRebuilt =
     [readNodeLoss(home, record, id), ...readGroupLosses(home, record, id).values()].some(
-      (loss) => loss?.of === 'disk',
+      (loss) => loss?.of === 'disk' && loss.reason !== NEW_REPLICA.reason,
     ) || existsSync(folderAside(nodeDataFolder(home, record, id)));
   if (isRunning && !isBeingRebuilt) throw stillRunning(record, id);
   const hint = isRunning ? null : lossHint(home, record);

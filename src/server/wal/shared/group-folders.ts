@@ -7,6 +7,9 @@ import { greaterLoss, type Loss, noteLoss, readLoss } from '../loss.js';
 
 export const GROUPS_FOLDER = 'groups';
 
+/** The record of a replica that is moving to this node. */
+export const NEW_REPLICA: Loss = { of: 'disk', reason: 'the replica is new on this node' };
+
 export function groupFolder(dataFolder: string, group: GroupId): string {
   return join(dataFolder, GROUPS_FOLDER, String(group));
 }

@@ -10,13 +10,11 @@ import { isVoter, membersOf } from '../../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import { isOutOfRoom } from '../../../wal/errors.js';
-import type { Loss } from '../../../wal/loss.js';
+import { NEW_REPLICA } from '../../../wal/shared/group-folders.js';
 import type { SharedLog } from '../../../wal/shared/shared-log.js';
 import type { Host } from '../../host.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 import type { ShardNews } from '../../replica-message.js';
-
-const NEW_REPLICA: Loss = { of: 'disk', reason: 'the replica is new on this node' };
 
 export interface HeldReplicasParts {
   readonly self: NodeId;
