@@ -35,6 +35,8 @@ const scaled = (count: number): number => Math.ceil(count * Number(values.scale)
 const SHARDS = 16;
 const REPLICAS = 3 * SHARDS;
 const ROUNDS = scaled(3);
+/** A new process needs several seconds of load before its code is optimized. */
+const WARM_UP_ROUNDS = scaled(3);
 const ROUND_MS = scaled(2000);
 const KILLS = scaled(5);
 const IDLE_MS = scaled(6000);
@@ -84,10 +86,13 @@ const ROWS: Readonly<Record<string, () => Promise<void>>> = {
     compare('SET/s, 64 cluster clients, 3 nodes, with and without shards', rates, 'at least', 0.6);
   },
   async cpu() {
-    const costs = await withPair(withAndWithout(9), (pair) =>
-      underLoad(pair, { pipeline: 16 }, 'cpuMicrosecondsPerRequest'),
-    );
-    compare('CPU µs of all nodes per pipelined SET, 9 nodes, with and without shards', costs, 'at most', 0.7);
+    await withPair(withAndWithout(9), async (pair) => {
+      for (const pipeline of [256, 16]) {
+        const costs = await underLoad(pair, { pipeline }, 'cpuMicrosecondsPerRequest');
+        const title = `CPU µs of all nodes per SET in pipelines of ${pipeline}, 9 nodes, with and without shards`;
+        compare(title, costs, 'at most', 0.7);
+      }
+    });
   },
   async idle() {
     const costs = await withPair(withAndWithout(Number(values.nodes)), ([one, other]) =>
@@ -203,13 +208,19 @@ async function underLoad(
   const { signal } = new AbortController();
   const results = await withClusterSystem({ ...options, backend: first }, (one) =>
     withClusterSystem({ ...options, backend: second }, (other) =>
-      measureSystems({ workload, systems: [one, other], rounds: 1 + ROUNDS, signal, onProgress: () => {} }),
+      measureSystems({
+        workload,
+        systems: [one, other],
+        rounds: WARM_UP_ROUNDS + ROUNDS,
+        signal,
+        onProgress: () => {},
+      }),
     ),
   );
   const [one, other] = results.map(({ description, rounds }) => {
     for (const [kind, count] of rounds.flatMap(({ load }) => Object.entries(load.errors)))
       console.log(`  ${description}: ${count} times ${kind}`);
-    return mediansOf({ rounds: rounds.slice(1) })[name];
+    return mediansOf({ rounds: rounds.slice(WARM_UP_ROUNDS) })[name];
   });
   return [one ?? Number.NaN, other ?? Number.NaN];
 }
