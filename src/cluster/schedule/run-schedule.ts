@@ -8,6 +8,7 @@ import type { FaultPeriod, ScheduledStep } from './schedule.js';
 
 /** A node that starts again may have a long log to read. */
 const ACTION_MS_MAX = 30_000;
+const END_ATTEMPTS_MAX = 4;
 
 export interface ScheduleRun {
   readonly backend: Backend;
@@ -93,12 +94,24 @@ async function endInTime(
   await longSleep(forMs ?? 0, signal).catch(() => undefined);
   if (signal.aborted && leavesFaults) return;
   try {
-    await end();
+    await endOnceFree(end);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     skipped?.(`end of ${text}`, error);
   }
   ended?.({ text, nodes, fromMs, untilMs: performance.now() - startedMs });
+}
+
+/** A change of the members may lock the cluster for long. A node whose fault could not end would stay down for the rest of the run. */
+async function endOnceFree(end: BegunAction['end']): Promise<unknown> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await end();
+    } catch (error) {
+      const isBusy = error instanceof UserError && error.code === 'CLUSTER_BUSY';
+      if (!isBusy || attempt === END_ATTEMPTS_MAX) throw error;
+    }
+  }
 }
 
 /** Without the duration, which the period shows. */

@@ -100,7 +100,10 @@ async function watch(
     look(nodes);
     const reports = reportsOf(nodes);
     const progress = ids.flatMap((id) => progressOf(id, reports) ?? []);
-    for (const one of progress) deadline.advance(`${one.id} ${one.unit}`, one.done);
+    for (const { all, done: amount, id, unit } of progress) {
+      if (unit === 'entries') deadline.approach(`${id} ${unit}`, amount, all);
+      else deadline.advance(`${id} ${unit}`, amount);
+    }
     if (!done.aborted) onProgress(progress);
     await sleep(POLL_MS, undefined, { signal: done }).catch(() => undefined);
   }

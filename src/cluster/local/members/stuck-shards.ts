@@ -48,11 +48,11 @@ export function isBlocked(shard: ShardState, nodes: readonly ObservedNode[]): bo
 /** A large shard takes long, so what its replicas on the nodes `behind` receive counts as progress. */
 export function noteProgress(
   deadline: ProgressDeadline,
-  { id, reports }: ShardState,
+  { commitIndex, id, reports }: ShardState,
   behind: readonly string[],
 ): void {
   for (const [node, { lastLogIndex, snapshotBytesSent }] of reports) {
-    if (behind.includes(node)) deadline.advance(`${id} ${node} entries`, lastLogIndex);
+    if (behind.includes(node)) deadline.approach(`${id} ${node} entries`, lastLogIndex, commitIndex ?? 0);
     deadline.advance(`${id} ${node} bytes`, snapshotBytesSent ?? 0);
   }
 }
