@@ -1,8 +1,10 @@
 /** Nodes with shards: routing, shared costs and moving replicas. */
+
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { groupOf } from '../../../../src/contracts/shards/slots.js';
+import type { Host } from '../../../../src/server/replica/host.js';
 import { ShardedNodes } from './sharded-nodes.js';
 
 const filesOf = (nodes: ShardedNodes, id: string, part: string) =>
@@ -148,6 +150,20 @@ describe('shared costs', () => {
     const idle = all.filter(({ id }) => id > 0 && id !== busy);
     const values = await nodes.ask(followers[0], ...idle.map(({ id }) => `GET ${nodes.keyOf(id)}`));
     expect(values).toEqual(idle.map(() => 'old'));
+  });
+
+  it('long work in one shard is announced in the others that its node leads', async () => {
+    const nodes = await new ShardedNodes(3, 6).up();
+    const [busy, other] = nodes
+      .states()
+      .filter(({ leader }) => leader === 'n1')
+      .map(({ id }) => id) as [number, number];
+    const patience = () => nodes.node('n2').held.all.get(other)?.core.electionTimeoutTicks as number;
+    const usual = patience();
+    const { host } = nodes.node('n1').held.all.get(busy) as unknown as { host: Host };
+    host.shares?.announceLongWork();
+    await nodes.pass(60);
+    expect(patience()).toBeGreaterThan(2 * usual);
   });
 
   it('the limit on memory counts all shards of a node', async () => {

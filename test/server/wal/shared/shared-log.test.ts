@@ -158,3 +158,42 @@ test('a closed group does not hear of its last appends, which would make it touc
   await log.drop(2);
   expect(isTold).toBe(false);
 });
+
+/** From now on, the log's writes never complete, while other files work. */
+function stallLog(disk: SimulatedDisk): void {
+  const stepping = disk as unknown as { step(operation: string, path: string): Promise<void> };
+  const step = stepping.step.bind(disk);
+  stepping.step = (operation, path) =>
+    path.startsWith('/data/log/') ? new Promise(() => {}) : step(operation, path);
+}
+
+/** The disk takes no time, so all that can happen has happened after one turn. */
+async function filesIn(disk: SimulatedDisk, folder: string): Promise<string[]> {
+  await new Promise(setImmediate);
+  return [...disk.files().keys()].filter((path) => path.startsWith(folder));
+}
+
+test('the files of a group stay until its end is durable', async () => {
+  const disk = new SimulatedDisk();
+  const log = await openLog(disk);
+  const group = await openGroup(log, disk, 2);
+  await append(group.wal, [entry(1, 1)]);
+  await group.snapshot(1, 1);
+  stallLog(disk);
+  void log.drop(2);
+  expect(await filesIn(disk, '/data/groups/2/')).toHaveLength(1);
+});
+
+test('no checkpoint gives up entries before those that replace them are durable', async () => {
+  const disk = new SimulatedDisk();
+  const log = await openLog(disk);
+  const { wal } = await openGroup(log, disk, 2);
+  await append(wal, [entry(1, 1)]);
+  // This is answered with the first sync of the trim, so the replacement comes just before it chooses what to delete.
+  wal.append({ sequence: 0, hardState: null, entries: [] }, () => {
+    stallLog(disk);
+    void append(wal, [entry(1, 2)]);
+  });
+  void log.trim(0);
+  expect(await filesIn(disk, '/data/snapshots/')).toEqual([]);
+});
