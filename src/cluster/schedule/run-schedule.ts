@@ -1,5 +1,6 @@
 /** Carries out a schedule on a running cluster. */
 
+import { setMaxListeners } from 'node:events';
 import { UserError } from '../../base/errors/user-error.js';
 import { longSleep } from '../../base/system/long-sleep.js';
 import type { Backend } from '../api/backend.js';
@@ -36,6 +37,8 @@ export interface ScheduleRun {
 export async function runSchedule(run: ScheduleRun): Promise<void> {
   const startedMs = performance.now();
   const { signal } = run;
+  // Each fault that is in force waits on it, and any number of them may overlap.
+  setMaxListeners(0, signal);
   const ongoing = new Set<Promise<void>>();
   const unlimited: BegunAction[] = [];
   try {

@@ -1,5 +1,5 @@
 /** Schedules of faults: read from text, drawn from a seed, and carried out. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { UserError } from '../../../src/base/errors/user-error.js';
 import type { Backend } from '../../../src/cluster/api/backend.js';
 import type { ClusterFault } from '../../../src/cluster/api/faults/fault-control.js';
@@ -111,6 +111,30 @@ it('undoes what has a duration, and leaves the rest', async () => {
     'start n1',
   ]);
   expect(periods).toEqual(['kill leader: n1', 'failing-disk n1: n1']);
+});
+
+it('ends a fault although the cluster is locked at first', async () => {
+  const done: string[] = [];
+  const backend = backendOf(done);
+  const control = backend.control as NonNullable<Backend['control']>;
+  const { act } = control;
+  let refusals = 2;
+  control.act = (action, ...rest) =>
+    action === 'resume' && refusals-- > 0
+      ? Promise.reject(new UserError('CLUSTER_BUSY', 'The members are changing.', 'Wait.'))
+      : act(action, ...rest);
+  const steps = [{ atMs: 0, words: ['pause', 'n1', '--for', '1ms'] }];
+  await runSchedule({ backend, steps, signal: new AbortController().signal });
+  expect(done).toEqual(['pause n1', 'resume n1']);
+});
+
+it('lets many faults overlap without a warning about listeners', async () => {
+  const { signal } = new AbortController();
+  const warn = vi.spyOn(process, 'emitWarning');
+  onTestFinished(() => warn.mockRestore());
+  const steps = Array.from({ length: 12 }, () => ({ atMs: 0, words: ['pause', 'n1', '--for', '200ms'] }));
+  await runSchedule({ backend: backendOf([]), steps, signal });
+  expect(warn).not.toHaveBeenCalled();
 });
 
 it('does not end a later fault that has the id of one that ended by itself', async () => {
