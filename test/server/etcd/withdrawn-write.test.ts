@@ -7,7 +7,13 @@ import { single } from '../replica/virtual-cluster.js';
 import { startServer } from './client/grpc-server.js';
 import { REAL_TIME } from './real-time.js';
 
-it('a write that waits for etcd is dropped once it is no longer wanted', async () => {
+/** A timer of Node.js can fire up to a millisecond before the clock shows its time. With this clock, every timer does. */
+const LAGGING = { ...REAL_TIME, nowMs: () => performance.now() / 1000 };
+
+it.each([
+  ['timers agree with the clock', REAL_TIME],
+  ['timers fire early', LAGGING],
+])('a write that waits for etcd is dropped once it is no longer wanted, if %s', async (_, host) => {
   const { port } = await startServer(() => undefined);
   const access = {
     endpoints: [`http://127.0.0.1:${port}`],
@@ -24,7 +30,7 @@ it('a write that waits for etcd is dropped once it is no longer wanted', async (
     access,
     pin,
   };
-  const engine = new EtcdEngine(settings, REAL_TIME);
+  const engine = new EtcdEngine(settings, host);
   onTestFinished(() => engine.close());
   let tries = 0;
   const isWanted = (): boolean => ++tries < 3;

@@ -52,8 +52,8 @@ export class WriteQueue {
   private calls = 0;
   /** Writes that are neither waiting nor in a call. */
   private preparing = 0;
-  /** Nothing is sent before this time, or while a range is deleted. */
-  private resumeMs = 0;
+  /** Nothing is sent during a pause, or while a range is deleted. */
+  private cancelPause: (() => void) | null = null;
   private isDeleting = false;
 
   private readonly preparation: WritePreparation;
@@ -90,7 +90,7 @@ export class WriteQueue {
 
   private get mayStart(): boolean {
     if (this.parts.leader.isLost) return false;
-    return !this.isDeleting && this.parts.host.nowMs() >= this.resumeMs && this.calls < CALLS_MAX;
+    return !this.isDeleting && this.cancelPause === null && this.calls < CALLS_MAX;
   }
 
   /** Runs the writes whose keys are free. The others stay, in their order. */
@@ -199,9 +199,13 @@ export class WriteQueue {
     this.parts.wake();
   }
 
+  /** The timer alone ends it, because it may fire a little before the clock has reached its time. */
   private pause(): void {
-    this.resumeMs = this.parts.host.nowMs() + RETRY_MS;
-    this.parts.host.after(RETRY_MS, () => this.parts.wake());
+    this.cancelPause?.();
+    this.cancelPause = this.parts.host.after(RETRY_MS, () => {
+      this.cancelPause = null;
+      this.parts.wake();
+    });
   }
 
   private send(batch: WriteBatch): void {
