@@ -28,21 +28,26 @@ export function hasEnded({ process }: ObservedNode): boolean {
   return process === 'crashed' || process === 'stopped';
 }
 
-/** Whether too many of its replicas are down. Waiting is of no use then: no command can start them until this one ends. */
+/** Waiting for such a node is of no use: no command can start or resume it until this one ends. */
+function isDown(node: ObservedNode): boolean {
+  return hasEnded(node) || node.process === 'paused';
+}
+
+/** Whether too many of its replicas are down. */
 export function isStopped(
   { electorates, quorum, reports }: ShardState,
   nodes: readonly ObservedNode[],
 ): boolean {
-  const down = nodes.filter(hasEnded).map(({ member }) => member.id);
+  const down = nodes.filter(isDown).map(({ member }) => member.id);
   if (quorum || down.length === 0) return false;
-  if (reports.size === 0) return nodes.every((node) => node.report !== null || hasEnded(node));
+  if (reports.size === 0) return nodes.every((node) => node.report !== null || isDown(node));
   return electorates.some((voters) => 2 * voters.filter((id) => down.includes(id)).length >= voters.length);
 }
 
 /** Whether it is stopped, or has to move to a node that is down. */
 export function isBlocked(shard: ShardState, nodes: readonly ObservedNode[]): boolean {
   const awaited = awaitedBy(shard);
-  return isStopped(shard, nodes) || nodes.some((node) => hasEnded(node) && awaited.includes(node.member.id));
+  return isStopped(shard, nodes) || nodes.some((node) => isDown(node) && awaited.includes(node.member.id));
 }
 
 /** A large shard takes long, so what its replicas on the nodes `behind` receive counts as progress. */
