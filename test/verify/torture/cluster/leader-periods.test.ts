@@ -54,3 +54,12 @@ it('the time without a leader is that of the worst shard', () => {
 it('each group has its own row in the picture', () => {
   expect(pictureOf(run, []).leaders.map(({ row }) => row)).toEqual([0, 1, 2, 1, 2]);
 });
+
+it('a node that a fault has added goes on leading', () => {
+  const added = { text: 'members add', nodes: ['n4'], fromMs: 300, untilMs: 900 };
+  const events = [won(0, 'n4', 6, 200), won(0, 'n1', 7, 800)];
+  expect(leaderPeriods([], events, [added], { startedAt: 0, endedMs: 1000 })).toMatchObject([
+    { leader: 'n4', fromMs: 200, untilMs: 800 },
+    { leader: 'n1', fromMs: 800, untilMs: 1000 },
+  ]);
+});
