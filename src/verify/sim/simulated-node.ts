@@ -6,14 +6,12 @@
 import type { Random } from '../../base/random/random.js';
 import { groupOf, type ShardId } from '../../contracts/shards/slots.js';
 import type { ReplicaEvent } from '../../contracts/trace/events.js';
-import { FORMATS } from '../../contracts/versions/formats.js';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
 import { GROUP_ID } from '../../protocols/consensus/types.js';
 import type { Engine } from '../../server/replica/engine.js';
 import type { Host } from '../../server/replica/host.js';
 import type { RaftReplica } from '../../server/replica/raft/raft-replica.js';
 import type { ReplicaMessage } from '../../server/replica/replica-message.js';
-import { StepFeed } from '../../server/replica/step-feed.js';
 import type { Interpreter } from '../../server/store/commands/scripts/interpreter.js';
 import { DiskFailureError, LostWritesError } from '../../server/wal/errors.js';
 import type { FileSystem } from '../../server/wal/files/file-system.js';
@@ -29,11 +27,8 @@ import { NodeFaults } from './faults/node-faults.js';
 import type { FrontEnd } from './front-end.js';
 import type { PlannedSharding } from './plan.js';
 import { groupsOf, replicaOf } from './shards/replicas.js';
+import { simulatedHost } from './simulated-host.js';
 import { ViolationError } from './violation.js';
-
-/** The delay of `setImmediate`: long enough to batch messages that arrive together. */
-const TURN_MS = 0.02;
-const LOG = { info: () => {}, warn: () => {}, error: () => {} };
 
 export type ProcessChange = 'started' | 'killed' | 'lost power' | 'damaged' | 'paused' | 'resumed' | 'failed';
 
@@ -342,51 +337,21 @@ export class SimulatedNode {
   }
 
   private host(incarnation: Incarnation, fileSystem: FileSystem): Host {
-    const { clock, ports } = this;
-    return {
+    const { clock, id, ports } = this;
+    return simulatedHost({
+      id,
+      clock,
       fileSystem,
-      log: LOG,
-      ...(ports.interpreter !== undefined && { interpreter: ports.interpreter }),
-      nowMs: clock.nowMs,
-      wallMs: clock.wallMs,
-      clusterVersion: () => FORMATS.clusterVersion.version,
-      random: ports.random.next,
-      randomBytes: (count) => Uint8Array.from({ length: count }, () => ports.random.integer(0, 255)),
-      defer: (action) => this.planIn(incarnation, TURN_MS, action),
-      after: (delayMs, action) => this.after(incarnation, delayMs, action),
-      every: (intervalMs, action) => this.every(incarnation, intervalMs, action),
-      send: (to, message) => this.incarnation === incarnation && ports.send(this.id, to, message),
-      flush: () => {},
+      random: ports.random,
+      interpreter: ports.interpreter,
+      plan: (delayMs, action) => this.planIn(incarnation, delayMs, action),
+      send: (to, message) => this.incarnation === incarnation && ports.send(id, to, message),
       record: (event) => {
         if (this.incarnation !== incarnation) return;
         if (event.type === 'recoveryEnded' && event.shard === undefined) this.hasRecovered = true;
-        ports.record(this.id, event);
+        ports.record(id, event);
       },
       failed: (error) => this.failed(incarnation, error),
-      steps: new StepFeed(this.id, clock.nowMs),
-    };
-  }
-
-  private after(incarnation: Incarnation, delayMs: number, action: () => void): () => void {
-    let isCancelled = false;
-    this.planIn(incarnation, delayMs, () => {
-      if (!isCancelled) action();
     });
-    return () => {
-      isCancelled = true;
-    };
-  }
-
-  private every(incarnation: Incarnation, intervalMs: number, action: () => void): () => void {
-    let isCancelled = false;
-    const again = (): void => {
-      if (isCancelled) return;
-      this.planIn(incarnation, intervalMs, again);
-      action();
-    };
-    this.planIn(incarnation, intervalMs, again);
-    return () => {
-      isCancelled = true;
-    };
   }
 }

@@ -4,7 +4,6 @@
  */
 
 import { Random } from '../../base/random/random.js';
-import { findKind } from '../../contracts/faults/catalogue.js';
 import { newConfiguration } from '../../protocols/consensus/configuration.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { Engine } from '../../server/replica/engine.js';
@@ -12,9 +11,8 @@ import type { Host } from '../../server/replica/host.js';
 import type { ReplicaMessage } from '../../server/replica/replica-message.js';
 import type { Interpreter } from '../../server/store/commands/scripts/interpreter.js';
 import type { CheckResult } from '../check/verdict.js';
-import { judgeMessages, type Subscription } from '../workload/judge-messages.js';
+import type { Subscription } from '../workload/judge-messages.js';
 import { publishes } from '../workload/workload.js';
-import { checkOperations } from './check-operations.js';
 import { type ClientObserver, Clients } from './clients.js';
 import { TraceDigest } from './digest.js';
 import { digestStep } from './digest-steps.js';
@@ -24,20 +22,19 @@ import { paxosEngine } from './engines/paxos.js';
 import { raftEngine } from './engines/raft.js';
 import { shardedEngine } from './engines/sharded.js';
 import { EventQueue } from './event-queue.js';
+import { type EndingRun, runFinalChecks } from './final-checks.js';
 import { FrontEnd } from './front-end.js';
-import { TimeCheck } from './invariants/time-is-right.js';
-import { Liveness } from './liveness.js';
 import { LockClients } from './locks/lock-clients.js';
 import { Nemesis } from './nemesis.js';
 import { Network, type SimulatedLink } from './network.js';
 import { Operator } from './operator.js';
 import { foundersOf, type Plan } from './plan.js';
 import type { ShardCounts } from './shards/shard-counts.js';
-import { everyPrefixOf, keyPrefixesOf } from './shards/shard-plan.js';
+import { keyPrefixesOf } from './shards/shard-plan.js';
 import { hasRecoveredShards } from './shards/survival.js';
 import { SimulatedNode } from './simulated-node.js';
 import type { Step } from './steps.js';
-import { type Violation, ViolationError } from './violation.js';
+import type { Violation, ViolationError } from './violation.js';
 import { WatchClients } from './watch/watch-clients.js';
 
 export interface RunOptions {
@@ -123,11 +120,8 @@ export class Simulation {
   async run(): Promise<RunResult> {
     for (const node of this.nodes.slice(0, this.plan.founders)) node.deploy();
     await this.runUntil(() => this.queue.nextMs >= this.plan.durationMs);
-    const liveness = this.calmDown();
-    await this.runUntil(() => liveness.isOver);
-    const verdict = this.violation === null ? this.checkHistory() : null;
-    await this.checkLeasesEnd();
-    await this.checkTime();
+    this.calmDown();
+    const verdict = await runFinalChecks(this.endingRun);
     const { plan, violation, steps } = this;
     return {
       plan,
@@ -320,8 +314,8 @@ export class Simulation {
     if (replica !== null) this.watch.sent(message, replica);
   }
 
-  /** Faults and clients have stopped: from now on, the cluster has to recover on its own. */
-  private calmDown(): Liveness {
+  /** From now on, the cluster has to recover on its own. */
+  private calmDown(): void {
     this.clients.stop();
     this.lockClients?.stop();
     this.watchClients?.stop();
@@ -329,52 +323,23 @@ export class Simulation {
       node.resume();
       node.start();
     }
-    const { plan, nodes, queue, clients, engine } = this;
-    return new Liveness(
-      nodes,
-      queue,
+  }
+
+  private get endingRun(): EndingRun {
+    const { clientObserver, clients, engine, lockClients, nodes, plan, queue, subscriptions } = this;
+    return {
+      clientObserver,
       clients,
       engine,
-      engine.recoveryMs(plan),
-      (error) => this.violated(error),
-      everyPrefixOf(plan),
-    );
-  }
-
-  private async checkLeasesEnd(): Promise<void> {
-    const { engine, lockClients, nodes, plan } = this;
-    if (this.violation !== null || lockClients === null) return;
-    const missing = lockClients.takeAll(engine.membersAmong(nodes));
-    const deadlineMs = this.nowMs + engine.recoveryMs(plan);
-    await this.runUntil(() => missing.size === 0 || this.nowMs > deadlineMs);
-    for (const name of missing)
-      this.violated(
-        new ViolationError('leases end', `${name} is still held, though all its clients are gone`),
-      );
-  }
-
-  private async checkTime(): Promise<void> {
-    const { clients, clientObserver, engine, nodes, plan } = this;
-    const hadWrongClocks = plan.faults.some(({ name }) => findKind(name)?.name === 'clock');
-    if (this.violation !== null || !hadWrongClocks) return;
-    const check = new TimeCheck(
+      lockClients,
       nodes,
-      engine.membersAmong(nodes),
-      clients,
-      clientObserver,
-      (error) => this.violated(error),
-      keyPrefixesOf(plan)[0],
-    );
-    const deadlineMs = this.nowMs + engine.recoveryMs(plan);
-    await this.runUntil(() => check.isOver || this.nowMs > deadlineMs);
-  }
-
-  private checkHistory(): CheckResult['verdict'] {
-    const { verdict, error } = checkOperations(this.clients.history);
-    if (error !== null) this.violated(error);
-    const problem = judgeMessages(this.clients.history, this.subscriptions, this.plan.sharding === undefined);
-    if (problem !== null) this.violated(new ViolationError('messages are right', problem));
-    return verdict;
+      plan,
+      queue,
+      subscriptions,
+      hasViolation: () => this.violation !== null,
+      runUntil: (isOver) => this.runUntil(isOver),
+      violated: (error) => this.violated(error),
+    };
   }
 
   private violated(error: ViolationError): void {

@@ -1,0 +1,77 @@
+/** What is checked once the faults and clients of a run have stopped. The first violation ends the checks. */
+
+import { findKind } from '../../contracts/faults/catalogue.js';
+import type { CheckResult } from '../check/verdict.js';
+import { judgeMessages, type Subscription } from '../workload/judge-messages.js';
+import { checkOperations } from './check-operations.js';
+import type { ClientObserver, Clients } from './clients.js';
+import type { SimulatedEngine } from './engines/engine.js';
+import type { EventQueue } from './event-queue.js';
+import { TimeCheck } from './invariants/time-is-right.js';
+import { Liveness } from './liveness.js';
+import type { LockClients } from './locks/lock-clients.js';
+import type { Plan } from './plan.js';
+import { everyPrefixOf, keyPrefixesOf } from './shards/shard-plan.js';
+import type { SimulatedNode } from './simulated-node.js';
+import { ViolationError } from './violation.js';
+
+export interface EndingRun {
+  readonly plan: Plan;
+  readonly engine: SimulatedEngine;
+  readonly queue: EventQueue;
+  readonly nodes: readonly SimulatedNode[];
+  readonly clients: Clients;
+  readonly clientObserver: ClientObserver;
+  readonly lockClients: LockClients | null;
+  readonly subscriptions: readonly Subscription[];
+  readonly hasViolation: () => boolean;
+  /** Also ends at a violation. */
+  readonly runUntil: (isOver: () => boolean) => Promise<void>;
+  readonly violated: (error: ViolationError) => void;
+}
+
+/** Resolves to the verdict on the history; null if a violation came before it was checked. */
+export async function runFinalChecks(run: EndingRun): Promise<CheckResult['verdict'] | null> {
+  const { clients, engine, nodes, plan, queue, violated } = run;
+  const recoveryMs = engine.recoveryMs(plan);
+  const liveness = new Liveness(nodes, queue, clients, engine, recoveryMs, violated, everyPrefixOf(plan));
+  await run.runUntil(() => liveness.isOver);
+  const verdict = run.hasViolation() ? null : checkHistory(run);
+  await checkLeasesEnd(run);
+  await checkTime(run);
+  return verdict;
+}
+
+function checkHistory({ clients, plan, subscriptions, violated }: EndingRun): CheckResult['verdict'] {
+  const { verdict, error } = checkOperations(clients.history);
+  if (error !== null) violated(error);
+  const problem = judgeMessages(clients.history, subscriptions, plan.sharding === undefined);
+  if (problem !== null) violated(new ViolationError('messages are right', problem));
+  return verdict;
+}
+
+async function checkLeasesEnd(run: EndingRun): Promise<void> {
+  const { engine, lockClients, nodes, violated } = run;
+  if (run.hasViolation() || lockClients === null) return;
+  const missing = lockClients.takeAll(engine.membersAmong(nodes));
+  await runWithinDeadline(run, () => missing.size === 0);
+  for (const name of missing)
+    violated(new ViolationError('leases end', `${name} is still held, though all its clients are gone`));
+}
+
+async function checkTime(run: EndingRun): Promise<void> {
+  const { clients, clientObserver, engine, nodes, plan, violated } = run;
+  const hadWrongClocks = plan.faults.some(({ name }) => findKind(name)?.name === 'clock');
+  if (run.hasViolation() || !hadWrongClocks) return;
+  const members = engine.membersAmong(nodes);
+  const check = new TimeCheck(nodes, members, clients, clientObserver, violated, keyPrefixesOf(plan)[0]);
+  await runWithinDeadline(run, () => check.isOver);
+}
+
+function runWithinDeadline(
+  { engine, plan, queue, runUntil }: EndingRun,
+  isOver: () => boolean,
+): Promise<void> {
+  const deadlineMs = queue.nowMs + engine.recoveryMs(plan);
+  return runUntil(() => isOver() || queue.nowMs > deadlineMs);
+}

@@ -1,0 +1,65 @@
+/** What a replica gets from a simulated process in place of Node.js: virtual timers, seeded chance and a silent log. */
+
+import type { Random } from '../../base/random/random.js';
+import { FORMATS } from '../../contracts/versions/formats.js';
+import type { NodeId } from '../../protocols/consensus/types.js';
+import type { Host } from '../../server/replica/host.js';
+import { StepFeed } from '../../server/replica/step-feed.js';
+import type { Interpreter } from '../../server/store/commands/scripts/interpreter.js';
+import type { NodeClock } from './clock.js';
+
+/** The delay of `setImmediate`: long enough to batch messages that arrive together. */
+const TURN_MS = 0.02;
+const LOG = { info: () => {}, warn: () => {}, error: () => {} };
+
+/** Runs `action` in the process, unless that has ended by then. */
+type PlanAction = (delayMs: number, action: () => void) => void;
+
+interface SimulatedProcess extends Pick<Host, 'failed' | 'fileSystem' | 'record' | 'send'> {
+  readonly id: NodeId;
+  readonly clock: NodeClock;
+  readonly random: Random;
+  readonly interpreter: Interpreter | undefined;
+  readonly plan: PlanAction;
+}
+
+export function simulatedHost({ clock, id, interpreter, plan, random, ...ports }: SimulatedProcess): Host {
+  return {
+    ...ports,
+    log: LOG,
+    ...(interpreter !== undefined && { interpreter }),
+    nowMs: clock.nowMs,
+    wallMs: clock.wallMs,
+    clusterVersion: () => FORMATS.clusterVersion.version,
+    random: random.next,
+    randomBytes: (count) => Uint8Array.from({ length: count }, () => random.integer(0, 255)),
+    defer: (action) => plan(TURN_MS, action),
+    after: (delayMs, action) => after(plan, delayMs, action),
+    every: (intervalMs, action) => every(plan, intervalMs, action),
+    flush: () => {},
+    steps: new StepFeed(id, clock.nowMs),
+  };
+}
+
+function after(plan: PlanAction, delayMs: number, action: () => void): () => void {
+  let isCancelled = false;
+  plan(delayMs, () => {
+    if (!isCancelled) action();
+  });
+  return () => {
+    isCancelled = true;
+  };
+}
+
+function every(plan: PlanAction, intervalMs: number, action: () => void): () => void {
+  let isCancelled = false;
+  const again = (): void => {
+    if (isCancelled) return;
+    plan(intervalMs, again);
+    action();
+  };
+  plan(intervalMs, again);
+  return () => {
+    isCancelled = true;
+  };
+}
