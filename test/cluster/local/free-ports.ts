@@ -2,7 +2,8 @@
  * Ports for the clusters of a test file. Test files run in parallel, and a node that restarts must find its
  * port free. So each file gets a block of ports that no other file uses, in this test run or another.
  */
-import { createServer, type Server } from 'node:net';
+import { once } from 'node:events';
+import { connect, createServer, type Server } from 'node:net';
 import { isPortFree, requirePorts } from '../../../src/cluster/local/registry/ports.js';
 
 const FIRST_BLOCK = 10_000;
@@ -62,6 +63,13 @@ export async function freePort(): Promise<number> {
     otherCount += 1;
     if (await isPortFree(port)) return port;
   }
+}
+
+/** Rejects unless a program listens on the port. `isPortFree` would hold the port just when that program wants to open it. */
+export async function requireListening(port: number): Promise<void> {
+  const socket = connect(port, '127.0.0.1');
+  await once(socket, 'connect');
+  socket.destroy();
 }
 
 function ownBlock(): number {

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isPortFree } from '../../../src/cluster/local/registry/ports.js';
+import { requireListening } from '../../cluster/local/free-ports.js';
 import { eventually } from '../../eventually.js';
 import { play } from './conversation.js';
 import { type Answers, type IntendedDifference, intendedDifference } from './meant-differences.js';
@@ -60,9 +60,7 @@ export async function startRedis(port: number): Promise<() => Promise<void>> {
   const options = ['--port', String(port), '--bind', HOST, '--save', '', '--dir', folder, ...measuresNothing];
   const child = spawn('redis-server', options, { stdio: 'ignore' });
   const ended = new Promise((resolve) => child.on('exit', resolve));
-  await eventually(async () => {
-    if (await isPortFree(port)) throw new Error('redis-server is not listening');
-  });
+  await eventually(() => requireListening(port));
   return async () => {
     child.kill();
     await ended;

@@ -5,11 +5,10 @@ import { join } from 'node:path';
 import { Redis, type RedisOptions } from 'ioredis';
 import { expect, onTestFinished } from 'vitest';
 import type { Reply } from '../../../../src/base/resp/reply.js';
-import { isPortFree } from '../../../../src/cluster/local/registry/ports.js';
 import { eventually } from '../../../eventually.js';
 import { NEW_KEY } from '../../../server/etcd/secured-etcd.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
-import { freePort } from '../../local/free-ports.js';
+import { freePort, requireListening } from '../../local/free-ports.js';
 import type { Send } from '../sample-keys.js';
 
 export const HOST = '127.0.0.1';
@@ -25,7 +24,7 @@ export async function startServer(...options: readonly string[]): Promise<number
     child.kill('SIGKILL');
     await ended;
   });
-  await eventually(async () => expect(await isPortFree(port)).toBe(false));
+  await eventually(() => requireListening(port));
   return port;
 }
 
