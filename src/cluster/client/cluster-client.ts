@@ -344,6 +344,8 @@ class Attempt {
     if (error.code === 'OVERLOADED') {
       if (this.remainingMs() <= 2 * OVERLOADED_PAUSE_MS) throw error;
       await new Promise((resolve) => setTimeout(resolve, OVERLOADED_PAUSE_MS));
+      // On a busy machine the pause may end too late for another answer.
+      if (this.remainingMs() < OVERLOADED_PAUSE_MS) throw error;
       return;
     }
     this.refusing.add(address.id);

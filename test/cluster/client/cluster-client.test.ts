@@ -1,10 +1,11 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ErrorReply, OK } from '../../../src/base/resp/reply.js';
 import type { NodeAddress } from '../../../src/cluster/api/backend.js';
 import { ClientError, withClusterOption } from '../../../src/cluster/api/client-error.js';
 import { ClusterClient, type ClusterClientOptions } from '../../../src/cluster/client/cluster-client.js';
 import { clusterError } from '../../../src/cluster/client/translate-errors.js';
 import { eventually } from '../../eventually.js';
+import { useSteadyClock } from '../../steady-clock.js';
 import { type Behaviour, deadAddress, greeting, ListeningNode } from './listening-node.js';
 
 const nodes: ListeningNode[] = [];
@@ -30,6 +31,9 @@ function open(
   clients.push(client);
   return client;
 }
+
+// After a stall, the client would greet a second node, or run out of time.
+beforeEach(() => useSteadyClock());
 
 afterEach(async () => {
   for (const client of clients.splice(0)) client.close();
@@ -99,7 +103,7 @@ describe('choosing a node', () => {
     const second = await listen('n2', well);
     const client = open([first, second], { timeoutMs: 600_000 });
     await client.call(['SET', 'a', '1']);
-    await eventuallyOk(1100);
+    vi.advanceTimersByTime(1100);
     isFrozen = true;
     await expect(client.call(['SET', 'a', '2'])).resolves.toBe(OK);
     expect(client.connectedTo?.id).toBe('n2');
@@ -224,8 +228,8 @@ describe('trying another node', () => {
   });
 
   it('does not happen if there is no time to wait for a second refusal', async () => {
-    const slowly = greeting(async () => {
-      await new Promise((resolve) => setTimeout(resolve, 1000));
+    const slowly = greeting(() => {
+      vi.advanceTimersByTime(1000);
       return new ErrorReply('CLUSTERDOWN no leader within 1000 ms');
     });
     const first = await listen('n1', slowly);
@@ -301,6 +305,14 @@ describe('refusals', () => {
       message: expect.stringContaining('too much in flight'),
     });
     expect(busy.commands.length).toBeGreaterThan(1);
+  });
+
+  it('does not send a write again if the pause before that has used up the time', async () => {
+    const busy = await listen('n1', answering('TRYAGAIN too much in flight'));
+    const client = open([busy], { timeoutMs: 10_000 });
+    client.watcher = () => () => void setImmediate(() => vi.advanceTimersByTime(10_000));
+    await expect(client.call(['SET', 'a', '1'])).rejects.toMatchObject({ code: 'OVERLOADED' });
+    expect(busy.commands).toEqual(['SET']);
   });
 
   it('does not retry a command that the engine does not support', async () => {
