@@ -72,7 +72,8 @@ export class ClusterThread {
   private ask(question: number | null): Partial<Answer> {
     Atomics.store(this.isAnswered, 0, 0);
     this.channel.port1.postMessage(question);
-    Atomics.wait(this.isAnswered, 0, 0, PROPERTIES_MS_MAX);
+    // The notification of the previous answer may come only now, so only the flag counts.
+    while (Atomics.wait(this.isAnswered, 0, 0, PROPERTIES_MS_MAX) === 'ok');
     return JSON.parse(
       receiveMessageOnPort(this.channel.port1)?.message ?? JSON.stringify({ failure: SILENT }),
     );

@@ -60,6 +60,17 @@ test('a program that never yields sees that its lock is lost', async () => {
   expect(reason).toMatchObject({ code: 'LOCK_LOST' });
 });
 
+test('a lock is not taken for lost if the notification of an earlier answer comes late', async () => {
+  await using lock = await cluster.lock('woken');
+  const wait = vi.spyOn(Atomics, 'wait');
+  onTestFinished(() => wait.mockRestore());
+  // Several times, since the other thread may answer before this one looks.
+  for (let turn = 0; turn < 20; turn += 1) {
+    wait.mockReturnValueOnce('ok');
+    expect(lock.signal.aborted).toBe(false);
+  }
+});
+
 test('a watch misses no write that follows it, also by name and under fake timers', async () => {
   vi.stubEnv('CONCLAVE_HOME', cluster.environment.CONCLAVE_HOME).useFakeTimers();
   onTestFinished(() => void vi.useRealTimers().unstubAllEnvs());
