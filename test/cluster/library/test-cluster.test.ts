@@ -29,14 +29,6 @@ describe('a Raft cluster', async () => {
     expect(await cluster.get('nothing')).toBeNull();
   });
 
-  test('is up without waiting for an election timeout', async () => {
-    const redis = new Redis(cluster.url);
-    const events = (await redis.call('EVENTS', 'COUNT', '100')) as string[];
-    redis.disconnect();
-    const elections = events.map((event) => JSON.parse(event)).filter(({ to }) => to === 'candidate');
-    expect(elections).toMatchObject([{ node: 'n1', reason: 'the cluster is new' }]);
-  });
-
   test('loses and regains nodes', async () => {
     const killed = await cluster.kill('leader');
     expect(killed).toHaveLength(1);

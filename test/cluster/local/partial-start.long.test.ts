@@ -6,7 +6,7 @@ import { takeDown } from '../../../src/cluster/local/down.js';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import { nodeProcessState } from '../../../src/cluster/local/state/status.js';
-import { World } from './world.js';
+import { awaitEveryAnswer, World } from './world.js';
 
 let world: World;
 
@@ -72,6 +72,7 @@ describe('up', () => {
   test('keeps a node running that does not answer in time, if the others are a quorum', async () => {
     await stoppedCluster();
     world.behave({ n2: 'silent' });
+    awaitEveryAnswer();
     const result = await world.up({}, { timeoutMs: 6000 });
     expect(result.failed).toMatchObject([{ id: 'n2', code: 'TIMEOUT' }]);
     expect(states()).toEqual(['running', 'running', 'running']);

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { rebuildNode } from '../../../src/cluster/local/nodes/rebuild-node.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
+import { signalProcess } from '../../../src/cluster/local/processes/process-identity.js';
 import { examine } from '../../../src/cluster/machine/doctor/doctor.js';
 import { World } from './world.js';
 
@@ -35,7 +36,8 @@ it('changes nothing unless the node is down and a majority of the others is inta
 
 it('waits until nodes that have just started elect a leader', async () => {
   world.behave({ n1: 'elects late', n2: 'elects late' });
-  await world.up({ wait: false });
+  // The wait lasts a few election timeouts, and here it includes the start of the processes.
+  await world.up({ wait: false, electionTimeoutMs: 5000 });
   await act('stop', 'n3');
   await expect(rebuild()).resolves.toMatchObject({ outcome: 'rebuilt' });
 });
@@ -65,7 +67,9 @@ it('continues an interrupted rebuild, and reports if the node exits before it ha
   expect((await examine(world.home, false)).map(({ kind, command }) => `${kind}: ${command}`)).toContain(
     'leftover data: conclave node rebuild n3',
   );
-  const kill = () => void process.kill(readNodeProcess(world.home, 'default', 'n3')?.pid ?? 0, 'SIGKILL');
+  const recovering = readNodeProcess(world.home, 'default', 'n3') ?? expect.fail('n3 has no process');
+  // It is called until the end of the process is seen, which may be gone by then.
+  const kill = () => void signalProcess(recovering, 'SIGKILL');
   await expect(rebuild(10_000, kill)).rejects.toMatchObject({ code: 'NODE_ENDED' });
   await expect(rebuild(2000)).rejects.toMatchObject({ code: 'TIMEOUT' });
   const leader = readNodeProcess(world.home, 'default', 'n1')?.pid ?? 0;

@@ -1,8 +1,10 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { Redis } from 'ioredis';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
 import { takeDown } from '../../../src/cluster/local/down.js';
+import { nodeEntryFile } from '../../../src/cluster/local/processes/launch.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import {
   readClusterRecord,
@@ -32,6 +34,17 @@ test('creates a cluster whose files only the owner may read', async () => {
     expect(statSync(file).mode & 0o777).toBe(0o600);
   }
   expect(readClusterRecord(world.home, 'default')?.formed).toBe(true);
+});
+
+test('a new cluster of real nodes is up without waiting for an election timeout', async () => {
+  Object.assign(world.context, { entryFile: nodeEntryFile() });
+  // With the usual timeout, the other nodes would not wait for a first node that starts slowly.
+  const { record } = await world.up({ electionTimeoutMs: 60_000 }, { timeoutMs: 30_000 });
+  const redis = new Redis(record.members[0]?.clientPort ?? 0, '127.0.0.1');
+  const events = (await redis.call('EVENTS', 'COUNT', '100')) as string[];
+  redis.disconnect();
+  const elections = events.map((event) => JSON.parse(event)).filter(({ to }) => to === 'candidate');
+  expect(elections).toMatchObject([{ node: 'n1', reason: 'the cluster is new' }]);
 });
 
 test('reports that the cluster is already running', async () => {
@@ -259,7 +272,7 @@ test('a stopped node never appears as crashed, not even for a moment', async () 
   );
   const seen = new Set<string>();
   let isDone = false;
-  const stopping = takeDown(world.home, 'default', false, { timeoutMs: 1000 }).finally(() => {
+  const stopping = takeDown(world.home, 'default', false, { timeoutMs: 1000 }, 500).finally(() => {
     isDone = true;
   });
   while (!isDone) {

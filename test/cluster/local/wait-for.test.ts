@@ -8,7 +8,7 @@ import { requireAbleToLead } from '../../../src/cluster/local/state/best-success
 import { type ObservedNode, summarize } from '../../../src/cluster/local/state/status.js';
 import { requirementOf, waitFor } from '../../../src/cluster/local/state/wait-for.js';
 import type { NodeReport } from '../../../src/contracts/report/node-report.js';
-import { World } from './world.js';
+import { awaitEveryAnswer, World } from './world.js';
 
 const record = { name: 'default', engine: 'raft', members: [] } as unknown as ClusterRecord;
 
@@ -153,6 +153,7 @@ test('a time-out says why a node does not answer, and what to do', async () => {
   const { record } = await world.up();
   await stopNodes(world.home, 'default', ['n2'], 1000);
   const healthy = requirementOf(parseCondition('healthy'), 'raft');
+  awaitEveryAnswer();
   await expect(waitFor(world.home, record, healthy, 100)).rejects.toMatchObject({
     message: 'Timed out after 100 ms waiting for "healthy": n2 is stopped.',
     hint: 'Run: conclave node start n2',
@@ -164,6 +165,7 @@ test('a time-out of "converged" says that writes have to stop', async () => {
   onTestFinished(() => world.remove());
   const { record } = await world.up({ nodes: 1 });
   const converged = { ...requirementOf(parseCondition('converged'), 'raft'), missing: () => 'n1 is behind' };
+  awaitEveryAnswer();
   await expect(waitFor(world.home, record, converged, 500)).rejects.toMatchObject({
     hint: expect.stringContaining('If clients are still writing, wait for "healthy" instead.'),
   });

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { onTestFinished, vi } from 'vitest';
 import type { UpOptions, UpRequest } from '../../../src/cluster/api/clusters.js';
 import type { ClusterContext } from '../../../src/cluster/local/processes/launch.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
@@ -45,4 +46,10 @@ export class World {
     rmSync(this.home.folder, { recursive: true, force: true, maxRetries: 5 });
     delete process.env.FAKE_NODE;
   }
+}
+
+/** Until the test ends, no request times out, so a slow node does not pass for a silent one. Deadlines of whole operations still end. */
+export function awaitEveryAnswer(): void {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
 }
