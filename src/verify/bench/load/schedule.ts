@@ -23,7 +23,8 @@ export function scheduleOf(
   return {
     isOver,
     take: (nowMs) => {
-      if (isOver(nowMs)) return null;
+      // The first request is sent even if this thread was held up for the whole duration, or the server would get the blame.
+      if (taken >= requestsMax || (taken > 0 && nowMs >= endMs)) return null;
       const dueMs = ratePerSecond === null ? nowMs : startMs + (1000 * taken) / ratePerSecond;
       if (dueMs > nowMs) return null;
       taken += 1;

@@ -44,3 +44,8 @@ test('it ends after the time, or after the number of requests', () => {
     null,
   ]);
 });
+
+test('a load that is held up for its whole duration still sends one request', () => {
+  const schedule = scheduleOf({ ...CLOSED, durationMs: 20 }, 0);
+  expect([schedule.take(30), schedule.take(30), schedule.isOver(30)]).toEqual([30, null, true]);
+});
