@@ -169,7 +169,8 @@ describe.skipIf(executablePath === null)('in chromium, the page', () => {
       const page = await open(phone);
       const clients = page.locator('#clients');
       await clients.tap({ position: { x: 200, y: 8 } });
-      expect(await tooltipOf(page)).toContainEqual(expect.stringMatching(/^client c1 to node n/));
+      // The browser turns a touch into a click only after it has confirmed the touch.
+      await expect.poll(() => tooltipOf(page)).toContainEqual(expect.stringMatching(/^client c1 to node n/));
       const { x = 0, y = 0 } = (await clients.boundingBox()) ?? {};
       const session = await page.context().newCDPSession(page);
       const touch = (type: 'touchStart' | 'touchMove' | 'touchEnd', ...places: readonly number[]) =>
@@ -181,8 +182,7 @@ describe.skipIf(executablePath === null)('in chromium, the page', () => {
       await touch('touchMove', 120, 230);
       await touch('touchMove', 100, 250);
       await touch('touchEnd');
-      const [from, until] = await rangeOf(page);
-      expect(until - from).toBeLessThan(8);
+      await expect.poll(() => rangeOf(page).then(([from, until]) => until - from)).toBeLessThan(8);
     });
   });
 
