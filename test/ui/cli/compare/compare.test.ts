@@ -1,5 +1,5 @@
 /** `conclave compare` end to end, on clusters in this process. */
-import { describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { ErrorReply, OK } from '../../../../src/base/resp/reply.js';
 import { compareEngines } from '../../../../src/verify/compare/compare-engines.js';
 import type { EngineRun } from '../../../../src/verify/compare/engine-run.js';
@@ -7,6 +7,7 @@ import type { ComparePlan } from '../../../../src/verify/compare/plan.js';
 import type { ClusterInProcess } from '../../../cluster/api/in-process/cluster.js';
 import { ClustersInProcess } from '../../../cluster/api/in-process/clusters.js';
 import { eventually } from '../../../eventually.js';
+import { useSteadyClock } from '../../../steady-clock.js';
 import { openTestSession } from '../../repl/open-test-session.js';
 
 const PLAN: ComparePlan = {
@@ -18,6 +19,9 @@ const PLAN: ComparePlan = {
   durationMs: 500,
   fault: null,
 };
+
+// The phases of a measurement are shorter than the stalls of a busy machine.
+beforeEach(useSteadyClock);
 
 /** Measures one engine; `meanwhile` is called with every progress message. */
 async function measure(
