@@ -4,11 +4,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { signalProcess, stateOf } from '../../src/cluster/local/processes/process-identity.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../src/cluster/local/registry/home.js';
 import { runInProcess } from '../ui/cli/commands-in-process.js';
 
 const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
+/** A killed process ends at once, unless it waits for a disk. */
+const KILLED_MS_MAX = 10_000;
 
 export interface Outcome {
   readonly stdout: string;
@@ -108,8 +111,17 @@ export class Conclave {
     return findNodeProcesses(this.home).map((found) => found.identity.pid);
   }
 
+  /** Kills all nodes, and returns once they have ended. Until then they look alive, and may create files. */
+  kill(): void {
+    const identities = findNodeProcesses(this.home).map((found) => found.identity);
+    for (const identity of identities) signalProcess(identity, 'SIGKILL');
+    const deadline = performance.now() + KILLED_MS_MAX;
+    while (identities.some((identity) => stateOf(identity) !== 'ended') && performance.now() < deadline)
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
+  }
+
   remove(): void {
-    for (const pid of this.pids()) process.kill(pid, 'SIGKILL');
+    this.kill();
     rmSync(this.home.folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }

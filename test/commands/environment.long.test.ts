@@ -12,10 +12,7 @@ beforeEach(() => {
   conclave = new Conclave();
 });
 
-afterEach(() => {
-  for (const pid of conclave.pids()) process.kill(pid, 'SIGKILL');
-  conclave.remove();
-});
+afterEach(() => conclave.remove());
 
 /** Runs in a working directory that was deleted. */
 const inDeletedFolder = (args: readonly string[], env: Record<string, string> = {}) =>

@@ -25,7 +25,7 @@ beforeEach(() => {
 });
 
 afterEach(() => {
-  for (const pid of conclave.pids()) process.kill(pid, 'SIGKILL');
+  conclave.kill();
   expect.soft(spawnSync('umount', ['-l', conclave.home.folder]).status).toBe(0);
   conclave.remove();
 });

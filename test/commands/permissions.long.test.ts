@@ -20,10 +20,7 @@ beforeEach(() => {
   if (isRoot) chownSync(conclave.home.folder, OTHER_USER, OTHER_USER);
 });
 
-afterEach(() => {
-  for (const pid of conclave.pids()) process.kill(pid, 'SIGKILL');
-  conclave.remove();
-});
+afterEach(() => conclave.remove());
 
 const asUser = (...args: string[]): Promise<Outcome> => conclave.run(args, { uid: OTHER_USER });
 const asRoot = (...args: string[]): Promise<Outcome> => conclave.run(args);

@@ -109,7 +109,7 @@ test('up works after an earlier up was killed and left its lock', async () => {
 test('up works after a reboot, when other processes have the old process IDs', async () => {
   await conclave.output('up');
   await conclave.output('put', 'a', 'b');
-  for (const pid of conclave.pids()) process.kill(pid, 'SIGKILL');
+  conclave.kill();
   for (const node of ['n1', 'n2', 'n3']) {
     const file = conclave.home.nodeProcessFile('default', node);
     writeFileSync(file, JSON.stringify({ pid: process.pid, startTime: '1', bootId: 'before' }));
