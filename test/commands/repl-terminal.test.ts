@@ -30,6 +30,8 @@ async function open(options: TerminalOptions = {}, ...flags: string[]): Promise<
 }
 
 const PROMPT = /> $/;
+/** Much longer than a lookup of keys may take. */
+const TAB_PAUSE_MS = 3000;
 /** The first character of a colour sequence. */
 const ESCAPE = '\u001b';
 
@@ -38,6 +40,18 @@ async function ask(terminal: PseudoTerminal, line: string, answer: string | RegE
   terminal.send(`${line}\r`);
   await terminal.waitFor(answer);
   await terminal.until(() => PROMPT.test(lastLine(terminal)), 'a prompt');
+}
+
+/** By default, the time of a slow command stands between the answers. */
+function hideTimes(terminal: PseudoTerminal): Promise<void> {
+  return ask(terminal, '.timer off', '\ntimer off\n');
+}
+
+/** Presses Tab until the screen shows `wanted`, since a lookup of keys gives up if the cluster is slow. */
+async function completeKey(terminal: PseudoTerminal, wanted: string | RegExp): Promise<void> {
+  terminal.press('tab');
+  const timer = setInterval(() => terminal.press('tab'), TAB_PAUSE_MS);
+  await terminal.waitFor(wanted).finally(() => clearInterval(timer));
 }
 
 function lastLine(terminal: PseudoTerminal): string {
@@ -54,6 +68,7 @@ terminalTest('the prompt shows cluster, leader and term; commands work; Ctrl-D q
   await ask(terminal, 'get missing', 'There is no key missing.');
   await ask(terminal, 'nonsense', 'There is no command "nonsense"');
   await ask(terminal, 'get "a', 'A quote is not closed');
+  await hideTimes(terminal);
   await ask(terminal, '3 incr visits', '1\n2\n3\n');
   terminal.send(ctrl('D'));
   expect(await terminal.exited).toBe(0);
@@ -79,10 +94,9 @@ terminalTest('Tab completes commands, flags, nodes and keys, and lists the candi
   const terminal = await open();
   terminal.send('trans\t');
   await terminal.waitFor('> transfer ');
-  terminal.send(`${ctrl('U')}get us\t`);
-  await terminal.waitFor('> get user:');
-  terminal.send('\t');
-  await terminal.waitFor(/user:1 +user:2\n.*> get user:/);
+  terminal.send(`${ctrl('U')}get us`);
+  await completeKey(terminal, '> get user:');
+  await completeKey(terminal, /user:1 +user:2\n.*> get user:/);
   terminal.send(`1 --cons\tst\t`);
   await terminal.waitFor('> get user:1 --consistency stale');
   terminal.press('enter');
@@ -159,6 +173,7 @@ terminalTest('Ctrl-C discards the line, and stops endless commands', async () =>
 
 terminalTest('pasted lines run in order', async () => {
   const terminal = await open();
+  await hideTimes(terminal);
   terminal.send('\u001b[200~put pasted 1\nincr pasted\n\tget pasted\nput half\u001b[201~');
   await terminal.waitFor(/put pasted 1\nOK\n.*incr pasted\n2\n.* get pasted\n2\n.*> put half/);
   terminal.send(`${ctrl('U')}put plain 1\rincr plain\rget plain\r`);
@@ -181,7 +196,8 @@ terminalTest('losing the leader during a write reports an unknown outcome', asyn
     await terminal.until(hasError, 'the error');
     await ask(terminal, '.at any', 'at any');
     terminal.send('get user:1\r');
-    await terminal.waitFor('No leader; waiting for one …');
+    // The write has printed the same sentence.
+    await terminal.waitFor('get user:1\nNo leader; waiting for one …');
     await conclave.output('node', 'resume', others.join(','));
     await terminal.waitFor(/Found leader n\d \(term \d+\) after \d+\.\d s\./);
     await terminal.waitFor(/Found leader[^\n]*\n0\n\(\d+(\.\d+ s| ms)\)\n/);

@@ -29,7 +29,8 @@ describe('sim replay', () => {
         await terminal.waitFor(/^ 2 of \d+/m);
         terminal.send(' ');
         await terminal.waitFor(/^▸ 00:00:/m);
-        await terminal.waitFor(/^ [3-9] of \d+/m);
+        // It plays by the clock, so a busy machine skips frames.
+        await terminal.waitFor(/^ ([3-9]|\d{2,}) of \d+/m);
         terminal.send('v');
         await terminal.waitFor(/^ (\d+) of \1 /m);
         await terminal.waitFor('✗ VIOLATED: ');
