@@ -75,6 +75,8 @@ test('a backup under load shows one moment, and outlives its cluster on another 
   const writer = new PairWriter(await connectTo('default', 1));
   await eventually(() => expect(Math.min(...writer.acknowledged)).toBeGreaterThan(0));
   const before = [...writer.acknowledged];
+  // The first election may have needed several terms.
+  const { term }: ClusterStatus = await conclave.json('wait', '--for', 'leader');
   // Long enough to be in the backup, even on a busy machine.
   const goneAtMs = Date.now() + 5000;
   await call(direct, 'SET', 'gone', 'soon', 'PXAT', String(goneAtMs));
@@ -82,9 +84,9 @@ test('a backup under load shows one moment, and outlives its cluster on another 
   const token = await call(direct, 'LOCK', 'ACQUIRE', 'a', 'x', '60000');
   direct.close();
   const saved: { keys: number; index: number } = await conclave.json('backup', file);
-  expect(saved).toMatchObject({ cluster: 'default', engine: 'raft', file, keys: 2 * PAIRS + 3, term: 1 });
+  expect(saved).toMatchObject({ cluster: 'default', engine: 'raft', file, keys: 2 * PAIRS + 3, term });
   expect(saved.index).toBeGreaterThan(before.length);
-  for (const pid of conclave.pids()) process.kill(pid, 'SIGKILL');
+  conclave.kill();
   await writer.ended;
   await eventually(() => expect(Date.now()).toBeGreaterThan(goneAtMs));
 
@@ -212,6 +214,8 @@ test('snapshot shortens the logs of the chosen nodes, which restart from it', as
   const direct = await connectTo('default');
   await call(direct, 'SET', 'long', 'v'.repeat(50_000));
   direct.close();
+  // A snapshot covers only what its node has applied.
+  await conclave.output('wait', '--for', 'converged');
   const { nodes }: { nodes: { id: string; index: number; logBytesBefore: number; logBytesAfter: number }[] } =
     await conclave.json('snapshot');
   expect(nodes.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3']);

@@ -8,7 +8,8 @@ let conclave: Conclave;
 
 beforeAll(async () => {
   conclave = new Conclave();
-  await conclave.output('up');
+  // An election on a busy machine would show as errors.
+  await conclave.output('up', '--election-timeout', '1500');
 });
 
 afterAll(() => conclave.remove());

@@ -60,7 +60,8 @@ test('a node that refuses clients can be restarted, and takes part', async () =>
 });
 
 test('a leader that refuses clients is known from its followers', async () => {
-  const { leader } = JSON.parse(await conclave.output('status', '--json'));
+  // The restart of n2 may have caused an election.
+  const { leader }: ClusterStatus = await conclave.json('wait', '--for', 'healthy');
   await conclave.output('fault', 'client', 'leader', 'refuse');
   const { leader: shown, nodes } = JSON.parse(await conclave.output('status', '--json'));
   expect(shown).toBe(leader);

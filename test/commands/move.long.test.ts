@@ -19,7 +19,8 @@ const EXPIRES_AT_MS = Date.now() + 3_600_000;
 
 beforeAll(async () => {
   conclave = new Conclave();
-  await conclave.output('up', '-c', 'first');
+  // An election on a busy machine would reject some of the keys.
+  await conclave.output('up', '-c', 'first', '--election-timeout', '1500');
   await fill('first');
 });
 

@@ -31,7 +31,7 @@ test('an isolated leader is no longer reported as the leader', async () => {
     exit: 1,
     code: 'NO_LEADER',
     message: expect.stringMatching(/n\d, n\d are isolated/),
-    hint: expect.stringContaining(`conclave fault heal ${first}`),
+    hint: expect.stringContaining(`conclave fault heal ${[first, second].sort().join()}`),
   });
   expect(await conclave.failure('wait', '--for', 'leader', '--timeout', '1s')).toMatchObject({ exit: 1 });
   expect(((await conclave.json('status')) as ClusterStatus).quorum).toBe(false);
