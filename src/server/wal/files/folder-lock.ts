@@ -114,6 +114,7 @@ function askHolder(address: string): Promise<{ readonly alive: boolean; readonly
   return new Promise((resolve) => {
     let answer = '';
     let alive = false;
+    let deadline: NodeJS.Timeout | undefined;
     const socket = createConnection(address);
     const finish = (): void => {
       clearTimeout(deadline);
@@ -121,9 +122,10 @@ function askHolder(address: string): Promise<{ readonly alive: boolean; readonly
       const pid = Number.parseInt(answer, 10);
       resolve({ alive, pid: Number.isNaN(pid) ? null : pid });
     };
-    const deadline = setTimeout(finish, ANSWER_MS);
     socket.on('connect', () => {
       alive = true;
+      // A local connection succeeds or fails at once. An earlier timer could fire first after a stall of this process.
+      deadline = setTimeout(finish, ANSWER_MS);
     });
     socket.on('data', (data) => {
       answer += data.toString('latin1');

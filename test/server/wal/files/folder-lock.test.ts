@@ -2,12 +2,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
-import { createServer } from 'node:net';
+import { createServer, Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { FolderLockedError } from '../../../../src/server/wal/errors.js';
-import { lockBySocketFile, lockFolder } from '../../../../src/server/wal/files/folder-lock.js';
+import { isLocked, lockBySocketFile, lockFolder } from '../../../../src/server/wal/files/folder-lock.js';
 
 /** Listens on a socket like a lock does, and reports when it is ready. */
 const HOLDER = `
@@ -43,21 +43,23 @@ async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   await ended;
 }
 
-/** Finds the address that `lockFolder` uses from outside. */
+/** The address that `lockFolder` uses. The list of the system would also show the locks of other tests. */
 async function addressOf(path: string): Promise<string> {
-  const { readFile } = await import('node:fs/promises');
-  const names = async () =>
-    new Set((await readFile('/proc/net/unix', 'latin1')).match(/@conclave-[0-9a-f]{40}/g));
-  const before = await names();
-  const lock = await lockFolder(path);
-  const added = [...(await names())].filter((name) => !before.has(name));
-  await lock.release();
-  for (const name of added) if (!(await names()).has(name)) return name;
-  throw new Error('the lock was not found among the sockets');
+  const listen = vi.spyOn(Server.prototype, 'listen');
+  onTestFinished(() => listen.mockRestore());
+  await (await lockFolder(path)).release();
+  return String(listen.mock.calls[0]?.[0]).replace('\0', '@');
+}
+
+/** A holder then has as long as it needs to send its process id. */
+function stopTimers(): void {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
 }
 
 describe('the lock of a folder', () => {
   test('cannot be taken twice, names the folder and the holder, and is free after release', async () => {
+    stopTimers();
     const lock = await lockFolder(folder);
     const second = lockFolder(folder);
     await expect(second).rejects.toThrow(FolderLockedError);
@@ -77,6 +79,22 @@ describe('the lock of a folder', () => {
     await rm(alias);
   });
 
+  test('is seen by a process that stalls while it connects to the holder', async () => {
+    const lock = await lockFolder(folder);
+    stopTimers();
+    const { connect } = Socket.prototype;
+    const stalling = vi.spyOn(Socket.prototype, 'connect').mockImplementation(function (
+      this: Socket,
+      ...given
+    ) {
+      process.nextTick(() => vi.advanceTimersByTime(60_000));
+      return connect.apply(this, given);
+    });
+    onTestFinished(() => stalling.mockRestore());
+    expect(await isLocked(folder)).toBe(true);
+    await lock.release();
+  });
+
   test('requires the folder to exist', async () => {
     await expect(lockFolder(join(folder, 'missing'))).rejects.toThrow(/ENOENT/);
   });
@@ -84,6 +102,7 @@ describe('the lock of a folder', () => {
   test.runIf(process.platform === 'linux')(
     'is held by a running process, and free as soon as that is killed',
     async () => {
+      stopTimers();
       const child = await hold(await addressOf(folder));
       await expect(lockFolder(folder)).rejects.toThrow(`process ${child.pid}`);
       await end(child, 'SIGKILL');
@@ -104,6 +123,7 @@ describe('the lock by a socket file', () => {
   const socket = () => join(folder, 'lock.socket');
 
   test('cannot be taken twice, and is free after release', async () => {
+    stopTimers();
     const lock = await lockBySocketFile(folder);
     await expect(lockBySocketFile(folder)).rejects.toThrow(`process ${process.pid}`);
     await lock.release();
@@ -111,6 +131,7 @@ describe('the lock by a socket file', () => {
   });
 
   test('is taken over from a killed process, by only one of two processes that try at once', async () => {
+    stopTimers();
     const child = await hold(socket());
     await expect(lockBySocketFile(folder)).rejects.toThrow(`process ${child.pid}`);
     await end(child, 'SIGKILL');
