@@ -36,7 +36,8 @@ export class PaxosCluster {
 
   constructor(
     private readonly nodes: readonly NodeId[],
-    private readonly settings: Partial<PaxosReplicaSettings> = {},
+    /** For the nodes that start from now on. */
+    public settings: Partial<PaxosReplicaSettings> = {},
   ) {}
 
   async start(...ids: readonly NodeId[]): Promise<void> {

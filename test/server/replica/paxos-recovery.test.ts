@@ -18,13 +18,15 @@ import { PaxosCluster, TUNING } from './paxos-cluster.js';
 
 const ALL = ['n1', 'n2', 'n3'];
 const SOON: Partial<PaxosReplicaSettings> = { requestTimeoutMs: 200 };
+/** Only for requests that must fail, because a busy disk can take longer than this. */
+const IMPATIENT: Partial<PaxosReplicaSettings> = { ...SOON, paxos: { ...TUNING, requestTicks: 100 } };
 let cluster: PaxosCluster;
 
 afterEach(() => cluster.remove());
 
 /** Writes `k` to one node and n2 while the third is down, stops all nodes and damages the last write of n2. */
 async function withLoss(holder = 'n1'): Promise<void> {
-  cluster = new PaxosCluster(ALL, { ...SOON, paxos: { ...TUNING, requestTicks: 100 } });
+  cluster = new PaxosCluster(ALL, SOON);
   await cluster.start(holder, 'n2');
   expect(await cluster.ask(holder, 'SET', 'k', 'gold')).toBe(OK);
   await eventually(() => expect(valueAt('n2', 'k')).not.toBeNull());
@@ -53,6 +55,7 @@ async function isWhole(id: string): Promise<void> {
 describe('a node that lost the end of its log', () => {
   it('does not count towards a majority while the node that has the write is down', async () => {
     await withLoss();
+    cluster.settings = IMPATIENT;
     await cluster.start('n2', 'n3');
     expect(valueAt('n2', 'k')).toBeNull();
     for (const id of ['n2', 'n3']) {
@@ -83,6 +86,7 @@ describe('a node that lost the end of its log', () => {
 
   it('still has the record of the loss after a restart', async () => {
     await withLoss();
+    cluster.settings = IMPATIENT;
     await cluster.start('n2');
     await cluster.stop('n2');
     await cluster.start('n2', 'n3');
@@ -103,6 +107,7 @@ describe('a node that lost the end of its log', () => {
 
   it('does not answer stale reads', async () => {
     await withLoss();
+    cluster.settings = IMPATIENT;
     await cluster.start('n2');
     const command = { kind: 'single', database: 0, arguments: ['GET', 'k'] } as const;
     const reply = await new Promise<Reply>((resolve) => engineOf('n2').read(command, 'stale', resolve));
