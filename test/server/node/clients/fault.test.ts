@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { startHost, until } from './harness.js';
 
 it('isolates the node and heals it again, and records each change once', async () => {
@@ -100,6 +100,8 @@ it.each([
 it('ends a fault by its id, or when its time is over', async () => {
   const host = await startHost();
   const client = await host.connect();
+  const stopped = vi.spyOn(Date, 'now').mockReturnValue(Date.now());
+  onTestFinished(() => stopped.mockRestore());
   await client.ask('FAULT LINK * OUT DELAY 5 FOR 10000', 'FAULT LINK n2 IN CUT');
   expect(await client.call('FAULT LIST')).toEqual([
     'n1.1: link to all nodes delays messages by 5 ms, 10 s left',
@@ -109,6 +111,7 @@ it('ends a fault by its id, or when its time is over', async () => {
     'OK',
     '-ERR unknown fault. Faults of this node: n1.2',
   ]);
+  stopped.mockRestore();
   await client.ask('FAULT HEAL', 'FAULT ISOLATE FOR 20');
   await until(() => host.events.recent(1)[0]?.type === 'faultsChanged' && host.faults.names.length === 0);
   expect(await client.call('FAULT LIST')).toEqual([]);

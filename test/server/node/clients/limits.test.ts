@@ -101,7 +101,10 @@ describe('sizes', () => {
     ]);
     expect(await client.call(most)).toHaveLength(REQUEST_ARGUMENTS_MAX - 1);
     const before = process.memoryUsage().heapUsed;
-    client.raw(`*10000000\r\n$3\r\nDEL\r\n${'$0\r\n\r\n'.repeat(9_999_998)}`);
+    client.raw('*10000000\r\n$3\r\nDEL\r\n');
+    // As a string, the request itself would take almost all of the allowed heap.
+    const empty = '$0\r\n\r\n';
+    client.socket.write(Buffer.alloc(empty.length * 9_999_998, empty));
     await until(() => client.socket.writableLength === 0);
     expect(process.memoryUsage().heapUsed - before).toBeLessThan(64 * MEBIBYTE);
     client.raw('$0\r\n\r\n');
@@ -233,8 +236,9 @@ describe('pipeline depth', () => {
 describe('output', () => {
   it('disconnects a client that never reads its replies, with bounded memory', async () => {
     const host = await startHost({ limits: { halfRequestMs: 300 } });
-    const setter = await host.connect();
-    await setter.call(['SET', 'k', 'x'.repeat(MEBIBYTE)]);
+    const other = await host.connect();
+    // A long request would have to arrive within the same short limit.
+    host.engine.apply({ kind: 'single', database: 0, arguments: ['SET', 'k', 'x'.repeat(MEBIBYTE)] });
     const client = await host.connect();
     client.socket.pause();
     const before = process.memoryUsage().rss;
@@ -245,7 +249,7 @@ describe('output', () => {
     client.socket.resume();
     await until(() => client.ended || client.closed);
     expect(client.replies.length).toBeLessThan(20);
-    expect(await setter.call('PING')).toBe('PONG');
+    expect(await other.call('PING')).toBe('PONG');
   });
 
   it('waits for a client that reads slowly, however much it requested', async () => {

@@ -71,14 +71,17 @@ it('removes files of faults that are over or damaged, and leaves others alone', 
   expect(readdirSync(folder).sort()).toEqual([FAULTS_ACTIVE_FILE, 'f3.json.123']);
 });
 
-it('ends a fault when its time is over, unless it was replaced', async () => {
+it('ends a fault when its time is over, unless it was replaced', () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+  onTestFinished(() => void vi.useRealTimers());
   const folder = temporaryFolder();
   const { changes, faults } = faultsOf(folder);
   save(folder, saved('f1', FULL, Date.now() + 30));
   save(folder, saved('f2', ISOLATED, Date.now() + 30));
   faults.update();
   save(folder, saved('f1', FULL, Date.now() + 60_000));
-  await vi.waitFor(() => expect(changes).toEqual([['disk is full', 'isolated'], ['disk is full']]));
+  vi.advanceTimersByTime(30);
+  expect(changes).toEqual([['disk is full', 'isolated'], ['disk is full']]);
   expect(confirmed(folder)).toBe('f1\n');
   expect(readdirSync(folder)).not.toContain('f2.json');
 });

@@ -194,7 +194,8 @@ describe('a peer with a false identity', () => {
 
 describe('a first message that is damaged', () => {
   const hello = helloOf({ id: 'n2', host: 'localhost', clientPort: 7402, peerPort: 7502 }, 'n1');
-  const portsAt = hello.indexOf(Buffer.from([7402 >> 8, 7402 & 255]));
+  // The random nonce before the ports may contain the same bytes.
+  const portsAt = hello.lastIndexOf(Buffer.from([7402 >> 8, 7402 & 255]));
   const changed = (at: number, ...bytes: readonly number[]): Buffer => {
     const copy = Buffer.from(hello);
     copy.set(bytes, at);

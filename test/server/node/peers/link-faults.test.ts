@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LinkRule } from '../../../../src/contracts/faults/link-rule.js';
 import { type LinkDirection, LinkFaults } from '../../../../src/server/node/faults/link-faults.js';
 import type { ReplicaMessage } from '../../../../src/server/replica/replica-message.js';
@@ -191,10 +191,17 @@ it.each(ENDS)(
     faulty.transport.faults.set([
       linkFault(direction, peer, { type: 'throttle', bytesPerSecond: 1_000_000 }),
     ]);
+    const sentMs = performance.now();
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(sentMs);
+    onTestFinished(() => clock.mockRestore());
     for (const id of [1, 2]) a.transport.send('n2', forward(id, 150_000));
     a.transport.flush();
+    if (direction === 'in') await until('the bytes', () => b.transport.traffic.messagesReceived === 2);
+    // The clock stops shortly before the link has carried the first message.
+    clock.mockReturnValue(sentMs + 140);
     await until('parts of a message', () => b.partialFrames.length >= 2);
     expect(b.frames).toEqual([]);
+    clock.mockRestore();
     await until('the messages', () => b.frames.length === 2);
     expect(requestsOf(b)).toEqual([1, 2]);
   },
