@@ -47,6 +47,12 @@ describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
       .map(([pid]) => Number(pid));
   }
 
+  /** A stall causes an election, so `leader` may mean another node in the next command. */
+  async function findLeader(): Promise<string> {
+    const { leader }: ClusterStatus = await conclave.json('wait', '--for', 'leader');
+    return String(leader);
+  }
+
   test('serves keys through every node, and keeps them when it is down', async () => {
     expect(await conclave.output('put', 'kept', 'yes', '--at', 'n1')).toBe('OK\n');
     expect(await conclave.output('get', 'kept', '--at', 'n3')).toBe('yes');
@@ -57,8 +63,8 @@ describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
   });
 
   test('a killed leader takes its etcd process with it, and comes back', async () => {
-    const { leader }: ClusterStatus = await conclave.json('status');
-    await conclave.output('node', 'kill', 'leader');
+    const leader = await findLeader();
+    await conclave.output('node', 'kill', leader);
     await expect.poll(() => etcdProcesses().length).toBe(2);
     // etcd loses writes that a member still forwards to the killed leader.
     await conclave.output('wait', '--for', 'leader');
@@ -90,8 +96,8 @@ describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
   });
 
   test('a paused node pauses etcd, so that another one leads', async () => {
-    const { leader }: ClusterStatus = await conclave.json('status');
-    await conclave.output('node', 'pause', 'leader');
+    const leader = await findLeader();
+    await conclave.output('node', 'pause', leader);
     const status: ClusterStatus = await conclave.json('wait', '--for', 'leader');
     expect(status.leader).not.toBe(leader);
     expect(await conclave.output('put', 'while', 'paused')).toBe('OK\n');
@@ -129,16 +135,20 @@ describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
   });
 
   test('the log names the term in which a leader leads, not an older one that a new node still has', async () => {
+    const before: ClusterStatus = await conclave.json('wait', '--for', 'leader');
     await conclave.output('node', 'restart', 'n1');
     await conclave.output('wait', '--for', 'healthy');
-    const { term }: ClusterStatus = await conclave.json('status');
-    const termsOfLeaders = async (): Promise<unknown[]> => {
+    const termsOfLeaders = async (): Promise<number[]> => {
       const lines = (await conclave.output('events', 'n1')).split('\n').filter(Boolean);
       const events = lines.map((line) => JSON.parse(line));
       return events.filter(({ leader, type }) => type === 'leaderChanged' && leader).map((one) => one.term);
     };
     await expect.poll(termsOfLeaders).not.toEqual([]);
-    expect(new Set(await termsOfLeaders())).toEqual(new Set([term]));
+    const terms = await termsOfLeaders();
+    // The same term as before, unless a stall has caused an election.
+    const after: ClusterStatus = await conclave.json('wait', '--for', 'leader');
+    expect(Math.min(...terms)).toBeGreaterThanOrEqual(Number(before.term));
+    expect(Math.max(...terms)).toBeLessThanOrEqual(Number(after.term));
   });
 
   test('doctor reports an alarm of etcd, which refuses writes', async () => {

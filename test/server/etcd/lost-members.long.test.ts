@@ -22,6 +22,12 @@ describe.skipIf(!hasEtcd)('a gateway whose etcd members are lost (needs etcd)', 
       connection = await connectTo(first!);
     });
     await eventually(async () => expect(await ask('SET a 1')).toBe('OK'));
+    // The other two members are enough for that write, so the first may not even have joined them yet.
+    await eventually(async () => {
+      const options = { method: 'POST', body: JSON.stringify({ key: btoa('conclave/0/a') }) };
+      const answer = await fetch(`${first!.endpoint}/v3/kv/range`, options);
+      expect(await answer.json()).toMatchObject({ kvs: [{ value: btoa('1') }] });
+    });
   });
 
   afterEach(async () => {

@@ -63,7 +63,8 @@ function clientOf(
     if (raftTerm === null) failed({ type: 'notDone', reason: 'unreachable' });
     else done({ header, members: [] } as never);
   };
-  return { callAt, roundTripMsTo: () => 0 } as unknown as EtcdClient;
+  // The time limit for the metrics grows with the round trip. A busy machine would miss that of a near member.
+  return { callAt, roundTripMsTo: () => 10_000 } as unknown as EtcdClient;
 }
 
 const ask = (statuses: MemberStatuses, endpoint: string): Promise<MemberStatus | null> =>

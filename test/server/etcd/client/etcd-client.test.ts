@@ -1,8 +1,9 @@
 /** How a client logs in to members that do not all know the same tokens. */
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { METHODS } from '../../../../src/contracts/etcd/messages.js';
 import type { CallFailure } from '../../../../src/server/etcd/client/call-failure.js';
 import { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
+import { eventually } from '../../../eventually.js';
 import { type ReceivedCall, respond, startServer } from './grpc-server.js';
 
 const EMPTY = Buffer.alloc(0);
@@ -38,7 +39,7 @@ function clientOf(endpoints: readonly string[]): EtcdClient {
 
 function callAt(client: EtcdClient, endpoint: string): Promise<CallFailure | 'done'> {
   return new Promise((resolve) => {
-    client.callAt(endpoint, METHODS.memberList, {}, 1000, () => resolve('done'), resolve);
+    client.callAt(endpoint, METHODS.memberList, {}, 20_000, () => resolve('done'), resolve);
   });
 }
 
@@ -47,7 +48,7 @@ it('a member that has forgotten the token, as after a restart, does not keep the
   const [first, second] = [await startMember(known), await startMember(new Set([TOKEN]))];
   const client = clientOf([first, second]);
   for (const endpoint of [first, second]) {
-    await vi.waitFor(async () => expect(await callAt(client, endpoint)).toBe('done'));
+    await eventually(async () => expect(await callAt(client, endpoint)).toBe('done'));
   }
   expect(client.endpoint).toBe(first);
   known.clear();
@@ -55,6 +56,6 @@ it('a member that has forgotten the token, as after a restart, does not keep the
   expect(await callAt(client, second)).toBe('done');
   expect(client.endpoint).toBe(second);
   known.add(TOKEN);
-  await vi.waitFor(async () => expect(await callAt(client, first)).toBe('done'));
+  await eventually(async () => expect(await callAt(client, first)).toBe('done'));
   expect(client.endpoint).toBe(first);
 });

@@ -7,6 +7,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { METHODS } from '../../../../src/contracts/etcd/messages.js';
 import type { CallError } from '../../../../src/server/etcd/client/call-failure.js';
 import { type CallOptions, MemberConnection } from '../../../../src/server/etcd/client/member-connection.js';
+import { eventually } from '../../../eventually.js';
 import { type ReceivedCall, respond, startServer } from './grpc-server.js';
 
 const OPTIONS: CallOptions = { timeoutMs: 60_000, token: null, needsLeader: true };
@@ -70,7 +71,7 @@ async function listen(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-const ready = (member: MemberConnection) => vi.waitFor(() => expect(member.isReady).toBe(true));
+const ready = (member: MemberConnection) => eventually(() => expect(member.isReady).toBe(true));
 
 function count(member: MemberConnection, options: Partial<CallOptions> = {}): Promise<number | CallError> {
   return new Promise((resolve) => {
@@ -175,7 +176,7 @@ it('a server that leaves answers the calls that it has seen, and the others can 
   const server = await startServer(({ stream }) => void seen.push(stream));
   const member = await connectThrough(await Relay.to(server.port));
   const [first, second] = [count(member), count(member)];
-  await vi.waitFor(() => expect(seen).toHaveLength(2));
+  await eventually(() => expect(seen).toHaveLength(2));
   server.sessions[0]?.goaway(constants.NGHTTP2_NO_ERROR, seen[0]?.id);
   expect(await second).toMatchObject({ isUnsent: true });
   respond(seen[0]!, COUNT_3);
@@ -195,10 +196,10 @@ it('makes no more calls at once than the member allows', async () => {
   const [first, second] = [count(member), count(member)];
   // The library does not report whether an overdue call has left its queue, so the outcome must count as unknown.
   expect(await count(member, { timeoutMs: 20 })).toMatchObject({ isUnsent: false });
-  await vi.waitFor(() => expect(seen).toHaveLength(1));
+  await eventually(() => expect(seen).toHaveLength(1));
   respond(seen[0]!, COUNT_3);
   expect(await first).toBe(3);
-  await vi.waitFor(() => expect(seen).toHaveLength(2));
+  await eventually(() => expect(seen).toHaveLength(2));
   respond(seen[1]!, COUNT_3);
   expect(await second).toBe(3);
 });
@@ -208,9 +209,9 @@ it('closes connections that only wait for their last answer, too', async () => {
   const server = await startServer(({ stream }) => void seen.push(stream));
   const member = await connectThrough(await Relay.to(server.port));
   const last = count(member);
-  await vi.waitFor(() => expect(seen).toHaveLength(1));
+  await eventually(() => expect(seen).toHaveLength(1));
   server.sessions[0]?.goaway();
-  await vi.waitFor(() => expect(server.sessions).toHaveLength(2));
+  await eventually(() => expect(server.sessions).toHaveLength(2));
   member.close();
   expect(await last).toMatchObject({ text: 'the connection was lost', isUnsent: false });
 });
@@ -238,5 +239,5 @@ it('names the server to a proxy that serves several', async () => {
   };
   const port = await listen(createSecureServer({ SNICallback: refuse }));
   expect(memberAt(`https://localhost:${port}`).isReady).toBe(false);
-  await vi.waitFor(() => expect(names).toContain('localhost'));
+  await eventually(() => expect(names).toContain('localhost'));
 });
