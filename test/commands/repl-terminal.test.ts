@@ -30,8 +30,6 @@ async function open(options: TerminalOptions = {}, ...flags: string[]): Promise<
 }
 
 const PROMPT = /> $/;
-/** Much longer than a lookup of keys may take. */
-const TAB_PAUSE_MS = 3000;
 /** The first character of a colour sequence. */
 const ESCAPE = '\u001b';
 
@@ -45,13 +43,6 @@ async function ask(terminal: PseudoTerminal, line: string, answer: string | RegE
 /** By default, the time of a slow command stands between the answers. */
 function hideTimes(terminal: PseudoTerminal): Promise<void> {
   return ask(terminal, '.timer off', '\ntimer off\n');
-}
-
-/** Presses Tab until the screen shows `wanted`, since a lookup of keys gives up if the cluster is slow. */
-async function completeKey(terminal: PseudoTerminal, wanted: string | RegExp): Promise<void> {
-  terminal.press('tab');
-  const timer = setInterval(() => terminal.press('tab'), TAB_PAUSE_MS);
-  await terminal.waitFor(wanted).finally(() => clearInterval(timer));
 }
 
 function lastLine(terminal: PseudoTerminal): string {
@@ -94,9 +85,10 @@ terminalTest('Tab completes commands, flags, nodes and keys, and lists the candi
   const terminal = await open();
   terminal.send('trans\t');
   await terminal.waitFor('> transfer ');
-  terminal.send(`${ctrl('U')}get us`);
-  await completeKey(terminal, '> get user:');
-  await completeKey(terminal, /user:1 +user:2\n.*> get user:/);
+  terminal.send(`${ctrl('U')}get us\t`);
+  await terminal.waitFor('> get user:');
+  terminal.send('\t');
+  await terminal.waitFor(/user:1 +user:2\n.*> get user:/);
   terminal.send(`1 --cons\tst\t`);
   await terminal.waitFor('> get user:1 --consistency stale');
   terminal.press('enter');

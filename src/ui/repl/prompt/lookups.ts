@@ -12,8 +12,8 @@ import type { Lookups } from './complete.js';
 
 /** More candidates would be useless. */
 const KEYS_MAX = 100;
-/** Short, so that Tab does not seem to hang. */
-const LOOKUP_MS_MAX = 400;
+/** Typing waits for a lookup, so this is short. The first one also has to connect, perhaps on a busy machine. */
+const LOOKUP_MS_MAX = 1000;
 
 export function lookUpNames(
   clusters: Clusters,
