@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { onTestFinished, vi } from 'vitest';
 import type { UpOptions, UpRequest } from '../../../src/cluster/api/clusters.js';
 import type { ClusterContext } from '../../../src/cluster/local/processes/launch.js';
+import { signalProcess } from '../../../src/cluster/local/processes/process-identity.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
 import { bringUp, type StartedCluster } from '../../../src/cluster/local/up.js';
@@ -42,7 +43,7 @@ export class World {
   }
 
   remove(): void {
-    for (const pid of this.pids()) process.kill(pid, 'SIGKILL');
+    for (const { identity } of findNodeProcesses(this.home)) signalProcess(identity, 'SIGKILL');
     rmSync(this.home.folder, { recursive: true, force: true, maxRetries: 5 });
     delete process.env.FAKE_NODE;
   }

@@ -1,13 +1,12 @@
 /** Finds node processes by their command line. Unlike files, the process table is always right. */
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, sep } from 'node:path';
+import { readdirSync } from 'node:fs';
+import { sep } from 'node:path';
+import { commandLineOf } from '../../../base/system/process-texts.js';
 import { ENDPOINT, ENDPOINT_FILE } from '../endpoint/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { identityOf, type ProcessIdentity } from './process-identity.js';
-
-const STARTING_MS_MAX = 1000;
 
 export interface NodeProcess {
   readonly identity: ProcessIdentity;
@@ -49,25 +48,12 @@ function commandLinesByProc(): CommandLine[] {
   for (const name of readdirSync('/proc')) {
     if (!/^\d+$/.test(name)) continue;
     try {
-      lines.push({ pid: Number(name), line: commandLineIn(join('/proc', name)) });
+      lines.push({ pid: Number(name), line: commandLineOf(Number(name)) });
     } catch {
       // It has just ended, or belongs to another user.
     }
   }
   return lines;
-}
-
-/**
- * Spawning returns a moment before the kernel has set the command line, so a new node could be overlooked. Only such a process
- * has a program but no command line; threads of the kernel and ended processes have neither.
- */
-function commandLineIn(folder: string): string {
-  const deadline = performance.now() + STARTING_MS_MAX;
-  for (;;) {
-    const line = readFileSync(join(folder, 'cmdline'), 'utf8');
-    if (line !== '' || !existsSync(join(folder, 'exe')) || performance.now() >= deadline) return line;
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
-  }
 }
 
 function commandLinesByPs(): CommandLine[] {

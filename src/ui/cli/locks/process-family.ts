@@ -3,8 +3,9 @@
  * the group would hit others too. So its processes are found by their parents, and orphans by a mark in their environment.
  */
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { environmentOf } from '../../../base/system/process-texts.js';
 import { factsOf } from '../run/proc-files.js';
 
 const POLL_MS = 20;
@@ -84,13 +85,15 @@ function listFromProc(): readonly Running[] {
   return readdirSync('/proc').flatMap((name) => {
     const pid = Number(name);
     const facts = Number.isInteger(pid) ? factsOf(pid) : null;
-    return facts?.endingSignal === null ? { pid, parent: facts.parent, environment: environmentOf(pid) } : [];
+    return facts?.endingSignal === null
+      ? { pid, parent: facts.parent, environment: visibleEnvironmentOf(pid) }
+      : [];
   });
 }
 
-function environmentOf(pid: number): string {
+function visibleEnvironmentOf(pid: number): string {
   try {
-    return readFileSync(`/proc/${pid}/environ`, 'latin1');
+    return environmentOf(pid);
   } catch {
     return '';
   }

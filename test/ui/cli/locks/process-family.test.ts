@@ -1,0 +1,18 @@
+/** Nothing that a command has started outlives its lock. */
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { expect, it, onTestFinished } from 'vitest';
+import { ProcessFamily } from '../../../../src/ui/cli/locks/process-family.js';
+import { whileStarting } from '../../../base/system/starting-process.js';
+
+it.runIf(process.platform === 'linux')('kills an orphan whose environment is not set yet', async () => {
+  const mark = randomUUID();
+  const orphan = spawn('/bin/sh', ['-c', 'read line'], {
+    env: { MARK: mark },
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  onTestFinished(() => void orphan.kill('SIGKILL'));
+  expect(whileStarting(orphan.pid, () => new ProcessFamily(mark).kill())).toBe(true);
+  expect(await once(orphan, 'exit')).toEqual([null, 'SIGKILL']);
+});
