@@ -105,7 +105,6 @@ export const BITS: Family = {
     bit: (random) => String(random.integer(-100, 100)),
     offset: (random) => (random.chance(0.3) ? `#${random.integer(0, 4)}` : String(random.integer(0, 100))),
     type: (random) => random.pick(['i', 'u']) + random.pick([1, 8, 63, 64, random.integer(0, 66)]),
-    // Redis's own arithmetic overflows for the most negative values.
     operand: [
       '0',
       '1',
@@ -130,4 +129,6 @@ export const BITS: Family = {
     'BITFIELD|BITFIELD_RO <key> [ GET <type> <offset> ] [ [ SET u8 0 1 ] ]',
   ],
   dumps: ['GET <key>'],
+  // Its own arithmetic overflows for the most negative value, which it then saturates to the largest one.
+  wrongInRedis: /^BITFIELD .*SET i\d+ \S+ -9223372036854775808/,
 };

@@ -24,6 +24,8 @@ export interface Family {
   /** Read all of a key, which is appended as `<key>`. Each script ends with them. */
   readonly dumps: readonly string[];
   readonly differences?: readonly IntendedDifference[];
+  /** Commands for which Redis stores a wrong value, so that later replies would differ. They are left out. */
+  readonly wrongInRedis?: RegExp;
 }
 
 const SPOILED_SHARE = 0.08;
@@ -70,7 +72,7 @@ export function randomScript(family: Family, random: Random, length: number): Sc
       .split(' ; ')
       .map((each) => expand(each.split(' '), words, random));
     if (!template.startsWith('!') && random.chance(SPOILED_SHARE)) spoil(made.at(-1)!, random);
-    commands.push(...made);
+    commands.push(...made.filter((command) => !family.wrongInRedis?.test(command.join(' '))));
   }
   for (const key of family.words.key) {
     for (const dump of [...family.dumps, 'EXPIRETIME <key>'])
