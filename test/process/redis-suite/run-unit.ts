@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { findProgram } from '../cluster.js';
+import { editUnits } from './edit-units.js';
 import type { Unit } from './units.js';
 
 export const SOURCE = process.env.CONCLAVE_REDIS_SOURCE ?? '';
@@ -39,7 +40,7 @@ export async function runUnit(unit: Unit, target: Target): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-redis-suite-'));
   try {
     cpSync(join(SOURCE, 'tests'), join(folder, 'tests'), { recursive: true });
-    leaveOutFunctions(join(folder, 'tests/unit/scripting.tcl'));
+    editUnits(join(folder, 'tests/unit'));
     writeFileSync(join(folder, 'skipped'), skippedTests(target));
     mkdirSync(join(folder, 'src'));
     for (const name of ['redis-cli', 'redis-server', 'redis-benchmark']) {
@@ -60,11 +61,6 @@ export async function runUnit(unit: Unit, target: Target): Promise<string> {
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-}
-
-/** The unit runs its tests twice under the same names: as functions, which conclave does not have, and as scripts. */
-function leaveOutFunctions(file: string): void {
-  writeFileSync(file, readFileSync(file, 'latin1').replace('is_eval {0 1}', 'is_eval {1}'), 'latin1');
 }
 
 function suiteArguments({ isBasic, name }: Unit, { clientPort, ownPort }: Target): string[] {
