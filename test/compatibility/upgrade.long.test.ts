@@ -1,6 +1,6 @@
 /** Upgrades running nodes of earlier releases, which are built from the Git history. */
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaNode } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -18,7 +18,10 @@ import { buildRelease } from './build-release.js';
 const FIRST = '2cb29b9';
 const SECOND = '7a08f8db';
 const SEED = 1;
-const GAP_MS_MAX = 1000;
+/** Longer than a busy machine stalls. So only an election, or a wait for a reply that never comes, makes a gap as long. */
+const ELECTION_TIMEOUT_MS = 2500;
+/** The first test of each release installs and builds it, which takes minutes on a busy machine. */
+const BUILDING = { timeout: 600_000 };
 const hasHistory = spawnSync('git', ['cat-file', '-e', FIRST]).status === 0;
 
 interface OldCluster {
@@ -58,6 +61,17 @@ async function expectUpgraded(conclave: Conclave): Promise<void> {
   expect(await conclave.json('upgrade')).toMatchObject({ outcome: 'up to date', nodes: [] });
 }
 
+/** What the nodes have logged of their ends and starts since the first one stopped, in order of time: `n2:nodeStopping`. */
+function restartsOf({ home }: Conclave): readonly string[] {
+  const entries = requireClusterRecord(home, 'default')
+    .members.flatMap(({ id }) => readFileSync(home.nodeLogFile('default', id), 'utf8').split('\n'))
+    .filter((line) => /"event":"node(Stopping|Started)"/.test(line))
+    .map((line) => JSON.parse(line))
+    .sort((one, other) => one.time - other.time);
+  const first = entries.findIndex(({ event }) => event === 'nodeStopping');
+  return entries.slice(first).map(({ event, node }) => `${node}:${event}`);
+}
+
 /** Sends the signal as soon as the command has stopped a node. */
 async function interruptUpgrade(conclave: Conclave, signal: NodeJS.Signals): Promise<void> {
   const before = conclave.pids();
@@ -68,10 +82,16 @@ async function interruptUpgrade(conclave: Conclave, signal: NodeJS.Signals): Pro
   expect(await conclave.json('status')).toMatchObject({ unfinished: [{ command: 'conclave upgrade' }] });
 }
 
-describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', () => {
+describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () => {
   it.for(ENGINE_NAMES)(`from ${SECOND} keeps serving under %s (seed ${SEED})`, async (engine, { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
-    const { conclave } = await oldCluster(SECOND, '--engine', engine);
+    const { conclave } = await oldCluster(
+      SECOND,
+      '--engine',
+      engine,
+      '--election-timeout',
+      `${ELECTION_TIMEOUT_MS}`,
+    );
     await expectAdvice(conclave);
     const clients = new HistoryClients(requireClusterRecord(conclave.home, 'default'), engine, SEED);
     await clients.progress(200);
@@ -81,7 +101,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', () => {
     await clients.progress(200);
     await clients.verify();
     console.log(`longest gap: ${Math.round(clients.longestGapMs)} ms`);
-    expect(clients.longestGapMs).toBeLessThan(GAP_MS_MAX);
+    expect(clients.longestGapMs).toBeLessThan(ELECTION_TIMEOUT_MS);
+    expect(restartsOf(conclave).join(' ')).toMatch(/^(?:(n\d):nodeStopping \1:nodeStarted ?){3}$/);
     await expectUpgraded(conclave);
   });
 
