@@ -6,6 +6,9 @@ require 'sidekiq/api'
 Sidekiq.logger = Sidekiq::Logger.new($stderr, level: :warn)
 Sidekiq.options[:poll_interval_average] = 0.2
 
+# Sidekiq leaves its heartbeat running. A beat at the last moment would register the worker again after it has left.
+Sidekiq.on(:shutdown) { Thread.list.find { |thread| thread.name == 'heartbeat' }.kill }
+
 class Square
   include Sidekiq::Worker
 

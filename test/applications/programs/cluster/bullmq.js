@@ -14,7 +14,9 @@ const queues = JSON.parse(process.env.HASH_TAGS).map((tag) => {
   const options = { connection, prefix: `{${tag}}` };
   const work = async ({ id }) => void done.add(`${tag}/${id}`);
   new Worker('jobs', work, { ...options, ...recovery, drainDelay: 1 }).on('error', () => {});
-  return [tag, new Queue('jobs', options).on('error', () => {})];
+  // If the result of a job cannot be recorded during the failover, BullMQ counts that as a failed attempt.
+  const defaultJobOptions = { attempts: 100 };
+  return [tag, new Queue('jobs', { ...options, defaultJobOptions }).on('error', () => {})];
 });
 
 async function round(value) {
