@@ -43,6 +43,9 @@ const CLUSTER = 'default';
 const EVENTS_MAX = 1000;
 const LOG_LINES_SHOWN = 12;
 
+/** Flags of `up` for tests that a change of the leader would fail. A busy machine must not cause one. */
+export const STEADY_LEADER = ['--election-timeout', '3000'];
+
 export interface Outcome {
   readonly stdout: string;
   readonly stderr: string;

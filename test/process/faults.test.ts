@@ -31,7 +31,8 @@ test('faults survive a restart, wait for a node that is down, and end with their
   expect([await faultsOf(other), await faultsOf(down)]).toEqual([[], []]);
   await cluster.converged();
 
-  await begin('isolate', 'all', '--for', '300ms');
+  // A node never notices a fault that has ended before it reads it.
+  await begin('isolate', 'all', '--for', '1500ms');
   await expect.poll(() => faultsOf(leader), { interval: 20 }).toEqual([]);
   await cluster.converged();
   const changes = (await cluster.events(leader)).filter(({ type }) => type === 'faultsChanged');

@@ -90,6 +90,8 @@ test.each([
 
 test('PAXOS REGISTER shows the state of each acceptor, and which nodes do not answer', async () => {
   const cluster = await upPaxos();
+  // `up` waits only for a majority, and a node that is not connected yet would miss the write.
+  await cluster.healthy();
   const connection = await cluster.connect('n1');
   expect(await call(connection, 'SET', 'k', 'v')).toEqual(OK);
   const ask = async (): Promise<Record<string, Reply>[]> =>

@@ -6,15 +6,13 @@
 import { expect, test } from 'vitest';
 import { otherPorts } from '../cluster/local/free-ports.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
-import { Cluster, hasProgram } from './cluster.js';
+import { Cluster, hasProgram, STEADY_LEADER } from './cluster.js';
 import { runUnit, SOURCE, SUITE_MS_MAX } from './redis-suite/run-unit.js';
 import { UNITS, type Unit } from './redis-suite/units.js';
 
 /** The first ports for other programs are those of etcd. */
 const FIRST_OWN_PORT = 50;
 const PORTS_PER_LANE = 4;
-/** The suite would fail if the leader changed, and a busy machine must not cause that. */
-const PATIENT = ['--election-timeout', '3000'];
 const CHOSEN = process.env.CONCLAVE_REDIS_UNITS?.split(',');
 
 /** A cluster that takes units from a queue. Lanes run in parallel, since the suite waits much of the time. */
@@ -45,7 +43,7 @@ test.skipIf(SOURCE === '' || !hasProgram('tclsh'))(
 );
 
 async function runLane({ engine, nodes, queue }: Lane, number: number): Promise<void> {
-  const cluster = await Cluster.up({ nodes, flags: [...PATIENT, '--engine', engine] });
+  const cluster = await Cluster.up({ nodes, flags: [...STEADY_LEADER, '--engine', engine] });
   const isEtcd = engine === 'etcd';
   const { clientPort } = cluster.member(isEtcd ? 'n1' : (await cluster.leader()).id);
   const ownPort = otherPorts() + FIRST_OWN_PORT + PORTS_PER_LANE * number;

@@ -61,6 +61,8 @@ test('a lost disk is rebuilt; if a shard loses its majority, recover keeps the o
 
   await loseDisk(cluster, one);
   await cluster.signal(other, 'SIGKILL');
+  // `rebuild` waits only briefly for an election, and would then name that as its reason.
+  await cluster.leader();
   expect((await json(cluster, 'node', 'rebuild', one, '--yes')).error).toMatchObject({
     code: 'NO_QUORUM',
     message: expect.stringMatching(/cannot be rebuilt while shard 0 has no majority/),

@@ -1,6 +1,7 @@
 /** Nodes that conclave knows and the cluster does not, and the reverse. */
 
 import { expect, test } from 'vitest';
+import type { Finding } from '../../src/cluster/api/clusters.js';
 import { registerMembers } from '../../src/cluster/local/members/save-members.js';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { saveClusterRecord } from '../../src/cluster/local/registry/registry.js';
@@ -28,11 +29,11 @@ async function changeAsClient(
   expect(answer).toContain('OK');
 }
 
+/** Leaves out pauses that are over, since a busy machine causes them. */
 async function findings(cluster: Cluster): Promise<readonly string[]> {
   const { stdout } = await cluster.run('doctor', '--json');
-  return JSON.parse(stdout).findings.map(
-    ({ command, kind }: Record<string, string>) => `${kind}: ${command}`,
-  );
+  const all: readonly Finding[] = JSON.parse(stdout).findings;
+  return all.filter(({ isOver }) => !isOver).map(({ command, kind }) => `${kind}: ${command}`);
 }
 
 test.each(ENGINES)(

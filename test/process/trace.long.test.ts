@@ -61,7 +61,8 @@ describe('under Raft', () => {
   let followers: string[];
 
   beforeAll(async () => {
-    cluster = await Cluster.upForAll({ nodes: 3 });
+    // An election would spoil a trace. With a longer timeout, the test without a quorum would take longer.
+    cluster = await Cluster.upForAll({ nodes: 3, flags: ['--election-timeout', '1000'] });
   });
   beforeEach(async () => {
     leader = (await cluster.leader()).id;
@@ -188,7 +189,8 @@ describe('under Paxos', () => {
     const first = await trace(cluster, '--at', 'n1', '--', 'put', 'k', 'v');
     expect(first).toMatchObject({ code: 0, answer: { written: true } });
     expectChosen(first);
-    expect(messages(first, 'prepare').map(({ to }) => to)).toEqual(['n2', 'n3']);
+    // A prepare is sent again if a disk takes long.
+    expect(new Set(messages(first, 'prepare').map(({ to }) => to))).toEqual(new Set(['n2', 'n3']));
     expect(senders(first, 'promise').length).toBeGreaterThanOrEqual(1);
     const accepts = messages(first, 'accept');
     expect(timeOf(accepts[0])).toBeGreaterThanOrEqual(firstArrival(messages(first, 'promise')));

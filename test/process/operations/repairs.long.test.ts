@@ -18,6 +18,8 @@ test.for(['raft', 'paxos', 'etcd'])(
     await site.run(
       `up --nodes 4 --engine ${engine}`,
       'put gone 1',
+      // The write needs only three of the nodes, and n3 must have it.
+      'wait --for healthy',
       'node stop n3',
       'put b 2 --at n4',
       'del gone --at n4',
