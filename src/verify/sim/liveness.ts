@@ -24,6 +24,8 @@ export class Liveness {
   /** The keys that no write has reached yet. */
   private readonly unwritten: Set<string>;
   private problem = DIFFERENT_STATES;
+  /** How long the cluster has. */
+  private readonly allowedMs: number;
   private readonly deadlineMs: number;
 
   constructor(
@@ -36,7 +38,8 @@ export class Liveness {
     /** One for the keys of each shard. */
     prefixes: readonly string[],
   ) {
-    this.deadlineMs = queue.nowMs + LATE_MESSAGES_MS + recoveryMs;
+    this.allowedMs = LATE_MESSAGES_MS + recoveryMs;
+    this.deadlineMs = queue.nowMs + this.allowedMs;
     this.unwritten = new Set(prefixes.map((prefix) => `${prefix}calm`));
     for (const key of this.unwritten) this.tryWrite(key, 0);
     this.lookAgain();
@@ -57,7 +60,7 @@ export class Liveness {
       if (reply instanceof ErrorReply) this.tryWrite(key, place + 1);
       else this.unwritten.delete(key);
     });
-    this.queue.after(this.deadlineMs / 4, () => {
+    this.queue.after(this.allowedMs / 4, () => {
       if (!isAnswered && this.unwritten.has(key)) this.tryWrite(key, place + 1);
     });
   }
@@ -101,7 +104,7 @@ export class Liveness {
     this.end(
       new ViolationError(
         'liveness',
-        `${what} within ${Math.round(this.deadlineMs)} ms after all faults were over`,
+        `${what} within ${Math.round(this.allowedMs)} ms after all faults were over`,
       ),
     );
   }

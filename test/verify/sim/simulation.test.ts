@@ -19,6 +19,11 @@ describe('a run', () => {
     expect(other.digest).not.toBe((await simulate(drawPlan(5))).digest);
   });
 
+  it('repeats an unanswered write at the end in time, however long it was', async () => {
+    const { violation } = await simulate(drawPlan(1, { durationMs: 600_000 }));
+    expect(violation).toBeNull();
+  });
+
   it('follows its plan', async () => {
     const steps: Step[] = [];
     const plan = drawPlan(11, { nodeCount: 3, faults: ['crash', 'partition'], durationMs: 10_000 });
