@@ -18,7 +18,8 @@ import { buildRelease } from './build-release.js';
 const FIRST = '2cb29b9';
 const SECOND = '7a08f8db';
 const SEED = 1;
-/** Longer than a busy machine stalls. So only an election, or a wait for a reply that never comes, makes a gap as long. */
+const GAP_MS_MAX = 1000;
+/** Longer than a gap may be, so a leader that stops without handing over fails the test. */
 const ELECTION_TIMEOUT_MS = 2500;
 /** The first test of each release installs and builds it, which takes minutes on a busy machine. */
 const BUILDING = { timeout: 600_000 };
@@ -101,7 +102,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     await clients.progress(200);
     await clients.verify();
     console.log(`longest gap: ${Math.round(clients.longestGapMs)} ms`);
-    expect(clients.longestGapMs).toBeLessThan(ELECTION_TIMEOUT_MS);
+    expect(clients.longestGapMs).toBeLessThan(GAP_MS_MAX);
     expect(restartsOf(conclave).join(' ')).toMatch(/^(?:(n\d):nodeStopping \1:nodeStarted ?){3}$/);
     await expectUpgraded(conclave);
   });
