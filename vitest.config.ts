@@ -33,8 +33,15 @@ const CAMPAIGNS = [
   'test/verify/torture/bugs/planted-bugs.long.test.ts',
 ];
 
-/** The size of batches depends on the processor time that nodes get, so this long test runs after the others. */
-const ALONE = 'test/process/write-costs.long.test.ts';
+/**
+ * The size of batches, and whether heartbeats are on time, depend on the processor time that nodes get. So these long tests run
+ * after the others, one at a time.
+ */
+const ALONE = [
+  'test/process/full-load.long.test.ts',
+  'test/process/scripts.long.test.ts',
+  'test/process/write-costs.long.test.ts',
+];
 
 /** Some tests and examples install packages, which bring tests of their own. */
 const INSTALLED = '**/node_modules/**';
@@ -54,9 +61,17 @@ export default defineConfig({
     coverage: { include: ['src/**'], reporter: ['text-summary', 'html'] },
     projects: [
       { test: { ...COMMON, name: 'short', include: SHORT, exclude: [LONG, INSTALLED] } },
-      { test: { ...COMMON, name: 'long', include: [LONG], exclude: [ALONE, INSTALLED, ...CAMPAIGNS] } },
+      { test: { ...COMMON, name: 'long', include: [LONG], exclude: [...ALONE, INSTALLED, ...CAMPAIGNS] } },
       { test: { ...COMMON, name: 'campaigns', include: CAMPAIGNS } },
-      { test: { ...COMMON, name: 'alone', include: [ALONE], sequence: { groupOrder: 1 } } },
+      {
+        test: {
+          ...COMMON,
+          name: 'alone',
+          include: ALONE,
+          fileParallelism: false,
+          sequence: { groupOrder: 1 },
+        },
+      },
     ],
   },
 });
