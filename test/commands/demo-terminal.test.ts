@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect } from 'vitest';
+import { signalProcess } from '../../src/cluster/local/processes/process-identity.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../src/cluster/local/registry/home.js';
 import { eventually } from '../eventually.js';
@@ -16,7 +17,7 @@ beforeEach(() => {
 });
 
 afterEach(() => {
-  for (const { identity } of findNodeProcesses(home)) process.kill(identity.pid, 'SIGKILL');
+  for (const { identity } of findNodeProcesses(home)) signalProcess(identity, 'SIGKILL');
   rmSync(join(home.folder, '..'), { recursive: true, force: true, maxRetries: 5 });
 });
 

@@ -18,7 +18,7 @@ import type { Backend } from '../../src/cluster/api/backend.js';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { nodeReport, type ReportDetail } from '../../src/cluster/client/node-report.js';
-import { identityOf, stateOf } from '../../src/cluster/local/processes/process-identity.js';
+import { identityOf, signalProcess, stateOf } from '../../src/cluster/local/processes/process-identity.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../src/cluster/local/registry/home.js';
 import { isPortFree } from '../../src/cluster/local/registry/ports.js';
@@ -305,7 +305,7 @@ export class Cluster {
   }
 
   private destroy(): void {
-    for (const { identity } of findNodeProcesses(this.home)) process.kill(identity.pid, 'SIGKILL');
+    for (const { identity } of findNodeProcesses(this.home)) signalProcess(identity, 'SIGKILL');
     rmSync(this.home.folder, { recursive: true, force: true, maxRetries: 5 });
   }
 

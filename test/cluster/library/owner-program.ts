@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
+import { signalProcess } from '../../../src/cluster/local/processes/process-identity.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
 
@@ -54,7 +55,7 @@ export class OwnerProgram {
 
   /** For when the test has failed. */
   private removeRemains(): void {
-    for (const { identity } of findNodeProcesses(this.home)) process.kill(identity.pid, 'SIGKILL');
+    for (const { identity } of findNodeProcesses(this.home)) signalProcess(identity, 'SIGKILL');
     rmSync(this.home.folder, { recursive: true, force: true, maxRetries: 5 });
   }
 

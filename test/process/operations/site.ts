@@ -9,6 +9,7 @@ import { controlOf } from '../../../src/cluster/api/backend.js';
 import type { Finding } from '../../../src/cluster/api/clusters.js';
 import type { Control } from '../../../src/cluster/api/control.js';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
+import { signalProcess } from '../../../src/cluster/local/processes/process-identity.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
 import { LocalClusters } from '../../../src/cluster/machine/local-clusters.js';
@@ -24,7 +25,7 @@ export class Site {
 
   constructor() {
     onTestFinished(() => {
-      for (const { identity } of findNodeProcesses(this.home)) process.kill(-identity.pid, 'SIGKILL');
+      for (const { identity } of findNodeProcesses(this.home)) signalProcess(identity, 'SIGKILL');
       rmSync(this.home.folder, { recursive: true, force: true, maxRetries: 5 });
     });
   }
