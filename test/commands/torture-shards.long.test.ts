@@ -22,7 +22,7 @@ async function torture(schedule: string, ...flags: string[]): Promise<RunReport>
 }
 
 test('shards keep their promises while replicas move, a log is torn and a disk is lost', async () => {
-  // Replicas cannot move to n1 while it is down, so the replacement has to be continued.
+  // The replacement begins while n1 is down, and may last beyond the time of the last step.
   const schedule = '0s damaged-tail n1 --for 2s\n0s members replace n2\n4s lost-disk n3 --for 1s\n';
   const run = await torture(schedule, '--nodes', '4', '--shards', '4', '--time', '5s');
   expect(run).toMatchObject({ verdict: 'Ok', findings: [], sharding: { shards: 4, replicas: 3 } });

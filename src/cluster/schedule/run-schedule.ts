@@ -3,6 +3,7 @@
 import { setMaxListeners } from 'node:events';
 import { UserError } from '../../base/errors/user-error.js';
 import { longSleep } from '../../base/system/long-sleep.js';
+import { findKind } from '../../contracts/faults/catalogue.js';
 import type { Backend } from '../api/backend.js';
 import { type BegunAction, beginAction } from './real-executor.js';
 import type { FaultPeriod, ScheduledStep } from './schedule.js';
@@ -30,6 +31,9 @@ export interface ScheduleRun {
   readonly skipped?: (text: string, error: UserError) => void;
 }
 
+/** The faults that will end by themselves, by the promise of their end. */
+type Ongoing = Map<Promise<void>, { readonly step: ScheduledStep; readonly forMs: number }>;
+
 /**
  * Resolves once every step has begun and every fault with a duration is over. Faults without a duration stay. Rejects with
  * AbortError if aborted, after ending everything.
@@ -39,29 +43,47 @@ export async function runSchedule(run: ScheduleRun): Promise<void> {
   const { signal } = run;
   // Each fault that is in force waits on it, and any number of them may overlap.
   setMaxListeners(0, signal);
-  const ongoing = new Set<Promise<void>>();
+  const ongoing: Ongoing = new Map();
   const unlimited: BegunAction[] = [];
   try {
     for (const step of run.steps) {
       await longSleep(step.atMs - (performance.now() - startedMs), signal);
+      await awaitEarlierStops(step, ongoing);
+      signal.throwIfAborted();
       run.reached?.(step);
       const begun = await begin(run, step);
       if (begun === null) continue;
       if (begun.forMs === null) unlimited.push(begun);
       else {
         const end = endInTime(run, step, begun, startedMs).finally(() => ongoing.delete(end));
-        ongoing.add(end);
+        ongoing.set(end, { step, forMs: begun.forMs });
         // Awaited below; until then a failure must not count as unhandled.
         end.catch(() => undefined);
       }
     }
-    await Promise.all(ongoing);
+    await Promise.all(ongoing.keys());
     signal.throwIfAborted();
   } catch (error) {
-    await Promise.allSettled(ongoing);
+    await Promise.allSettled(ongoing.keys());
     if (!run.leavesFaults) await Promise.allSettled(unlimited.map(({ end }) => end()));
     throw error;
   }
+}
+
+/**
+ * Starting a node again can take long. A step that overtook that would take more nodes down at once than the schedule says, and
+ * perhaps the majority that a rebuild needs. Other faults do not wait, so they can still strike a node that is coming back.
+ */
+async function awaitEarlierStops(next: ScheduledStep, ongoing: Ongoing): Promise<void> {
+  if (!affectsProcesses(next)) return;
+  const due = [...ongoing].filter(
+    ([, { forMs, step }]) => affectsProcesses(step) && step.atMs + forMs <= next.atMs,
+  );
+  await Promise.all(due.map(([end]) => end));
+}
+
+function affectsProcesses({ words: [name = ''] }: ScheduledStep): boolean {
+  return findKind(name)?.process !== undefined;
 }
 
 /** Null if the step was not possible. */

@@ -128,6 +128,25 @@ it('ends a fault although the cluster is locked at first', async () => {
   expect(done).toEqual(['pause n1', 'resume n1']);
 });
 
+it('a schedule that is late takes no more nodes down at once than it says', async () => {
+  const done: string[] = [];
+  const backend = backendOf(done);
+  const control = backend.control as NonNullable<Backend['control']>;
+  const { act } = control;
+  control.act = async (action, ...rest) => {
+    if (action === 'start') await vi.waitUntil(() => done.includes('isolate n3'), { timeout: 30_000 });
+    return act(action, ...rest);
+  };
+  const steps = [
+    { atMs: 0, words: ['kill', 'n1', '--for', '2ms'] },
+    { atMs: 1, words: ['pause', 'n2'] },
+    { atMs: 3, words: ['isolate', 'n3'] },
+    { atMs: 3, words: ['kill', 'n3'] },
+  ];
+  await runSchedule({ backend, steps, signal: new AbortController().signal });
+  expect(done).toEqual(['kill n1', 'pause n2', 'isolate n3', 'start n1', 'kill n3']);
+});
+
 it('lets many faults overlap without a warning about listeners', async () => {
   const { signal } = new AbortController();
   const warn = vi.spyOn(process, 'emitWarning');
