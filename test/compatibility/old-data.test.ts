@@ -6,16 +6,19 @@ import { readRing } from '../../src/ui/cli/ring/ring-file.js';
 import { readPlanFile } from '../../src/ui/cli/sim/plan-file.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { readAllKeys, SAMPLE_KEYS } from './sample-keys.js';
+import { readCollections, readScriptsAndLocks, SAMPLE_COLLECTIONS } from './sample-structures.js';
 import { readJson, storedFolders } from './stored-folder.js';
 import { filesLike, storedHome } from './stored-home.js';
 
 const FILES = storedFolders().filter((name) => name.endsWith('-files'));
 const CLUSTERS = storedFolders().filter((name) => !FILES.includes(name));
 const isLater = (name: string): boolean => !name.startsWith('2cb29b9');
+const hasStructures = (name: string): boolean => isLater(name) && !name.startsWith('7a08f8db');
 
 test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (name, { skip }) => {
   const isEtcd = name.endsWith('etcd');
   skip(isEtcd && !hasEtcd, 'needs etcd');
+  const isSharded = name.endsWith('shards');
   const conclave = await storedHome(name);
   expect((await conclave.run(['doctor'])).stdout).not.toMatch(/damaged|lost|wipe/);
   const { nodes }: { nodes: { id: string; faults: string[] }[] } = await conclave.json(
@@ -24,12 +27,18 @@ test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (
     '60s',
   );
   for (const node of nodes) expect(node).toMatchObject({ process: 'running', reachable: true });
-  if (!isEtcd) expect(filesLike(conclave, /n[13].*\.snapshot$/)).toHaveLength(2);
-  if (!isEtcd && isLater(name)) {
+  if (isSharded) expect(nodes.map(({ id }) => id)).toEqual(['n1', 'n3', 'n4', 'spare']);
+  else if (!isEtcd) expect(filesLike(conclave, /n[13].*\.snapshot$/)).toHaveLength(2);
+  if (!isEtcd && !isSharded && isLater(name)) {
     expect(nodes.map(({ id }) => id)).toEqual(['n1', 'n3', 'spare']);
     expect(nodes[1]?.faults.join()).toContain('delay');
   }
   expect(await readAllKeys(conclave.home.folder)).toEqual(SAMPLE_KEYS);
+  if (hasStructures(name)) {
+    expect(await readCollections(conclave.home.folder)).toEqual(SAMPLE_COLLECTIONS);
+    for (const { granted, phase, renewed, returned } of await readScriptsAndLocks(conclave.home.folder))
+      expect({ renewed, returned }).toEqual({ renewed: granted, returned: phase });
+  }
   await conclave.output('put', 'greeting', 'hello');
   expect(await conclave.output('get', 'greeting')).toContain('hello');
   expect(await conclave.output('ring', 'lookup', 'greeting')).toMatch(/n\d|spare/);
@@ -40,13 +49,14 @@ test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (
   if (isEtcd) await conclave.output('down');
 });
 
-test.each(CLUSTERS.filter((name) => isLater(name) && name.endsWith('raft')))(
+test.each(CLUSTERS.filter((name) => isLater(name) && /raft|shards/.test(name)))(
   'the backup of %s is restored',
   async (name) => {
     const conclave = await storedHome(name);
     await conclave.output('down', '--wipe', '--yes');
     await conclave.output('restore', join(conclave.home.folder, 'keys.backup'), '--nodes', '1');
     expect(await readAllKeys(conclave.home.folder)).toEqual(SAMPLE_KEYS);
+    if (hasStructures(name)) expect(await readCollections(conclave.home.folder)).toEqual(SAMPLE_COLLECTIONS);
   },
 );
 
@@ -71,7 +81,8 @@ describe.each(FILES)('%s', (name) => {
     for (const file of filesLike(conclave, /plan.json/)) {
       const { plan, invariant } = readPlanFile(file);
       expect(plan.faults).toEqual(readJson(file).plan.faults);
-      expect(invariant, basename(file)).toMatch(/ are (durable|kept)$/);
+      if (isLater(name)) expect(invariant).toBe(readJson(file).invariant);
+      else expect(invariant, basename(file)).toMatch(/ are (durable|kept)$/);
       const { stdout, stderr } = await conclave.run(['sim', 'replay', '--plan', file]);
       expect(stdout).toContain('of virtual time');
       expect(stderr.includes('differs from the saved one')).toBe(!stdout.includes(invariant));

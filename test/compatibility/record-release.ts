@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { buildRelease } from './build-release.js';
-import { withClient, writeSampleKeys } from './sample-keys.js';
+import { type Phase, withClient, writeSampleKeys } from './sample-keys.js';
+import { writeSampleStructures } from './sample-structures.js';
 import { pack, readJson } from './stored-folder.js';
 
 const commit = process.argv[2];
@@ -13,6 +14,8 @@ if (commit === undefined) throw new Error('usage: node test/compatibility/record
 const release = await buildRelease(commit);
 /** It has no etcd, password, backup, torture, lasting faults or changes of members. */
 const isFirst = !existsSync(join(release, 'commands/backup.ts'));
+/** Collections, scripts, locks and shards came in the same release. */
+const hasStructures = existsSync(join(release, 'commands/lock.ts'));
 
 async function run(home: string, line: string, build = release): Promise<string> {
   const options = { cwd: home, env: { CONCLAVE_HOME: home, CONCLAVE_CLUSTER: 'default' } };
@@ -53,18 +56,23 @@ async function takeSnapshots(home: string): Promise<void> {
   await run(home, 'up');
 }
 
+async function writeSamples(home: string, phase: Phase): Promise<void> {
+  await writeSampleKeys(home, phase);
+  if (hasStructures) await writeSampleStructures(home, phase);
+}
+
 async function recordCluster(home: string, engine: string): Promise<void> {
   // Members of etcd store each other's ports, so only a single one can move to the ports of a test.
   const nodes = engine === 'etcd' ? 1 : 3;
   if (!isFirst) writeFileSync(join(home, 'password'), 'open sesame', { mode: 0o600 });
   await run(home, `up --engine ${engine} --nodes ${nodes}${isFirst ? '' : ' --password-file password'}`);
-  await writeSampleKeys(home, 'early');
+  await writeSamples(home, 'early');
   if (nodes > 1) await takeSnapshots(home);
   if (nodes > 1 && !isFirst) {
     await run(home, 'node replace n2 --name spare');
     await run(home, 'fault delay 1ms --from n3');
   }
-  await writeSampleKeys(home, 'late');
+  await writeSamples(home, 'late');
   if (!isFirst) await run(home, 'backup keys.backup');
   if (nodes > 1) await run(home, 'node stop n3');
   await run(home, 'node kill all');
@@ -76,12 +84,27 @@ async function recordCluster(home: string, engine: string): Promise<void> {
   pack(home, `${commit}-${engine}-touched`);
 }
 
+/** No node has every shard, and replicas have moved. */
+async function recordShards(home: string): Promise<void> {
+  await run(home, 'up --nodes 4 --shards 4 --endpoint');
+  await writeSamples(home, 'early');
+  await run(home, 'node replace n2 --name spare');
+  await run(home, 'snapshot all');
+  await writeSamples(home, 'late');
+  await run(home, 'backup keys.backup');
+  await run(home, 'node stop n3');
+  await run(home, 'node kill all');
+  pack(home, `${commit}-shards`);
+}
+
 async function recordFiles(home: string): Promise<void> {
   await run(home, 'config set nodes 5');
   await run(home, 'config set engine paxos');
   writeFileSync(join(home, 'ring.json'), await run(home, 'ring show --nodes a,b,c:2 --json'));
   await run(home, 'sim shrink 1 --bug acknowledge-before-fsync --output raft-plan.json');
   await run(home, 'sim shrink 1 --engine paxos --bug promise-not-persisted --output paxos-plan.json');
+  if (hasStructures)
+    await run(home, 'sim shrink 1 --shards 4 --bug acknowledge-before-fsync --output shards-plan.json');
   if (!isFirst) {
     await run(
       home,
@@ -96,3 +119,4 @@ await inHome(recordFiles);
 for (const engine of isFirst ? ['raft', 'paxos'] : ['raft', 'paxos', 'etcd']) {
   await inHome((home) => recordCluster(home, engine));
 }
+if (hasStructures) await inHome(recordShards);

@@ -8,13 +8,18 @@ type Key = readonly [database: number, key: string, value: string, expiresAtMs: 
 const DATABASES = [0, 3, 15];
 const ALL_BYTES = String.fromCharCode(...Array(256).keys());
 const NEVER = -1;
-const EXPIRY_MS = Date.UTC(2100, 0);
+export const EXPIRY_MS = Date.UTC(2100, 0);
+/** Has the keys of `sample-structures.ts`. */
+export const STRUCTURES_DATABASE = 7;
+
+/** `early` keys end up in a snapshot, `late` ones in the log after it. */
+export const PHASES = ['early', 'late'] as const;
+export type Phase = (typeof PHASES)[number];
 
 const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
 
-/** `early` keys end up in a snapshot, `late` ones in the log after it. */
 export const SAMPLE_KEYS: readonly Key[] = DATABASES.flatMap((database) =>
-  ['early', 'late'].flatMap((phase): Key[] => [
+  PHASES.flatMap((phase): Key[] => [
     [database, `${phase} \0\xff\r\n`, ALL_BYTES, NEVER],
     [database, `${phase} counter`, String(40 + database), NEVER],
     [database, `${phase} empty`, '', NEVER],
@@ -22,7 +27,7 @@ export const SAMPLE_KEYS: readonly Key[] = DATABASES.flatMap((database) =>
   ]),
 );
 
-export function writeSampleKeys(home: string, phase: 'early' | 'late'): Promise<void> {
+export function writeSampleKeys(home: string, phase: Phase): Promise<void> {
   return withClient(home, async (client) => {
     for (const database of DATABASES) {
       await client.select(database);
@@ -42,6 +47,7 @@ export function readAllKeys(home: string): Promise<readonly Key[]> {
   return withClient(home, async (client) => {
     const keys: Key[] = [];
     for (let database = 0; database < 16; database += 1) {
+      if (database === STRUCTURES_DATABASE) continue;
       await client.select(database);
       for (const key of (await client.keysBuffer('*')).sort(Buffer.compare)) {
         const [value, expiresAtMs] = await Promise.all([client.getBuffer(key), client.pexpiretime(key)]);
@@ -54,9 +60,10 @@ export function readAllKeys(home: string): Promise<readonly Key[]> {
 
 /** Connects to the first node of the default cluster. */
 export async function withClient<T>(home: string, use: (client: Redis) => Promise<T>): Promise<T> {
-  const { members, password } = readJson(join(home, 'clusters/default/cluster.json'));
+  const { members, password, sharding } = readJson(join(home, 'clusters/default/cluster.json'));
   const client = new Redis({ host: members[0].host, port: members[0].clientPort, password });
   try {
+    if (sharding !== undefined) await client.call('SHARD', 'SELECT', 'ALL');
     return await use(client);
   } finally {
     client.disconnect();

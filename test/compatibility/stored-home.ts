@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { findProgram } from '../../src/base/system/programs.js';
+import { endpointFile } from '../../src/cluster/local/endpoint/endpoint-file.js';
 import { freeBasePort, freePort } from '../cluster/local/free-ports.js';
 import { Conclave } from '../commands/conclave.js';
 import { filesIn, readJson, unpack } from './stored-folder.js';
@@ -20,6 +21,9 @@ export async function storedHome(name: string): Promise<Conclave> {
     Object.assign(member, { clientPort: base + at, peerPort: base + at + 100 });
     member.etcdPort &&= await freePort();
   }
+  const endpoint = endpointFile(conclave.home, 'default');
+  if (existsSync(endpoint))
+    writeFileSync(endpoint, JSON.stringify({ ...readJson(endpoint), port: await freePort() }));
   record.etcdProgram &&= findProgram('etcd', process.env);
   writeFileSync(file, `${JSON.stringify(record, null, 2)}\n`);
   return conclave;

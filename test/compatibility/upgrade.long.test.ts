@@ -17,6 +17,7 @@ import { buildRelease } from './build-release.js';
 
 const FIRST = '2cb29b9';
 const SECOND = '7a08f8db';
+const THIRD = '925ddaf8';
 const SEED = 1;
 const GAP_MS_MAX = 1000;
 /** Longer than a gap may be, so a leader that stops without handing over fails the test. */
@@ -48,7 +49,7 @@ async function expectAdvice(conclave: Conclave): Promise<void> {
     otherVersions: [{ nodes: ['n1', 'n2', 'n3'] }],
   });
   for (const command of ['status', 'doctor']) {
-    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.1\.0.*Run: conclave upgrade/);
+    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[12]\.0.*Run: conclave upgrade/);
   }
 }
 
@@ -84,10 +85,14 @@ async function interruptUpgrade(conclave: Conclave, signal: NodeJS.Signals): Pro
 }
 
 describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () => {
-  it.for(ENGINE_NAMES)(`from ${SECOND} keeps serving under %s (seed ${SEED})`, async (engine, { skip }) => {
+  it.for([
+    ...[SECOND, THIRD].flatMap((commit) => ENGINE_NAMES.map((engine) => [commit, engine, []] as const)),
+    [THIRD, 'raft', ['--shards', '4']] as const,
+  ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
     const { conclave } = await oldCluster(
-      SECOND,
+      commit,
+      ...flags,
       '--engine',
       engine,
       '--election-timeout',
