@@ -11,8 +11,6 @@ const CONNECT_MS_MAX = 20_000;
 const SILENCE_MS_MAX = 5000;
 /** A longer one was probably a pause of the member. */
 const ROUND_TRIP_MS_MAX = 2000;
-/** Decoding a longer answer of a stream would hold up the event loop. */
-const STREAMED_BYTES_MAX = 16 * 1024 * 1024;
 /** Serves as a ping: it needs neither a leader nor a user, and an error is an answer, too. */
 const HEALTH_CHECK = '/grpc.health.v1.Health/Check';
 /** How the library reports a call that the member has certainly not seen. */
@@ -113,7 +111,7 @@ export class MemberConnection {
       onReceiveMetadata: () => undefined,
       onReceiveMessage: (message: Buffer) => {
         if (!this.calls.has(call)) return;
-        const decoded = message.length > STREAMED_BYTES_MAX ? null : decodedBy(answer, message);
+        const decoded = decodedBy(answer, message);
         if (decoded === null) {
           cancel();
           ended(UNREADABLE);

@@ -1,0 +1,59 @@
+/** Changes that etcd sends in one answer of many megabytes reach watchers and disturb no subscriber. */
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { PushReply, type Reply } from '../../../src/base/resp/reply.js';
+import { followCommand } from '../../../src/cluster/client/follow-command.js';
+import type { NodeConnection } from '../../../src/cluster/client/node-connection.js';
+import { EtcdCluster, type EtcdNode, hasEtcd } from './etcd-cluster.js';
+import { connectTo, portsFor, ready } from './ready-gateways.js';
+
+const ANSWER_MS_MAX = 60_000;
+const LARGE = 'x'.repeat(100_000);
+
+describe.skipIf(!hasEtcd)('large answers of etcd (needs etcd)', () => {
+  let cluster: EtcdCluster;
+  let writer: NodeConnection;
+
+  beforeAll(async () => {
+    cluster = EtcdCluster.start(await portsFor(1));
+    cluster.startGateways();
+    await ready(cluster);
+    writer = await connectTo(cluster.nodes[0] as EtcdNode);
+  });
+
+  afterAll(async () => {
+    writer.close();
+    await cluster.stop();
+  });
+
+  const call = (...words: string[]): Promise<Reply> => writer.call(words, ANSWER_MS_MAX);
+
+  /** The pushes of one kind, as they arrive. */
+  async function follow(kind: string, ...words: string[]): Promise<(readonly Reply[])[]> {
+    const pushes: (readonly Reply[])[] = [];
+    const connection = await connectTo(cluster.nodes[0] as EtcdNode);
+    onTestFinished(() => connection.close());
+    await followCommand(connection, words, ANSWER_MS_MAX, (reply) => {
+      if (reply instanceof PushReply && reply.items[0] === kind) pushes.push(reply.items.slice(1));
+    });
+    return pushes;
+  }
+
+  it('a watcher gets its past changes, however much was written to other keys between them', async () => {
+    await call('SET', 'flag', 'first');
+    for (let count = 0; count < 100; count += 1) await call('SET', 'other', LARGE + count);
+    await call('SET', 'flag', 'second');
+    const pushes = await follow('changes', 'CHANGES', 'FOLLOW', 'KEY', 'flag', 'FROM', '1');
+    await expect.poll(() => JSON.stringify(pushes)).toMatch(/first.*second/);
+  });
+
+  it('a flush of 18 MB is one revision for watchers, and subscribers stay connected', async () => {
+    for (let count = 0; count < 180; count += 1) await call('SET', `large:${count}`, LARGE);
+    const messages = await follow('message', 'SUBSCRIBE', 'news');
+    const pushes = await follow('changes', 'CHANGES', 'FOLLOW', 'PREFIX', 'large:');
+    await call('FLUSHDB');
+    await call('PUBLISH', 'news', 'still here');
+    await expect.poll(() => messages).toEqual([['news', 'still here']]);
+    await expect.poll(() => pushes).toHaveLength(1);
+    expect(JSON.stringify(pushes).match(/large:\d+/g)).toHaveLength(180);
+  });
+});
