@@ -23,7 +23,7 @@ export function describeShards(client: Client, groups: readonly SlotGroup[]): Re
       ['endpoint', member.host],
       ['role', role],
       ['replication-offset', offset],
-      ['health', isReachable(client, member.id) ? 'online' : 'failed'],
+      ['health', isHealthy(client, member, groups) ? 'online' : 'failed'],
     ]);
   const { members } = client.server.information;
   return members()
@@ -50,7 +50,7 @@ export function describeNodes(client: Client, groups: readonly SlotGroup[]): Rep
     const flags = [
       ...(member.id === configuration.nodeId ? ['myself'] : []),
       master === undefined ? 'master' : 'slave',
-      ...(reachable ? [] : ['fail']),
+      ...(isHealthy(client, member, groups) ? [] : ['fail']),
     ];
     return [
       nodeHash(client, member.id),
@@ -83,6 +83,12 @@ export function describeState({ server }: Client, groups: readonly SlotGroup[]):
     `cluster_my_epoch:${newestEpoch(groupsOf(masterAbove(address, groups) ?? address, groups))}`,
   ];
   return `${lines.join('\r\n')}\r\n`;
+}
+
+/** If this node cannot serve a group, it vouches for none of its replicas: those that it reaches may be cut off with it. */
+function isHealthy(client: Client, { id }: MemberAddress, groups: readonly SlotGroup[]): boolean {
+  const replicated = groups.filter(({ replicas }) => replicas.some((replica) => replica.id === id));
+  return isReachable(client, id) && (replicated.length === 0 || replicated.some(({ isUp }) => isUp));
 }
 
 function groupsOf({ id }: MemberAddress, groups: readonly SlotGroup[]): readonly SlotGroup[] {

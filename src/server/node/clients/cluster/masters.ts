@@ -1,5 +1,6 @@
 /** The nodes as clients of Redis Cluster and Sentinel see them. Without shards, the leader is the master of all slots. */
 import { createHash } from 'node:crypto';
+import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import { isQuorum, isVoter, majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
 import { connectedMembers } from '../connected-members.js';
@@ -23,7 +24,7 @@ function masterOf({ server }: Client): NodeId {
   if (leader !== null) return leader;
   const self = configuration.nodeId;
   const peers = information.peers().filter(({ id }) => isVoter(engine.configuration, id));
-  const cut = peers.filter(({ receiving, sending }) => sending === 'cut' || receiving === 'cut');
+  const cut = peers.filter(isCut);
   const linked = peers.filter((peer) => peer.connected && !cut.includes(peer));
   const last = peers.find(({ id }) => id === events.lastLeader);
   const hasMajority = isQuorum(
@@ -60,5 +61,9 @@ export function canServe({ server }: Client): boolean {
 export function isReachable(client: Client, id: string): boolean {
   const { configuration, information } = client.server;
   if (id === configuration.nodeId) return true;
-  return information.peers().some((peer) => peer.id === id && peer.connected);
+  return information.peers().some((peer) => peer.id === id && peer.connected && !isCut(peer));
+}
+
+function isCut({ receiving, sending }: ProcessReport['peers'][number]): boolean {
+  return sending === 'cut' || receiving === 'cut';
 }

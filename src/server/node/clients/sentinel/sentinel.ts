@@ -76,10 +76,15 @@ function describeMaster(client: Client, master: MemberAddress, others: number): 
   ]);
 }
 
+/** A node without a leader vouches for no replica: it and those that it reaches may be the side that is cut off. */
+function isHealthyReplica(client: Client, { id }: MemberAddress): boolean {
+  return canServe(client) && isReachable(client, id);
+}
+
 function describeReplica(client: Client, replica: MemberAddress, master: MemberAddress): Reply {
   return describe(client, replica, 'slave', `${replica.host}:${replica.clientPort}`, [
     ['role-reported', 'slave'],
-    ['master-link-status', isReachable(client, replica.id) ? 'ok' : 'err'],
+    ['master-link-status', isHealthyReplica(client, replica) ? 'ok' : 'err'],
     ['master-host', master.host],
     ['master-port', master.clientPort],
     ['slave-priority', 100],
@@ -88,7 +93,9 @@ function describeReplica(client: Client, replica: MemberAddress, master: MemberA
 
 /** A master is never shown as down: a node that is cut off names one that its clients may still reach. */
 function describe(client: Client, member: MemberAddress, role: string, name: string, more: Fields): Reply {
-  const isUp = role === 'master' || isReachable(client, member.id);
+  const isUp =
+    role === 'master' ||
+    (role === 'slave' ? isHealthyReplica(client, member) : isReachable(client, member.id));
   const fields: Fields = [
     ['name', name],
     ['ip', member.host],

@@ -29,6 +29,23 @@ it('describes the leader as the master, and the other nodes as replicas and sent
   ]);
 });
 
+it('offers no replica as healthy while it knows no leader, not even itself', async () => {
+  const host = await startHost();
+  host.events.record({ type: 'leaderChanged', term: 4, leader: 'n2' });
+  host.engine.statusChanges = { role: 'follower', leader: null };
+  const client = await host.connect();
+  await client.call('HELLO 3');
+  const down = { flags: 's_down,slave,disconnected', 'master-link-status': 'err' };
+  const [replicas, shards, nodes] = await client.ask(
+    'SENTINEL REPLICAS test',
+    'CLUSTER SHARDS',
+    'CLUSTER NODES',
+  );
+  expect(replicas).toMatchObject([{ port: String(host.port), ...down }, down]);
+  expect(shards).toMatchObject([{ nodes: [{ role: 'master' }, { health: 'failed' }, { health: 'failed' }] }]);
+  expect(JSON.stringify(nodes)).toContain('myself,slave,fail');
+});
+
 it('announces another leader to clients of Sentinel, which subscribe without a majority, and to no others', async () => {
   const host = await startHost();
   const [listener, application] = [await host.connect(), await host.connect()];
