@@ -37,6 +37,15 @@ test('shards keep their promises while replicas move, a log is torn and a disk i
   expect(JSON.parse(stdout)).toEqual(run);
 });
 
+test('drawn faults kill a node while its shard is moving', async () => {
+  const flags = '--nodes 4 --shards 2 --time 10s --rate 50 --seed 2 --faults members,kill --json';
+  const [run]: [RunReport] = JSON.parse(
+    (await conclave.start(['torture', ...flags.split(' ')]).outcome).stdout,
+  ).runs;
+  expect(run).toMatchObject({ verdict: 'Ok', findings: [] });
+  expect(readFileSync(join(run.folder, 'faults.ndjson'), 'utf8')).toContain('kill during a move');
+});
+
 test('a running cluster with redirects can be tortured and measured, and keeps only its own keys', async () => {
   await conclave.output('up', '--nodes', '3', '--shards', '4', '--redirects');
   await conclave.output('put', 'mine', '1');

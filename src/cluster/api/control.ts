@@ -118,12 +118,17 @@ export interface Patience {
   readonly signal?: AbortSignal | undefined;
 }
 
+export interface ActionPatience extends Patience {
+  /** Strikes in the middle of another operation, as a crash would, instead of waiting for its end. Only for `kill`. */
+  readonly ignoresLock?: boolean;
+}
+
 /** Every method rejects with a `UserError` that says what was not done and why. */
 export interface Control {
   /** Whether conclave started the nodes. If not, only their leadership can be transferred. */
   readonly ownsProcesses: boolean;
   /** Throws for an unknown node or selector, and if too few nodes start. */
-  act(action: NodeAction, selector: string, patience: Patience): Promise<readonly NodeActionResult[]>;
+  act(action: NodeAction, selector: string, patience: ActionPatience): Promise<readonly NodeActionResult[]>;
   readonly faults: FaultControl;
   /**
    * Starts new nodes and returns once they are members. After a failure, they are removed again, unless shards are moving to them.

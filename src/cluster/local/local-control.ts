@@ -5,6 +5,7 @@ import type { ShardId } from '../../contracts/shards/slots.js';
 import { type Backend, resolveOne } from '../api/backend.js';
 import { clusterChanged, resizeCommands } from '../api/clusters.js';
 import type {
+  ActionPatience,
   AddRequest,
   Control,
   DownResult,
@@ -49,7 +50,11 @@ export class LocalControl implements Control {
     };
   }
 
-  async act(action: NodeAction, selector: string, patience: Patience): Promise<readonly NodeActionResult[]> {
+  async act(
+    action: NodeAction,
+    selector: string,
+    patience: ActionPatience,
+  ): Promise<readonly NodeActionResult[]> {
     const [{ actOnNodes }, context] = await Promise.all([import('./nodes/node-actions.js'), this.context()]);
     return actOnNodes(context, this.backend.name, action, this.normal(selector), patience);
   }

@@ -9,7 +9,7 @@ import { type BegunAction, beginAction } from './real-executor.js';
 import type { FaultPeriod, ScheduledStep } from './schedule.js';
 
 /** A node that starts again may have a long log to read. */
-const ACTION_MS_MAX = 30_000;
+export const ACTION_MS_MAX = 30_000;
 const END_ATTEMPTS_MAX = 4;
 
 export interface ScheduleRun {
@@ -128,7 +128,7 @@ async function endInTime(
 }
 
 /** A change of the members may lock the cluster for long. A node whose fault could not end would stay down for the rest of the run. */
-async function endOnceFree(end: BegunAction['end']): Promise<unknown> {
+export async function endOnceFree(end: BegunAction['end']): Promise<unknown> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await end();

@@ -20,6 +20,7 @@ import { FaultLog } from './cluster/fault-log.js';
 import { readFinally } from './cluster/final-reads.js';
 import { leadersOf } from './cluster/leader-periods.js';
 import { LostNodes } from './cluster/lost-nodes.js';
+import { MoveKills } from './cluster/move-kills.js';
 import { endFaults, type MissingNode, recover } from './cluster/recover.js';
 import { CoordinationLoad } from './coordination/coordination-load.js';
 import type { CoordinationRecord } from './coordination/records.js';
@@ -83,6 +84,7 @@ class Torture {
   private readonly firstMembers: readonly string[];
   private readonly events: ClusterEvent[] = [];
   private readonly faults: FaultLog;
+  private readonly moveKills: MoveKills | null;
   private readonly observed: Finding[] = [];
   private readonly ending = new AbortController();
   private readonly signal: AbortSignal;
@@ -104,6 +106,7 @@ class Torture {
       () => this.nowMs(),
       (period) => folder.add(FAULTS_FILE, period),
     );
+    this.moveKills = this.moveKillsIfDrawn();
     this.groups = keyGroupsOf(backend, plan, prefix);
     this.load = new Load(backend, clientsOf(backend, plan, this.groups), this.log);
     this.subscribers = new Subscribers(backend, channelOf(prefix));
@@ -116,6 +119,20 @@ class Torture {
         this.coordinated.push(record);
         folder.add(COORDINATION_FILE, record);
       },
+    });
+  }
+
+  /** A schedule from a file is carried out as it is written. */
+  private moveKillsIfDrawn(): MoveKills | null {
+    const { backend, plan } = this.request;
+    if (backend.sharding === null || plan.schedule !== null || !plan.faults.includes('kill')) return null;
+    return new MoveKills({
+      control: controlOf(backend),
+      faults: this.faults,
+      seed: plan.seed,
+      shards: backend.sharding.shards,
+      signal: this.signal,
+      notStarted: (node) => this.lost.awaitRecovery({ nodes: [node], fromMs: this.nowMs() }),
     });
   }
 
@@ -235,13 +252,14 @@ class Torture {
       backend,
       steps: schedule,
       signal: this.signal,
+      reached: ({ words }) => words[0] === 'members' && this.moveKills?.plan(),
       began: (text, nodes) => this.faults.begin(text, nodes),
       skipped: (text) => notEnded.add(text),
       ended: (period) => {
         if (notEnded.delete(`end of ${period.text}`)) this.lost.awaitRecovery(period);
         this.faults.end(period.text, period.nodes);
       },
-    });
+    }).finally(() => this.moveKills?.finish());
   }
 
   /** Until the end of the run. */
@@ -266,6 +284,7 @@ class Torture {
 
   private record(event: ClusterEvent): void {
     if (isSample(event)) return;
+    this.moveKills?.observe(event);
     this.events.push(event);
     this.request.folder.add(EVENTS_FILE, event);
   }

@@ -1,7 +1,7 @@
 /** Starts, stops, restarts, kills, pauses and resumes single nodes. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeAction, NodeActionResult } from '../../api/control.js';
+import type { ActionPatience, NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
 import { awaitWholeShards } from '../members/whole-shards.js';
 import type { ClusterContext } from '../processes/launch.js';
@@ -39,13 +39,13 @@ export function actOnNodes(
   cluster: string,
   action: NodeAction,
   selector: string,
-  wait: LockWait,
+  wait: LockWait & ActionPatience,
 ): Promise<readonly NodeActionResult[]> {
   const { home } = context;
   requireClusterRecord(home, cluster);
   // Actions that only send signals must work on a full disk, too.
   const isOptional = !STARTING.includes(action);
-  return withOperationLock(home, cluster, `node ${action}`, { ...wait, isOptional }, async () => {
+  const act = async (): Promise<readonly NodeActionResult[]> => {
     const record = requireClusterRecord(home, cluster);
     const members = record.members.map((member) => member.id);
     const processes = STARTING.includes(action)
@@ -67,7 +67,9 @@ export function actOnNodes(
       random: Math.random,
     });
     return carryOut(action, scene, chosen);
-  });
+  };
+  if (action === 'kill' && wait.ignoresLock) return act();
+  return withOperationLock(home, cluster, `node ${action}`, { ...wait, isOptional }, act);
 }
 
 /** Selectors such as `random` choose among the nodes on which the action has an effect. */
