@@ -9,8 +9,17 @@ const MEBIBYTE = 1024 * KIBIBYTE;
 
 export const KEY_BYTES_MAX = 64 * KIBIBYTE;
 
-/** Also of a pattern. Comparing the two may take the product of their lengths. */
+/** Also of the pattern of a subscription. */
 export const CHANNEL_BYTES_MAX = KIBIBYTE;
+
+/** Of a glob pattern before its first wildcard: enough for the longest key with every byte escaped. */
+export const PATTERN_PREFIX_BYTES_MAX = 2 * KEY_BYTES_MAX;
+
+/** Of a glob pattern from its first wildcard on. */
+export const PATTERN_REST_BYTES_MAX = 8 * KIBIBYTE;
+
+/** How many bytes the part between two asterisks may match if it has wildcards. Its search takes a step per 32 of them at each byte. */
+export const PATTERN_SEARCH_LENGTH_MAX = 256;
 
 /** Redis calls it `proto-max-bulk-len`. */
 export const VALUE_BYTES_MAX = 16 * MEBIBYTE;
@@ -23,6 +32,9 @@ export const REQUEST_BYTES_MAX = 64 * MEBIBYTE;
  * would seem dead.
  */
 export const REQUEST_ARGUMENTS_MAX = 256 * KIBIBYTE;
+
+/** A transaction is encoded as one entry, and answered as one reply, each without interruption. */
+export const TRANSACTION_COMMANDS_MAX = 250_000;
 
 /** One whole reply, including that of a transaction. */
 export const REPLY_BYTES_MAX = 64 * MEBIBYTE;

@@ -8,7 +8,7 @@
 import type { ErrorReply, Reply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Host } from '../../replica/host.js';
-import { matchesGlob } from '../../store/commands/glob.js';
+import { compileNameGlob } from '../../store/commands/glob.js';
 import type { parseScan } from '../../store/commands/scan.js';
 import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
 import { REVISION_GONE } from '../error-replies.js';
@@ -95,7 +95,7 @@ export class KeyScan {
       .slice(position, position + count)
       .filter((one) => !this.clock.hasExpired(one.key, one, nowMs))
       .map(({ key }) => this.names.keyIn(database, key))
-      .filter((key) => pattern === '*' || matchesGlob(pattern, key));
+      .filter(compileNameGlob(pattern));
     const left = page.count - position - count;
     if (left <= 0) return ['0', keys];
     this.kept.delete(page);

@@ -1,8 +1,28 @@
 /** Checks that commands of clients and scripts must pass before they reach the store or the log. */
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
-import { KEY_BYTES_MAX } from '../../../base/resp/limits.js';
+import { KEY_BYTES_MAX, PATTERN_REST_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
+import { upperCase } from '../../../base/resp/upper-case.js';
+import { checkPattern } from './glob.js';
+
+type Words = readonly BinaryString[];
+
+/** The glob patterns among the arguments, by command. PSUBSCRIBE has stricter limits of its own, and checks them itself. */
+const PATTERNS = new Map<string, (words: Words) => Words>([
+  ['KEYS', (words) => words.slice(1)],
+  ['SCAN', (words) => matchOption(words, 2)],
+  ['HSCAN', (words) => matchOption(words, 3)],
+  ['SSCAN', (words) => matchOption(words, 3)],
+  ['ZSCAN', (words) => matchOption(words, 3)],
+  ['PUBSUB', (words) => (upperCase(words[1] ?? '').endsWith('CHANNELS') ? words.slice(2) : [])],
+  ['CONFIG', (words) => (upperCase(words[1] ?? '') === 'GET' ? words.slice(2) : [])],
+  ['COMMAND', (words) => (upperCase(words[1] ?? '') === 'LIST' ? words.slice(4) : [])],
+]);
+
+const TOO_MANY_PATTERNS = new ErrorReply(
+  `ERR the patterns of one command may have at most ${PATTERN_REST_BYTES_MAX} bytes in total; split it up`,
+);
 
 /** Null, or the error if some member might not understand the command. */
 export function checkVersion(
@@ -16,11 +36,14 @@ export function checkVersion(
   );
 }
 
-/** Null, or the error if a key is too long. */
+/** Null, or the error if a key is too long or a pattern too expensive. */
 export function checkSizes(
   specification: CommandSpecification,
   commandArguments: readonly BinaryString[],
 ): ErrorReply | null {
+  const findPatterns = PATTERNS.get(specification.name);
+  const refusal = findPatterns === undefined ? null : checkPatterns(findPatterns(commandArguments));
+  if (refusal !== null) return refusal;
   let longest = 0;
   for (const argument of commandArguments) longest = Math.max(longest, argument.length);
   if (longest <= KEY_BYTES_MAX) return null;
@@ -29,4 +52,20 @@ export function checkSizes(
   );
   if (tooLong === undefined) return null;
   return new ErrorReply(`ERR a key of ${tooLong.length} bytes is too long; the limit is ${KEY_BYTES_MAX}`);
+}
+
+/** As in Redis, only the last MATCH counts. */
+function matchOption(words: Words, firstOption: number): Words {
+  const at = words.findLastIndex(
+    (word, position) =>
+      position >= firstOption && (position - firstOption) % 2 === 0 && upperCase(word) === 'MATCH',
+  );
+  return at === -1 ? [] : words.slice(at + 1, at + 2);
+}
+
+function checkPatterns(patterns: Words): ErrorReply | null {
+  // An empty pattern is work, too.
+  const bytes = patterns.reduce((sum, { length }) => sum + Math.max(1, length), 0);
+  if (patterns.length > 1 && bytes > PATTERN_REST_BYTES_MAX) return TOO_MANY_PATTERNS;
+  return patterns.map(checkPattern).find((refusal) => refusal !== null) ?? null;
 }

@@ -13,7 +13,7 @@ import { StoredKeys } from '../keyspace/stored-keys.js';
 import { finish, type LongTask } from '../long-task.js';
 import { wrongArity } from './arity.js';
 import type { Execution, Handler } from './execution.js';
-import { matchesGlob } from './glob.js';
+import { compileNameGlob } from './glob.js';
 
 /** Visited between two pauses. */
 const SLICE_BYTES = 64 * 1024;
@@ -76,12 +76,13 @@ function* setAll(execution: Execution, commandArguments: readonly BinaryString[]
 
 /** The keys whose name matches a pattern. */
 export const listKeys: LongHandler = (execution, [, pattern = '']) => {
+  const matches = compileNameGlob(pattern);
   const found: BinaryString[] = [];
   let bytes = 0;
   return visitKeys(
     execution,
     (key) => {
-      if (pattern !== '*' && !matchesGlob(pattern, key)) return;
+      if (!matches(key)) return;
       bytes += replyBytesMax(key);
       if (bytes <= REPLY_BYTES_MAX) found.push(key);
     },

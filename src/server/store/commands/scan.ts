@@ -10,7 +10,7 @@ import { NOT_AN_INTEGER, SYNTAX_ERROR, upToZero } from '../errors.js';
 import { HASH_LIMIT } from '../keyspace/key-hash.js';
 import { type Encoding, isDue, typeName } from '../keyspace/key-record.js';
 import type { Execution, Handlers } from './execution.js';
-import { matchesGlob } from './glob.js';
+import { compileNameGlob } from './glob.js';
 import { parseInteger } from './integers.js';
 import { atOnce, listKeys } from './long-handlers.js';
 
@@ -64,6 +64,7 @@ interface ScanOptions {
 function scan(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
   const options = parseScan(commandArguments);
   if (options instanceof ErrorReply) return options;
+  const matches = compileNameGlob(options.pattern);
   const found: BinaryString[] = [];
   let seen = 0;
   let bytes = 0;
@@ -75,14 +76,13 @@ function scan(execution: Execution, commandArguments: readonly BinaryString[]): 
     seen += 1;
     bytes += key.length;
     lastHash = hash;
-    if (!isDue(expiresAtMs, nowMs) && isWanted(key, encoding, options)) found.push(key);
+    if (!isDue(expiresAtMs, nowMs) && hasType(encoding, options.type) && matches(key)) found.push(key);
   }
   return ['0', found];
 }
 
-function isWanted(key: BinaryString, encoding: Encoding, { pattern, type }: ScanOptions): boolean {
-  if (type !== null && type !== upperCase(typeName(encoding))) return false;
-  return pattern === '*' || matchesGlob(pattern, key);
+function hasType(encoding: Encoding, type: BinaryString | null): boolean {
+  return type === null || type === upperCase(typeName(encoding));
 }
 
 /** Parses like C's `strtoul`. Values above the largest hash wrap around, as Redis masks them. */

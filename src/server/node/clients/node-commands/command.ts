@@ -15,7 +15,7 @@ import {
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { checkArity } from '../../../store/commands/arity.js';
-import { matchesGlob } from '../../../store/commands/glob.js';
+import { compileGlob } from '../../../store/commands/glob.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
 import { categoriesOf } from '../catalog/command-categories.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
@@ -121,10 +121,7 @@ function list(catalog: CommandCatalog, [option, kind, value, ...more]: readonly 
         .all()
         .flatMap((command) => (categoriesOf(command).includes(wanted) ? namesOf(command) : []));
     case 'PATTERN':
-      return catalog
-        .all()
-        .flatMap(namesOf)
-        .filter((name) => matchesGlob(wanted, name));
+      return catalog.all().flatMap(namesOf).filter(compileGlob(wanted));
     default:
       return SYNTAX_ERROR;
   }

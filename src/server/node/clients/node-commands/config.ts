@@ -8,7 +8,7 @@ import { VALUE_BYTES_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { LISTED_BYTES_MAX, SMALL_SIZE_MAX } from '../../../store/commands/elements/dictionary.js';
-import { matchesGlob } from '../../../store/commands/glob.js';
+import { compileGlob } from '../../../store/commands/glob.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import type { Client } from '../server-context.js';
@@ -85,10 +85,12 @@ function settings(client: Client): readonly (readonly [string, string])[] {
 /** As in Redis, a name without wildcards is returned exactly as it was first requested. */
 function get(client: Client, patterns: readonly BinaryString[]): Reply {
   const found = new Map<string, readonly [string, string]>();
+  const all = [...settings(client)];
   for (const pattern of patterns) {
+    const matches = compileGlob(pattern.toLowerCase());
     const isPattern = /[[*?]/.test(pattern);
-    for (const [name, value] of settings(client)) {
-      if (found.has(name) || !matchesGlob(pattern.toLowerCase(), name)) continue;
+    for (const [name, value] of all) {
+      if (found.has(name) || !matches(name)) continue;
       found.set(name, [isPattern ? name : pattern, value]);
     }
   }

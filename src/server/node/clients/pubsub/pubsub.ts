@@ -2,7 +2,7 @@
 import type { BinaryString, Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { subcommandSyntaxError } from '../../../store/commands/arity.js';
-import { matchesGlob } from '../../../store/commands/glob.js';
+import { compileGlob } from '../../../store/commands/glob.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import type { Subscriptions } from './subscriptions.js';
 
@@ -16,7 +16,8 @@ export const pubsub: NodeBehaviour = {
       return rest.flatMap((channel) => [channel, channels.get(channel)?.size ?? 0]);
     if (rest.length > 1) return subcommandSyntaxError('PUBSUB', subcommand);
     const [pattern] = rest;
-    return [...channels.keys()].filter((channel) => pattern === undefined || matchesGlob(pattern, channel));
+    const names = [...channels.keys()];
+    return pattern === undefined ? names : names.filter(compileGlob(pattern));
   }),
 };
 

@@ -9,7 +9,7 @@ import {
   PushReply,
   type Reply,
 } from '../../../../base/resp/reply.js';
-import { matchesGlob } from '../../../store/commands/glob.js';
+import { checkPattern, compileGlob, type Glob } from '../../../store/commands/glob.js';
 import type { Audience, Publication } from '../../../store/publication.js';
 import type { NodeLog } from '../../node-log.js';
 
@@ -53,6 +53,8 @@ export class Subscriptions implements Audience {
     Receiver,
     { readonly kind: SubscriptionKind; readonly names: ReadonlySet<BinaryString> }
   >();
+  /** By pattern. */
+  private readonly globs = new Map<BinaryString, Glob>();
   private count = 0;
   private nameBytes = 0;
   private patternBytes = 0;
@@ -85,7 +87,8 @@ export class Subscriptions implements Audience {
     if (this.count + added.length > SUBSCRIPTIONS_MAX) return TOO_MANY;
     if (this.nameBytes + bytesOf(added) > NAME_BYTES_MAX) return TOO_MANY;
     const patterns = kind === 'pattern' ? added.filter((name) => !this.receivers.pattern.has(name)) : [];
-    return this.patternBytes + bytesOf(patterns) > PATTERN_BYTES_MAX ? TOO_MANY_PATTERNS : null;
+    if (this.patternBytes + bytesOf(patterns) > PATTERN_BYTES_MAX) return TOO_MANY_PATTERNS;
+    return patterns.map(checkPattern).find((refusal) => refusal !== null) ?? null;
   }
 
   add(receiver: Receiver, kind: SubscriptionKind, name: BinaryString): void {
@@ -94,7 +97,10 @@ export class Subscriptions implements Audience {
     own[kind].add(name);
     this.names.set(receiver, own);
     const receivers = this.receivers[kind].get(name) ?? new Set();
-    if (kind === 'pattern' && receivers.size === 0) this.patternBytes += name.length;
+    if (kind === 'pattern' && receivers.size === 0) {
+      this.patternBytes += name.length;
+      this.globs.set(name, compileGlob(name));
+    }
     this.receivers[kind].set(name, receivers.add(receiver));
     this.count += 1;
     this.nameBytes += name.length;
@@ -110,7 +116,9 @@ export class Subscriptions implements Audience {
     receivers?.delete(receiver);
     if (receivers?.size !== 0) return;
     this.receivers[kind].delete(name);
-    if (kind === 'pattern') this.patternBytes -= name.length;
+    if (kind !== 'pattern') return;
+    this.patternBytes -= name.length;
+    this.globs.delete(name);
   }
 
   removeAll(receiver: Receiver): void {
@@ -170,7 +178,7 @@ export class Subscriptions implements Audience {
     if (direct !== undefined) yield [[isSharded ? 'smessage' : 'message'], direct];
     if (isSharded) return;
     for (const [pattern, receivers] of this.receivers.pattern) {
-      if (matchesGlob(pattern, channel)) yield [['pmessage', pattern], receivers];
+      if (this.globs.get(pattern)?.(channel)) yield [['pmessage', pattern], receivers];
     }
   }
 }

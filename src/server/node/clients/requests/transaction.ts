@@ -1,6 +1,6 @@
 /** MULTI … EXEC on one connection: the queued commands, and the single command that they become. */
 
-import { REPLY_BYTES_MAX } from '../../../../base/resp/limits.js';
+import { REPLY_BYTES_MAX, TRANSACTION_COMMANDS_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, QUEUED, type Reply } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import type { Answer } from '../../../replica/engine.js';
@@ -17,6 +17,13 @@ import { withReceivers } from '../pubsub/pubsub.js';
 import type { Client } from '../server-context.js';
 
 const NOT_IN_TRANSACTION = new ErrorReply('ERR Command not allowed inside a transaction');
+const TOO_MANY_COMMANDS = new ErrorReply(
+  `ERR a transaction may have at most ${TRANSACTION_COMMANDS_MAX} commands; split it up`,
+);
+/** From this size on, encoding a transaction takes a noticeable part of an election timeout. */
+const LONG_BYTES_MIN = 4 * 1024 * 1024;
+/** How long the node's own commands in a transaction run before other work gets a turn. */
+const SLICE_MS = 10;
 /** The approximate memory of a queued command besides the bytes of its arguments. */
 const COMMAND_BYTES = 128;
 const ARGUMENT_BYTES = 16;
@@ -53,6 +60,10 @@ export class Transaction {
   /** The approximate size of the queued commands, in bytes. */
   get sizeBytes(): number {
     return this.bytes;
+  }
+
+  get isLong(): boolean {
+    return this.takenBytes >= LONG_BYTES_MIN;
   }
 
   /** Whether any of the queued commands changes a key. */
@@ -101,6 +112,7 @@ export class Transaction {
       replies.push(reply);
     };
     const run = (): void => {
+      const untilMs = performance.now() + SLICE_MS;
       // Commands that answer at once run in this loop. With recursion, a long transaction would overflow the
       // stack.
       for (let next = this.queued[replies.length]; next !== undefined; next = this.queued[replies.length]) {
@@ -119,6 +131,10 @@ export class Transaction {
         });
         isAtOnce = false;
         if (replies.length === place) return;
+        if (performance.now() >= untilMs) {
+          setImmediate(() => (client.isClosed ? answer(replies) : run()));
+          return;
+        }
       }
       client.isExecuting = false;
       answer(replies);
@@ -133,6 +149,7 @@ export class Transaction {
     if (command !== null && command.inTransaction !== true) return NOT_IN_TRANSACTION;
     const fence = commandArguments[0] === 'FENCE' ? parseLockRequest(commandArguments) : null;
     if (fence instanceof ErrorReply) return fence;
+    if (this.queued.length === TRANSACTION_COMMANDS_MAX) return TOO_MANY_COMMANDS;
     this.takenBytes += COMMAND_BYTES;
     for (const argument of commandArguments) this.takenBytes += ARGUMENT_BYTES + argument.length;
     if (this.takenBytes <= this.bytesMax) return null;

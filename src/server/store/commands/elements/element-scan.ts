@@ -6,7 +6,7 @@ import { hashText } from '../../keyspace/key-hash.js';
 import type { CollectionEncoding } from '../../keyspace/key-record.js';
 import { refuse } from '../../refusal.js';
 import type { Execution } from '../execution.js';
-import { matchesGlob } from '../glob.js';
+import { compileNameGlob } from '../glob.js';
 import { INVALID_CURSOR, PAGE_BYTES_MAX, parseCursor, parseScanOptions } from '../scan.js';
 import { forEachName, hashPrefix, Layout } from './dictionary.js';
 import { ReplyBudget } from './reply-budget.js';
@@ -50,6 +50,7 @@ export function scanElements(
   if (options.type !== null) return SYNTAX_ERROR;
   const isSmall = scanner.isSmall(collection);
   const budget = new ReplyBudget(execution);
+  const matches = compileNameGlob(options.pattern);
   const found: BinaryString[] = [];
   let seen = 0;
   let bytes = 0;
@@ -65,7 +66,7 @@ export function scanElements(
     seen += 1;
     bytes += name.length + (value?.length ?? 0);
     last = name;
-    if (options.pattern !== '*' && !matchesGlob(options.pattern, name)) return true;
+    if (!matches(name)) return true;
     found.push(budget.take(name));
     if (value !== null) found.push(budget.take(value));
     return true;
