@@ -93,6 +93,16 @@ export class ReplyWriter {
     this.takeSlab();
   }
 
+  /** Drops all but the first `length` bytes that were not taken. */
+  truncate(length: number): void {
+    while (this.piecesBytes > length) {
+      const last = this.pieces.pop() ?? Buffer.alloc(0);
+      this.piecesBytes -= last.length;
+      if (this.piecesBytes < length) this.addPiece(last.subarray(0, length - this.piecesBytes));
+    }
+    this.end = this.start + length - this.piecesBytes;
+  }
+
   private takeSlab(): Buffer {
     const taken = this.slab.subarray(this.start, this.end);
     this.start = this.end;
@@ -123,6 +133,8 @@ export class ReplyWriter {
     let pieces = encoded[protocol];
     if (pieces === undefined) {
       const taken: Buffer[] = [];
+      // A push that could not be encoded has left its beginning there.
+      sharedWriter.clear();
       sharedWriter.write(new PushReply(items), protocol);
       while (sharedWriter.length > 0) taken.push(sharedWriter.take());
       pieces = taken;

@@ -5,6 +5,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { blockingMsOf } from '../../base/resp/blocking-time.js';
+import { changesNothing, readsKeys } from '../../base/resp/catalog/read-commands.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
@@ -19,7 +20,6 @@ import { firstAnswer } from './first-answer.js';
 import { followCommand } from './follow-command.js';
 import type { NodeConnection } from './node-connection.js';
 import { quorumRead, shardQuorumRead } from './quorum-read.js';
-import { changesNothing, readsKeys } from './read-commands.js';
 import { clusterError } from './translate-errors.js';
 import { watchChanges } from './watch/watch-changes.js';
 

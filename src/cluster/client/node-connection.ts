@@ -3,6 +3,7 @@
  * each call learns whether its command certainly had no effect, or whether its outcome is unknown.
  */
 import { connect as connectSocket, type Socket } from 'node:net';
+import { changesNothing } from '../../base/resp/catalog/read-commands.js';
 import { encodeRequest } from '../../base/resp/encode-request.js';
 import { REQUEST_BYTES_MAX } from '../../base/resp/limits.js';
 import { ProtocolError } from '../../base/resp/protocol-error.js';
@@ -11,7 +12,6 @@ import { ReplyDecoder } from '../../base/resp/reply-decoder.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { describeAddress } from './node-address.js';
-import { changesNothing } from './read-commands.js';
 
 const REPLY_LIMITS = { replyBytesMax: 1024 * 1024 * 1024, depthMax: 32 };
 

@@ -176,8 +176,13 @@ export class EtcdEngine implements EtcdNodeEngine {
     const { machine, names } = this;
     const reply = this.gathered(answer);
     const readWith = (known: States): void => {
-      const trial = new Trial(command, nowMs, machine, names, (name) =>
-        this.clock.view(name, known.get(name), nowMs),
+      const trial = new Trial(
+        command,
+        nowMs,
+        machine,
+        names,
+        (name) => this.clock.view(name, known.get(name), nowMs),
+        this.host.log,
       );
       if (trial.missing.size === 0) reply(trial.reply);
       else {

@@ -4,6 +4,7 @@ import { errorMessage } from '../../base/errors/user-error.js';
 import { NewerFormatError } from '../../contracts/versions/newer-format.js';
 import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
 import { WrongEngineError } from '../replica/data-folder.js';
+import { isAllocationFailure } from '../store/request-bugs.js';
 import {
   DamagedLogError,
   DamagedSnapshotError,
@@ -54,10 +55,9 @@ export function asFatal(error: unknown): FatalError {
   if (error instanceof NewerFormatError)
     return new FatalError('DATA_TOO_NEW', `${error.message} ${error.hint}`);
   if (isFileError(error)) return new FatalError('DISK_FAILURE', error.message);
-  const message = errorMessage(error);
-  if (/allocation failed|failed to allocate/i.test(message))
+  if (isAllocationFailure(error))
     return new FatalError('OUT_OF_MEMORY', 'The node ran out of memory.', error);
-  return new FatalError('INTERNAL_ERROR', `The node stopped because of a bug: ${message}`, error);
+  return new FatalError('INTERNAL_ERROR', `The node stopped because of a bug: ${errorMessage(error)}`, error);
 }
 
 /** An error of the operating system about a path, such as a folder that is not writable. */

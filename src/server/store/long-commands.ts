@@ -1,7 +1,7 @@
 /** Which commands a node runs with pauses, because they may take long although they are short. */
 import { commandName } from './codec/command-codec.js';
-import type { ReadCommand } from './command.js';
-import { longHandlerOf } from './commands/command-table.js';
+import type { ReadCommand, SingleCommand } from './command.js';
+import { commandTable, longHandlerOf } from './commands/command-table.js';
 import { COMBINING_COMMANDS } from './growth.js';
 import { DATABASE_COUNT } from './keyspace/keyspace.js';
 
@@ -21,4 +21,10 @@ export function mayWriteLong(bytes: Uint8Array, start: number): boolean {
 /** Whether `readLong` must answer a command. */
 export function isLongRead({ arguments: [name = ''], database }: ReadCommand): boolean {
   return longHandlerOf(name) !== null && database < DATABASE_COUNT;
+}
+
+/** Whether the time of a read depends on the data. A transaction may pause after each of these. */
+export function isSlowRead({ arguments: [name = ''] }: SingleCommand): boolean {
+  const known = commandTable.get(name);
+  return known?.kind === 'read' && !known.specification.flags.includes('fast');
 }

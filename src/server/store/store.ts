@@ -44,9 +44,11 @@ import { DATABASE_COUNT, Keyspace } from './keyspace/keyspace.js';
 import { StoredKeys } from './keyspace/stored-keys.js';
 import type { LockListener } from './locks/lock.js';
 import { FENCED } from './locks/rules.js';
+import { isSlowRead } from './long-commands.js';
 import { finish, type LongTask } from './long-task.js';
 import type { Audience, Publication } from './publication.js';
 import { isRead, wouldExceed } from './reply-room.js';
+import { type BugLog, isAllocationFailure, requestFailed } from './request-bugs.js';
 
 /**
  * How many expired keys are removed before an entry is applied. If more are due, they no longer exist for any
@@ -63,6 +65,8 @@ export class Store {
   /** Gets each change of a lock, while its entry is applied. */
   lockListener: LockListener | null = null;
   private readonly lockChanged: LockListener = (name, lock) => this.lockListener?.(name, lock);
+  /** Gets the bugs of reads, which then answer with an error. Without it, they are thrown. */
+  log: BugLog | null = null;
   private keyspace = new Keyspace();
   private stored = new StoredKeys(this.keyspace, this.publish, this.lockChanged);
   private readonly execution = new Execution(this.stored);
@@ -276,14 +280,33 @@ export class Store {
     if (command.kind === 'transaction') return finish(this.runTransaction(command));
     const name = command.arguments[0] ?? '';
     const run = commandTable.get(name)?.run ?? internalCommands.get(name);
-    return this.refusalOf(command) ?? run?.(this.execution, command.arguments) ?? null;
+    const refusal = this.refusalOf(command);
+    try {
+      return refusal ?? run?.(this.execution, command.arguments) ?? null;
+    } catch (error) {
+      return this.failed(command, error);
+    }
   }
 
   private *runLong(command: StoredCommand): LongTask<Reply> {
     if (command.kind === 'transaction') return yield* this.runTransaction(command);
     const handler = command.kind === 'single' ? longHandlerOf(command.arguments[0] ?? '') : null;
     if (command.kind === 'clock' || handler === null) return this.run(command);
-    return this.refusalOf(command) ?? (yield* handler(this.execution, command.arguments));
+    const refusal = this.refusalOf(command);
+    try {
+      return refusal ?? (yield* handler(this.execution, command.arguments));
+    } catch (error) {
+      return this.failed(command, error);
+    }
+  }
+
+  /**
+   * A read in the log has changed nothing, and would stop every replica, also at each restart. A write may be half done. A lack of
+   * memory strikes only this replica, whose later random choices in the entry could then differ from those of the others.
+   */
+  private failed(command: SingleCommand, error: unknown): ErrorReply {
+    if (this.log === null || !isRead(command) || isAllocationFailure(error)) throw error;
+    return requestFailed(this.log, command.arguments[0] ?? '', error);
   }
 
   /** Selects the database of a command that may run. */
@@ -324,7 +347,7 @@ export class Store {
       if (isRead(command) && replyBytesMax(reply) > bytesLeft) reply = REPLY_TOO_LONG;
       bytesLeft -= replyBytesMax(reply);
       replies.push(reply);
-      if (replies.length % COMMANDS_BETWEEN_PAUSES === 0) yield;
+      if (replies.length % COMMANDS_BETWEEN_PAUSES === 0 || isSlowRead(command)) yield;
     }
     return replies;
   }

@@ -10,7 +10,14 @@ import type { NodeClock } from './clock.js';
 
 /** The delay of `setImmediate`: long enough to batch messages that arrive together. */
 const TURN_MS = 0.02;
-const LOG = { info: () => {}, warn: () => {}, error: () => {} };
+const LOG: Host['log'] = {
+  info: () => {},
+  warn: () => {},
+  // A real node survives a bug in a request. A simulation is there to show it.
+  error: (fields) => {
+    if ('err' in fields) throw fields.err;
+  },
+};
 
 /** Runs `action` in the process, unless that has ended by then. */
 type PlanAction = (delayMs: number, action: () => void) => void;

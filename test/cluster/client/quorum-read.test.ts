@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { changesNothing } from '../../../src/base/resp/catalog/read-commands.js';
 import { quorumRead } from '../../../src/cluster/client/quorum-read.js';
-import { changesNothing } from '../../../src/cluster/client/read-commands.js';
 import { ENGINE_NAMES } from '../../../src/contracts/report/engines.js';
 
 it.each([...ENGINE_NAMES, undefined])('the read for %s changes nothing', (engine) => {

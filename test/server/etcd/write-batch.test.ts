@@ -35,6 +35,7 @@ function add(batch: WriteBatch, text: string, known: Readonly<Record<string, Hel
     machine,
     names,
     (name) => batch.find(name) ?? known[name] ?? ABSENT,
+    console,
   );
   const write: Write = {
     ...{ command, deletes: null, answer: () => undefined, nowMs: NOW_MS, startedMs: 0 },

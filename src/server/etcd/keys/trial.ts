@@ -16,6 +16,7 @@ import { SingleRecord } from '../../store/keyspace/single-record.js';
 import { FENCE_CHECK } from '../../store/locks/handlers.js';
 import { FENCED } from '../../store/locks/rules.js';
 import type { Publication } from '../../store/publication.js';
+import { type BugLog, requestFailed } from '../../store/request-bugs.js';
 import { tooManyKeys } from '../error-replies.js';
 import { encodeToken } from '../locks/claim.js';
 import { LockNames } from '../locks/lock-names.js';
@@ -45,11 +46,22 @@ export class Trial implements Keys {
     machine: Pick<LocalScripts, 'run' | 'runAll'>,
     private readonly names: KeyNames,
     private readonly findHeld: (name: string) => HeldKey | undefined,
+    log: BugLog,
   ) {
     this.hasScripts = hasScripts(command);
-    if (command.kind === 'single') this.reply = machine.run(command, this, nowMs);
-    else if (this.isWatchBroken(command)) this.reply = NULL_ARRAY;
-    else this.reply = this.runFenced(command.commands, machine);
+    try {
+      if (command.kind === 'single') this.reply = machine.run(command, this, nowMs);
+      else if (this.isWatchBroken(command)) this.reply = NULL_ARRAY;
+      else this.reply = this.runFenced(command.commands, machine);
+    } catch (error) {
+      // Nothing has gone to etcd yet, so a command that throws can end without any effect.
+      for (const keys of [this.changes, this.looked, this.missing]) keys.clear();
+      this.reply = requestFailed(
+        log,
+        command.kind === 'single' ? (command.arguments[0] ?? '') : 'EXEC',
+        error,
+      );
+    }
   }
 
   /** Every key that was used. */

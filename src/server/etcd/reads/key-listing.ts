@@ -20,6 +20,7 @@ import { Encoding } from '../../store/keyspace/key-record.js';
 import { DATABASE_COUNT, Keyspace } from '../../store/keyspace/keyspace.js';
 import { StoredKeys } from '../../store/keyspace/stored-keys.js';
 import type { LongTask } from '../../store/long-task.js';
+import { guardTask, requestFailed } from '../../store/request-bugs.js';
 import type { ExpiryClock } from '../keys/expiry-clock.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { expiryOf } from '../keys/lease-ids.js';
@@ -46,7 +47,7 @@ export class KeyListing {
     private readonly pages: RangePages,
     private readonly names: KeyNames,
     private readonly clock: ExpiryClock,
-    private readonly host: Pick<Host, 'defer' | 'nowMs' | 'random'>,
+    private readonly host: Pick<Host, 'defer' | 'log' | 'nowMs' | 'random'>,
   ) {
     this.longTasks = new LongTasks(host, () => true);
     this.scan = new KeyScan(pages, names, clock, host);
@@ -54,7 +55,11 @@ export class KeyListing {
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     if (command.database >= DATABASE_COUNT) answer(DATABASE_OUT_OF_RANGE);
-    else void resultOf(() => this.replyTo(command, consistency)).then(answer);
+    else {
+      void resultOf(() => this.replyTo(command, consistency))
+        .catch((error: unknown) => requestFailed(this.host.log, command.arguments[0] ?? '', error))
+        .then(answer);
+    }
   }
 
   /** Frees lists that are not used any more. */
@@ -136,7 +141,9 @@ export class KeyListing {
   }
 
   private inSlices<Result>(begin: () => LongTask<Result>): Promise<Result> {
-    return new Promise((resolve) => this.longTasks.add(begin, resolve));
+    const guarded = (): LongTask<Result | Promise<never>> =>
+      guardTask<Result | Promise<never>>(begin, (error) => Promise.reject(error));
+    return new Promise((resolve) => this.longTasks.add(guarded, resolve));
   }
 
   private run({ arguments: words, database }: ReadCommand, keyspace: Keyspace): Reply {

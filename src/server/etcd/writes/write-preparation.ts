@@ -21,7 +21,7 @@ export interface PreparationParts {
   readonly clock: ExpiryClock;
   readonly leases: ExpiryLeases;
   readonly reader: KeyReader;
-  readonly host: Pick<Host, 'nowMs'>;
+  readonly host: Pick<Host, 'log' | 'nowMs'>;
   readonly timeoutMs: number;
 }
 
@@ -43,13 +43,14 @@ export class WritePreparation {
 
   /** Runs a write on keys as `find` knows them, after the writes that `earlier` has. */
   try({ command, nowMs }: Write, find: (name: string) => HeldKey | undefined, earlier?: WriteBatch): Trial {
-    const { clock, machine, names } = this.parts;
+    const { clock, host, machine, names } = this.parts;
     const trial = new Trial(
       command,
       nowMs,
       machine,
       names,
       (name) => earlier?.find(name) ?? clock.view(name, find(name), nowMs),
+      host.log,
     );
     trial.assumeMissing();
     return trial;

@@ -36,7 +36,7 @@ const BACKOFF_MS_MAX = 50;
 export interface WriteParts extends PreparationParts {
   readonly client: EtcdClient;
   readonly collector: LeaseCollector;
-  readonly host: Pick<Host, 'after' | 'nowMs' | 'random'>;
+  readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'random'>;
   readonly leader: Pick<LeaderWatch, 'isLost'>;
   readonly timeoutMs: number;
   /** Called when there may be something to send. */

@@ -14,6 +14,7 @@ import type { CarriedMessage } from '../../../contracts/faults/faulty-link.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import { mayRepeat, type ReplicaMessage } from '../../replica/replica-message.js';
+import { type BugLog, encodingFailed } from '../../store/request-bugs.js';
 import { FatalError } from '../fatal-error.js';
 import { LateMessages } from '../faults/late-messages.js';
 import { type LinkDirection, LinkFaults } from '../faults/link-faults.js';
@@ -126,6 +127,15 @@ export class PeerTransport {
    * keep up.
    */
   send(peer: NodeId, frame: ReplicaMessage): boolean {
+    try {
+      return this.sendFrame(peer, frame);
+    } catch (error) {
+      const substitute = substituteFor(frame, error, this.options.log);
+      return substitute !== null && this.sendFrame(peer, substitute);
+    }
+  }
+
+  private sendFrame(peer: NodeId, frame: ReplicaMessage): boolean {
     const connection = this.outgoing.get(peer);
     const link = this.faults.on('out', peer);
     if (link === null) return connection?.send(frame) === true;
@@ -315,4 +325,18 @@ export class PeerTransport {
 function checkName(name: string): void {
   if (Buffer.byteLength(name) <= NAME_BYTES_MAX) return;
   throw new FatalError('BAD_CONFIGURATION', `the name ${name} is longer than ${NAME_BYTES_MAX} bytes`);
+}
+
+/**
+ * What to send for a frame whose reply could not be encoded. Null for a message of a stream, whose reader notices the gap. Any other
+ * frame is part of the replication, so the error is thrown on.
+ */
+function substituteFor(frame: ReplicaMessage, error: unknown, log: BugLog): ReplicaMessage | null {
+  const message = frame.type === 'shard' ? frame.message : frame;
+  if (message.type !== 'forwardReply' && message.type !== 'readReply' && message.type !== 'stream')
+    throw error;
+  const value = encodingFailed(log, error, message.type === 'readReply');
+  if (message.type === 'stream') return null;
+  const answer = { ...message, reply: { value } };
+  return frame.type === 'shard' ? { ...frame, message: answer } : answer;
 }

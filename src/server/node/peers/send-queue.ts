@@ -29,7 +29,12 @@ export class SendQueue {
     const queued = output.length;
     const waiting = queued + socket.writableLength;
     if (waiting >= limits.queueBytesMax) return 'full';
-    encode(output, frame);
+    try {
+      encode(output, frame);
+    } catch (error) {
+      output.truncate(queued);
+      throw error;
+    }
     const frameBytes = output.length - queued;
     const tooLarge = frameBytes - FRAME_LENGTH_BYTES > limits.frameBytesMax;
     const full = waiting > 0 && waiting + frameBytes > limits.queueBytesMax;

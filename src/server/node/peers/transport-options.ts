@@ -16,7 +16,7 @@ export interface TransportOptions {
   readonly messageDelayMs: number;
   readonly offer: Offer;
   readonly clusterVersion: Pick<ClusterVersion, 'inForce' | 'raise'>;
-  readonly log: Pick<NodeLog, 'warn'>;
+  readonly log: Pick<NodeLog, 'error' | 'warn'>;
   readonly handlers: TransportHandlers;
   readonly limits: TransportLimits;
 }

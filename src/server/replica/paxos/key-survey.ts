@@ -23,6 +23,7 @@ import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
 import { Encoding } from '../../store/keyspace/key-record.js';
 import { DATABASE_COUNT, Keyspace } from '../../store/keyspace/keyspace.js';
 import { StoredKeys } from '../../store/keyspace/stored-keys.js';
+import { requestFailed } from '../../store/request-bugs.js';
 import type { Answer } from '../engine.js';
 import { noMajorityAnswered } from '../error-replies.js';
 import type { SurveyParts } from './paxos-parts.js';
@@ -169,7 +170,8 @@ export class KeySurvey {
       const pageReply = this.run(command, keyspace);
       const bytes = before.bytes + replyBytesMax(pageReply);
       const reply = combine(before.reply, pageReply);
-      if (bytes > REPLY_BYTES_MAX) answer(REPLY_TOO_LONG);
+      if (pageReply instanceof ErrorReply) answer(pageReply);
+      else if (bytes > REPLY_BYTES_MAX) answer(REPLY_TOO_LONG);
       else if (nextHash < HASH_LIMIT)
         this.runOnAllPages(command, readPage, nextHash, { reply, bytes }, answer);
       else answer(reply);
@@ -184,7 +186,11 @@ export class KeySurvey {
     execution.nowMs = this.parts.host.wallMs();
     execution.random = this.parts.host.random;
     execution.select(database);
-    return run(execution, commandArguments);
+    try {
+      return run(execution, commandArguments);
+    } catch (error) {
+      return requestFailed(this.parts.host.log, name, error);
+    }
   }
 
   /** Reads a page of this node's acceptor. The next one is read in a later turn, because there may be many. */

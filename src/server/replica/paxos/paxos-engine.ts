@@ -9,6 +9,7 @@ import type { ErrorReply, Reply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { PaxosStatus } from '../../../contracts/report/paxos-report.js';
 import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
+import { UnknownEntryError } from '../../../contracts/versions/unknown-entry.js';
 import type { MemberChange } from '../../../protocols/consensus/member-change.js';
 import type { Configuration } from '../../../protocols/consensus/types.js';
 import type { PaxosCore } from '../../../protocols/paxos/core.js';
@@ -20,6 +21,7 @@ import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import { DATABASE_OUT_OF_RANGE, OUT_OF_MEMORY } from '../../store/errors.js';
 import { mayGrow } from '../../store/growth.js';
 import { DATABASE_COUNT, INTERNAL_DATABASE } from '../../store/keyspace/keyspace.js';
+import { requestFailed } from '../../store/request-bugs.js';
 import {
   expiryOf,
   isWithoutKeys,
@@ -256,7 +258,14 @@ export class PaxosEngine implements PaxosNodeEngine {
   /** Memory and time are those of this moment: both may have changed while the request waited. */
   private change(state: string | null, command: SingleCommand): SingleKeyResult {
     if (this.lacksMemoryFor(command)) return { state, reply: OUT_OF_MEMORY };
-    return this.machine.run(state, command, this.parts.host.wallMs());
+    const { host } = this.parts;
+    try {
+      return this.machine.run(state, command, host.wallMs());
+    } catch (error) {
+      if (error instanceof UnknownEntryError) throw error;
+      // Only its result is replicated, so a command that throws has done nothing.
+      return { state, reply: requestFailed(host.log, command.arguments[0] ?? '', error) };
+    }
   }
 
   private lacksMemoryFor(command: WriteCommand): boolean {

@@ -21,6 +21,6 @@ export interface SurveyParts {
     PaxosParts['core'],
     'id' | 'isEstablished' | 'isRecovering' | 'nodes' | 'isQuorum' | 'configurationVersion'
   >;
-  readonly host: Pick<Host, 'defer' | 'nowMs' | 'random' | 'wallMs'>;
+  readonly host: Pick<Host, 'defer' | 'log' | 'nowMs' | 'random' | 'wallMs'>;
   readonly turns: Pick<Turns, 'send'>;
 }

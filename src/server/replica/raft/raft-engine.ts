@@ -3,7 +3,7 @@
  * the machine has applied the entries they wait for.
  */
 
-import { ErrorReply, OK } from '../../../base/resp/reply.js';
+import { ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { RaftStatus } from '../../../contracts/report/raft-report.js';
 import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
@@ -26,6 +26,7 @@ import { encodeCommand } from '../../store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
 import { isLongRead } from '../../store/long-commands.js';
 import type { LongTask } from '../../store/long-task.js';
+import { guardTask, requestFailed } from '../../store/request-bugs.js';
 import type { Store } from '../../store/store.js';
 import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine } from '../engine.js';
 import type { KeyCopy } from '../key-copy.js';
@@ -88,6 +89,7 @@ export class RaftEngine implements RaftNodeEngine {
     const { core, host, store, turns } = parts;
     this.core = core;
     this.store = store;
+    store.log = host.log;
     this.changes = store.changes;
     this.machine = new SharedMachine(store, host);
     this.history = new AppliedHistory(this, store, this.machine, host);
@@ -106,7 +108,7 @@ export class RaftEngine implements RaftNodeEngine {
           core.requestRead(context);
           turns.wake();
         },
-        expireDueKeys: () => this.clockEntries.proposeDue(),
+        expireDueKeys: () => this.expireDueKeys(),
         appliedIndex: () => store.lastApplied,
         answer: (command, answer) => this.answerNow(command, answer),
       },
@@ -134,6 +136,11 @@ export class RaftEngine implements RaftNodeEngine {
     }
     this.reads.add(command, answer, this.parts.host.steps.origin);
     this.parts.turns.wake();
+  }
+
+  /** Returns the index that a read which begins now has to wait for, or 0. */
+  expireDueKeys(): LogIndex {
+    return this.clockEntries.proposeDue();
   }
 
   get orderedTerm(): Term | null {
@@ -312,9 +319,23 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   private answerNow(command: ReadCommand, answer: Answer): void {
-    const { machine, parts, store } = this;
-    if (isLongRead(command)) machine.run(() => store.readLong(command, this.shownMs), answer);
-    else machine.use(() => answer(store.read(command, this.shownMs, parts.host.random)));
+    const { machine, store } = this;
+    if (isLongRead(command)) {
+      const begin = (): LongTask<Reply> => store.readLong(command, this.shownMs);
+      machine.run(() => guardTask(begin, (error) => this.readFailed(command, error)), answer);
+    } else machine.use(() => answer(this.replyTo(command)));
+  }
+
+  private replyTo(command: ReadCommand): Reply {
+    try {
+      return this.store.read(command, this.shownMs, this.parts.host.random);
+    } catch (error) {
+      return this.readFailed(command, error);
+    }
+  }
+
+  private readFailed({ arguments: [name = ''] }: ReadCommand, error: unknown): Reply {
+    return requestFailed(this.parts.host.log, name, error);
   }
 
   /**

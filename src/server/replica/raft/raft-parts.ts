@@ -20,7 +20,16 @@ export interface RaftParts {
   readonly shard?: ScriptShard | undefined;
   readonly host: Pick<
     Host,
-    'after' | 'clusterVersion' | 'defer' | 'interpreter' | 'nowMs' | 'random' | 'shares' | 'steps' | 'wallMs'
+    | 'after'
+    | 'clusterVersion'
+    | 'defer'
+    | 'interpreter'
+    | 'log'
+    | 'nowMs'
+    | 'random'
+    | 'shares'
+    | 'steps'
+    | 'wallMs'
   >;
   readonly turns: Pick<Turns, 'send' | 'wake'>;
 }

@@ -79,7 +79,7 @@ export function transportOf(
     offer: options.offer ?? OWN_OFFER,
     // Raw connections make no offer, so they are only welcome at the first version.
     clusterVersion: options.clusterVersion ?? { inForce: 1, raise: () => undefined },
-    log: { warn: note },
+    log: { error: note, warn: note },
     handlers: {
       frame: options.frame ?? ((from, frame) => frames.push({ from, frame })),
       partialFrame: (from) => partialFrames.push(from),

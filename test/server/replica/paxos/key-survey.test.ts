@@ -47,7 +47,13 @@ class Acceptors {
           configurationVersion: 0,
           isQuorum: (nodes) => [...nodes].length >= majorityOf(NODES.length),
         },
-        host: { nowMs: () => this.nowMs, wallMs: () => this.wallMs, random: () => 0.5, defer: setImmediate },
+        host: {
+          nowMs: () => this.nowMs,
+          wallMs: () => this.wallMs,
+          random: () => 0.5,
+          defer: setImmediate,
+          log: console,
+        },
         turns: {
           send: (to, sent) => {
             this.asked += 1;

@@ -79,6 +79,7 @@ class Rig {
     );
     const host = {
       steps: new StepFeed('n1', () => this.nowMs),
+      log: console,
       nowMs: () => this.nowMs,
       wallMs: () => 1_000_000 + this.nowMs,
       random: () => 0,

@@ -1,9 +1,11 @@
 /** Commands that a node answers itself, without the replicated machine. */
 
+import { changesNothing } from '../../../../base/resp/catalog/read-commands.js';
 import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import { type BinaryString, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Answer } from '../../../replica/engine.js';
+import { requestFailed } from '../../../store/request-bugs.js';
 import type { Client } from '../server-context.js';
 
 /** How a node answers one of its own commands. */
@@ -36,6 +38,27 @@ export function withHelp(command: NodeCommand): NodeCommand {
     run: (client, commandArguments, answer) => {
       if (upperCase(commandArguments[1] ?? '') === 'HELP') answer(lines);
       else command.run(client, commandArguments, answer);
+    },
+  };
+}
+
+/** Answers with an error if a bug strikes a command that changes nothing. Other commands may leave the node in any state. */
+export function withGuard(command: NodeCommand): NodeCommand {
+  return {
+    ...command,
+    run: (client, commandArguments, answer) => {
+      let isAnswered = false;
+      const answerOnce: Answer = (reply) => {
+        if (isAnswered) return;
+        isAnswered = true;
+        answer(reply);
+      };
+      try {
+        command.run(client, commandArguments, answerOnce);
+      } catch (error) {
+        if (isAnswered || !changesNothing(commandArguments)) throw error;
+        answerOnce(requestFailed(client.server.log, command.specification.name, error));
+      }
     },
   };
 }

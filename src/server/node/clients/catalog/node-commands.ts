@@ -42,7 +42,7 @@ import { pubsub } from '../pubsub/pubsub.js';
 import { subscribe, unsubscribe } from '../pubsub/subscribe.js';
 import { sentinel } from '../sentinel/sentinel.js';
 import { shardCommand } from '../shards/shard-command.js';
-import { type NodeBehaviour, type NodeCommand, withHelp } from './node-command.js';
+import { type NodeBehaviour, type NodeCommand, withGuard, withHelp } from './node-command.js';
 
 const DESCRIPTIONS = [...connectionCommands, ...lockCommands, ...serverCommands, ...subscriptionCommands];
 
@@ -97,6 +97,6 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
 export const nodeCommands: ReadonlyMap<string, NodeCommand> = new Map(
   DESCRIPTIONS.map((description) => {
     const command = { ...BEHAVIOUR[description.name], specification: specify(description) };
-    return [description.name, withHelp(command)] as const;
+    return [description.name, withGuard(withHelp(command))] as const;
   }).sort(([one], [other]) => (one < other ? -1 : 1)),
 );

@@ -45,8 +45,11 @@ export class ClientOutput implements OutputHolder {
     private readonly dropped: (reason: string) => void,
   ) {
     const { outputBytesMax } = server.configuration.limits;
-    this.replies = new ReplyQueue(outputBytesMax, Math.min(outputBytesMax, UNREAD_BYTES_PAUSE), (bytes) =>
-      this.hasRoom(bytes),
+    this.replies = new ReplyQueue(
+      server.log,
+      outputBytesMax,
+      Math.min(outputBytesMax, UNREAD_BYTES_PAUSE),
+      (bytes) => this.hasRoom(bytes),
     );
     socket.on('drain', () => {
       socket.setTimeout(0);

@@ -7,6 +7,7 @@ import { BytesReply, ErrorReply, type Reply } from '../../../../base/resp/reply.
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import { type ProtocolVersion, ReplyWriter } from '../../../../base/resp/reply-writer.js';
 import { Queue } from '../../../replica/queue.js';
+import { type BugLog, encodingFailed } from '../../../store/request-bugs.js';
 
 const TOO_MUCH_WAITS = new ErrorReply(
   'TRYAGAIN too many earlier replies are unread; read them first. Nothing was changed',
@@ -21,6 +22,10 @@ export class ReplySlot {
   isSilent: boolean | null = null;
   /** The request is done and gets no reply. */
   isLeftOut = false;
+  /** The request only read, so an error may replace its reply. */
+  isRead = false;
+  /** It answers no request, so no error can take its place. */
+  isMessage = false;
   /** An injected fault holds the reply back, and with it all later ones. */
   isWithheld = false;
   /** The size of the encoded reply; never too low, and little too high. */
@@ -46,6 +51,7 @@ export class ReplyQueue {
    * bytes may be encoded now.
    */
   constructor(
+    private readonly log: BugLog,
     private readonly bytesMax: number,
     private readonly bytesAhead: number,
     private readonly hasRoom: (bytes: number) => boolean = () => true,
@@ -68,7 +74,7 @@ export class ReplyQueue {
     return this.writer.length + this.heldBytes;
   }
 
-  /** Whether out-of-band data exceeded the limit. Some of it was dropped, so the connection must end. */
+  /** Whether out-of-band data exceeded the limit or could not be encoded. Some of it was dropped, so the connection must end. */
   get hasOverflowed(): boolean {
     return this.overflowed;
   }
@@ -83,7 +89,12 @@ export class ReplyQueue {
   /** `mayRefuse`: the request only read, so an error may replace its reply. */
   fill(slot: ReplySlot, reply: Reply, protocol: ProtocolVersion, mayRefuse = false): void {
     slot.protocol = protocol;
-    keep(slot, reply);
+    slot.isRead = mayRefuse;
+    try {
+      keep(slot, reply);
+    } catch (error) {
+      keep(slot, encodingFailed(this.log, error, mayRefuse));
+    }
     // Plain strings are short, and their number is limited.
     const mayBeLong = mayRefuse && typeof reply === 'object' && this.heldBytes > 0;
     if (mayBeLong && this.heldBytes + slot.builtBytes > this.bytesMax) keep(slot, TOO_MUCH_WAITS);
@@ -105,7 +116,7 @@ export class ReplyQueue {
   /** Out-of-band data. It may be sent before the replies to earlier requests. */
   push(reply: Reply, protocol: ProtocolVersion): void {
     if (this.writer.length + replyBytesMax(reply) > this.bytesMax) this.overflowed = true;
-    else this.writer.write(reply, protocol);
+    else if (this.write(reply, protocol, true) !== null) this.overflowed = true;
   }
 
   /**
@@ -121,6 +132,7 @@ export class ReplyQueue {
     this.overflowed = this.bytes + replyBytesMax(reply) > this.bytesMax;
     if (this.overflowed) return;
     this.lastMessage = this.reserve();
+    this.lastMessage.isMessage = true;
     withhold?.(this.lastMessage);
     this.fill(this.lastMessage, reply, protocol);
   }
@@ -155,8 +167,22 @@ export class ReplyQueue {
       if (reply === undefined || slot.isWithheld || !this.hasRoom(encodedBytesMax)) break;
       this.heldBytes -= builtBytes;
       if (slot === this.lastMessage) this.lastMessage = null;
-      this.writer.write(reply, protocol);
+      const failure = this.write(reply, protocol, slot.isRead);
+      if (failure !== null && slot.isMessage) this.overflowed = true;
+      else if (failure !== null) this.writer.write(failure, protocol);
       this.slots.shift();
+    }
+  }
+
+  /** Writes all of a reply, or else nothing, and then returns the error that can replace it. */
+  private write(reply: Reply, protocol: ProtocolVersion, isRead: boolean): ErrorReply | null {
+    const { length } = this.writer;
+    try {
+      this.writer.write(reply, protocol);
+      return null;
+    } catch (error) {
+      this.writer.truncate(length);
+      return encodingFailed(this.log, error, isRead);
     }
   }
 }

@@ -23,6 +23,7 @@ import { MalformedFrameError } from './malformed-frame-error.js';
 
 /** How deeply replies may be nested. */
 const REPLY_DEPTH_MAX = 16;
+const BIG_INTEGER = /^-?\d{1,19}$/;
 
 /** The numbers are on the wire: never renumber. */
 const TAGS = {
@@ -46,17 +47,19 @@ const TAGS = {
   nestedMap: 16,
 } as const;
 
-export function encodeReply(output: OutputBuffer, reply: Reply): void {
+/** Throws for a reply that `decodeReply` would reject, since the peer would close the connection over it. */
+export function encodeReply(output: OutputBuffer, reply: Reply, depth = 0): void {
+  invariant(depth <= REPLY_DEPTH_MAX, 'a reply is nested too deeply');
   if (typeof reply === 'string') writeText(output, TAGS.text, reply);
   else if (typeof reply === 'number') writeInteger(output, reply);
-  else if (typeof reply === 'bigint') writeText(output, TAGS.bigInteger, String(reply));
+  else if (typeof reply === 'bigint') writeBigInteger(output, String(reply));
   else if (typeof reply === 'boolean') output.writeByte(reply ? TAGS.true : TAGS.false);
   else if (reply === null) output.writeByte(TAGS.null);
   else if (reply === NULL_ARRAY) output.writeByte(TAGS.nullArray);
-  else encodeObject(output, reply);
+  else encodeObject(output, reply, depth);
 }
 
-function encodeObject(output: OutputBuffer, reply: Extract<Reply, object>): void {
+function encodeObject(output: OutputBuffer, reply: Extract<Reply, object>, depth: number): void {
   if (reply instanceof BytesReply) {
     output.writeByte(TAGS.text);
     output.writeCount(reply.bytes.length);
@@ -67,12 +70,12 @@ function encodeObject(output: OutputBuffer, reply: Extract<Reply, object>): void
   else if (reply instanceof DoubleReply) {
     output.writeByte(TAGS.double);
     output.writeFloat64(reply.value);
-  } else if (reply instanceof SetReply) writeItems(output, TAGS.set, reply.items);
-  else if (reply instanceof PushReply) writeItems(output, TAGS.push, reply.items);
-  else if (reply instanceof PairsReply) writeItems(output, TAGS.pairs, reply.entries.flat());
-  else if (reply instanceof NestedMapReply) writeItems(output, TAGS.nestedMap, reply.entries.flat());
-  else if (reply instanceof MapReply) writeItems(output, TAGS.map, reply.entries.flat());
-  else writeItems(output, TAGS.array, reply);
+  } else if (reply instanceof SetReply) writeItems(output, TAGS.set, reply.items, depth);
+  else if (reply instanceof PushReply) writeItems(output, TAGS.push, reply.items, depth);
+  else if (reply instanceof PairsReply) writeItems(output, TAGS.pairs, reply.entries.flat(), depth);
+  else if (reply instanceof NestedMapReply) writeItems(output, TAGS.nestedMap, reply.entries.flat(), depth);
+  else if (reply instanceof MapReply) writeItems(output, TAGS.map, reply.entries.flat(), depth);
+  else writeItems(output, TAGS.array, reply, depth);
 }
 
 function writeText(output: OutputBuffer, tag: number, text: string): void {
@@ -86,10 +89,15 @@ function writeInteger(output: OutputBuffer, value: number): void {
   output.writeFloat64(value);
 }
 
-function writeItems(output: OutputBuffer, tag: number, items: readonly Reply[]): void {
+function writeBigInteger(output: OutputBuffer, digits: string): void {
+  invariant(BIG_INTEGER.test(digits), () => `${digits} is not an integer reply`);
+  writeText(output, TAGS.bigInteger, digits);
+}
+
+function writeItems(output: OutputBuffer, tag: number, items: readonly Reply[], depth: number): void {
   output.writeByte(tag);
   output.writeCount(items.length);
-  for (const item of items) encodeReply(output, item);
+  for (const item of items) encodeReply(output, item, depth + 1);
 }
 
 /** The reply at the reader's position. Throws MalformedFrameError or MalformedBytesError. */
@@ -143,7 +151,7 @@ function readInteger(reader: PayloadReader): number {
 
 function readBigInteger(reader: PayloadReader): bigint {
   const digits = reader.readString();
-  if (!/^-?\d{1,19}$/.test(digits)) throw new MalformedFrameError('invalid number in its reply');
+  if (!BIG_INTEGER.test(digits)) throw new MalformedFrameError('invalid number in its reply');
   return BigInt(digits);
 }
 

@@ -13,6 +13,7 @@ import { type Interpreter, ScriptAborted } from '../../../store/commands/scripts
 import { encodesScripts } from '../../../store/commands/scripts/script-entries.js';
 import { Speculation } from '../../../store/commands/scripts/speculation.js';
 import { NO_INTERPRETER } from '../../../store/errors.js';
+import { requestFailed } from '../../../store/request-bugs.js';
 import type { RaftParts } from '../raft-parts.js';
 import type { RoutedWrite } from './waiting-writes.js';
 
@@ -122,9 +123,10 @@ export class ScriptedWrites {
         if (this.followLog(speculation)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);
       });
     } catch (thrown) {
-      if (!(thrown instanceof ScriptAborted)) throw thrown;
+      // Whatever went wrong, only the speculation has seen it.
+      const reply = thrown instanceof ScriptAborted ? thrown.reply : requestFailed(host.log, 'EVAL', thrown);
       const isOutOfTime = host.nowMs() - startedMs >= limitMs - 1;
-      this.aborted(thrown.reply, isOutOfTime && !isSlow, writes);
+      this.aborted(reply, isOutOfTime && !isSlow, writes);
     }
     if (this.prepared.size > 0 || this.slow !== null) return;
     this.awaitedIndex = core.lastLogIndex;

@@ -21,7 +21,7 @@ function text(queue: ReplyQueue): string {
 
 describe('a queue of replies', () => {
   it('returns them in the order of the requests', () => {
-    const queue = new ReplyQueue(1000, 1000);
+    const queue = new ReplyQueue(console, 1000, 1000);
     const [first, second, third] = [queue.reserve(), queue.reserve(), queue.reserve()];
     queue.fill(third, 3, 2);
     queue.fill(first, 1, 2);
@@ -34,7 +34,7 @@ describe('a queue of replies', () => {
   });
 
   it('encodes what fits, and the rest after that was taken', () => {
-    const queue = new ReplyQueue(1000, 10);
+    const queue = new ReplyQueue(console, 1000, 10);
     const slots = Array.from({ length: 5 }, () => queue.reserve());
     for (const slot of slots) queue.fill(slot, 'abcdef', 2);
     expect([text(queue), text(queue), text(queue), text(queue)]).toEqual([
@@ -47,9 +47,9 @@ describe('a queue of replies', () => {
   });
 
   it('holds any number of plain strings, but replies built for reads only up to its limit', () => {
-    const texts = new ReplyQueue(1000, 10);
-    const built = new ReplyQueue(1000, 10);
-    const changes = new ReplyQueue(1000, 10);
+    const texts = new ReplyQueue(console, 1000, 10);
+    const built = new ReplyQueue(console, 1000, 10);
+    const changes = new ReplyQueue(console, 1000, 10);
     for (let at = 0; at < 100; at += 1) {
       texts.fill(texts.reserve(), 'x'.repeat(100), 2, true);
       built.fill(built.reserve(), ['x'.repeat(100)], 2, true);
@@ -67,7 +67,7 @@ describe('a queue of replies', () => {
 
   it('does not encode a reply until there is room', () => {
     let room = 50;
-    const queue = new ReplyQueue(1000, 1000, (bytes) => bytes <= room);
+    const queue = new ReplyQueue(console, 1000, 1000, (bytes) => bytes <= room);
     queue.add('x'.repeat(100), 2);
     queue.add(1, 2);
     expect([text(queue), queue.waiting, queue.bytes]).toEqual(['', 2, 100]);
@@ -76,14 +76,14 @@ describe('a queue of replies', () => {
   });
 
   it('does not count the long values in a reply, which belong to the store', () => {
-    const queue = new ReplyQueue(1000, 10, () => false);
+    const queue = new ReplyQueue(console, 1000, 10, () => false);
     queue.add([new BytesReply(Buffer.alloc(100_000)), 'short'], 2);
     queue.add(new BytesReply(Buffer.alloc(100_000)), 2);
     expect(queue.bytes).toBeLessThan(200);
   });
 
   it('overflows when too much out-of-band data is not taken', () => {
-    const queue = new ReplyQueue(1000, 1000);
+    const queue = new ReplyQueue(console, 1000, 1000);
     queue.push(new PushReply(['x'.repeat(500)]), 3);
     expect(queue.hasOverflowed).toBe(false);
     queue.push(new PushReply(['x'.repeat(500)]), 3);
@@ -91,7 +91,7 @@ describe('a queue of replies', () => {
   });
 
   it('keeps the order over many thousand replies', () => {
-    const queue = new ReplyQueue(1 << 20, 1 << 20);
+    const queue = new ReplyQueue(console, 1 << 20, 1 << 20);
     let sent = '';
     let next = 0;
     const open = Array.from({ length: 5000 }, () => queue.reserve());

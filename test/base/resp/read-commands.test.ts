@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { changesNothing, readsKeys } from '../../../src/cluster/client/read-commands.js';
+import { changesNothing, readsKeys } from '../../../src/base/resp/catalog/read-commands.js';
 
 it.each([
   'GET a',

@@ -1,6 +1,7 @@
 /** Which commands change nothing: they may be repeated, and their outcome is never unknown. */
-import { describedCommand } from '../../base/resp/catalog/catalog.js';
-import { upperCase } from '../../base/resp/upper-case.js';
+
+import { upperCase } from '../upper-case.js';
+import { describedCommand } from './catalog.js';
 
 /** True only if running the command twice, or not at all, makes no difference to the cluster. */
 export function changesNothing([name = '', subcommand = '']: readonly string[]): boolean {
