@@ -3,11 +3,12 @@
  */
 import { carryOut, type EffectPorts } from '../../../protocols/consensus/drive.js';
 import type { Effects } from '../../../protocols/consensus/effects.js';
-import type { LogEntry } from '../../../protocols/consensus/types.js';
+import type { LogEntry, LogIndex, Term } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { GroupLog } from '../../wal/group-log.js';
 import type { Host } from '../host.js';
+import { Queue } from '../queue.js';
 import type { Turns } from '../turns.js';
 import { Applier } from './applier.js';
 import { DiskWatch } from './disk-watch.js';
@@ -42,6 +43,8 @@ export class RaftDriver {
   private readonly applier: Applier;
   private readonly disk: DiskWatch;
   private diskHangs = false;
+  /** Requests for a read index that wait until the entry which expires due keys is committed. */
+  private readonly heldReads = new Queue<{ index: LogIndex; term: Term; message: RaftMessage }>();
   private tickIsDue = false;
   private tickedMs: number;
   private isAnnouncing = false;
@@ -78,14 +81,31 @@ export class RaftDriver {
   }
 
   step(message: RaftMessage): void {
-    if (message.type === 'readIndex') this.host.steps.readQueued(message, this.core.readRound);
-    this.core.step(message);
+    // Like a read on the leader, that of a follower must not see a key whose time was over before it began.
+    const index = message.type === 'readIndex' ? this.engine.expireDueKeys() : 0;
+    if (index > this.core.commitIndex) this.heldReads.push({ index, term: this.core.term, message });
+    else this.deliver(message);
     this.parts.turns.wake();
   }
 
   /** A snapshot replaced the machine and covers all entries that were still to be applied. */
   machineReplaced(): void {
     this.applier.clear();
+  }
+
+  private deliver(message: RaftMessage): void {
+    if (message.type === 'readIndex') this.host.steps.readQueued(message, this.core.readRound);
+    this.core.step(message);
+  }
+
+  /** To the core, a held request is only a message that was slow. */
+  private releaseReads(): void {
+    const { core, heldReads } = this;
+    for (let held = heldReads.first; held !== undefined; held = heldReads.first) {
+      if (core.role === 'leader' && core.term === held.term && core.commitIndex < held.index) return;
+      heldReads.shift();
+      this.deliver(held.message);
+    }
   }
 
   private tick(): void {
@@ -101,6 +121,7 @@ export class RaftDriver {
 
   private turn(): void {
     if (this.tickIsDue) this.tick();
+    this.releaseReads();
     this.engine.beforeEffects();
     this.applier.beginTurn();
     this.applyDue();

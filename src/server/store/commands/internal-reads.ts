@@ -1,12 +1,19 @@
 /**
  * Reads for internal use by a node. Clients cannot send them, because their names are in no command table.
  */
+
+import { DoubleReply } from '../../../base/resp/reply.js';
 import type { Handler } from './execution.js';
 import { atOnce, COUNT_KEYS_IN_SLOT_READ, countKeysInSlot } from './long-handlers.js';
 import { readSupply, SUPPLY_READ } from './supply.js';
 
-/** Used by WATCH: the version of a key. */
+/**
+ * Used by WATCH: the version of a key. It may have a fraction (see `Database`), which an integer reply cannot carry. With `EXACT_VERSION`
+ * after the key, the reply is a double. Nodes of 0.2.0 do not send that, and get the version rounded down: their transaction may abort
+ * without need, but misses no change. They also ignore it, and answer with an integer.
+ */
 export const VERSION_READ = '#VERSION';
+export const EXACT_VERSION = 'EXACT';
 
 /**
  * Used by INFO: the number of keys, how many of them expire, and their average time to live in milliseconds.
@@ -25,8 +32,10 @@ const keyspaceFigures: Handler = ({ database, keyspace, nowMs }) => {
   ];
 };
 
-const version: Handler = (execution, [, key = '']) =>
-  execution.keys.version(execution.databaseNumber, key, execution.nowMs);
+const version: Handler = (execution, [, key = '', option]) => {
+  const exact = execution.keys.version(execution.databaseNumber, key, execution.nowMs);
+  return option === EXACT_VERSION ? new DoubleReply(exact) : Math.floor(exact);
+};
 
 const readRecord: Handler = (execution, [, key = '']) => {
   const found = execution.find(key);

@@ -1,7 +1,14 @@
 /** Interprets a request in the context of earlier ones on the same connection: MULTI, WATCH, READONLY. */
 
 import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
-import { type BinaryString, ErrorReply, isError, OK, type Reply } from '../../../../base/resp/reply.js';
+import {
+  type BinaryString,
+  DoubleReply,
+  ErrorReply,
+  isError,
+  OK,
+  type Reply,
+} from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
@@ -11,7 +18,7 @@ import type { WatchedKey } from '../../../store/command.js';
 import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
 import { checkSizes, checkVersion } from '../../../store/commands/command-checks.js';
 import { commandTable } from '../../../store/commands/command-table.js';
-import { VERSION_READ } from '../../../store/commands/internal-reads.js';
+import { EXACT_VERSION, VERSION_READ } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
 import { showToMonitors } from '../activity/monitor.js';
@@ -223,6 +230,7 @@ export class RequestInterpreter {
     if (transaction.isAborted) {
       return answered(new ErrorReply('EXECABORT Transaction discarded because of previous errors.'));
     }
+    if (transaction.isLong) client.server.expectLongWork();
     const command = transaction.toCommand(client, watched);
     const refusal = this.sharded?.refusalOfTransaction(command, transaction.writes) ?? null;
     if (refusal !== null) return answered(refusal);
@@ -258,8 +266,9 @@ export class RequestInterpreter {
       let left = keys.length;
       let failure: Reply | null = null;
       for (const key of keys) {
-        const command = { kind: 'single', database, arguments: [VERSION_READ, key] } as const;
-        server.engine.read(command, 'linearizable', (version) => {
+        const command = { kind: 'single', database, arguments: [VERSION_READ, key, EXACT_VERSION] } as const;
+        server.engine.read(command, 'linearizable', (reply) => {
+          const version = reply instanceof DoubleReply ? reply.value : reply;
           if (typeof version === 'number') watched.push({ database, key, version });
           else failure = version;
           left -= 1;
