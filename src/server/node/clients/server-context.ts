@@ -128,6 +128,8 @@ export interface Client extends Receiver {
   readonly heldCopy: HeldCopy;
   readonly replyMode: ReplyMode;
   readonly isClosed: boolean;
+  /** The client has closed its side and may be gone, so nothing may wait for it without a time limit. */
+  readonly inputEnded: boolean;
   /** EXEC is running its commands: none of them may wait for others. */
   isExecuting: boolean;
   /** Ends the command that is blocking; null if nothing is blocking. */

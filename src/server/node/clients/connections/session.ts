@@ -6,6 +6,7 @@ import type { Socket } from 'node:net';
 import { ProtocolError } from '../../../../base/resp/protocol-error.js';
 import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
+import { requestFailed } from '../../../store/request-bugs.js';
 import { isForApplications, isToolCommand } from '../catalog/tool-commands.js';
 import { ClientOutput } from '../replies/client-output.js';
 import type { ReplyMode } from '../replies/reply-mode.js';
@@ -56,8 +57,7 @@ export class Session implements Client, InputHolder {
   /** The bytes of this connection that are counted in the memory of all connections. */
   private notedInputBytes = 0;
   private isPumping = false;
-  /** The client has closed its side. */
-  private inputEnded = false;
+  inputEnded = false;
   /** No more requests are taken. */
   private closing = false;
   isClosed = false;
@@ -136,13 +136,15 @@ export class Session implements Client, InputHolder {
   /** Call this when a pause is over, a command has blocked, or the next turn has come. */
   resume(): void {
     this.pump();
+    // If the input has ended with requests that get no reply, or with none, nothing else would end the connection.
+    if (this.inputEnded) this.output.flushSoon();
   }
 
   /** Call this when the injected faults of clients have changed. */
   faultsChanged(): void {
     if (this.server.clientFaults.resets && !isToolCommand(nameIn(this.lastCommand))) this.reset();
     this.runner.faultsChanged();
-    this.pump();
+    this.resume();
   }
 
   get unfinishedBytes(): number {
@@ -274,8 +276,12 @@ export class Session implements Client, InputHolder {
       this.lastCommand = shortName(commandArguments[0] ?? '');
       return this.interpreter.interpret(commandArguments, this.input.refusalOfGiven);
     } catch (error) {
-      if (!(error instanceof ProtocolError)) throw error;
-      this.endWith(error.reply);
+      // After a bug, the place in the input and the state of a transaction are in doubt, so the connection ends, too.
+      this.endWith(
+        error instanceof ProtocolError
+          ? error.reply
+          : requestFailed(this.server.log, this.lastCommand, error),
+      );
       return null;
     }
   }

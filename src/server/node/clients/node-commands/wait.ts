@@ -53,9 +53,12 @@ function answerByRaft(
   const canAsk = groups.some(
     ({ leader }) => leader !== null && leader !== client.server.configuration.nodeId,
   );
+  // With a timeout of 0, it waits until the client disconnects, which may have happened already.
+  const longestMs = client.inputEnded
+    ? client.server.configuration.limits.requestTimeoutMs
+    : Number.POSITIVE_INFINITY;
   if (client.isExecuting || (known >= wanted && !canAsk)) answer(known);
-  // With a timeout of 0, it waits until the client disconnects.
-  else poll(client, counts.follow(), wanted, timeoutMs === 0 ? Number.POSITIVE_INFINITY : timeoutMs, answer);
+  else poll(client, counts.follow(), wanted, timeoutMs === 0 ? longestMs : timeoutMs, answer);
 }
 
 function poll(

@@ -40,7 +40,7 @@ export function subscribe(kind: SubscriptionKind): NodeBehaviour {
  * error there: they would crash, or stay without messages for good.
  */
 function catchUpPatiently(client: Client, done: (failure: ErrorReply | null) => void): void {
-  let isWaiting = true;
+  let isWaiting = !client.inputEnded;
   client.blocked = () => {
     isWaiting = false;
   };
