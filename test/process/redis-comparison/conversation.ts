@@ -1,5 +1,6 @@
 /** Runs a script against one server, and records the bytes of each reply. */
 import { connect, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeRequest } from '../../../src/base/resp/encode-request.js';
 import { ReplyDecoder } from '../../../src/base/resp/reply-decoder.js';
 import type { Script } from './script.js';
@@ -12,6 +13,9 @@ const NO_REPLY = '<no reply>';
 const SEPARATOR = '<next line>';
 /** Long, since replies may be late on a busy machine. */
 const REPLY_MS_MAX = 20_000;
+/** The source of a line after which a time to live of 1 ms is over. */
+export const PAUSE = 'PAUSE';
+const PAUSE_MS = 5;
 const LIMITS = { replyBytesMax: 1 << 28, depthMax: 32 };
 
 /**
@@ -44,7 +48,7 @@ export async function play(
   }
 }
 
-/** Like `play`, but much faster: it pipelines all lines on one connection. Each must have one reply. */
+/** Like `play`, but much faster: it pipelines all lines on one connection, up to each `PAUSE`. */
 export async function playAtOnce(
   script: Script,
   address: { readonly host: string; readonly port: number },
@@ -53,10 +57,22 @@ export async function playAtOnce(
   const connection = await Connection.open(address);
   try {
     await connection.ask(encodeRequest(['HELLO', String(protocol)]));
+    // Only a node with shards accepts this. It then shows the keys of all shards.
+    await connection.ask(encodeRequest(['SHARD', 'DEFAULT', 'ALL']));
     await connection.ask(encodeRequest(['FLUSHALL']));
     const separator = encodeRequest(['ECHO', SEPARATOR]);
-    const requests = script.lines.flatMap(({ bytes }) => [bytes, separator]);
-    const received = await connection.ask(Buffer.concat(requests), requests.length);
+    let received = '';
+    for (let from = 0; from < script.lines.length; ) {
+      const pause = script.lines.findIndex(({ source }, at) => at >= from && source === PAUSE);
+      const lines = script.lines.slice(from, pause === -1 ? undefined : pause + 1);
+      const count = lines.reduce((sum, { replies }) => sum + replies + 1, 0);
+      received += await connection.ask(
+        Buffer.concat(lines.flatMap(({ bytes }) => [bytes, separator])),
+        count,
+      );
+      if (pause !== -1) await sleep(PAUSE_MS);
+      from += lines.length;
+    }
     return received.split(`$${SEPARATOR.length}\r\n${SEPARATOR}\r\n`).slice(0, -1);
   } finally {
     connection.destroy();

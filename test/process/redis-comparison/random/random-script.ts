@@ -4,12 +4,16 @@
  *   <name>     a word of the vocabulary           A|B      one of these words
  *   [ … ]      half of the time                   { … }    a few times, and now and then hundreds of times
  *   ;          begins another command             ! …      (at the start) never spoiled
+ *   +          joins a MULTI into one line        PAUSE    waits for all replies, and then a few milliseconds
  *
- * Some commands are spoiled: they lose, repeat or change an argument.
+ * Some commands are spoiled: they lose, repeat or change an argument. All keys get the same hash tag, so that shards accept them together.
  */
 
 import type { Random } from '../../../../src/base/random/random.js';
+import { describedCommand } from '../../../../src/base/resp/catalog/catalog.js';
+import { keysOf } from '../../../../src/base/resp/catalog/command-keys.js';
 import { encodeRequest } from '../../../../src/base/resp/encode-request.js';
+import { PAUSE } from '../conversation.js';
 import type { IntendedDifference } from '../meant-differences.js';
 import type { Script } from '../script.js';
 
@@ -28,6 +32,7 @@ export interface Family {
   readonly wrongInRedis?: RegExp;
 }
 
+export const HASH_TAG = '{t}';
 const SPOILED_SHARE = 0.08;
 const MANY_SHARE = 0.06;
 const JUNK = [
@@ -72,19 +77,38 @@ export function randomScript(family: Family, random: Random, length: number): Sc
       .split(' ; ')
       .map((each) => expand(each.split(' '), words, random));
     if (!template.startsWith('!') && random.chance(SPOILED_SHARE)) spoil(made.at(-1)!, random);
-    commands.push(...made.filter((command) => !family.wrongInRedis?.test(command.join(' '))));
+    commands.push(
+      ...made.filter((command) => command.length > 0 && !family.wrongInRedis?.test(command.join(' '))),
+    );
   }
   for (const key of family.words.key) {
     for (const dump of [...family.dumps, 'EXPIRETIME <key>'])
       commands.push(dump.replace('<key>', key).split(' '));
   }
-  const lines = commands.map((command) => ({
-    source: command.map((word) => word.slice(0, 40) || '""').join(' '),
+  return { title: family.name, lines: commands.map(lineOf) };
+}
+
+function lineOf(words: readonly string[]): Script['lines'][number] {
+  const commands: string[][] = [[]];
+  for (const word of words) {
+    if (word === '+' && words[0] === 'MULTI') commands.push([]);
+    else commands.at(-1)!.push(word);
+  }
+  return {
+    source: words.map((word) => word.slice(0, 40) || '""').join(' '),
     connection: 1,
-    bytes: Buffer.from(encodeRequest(command)),
-    replies: 1,
-  }));
-  return { title: family.name, lines };
+    bytes: Buffer.concat(commands.map((command) => encodeRequest(withTags(command)))),
+    replies: commands.length,
+  };
+}
+
+function withTags(command: readonly string[]): readonly string[] {
+  if (command[0] === PAUSE) return ['PING'];
+  const description = describedCommand(command[0] ?? '');
+  const keys = new Set(description === undefined ? [] : keysOf(description, command));
+  return command.map((word, at) =>
+    at > 0 && keys.has(word) && /^[a-z]/.test(word) ? HASH_TAG + word : word,
+  );
 }
 
 function expand(tokens: readonly string[], words: Vocabulary, random: Random): string[] {

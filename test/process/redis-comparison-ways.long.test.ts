@@ -1,0 +1,143 @@
+/**
+ * Sends random commands on every way that they can take through a cluster, and expects the replies of `redis-server`. Only some ways
+ * encode a reply for another node, and only real nodes do that with bytes.
+ */
+import { Redis } from 'ioredis';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Random } from '../../src/base/random/random.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
+import { shardOfKey } from '../../src/contracts/shards/slots.js';
+import { commandTable } from '../../src/server/store/commands/command-table.js';
+import { freePort } from '../cluster/local/free-ports.js';
+import { TEST_SEED } from '../seed.js';
+import { Cluster, hasProgram, STEADY_LEADER } from './cluster.js';
+import { differencesBetween, type ServerAddress, startRedis } from './redis-comparison/comparison.js';
+import { playAtOnce } from './redis-comparison/conversation.js';
+import { SCRIPTS, STRINGS, TRANSACTIONS } from './redis-comparison/random/any-type.js';
+import { FAMILIES } from './redis-comparison/random/families.js';
+import { HASH_TAG, randomScript } from './redis-comparison/random/random-script.js';
+
+const HOST = '127.0.0.1';
+const ALL_FAMILIES = [...FAMILIES, STRINGS, TRANSACTIONS, SCRIPTS];
+/** For each family and way. */
+const RANDOM_SCRIPTS = Number(process.env.RANDOM_SCRIPTS || 1);
+const RANDOM_SCRIPT_LINES = 150;
+const SHARDS = 4;
+
+type Status = Required<ClusterStatus>;
+
+interface Setup {
+  readonly name: string;
+  readonly nodes: number;
+  readonly flags: readonly string[];
+  /** Errors for what the cluster does not offer. They promise that nothing was done, so Redis does not get these commands. */
+  readonly refusal?: RegExp;
+  readonly ways: Readonly<Record<string, (status: Status) => { readonly port: number } | undefined>>;
+}
+
+const shardIn = ({ shards }: Status) => shards[shardOfKey(HASH_TAG, SHARDS)]!;
+
+const SETUPS: readonly Setup[] = [
+  {
+    name: 'Raft',
+    nodes: 3,
+    flags: [],
+    ways: {
+      'the leader': ({ leader, nodes }) => nodes.find(({ id }) => id === leader),
+      'a follower': ({ leader, nodes }) => nodes.find(({ id }) => id !== leader),
+      'the endpoint': ({ endpoint }) => endpoint,
+    },
+  },
+  {
+    name: 'shards',
+    nodes: 4,
+    flags: ['--shards', String(SHARDS)],
+    refusal: /^-CROSSSLOT /,
+    ways: {
+      'the leader': (status) => status.nodes.find(({ id }) => id === shardIn(status).leader),
+      'a follower': (status) =>
+        status.nodes.find(({ id }) => id !== shardIn(status).leader && shardIn(status).replicas.includes(id)),
+      'a node without a replica': (status) =>
+        status.nodes.find(({ id }) => !shardIn(status).replicas.includes(id)),
+      'the endpoint': ({ endpoint }) => endpoint,
+    },
+  },
+  {
+    name: 'Paxos',
+    nodes: 3,
+    flags: ['--engine', 'paxos'],
+    refusal: /^-NOTSUPPORTED /,
+    ways: { 'a node': ({ nodes }) => nodes[1], 'the endpoint': ({ endpoint }) => endpoint },
+  },
+  {
+    name: 'etcd',
+    nodes: 1,
+    flags: ['--engine', 'etcd'],
+    refusal: /^-NOTSUPPORTED /,
+    ways: { 'a gateway': ({ nodes }) => nodes[0], 'the endpoint': ({ endpoint }) => endpoint },
+  },
+];
+
+it('the random commands include all commands on keys whose reply is certain', () => {
+  const words = new Set(
+    ALL_FAMILIES.flatMap((family) => randomScript(family, new Random(1, 'all'), 5000).lines).flatMap(
+      ({ source }) => source.split(' ', 1),
+    ),
+  );
+  const missing = [...commandTable.keys()].filter((name) => !words.has(name));
+  expect(missing).toEqual(['FLUSHALL', 'FUNCTION', 'MEMORY', 'RANDOMKEY', 'SWAPDB']);
+});
+
+for (const { flags, name, nodes, refusal, ways } of SETUPS) {
+  const canRun = hasProgram('redis-server') && (name !== 'etcd' || hasProgram('etcd'));
+  describe.skipIf(!canRun)(`${name} answers like redis-server (TEST_SEED=${TEST_SEED})`, () => {
+    let cluster: Cluster;
+    let redis: ServerAddress;
+    let stopRedis: () => Promise<void>;
+
+    beforeAll(async () => {
+      redis = { host: HOST, port: await freePort() };
+      stopRedis = await startRedis(redis.port);
+      const steady = name === 'Raft' || name === 'shards' ? STEADY_LEADER : [];
+      cluster = await Cluster.upForAll({ nodes, flags: [...flags, '--endpoint', ...steady] });
+    });
+
+    afterAll(async () => {
+      await stopRedis();
+      await cluster.close();
+    });
+
+    for (const [way, find] of Object.entries(ways)) {
+      const families = ALL_FAMILIES.filter((family) => name !== 'Paxos' || family !== TRANSACTIONS);
+      it.each(families)(`through ${way}: $name`, async (family) => {
+        const node = { host: HOST, port: find(JSON.parse(await cluster.command('status', '--json')))!.port };
+        const random = new Random(TEST_SEED, `${name} ${way} ${family.name}`);
+        for (let round = 0; round < RANDOM_SCRIPTS; round += 1) {
+          const protocol = random.pick([2, 3] as const);
+          const script = randomScript(family, random, RANDOM_SCRIPT_LINES);
+          if (name === 'Paxos') await deleteEachKey(node);
+          const answers = await playAtOnce(script, node, protocol);
+          const isDone = (_: unknown, at: number): boolean => refusal?.test(answers[at] ?? '') !== true;
+          const done = { ...script, lines: script.lines.filter(isDone) };
+          const expected = await playAtOnce(done, redis, protocol);
+          const found = differencesBetween(
+            done,
+            expected,
+            answers.filter(isDone),
+            new Set(),
+            family.differences ?? [],
+          );
+          expect(found.slice(0, 3).map((text) => text.slice(0, 2000))).toEqual([]);
+          expect(done.lines.length).toBeGreaterThan(script.lines.length / 2);
+        }
+      });
+    }
+  });
+}
+
+/** Paxos has no FLUSHALL. */
+async function deleteEachKey(node: ServerAddress): Promise<void> {
+  const client = new Redis(node);
+  await Promise.all((await client.keys('*')).map((key) => client.del(key)));
+  client.disconnect();
+}
