@@ -5,6 +5,7 @@ import type { Input, ParserOutput } from '@oclif/core/interfaces';
 import { Progress } from '../../base/system/progress.js';
 import { parseDuration, WAIT_MS_MAX } from '../../base/text/duration.js';
 import type { Paint } from '../../base/text/paint.js';
+import { withoutPasswords } from '../../base/text/url-passwords.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, checkClusterName } from '../../cluster/api/clusters.js';
 import { type CommandContext, processContext } from './command-context.js';
@@ -151,7 +152,7 @@ export abstract class BaseCommand extends Command {
     // Loaded only here, because successful commands do not need them.
     const { describeError, formatReport, reportToJson } = await import('./error-report.js');
     const { improveUsageError } = await import('./flags/usage-errors.js');
-    const report = describeError(improveUsageError(error, this.usage()));
+    const report = describeError(improveUsageError(error, this.usage()), this.argv);
     const interruption = report.code === 'INTERRUPTED' ? this.context.interruption : null;
     this.context.setExitCode(interruption?.exitCode ?? report.exitCode);
     if (interruption?.isSilent === true) return;
@@ -160,7 +161,7 @@ export abstract class BaseCommand extends Command {
       const { paintMessage } = this.context;
       this.context.writeMessage(formatReport(report, (text) => paintMessage('red', text)));
     }
-    if (process.env.DEBUG) this.context.writeMessage(`${error.stack}\n`);
+    if (process.env.DEBUG) this.context.writeMessage(`${withoutPasswords(error.stack ?? '', this.argv)}\n`);
   }
 
   /** The names of all boolean flags. */

@@ -2,31 +2,43 @@
 
 import type { Hook } from '@oclif/core/hooks';
 import { closest } from '../../base/errors/did-you-mean.js';
+import { usageError } from '../../base/errors/user-error.js';
 import { painterFor } from '../../base/text/paint.js';
 import { formatJson } from '../../base/text/printable.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import { writeOutput } from '../terminal/standard-streams.js';
-import { EXIT_USAGE, formatReport, reportToJson } from './error-report.js';
+import { describeError, EXIT_USAGE, formatReport, reportToJson } from './error-report.js';
 
-const commandNotFound: Hook.CommandNotFound = async ({ id, argv, config, context }) => {
+const commandNotFound: Hook.CommandNotFound = async ({ id, config, context }) => {
   const typed = id.split(':');
   const known = config.commands.filter((command) => !command.hidden).map((command) => command.id);
-  const [topic, alias = '', ...rest] = typed;
+  const [topic, alias = ''] = typed;
   const kind = topic === 'fault' ? findKind(alias) : undefined;
   const implied = kind?.aliases?.[alias];
   if (implied !== undefined && known.includes(`fault:${kind?.name}`)) {
-    return config.runCommand(`fault:${kind?.name}`, [...implied, ...rest, ...(argv ?? [])]);
+    return config.runCommand(`fault:${kind?.name}`, [...implied, ...wordsAfter(typed.slice(0, 2))]);
   }
   const command = commandIn(typed, known);
   if (command !== null) {
     // It rejects the other words itself.
-    return config.runCommand(command.join(':'), [...typed.slice(command.length), ...(argv ?? [])]);
+    return config.runCommand(command.join(':'), wordsAfter(command));
   }
-  report(unknownCommand(typed, known), [...(argv ?? []), ...typed].includes('--json'));
+  report(unknownCommand(typed, known), process.argv.includes('--json'));
   return context.exit(EXIT_USAGE);
 };
 
 export default commandNotFound;
+
+/**
+ * The arguments as they were typed. oclif splits those before the first flag at each colon, which would take a URL apart, and
+ * drops a later word for each of these colons.
+ */
+function wordsAfter(command: readonly string[]): string[] {
+  const words = process.argv.slice(2);
+  for (let parts = 0; parts < command.length && words.length > 0; )
+    parts += words.shift()?.split(':').length ?? 0;
+  return words;
+}
 
 /** Commands that go by another name elsewhere: SET is the PUT of Redis. */
 const OTHER_NAMES: Readonly<Record<string, string>> = { set: 'put' };
@@ -89,7 +101,7 @@ export function unknownCommand(typed: readonly string[], known: readonly string[
 
 /** Prints the error on stderr, or on stdout with `--json`. */
 export function report({ message, hint }: UnknownCommand, asJson: boolean): void {
-  const full = { code: 'UNKNOWN_COMMAND', message, hint, exitCode: EXIT_USAGE };
+  const full = describeError(usageError('UNKNOWN_COMMAND', message, hint), process.argv);
   if (asJson) {
     writeOutput(`${formatJson(reportToJson(full), 2)}\n`);
     return;

@@ -22,13 +22,13 @@ export interface ErrorReport {
   readonly failed?: readonly NodeFailure[] | undefined;
 }
 
-/** A message may repeat an argument that stands in the wrong place, such as a URL. */
-export function describeError(error: unknown): ErrorReport {
+/** A message may repeat an argument that stands in the wrong place, such as a URL. `words` is the command line. */
+export function describeError(error: unknown, words: readonly string[] = []): ErrorReport {
   const report = reportOf(error);
   return {
     ...report,
-    message: withoutPasswords(report.message),
-    hint: report.hint && withoutPasswords(report.hint),
+    message: withoutPasswords(report.message, words),
+    hint: report.hint && withoutPasswords(report.hint, words),
   };
 }
 

@@ -1,7 +1,10 @@
 /** Runs the command line; called by bin/run.js. */
 import { fileURLToPath } from 'node:url';
-import { execute as executeCommand } from '@oclif/core/execute';
+import { flush } from '@oclif/core/flush';
+import { handle } from '@oclif/core/handle';
+import { run } from '@oclif/core/run';
 import { settings } from '@oclif/core/settings';
+import { withoutPasswords } from '../../base/text/url-passwords.js';
 import { guardStandardStreams, isReported, writeLastWords } from '../terminal/standard-streams.js';
 import { describeError, formatReport } from './error-report.js';
 
@@ -12,15 +15,25 @@ export async function execute(options: { readonly dir: string }): Promise<void> 
   // The commands are built already, whatever NODE_ENV says.
   settings.enableAutoTranspile = false;
   const root = fileURLToPath(new URL('..', options.dir));
-  await executeCommand({ loadOptions: { root, devPlugins: false, userPlugins: false } });
+  try {
+    await run(process.argv.slice(2), { root, devPlugins: false, userPlugins: false });
+    flush();
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    // These errors are those of oclif and its plugins, which repeat the arguments.
+    error.message = withoutPasswords(error.message, process.argv);
+    error.stack = withoutPasswords(error.stack ?? '', process.argv);
+    await handle(error);
+  }
 }
 
 /** Reports uncaught errors like all others. */
 function endByBug(error: unknown): void {
   // A library rethrows errors that `guardStandardStreams` has already reported.
   if (isReported(error)) return;
-  const report = describeError(error);
+  const report = describeError(error, process.argv);
   writeLastWords(formatReport(report, (text) => text));
-  if (process.env.DEBUG && error instanceof Error) writeLastWords(`${error.stack}\n`);
+  if (process.env.DEBUG && error instanceof Error)
+    writeLastWords(`${withoutPasswords(error.stack ?? '', process.argv)}\n`);
   process.exit(report.exitCode);
 }

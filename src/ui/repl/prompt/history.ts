@@ -2,13 +2,13 @@
 
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { withoutPasswords } from '../../../base/text/url-passwords.js';
+import { hasPassword } from '../../../base/text/url-passwords.js';
 
 const LINES_MAX = 1000;
 
 /** Matches `AUTH …`, `HELLO 3 AUTH …` and `exec -- AUTH …`, ignoring case, and URLs with a password. */
 export function isSecret(line: string): boolean {
-  return /(^|[\s"'])auth($|[\s"'])/i.test(line) || withoutPasswords(line) !== line;
+  return /(^|[\s"'])auth($|[\s"'])/i.test(line) || hasPassword(line);
 }
 
 export class History {
