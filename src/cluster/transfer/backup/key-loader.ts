@@ -64,13 +64,14 @@ export class KeyLoader {
   async discardPartial(): Promise<void> {
     const partial = (await this.options.partial?.read()) ?? [];
     for (const database of new Set(partial.map((key) => key.database))) {
-      await this.select(database);
+      const some = partial.filter((key) => key.database === database);
+      await this.select(database, some);
       const discard = async ({ key, type }: PartialKey): Promise<void> => {
         // A key of another type was written by a client.
         const found = await this.keys.send(['TYPE', key], { isBound: true });
         if (replyText(found) === type) await this.keys.send(['DEL', key], { isBound: true });
       };
-      await Promise.all(partial.filter((key) => key.database === database).map(discard));
+      await Promise.all(some.map(discard));
     }
     this.options.partial?.clear();
   }
@@ -92,18 +93,19 @@ export class KeyLoader {
   }
 
   /** All commands depend on this connection, since another one would use database 0. */
-  private async select(database: number): Promise<void> {
+  private async select(database: number, [first]: readonly Pick<ArchivedKey, 'key'>[]): Promise<void> {
     await Promise.all(this.sent.splice(0));
     // A read moves on to another node if the first one has lost its majority; writes on this connection could not.
-    if (this.database === null) await this.keys.send(['EXISTS', '']);
+    // It names a key that will be written, since the user may have no right to others.
+    if (this.database === null) await this.keys.send(['EXISTS', first?.key ?? '']);
     await this.keys.send(['SELECT', String(database)]);
     this.database = database;
   }
 
   private async send(part: readonly ArchivedKey[], effect: 'written' | 'deleted'): Promise<void> {
     for (const database of new Set(part.map((key) => key.database))) {
-      if (database !== this.database) await this.select(database);
       const keys = part.filter((key) => key.database === database);
+      if (database !== this.database) await this.select(database, keys);
       for (let start = 0; start < keys.length; start += GROUP_KEYS) {
         while (this.sent.length >= GROUPS_AT_ONCE) await this.sent.shift();
         const group = this.sendGroup(keys.slice(start, start + GROUP_KEYS), effect);

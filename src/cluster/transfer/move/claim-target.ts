@@ -2,35 +2,16 @@
 
 import { dirname } from 'node:path';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
-import type { BinaryString } from '../../../base/resp/reply.js';
 import { replyText } from '../../../base/resp/reply-text.js';
 import { formatCount } from '../../../base/text/count.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { clusterOption } from '../../api/clusters.js';
 import { requireRestored } from '../../api/operation.js';
-import { fingerprintsOf, type KeyChoice, readLiveKeys } from './live-keys.js';
+import { fingerprintsOf, readLiveKeys } from './live-keys.js';
 import { addToJournal, refuseNewerJournal } from './move-journal.js';
-import { databaseOf, hasOneDatabase, type MoveSide, type SideConnection } from './move-side.js';
+import { databaseOf, type MoveRequest, type SideConnection, scopeOf } from './move-side.js';
 import { withSide } from './with-side.js';
-
-export interface MoveRequest {
-  readonly from: MoveSide;
-  readonly to: MoveSide;
-  /** The flags for a side that is Redis, as they continue the command line. */
-  readonly redisFlags?: string;
-  readonly prefix: BinaryString;
-  /** The target may lose keys. */
-  readonly wipe: boolean;
-  /** How long to wait for each answer of a cluster. */
-  readonly timeoutMs: number;
-}
-
-/** The keys that a move is about. It ignores all others, on both sides. */
-export function scopeOf(request: MoveRequest): KeyChoice {
-  const isOneDatabase = hasOneDatabase(request);
-  return ({ database, key }) => key.startsWith(request.prefix) && (database === 0 || !isOneDatabase);
-}
 
 /** Throws `TARGET_NOT_EMPTY`. A move that continues checks in each pass whose keys the target has. */
 export async function claimTarget(request: MoveRequest, signal: AbortSignal): Promise<void> {
@@ -46,7 +27,7 @@ export async function claimTarget(request: MoveRequest, signal: AbortSignal): Pr
   );
   if (isContinued && !wipe) return;
   let count = 0;
-  await withSide(to, request.timeoutMs, signal, async ({ source }) => {
+  await withSide(to, request, signal, async ({ source }) => {
     for await (const part of readLiveKeys(source, scopeOf(request), () => undefined)) {
       if (wipe) addToJournal(to.moveJournalFile, fingerprintsOf(part));
       else count += fingerprintsOf(part).length;
@@ -56,11 +37,12 @@ export async function claimTarget(request: MoveRequest, signal: AbortSignal): Pr
 }
 
 /** A URL may be another address of the other side, or that of its replica. Two databases of one server are different sides. */
-async function isSameServer({ from, timeoutMs, to }: MoveRequest, signal: AbortSignal): Promise<boolean> {
+async function isSameServer(request: MoveRequest, signal: AbortSignal): Promise<boolean> {
+  const { from, to } = request;
   if (from.engine !== 'redis' && to.engine !== 'redis') return false;
   if ((databaseOf(from) ?? 0) !== (databaseOf(to) ?? 0)) return false;
-  const ids = await withSide(from, timeoutMs, signal, serverIds);
-  return (await withSide(to, timeoutMs, signal, serverIds)).some((id) => ids.includes(id));
+  const ids = await withSide(from, request, signal, serverIds);
+  return (await withSide(to, request, signal, serverIds)).some((id) => ids.includes(id));
 }
 
 async function serverIds({ send }: SideConnection): Promise<readonly string[]> {

@@ -7,7 +7,7 @@ import { crc32 } from 'node:zlib';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { beginsKey } from '../../../contracts/archive/record.js';
 import type { KeyLoader } from '../backup/key-loader.js';
-import { KeyDigest } from './fingerprint.js';
+import { type Fingerprint, fingerprintOf, KeyDigest } from './fingerprint.js';
 import { FingerprintTable } from './fingerprint-table.js';
 import {
   fingerprintsOf,
@@ -52,6 +52,8 @@ export interface Compared {
   readonly names: BinaryString[];
   /** By the name of their type: the keys of the source that cannot be copied. Neither digest includes them. */
   readonly unsupported: Map<string, Unsupported>;
+  /** Keys of the target that were kept because the source has them after all, although its reading missed them. */
+  missed: number;
 }
 
 interface Unsupported {
@@ -61,7 +63,13 @@ interface Unsupported {
 }
 
 export async function equalize(sides: Sides, options: PassOptions): Promise<Compared> {
-  const compared = { source: new KeyDigest(), target: new KeyDigest(), names: [], unsupported: new Map() };
+  const compared = {
+    source: new KeyDigest(),
+    target: new KeyDigest(),
+    names: [],
+    unsupported: new Map(),
+    missed: 0,
+  };
   await sides.loader.discardPartial();
   for (let slice = 0; slice < options.slices; slice += 1) {
     await new SliceOfKeys(sides, options, slice, compared).equalize();
@@ -73,6 +81,8 @@ export async function equalize(sides: Sides, options: PassOptions): Promise<Comp
 class SliceOfKeys {
   /** Keys of the target that were not found in the source yet. */
   private readonly unmatched = new FingerprintTable();
+  /** The names of the source's keys that cannot be copied. The target keeps what it has under them. */
+  private readonly leftOut = new FingerprintTable();
 
   constructor(
     private readonly sides: Sides,
@@ -140,8 +150,10 @@ class SliceOfKeys {
     await this.sides.loader.finish();
   }
 
-  private leaveOutUnsupported({ key, unknownType }: SourceRecord): boolean {
+  private leaveOutUnsupported(record: SourceRecord): boolean {
+    const { key, unknownType } = record;
     if (unknownType === undefined) return false;
+    this.leftOut.add(fingerprintOfName(record), null);
     const known = this.compared.unsupported.get(unknownType) ?? { count: 0, names: [] };
     known.count += 1;
     if (known.names.length < NAMES_MAX) known.names.push(key);
@@ -155,15 +167,22 @@ class SliceOfKeys {
     await this.sides.loader.load(keys.map(({ record }) => record));
   }
 
-  /** A key that is still unmatched has just been overwritten, or does not exist in the source. */
+  /** A key that is still unmatched has just been overwritten, cannot be copied, or was not found in the source. */
   private async deleteSurplus(): Promise<void> {
-    const { loader } = this.sides;
+    const { loader, source } = this.sides;
     for await (const keys of this.read('target')) {
-      const surplus = keys.filter(
-        ({ fingerprint }) => fingerprint !== null && this.unmatched.take(fingerprint),
-      );
+      const surplus = keys.filter(({ fingerprint, record }) => {
+        if (fingerprint === null || !this.unmatched.take(fingerprint)) return false;
+        if (!this.leftOut.take(fingerprintOfName(record))) return true;
+        this.compared.target.remove(fingerprint);
+        return false;
+      });
+      if (surplus.length === 0) continue;
       this.name(surplus);
-      await loader.delete(surplus.map(({ record }) => record));
+      const records = surplus.map(({ record }) => record);
+      const absent = (await source.absent?.(records)) ?? records;
+      this.compared.missed += records.length - absent.length;
+      await loader.delete(absent);
     }
     await loader.finish();
   }
@@ -182,4 +201,8 @@ class SliceOfKeys {
     const ended = keys.filter(({ fingerprint }) => fingerprint !== null);
     names.push(...ended.slice(0, NAMES_MAX - names.length).map(({ record }) => record.key));
   }
+}
+
+function fingerprintOfName({ database, key }: SourceRecord): Fingerprint {
+  return fingerprintOf({ database, key, value: '', expiresAtMs: null });
 }

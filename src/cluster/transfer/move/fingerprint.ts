@@ -77,6 +77,10 @@ export class KeyDigest {
     this.high = (this.high - high) >>> 0;
   }
 
+  equals(other: KeyDigest): boolean {
+    return this.count === other.count && this.text === other.text;
+  }
+
   /** 16 hexadecimal digits. */
   get text(): string {
     return [this.high, this.low].map((word) => word.toString(16).padStart(8, '0')).join('');

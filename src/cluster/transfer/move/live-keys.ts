@@ -18,6 +18,14 @@ export interface SourceRecord extends ArchivedKey {
   readonly unknownType?: string;
 }
 
+/** What INFO says about a server of Redis. */
+export interface ServerState {
+  readonly name: string;
+  /** It changes with each start. */
+  readonly runId: string;
+  readonly evictedKeys: number;
+}
+
 /** One side of a move. Read it to its end before the next reading begins. */
 export interface KeySource {
   /** Roughly how many keys there are. */
@@ -25,6 +33,10 @@ export interface KeySource {
   /** The highest token of any lock as of the last reading. Left out where there are no locks. */
   highestToken?(): number | null;
   read(isWanted: KeyChoice, onRead: OnRead): AsyncIterable<readonly SourceRecord[]>;
+  /** Those of the keys that certainly do not exist. Left out where a reading proves that, because a majority confirms it. */
+  absent?(keys: readonly SourceRecord[]): Promise<readonly SourceRecord[]>;
+  /** Left out where no key is evicted, or lost in a restart. */
+  states?(): Promise<readonly ServerState[]>;
 }
 
 export interface LiveRecord {

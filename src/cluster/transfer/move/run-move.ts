@@ -13,8 +13,10 @@ import { moveCommand } from '../../api/operation-commands.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
 import { PartialKeys } from '../backup/partial-keys.js';
 import { raiseTokens } from '../backup/raise-tokens.js';
-import { claimTarget, type MoveRequest, scopeOf, targetNotEmpty } from './claim-target.js';
+import { claimTarget, targetNotEmpty } from './claim-target.js';
 import { type Compared, equalize, type Sides } from './equalize.js';
+import { type MoveRequest, scopeOf } from './move-side.js';
+import { ServerHistory } from './server-history.js';
 import { withSide } from './with-side.js';
 
 /** Enough for a source that is written to, unless it changes faster than it can be copied. */
@@ -37,6 +39,8 @@ const CONTINUE = 'To continue, run the same command again.';
 export interface Moved extends LoadCounts, Compared {
   /** Whether the last pass found the same keys on both sides. */
   readonly isComplete: boolean;
+  /** Why not: the source changes, the target does not keep what was written, or the target evicts keys. Null if it is complete. */
+  readonly obstacle: 'source' | 'target' | 'eviction' | null;
 }
 
 /** If this fails or is interrupted, the same request continues. */
@@ -51,6 +55,7 @@ export async function runMove(request: MoveRequest, signal: AbortSignal, progres
 
 class Move {
   private readonly counts = new LoadCounts();
+  private readonly servers = new ServerHistory();
   /** Null until both clusters have answered: a move that fails before that leaves nothing unfinished. */
   private operation: Operation | null = null;
 
@@ -63,11 +68,15 @@ class Move {
   async run(): Promise<Moved> {
     let isComplete = false;
     try {
+      let earlier: Compared | null = null;
       for (let pass = 1; ; pass += 1) {
         const compared = await this.pass();
-        const { source, target } = compared;
-        isComplete = source.keys === target.keys && source.text === target.text;
-        if (isComplete || pass === PASSES_MAX) return { ...this.counts, ...compared, isComplete };
+        isComplete = compared.source.equals(compared.target);
+        const obstacle = isComplete ? null : this.obstacleOf(compared, earlier);
+        // Further passes would only evict more keys.
+        if (isComplete || obstacle === 'eviction' || pass === PASSES_MAX)
+          return { ...this.counts, ...compared, isComplete, obstacle };
+        earlier = compared;
       }
     } catch (error) {
       throw this.explained(error);
@@ -76,6 +85,15 @@ class Move {
       if (operation !== null)
         await request.to.markOperation(operation, isComplete ? 'ended' : 'stopped', request);
     }
+  }
+
+  /** A pass leaves the target with the keys that it found in the source, so the next one shows which side has changed. */
+  private obstacleOf({ missed, source, target }: Compared, earlier: Compared | null): Moved['obstacle'] {
+    if (earlier === null || missed + earlier.missed > 0) return 'source';
+    const isSourceSteady = source.equals(earlier.source);
+    if (this.servers.hasTargetEvicted && (isSourceSteady || target.keys < earlier.source.keys))
+      return 'eviction';
+    return isSourceSteady ? 'target' : 'source';
   }
 
   private async begin(): Promise<Operation> {
@@ -97,12 +115,10 @@ class Move {
       try {
         return await this.withSides(async (sides) => {
           const slices = await sliceCount(sides);
+          await this.servers.note(sides, this.request.from.name);
           hasBegun = true;
           this.operation ??= await this.begin();
-          const { wipe } = this.request;
-          const refusal = wipe
-            ? undefined
-            : (count: number): Error => targetNotEmpty(this.request, count, ' that this move did not write.');
+          const refusal = this.request.wipe ? undefined : (count: number): Error => this.foreignKeys(count);
           return equalize(sides, {
             scope: scopeOf(this.request),
             slices,
@@ -116,12 +132,21 @@ class Move {
     }
   }
 
+  /** A collection that is evicted while it is written continues as one that the source never had. */
+  private foreignKeys(count: number): Error {
+    const eviction = this.servers.hasTargetEvicted
+      ? ' It evicts keys, which may have cut collections short: raise its maxmemory.'
+      : '';
+    return targetNotEmpty(this.request, count, ` that this move did not write.${eviction}`);
+  }
+
   private withSides<T>(work: (sides: Sides) => Promise<T>): Promise<T> {
-    const { from, prefix, timeoutMs, to } = this.request;
+    const { request } = this;
+    const { from, prefix, to } = request;
     const journal = to.moveJournalFile;
-    return withSide(from, timeoutMs, this.signal, ({ source }) =>
-      withSide(to, timeoutMs, this.signal, ({ source: target }) =>
-        withSide(to, timeoutMs, this.signal, async (writer) => {
+    return withSide(from, request, this.signal, ({ source }) =>
+      withSide(to, request, this.signal, ({ source: target }) =>
+        withSide(to, request, this.signal, async (writer) => {
           const loader = new KeyLoader(writer, writer.traits, this.counts, {
             partial: new PartialKeys(journal, prefix),
           });

@@ -3,18 +3,19 @@ import { loadTraitsOf } from '../backup/key-loader.js';
 import { withOwnKeys } from '../backup/own-keys.js';
 import { copiesOf } from '../backup/shard-copies.js';
 import { clusterSource } from './live-keys.js';
-import type { MoveSide, SideConnection } from './move-side.js';
+import { type MoveRequest, type MoveSide, type SideConnection, scopeOf } from './move-side.js';
 
 /** Aborting `signal` ends all operations. */
 export async function withSide<T>(
   side: MoveSide,
-  timeoutMs: number,
+  request: MoveRequest,
   signal: AbortSignal,
   work: (connection: SideConnection) => Promise<T>,
 ): Promise<T> {
+  const { timeoutMs } = request;
   if (side.engine === 'redis') {
     const { withRedis } = await import('../redis/with-redis.js');
-    return withRedis(side, timeoutMs, signal, work);
+    return withRedis(side, scopeOf(request), timeoutMs, signal, work);
   }
   return withOwnKeys(side, { nodes: null, timeoutMs }, signal, (keys) =>
     work({

@@ -1,34 +1,29 @@
-/**
- * A connection to a server of Redis or to a Redis Cluster, through ioredis. It never reconnects or sends a command twice: a
- * second RPUSH would change a list. The move repeats its pass instead.
- */
+/** The connections to one side of a move that has a URL: to a server of Redis, to a Redis Cluster, or to a node of conclave. */
 
-import { isIP } from 'node:net';
-import { Cluster, Command, Redis, type RedisOptions } from 'ioredis';
-import { errorMessage, UserError } from '../../../base/errors/user-error.js';
-import type { BinaryString, Reply } from '../../../base/resp/reply.js';
-import { ClientError } from '../../api/client-error.js';
+import { UserError } from '../../../base/errors/user-error.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { ClientError, explainClientError } from '../../api/client-error.js';
 import type { Certificates, RedisAddress } from './redis-address.js';
-import { explainRedisError, RedisRefusal } from './redis-errors.js';
+import { RedisCluster } from './redis-cluster.js';
+import { RedisRefusal } from './redis-errors.js';
+import { type Information, type Place, RedisServer, type Send } from './redis-server.js';
 
 /** Earlier ones report neither exact expiry times nor the whole state of a stream. */
 const MAJOR_VERSION_MIN = 7;
-
-export type Send = (command: readonly BinaryString[]) => Promise<Reply>;
-
-/** ioredis misses the key behind a subcommand. It would ask any node of a cluster first, and later commands would overtake. */
-class RoutedCommand extends Command {
-  override getKeys(): (string | Buffer)[] {
-    const [, key] = this.args as (string | Buffer)[];
-    return key !== undefined && ['xgroup', 'xinfo'].includes(this.name) ? [key] : super.getKeys();
-  }
-}
+/** Replicas of replicas. A longer chain is probably a circle. */
+const CHAIN_LENGTH_MAX = 8;
+/** Their key follows a subcommand. */
+const CONTAINERS: readonly string[] = ['XGROUP', 'XINFO'];
 
 export class RedisConnection {
-  private client: Redis | Cluster;
-  /** ioredis reports why a connection has failed only as an event. */
-  private cause: unknown = null;
+  private readonly seed: RedisServer;
+  private readonly opened: RedisServer[] = [];
+  /** The masters that replicas have named, by their places. */
+  private readonly upstream = new Map<string, RedisServer>();
+  private cluster: RedisCluster | null = null;
   private isClosed = false;
+  /** The server is a node of conclave, which serves all slots and all databases. */
+  isConclave = false;
   /** The server is a node of conclave with shards. */
   hasShards = false;
 
@@ -37,53 +32,126 @@ export class RedisConnection {
     private readonly certificates: Certificates,
     private readonly timeoutMs: number,
   ) {
-    const { host, port } = address;
-    this.client = this.watched(
-      new Redis({ ...this.options, host, port, retryStrategy: null, enableOfflineQueue: false }),
-    );
+    this.seed = this.serverAt(address);
   }
 
   get isCluster(): boolean {
-    return this.client instanceof Cluster;
+    return this.cluster !== null;
   }
 
-  /** One for each server that has keys of its own. */
-  get masters(): readonly Send[] {
-    const { client } = this;
-    const nodes = client instanceof Cluster ? client.nodes('master') : [client];
-    return nodes.map((node) => (command) => this.sendTo(node, command));
+  /** Each that has keys of its own. */
+  get servers(): readonly RedisServer[] {
+    return this.cluster?.servers ?? [this.seed];
   }
 
   /** Call it first. The server says whether it is part of a cluster. */
   async open(): Promise<void> {
-    await this.explained(this.client.connect());
-    const information = String(await this.send(['INFO', 'server']));
-    const field = (name: string): string => new RegExp(`^${name}:(.*)$`, 'm').exec(information)?.[1] ?? '';
+    const { address, seed } = this;
+    await seed.open();
+    const field = await seed.information('server');
     const mode = field('(?:redis|server)_mode');
-    if (mode === 'sentinel') throw this.unsuitable('is a Sentinel', 'Use the address of its master.');
+    if (mode === 'sentinel') throw seed.unsuitable('is a Sentinel', 'Use the address of its master.');
     if (Number.parseInt(field('redis_version'), 10) < MAJOR_VERSION_MIN) {
-      throw this.unsuitable(
+      throw seed.unsuitable(
         `runs Redis ${field('redis_version')}`,
         `Use Redis ${MAJOR_VERSION_MIN} or later, which can be a replica of it.`,
       );
     }
-    // Every node of conclave serves all slots, and all databases.
-    if (field('conclave_version') !== '') await this.selectAllShards();
-    else if (mode === 'cluster') await this.openCluster();
+    this.isConclave = field('conclave_version') !== '';
+    if (this.isConclave) await this.selectAllShards();
+    else if (mode === 'cluster') this.cluster = await RedisCluster.open(address.name, seed, this.connect);
+    await this.verify();
   }
 
-  /** Replies have the shape of RESP2, with integers as numbers. Rejects with a `UserError` or `ClientError`. */
-  readonly send: Send = (command) => this.sendTo(this.client, command);
+  /** Sends a command to the server of its first key. */
+  readonly send: Send = (command) =>
+    this.ownerOf(command[CONTAINERS.includes(command[0] ?? '') ? 2 : 1] ?? '').send(command);
+
+  ownerOf(key: BinaryString): RedisServer {
+    return this.cluster?.ownerOf(key) ?? this.seed;
+  }
+
+  /** `number` is that in the move, where the database of a URL stands in for database 0. False if there is no such database. */
+  async select(server: RedisServer, number: number): Promise<boolean> {
+    const database = this.address.database ?? number;
+    if (this.isCluster) return database === 0;
+    try {
+      await server.select(database);
+      return true;
+    } catch (error) {
+      if (error instanceof RedisRefusal && /out of range|not allowed/.test(error.reply.message)) return false;
+      throw error;
+    }
+  }
+
+  /** Throws if the servers may lack keys of the side. A node of conclave confirms each read with a majority instead. */
+  async verify(): Promise<void> {
+    if (this.isConclave) return;
+    await Promise.all(this.servers.map((server) => this.masterOf(server)));
+    await this.cluster?.verify();
+  }
+
+  /**
+   * The master whose keys the server copies, directly or through other replicas; null if it is no replica. A replica lags behind,
+   * and needs a minute to notice that its link is dead.
+   */
+  async origin(): Promise<RedisServer | null> {
+    if (this.isConclave || this.isCluster) return null;
+    let server = this.seed;
+    for (let length = 0; length <= CHAIN_LENGTH_MAX; length += 1) {
+      const place = await this.masterOf(server);
+      if (place === null) return server === this.seed ? null : server;
+      const name = `${place.host}:${place.port}`;
+      server = this.upstream.get(name) ?? (await this.connectToMaster(place));
+      this.upstream.set(name, server);
+    }
+    throw server.unsuitable('is a replica whose master cannot be found', 'Use the address of its master.');
+  }
 
   /** Rejects all pending commands. */
   close(): void {
     this.isClosed = true;
-    this.client.disconnect();
+    for (const server of this.opened) server.close();
+  }
+
+  /** Null for a master. Throws if the server is loading its keys, or is a replica that gets no changes. */
+  private async masterOf(server: RedisServer): Promise<Place | null> {
+    const field = await server.information();
+    const which = this.address.name.includes(server.name) ? '' : ` (${server.name})`;
+    if (isLoading(field))
+      throw new ClientError(
+        'OVERLOADED',
+        `"${this.address.name}"${which} is loading its keys`,
+        'try again later',
+      );
+    if (field('role') !== 'slave') return null;
+    if (field('master_link_status') === 'up')
+      return { host: field('master_host'), port: Number(field('master_port')) };
+    throw server.unsuitable(
+      `is a replica${which} whose link to its master is down, so it may lack keys`,
+      'Use the address of its master, or wait until INFO shows master_link_status:up.',
+    );
+  }
+
+  private async connectToMaster(place: Place): Promise<RedisServer> {
+    try {
+      const server = await this.connect(place);
+      await server.information('server');
+      return server;
+    } catch (error) {
+      if (!(error instanceof UserError || error instanceof ClientError)) throw error;
+      throw new UserError(
+        error.code,
+        `"${this.address.name}" is a replica, so its master ${place.host}:${place.port} must confirm that a key does not exist before it is deleted. That failed: ${explainClientError(error).message}`,
+        'Use the address of its master.',
+      );
+    }
   }
 
   /** Otherwise a scan would show only the shards that the node leads. */
   private async selectAllShards(): Promise<void> {
-    const status = await this.send(['RAFT', 'STATUS', 'NODIGEST']).catch((error: unknown) => {
+    const { send } = this.seed;
+    const status = await send(['RAFT', 'STATUS', 'NODIGEST']).catch((error: unknown) => {
       // Other engines have no such command, and no shards.
       if (error instanceof RedisRefusal || (error instanceof ClientError && error.code === 'NOT_SUPPORTED'))
         return [];
@@ -92,88 +160,24 @@ export class RedisConnection {
     this.hasShards =
       Array.isArray(status) &&
       status.some((name, at) => name === 'sharding' && Array.isArray(status[at + 1]));
-    if (this.hasShards) await this.send(['SHARD', 'SELECT', 'ALL']);
+    if (this.hasShards) await send(['SHARD', 'SELECT', 'ALL']);
   }
 
-  private async openCluster(): Promise<void> {
-    const { host, port } = this.address;
-    // Slots without a master would hide their keys.
-    if (!String(await this.send(['CLUSTER', 'INFO'])).includes('cluster_slots_ok:16384')) {
-      throw this.unsuitable(
-        'is a Redis Cluster that does not serve all its slots',
-        'Check it with: redis-cli --cluster check',
-      );
-    }
-    this.client.disconnect();
-    if (this.isClosed) return;
-    this.client = this.watched(
-      new Cluster([{ host, port }], {
-        redisOptions: this.options,
-        lazyConnect: true,
-        clusterRetryStrategy: () => null,
-        retryDelayOnFailover: 0,
-        retryDelayOnClusterDown: 0,
-        slotsRefreshTimeout: this.timeoutMs,
-      }),
-    );
-    await this.explained(this.client.connect());
-  }
+  private readonly connect = async (place: Place): Promise<RedisServer> => {
+    if (this.isClosed) throw new ClientError('UNREACHABLE', 'the connection is closed', 'try again');
+    const server = this.serverAt(place);
+    await server.open();
+    return server;
+  };
 
-  private get options(): RedisOptions {
-    const { host, isSecure, password, user } = this.address;
-    return {
-      ...(user === null ? {} : { username: user }),
-      ...(password === null ? {} : { password }),
-      ...(isSecure ? { tls: { ...this.certificates, ...(isIP(host) ? {} : { servername: host }) } } : {}),
-      lazyConnect: true,
-      enableReadyCheck: false,
-      disableClientInfo: true,
-      autoResendUnfulfilledCommands: false,
-      maxRetriesPerRequest: 0,
-      connectTimeout: this.timeoutMs,
-      commandTimeout: this.timeoutMs,
-      disconnectTimeout: 0,
-    };
-  }
-
-  private watched<Client extends Redis | Cluster>(client: Client): Client {
-    const note = (error: unknown): void => {
-      this.cause ??= error;
-    };
-    client.on('node error', note);
-    client.on('error', note);
-    return client;
-  }
-
-  private async sendTo(
-    client: Redis | Cluster,
-    [name = '', ...words]: readonly BinaryString[],
-  ): Promise<Reply> {
-    // ioredis looks commands up in lower case.
-    const command = new RoutedCommand(name.toLowerCase(), words.map(bytesOf));
-    client.sendCommand(command);
-    return replyOf(await this.explained(command.promise));
-  }
-
-  private explained<Result>(pending: Promise<Result>): Promise<Result> {
-    return pending.catch((error: unknown) => {
-      const isAnswer = error instanceof Error && error.name === 'ReplyError';
-      const cause = isAnswer ? error : (this.cause ?? error);
-      throw explainRedisError(cause instanceof Error ? cause : new Error(errorMessage(cause)), this.address);
-    });
-  }
-
-  private unsuitable(problem: string, hint: string): UserError {
-    return new UserError('NOT_SUPPORTED', `"${this.address.name}" ${problem}.`, hint);
+  private serverAt(place: Place): RedisServer {
+    const server = new RedisServer(this.address, place, this.certificates, this.timeoutMs);
+    this.opened.push(server);
+    return server;
   }
 }
 
-/** ioredis sends strings as UTF-8, and is faster with them than with buffers. */
-function bytesOf(word: BinaryString): string | Buffer {
-  return /[\x80-\xff]/.test(word) ? Buffer.from(word, 'latin1') : word;
-}
-
-function replyOf(received: unknown): Reply {
-  if (Buffer.isBuffer(received)) return received.toString('latin1');
-  return Array.isArray(received) ? received.map(replyOf) : (received as Reply);
+/** While a replica loads in the background, it still serves its earlier keys. */
+function isLoading(field: Information): boolean {
+  return field('loading') === '1' || field('async_loading') === '1';
 }

@@ -4,17 +4,33 @@ import { ErrorReply } from '../../../base/resp/reply.js';
 import { ClientError } from '../../api/client-error.js';
 import type { RedisAddress } from './redis-address.js';
 
+const NO_PERMISSION = 'Give the user that right, or name the keys that it may use with --prefix.';
+
 /** The server has answered a command with an error. */
 export class RedisRefusal extends UserError {
   constructor(
     name: string,
     readonly reply: ErrorReply,
   ) {
-    super('REFUSED', `"${name}" rejected a command: ${reply.message}`);
+    super(
+      'REFUSED',
+      `"${name}" rejected a command: ${reply.message}`,
+      reply.code === 'NOPERM' ? NO_PERMISSION : null,
+    );
   }
 }
 
-const TEMPORARY = /^(LOADING|BUSY|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|UNKNOWNOUTCOME) /;
+const TEMPORARY = /^(LOADING|BUSY|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|UNKNOWNOUTCOME|MOVED|ASK) /;
+/** The key was deleted or replaced, or has lost a consumer group. */
+const CHANGED = /^(WRONGTYPE|NOGROUP|ERR no such key)/;
+
+/** Null if the key is no longer what the command expects. */
+export function unlessChanged<Result>(pending: Promise<Result>): Promise<Result | null> {
+  return pending.catch((error: unknown) => {
+    if (error instanceof RedisRefusal && CHANGED.test(error.reply.message)) return null;
+    throw error;
+  });
+}
 
 export function explainRedisError(error: Error, { isSecure, name, password }: RedisAddress): Error {
   // A server may repeat the arguments of a command that it does not know.

@@ -4,17 +4,23 @@ import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { type Reading, readParts } from '../../../contracts/archive/collection-parts.js';
 import { isCollectionType } from '../../../contracts/archive/elements.js';
-import { RecentNames } from '../../../contracts/archive/recent-names.js';
 import { endsKey, type KeyHead } from '../../../contracts/archive/record.js';
-import type { KeyChoice, KeySource, OnRead, SourceRecord } from '../move/live-keys.js';
-import type { RedisConnection, Send } from './redis-connection.js';
-import { RedisRefusal } from './redis-errors.js';
+import type { KeyChoice, KeySource, OnRead, ServerState, SourceRecord } from '../move/live-keys.js';
+import { findExpiringFields, mayHaveExpiringFields } from './expiring-fields.js';
+import { CHECK_CLUSTER } from './redis-cluster.js';
+import type { RedisConnection } from './redis-connection.js';
+import { unlessChanged } from './redis-errors.js';
+import type { RedisServer } from './redis-server.js';
+import { scan } from './scan.js';
 
-/** Read at the same time, but only the beginning of each. */
-const KEYS_AT_ONCE = 250;
 const SHORT_STRING_BYTES = 64 * 1024;
-/** The key was deleted or replaced, or has lost a consumer group. */
-const CHANGED = /^(WRONGTYPE|NOGROUP|ERR no such key)/;
+
+/** A line of INFO keyspace. */
+interface Database {
+  readonly number: number;
+  readonly keyCount: number;
+  readonly line: string;
+}
 
 /** The first record of a key, and a function for each further one. Either may be missing. */
 interface Begun {
@@ -23,51 +29,117 @@ interface Begun {
 }
 
 export class RedisSource implements KeySource {
-  constructor(private readonly connection: RedisConnection) {}
+  /** `scope`: the keys that the move is about. */
+  constructor(
+    private readonly connection: RedisConnection,
+    private readonly scope: KeyChoice,
+  ) {}
 
+  /** Throws if the keys hold something that a move would lose. */
   async count(): Promise<number> {
-    const databases = (
-      await Promise.all(this.connection.masters.map((master) => this.databasesOf(master)))
-    ).flat();
-    return databases.reduce((sum, { keyCount }) => sum + keyCount, 0);
+    const { isConclave, hasShards, servers } = this.connection;
+    // INFO answers even without a majority.
+    if (isConclave) await this.connection.send(hasShards ? ['DBSIZE'] : ['SCAN', '0', 'COUNT', '1']);
+    let count = 0;
+    for (const server of servers) {
+      for (const database of await this.databasesOf(server)) {
+        await this.refuseUnsupported(server, database);
+        count += database.keyCount;
+      }
+    }
+    return count;
   }
 
   async *read(isWanted: KeyChoice, onRead: OnRead): AsyncGenerator<readonly SourceRecord[], void> {
-    const { address, isCluster, masters, send } = this.connection;
+    const { connection } = this;
     const about = await this.count();
     let read = 0;
-    for (const master of masters) {
-      for (const { number } of await this.databasesOf(master)) {
-        if (!isCluster) await send(['SELECT', String(number)]);
-        const database = address.database === null ? number : 0;
-        for await (const keys of scan(master)) {
-          yield* this.readKeys(
-            database,
-            keys.filter((key) => isWanted({ database, key })),
-          );
+    for (const server of connection.servers) {
+      for (const { number } of await this.databasesOf(server)) {
+        await server.select(number);
+        const database = this.numberInMove(number);
+        for await (const keys of scan(server)) {
+          const wanted = keys.filter((key) => isWanted({ database, key }));
+          this.refuseStray(server, wanted);
+          yield* this.readKeys(database, wanted);
           read += keys.length;
           onRead(read, Math.max(read, about));
         }
       }
     }
+    await connection.verify();
   }
 
-  /** Those that have keys. Throws if they hold something that a move would lose. */
-  private async databasesOf(master: Send): Promise<readonly { number: number; keyCount: number }[]> {
-    const { address, hasShards, isCluster } = this.connection;
-    // INFO answers even if a shard does not, so its keys would be missed.
-    if (hasShards) await master(['DBSIZE']);
-    const lines = [...String(await master(['INFO', 'keyspace'])).matchAll(/^db(\d+):keys=(\d+).*$/gm)];
-    return lines
-      .filter(([, number]) => address.database === null || Number(number) === address.database)
-      .map(([line, number, keyCount]) => {
-        const lacking = /(subexpiry|keys_with_volatile_items)=[1-9]/.test(line)
-          ? 'fields of hashes that expire'
-          : isCluster && number !== '0' && `keys in database ${number} of a cluster`;
-        if (lacking)
-          throw new UserError('NOT_SUPPORTED', `"${address.name}" has ${lacking}, which a move cannot copy.`);
-        return { number: Number(number), keyCount: Number(keyCount) };
-      });
+  async absent(keys: readonly SourceRecord[]): Promise<readonly SourceRecord[]> {
+    const { connection } = this;
+    const origin = await connection.origin();
+    const upstream = origin === null ? [] : [origin];
+    const absent: SourceRecord[] = [];
+    for (const database of new Set(keys.map((one) => one.database))) {
+      const isAbsent = async ({ key }: SourceRecord): Promise<boolean> => {
+        const asked = [connection.ownerOf(key), ...upstream];
+        const types = await Promise.all(asked.map(({ send }) => send(['TYPE', key])));
+        return types.every((type) => type === 'none');
+      };
+      const some = keys.filter((one) => one.database === database);
+      const selected = await Promise.all(
+        [...connection.servers, ...upstream].map((server) => connection.select(server, database)),
+      );
+      const answers = await Promise.all(some.map((one) => !selected.includes(true) || isAbsent(one)));
+      absent.push(...some.filter((_, place) => answers[place]));
+    }
+    // Either may have become an empty replica since it was last asked for its role.
+    if ((await connection.origin()) !== origin) return [];
+    await connection.verify();
+    return absent;
+  }
+
+  async states(): Promise<readonly ServerState[]> {
+    if (this.connection.isConclave) return [];
+    const stateOf = async (server: RedisServer): Promise<ServerState> => {
+      const field = await server.information();
+      return { name: server.name, runId: field('run_id'), evictedKeys: Number(field('evicted_keys')) };
+    };
+    return Promise.all(this.connection.servers.map(stateOf));
+  }
+
+  /** Those that may have keys. A node of conclave answers INFO from its own data, which may lack a whole database. */
+  private async databasesOf(server: RedisServer): Promise<readonly Database[]> {
+    const { address, isConclave } = this.connection;
+    const lines = [...String(await server.send(['INFO', 'keyspace'])).matchAll(/^db(\d+):keys=(\d+).*$/gm)];
+    const listed = lines.map(([line, number, keyCount]) => ({
+      number: Number(number),
+      keyCount: Number(keyCount),
+      line,
+    }));
+    const all = isConclave ? await allDatabases(server, listed) : listed;
+    return all.filter(({ number }) => address.database === null || number === address.database);
+  }
+
+  private numberInMove(number: number): number {
+    return this.connection.address.database === null ? number : 0;
+  }
+
+  private async refuseUnsupported(server: RedisServer, { line, number }: Database): Promise<void> {
+    const { address, isCluster } = this.connection;
+    const refusal = (lacking: string): UserError =>
+      new UserError('NOT_SUPPORTED', `"${address.name}" has ${lacking}, which a move cannot copy.`);
+    if (isCluster && number !== 0) throw refusal(`keys in database ${number} of a cluster`);
+    if (!mayHaveExpiringFields(line)) return;
+    await server.select(number);
+    const database = this.numberInMove(number);
+    const hash = await findExpiringFields(server, (key) => this.scope({ database, key }));
+    if (hash !== undefined) throw refusal(`fields that expire in the hash ${toPrintable(hash)}`);
+  }
+
+  /** A resharding that was given up leaves keys on a node that does not serve them. */
+  private refuseStray(server: RedisServer, keys: readonly BinaryString[]): void {
+    const stray = keys.find((key) => this.connection.ownerOf(key) !== server);
+    if (stray === undefined) return;
+    throw server.unsuitable(
+      `is a Redis Cluster whose node ${server.name} has the key ${toPrintable(stray)}, but not its slot`,
+      `${CHECK_CLUSTER} --cluster-search-multiple-owners`,
+    );
   }
 
   private async *readKeys(
@@ -125,24 +197,15 @@ export class RedisSource implements KeySource {
   }
 }
 
-async function* scan(master: Send): AsyncGenerator<readonly BinaryString[], void> {
-  const recent = new RecentNames();
-  let cursor = '0';
-  do {
-    const [next, keys] = (await master(['SCAN', cursor, 'COUNT', String(KEYS_AT_ONCE)])) as [
-      string,
-      BinaryString[],
-    ];
-    yield keys.filter((key) => recent.isNew(key));
-    cursor = next;
-  } while (cursor !== '0');
-}
-
-function unlessChanged<Result>(pending: Promise<Result>): Promise<Result | null> {
-  return pending.catch((error: unknown) => {
-    if (error instanceof RedisRefusal && CHANGED.test(error.reply.message)) return null;
-    throw error;
-  });
+async function allDatabases(
+  { send }: RedisServer,
+  listed: readonly Database[],
+): Promise<readonly Database[]> {
+  const [, count] = (await send(['CONFIG', 'GET', 'databases'])) as [string, string];
+  return Array.from(
+    { length: Number(count) },
+    (_, number) => listed.find((one) => one.number === number) ?? { number, keyCount: 0, line: '' },
+  );
 }
 
 function changedMeanwhile(key: BinaryString): never {

@@ -1,14 +1,15 @@
 /** Gives a move a connection to Redis, which ends with its work. Only a move with a URL loads this file, and ioredis with it. */
 import { UserError } from '../../../base/errors/user-error.js';
+import type { KeyChoice } from '../move/live-keys.js';
 import type { RedisSide, SideConnection } from '../move/move-side.js';
-import type { Send } from './redis-connection.js';
 import { RedisConnection } from './redis-connection.js';
-import { RedisRefusal } from './redis-errors.js';
+import type { Send } from './redis-server.js';
 import { RedisSource } from './redis-source.js';
 
 /** Aborting `signal` ends all operations. */
 export async function withRedis<T>(
   { address, certificates }: RedisSide,
+  scope: KeyChoice,
   timeoutMs: number,
   signal: AbortSignal,
   work: (connection: SideConnection) => Promise<T>,
@@ -24,7 +25,7 @@ export async function withRedis<T>(
     // A command on several keys needs them in one slot.
     return await work({
       send,
-      source: new RedisSource(connection),
+      source: new RedisSource(connection, scope),
       traits: { hasTransactions: !connection.isCluster, hasSlots: connection.hasShards },
     });
   } catch (error) {
@@ -36,20 +37,16 @@ export async function withRedis<T>(
   }
 }
 
-/** The database of a URL stands in for database 0. */
-function sendWithDatabases({ address, isCluster, send }: RedisConnection): Send {
+function sendWithDatabases(connection: RedisConnection): Send {
+  const { address } = connection;
   return async (command) => {
-    if (command[0] !== 'SELECT') return send(command);
-    const database = address.database ?? Number(command[1]);
-    const missing = new UserError(
+    if (command[0] !== 'SELECT') return connection.send(command);
+    const number = Number(command[1]);
+    if (await connection.select(connection.ownerOf(''), number)) return null;
+    throw new UserError(
       'NOT_SUPPORTED',
-      `"${address.name}" has no database ${database}.`,
+      `"${address.name}" has no database ${address.database ?? number}.`,
       'To move only database 0, end the URL with /0.',
     );
-    if (isCluster && database !== 0) throw missing;
-    if (isCluster) return null;
-    return send(['SELECT', String(database)]).catch((error: unknown) => {
-      throw error instanceof RedisRefusal && error.reply.code === 'ERR' ? missing : error;
-    });
   };
 }

@@ -4,8 +4,7 @@ import { usageError } from '../../../base/errors/user-error.js';
 import { readNamedFile } from '../../../base/input/read-failure.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { type Clusters, checkClusterName } from '../../../cluster/api/clusters.js';
-import type { MoveRequest } from '../../../cluster/transfer/move/claim-target.js';
-import type { MoveSide } from '../../../cluster/transfer/move/move-side.js';
+import type { MoveRequest, MoveSide } from '../../../cluster/transfer/move/move-side.js';
 import {
   type Certificates,
   looksLikeUrl,

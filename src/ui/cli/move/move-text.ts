@@ -3,8 +3,7 @@
 import { toText } from '../../../base/text/binary-text.js';
 import { formatCount } from '../../../base/text/count.js';
 import { toPrintable } from '../../../base/text/printable.js';
-import type { MoveRequest } from '../../../cluster/transfer/move/claim-target.js';
-import { hasOneDatabase } from '../../../cluster/transfer/move/move-side.js';
+import { hasOneDatabase, type MoveRequest } from '../../../cluster/transfer/move/move-side.js';
 import type { Moved } from '../../../cluster/transfer/move/run-move.js';
 
 export function formatMoved(request: MoveRequest, moved: Moved): string {
@@ -19,7 +18,7 @@ export function formatMoved(request: MoveRequest, moved: Moved): string {
 }
 
 function formatOutcome({ from, to }: MoveRequest, moved: Moved): string {
-  const { deleted, isComplete, names, source, written } = moved;
+  const { deleted, isComplete, names, obstacle, source, written } = moved;
   if (isComplete) {
     const removal =
       deleted === 0 ? '' : ` Deleted ${formatCount(deleted, 'key')} that "${from.name}" does not have.`;
@@ -27,13 +26,25 @@ function formatOutcome({ from, to }: MoveRequest, moved: Moved): string {
 To copy later changes, run the same command with --wipe.
 `;
   }
-  return `Copied ${formatCount(written, 'key')}, but "${from.name}" is still being changed. Among the last changes: ${names.map(toPrintable).join(', ')}.
+  const copied = `Copied ${formatCount(written, 'key')}`;
+  const some = names.map(toPrintable).join(', ');
+  if (obstacle === 'eviction') {
+    return `${copied}, but "${to.name}" evicts keys because its memory is full. Among those that differ: ${some}.
+Raise its maxmemory, then run the same command again: it copies only what is missing.
+`;
+  }
+  if (obstacle === 'target') {
+    return `${copied}, but "${to.name}" does not keep them as they were written. Among those that differ: ${some}.
+Stop the applications that write to "${to.name}" and check its clock, then run the same command again.
+`;
+  }
+  return `${copied}, but "${from.name}" is still being changed. Among the last changes: ${some}.
 Stop the applications that write to "${from.name}", then run the same command again: it copies only what has changed.
 `;
 }
 
 export function movedToJson({ from, to }: MoveRequest, moved: Moved): unknown {
-  const { deleted, isComplete, names, source, target, written } = moved;
+  const { deleted, isComplete, names, obstacle, source, target, written } = moved;
   const unsupported = [...moved.unsupported].map(([type, keys]) => ({
     type,
     keys: keys.count,
@@ -46,7 +57,7 @@ export function movedToJson({ from, to }: MoveRequest, moved: Moved): unknown {
     deleted,
     complete: isComplete && unsupported.length === 0,
     ...(unsupported.length === 0 ? {} : { unsupported }),
-    ...(isComplete ? {} : { changing: names.map(nameText) }),
+    ...(isComplete ? {} : { obstacle, changing: names.map(nameText) }),
   };
 }
 

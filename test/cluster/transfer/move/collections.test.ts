@@ -1,18 +1,13 @@
 /** Collections arrive whole, also after an interruption. */
 
 import { expect, onTestFinished, test } from 'vitest';
-import { replyText } from '../../../../src/base/resp/reply-text.js';
 import { Progress } from '../../../../src/base/system/progress.js';
 import type { Keys } from '../../../../src/cluster/api/keys.js';
 import { wholeCopies } from '../../../../src/cluster/transfer/backup/copied-keys.js';
 import { KeyLoader } from '../../../../src/cluster/transfer/backup/key-loader.js';
 import { PartialKeys } from '../../../../src/cluster/transfer/backup/partial-keys.js';
-import { equalize } from '../../../../src/cluster/transfer/move/equalize.js';
 import { Fingerprinter } from '../../../../src/cluster/transfer/move/fingerprint.js';
-import { clusterSource } from '../../../../src/cluster/transfer/move/live-keys.js';
 import { type Moved, runMove } from '../../../../src/cluster/transfer/move/run-move.js';
-import type { RedisConnection } from '../../../../src/cluster/transfer/redis/redis-connection.js';
-import { RedisSource } from '../../../../src/cluster/transfer/redis/redis-source.js';
 import { type CollectionType, packElement } from '../../../../src/contracts/archive/elements.js';
 import { type ArchivedKey, readRecords } from '../../../../src/contracts/archive/record.js';
 import { ClusterInProcess } from '../../api/in-process/cluster.js';
@@ -113,32 +108,6 @@ test('a restore that continues replaces half a collection, and keeps what client
   expect(await to.send(['SMISMEMBER', 'integers', '7', '1'])).toEqual([1, 0]);
   for (const { send } of [from, to]) await send(['DEL', 'integers']);
   expect(await viewSample(to.send)).toEqual(await viewSample(from.send));
-});
-
-test('keys of a type that conclave lacks are named, and the others are copied', async () => {
-  const [from, to] = [await start('a'), await start('b')];
-  await from.send(['MSET', 'plain', '1', 'document', '2']);
-  // A server of Redis with a module.
-  const send: Send = async (command) =>
-    command.join(' ') === 'TYPE document'
-      ? 'ReJSON-RL'
-      : ['TYPE', 'INFO'].includes(command[0]!)
-        ? replyText(await from.send(command))
-        : from.send(command);
-  const source = new RedisSource({
-    address: { database: null },
-    masters: [send],
-    send,
-  } as unknown as RedisConnection);
-  const sides = {
-    source,
-    target: clusterSource(wholeCopies(to.keys)),
-    loader: new KeyLoader(to.keys, to.cluster.traits),
-    journal: to.cluster.moveJournalFile,
-  };
-  const { unsupported } = await equalize(sides, { scope: () => true, slices: 1, onRead: () => undefined });
-  expect([...unsupported]).toEqual([['ReJSON-RL', { count: 1, names: ['document'] }]]);
-  expect(await to.send(['KEYS', '*'])).toEqual(['plain']);
 });
 
 test('a fingerprint depends on the order only for a list, and never on where parts are cut', () => {

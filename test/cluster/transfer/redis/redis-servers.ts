@@ -29,19 +29,27 @@ export async function startServer(...options: readonly string[]): Promise<number
 }
 
 /** Resolves with the ports of three masters. */
-export async function startRedisCluster(): Promise<readonly number[]> {
+export async function startRedisCluster(
+  options: readonly string[] = [],
+  mastersWithSlots = 3,
+): Promise<readonly number[]> {
   const nodes: { port: number; busPort: string; send: Send }[] = [];
   for (let place = 0; place < 3; place += 1) {
     const busPort = String(await freePort());
-    const port = await startServer('--cluster-enabled', 'yes', '--cluster-port', busPort);
+    const port = await startServer('--cluster-enabled', 'yes', '--cluster-port', busPort, ...options);
     const send = senderTo(port);
-    const [first = 0, end = 0] = [place, place + 1].map((edge) => Math.floor((edge * SLOTS) / 3));
-    await send(['CLUSTER', 'ADDSLOTSRANGE', String(first), String(end - 1)]);
+    const [first = 0, end = 0] = [place, place + 1].map((edge) =>
+      Math.floor((edge * SLOTS) / mastersWithSlots),
+    );
+    if (place < mastersWithSlots) await send(['CLUSTER', 'ADDSLOTSRANGE', String(first), String(end - 1)]);
     for (const other of nodes) await send(['CLUSTER', 'MEET', HOST, String(other.port), other.busPort]);
     nodes.push({ port, busPort, send });
   }
   for (const { send } of nodes) {
-    await eventually(async () => expect(await send(['CLUSTER', 'INFO'])).toContain('cluster_state:ok'));
+    await eventually(async () =>
+      expect(await send(['CLUSTER', 'INFO'])).toMatch(/cluster_state:ok.*cluster_known_nodes:3/s),
+    );
+    await eventually(async () => expect(await send(['CLUSTER', 'NODES'])).not.toContain('handshake'));
   }
   return nodes.map(({ port }) => port);
 }

@@ -1,0 +1,300 @@
+/** A move deletes only what it knows to be absent from its source, and names the real cause if it cannot finish. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { keySlot } from '../../src/base/resp/key-slot.js';
+import { findProgram } from '../../src/base/system/programs.js';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
+import { freePort } from '../cluster/local/free-ports.js';
+import { type Answer, startProxy } from '../cluster/transfer/redis/changed-replies.js';
+import { HOST, senderTo, startRedisCluster, startServer } from '../cluster/transfer/redis/redis-servers.js';
+import type { Send } from '../cluster/transfer/sample-keys.js';
+import { eventually } from '../eventually.js';
+import { EtcdCluster, hasEtcd } from '../server/etcd/etcd-cluster.js';
+import { Conclave, type Failure, type Outcome } from './conclave.js';
+
+const hasRedis = findProgram('redis-server', process.env) !== null;
+let conclave: Conclave;
+
+beforeEach(() => {
+  conclave = new Conclave();
+});
+
+afterEach(() => conclave.remove());
+
+interface Server {
+  readonly port: number;
+  readonly send: Send;
+}
+
+const urlOf = (port: number): string => `redis://${HOST}:${port}`;
+const serverAt = (port: number): Server => ({ port, send: senderTo(port) });
+
+/** Each of the keys has its name as its value. */
+async function start(keys: readonly string[], ...options: readonly string[]): Promise<Server> {
+  const server = serverAt(await startServer('--repl-diskless-sync-delay', '0', ...options));
+  for (const key of keys) await server.send(['SET', key, key]);
+  return server;
+}
+
+async function startReplica({ port }: Server): Promise<Server> {
+  const replica = await start([], '--replicaof', HOST, String(port));
+  await eventually(async () => expect(await replica.send(['INFO'])).toContain('master_link_status:up'));
+  return replica;
+}
+
+function wipeArguments(from: number, to: number): string[] {
+  return ['move', '--from', urlOf(from), '--to', urlOf(to), '--wipe', '--yes'];
+}
+
+function wipe(from: number, to: number, ...flags: readonly string[]): Promise<Outcome> {
+  return conclave.run([...wipeArguments(from, to), ...flags]);
+}
+
+async function keysOf({ send }: Server): Promise<readonly string[]> {
+  return ((await send(['KEYS', '*'])) as string[]).sort();
+}
+
+/** Fails unless the move ends with an error and the target keeps the key `k`. */
+async function refusal(from: number, ...flags: readonly string[]): Promise<Failure> {
+  const target = await start(['k']);
+  const failure = await conclave.failure(...wipeArguments(from, target.port), ...flags);
+  expect([await keysOf(target), failure.exit]).toEqual([['k'], 1]);
+  return failure;
+}
+
+describe.skipIf(!hasRedis)('a replica as the source (needs redis-server)', () => {
+  test('is refused if it has never synced', async () => {
+    const replica = await start([], '--replicaof', HOST, String(await freePort()));
+    expect((await refusal(replica.port)).message).toContain('link to its master is down');
+  });
+
+  test('is refused if its link is down, and so is its own replica', async () => {
+    const master = await start(['old']);
+    const replica = await startReplica(master);
+    const second = await startReplica(replica);
+    await master.send(['ACL', 'SETUSER', 'default', '-psync', '-sync']);
+    await master.send(['CLIENT', 'KILL', 'TYPE', 'replica']);
+    await master.send(['SET', 'k', 'k']);
+    await eventually(async () => expect(await replica.send(['INFO'])).toContain('master_link_status:down'));
+    for (const { port } of [replica, second]) {
+      const target = await start(['k']);
+      expect((await wipe(port, target.port)).stderr).toContain('link to its master is down');
+      expect(await keysOf(target)).toContain('k');
+    }
+  });
+
+  test('loses no key that it has not received yet, and works once it has caught up', async () => {
+    const master = await start(['old']);
+    const [replica, target] = [await startReplica(master), await start(['k', 'surplus'])];
+    await master.send(['SET', 'k', 'k']);
+    const stalled = await startProxy(replica.port, async (command, send) => {
+      if (command[0] === 'SCAN') return ['0', ['old']];
+      return command[1] === 'k' ? 'none' : send(command);
+    });
+    expect((await wipe(stalled, target.port)).code).toBe(1);
+    expect(await keysOf(target)).toEqual(['k', 'old']);
+    await eventually(async () => expect(await keysOf(replica)).toContain('k'));
+    expect((await wipe(replica.port, target.port)).code).toBe(0);
+  });
+
+  test('deletes nothing if its master cannot be asked', async () => {
+    const master = await start([]);
+    const replica = await startReplica(master);
+    await master.send(['CONFIG', 'SET', 'requirepass', 'other']);
+    expect((await refusal(replica.port)).message).toContain('must confirm that a key does not exist');
+  });
+});
+
+describe.skipIf(!hasRedis)('a server as the source (needs redis-server)', () => {
+  test('is refused while it loads its keys', async () => {
+    const slowly = ['--key-load-delay', '100000', '--loading-process-events-interval-bytes', '1024'];
+    const source = await start([], '--enable-debug-command', 'yes', '--rdbcompression', 'no', ...slowly);
+    await source.send(['DEBUG', 'POPULATE', '2000', 'key', '2000']);
+    const watcher = senderTo(source.port, { enableReadyCheck: false });
+    source.send(['DEBUG', 'RELOAD']).catch(() => undefined);
+    await eventually(async () => expect(await watcher(['INFO'])).toMatch(/^loading:1/m));
+    expect((await refusal(source.port)).message).toContain('is loading');
+  });
+
+  test('loses no key that a scan hides', async () => {
+    const [source, target] = [await start(['k']), await start(['k', 'surplus'])];
+    const hiding: Answer = async (command, send) => (command[0] === 'SCAN' ? ['0', []] : send(command));
+    expect((await wipe(await startProxy(source.port, hiding), target.port)).code).toBe(1);
+    expect(await keysOf(target)).toEqual(['k']);
+  });
+
+  test('stops the move if it comes back empty from a restart', async () => {
+    const [source, restarted, target] = [await start(['k']), await start([]), await start([])];
+    let hasRestarted = false;
+    const restarting: Answer = async (command, send) => {
+      if ((await target.send(['DBSIZE'])) === 0 && !hasRestarted) return send(command);
+      // It happens between two passes, each of which begins with this command.
+      hasRestarted ||= command.join(' ') === 'INFO server';
+      return (hasRestarted ? restarted.send : send)(command);
+    };
+    const port = await startProxy(source.port, restarting);
+    expect(await conclave.failure(...wipeArguments(port, target.port))).toMatchObject({
+      code: 'SOURCE_RESTARTED',
+    });
+    expect(await keysOf(target)).toEqual(['k']);
+  });
+
+  test('leaves the target its keys of a type that cannot be copied, unless the source lacks them', async () => {
+    const withModule: Answer = async (command, send) => {
+      const reply = await send(command);
+      return command[0] === 'TYPE' && command[1]!.startsWith('json') && reply !== 'none'
+        ? 'ReJSON-RL'
+        : reply;
+    };
+    const source = await start(['json:both', 'json:new', 'plain']);
+    const from = await startProxy(source.port, withModule);
+    for (const hasModule of [true, false]) {
+      const target = await start(['json:both', 'json:surplus']);
+      const to = hasModule ? await startProxy(target.port, withModule) : target.port;
+      const { code, stdout } = await wipe(from, to, '--json');
+      expect(await keysOf(target)).toEqual(['json:both', 'plain']);
+      const result = JSON.parse(stdout);
+      expect(result).toMatchObject({ copied: 1, deleted: 1, unsupported: [{ type: 'ReJSON-RL', keys: 2 }] });
+      expect([code, result.to.digest]).toEqual([1, result.from.digest]);
+    }
+  });
+
+  test('is refused only for a hash of the move whose fields really expire', async () => {
+    const [source, target] = [await start([]), await start([])];
+    for (const key of ['a:persisted', 'b:expiring']) await source.send(['HSET', key, 'field', 'value']);
+    const likeRedis8 = await startProxy(source.port, async (command, send) => {
+      if (command[0] === 'HPEXPIRETIME') return [command[1] === 'b:expiring' ? 4_000_000_000_000 : -1];
+      if (command.at(-1) === 'NOVALUES') return ['0', await send(['HKEYS', command[1]!])];
+      const reply = await send(command);
+      return command[0] === 'INFO' ? String(reply).replace(/^db0:.*/m, '$&,subexpiry=2') : reply;
+    });
+    expect((await refusal(likeRedis8)).message).toContain('fields that expire in the hash b:expiring');
+    expect((await wipe(likeRedis8, target.port, '--prefix', 'a:')).code).toBe(0);
+    expect(await keysOf(target)).toEqual(['a:persisted']);
+  });
+});
+
+describe.skipIf(!hasRedis)('a Redis Cluster (needs redis-server)', () => {
+  test('is refused at every stage of a migration to a node without slots', async () => {
+    const ports = await startRedisCluster([], 1);
+    const [owner, empty] = ports.map(serverAt) as [Server, Server];
+    const [ownerId, emptyId] = [await owner.send(['CLUSTER', 'MYID']), await empty.send(['CLUSTER', 'MYID'])];
+    const setSlot = ['CLUSTER', 'SETSLOT', String(keySlot('k'))];
+    await owner.send(['SET', 'k', 'k']);
+    await empty.send([...setSlot, 'IMPORTING', String(ownerId)]);
+    await owner.send([...setSlot, 'MIGRATING', String(emptyId)]);
+    await owner.send(['MIGRATE', HOST, String(empty.port), 'k', '0', '30000']);
+    expect((await refusal(owner.port)).message).toContain('is being moved');
+    await owner.send([...setSlot, 'STABLE']);
+    expect((await refusal(owner.port)).message).toContain('is being moved');
+    await empty.send([...setSlot, 'STABLE']);
+    expect((await refusal(owner.port)).message).toContain('has the key k, but not its slot');
+    await owner.send(['CLUSTER', 'DELSLOTS', '0']);
+    expect((await refusal(owner.port)).message).toContain('does not serve all its slots');
+  });
+
+  test.each(['unknown-endpoint', 'hostname'])(
+    'is source and target if it prefers the endpoint %s',
+    async (type) => {
+      const [port = 0] = await startRedisCluster(['--cluster-preferred-endpoint-type', type]);
+      const [first, last] = [await start(['a', 'b', 'c']), await start([])];
+      for (const [from, to] of [
+        [first.port, port],
+        [port, last.port],
+      ] as const)
+        expect(await conclave.start(wipeArguments(from, to)).outcome).toMatchObject({ code: 0 });
+      expect(await keysOf(last)).toEqual(['a', 'b', 'c']);
+    },
+  );
+
+  test('of one node, which does not know its own address, is a source', async () => {
+    const node = await start([], '--cluster-enabled', 'yes', '--cluster-port', String(await freePort()));
+    await node.send(['CLUSTER', 'ADDSLOTSRANGE', '0', '16383']);
+    await eventually(() => node.send(['SET', 'k', 'k']));
+    const target = await start([]);
+    expect(await conclave.start(wipeArguments(node.port, target.port)).outcome).toMatchObject({ code: 0 });
+    expect(await keysOf(target)).toEqual(['k']);
+  });
+});
+
+describe.skipIf(!hasRedis)('a node of conclave as the source (needs redis-server)', () => {
+  test.skipIf(!hasEtcd)(
+    'is refused if it is a gateway whose etcd is stopped (needs etcd)',
+    async ({ onTestFinished }) => {
+      const etcd = EtcdCluster.start([
+        await freePort(),
+        await freePort(),
+        await freePort(),
+        await freePort(),
+      ]);
+      onTestFinished(() => etcd.stop());
+      etcd.startGateways();
+      const { member, port } = etcd.nodes[0]!;
+      const send = senderTo(port);
+      await eventually(() => send(['SET', 'k', 'k']));
+      await member.kill();
+      await refusal(port);
+    },
+  );
+
+  test.each(['raft', 'paxos'])(
+    'is refused if it is cut off and has missed the keys, under %s',
+    async (engine) => {
+      const { nodes }: ClusterStatus = await conclave.json('up', '--engine', engine);
+      await conclave.output('fault', 'isolate', 'n3');
+      await eventually(() => conclave.output('put', 'k', 'k', '--at', 'n1'));
+      await refusal(nodes[2]!.port);
+    },
+  );
+});
+
+describe.skipIf(!hasRedis)('a move finishes, or says why not (needs redis-server)', () => {
+  test('although Redis closes idle connections', async () => {
+    const [source, target] = [await start(['k']), await start([], '--timeout', '1')];
+    const slow = await startProxy(source.port, async (command, send) => {
+      if (command[0] === 'GETRANGE') await sleep(2500);
+      return send(command);
+    });
+    expect(await wipe(slow, target.port)).toMatchObject({ code: 0 });
+  });
+
+  test('for users who have only the keys of the prefix', async () => {
+    const [source, target] = [await start(['app:1', 'other']), await start(['app:2', 'foreign'])];
+    for (const { send } of [source, target])
+      await send(['ACL', 'SETUSER', 'app', 'on', '>word', '~app:*', '+@read', '+@write', '+info']);
+    const [from = '', to = ''] = [source, target].map(({ port }) => `redis://app:word@${HOST}:${port}`);
+    const move = ['move', '--from', from, '--to', to, '--wipe', '--yes'];
+    expect((await conclave.failure(...move)).hint).toContain('--prefix');
+    await conclave.output(...move, '--prefix', 'app:');
+    expect(await keysOf(target)).toEqual(['app:1', 'foreign']);
+  });
+
+  test('with the latest expiry times, through conclave and back', async () => {
+    const [source, target] = [await start([]), await start([])];
+    const times = ['9223372036854775807', '9223372036854775000', '1234567890123456789', '9007199254740993'];
+    for (const time of times) await source.send(['SET', time, 'v', 'PXAT', time]);
+    const { nodes }: ClusterStatus = await conclave.json('up', '--nodes', '1');
+    await conclave.output('move', '--from', urlOf(source.port), '--to', 'default');
+    for (const port of [source.port, nodes[0]!.port])
+      expect(await wipe(port, target.port)).toMatchObject({ code: 0 });
+    expect(await senderTo(target.port, { stringNumbers: true })(['PEXPIRETIME', times[0]!])).toBe(times[0]);
+  });
+
+  test('if the target evicts keys', async () => {
+    const source = await start([], '--enable-debug-command', 'yes');
+    await source.send(['DEBUG', 'POPULATE', '5000', 'key', '1000']);
+    const target = await start([], '--maxmemory', '4mb', '--maxmemory-policy', 'allkeys-random');
+    const { code, stdout } = await wipe(source.port, target.port);
+    expect([code, stdout]).toEqual([1, expect.stringContaining('evicts keys')]);
+  });
+
+  test('if it is the target that keeps changing', async () => {
+    const [source, target] = [await start(['k']), await start([])];
+    const changing = await startProxy(target.port, async (command, send) => {
+      if (command[0] === 'SCAN') await send(['APPEND', 'k', '!']);
+      return send(command);
+    });
+    const { stdout } = await wipe(source.port, changing, '--json');
+    expect(JSON.parse(stdout)).toMatchObject({ complete: false, obstacle: 'target' });
+  });
+});
