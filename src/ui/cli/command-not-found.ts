@@ -35,9 +35,9 @@ export default commandNotFound;
  */
 function wordsAfter(command: readonly string[]): string[] {
   const words = process.argv.slice(2);
-  for (let parts = 0; parts < command.length && words.length > 0; )
-    parts += words.shift()?.split(':').length ?? 0;
-  return words;
+  const parts: string[] = [];
+  while (parts.length < command.length && words.length > 0) parts.push(...(words.shift() ?? '').split(':'));
+  return [...parts.slice(command.length), ...words];
 }
 
 /** Commands that go by another name elsewhere: SET is the PUT of Redis. */
