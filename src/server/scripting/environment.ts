@@ -9,7 +9,7 @@ import { cmsgpackLibrary } from './libraries/cmsgpack.js';
 import { random, randomSeed } from './libraries/random.js';
 import { redisLibrary } from './libraries/redis.js';
 import { structLibrary } from './libraries/struct.js';
-import { wideFormat, wideSubstring, wideToNumber } from './libraries/wide-integers.js';
+import { wideFormat, widePositions, wideToNumber } from './libraries/wide-integers.js';
 import { GLOBALS_INDEX, LuaType, type Pointer } from './machine/c-api.js';
 import type { Native, Stack } from './machine/stack.js';
 import type { RunState } from './run-state.js';
@@ -80,7 +80,10 @@ function overrides(run: RunState, views: ReadonlySet<Pointer>): Record<string, O
     unpack: boundedUnpack,
     tonumber: wideToNumber,
     'string.format': wideFormat,
-    'string.sub': wideSubstring,
+    'string.sub': widePositions(2, 3),
+    'string.byte': widePositions(2, 3),
+    'string.find': widePositions(3, 3),
+    'string.match': widePositions(3, 3),
     'math.random': (lua) => random(lua, run),
     'math.randomseed': (lua) => randomSeed(lua, run),
   };

@@ -90,6 +90,35 @@ local t = {}; t[1] = t; return cjson.encode(t)
 return cjson.decode(string.rep('[', 1001))
 return {cjson.decode('0x1F'), cjson.decode(' -012 '), cjson.decode('null') == cjson.null}
 return {cjson.encode_max_depth(), cjson.encode_invalid_numbers(), cjson.encode_sparse_array()}
+return cjson.encode({[1700000000000]=1})
+return cjson.encode({[2^31]=1})
+return cjson.encode({[2^31-1]=1})
+return cjson.encode({[1700000000]=1})
+return cjson.encode({[2^32+1]=1})
+return cjson.encode({[2^53]=1, [1e300]=2})
+return cjson.encode({[1/0]=1})
+return cjson.encode({[-2^40]=1})
+return cjson.encode({1, 2, [1700000000000]=3})
+return cjson.encode({[1700000000000]=1, [1700000000001]=2, [1700000060000]=3})
+return cjson.encode({[1700000000000]=1, [5]=2})
+return cjson.encode({[5]=2, [1700000000000]=1})
+return cjson.encode({[1700000000000]=1, [500]=2})
+return cjson.encode({[500]=2, [1700000000000]=1})
+return cjson.encode({[1700000000000]=1, name=2})
+return cjson.encode({at={[1700000000000]={1}}})
+return {cmsgpack.pack({[1700000000000]=1}), cmsgpack.pack({[2^32+1]=1}), cmsgpack.pack({1, [2^32+2]=2}), cmsgpack.pack({[2^31]=1})}
+return cjson.encode_max_depth(2^32+1000)
+return cjson.encode_max_depth(2^31)
+return {cjson.decode('1700000000000'), cjson.encode(cjson.decode('{"1700000000000":1}'))}
+return {cmsgpack.unpack_limit('\1\2', 2^32+1)}
+return {struct.unpack('b', 'ab', 2^32+1)}
+return bit.tohex(255, 2^32+2)
+return {string.byte('abc', 1, 2^40)}
+return {string.find('abc', 'b', 2^40)}
+return {string.find('abc', 'b', -2^40)}
+return {string.match('abc', '.*', 2^40)}
+return table.maxn({[1700000000000]=1})
+local t = {[1700000000000]=1, [2^32+1]=2, 3} return {t[1700000000000], t[2^32+1], t[1], #t}
 cjson.encode_number_precision(3); local s = cjson.encode({1.2345, 1225, 0.5}); cjson.encode_number_precision(14); return s
 cjson.encode_invalid_numbers('null'); local s = cjson.encode({1/0}); cjson.encode_invalid_numbers(false); return s
 cjson.encode_number_precision(15)

@@ -112,7 +112,8 @@ export class JsonEncoder {
         lua.pop(2);
         return 0;
       }
-      highest = Math.max(highest, key);
+      // Redis keeps the highest key in an `int`. A larger one, such as a time in milliseconds, overflows and makes an object.
+      if (key > highest) highest = key < 2 ** 31 ? key : 0;
       count += 1;
     }
     const { sparseRatio, sparseSafeLength, convertsSparseArrays } = this.settings;

@@ -45,7 +45,7 @@ function readArgument(lua: Stack, position: number, parameter: Parameter): numbe
     return parameter.words.indexOf(word);
   }
   const { min, max } = parameter;
-  const value = lua.checkInteger(position);
+  const value = lua.checkInteger(position) | 0;
   return value >= min && value <= max
     ? value
     : lua.failArgument(1, `expected integer between ${min} and ${max}`);

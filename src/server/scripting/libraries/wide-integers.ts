@@ -77,13 +77,15 @@ export function wideToNumber(lua: Stack, original: Native): number {
   return 1;
 }
 
-/** Scripts pass a huge position to `string.sub` to mean the end. */
-export function wideSubstring(lua: Stack, original: Native): number {
-  for (let position = Math.min(3, lua.top); position > 1; position -= 1) {
-    const value = lua.numberAt(position);
-    if (Math.abs(value) <= INT32_MAX) continue;
-    lua.pushNumber(toInt64(value) > 0n ? INT32_MAX : -INT32_MAX);
-    lua.replace(position);
-  }
-  return original(lua);
+/** For a function whose arguments `first` to `last` are positions in a string. Scripts pass a huge one to mean the end. */
+export function widePositions(first: number, last: number): (lua: Stack, original: Native) => number {
+  return (lua, original) => {
+    for (let position = Math.min(last, lua.top); position >= first; position -= 1) {
+      const value = lua.numberAt(position);
+      if (Math.abs(value) <= INT32_MAX) continue;
+      lua.pushNumber(toInt64(value) > 0n ? INT32_MAX : -INT32_MAX);
+      lua.replace(position);
+    }
+    return original(lua);
+  };
 }
