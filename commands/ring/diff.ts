@@ -62,9 +62,11 @@ On a cluster with shards, --add and --remove list the replicas that "node add" a
       this.print(formatShardChange(moving, this.paint));
       return moving;
     }
+    // Also with --json, where the figures alone would not show the mistake.
+    const warn = (sentence: string): void => this.context.writeMessage(`Warning: ${sentence}\n`);
     const change = changeBetween(
       ring,
-      to === undefined ? changedRing(ring, add ?? [], remove ?? []) : readRing(to, ring),
+      to === undefined ? changedRing(ring, add ?? [], remove ?? []) : readRing(to, ring, warn),
     );
     this.print(formatChange(change, this.paint));
     return change;

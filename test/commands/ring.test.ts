@@ -1,5 +1,8 @@
 /** The ring commands with a cluster, without one, and in a pipe. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;
@@ -41,6 +44,17 @@ describe('without a cluster', () => {
     const diff = await conclave.json('ring', 'diff', ...NODES, '--add', 'n4');
     expect(diff).toMatchObject({ fairMinimum: expect.closeTo(0.25, 10) });
     expect(await conclave.output('ring', 'show', ...NODES)).toContain('3 nodes');
+  });
+
+  test('diff warns of names with space around them in a file, and takes them as they are', async () => {
+    const file = join(temporaryFolder(), 'ring.json');
+    writeFileSync(
+      file,
+      JSON.stringify({ nodes: ['n1', ' n2 ', { name: 'n3\u00a0' }, '\u200bn4', 'rack 5'] }),
+    );
+    const { code, stderr, stdout } = await conclave.run(['ring', 'diff', ...NODES, '--to', file, '--json']);
+    expect([code, stderr.match(/(?<=is not the node )"\w+"/g)]).toEqual([0, ['"n2"', '"n3"', '"n4"']]);
+    expect(stdout).toContain('" n2 "');
   });
 
   test('compare and simulate print JSON', async () => {
