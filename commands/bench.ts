@@ -25,6 +25,7 @@ Exits with code 1 if no request succeeds.`;
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Bench);
     const plan = planOf(flags);
+    this.requireFirstDatabase();
     const backend = this.backend(flags);
     const [{ runBench }, { formatBench }, { benchToJson }, { glyphsFor }] = await Promise.all([
       import('../src/ui/cli/bench/run-bench.js'),

@@ -1,21 +1,31 @@
 /** `conclave exec`. */
 
+import { usageError } from '../src/base/errors/user-error.js';
+import type { BinaryString, Reply } from '../src/base/resp/reply.js';
 import { toBinary } from '../src/base/text/binary-text.js';
+import { formatJson } from '../src/base/text/printable.js';
 import { formatReply, replyToJson } from '../src/base/text/reply-text.js';
-import { withKeys } from '../src/ui/cli/cluster-access.js';
+import {
+  isFollowed,
+  leavesState,
+  refuseFollowed,
+  refuseUnanswered,
+} from '../src/cluster/api/connection-commands.js';
+import { type Access, withKeys } from '../src/ui/cli/cluster-access.js';
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
+import { followReplies } from '../src/ui/cli/keys/follow-replies.js';
 import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
-import { refuseUnanswered } from '../src/ui/repl/session/unanswered-commands.js';
 
 export default class Exec extends KeyCommand {
   static override summary = 'Send any Redis command.';
   static override description =
-    'Sends everything after "--" unchanged, and prints the reply as redis-cli does. Exits with code 1 if the reply is an error.';
+    'Sends everything after "--" unchanged, and prints the reply as redis-cli does. Exits with code 1 if the reply is an error.\n\nSUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE, MONITOR and CHANGES FOLLOW print what arrives until Ctrl-C. With --json, each reply is one line.';
   static override examples = [
     '<%= config.bin %> exec -- PING',
     '<%= config.bin %> exec -- MSET a 1 b 2',
     '<%= config.bin %> exec --at n2 -- RAFT LOG 1 10',
+    '<%= config.bin %> exec -- SUBSCRIBE news',
     '<%= config.bin %> exec --json -- RAFT STATUS',
   ];
 
@@ -23,10 +33,18 @@ export default class Exec extends KeyCommand {
 
   static override flags = { ...atFlag, ...consistencyFlag, ...fenceFlag };
 
+  private isListening = false;
+
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Exec);
     const request = args.command.map(toBinary);
     refuseUnanswered(request);
+    if (flags.fence !== undefined) refuseFollowed(request, 'It writes nothing, so leave out --fence.');
+    if (!this.context.ownsTerminal && leavesState(request)) {
+      const message = 'This command changes its connection, and "exec" does not use that of the REPL.';
+      throw usageError('NOT_HERE', message, 'Type the Redis command on a line of its own.');
+    }
+    if (isFollowed(request)) return this.listen(this.access(flags), request);
     const reply = await withKeys(this.access(flags), (keys) =>
       flags.fence === undefined ? keys.send(request) : keys.fenced(flags.fence, request),
     ).catch(async (error: unknown) => {
@@ -35,5 +53,23 @@ export default class Exec extends KeyCommand {
     });
     this.print(`${formatReply(reply)}\n`);
     return { reply: replyToJson(reply) };
+  }
+
+  /** After replies of one line each, an error is one line, too. */
+  override logJson(json: unknown): void {
+    if (this.isListening) this.context.write(`${formatJson(json)}\n`);
+    else super.logJson(json);
+  }
+
+  private listen(access: Access, request: readonly BinaryString[]): Promise<void> {
+    this.isListening = true;
+    const remark = (sentence: string): void => this.remark(`${sentence}\n`);
+    const show = (reply: Reply): void =>
+      this.jsonEnabled()
+        ? this.logJson({ reply: replyToJson(reply) })
+        : this.print(`${formatReply(reply)}\n`);
+    return this.follow((signal) =>
+      withKeys(access, (keys) => followReplies(keys, request, { remark, show, signal })),
+    );
   }
 }

@@ -24,6 +24,7 @@ Exits with code 0 if the cluster kept its promises, with 1 if it did not, and wi
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Torture);
+    if (flags.existing) this.requireFirstDatabase();
     const existing = flags.existing ? this.backend(flags) : null;
     const plan = planOf(
       flags,

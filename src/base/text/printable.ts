@@ -12,6 +12,9 @@ const HIDDEN = /[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/u;
 const HIDDEN_OR_SPECIAL = new RegExp(`${HIDDEN.source}|["\\\\]`, 'gu');
 const HIDDEN_WITHIN_LINES = new RegExp(`(?![\\n\\t])${HIDDEN.source}`, 'gu');
 const NOT_ASCII_OR_SPECIAL = /[^ -~]|["\\]/g;
+/** A sequence of UTF-8, or a stray byte. */
+const NOT_ASCII_CHARACTER =
+  /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[\x80-\xff]/g;
 
 const ESCAPES: Readonly<Record<string, string>> = {
   '"': '\\"',
@@ -28,6 +31,14 @@ export function toPrintable(value: BinaryString): string {
   const text = toText(value);
   if (text === null) return quoteBytes(value);
   return text === '' || text.startsWith('"') || HIDDEN.test(text) ? quote(text) : text;
+}
+
+/** For bytes that are meant as text, such as an error that repeats a word of the user. Bytes that are not UTF-8 become escapes. */
+export function toReadable(value: BinaryString): string {
+  return value.replaceAll(
+    NOT_ASCII_CHARACTER,
+    (bytes) => toText(bytes) ?? [...bytes].map(escapeByte).join(''),
+  );
 }
 
 /** The value in double quotes, with escapes for all but printable ASCII. */

@@ -13,7 +13,7 @@ import {
   VerbatimReply,
 } from '../resp/reply.js';
 import { toBytes, toText } from './binary-text.js';
-import { toPrintable, visible } from './printable.js';
+import { toPrintable, toReadable, visible } from './printable.js';
 
 /** Has no final line break. Collections take several lines. */
 export function formatReply(reply: Reply, indent = ''): string {
@@ -22,8 +22,8 @@ export function formatReply(reply: Reply, indent = ''): string {
   if (reply instanceof BytesReply) return toPrintable(textOf(reply));
   if (typeof reply === 'number' || typeof reply === 'bigint') return `(integer) ${reply}`;
   if (typeof reply === 'boolean') return reply ? '(true)' : '(false)';
-  if (reply instanceof SimpleString) return visible(reply.text);
-  if (reply instanceof ErrorReply) return `(error) ${visible(reply.message)}`;
+  if (reply instanceof SimpleString) return visible(toReadable(reply.text));
+  if (reply instanceof ErrorReply) return `(error) ${visible(toReadable(reply.message))}`;
   if (reply instanceof DoubleReply) return `(double) ${reply.value}`;
   if (reply instanceof VerbatimReply) return visibleLines(reply.text);
   if (reply instanceof MapReply) return formatMap(reply, indent);
@@ -40,8 +40,8 @@ export function replyToJson(reply: Reply): unknown {
   if (reply instanceof BytesReply) return replyToJson(textOf(reply));
   if (typeof reply === 'bigint') return String(reply);
   if (typeof reply === 'number' || typeof reply === 'boolean') return reply;
-  if (reply instanceof SimpleString) return reply.text;
-  if (reply instanceof ErrorReply) return { error: reply.message };
+  if (reply instanceof SimpleString) return toReadable(reply.text);
+  if (reply instanceof ErrorReply) return { error: toReadable(reply.message) };
   if (reply instanceof DoubleReply) return Number.isFinite(reply.value) ? reply.value : String(reply.value);
   if (reply instanceof VerbatimReply) return replyToJson(reply.text);
   if (reply instanceof MapReply) return mapToJson(reply);

@@ -33,7 +33,7 @@ export type WatchState =
   | { readonly kind: 'lost'; readonly reason: string };
 
 export type ChangesRequest = ({ readonly key: BinaryString } | { readonly prefix: BinaryString }) & {
-  /** 0 by default. */
+  /** By default, that of the keys. */
   readonly database?: number | undefined;
   /** The first revision that is wanted. By default, the next one. Across shards, one for each: see `KeyChange.position`. */
   readonly from?: number | readonly number[] | undefined;

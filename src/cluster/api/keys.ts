@@ -12,6 +12,10 @@ export interface KeysOptions {
   readonly consistency: Consistency;
   /** For one whole operation, including connecting and retries on other nodes. */
   readonly timeoutMs: number;
+  /** The database of all operations; 0 by default. Locks belong to none. */
+  readonly database?: number | undefined;
+  /** Commands such as READONLY that each new connection sends first. */
+  readonly setup?: (() => readonly (readonly BinaryString[])[]) | undefined;
 }
 
 export interface PutOptions {
@@ -97,7 +101,7 @@ export interface Keys {
   /** Runs a command only if the fence holds. Otherwise it does nothing, and rejects with FENCED. */
   fenced(fence: Fence, command: readonly BinaryString[]): Promise<Reply>;
   /**
-   * Sends SUBSCRIBE, another form of it, or MONITOR, and resolves once a node has confirmed it. `onReply` gets all
+   * Sends a command such as SUBSCRIBE or MONITOR, and resolves once a node has confirmed it. `onReply` gets all
    * that the node sends, from that confirmation on: a message is a `PushReply`. Closing the keys ends it too.
    */
   follow(command: readonly BinaryString[], onReply: (reply: Reply) => void): Promise<Following>;

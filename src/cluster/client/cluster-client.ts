@@ -12,7 +12,7 @@ import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ChangesRequest, KeyChange } from '../api/changes.js';
 import { ClientError } from '../api/client-error.js';
-import type { CallOptions, CallWatcher, Following } from '../api/keys.js';
+import type { CallOptions, CallWatcher, Following, KeysOptions } from '../api/keys.js';
 import { shardOfCommand } from './command-shard.js';
 import { connectToAny } from './connect-to-any.js';
 import type { ClusterIdentity } from './connect-to-node.js';
@@ -43,7 +43,7 @@ const PATIENCE_MARGIN_MS = 300;
 /** The longest delay of a timer: 24 days. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-export interface ClusterClientOptions {
+export interface ClusterClientOptions extends Pick<KeysOptions, 'database' | 'setup'> {
   /** The members at this moment, in the order in which they are tried. Called whenever another node is needed. */
   readonly members: () => readonly NodeAddress[];
   /** One char per byte; null: no password. */
@@ -140,7 +140,7 @@ export class ClusterClient {
 
   /** See `Keys.watchChanges`. */
   watchChanges(request: ChangesRequest): AsyncIterable<KeyChange> {
-    return watchChanges(this.options, request, this.closing.signal);
+    return watchChanges(this.options, { database: this.options.database, ...request }, this.closing.signal);
   }
 
   /** Rejects all pending and later calls. */
@@ -256,7 +256,7 @@ export class ClusterClient {
     nodes: readonly NodeAddress[],
     msMax = Infinity,
   ): Promise<NodeConnection> {
-    const { cluster, password, consistency, sharding } = this.options;
+    const { cluster, database, password, consistency, setup, sharding } = this.options;
     const timeoutMs = Math.min(msMax, attempt.remainingMs());
     try {
       return await connectToAny(nodes, {
@@ -264,6 +264,8 @@ export class ClusterClient {
         cluster: cluster?.(),
         sharding,
         stale: consistency === 'stale',
+        database,
+        setup: setup?.(),
         timeoutMs,
         signal: this.closing.signal,
       });

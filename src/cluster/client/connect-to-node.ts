@@ -3,7 +3,8 @@
  * right node, under one deadline.
  */
 
-import { ErrorReply } from '../../base/resp/reply.js';
+import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
+import { toReadable } from '../../base/text/printable.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -34,6 +35,10 @@ export interface ConnectOptions {
   readonly sharding?: Sharding | null | undefined;
   /** The shard that status, log, events and messages are about. Only for clusters with shards. */
   readonly shard?: ShardId | undefined;
+  /** 0 by default. */
+  readonly database?: number | undefined;
+  /** Commands that end the handshake. */
+  readonly setup?: readonly (readonly BinaryString[])[] | undefined;
   /** Cancels the attempt. Has no effect once the connection is open. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -60,10 +65,13 @@ export async function connectToNode(
     ];
     const scope = options.shard ?? (options.sharding ? 'ALL' : null);
     const selection = scope === null ? null : greet(connection, ['SHARD', 'SELECT', `${scope}`], remainingMs);
+    const { database = 0, setup = [] } = options;
+    const commands = database === 0 ? setup : [...setup, ['SELECT', `${database}`]];
+    const ready = Promise.all([selection, ...commands.map((words) => setUp(connection, words, remainingMs))]);
     // If the program is not a node of this cluster, the checks have the better error.
-    selection?.catch(() => undefined);
+    ready.catch(() => undefined);
     await Promise.all(checks);
-    await selection;
+    await ready;
     return connection;
   } catch (error) {
     connection.close();
@@ -93,7 +101,8 @@ async function checkMember(
 
 /** The caller's command was not sent yet, so another node may be tried. */
 function beforeFirstCommand(error: unknown): unknown {
-  const isLate = error instanceof ClientError && error.code === 'TIMEOUT';
+  const isLate =
+    error instanceof ClientError && (error.code === 'TIMEOUT' || error.code === 'UNKNOWN_OUTCOME');
   return isLate ? new ClientError('UNREACHABLE', error.message, error.hint) : error;
 }
 
@@ -103,7 +112,16 @@ function greetings(options: ConnectOptions): string[][] {
   return options.stale === true ? [hello, ['READONLY']] : [hello];
 }
 
-async function greet(connection: NodeConnection, greeting: string[], timeoutMs: number): Promise<void> {
+function setUp(connection: NodeConnection, words: readonly BinaryString[], timeoutMs: number): Promise<void> {
+  return greet(connection, words, timeoutMs, 'nothing was done; in the REPL, RESET stops sending it');
+}
+
+async function greet(
+  connection: NodeConnection,
+  greeting: readonly BinaryString[],
+  timeoutMs: number,
+  hint = 'another program may be using the port: run `conclave doctor`',
+): Promise<void> {
   const reply = await connection.call(greeting, timeoutMs).catch((error: unknown) => {
     throw beforeFirstCommand(error);
   });
@@ -112,8 +130,8 @@ async function greet(connection: NodeConnection, greeting: string[], timeoutMs: 
     clusterError(reply, connection.address) ??
     new ClientError(
       'PROTOCOL',
-      `${describeAddress(connection.address)} rejected ${greeting[0]}: ${reply.message}`,
-      'another program may be using the port: run `conclave doctor`',
+      `${describeAddress(connection.address)} rejected ${greeting[0]}: ${toReadable(reply.message)}`,
+      hint,
     )
   );
 }

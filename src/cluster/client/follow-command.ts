@@ -1,6 +1,8 @@
 /** Commands whose answers never end: SUBSCRIBE, its other forms, and MONITOR. */
+
 import { UserError } from '../../base/errors/user-error.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { toReadable } from '../../base/text/printable.js';
 import { ClientError } from '../api/client-error.js';
 import type { Following } from '../api/keys.js';
 import { describeAddress } from './node-address.js';
@@ -38,7 +40,7 @@ export function followCommand(
         if (reply instanceof ErrorReply) {
           fail(
             clusterError(reply, address) ??
-              new UserError('REFUSED', `The cluster rejected the command: ${reply.detail}`),
+              new UserError('REFUSED', `The cluster rejected the command: ${toReadable(reply.detail)}`),
           );
           return;
         }

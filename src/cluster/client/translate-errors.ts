@@ -2,6 +2,7 @@
 
 import { type ErrorCode, TOO_MANY_CLIENTS } from '../../base/resp/error-code.js';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { toReadable } from '../../base/text/printable.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../api/client-error.js';
 import { describeAddress } from './node-address.js';
@@ -26,7 +27,8 @@ export function clusterError(reply: Reply, address: NodeAddress): ClientError | 
   const meaning = meaningOf.get(reply.code);
   if (meaning !== undefined) {
     const [code, hint] = meaning;
-    const [reason, advice] = code === 'NOT_SUPPORTED' ? splitAdvice(reply.detail) : [reply.detail, null];
+    const detail = toReadable(reply.detail);
+    const [reason, advice] = code === 'NOT_SUPPORTED' ? splitAdvice(detail) : [detail, null];
     const error = new ClientError(code, `${describeAddress(address)} answered: ${reason}`, advice ?? hint);
     const [, shard] = NAMED_SHARD.exec(reason) ?? [];
     if (shard !== undefined) error.shard = Number(shard);

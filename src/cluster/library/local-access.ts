@@ -7,6 +7,7 @@ import { UserError, usageError } from '../../base/errors/user-error.js';
 import { toBytes, toJsonField, toText } from '../../base/text/binary-text.js';
 import { replyToJson } from '../../base/text/reply-text.js';
 import type { Backend } from '../api/backend.js';
+import { refuseFollowed } from '../api/connection-commands.js';
 import type { Keys } from '../api/keys.js';
 import { checkLease, lockBusy, lockNameOf, lockValueOf } from '../api/lock-checks.js';
 import { type HeldLock, LEASE_MS_DEFAULT } from '../api/locks.js';
@@ -63,7 +64,9 @@ export class LocalAccess {
   }
 
   async exec(...command: string[]): Promise<unknown> {
-    return replyToJson(await this.withKeys((keys) => keys.send(encodedCommand(command))));
+    const words = encodedCommand(command);
+    refuseFollowed(words, 'Use a Redis client, or watch() for the changes of keys.');
+    return replyToJson(await this.withKeys((keys) => keys.send(words)));
   }
 
   async execFenced(fence: Fence, ...command: string[]): Promise<unknown> {

@@ -110,14 +110,14 @@ export class LocalBackend implements Backend {
     return nodeLimits(this.record.electionTimeoutMs).requestTimeoutMs;
   }
 
-  async keys({ nodes, consistency, timeoutMs }: KeysOptions): Promise<Keys> {
+  async keys({ nodes, ...given }: KeysOptions): Promise<Keys> {
     const { ClusterKeys } = await import('./keys/cluster-keys.js');
     const members = (): readonly NodeAddress[] =>
       nodes === null ? this.nodes : this.record.members.filter(({ id }) => nodes.includes(id));
     const cluster = (): ClusterRecord => this.record;
     const { password, patienceMs } = this;
     const { sharding } = this.record;
-    const options = { members, password, cluster, sharding, consistency, timeoutMs, patienceMs };
+    const options = { ...given, members, password, cluster, sharding, patienceMs };
     return new ClusterKeys(options, this.traits);
   }
 

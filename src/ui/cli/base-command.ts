@@ -1,7 +1,9 @@
 /** The base of all commands: global flags, access to clusters, and error reports. */
+
 import { Command } from '@oclif/core/command';
 import { boolean, custom } from '@oclif/core/flags';
 import type { Input, ParserOutput } from '@oclif/core/interfaces';
+import { usageError } from '../../base/errors/user-error.js';
 import { Progress } from '../../base/system/progress.js';
 import { parseDuration, WAIT_MS_MAX } from '../../base/text/duration.js';
 import type { Paint } from '../../base/text/paint.js';
@@ -84,6 +86,14 @@ export abstract class BaseCommand extends Command {
   /** The chosen cluster. Throws if it does not exist, and lists those that do. */
   protected backend(flags: GlobalFlags): Backend {
     return this.clusters.open(this.clusterName(flags));
+  }
+
+  /** For a command that writes keys over connections of its own, and so cannot follow SELECT in the REPL. */
+  protected requireFirstDatabase(): void {
+    const { database } = this.context;
+    if (database === 0) return;
+    const message = `"${this.id}" works only on database 0, but database ${database} is selected.`;
+    throw usageError('NOT_HERE', message, 'Run SELECT 0 first.');
   }
 
   /** A timeout of months means no limit, so it becomes the longest that a timer can wait. */

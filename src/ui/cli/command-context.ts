@@ -38,6 +38,8 @@ export interface CommandContext {
   interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
   /** What interrupted `interruptible` work; null if nothing did. */
   readonly interruption: Interruption | null;
+  /** The database that `withKeys` works on. Only the REPL can select another than 0. */
+  readonly database: number;
   /** Runs work with the keys of a cluster, and closes the connections afterwards. */
   withKeys<T>(backend: Backend, options: KeysOptions, work: (keys: Keys) => Promise<T>): Promise<T>;
 }
@@ -70,6 +72,7 @@ export const processContext: CommandContext = {
   get interruption() {
     return lastInterruption();
   },
+  database: 0,
   withKeys: async (backend, options, work) => {
     const keys = await backend.keys(options);
     try {

@@ -43,6 +43,7 @@ export function collectingContext(clusters: Clusters): {
     paintMessage: (_, text) => text,
     showsValues: false,
     endsValues: false,
+    database: 0,
     ownsTerminal: true,
     progressStream: null,
     setExitCode: (given) => {

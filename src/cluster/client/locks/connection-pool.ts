@@ -52,13 +52,14 @@ export class ConnectionPool {
     signal: AbortSignal,
     work: (connection: NodeConnection) => Promise<T>,
   ): Promise<T> {
-    const { cluster, password, sharding } = this.options;
+    const { cluster, database, password, sharding } = this.options;
     const connection =
       this.takeIdle(address) ??
       (await connectToNode(address, {
         password,
         cluster: cluster?.(),
         sharding,
+        database,
         timeoutMs: connectMs,
         signal,
       }));

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
 import { ErrorReply } from '../../../base/resp/reply.js';
 import { durationText } from '../../../base/text/duration.js';
+import { toReadable } from '../../../base/text/printable.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { type MemberReport, parseMembers } from '../../../contracts/report/member-report.js';
 import { electoratesOf } from '../../../contracts/report/membership.js';
@@ -89,14 +90,14 @@ export function requestChange(
     if (!(reply instanceof ErrorReply)) return null;
     if (TEMPORARY.includes(reply.code)) {
       if (!wasSent && reply.code !== 'UNKNOWNOUTCOME') sent.delete(subcommand);
-      return reply.detail;
+      return toReadable(reply.detail);
     }
     const members = await membersFrom(record, connection);
     if (members !== null && isDone(members)) return null;
     sent.delete(subcommand);
     throw new UserError(
       reply.code === 'NOTSUPPORTED' ? 'NOT_SUPPORTED' : 'CHANGE_REFUSED',
-      `The cluster "${record.name}" refused the change: ${reply.detail}.`,
+      `The cluster "${record.name}" refused the change: ${toReadable(reply.detail)}.`,
       `See: conclave status${clusterOption(record.name)}`,
     );
   });

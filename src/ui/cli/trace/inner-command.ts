@@ -1,6 +1,8 @@
 /** Resolves the command to be traced: a conclave command that works on keys, or any Redis command. */
+
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
+import { refuseFollowed } from '../../../cluster/api/connection-commands.js';
 import { type CommandTable, worksOnKeys } from '../command-table.js';
 
 export interface InnerCommand {
@@ -24,6 +26,8 @@ export function innerCommand(
   isRedisCommand: (word: string) => boolean,
 ): InnerCommand {
   const [first = '', ...rest] = words;
+  const sent = first === ANY_COMMAND ? rest.slice(rest.indexOf('--') + 1) : words;
+  refuseFollowed(sent, 'Run it with "exec", and trace a command that it reports, such as PUBLISH.');
   const traceable = table.entries.filter(({ name }) => name !== OWN_NAME).filter(worksOnKeys);
   const names = traceable.map(({ name }) => name);
   if (names.includes(first)) return { name: first, argv: [...flags, ...rest] };

@@ -20,6 +20,7 @@ export class WatchedContext implements CommandContext {
   readonly showsValues = true;
   readonly endsValues = true;
   readonly ownsTerminal: boolean;
+  readonly database: number;
   readonly progressStream = null;
 
   constructor(private readonly outer: CommandContext) {
@@ -27,6 +28,7 @@ export class WatchedContext implements CommandContext {
     this.paint = outer.paint;
     this.paintMessage = outer.paintMessage;
     this.ownsTerminal = outer.ownsTerminal;
+    this.database = outer.database;
   }
 
   // Commands destructure their context, so these functions must be bound.

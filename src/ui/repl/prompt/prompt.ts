@@ -7,9 +7,10 @@ import type { PromptFacts } from '../session/session.js';
 
 /** For example `default [n1 term 3]> ` or `default [16 shards]> `; ends with a space. */
 export function formatPrompt(facts: PromptFacts, paint: Paint): string {
-  const { cluster, database, inTransaction } = facts;
+  const { cluster, database, inTransaction, lost } = facts;
   const selected = database === 0 ? '' : ` db ${database}`;
-  const transaction = inTransaction ? paint('yellow', '(MULTI)') : '';
+  const intact = inTransaction ? paint('yellow', '(MULTI)') : '';
+  const transaction = lost === undefined ? intact : paint('red', `(${inTransaction ? 'MULTI' : lost} lost)`);
   return `${paint('bold', cluster)} [${leaderText(facts, paint)}]${selected}${transaction}> `;
 }
 

@@ -21,6 +21,7 @@ export function changeSetting(
 ): void {
   const definition = definitionOf(name);
   const { settings } = options;
+  const { cluster } = settings;
   const [value, ...more] = values;
   if (more.length > 0) {
     throw usageError('USAGE', `".${name}" takes one value.`, `Usage: .${name} ${definition.usage}`);
@@ -31,6 +32,11 @@ export function changeSetting(
     const meant = name === 'output' && value !== 'screen' ? beginAnswerFile(value) : value;
     readFrom(`.${name}`, meant, (text) => definition.set(settings, text));
     if (name === 'cluster') settings.at = null;
+    if (name === 'consistency')
+      redis.dropSetup((command) => command === 'READONLY' || command === 'READWRITE');
+    const dropped = settings.cluster === cluster ? [] : redis.dropSetup(() => true);
+    if (dropped.length > 0)
+      run.remark(`What you set with ${dropped.join(', ')} does not apply to this cluster.`);
   }
   const shown = definition.show(settings);
   // Showing a setting is an answer; changing it is only a remark.
@@ -41,8 +47,8 @@ export function changeSetting(
 function connectionBoundError(name: string): UserError {
   return new UserError(
     'CONNECTION_BOUND',
-    `Cannot change ".${name}" now: the state that MULTI, WATCH, SELECT or similar commands set on the connection would be lost.`,
-    'Discard that state with RESET, or end the transaction with EXEC or DISCARD.',
+    `Cannot change ".${name}" now: the state that MULTI or WATCH set on the connection would be lost.`,
+    'End the transaction with EXEC or DISCARD, or the watch with UNWATCH.',
   );
 }
 

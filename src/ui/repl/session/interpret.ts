@@ -53,6 +53,9 @@ export function interpret(
   const { entry, length } = found;
   if (asksForHelp([first, ...rest])) return { kind: 'help', about: [entry.name] };
   if (meansRedis(entry, rest, isScript)) return { kind: 'redis', words };
+  // `exec` has other connections, which do not have the state of the session.
+  if (entry.name === 'exec' && rest[0] === '--' && rest.length > 1)
+    return { kind: 'redis', words: words.slice(2) };
   if (!inTransaction || !worksOnKeys(entry))
     return { kind: 'verb', entry, argv: argumentsOf(texts.slice(length)) };
   if (redisSyntax(first) !== undefined) return { kind: 'redis', words };

@@ -6,12 +6,13 @@ import { InterruptedError } from '../../../base/system/interruption.js';
 import { replyToJson } from '../../../base/text/reply-text.js';
 import { resolveOne } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
+import { isFollowed } from '../../../cluster/api/connection-commands.js';
 import type { Access } from '../../cli/cluster-access.js';
+import { followReplies } from '../../cli/keys/follow-replies.js';
 import { lookForLeader } from '../prompt/leader-watch.js';
 import { answerFileBefore } from './answer-file.js';
 import { Capture } from './capture.js';
 import { changeSetting } from './change-setting.js';
-import { followLine, isFollowed } from './follow-line.js';
 import { describeHelp } from './help.js';
 import { interpret, type Request } from './interpret.js';
 import { OpenKeys } from './open-keys.js';
@@ -66,6 +67,8 @@ export class LineRunner {
     } catch (error) {
       run.fail(error);
     }
+    const notice = this.redis.takeLossNotice();
+    if (notice !== null) run.remark(notice);
     run.end();
     return { ok: run.exitCode === 0, exitCode: run.exitCode, output: capture.text, leaves };
   }
@@ -77,7 +80,7 @@ export class LineRunner {
 
   close(): void {
     this.openKeys.close();
-    this.redis.close();
+    this.redis.disconnect();
   }
 
   private begin(sink: Sink, signal: AbortSignal): Run {
@@ -91,6 +94,7 @@ export class LineRunner {
       progressStream,
       signal,
       openKeys: this.openKeys,
+      database: this.redis.database,
       look: () => lookForLeader(clusters, settings.cluster),
     });
   }
@@ -128,13 +132,12 @@ export class LineRunner {
 
   private async askRedis(run: Run, words: readonly BinaryString[]): Promise<void> {
     const route = this.redis.boundTo ?? (await this.route(run));
-    if (isFollowed(words) && !this.redis.inTransaction)
-      return followLine(run, route, words, (reply) => this.show(run, reply));
+    if (isFollowed(words) && !this.redis.inTransaction) return this.follow(run, route, words);
     const startedMs = performance.now();
     const reply = await run
       .whileQuerying(
         () => this.redis.call(route, words),
-        () => this.redis.close(),
+        () => this.redis.disconnect(),
       )
       .catch(async (error: unknown) => {
         if (run.signal.aborted && error instanceof ClientError && blockingMsOf(words) > 0) {
@@ -147,6 +150,15 @@ export class LineRunner {
         throw explainUnknownCommand(explained, words, this.verbs);
       });
     this.show(run, reply);
+  }
+
+  private follow(run: Run, { backend, options }: Route, words: readonly BinaryString[]): Promise<void> {
+    const listener = {
+      signal: run.signal,
+      show: (reply: Reply) => this.show(run, reply),
+      remark: (sentence: string) => run.remark(sentence),
+    };
+    return run.withKeys(backend, options, (keys) => followReplies(keys, words, listener));
   }
 
   private show(run: Run, reply: Reply): void {

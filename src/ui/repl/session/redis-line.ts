@@ -1,20 +1,17 @@
 /**
- * Sends Redis commands to the cluster over a separate connection, since some of them change its state: MULTI,
- * WATCH, SELECT. If the connection is lost, so is that state, and the user is notified.
+ * Sends Redis commands over a connection of their own, and remembers the state that they leave on it. The selected database and
+ * options such as READONLY are set again on each new connection. WATCH and MULTI cannot be: once they are lost, the transaction
+ * can only be ended, and none of it runs.
  */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
 import type { Backend } from '../../../cluster/api/backend.js';
-import { ClientError } from '../../../cluster/api/client-error.js';
+import { isSetup, refuseFollowed, refuseUnanswered } from '../../../cluster/api/connection-commands.js';
 import type { Keys, KeysOptions } from '../../../cluster/api/keys.js';
 import { routeKeyOf } from './open-keys.js';
-import { refuseUnanswered } from './unanswered-commands.js';
 
-/** Commands that affect all later commands on the connection. */
-const CHANGING_CONNECTION = new Set(['AUTH', 'HELLO', 'READONLY', 'READWRITE', 'SELECT']);
-/** Commands that end the transaction and stop watching keys, whatever the reply. */
-const ENDING_TRANSACTION = new Set(['DISCARD', 'EXEC', 'RESET']);
+type Words = readonly BinaryString[];
 
 /** Where a command is sent, and how. */
 export interface Route {
@@ -25,41 +22,67 @@ export interface Route {
 export class RedisLine {
   inTransaction = false;
   database = 0;
+  /** What a lost connection took with it, until the user ends the transaction. */
+  lost: 'WATCH' | 'MULTI' | null = null;
+  private isLossReported = false;
   /** The queued commands of the transaction, in order. */
-  private queued: (readonly BinaryString[])[] = [];
+  private queued: Words[] = [];
   private isWatching = false;
-  private isChanged = false;
+  /** Each command once, in the order in which they were last sent. */
+  private setup: readonly Words[] = [];
   private current: { readonly route: Route; readonly keys: Keys } | null = null;
 
-  /** Throws `ClientError`, or a `UserError` if the node rejects the command. */
-  async call(route: Route, words: readonly BinaryString[]): Promise<Reply> {
+  /** Throws `ClientError`, or a `UserError` if the node rejects the command or the transaction is lost. */
+  async call(route: Route, words: Words): Promise<Reply> {
     refuseUnanswered(words);
+    refuseFollowed(words, 'End the transaction with EXEC or DISCARD first.');
     const name = nameOf(words);
+    // RESET must clear the state even while no node answers.
+    if (name === 'RESET' && words.length === 1) this.reset();
+    this.noticeLoss();
+    const answer = this.lost === null ? null : this.answerAfterLoss(name);
+    if (answer !== null) return answer;
     const keys = await this.keysFor(route);
-    if (this.hasState && keys.connectedTo === null) throw this.lost();
-    const reply = await keys.send(words, { isBound: this.hasState }).catch((error: unknown) => {
+    const reply = await keys.send(words, { isBound: this.isBound }).catch((error: unknown) => {
       throw this.failed(error, name, keys);
     });
     this.remember(words, reply);
     return reply;
   }
 
-  /**
-   * The route of the current connection if it has state that would be lost with it; null if another
-   * connection will do.
-   */
+  /** The route of the current connection if a transaction depends on it; null if another connection will do. */
   get boundTo(): Route | null {
-    return this.hasState && this.current !== null ? this.current.route : null;
+    this.noticeLoss();
+    return this.isBound && this.current !== null ? this.current.route : null;
   }
 
-  close(): void {
+  /** Returns a sentence for the user once after each loss, and otherwise null. */
+  takeLossNotice(): string | null {
+    this.noticeLoss();
+    if (this.lost === null || this.isLossReported) return null;
+    this.isLossReported = true;
+    return this.inTransaction
+      ? 'The connection was lost, and with it the transaction. End it with DISCARD, and start again.'
+      : 'The connection was lost, and with it WATCH, so the next EXEC will fail. To start again, send UNWATCH.';
+  }
+
+  /** Drops the options that `isDropped` chooses by their command, and returns those commands. */
+  dropSetup(isDropped: (name: string) => boolean): readonly string[] {
+    const dropped = this.setup.filter((words) => isDropped(nameOf(words)));
+    this.setup = this.setup.filter((words) => !dropped.includes(words));
+    if (dropped.length > 0) this.disconnect();
+    return [...new Set(dropped.map(nameOf))];
+  }
+
+  /** Rejects a pending command. The next one opens a new connection. */
+  disconnect(): void {
     this.current?.keys.close();
     this.current = null;
-    this.forget();
+    this.noticeLoss();
   }
 
-  private get hasState(): boolean {
-    return this.inTransaction || this.isWatching || this.isChanged;
+  private get isBound(): boolean {
+    return this.lost === null && (this.inTransaction || this.isWatching);
   }
 
   private async keysFor(route: Route): Promise<Keys> {
@@ -67,76 +90,102 @@ export class RedisLine {
     const isSame =
       current !== null &&
       routeKeyOf(current.route.backend, current.route.options) === routeKeyOf(route.backend, route.options);
-    if (isSame) return current.keys;
-    this.close();
-    const keys = await route.backend.keys(route.options);
+    if (current !== null && (isSame || this.isBound)) return current.keys;
+    this.disconnect();
+    const setup = (): readonly Words[] =>
+      this.database === 0 ? this.setup : [...this.setup, ['SELECT', String(this.database)]];
+    const keys = await route.backend.keys({ ...route.options, setup });
     this.current = { route, keys };
     return keys;
   }
 
-  private remember(words: readonly BinaryString[], reply: Reply): void {
-    const name = nameOf(words);
-    const { queued } = this;
-    this.rememberEnd(name);
-    // Queued commands take effect only with EXEC.
-    if (this.inTransaction) queued.push(words);
-    else if (name !== 'EXEC') this.rememberChange(words);
-    else if (Array.isArray(reply)) {
-      const isDone = (_: unknown, position: number): boolean => !(reply[position] instanceof ErrorReply);
-      for (const command of queued.filter(isDone)) this.rememberChange(command);
+  private noticeLoss(): void {
+    if (!this.isBound || (this.current?.keys.connectedTo ?? null) !== null) return;
+    this.lost = this.inTransaction ? 'MULTI' : 'WATCH';
+    this.isLossReported = false;
+  }
+
+  /** Commands that were meant for the transaction must not run outside of it, as pasted lines would. Null: send the command. */
+  private answerAfterLoss(name: string): Reply {
+    if (name === (this.inTransaction ? 'DISCARD' : 'UNWATCH')) {
+      this.endTransaction();
+      return OK;
     }
+    if (!this.inTransaction) {
+      this.inTransaction = name === 'MULTI';
+      return this.inTransaction ? OK : null;
+    }
+    const error = this.lossError(name === 'EXEC' ? 'Start it again.' : undefined);
+    if (name === 'EXEC') this.endTransaction();
+    throw error;
   }
 
-  private rememberChange(words: readonly BinaryString[]): void {
-    const name = nameOf(words);
-    if (CHANGING_CONNECTION.has(name)) this.isChanged = true;
-    if (name === 'SHARD' && nameOf(words.slice(1)) === 'SELECT') this.isChanged = true;
-    if (name === 'SELECT') this.database = Number(words[1]);
-    if (name === 'MULTI') this.inTransaction = true;
-    if (name === 'WATCH') this.isWatching = true;
-    if (name === 'UNWATCH') this.isWatching = false;
-    // Open a new connection, which is set up according to the settings.
-    if (name === 'RESET') this.close();
-  }
-
-  private rememberEnd(name: string): void {
-    if (!ENDING_TRANSACTION.has(name)) return;
-    this.inTransaction = false;
-    this.queued = [];
-    this.isWatching = false;
+  private lossError(hint = 'End it with DISCARD, and start again.'): UserError {
+    this.isLossReported = true;
+    const what = this.lost === 'WATCH' ? 'the WATCH of this transaction' : 'the transaction';
+    const message = `The connection was lost, and with it ${what}. None of its commands were run.`;
+    return new UserError('CONNECTION_LOST', message, hint);
   }
 
   /** The error to report for a command that failed with `error`. */
   private failed(error: unknown, name: string, keys: Keys): unknown {
-    const isLost = error instanceof ClientError && keys.connectedTo === null;
-    // Until EXEC, a node only queues commands.
-    if (isLost && this.inTransaction && name !== 'EXEC') return this.lost();
-    this.rememberEnd(name);
-    if (isLost) this.forget();
-    return error;
+    if (this.inTransaction && (name === 'EXEC' || name === 'DISCARD')) {
+      this.endTransaction();
+      // The node may still have the transaction, if it has rejected the arguments.
+      this.disconnect();
+      return error;
+    }
+    // The lines after these two count on them, even if they never arrived.
+    if (name === 'MULTI' && keys.connectedTo === null) this.inTransaction = true;
+    if (name === 'WATCH' && keys.connectedTo === null) this.isWatching = true;
+    this.noticeLoss();
+    // Until EXEC, a node only queues commands, so their outcome is known.
+    return this.lost !== null && this.inTransaction ? this.lossError() : error;
   }
 
-  private lost(): UserError {
-    const what = this.inTransaction
-      ? 'the transaction. None of its commands were run.'
-      : 'the state set by WATCH, SELECT and similar commands. This command was not sent.';
-    this.forget();
-    return new UserError(
-      'CONNECTION_LOST',
-      `The connection was lost, and with it ${what}`,
-      'The next command uses a new connection.',
-    );
+  private remember(words: Words, reply: Reply): void {
+    const name = nameOf(words);
+    const { queued } = this;
+    if (!this.inTransaction) this.rememberChange(words);
+    else if (name !== 'EXEC' && name !== 'DISCARD') queued.push(words);
+    else {
+      this.endTransaction();
+      // Queued commands take effect only with EXEC.
+      const isDone = (_: Words, position: number): boolean =>
+        Array.isArray(reply) && !(reply[position] instanceof ErrorReply);
+      for (const command of queued.filter(isDone)) this.rememberChange(command);
+    }
   }
 
-  private forget(): void {
+  private rememberChange(words: Words): void {
+    const name = nameOf(words);
+    if (isSetup(words)) this.setup = [...this.setup.filter((other) => `${other}` !== `${words}`), words];
+    if (name === 'SELECT') this.database = Number(words[1]);
+    if (name === 'MULTI') this.inTransaction = true;
+    if (name === 'WATCH') this.isWatching = true;
+    if (name === 'UNWATCH') this.isWatching = false;
+    // RESET also undoes the handshake, which a new connection repeats.
+    if (name === 'RESET') this.disconnect();
+  }
+
+  private endTransaction(): void {
+    // Keys that were watched after the loss must not stay watched.
+    const isStale = this.lost !== null;
     this.inTransaction = false;
     this.queued = [];
     this.isWatching = false;
-    this.isChanged = false;
+    this.lost = null;
+    if (isStale) this.disconnect();
+  }
+
+  private reset(): void {
+    this.endTransaction();
+    this.setup = [];
     this.database = 0;
+    this.disconnect();
   }
 }
 
-function nameOf([name = '']: readonly BinaryString[]): string {
+function nameOf([name = '']: Words): string {
   return name.toUpperCase();
 }

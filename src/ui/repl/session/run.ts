@@ -27,6 +27,7 @@ export interface RunContext {
   readonly progressStream: NodeJS.WriteStream | null;
   readonly signal: AbortSignal;
   readonly openKeys: OpenKeys;
+  readonly database: number;
   readonly look: () => Promise<SeenLeader | null>;
 }
 
@@ -55,6 +56,10 @@ export class Run implements CommandContext {
 
   get paintMessage(): Paint {
     return this.paint;
+  }
+
+  get database(): number {
+    return this.scene.database;
   }
 
   get signal(): AbortSignal {
@@ -93,8 +98,8 @@ export class Run implements CommandContext {
   }
 
   readonly withKeys: CommandContext['withKeys'] = async (backend, options, work) => {
-    const { openKeys } = this.scene;
-    const keys = await openKeys.of(backend, options);
+    const { database, openKeys } = this.scene;
+    const keys = await openKeys.of(backend, { ...options, database });
     return this.whileQuerying(
       () => work(keys),
       () => openKeys.drop(keys),

@@ -32,6 +32,8 @@ export interface PromptFacts {
   readonly database: number;
   /** Between MULTI and EXEC. */
   readonly inTransaction: boolean;
+  /** Present if this state was lost with a connection, so that EXEC will fail. */
+  readonly lost?: 'WATCH' | 'MULTI';
 }
 
 export interface ReplSession {
@@ -75,7 +77,7 @@ class Session implements ReplSession {
 
   prompt(): PromptFacts {
     const { seen } = this.watch;
-    const { inTransaction, database } = this.runner.redis;
+    const { inTransaction, database, lost } = this.runner.redis;
     return {
       cluster: this.settings.cluster,
       exists: seen !== null,
@@ -88,6 +90,7 @@ class Session implements ReplSession {
       }),
       database,
       inTransaction,
+      ...(lost !== null && { lost }),
     };
   }
 

@@ -4,6 +4,7 @@ import { closest } from '../../../base/errors/did-you-mean.js';
 import { UserError } from '../../../base/errors/user-error.js';
 import { COMMAND_NAMES, describedCommand } from '../../../base/resp/catalog/catalog.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { toReadable } from '../../../base/text/printable.js';
 import { OTHER_REDIS_COMMANDS } from './other-redis-commands.js';
 import type { Verbs } from './verbs.js';
 
@@ -25,7 +26,7 @@ function notOffered(name: BinaryString): string {
 
 /** Replaces the error of a node that does not know the command `words`. Returns other errors unchanged. */
 export function explainUnknownCommand(error: unknown, words: readonly BinaryString[], verbs: Verbs): unknown {
-  const [name = ''] = words;
+  const name = toReadable(words[0] ?? '');
   const isRefused = error instanceof UserError && error.code === 'REFUSED';
   if (!isRefused || describedCommand(name) !== undefined) return error;
   if (OTHER_REDIS_COMMANDS.has(name.toUpperCase())) {

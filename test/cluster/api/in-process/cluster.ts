@@ -122,10 +122,10 @@ export class ClusterInProcess implements Backend {
     return selectors.flatMap((selector) => resolveSelector(selector, scene));
   }
 
-  async keys({ nodes, consistency, timeoutMs }: KeysOptions): Promise<Keys> {
+  async keys({ nodes, ...given }: KeysOptions): Promise<Keys> {
     const members = (): readonly NodeInProcess[] =>
       this.nodes.filter(({ id }) => nodes === null || nodes.includes(id));
-    return new ClusterKeys({ members, password: null, consistency, timeoutMs }, this.traits);
+    return new ClusterKeys({ ...given, members, password: null }, this.traits);
   }
 
   async explain(error: unknown): Promise<unknown> {

@@ -49,7 +49,7 @@ describe('the words are a conclave command', () => {
     ['sim', ['sim']],
     ['sim bugs', ['sim bugs']],
     ['config set nodes 5', ['config set', 'nodes', '5']],
-    ['exec -- GET --help', ['exec', '--', 'GET', '--help']],
+    ['exec --at n1 -- GET --help', ['exec', '--at', 'n1', '--', 'GET', '--help']],
   ])('%s', (line, meant) => {
     expect(read(line)).toEqual(meant);
   });

@@ -34,7 +34,7 @@ function connection(): { route: Route; lose: () => void; callOptions: (CallOptio
   };
 }
 
-test('losing the connection before EXEC discards the transaction', async () => {
+test('losing the connection before EXEC leaves a transaction that can only be ended', async () => {
   const { route, lose } = connection();
   const line = new RedisLine();
   await line.call(route, ['MULTI']);
@@ -43,7 +43,7 @@ test('losing the connection before EXEC discards the transaction', async () => {
     code: 'CONNECTION_LOST',
     message: expect.stringContaining('None of its commands were run'),
   });
-  expect(line).toMatchObject({ inTransaction: false, boundTo: null });
+  expect(line).toMatchObject({ inTransaction: true, lost: 'MULTI', boundTo: null });
 });
 
 test('losing the connection during EXEC leaves the outcome unknown, and ends the transaction', async () => {
@@ -55,14 +55,13 @@ test('losing the connection during EXEC leaves the outcome unknown, and ends the
   expect(line).toMatchObject({ inTransaction: false, boundTo: null });
 });
 
-test('losing the connection resets the selected database', async () => {
+test('losing the connection keeps the selected database', async () => {
   const { route, lose } = connection();
   const line = new RedisLine();
   await line.call(route, ['SELECT', '3']);
-  expect(line).toMatchObject({ database: 3, boundTo: route });
   lose();
   await expect(line.call(route, ['SET', 'a', '1'])).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
-  expect(line).toMatchObject({ database: 0, boundTo: null });
+  expect(line).toMatchObject({ database: 3, boundTo: null });
 });
 
 test('commands are bound to the connection while it has state', async () => {
@@ -70,4 +69,12 @@ test('commands are bound to the connection while it has state', async () => {
   const line = new RedisLine();
   for (const name of ['GET', 'WATCH', 'GET', 'UNWATCH', 'GET']) await line.call(route, [name, 'a']);
   expect(callOptions.map((options) => options?.isBound)).toEqual([false, false, true, true, false]);
+});
+
+test.each(['MULTI', 'WATCH'])('a %s that is lost on its way lets no transaction run', async (name) => {
+  const { route, lose } = connection();
+  const line = new RedisLine();
+  lose();
+  await expect(line.call(route, [name])).rejects.toThrow();
+  expect(line.lost).toBe(name);
 });

@@ -158,7 +158,7 @@ describe('the state of the connection', () => {
     await ask('SELECT 3');
     await ask('SET there 1');
     expect(session.prompt()).toMatchObject({ database: 3 });
-    expect(await ask('get there'), 'conclave commands use other connections').toContain('no key');
+    expect(await ask('get there')).toBe('1\n');
     await ask('RESET');
     expect(session.prompt()).toMatchObject({ database: 0 });
     expect(await ask('GET there')).toBe('(nil)\n');
@@ -170,28 +170,6 @@ describe('the state of the connection', () => {
     expect(session.prompt()).toMatchObject({ database: 0 });
     expect(await ask('EXEC')).toMatch(/^1\) OK\n2\) \(error\)/);
     expect(session.prompt()).toMatchObject({ database: 3 });
-    expect(await ask('.at n2')).toContain('Cannot change ".at" now');
-  });
-
-  test('is lost with the connection: the next command fails, and the one after it uses a new connection', async () => {
-    const { ask, cluster, session } = await openTestSession();
-    for (const [begin, lost] of [
-      ['MULTI', 'the transaction. None of its commands were run.'],
-      ['WATCH a', 'the state set by WATCH, SELECT and similar commands. This command was not sent.'],
-      ['SELECT 2', 'the state set by WATCH, SELECT and similar commands. This command was not sent.'],
-    ]) {
-      await ask('.at n2');
-      expect(await ask(begin!)).toBe('OK\n');
-      await cluster.node('n2').stop();
-      await eventually(async () => {
-        expect(await ask('SET a 1'), begin).toBe(
-          `Error: The connection was lost, and with it ${lost}\nThe next command uses a new connection.\n`,
-        );
-      });
-      await cluster.node('n2').start();
-      expect(session.prompt()).toMatchObject({ database: 0, inTransaction: false });
-      expect(await ask('GET a')).toBe('(nil)\n');
-    }
   });
 });
 
