@@ -35,7 +35,7 @@ test.each([
 
 test('errors and simple strings within a reply keep their text', async () => {
   const script = `EVAL "return {{err='ERR schön'}, {ok='früh'}}" 0`;
-  const output = await inRepl(script, '.mode json', script);
+  const output = Buffer.from(await inRepl(script, '.mode json', script), 'latin1').toString();
   expect(output).toContain('1) (error) ERR schön\n2) früh\n');
   expect(output).toContain('{"reply":[{"error":"ERR schön"},"früh"]}');
 });

@@ -160,7 +160,7 @@ test('a transaction accepts only Redis commands, and is discarded if its connect
   const refused = await pipe('MULTI\nput t 5\nset t 6\nDISCARD\nget t\n', '-k');
   expect(refused).toMatchObject({ code: 1, stdout: 'OK\nQUEUED\nOK\n2\n' });
   const lost = await pipe(
-    '.at leader\nMULTI\nset t 7\nkill leader\nset t 8\nget t\nstart all\n.at any\nwait --for healthy\nget t\nSET t 9\n',
+    '.at leader\nMULTI\nset t 7\nkill leader\nset t 8\nset t 8\nexec\nstart all\n.at any\nwait --for healthy\nget t\nSET t 9\n',
     '-k',
   );
   expect(lost.stderr).toContain('with it the transaction. None of its commands were run');
