@@ -22,7 +22,8 @@ export class FencedPriceWriter {
       if (error.code === 'FENCED') return false;
       throw error;
     } finally {
-      await this.held.release();
+      // If the release fails, the lease runs out. That must not hide the outcome of the write.
+      await this.held.release().catch(() => undefined);
     }
   }
 

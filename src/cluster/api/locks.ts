@@ -58,7 +58,7 @@ export interface HeldLock {
   remainingMs(): number;
   /** Brings `lost` up to date. After a pause of this process, its timer may not have fired yet. */
   check(): void;
-  /** Never rejects: if no node answers, the lease runs out by itself. */
+  /** Rejects with RELEASE_UNCONFIRMED if the cluster does not confirm it. Another call tries again; the lease is not renewed. */
   release(): Promise<void>;
 }
 
@@ -73,6 +73,9 @@ export interface Locks {
   break(name: BinaryString): Promise<number | null>;
   /** The present holder, then each new one, until `signal` is aborted. One that holds the lock only briefly may be missed. */
   observe(name: BinaryString, signal: AbortSignal): AsyncIterable<LockHolder | null>;
-  /** Leaves all queues, and releases all locks, which count as lost. Call it before closing the keys. */
-  releaseAll(): Promise<void>;
+  /**
+   * Leaves all queues, and releases all locks, which count as lost. Call it before closing the keys. Never rejects: it returns
+   * the errors of the releases that failed.
+   */
+  releaseAll(): Promise<readonly unknown[]>;
 }

@@ -45,7 +45,10 @@ export interface Lock extends Fence {
    * Reading the property checks the lease, so `lock.signal.aborted` is right even directly after a pause of this process.
    */
   readonly signal: AbortSignal;
-  /** Call it also after a loss, once the work has stopped. It never rejects: at worst the lease runs out. */
+  /**
+   * Rejects with RELEASE_UNCONFIRMED if the cluster does not confirm it: call it again, or let the lease run out. Call it also after
+   * a loss, once the work has stopped; then it tries, but does not reject.
+   */
   release(): Promise<void>;
   /** The same as `release()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
@@ -115,7 +118,7 @@ export interface ClusterAccess {
 }
 
 export interface Client extends ClusterAccess {
-  /** Releases its locks, which count as lost, and ends its iterators. The cluster keeps running. */
+  /** Tries to release its locks, which count as lost, and ends its iterators. The cluster keeps running. */
   close(): Promise<void>;
   /** The same as `close()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;

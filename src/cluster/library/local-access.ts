@@ -86,7 +86,7 @@ export class LocalAccess {
     const lock = await this.withKeys(({ locks }) => locks.acquire(name, request));
     if (lock === null) throw lockBusy(name, waitMs ?? 0);
     // The grant may have come just before the caller gave up.
-    if (request.signal.aborted) await lock.release();
+    if (request.signal.aborted) await lock.release().catch(() => undefined);
     else handled.lock = lock;
     return lock.token;
   }
@@ -158,12 +158,17 @@ export class LocalAccess {
     return (await this.handled.get(handle)?.next?.()) ?? { done: true, value: undefined };
   }
 
-  /** Releases a lock, or ends a wait or an iterator. */
+  /** Releases a lock, or ends a wait or an iterator. If the release fails, the handle stays for another call. */
   async drop(handle: number): Promise<void> {
     const handled = this.handled.get(handle);
-    this.handled.delete(handle);
     handled?.ending.abort();
-    await handled?.lock?.release();
+    try {
+      await handled?.lock?.release();
+      this.handled.delete(handle);
+    } catch (error) {
+      // The holder of a lost lock has had its error, and often releases in a listener that cannot take another.
+      if (handled?.lock?.lost.aborted !== true && this.ended === null) throw error;
+    }
   }
 
   close(): Promise<void> {

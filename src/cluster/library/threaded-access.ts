@@ -68,11 +68,14 @@ async function acquire(
 
 function heldLock(thread: ClusterThread, handle: number, fence: Fence): Lock {
   const losing = new AbortController();
-  let released: Promise<void> | null = null;
-  const isHeld = (): boolean => released === null && !losing.signal.aborted;
-  const release = (): Promise<void> => {
-    released ??= drop(thread, handle);
-    return released;
+  let isGivenUp = false;
+  const isHeld = (): boolean => !isGivenUp && !losing.signal.aborted;
+  const release = async (): Promise<void> => {
+    isGivenUp = true;
+    await thread.call('drop', [handle]).catch((error: unknown) => {
+      // Any other error says that the thread has ended, and with it the lock.
+      if (error instanceof UserError && error.code === 'RELEASE_UNCONFIRMED') throw error;
+    });
   };
   thread.call('hold', [handle]).catch((error: unknown) => isHeld() && losing.abort(error));
   return {

@@ -162,3 +162,16 @@ test('a fenced write is never sent without its fence, nor again after an unknown
   await expect(put()).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
   expect(calls.map(([, name]) => name)).toEqual(['MULTI', 'FENCE', 'SET', 'EXEC']);
 });
+
+test('a release that no node confirms rejects, and the next call tries again', async () => {
+  let release: Reply = new ErrorReply('CLUSTERDOWN no majority');
+  const { keys, calls } = await clusterOf(([, subcommand]) => (subcommand === 'RELEASE' ? release : 7));
+  const lock = await held(keys);
+  await expect(whileTimePasses(lock.release())).rejects.toMatchObject({ code: 'RELEASE_UNCONFIRMED' });
+  release = 1;
+  calls.length = 0;
+  await lock.release();
+  await lock.release();
+  expect(new Set(calls.map((call) => call[2]))).toEqual(new Set(['RELEASE']));
+  expect(await keys.locks.releaseAll()).toEqual([]);
+});

@@ -79,12 +79,13 @@ export class ClusterLocks implements Locks {
     }
   }
 
-  async releaseAll(): Promise<void> {
+  async releaseAll(): Promise<readonly unknown[]> {
     const reason = new ClientError('UNREACHABLE', 'the client is closed', 'open a new one');
     for (const waiter of this.waiting.keys()) waiter.abort(reason);
     await Promise.allSettled(this.waiting.values());
     this.loseAll();
-    await Promise.all([...this.leases].map((lease) => lease.release()));
+    const outcomes = await Promise.allSettled([...this.leases].map((lease) => lease.release()));
+    return outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason] : []));
   }
 
   /** The leases of holders and waiters run out by themselves. */
@@ -101,15 +102,15 @@ export class ClusterLocks implements Locks {
     const grant = await waitForTurn(this.connections, claim, options, signal).catch(
       async (error: unknown) => {
         // The release may overtake the call that was given up, which is on another connection.
-        if ((await this.leave(claim, LEAVE_MS_MAX)) === 0 && signal.aborted) {
+        if ((await this.leaveQueue(claim)) === 0 && signal.aborted) {
           await sleep(OVERTAKEN_MS);
-          await this.leave(claim, LEAVE_MS_MAX);
+          await this.leaveQueue(claim);
         }
         throw error;
       },
     );
     if (grant === null) {
-      await this.leave(claim, LEAVE_MS_MAX);
+      await this.leaveQueue(claim);
       return null;
     }
     const lease = new Lease(this.connections, claim, grant.token, grant.sentMs, async () => {
@@ -121,10 +122,14 @@ export class ClusterLocks implements Locks {
     return lease;
   }
 
-  /** Null if it failed: the lease then runs out by itself. */
+  /** Null if it failed: the lease of the waiter then runs out by itself. */
+  private leaveQueue(claim: Claim): Promise<Reply> {
+    return this.leave(claim, LEAVE_MS_MAX).catch(() => null);
+  }
+
   private leave(claim: Claim, timeoutMs: number): Promise<Reply> {
     const times = { patienceMs: patienceMsOf(claim), timeoutMs };
-    return this.call(['RELEASE', claim.name, claim.owner], times).catch(() => null);
+    return this.call(['RELEASE', claim.name, claim.owner], times);
   }
 
   private async call(

@@ -1,9 +1,9 @@
 /** The lease of a lock that is held: it is renewed, and given up in time if that fails. */
 
-import { errorMessage, UserError } from '../../../base/errors/user-error.js';
+import { errorMessage, sentence, UserError } from '../../../base/errors/user-error.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { durationText } from '../../../base/text/duration.js';
-import { toPrintable } from '../../../base/text/printable.js';
+import { toPrintable, toReadable } from '../../../base/text/printable.js';
 import { type HeldLock, LEASE_SHARE_LEFT_AT_LOSS } from '../../api/locks.js';
 import type { ConnectionPool } from './connection-pool.js';
 import { repeatCall } from './repeated-call.js';
@@ -62,7 +62,10 @@ export class Lease implements HeldLock {
   release(): Promise<void> {
     this.stopRenewing();
     this.endMs = 0;
-    this.released ??= this.leave();
+    this.released ??= this.leave().catch((error: unknown) => {
+      this.released = null;
+      throw this.unconfirmed(error);
+    });
     return this.released;
   }
 
@@ -96,12 +99,22 @@ export class Lease implements HeldLock {
       const { reply, sentMs } = await repeatCall(this.pool, command, times, renewing.signal);
       if (renewing.signal.aborted) return;
       if (reply === this.token) return this.extend(sentMs);
-      if (reply instanceof ErrorReply && reply.code !== 'LOCKLOST') return this.lose(reply.detail);
+      if (reply instanceof ErrorReply && reply.code !== 'LOCKLOST')
+        return this.lose(toReadable(reply.detail));
       this.endMs = 0;
       this.lose('it was broken, or its lease ran out');
     } catch (error) {
       this.lose(errorMessage(error));
     }
+  }
+
+  private unconfirmed(error: unknown): UserError {
+    const { name, ttlMs } = this.claim;
+    return new UserError(
+      'RELEASE_UNCONFIRMED',
+      `The lock ${toPrintable(name)} may stay held until its lease of ${durationText(ttlMs)} runs out, because the release was not confirmed. ${sentence(errorMessage(error))}`,
+      'Release it again once the cluster answers, or let the lease run out.',
+    );
   }
 
   private expire(): void {

@@ -62,7 +62,8 @@ export class LockClient {
     if (isPaused) await this.sleepThroughLease(keys, held);
     const untilMs = Math.min(this.promisedMs, scene.nowMs());
     scene.record({ type: 'hold', client, lock, token: held.token, askedMs, fromMs, untilMs, isPaused });
-    if (!isPaused) await held.release();
+    // If a fault keeps the release from arriving, the lease runs out.
+    if (!isPaused) await held.release().catch(() => undefined);
     return !isPaused;
   }
 
