@@ -1,6 +1,8 @@
 /** `conclave run`. */
 
 import { boolean, custom } from '@oclif/core/flags';
+import { inheritedDescriptors } from '../src/base/process/proc-files.js';
+import { checkCommand, ProgramError } from '../src/base/process/run-program.js';
 import { shardingOf } from '../src/cluster/api/sharding.js';
 import { faultWordsOf } from '../src/contracts/faults/fault-words.js';
 import { readFault } from '../src/contracts/faults/plan-fault.js';
@@ -10,9 +12,7 @@ import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
 import { shardFlags } from '../src/ui/cli/clusters/shard-flags.js';
 import { commandArgument, reading } from '../src/ui/cli/flags/value-flags.js';
 import { chaosFlags, schedulesOf } from '../src/ui/cli/run/chaos-flags.js';
-import { inheritedDescriptors } from '../src/ui/cli/run/proc-files.js';
 import { ChaosRuns } from '../src/ui/cli/run/run-chaos.js';
-import { checkCommand, ProgramError } from '../src/ui/cli/run/run-program.js';
 import { runTrial, type TrialSetup } from '../src/ui/cli/run/trial.js';
 
 /** Checked before the cluster starts, as far as possible without one. */

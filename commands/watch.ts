@@ -1,12 +1,14 @@
 /** `conclave watch`. */
+
 import { string } from '@oclif/core/args';
 import { boolean, string as stringFlag } from '@oclif/core/flags';
+import { ProgramError } from '../src/base/process/run-program.js';
+import { Supervisor } from '../src/base/process/supervisor.js';
 import { formatJson } from '../src/base/text/printable.js';
 import type { KeyChange, WatchState } from '../src/cluster/api/changes.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
-import { ProgramError } from '../src/ui/cli/run/run-program.js';
 import { runForChange } from '../src/ui/cli/watch/change-program.js';
 import { changeLine, changeToJson, stateLine } from '../src/ui/cli/watch/change-text.js';
 import { checkProgram, fromFlag, scopeOf, splitWords } from '../src/ui/cli/watch/watch-arguments.js';
@@ -60,17 +62,18 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
       if (state.kind === 'live' && !initial) position ??= state.revisions?.map((revision) => revision + 1);
       this.remark(stateLine(state));
     };
+    const program = command && { command, supervisor: new Supervisor() };
     await this.follow((signal) =>
       withKeys(this.access({ ...flags, consistency: 'linearizable' }), async (keys) => {
         for await (const change of keys.watchChanges({ ...scope, from, initial, signal, onState })) {
-          if (command === null) this.show(change);
-          else await runForChange(command, change, signal);
+          if (program === null) this.show(change);
+          else await runForChange(program.command, change, program.supervisor, signal);
           if (command === null || !signal.aborted) position = change.position ?? position;
           left -= 1;
           if (left === 0) return;
         }
       }),
-    );
+    ).finally(() => program?.supervisor.dismiss());
     if (position !== undefined) this.remark(`To continue: --from ${position.join(',')}\n`);
   }
 

@@ -19,6 +19,7 @@ const LAYERS = {
     random: PURE,
     input: nodeWith('valibot'),
     system: NODE,
+    process: NODE,
   },
   protocols: { consensus: PURE, raft: PURE, paxos: PURE, ring: PURE },
   contracts: {

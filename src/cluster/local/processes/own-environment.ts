@@ -2,6 +2,7 @@
  * The environment of conclave's own processes and threads. NODE_OPTIONS is meant for the user's application: a node must not load
  * that application's modules, or wait for its debugger.
  */
+import { SPARED_VARIABLE } from '../../../base/process/process-family.js';
 
 /** The options that describe the machine instead: its memory, network and certificates. */
 const OF_THE_MACHINE =
@@ -11,5 +12,9 @@ const OF_THE_MACHINE =
 export function ownEnvironment(environment: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
   const { CONCLAVE_NODE_OPTIONS = '', NODE_OPTIONS = '' } = environment;
   const kept = NODE_OPTIONS.match(OF_THE_MACHINE) ?? [];
-  return { ...environment, NODE_OPTIONS: [...kept, CONCLAVE_NODE_OPTIONS].join(' ').trim() };
+  return {
+    ...environment,
+    [SPARED_VARIABLE]: '1',
+    NODE_OPTIONS: [...kept, CONCLAVE_NODE_OPTIONS].join(' ').trim(),
+  };
 }

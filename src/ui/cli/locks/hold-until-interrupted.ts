@@ -4,7 +4,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { lockBusy } from '../../../cluster/api/lock-checks.js';
 import type { AcquireOptions, HeldLock, Locks } from '../../../cluster/api/locks.js';
 
-/** Resolves once the signal is aborted and the lock or the queue is left. Rejects if the lock is lost or not granted. */
+/** Resolves once the signal is aborted. Rejects if the lock is lost or not granted. The caller releases it. */
 export async function holdUntilInterrupted(
   locks: Locks,
   name: BinaryString,
@@ -20,7 +20,5 @@ export async function holdUntilInterrupted(
     throw lock.lost.reason;
   } catch (error) {
     if (!signal.aborted) throw error;
-  } finally {
-    await locks.releaseAll();
   }
 }

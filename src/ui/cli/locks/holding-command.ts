@@ -1,22 +1,22 @@
 /** What `lock` and `elect` share: they wait for a lock, and run a command under it. */
 
 import { custom } from '@oclif/core/flags';
-import { usageError } from '../../../base/errors/user-error.js';
+import { errorMessage, usageError } from '../../../base/errors/user-error.js';
+import { inheritedDescriptors } from '../../../base/process/proc-files.js';
+import { checkCommand, ProgramError } from '../../../base/process/run-program.js';
+import { Supervisor } from '../../../base/process/supervisor.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toJsonField } from '../../../base/text/binary-text.js';
 import { parseDuration, parseMoment } from '../../../base/text/duration.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { checkLease, lockBusy } from '../../../cluster/api/lock-checks.js';
-import { type HeldLock, LEASE_MS_DEFAULT } from '../../../cluster/api/locks.js';
+import { type HeldLock, LEASE_MS_DEFAULT, type Locks } from '../../../cluster/api/locks.js';
 import { withKeys } from '../cluster-access.js';
 import { processContext } from '../command-context.js';
 import { reading } from '../flags/value-flags.js';
 import { atFlag, KeyCommand, type KeyFlags } from '../keys/key-flags.js';
-import { inheritedDescriptors } from '../run/proc-files.js';
-import { checkCommand, ProgramError } from '../run/run-program.js';
 import { GuardedRun } from './guarded-run.js';
 import { holdUntilInterrupted } from './hold-until-interrupted.js';
-import { LeaseGuard } from './lease-guard.js';
 
 export const holdingFlags = {
   ...atFlag,
@@ -78,23 +78,29 @@ export abstract class HoldingCommand extends KeyCommand {
       ? () => this.remark(`Waiting for ${toPrintable(name)}…\n`)
       : undefined;
     await withKeys(this.access(flags), async ({ locks }) => {
-      let guard: LeaseGuard | undefined;
+      let supervisor: Supervisor | undefined;
       try {
         const run = await context.interruptible(async (signal) => {
           // It starts first, because that takes time which the lock should not be held for.
-          guard = new LeaseGuard();
-          await guard.ready;
+          supervisor = new Supervisor();
+          await supervisor.ready;
           const lock = await locks.acquire(name, { ttlMs, value, waitMs, signal, onQueued });
           signal.throwIfAborted();
           if (lock === null) throw lockBusy(name, waitMs ?? 0);
-          return new GuardedRun(lock, ttlMs, guard);
+          return new GuardedRun(lock, ttlMs, supervisor);
         });
         context.setExitCode(await run.run({ command, stdio }));
       } finally {
-        guard?.dismiss();
-        await context.interruptible(() => locks.releaseAll());
+        supervisor?.dismiss();
+        await context.interruptible(() => this.release(locks));
       }
     });
+  }
+
+  /** The work is done by now, so a failure only warns, and the exit code stays that of the command. */
+  private async release(locks: Locks): Promise<void> {
+    for (const failure of await locks.releaseAll())
+      this.context.writeMessage(`Warning: ${errorMessage(failure)}\n`);
   }
 
   private holdInSession(
@@ -112,7 +118,9 @@ export abstract class HoldingCommand extends KeyCommand {
     const access = { ...this.access(flags), context: processContext };
     return this.follow((signal) =>
       withKeys(access, ({ locks }) =>
-        holdUntilInterrupted(locks, name, { ttlMs, value, waitMs, signal, onQueued }, onHeld),
+        holdUntilInterrupted(locks, name, { ttlMs, value, waitMs, signal, onQueued }, onHeld).finally(() =>
+          this.release(locks),
+        ),
       ),
     );
   }

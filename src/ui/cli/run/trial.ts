@@ -1,5 +1,8 @@
 /** One run of a command: a new cluster, the command, and a schedule of faults for as long as the command runs. */
 
+import type { ProgramOrder } from '../../../base/process/program-thread.js';
+import { type ProgramEnd, runProgram } from '../../../base/process/run-program.js';
+import { Supervisor } from '../../../base/process/supervisor.js';
 import { isAbort } from '../../../base/system/interruption.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { EphemeralRequest } from '../../../cluster/api/clusters.js';
@@ -10,8 +13,6 @@ import type { ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import type { CommandContext } from '../command-context.js';
 import { formatStep } from '../faults/fault-text.js';
 import { narrateSchedule } from '../faults/run-schedule-command.js';
-import type { ProgramOrder } from './program-thread.js';
-import { type ProgramEnd, runProgram } from './run-program.js';
 
 export interface TrialSetup extends Omit<ProgramOrder, 'environment'> {
   readonly context: CommandContext;
@@ -37,17 +38,23 @@ export interface Trial extends ProgramEnd {
 
 /** The cluster is deleted before this returns. */
 export function runTrial(setup: TrialSetup, plan?: Planner): Promise<Trial> {
+  const supervisor = new Supervisor();
+  return runSupervised(setup, supervisor, plan).finally(() => supervisor.dismiss());
+}
+
+async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: Planner): Promise<Trial> {
   const { command, context, stdio } = setup;
   return context.clusters.withEphemeral('run', async (start) => {
     const [backend, steps] = await context.interruptible(async (signal) => {
       const started = await start(setup.cluster, signal);
       for (const words of setup.faults) await beginFault(started, words, setup.timeoutMs);
       const planned = (await plan?.(started)) ?? [];
+      await supervisor.ready;
       signal.throwIfAborted();
       return [started, planned] as const;
     });
     const environment = { ...process.env, ...environmentOf(backend, context.clusters.files.folder) };
-    const trial = await runUnder(backend, steps, { command, environment, stdio });
+    const trial = await runUnder(backend, steps, { command, environment, stdio }, supervisor);
     const needsLogs = plan !== undefined && trial.exitCode !== 0;
     return { ...trial, logs: needsLogs ? await backend.watch.readLogs(null, {}) : [] };
   });
@@ -57,6 +64,7 @@ async function runUnder(
   backend: Backend,
   steps: readonly ScheduledStep[],
   order: ProgramOrder,
+  supervisor: Supervisor,
 ): Promise<Omit<Trial, 'logs'>> {
   const over = new AbortController();
   const lines: string[] = [];
@@ -64,7 +72,7 @@ async function runUnder(
   const reached: ScheduledStep[] = [];
   let startedMs = 0;
   let failure: Promise<unknown> = Promise.resolve();
-  const end = await runProgram(order, () => {
+  const started = (): void => {
     startedMs = performance.now();
     const run = { backend, steps, signal: over.signal, leavesFaults: true };
     failure = narrateSchedule(
@@ -75,7 +83,8 @@ async function runUnder(
       },
       (line) => lines.push(line),
     ).catch((error: unknown) => error);
-  }).finally(() => over.abort());
+  };
+  const end = await runProgram(order, supervisor, { started }).finally(() => over.abort());
   const durationMs = performance.now() - startedMs;
   const when = reached.length === 0 ? ', before the first fault' : '';
   lines.push(formatStep(durationMs, `the command exited with code ${end.exitCode}${when}`));

@@ -1,27 +1,34 @@
 /** Runs a program for a change. What users have stored reaches it as data: never as an argument, or through a shell. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import { explainStartFailure, ProgramError } from '../../../base/process/run-program.js';
+import type { Supervisor } from '../../../base/process/supervisor.js';
 import { toBytes, toText } from '../../../base/text/binary-text.js';
 import { type KeyChange, revisionText } from '../../../cluster/api/changes.js';
-import { explainStartFailure, ProgramError } from '../run/run-program.js';
 
 /** Ctrl-C reaches the program by itself. A signal that only conclave got is passed on after this long. */
-const GRACE_MS = 1000;
+const OWN_END_MS = 1000;
 
 /** Throws `ProgramError` if it fails, unless `signal` is aborted. */
 export async function runForChange(
   [name = '', ...words]: readonly string[],
   change: KeyChange,
+  supervisor: Supervisor,
   signal: AbortSignal,
 ): Promise<void> {
+  await supervisor.ready;
+  if (signal.aborted) return;
   let timer: NodeJS.Timeout | undefined;
   let end = (): void => undefined;
   let exitCode: number;
   try {
-    const program = spawn(name, words, { stdio: ['pipe', 'inherit', 'inherit'], env: environmentOf(change) });
+    const env = supervisor.begin(environmentOf(change));
+    const program = spawn(name, words, { stdio: ['pipe', 'inherit', 'inherit'], env });
+    if (program.pid !== undefined) supervisor.started(program.pid);
     end = () => {
-      timer = setTimeout(() => program.kill(), GRACE_MS);
+      timer = setTimeout(() => supervisor.terminate(), OWN_END_MS);
     };
     signal.addEventListener('abort', end);
     // It need not read its input.
@@ -36,7 +43,8 @@ export async function runForChange(
     signal.removeEventListener('abort', end);
   }
   // A signal to the whole group may be seen after the end of the program.
-  if (exitCode !== 0) await new Promise((resolve) => setImmediate(resolve));
+  await new Promise((resolve) => setImmediate(resolve));
+  await supervisor.exited(exitCode, signal.aborted);
   if (exitCode === 0 || signal.aborted) return;
   const { initial, position, revision, shard = 0 } = change;
   const again =

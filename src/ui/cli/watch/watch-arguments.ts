@@ -1,13 +1,13 @@
 /** The arguments of `conclave watch`, which may have a key, a command, both or neither. */
 import { custom } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
+import { checkCommand } from '../../../base/process/run-program.js';
 import { WATCH_PREFIX_BYTES_MAX } from '../../../base/resp/changes.js';
 import { KEY_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { parseWhole } from '../../../base/text/duration.js';
 import { reading } from '../flags/value-flags.js';
-import { checkCommand } from '../run/run-program.js';
 
 const EXAMPLE = 'Example: conclave watch --prefix config/ -- ./reload.sh';
 

@@ -1,9 +1,9 @@
-/** The program behind `LeaseGuard`. Each line of its input is a `GuardOrder`. */
+/** The guard of `Supervisor`. Each line of its input is a `GuardOrder`, or null between commands. */
 import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { ENDING_SIGNALS } from '../../../base/system/interruption.js';
-import { type GuardOrder, machineTimeMs } from './lease-guard.js';
+import { ENDING_SIGNALS } from '../system/interruption.js';
 import { ProcessFamily } from './process-family.js';
+import { type GuardOrder, machineTimeMs } from './supervisor.js';
 
 let order: GuardOrder | null = null;
 let timer: NodeJS.Timeout | undefined;
@@ -18,7 +18,8 @@ function strike(reason: string): never {
 
 function check(): void {
   clearTimeout(timer);
-  const leftMs = (order?.killAtMs ?? 0) - machineTimeMs();
+  if (order === null || order.killAtMs === null) return;
+  const leftMs = order.killAtMs - machineTimeMs();
   if (leftMs <= 0) strike('the lease of its lock was not renewed');
   // If this process was held up, a later order may be waiting. Input is read between timers and immediates.
   timer = setTimeout(() => setImmediate(check), leftMs);
@@ -31,5 +32,7 @@ createInterface(process.stdin)
     order = JSON.parse(line);
     setImmediate(check);
   })
-  .on('close', () => strike('conclave has ended and no longer renews its lock'));
+  .on('close', () =>
+    strike(`conclave has ended${order?.killAtMs === null ? '' : ' and no longer renews its lock'}`),
+  );
 writeSync(1, 'ready');

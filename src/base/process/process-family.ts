@@ -5,8 +5,11 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { environmentOf } from '../../../base/system/process-texts.js';
-import { factsOf } from '../run/proc-files.js';
+import { environmentOf } from '../system/process-texts.js';
+import { factsOf } from './proc-files.js';
+
+/** Processes of conclave have it, such as nodes and what removes a temporary cluster. They outlive the command that started them. */
+export const SPARED_VARIABLE = 'CONCLAVE_OWN_PROCESS';
 
 const POLL_MS = 20;
 /** Processes of another user cannot be suspended, and may start new ones for ever. */
@@ -33,12 +36,17 @@ export class ProcessFamily {
     this.known.delete(pid);
   }
 
+  /** Sends SIGTERM. Returns whether anything was running. */
+  terminate(): boolean {
+    const running = this.find();
+    send('SIGTERM', running);
+    return running.length > 0;
+  }
+
   /** Sends SIGTERM, and SIGKILL after `graceMs`. Returns whether anything was running. */
   async end(graceMs: number): Promise<boolean> {
     const killAtMs = performance.now() + graceMs;
-    const asked = this.find();
-    if (asked.length === 0) return false;
-    send('SIGTERM', asked);
+    if (!this.terminate()) return false;
     while (performance.now() + POLL_MS < killAtMs && this.find().length > 0) await sleep(POLL_MS);
     this.kill();
     return true;
@@ -58,7 +66,8 @@ export class ProcessFamily {
   }
 
   private find(): readonly number[] {
-    const all = process.platform === 'linux' ? listFromProc() : listFromPs();
+    const listed = process.platform === 'linux' ? listFromProc() : listFromPs();
+    const all = listed.filter(({ environment }) => !environment.includes(`${SPARED_VARIABLE}=`));
     const roots = all.filter(
       ({ environment, pid }) => this.known.has(pid) || environment.includes(this.mark),
     );

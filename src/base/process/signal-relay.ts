@@ -24,14 +24,13 @@ const NAMES = [
 ] as const;
 
 /**
- * Prints the name of each signal, and answers each line with an empty one. A line may hold the pid of the program, which must not
- * outlive a killed conclave. A signal makes `read` fail just as the end of its input does.
+ * Prints the name of each signal, and answers each line with an empty one.
+ * A signal makes `read` fail just as the end of its input does.
  */
 const WITNESS = `for name in "$@"; do trap "hit=1; echo SIG$name" $name; done; trap '' PIPE
 while hit=; do
-  if read -r line; then pid=\${line:-$pid}; echo; elif [ -z "$hit" ]; then break; fi
-done
-[ -z "$pid" ] || { [ -z "$delay" ] || sleep "$delay"; kill -KILL "$pid"; }`;
+  if read -r line; then echo; elif [ -z "$hit" ]; then break; fi
+done`;
 
 export class SignalRelay {
   /** All signals that conclave has received. */
@@ -43,11 +42,10 @@ export class SignalRelay {
   private queue: Promise<void> = Promise.resolve();
   private isSuspended = false;
 
-  /** `isGuarded`: another process kills the program if conclave is killed, and needs a moment to find its children first. */
-  constructor(isGuarded: boolean) {
+  constructor() {
     this.witness = spawn('/bin/sh', ['-c', WITNESS, 'conclave', ...NAMES], {
       stdio: ['pipe', 'pipe', 'ignore'],
-      env: isGuarded ? { delay: '1' } : {},
+      env: {},
     });
     this.lines = createInterface(this.witness.stdout)[Symbol.asyncIterator]();
   }
@@ -56,13 +54,12 @@ export class SignalRelay {
   async open(start: () => Promise<number>): Promise<number> {
     // Without a witness, every signal is passed on.
     for (const part of [this.witness, this.witness.stdin]) part.on('error', () => undefined);
-    await this.ask('');
+    await this.ask();
     for (const name of NAMES) process.on(`SIG${name}`, this.receive);
     const started = start();
     this.queue = started.then(
       (pid) => {
         this.pid = pid;
-        return this.ask(String(pid));
       },
       () => undefined,
     );
@@ -83,7 +80,7 @@ export class SignalRelay {
   };
 
   private async pass(signal: NodeJS.Signals, hasStarted: boolean): Promise<void> {
-    await this.ask('');
+    await this.ask();
     if (this.pid === null) return;
     const place = this.witnessed.indexOf(signal);
     if (place >= 0) this.witnessed.splice(place, 1);
@@ -102,8 +99,8 @@ export class SignalRelay {
   }
 
   /** Resolves once the witness has reported all signals that it got before. */
-  private async ask(line: string): Promise<void> {
-    this.witness.stdin.write(`${line}\n`);
+  private async ask(): Promise<void> {
+    this.witness.stdin.write('\n');
     for (let next = await this.lines.next(); next.value; next = await this.lines.next()) {
       this.witnessed.push(next.value);
     }

@@ -5,13 +5,14 @@ import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { getSystemErrorMap } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { systemErrorCode, UserError } from '../../../base/errors/user-error.js';
-import { builtFile } from '../../../base/system/built-file.js';
-import { ENDING_SIGNALS } from '../../../base/system/interruption.js';
-import { shellWord } from '../../../base/text/shell-word.js';
+import { systemErrorCode, UserError } from '../errors/user-error.js';
+import { builtFile } from '../system/built-file.js';
+import { ENDING_SIGNALS } from '../system/interruption.js';
+import { shellWord } from '../text/shell-word.js';
 import { factsOf } from './proc-files.js';
 import type { ProgramOrder } from './program-thread.js';
 import { SignalRelay } from './signal-relay.js';
+import type { Supervisor } from './supervisor.js';
 
 /** The program did not start, or failed. */
 export class ProgramError extends UserError {
@@ -42,13 +43,30 @@ export function checkCommand([name = '']: readonly string[]): void {
   }
 }
 
-/** `started`: called once the program runs. `isGuarded`: see `SignalRelay`. */
+interface ProgramHooks {
+  /** Called once the program runs. */
+  readonly started: () => void;
+  /** From SIGTERM to SIGKILL, for the children of a program that a signal has ended. */
+  readonly graceMs?: () => number;
+}
+
+/** Resolves once the program has ended, and after a signal its children too. */
 export async function runProgram(
   order: ProgramOrder,
-  started: (pid: number) => void,
-  { isGuarded } = { isGuarded: false },
+  supervisor: Supervisor,
+  { graceMs, started }: ProgramHooks,
 ): Promise<ProgramEnd> {
-  const relay = new SignalRelay(isGuarded);
+  const environment = supervisor.begin(order.environment);
+  const end = await runWithSignals({ ...order, environment }, (pid) => {
+    supervisor.started(pid);
+    started();
+  });
+  await supervisor.exited(end.exitCode, end.interruption !== null, graceMs?.());
+  return end;
+}
+
+async function runWithSignals(order: ProgramOrder, started: (pid: number) => void): Promise<ProgramEnd> {
+  const relay = new SignalRelay();
   const released = new Int32Array(new SharedArrayBuffer(4));
   let exited: Promise<number> = Promise.resolve(0);
   try {

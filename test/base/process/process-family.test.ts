@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { expect, it, onTestFinished } from 'vitest';
-import { ProcessFamily } from '../../../../src/ui/cli/locks/process-family.js';
-import { whileStarting } from '../../../base/system/starting-process.js';
+import { ProcessFamily } from '../../../src/base/process/process-family.js';
+import { whileStarting } from '../system/starting-process.js';
 
 it.runIf(process.platform === 'linux')('kills an orphan whose environment is not set yet', async () => {
   const mark = randomUUID();

@@ -1,0 +1,120 @@
+/**
+ * Sees to it that a command of the user, with all that it has started, does not go on after it was told to end. For when conclave
+ * cannot, because it was killed or is suspended, there is a guard: a process in a session of its own, so that neither Ctrl-Z nor a
+ * signal to the process group reaches it. What a command leaves running when it exits by itself is left alone.
+ */
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { UserError } from '../errors/user-error.js';
+import { builtFile } from '../system/built-file.js';
+import { ProcessFamily } from './process-family.js';
+
+/** From SIGTERM to SIGKILL, unless a lease says otherwise. */
+export const GRACE_MS = 1000;
+/** As shells report the signals 1 to 64. */
+const SIGNAL_EXIT_CODES = { least: 129, most: 192 };
+
+export interface GuardOrder {
+  /** See `ProcessFamily`. */
+  readonly mark: string;
+  /** Null while the command is not running. */
+  readonly pid: number | null;
+  /** By `machineTimeMs`; null without a lease. Unlike a duration, it stays right if the order is late. */
+  readonly killAtMs: number | null;
+}
+
+/** Monotonic, and the same in all processes. */
+export function machineTimeMs(): number {
+  return Number(process.hrtime.bigint() / 1_000_000n);
+}
+
+/** Supervises one command at a time, from `begin` to `exited`. */
+export class Supervisor {
+  /** Rejects if the guard cannot start. */
+  readonly ready: Promise<void>;
+  private readonly guard = spawn(process.execPath, [builtFile('cli', 'guard-process.js')], {
+    detached: true,
+    stdio: ['pipe', 'pipe', 'inherit'],
+    cwd: '/',
+    env: {},
+  });
+  private command: { readonly mark: string; readonly family: ProcessFamily; pid: number | null } | null =
+    null;
+  private killAtMs: number | null = null;
+  private ending: Promise<boolean> | null = null;
+
+  constructor() {
+    this.ready = new Promise((resolve, reject) => {
+      const fail = (): void =>
+        reject(
+          new UserError(
+            'NO_GUARD',
+            'conclave cannot start the process that watches the command.',
+            'End other processes, and try again.',
+          ),
+        );
+      this.guard.on('error', fail).on('exit', fail);
+      this.guard.stdin.on('error', () => undefined);
+      this.guard.stdout.once('data', () => resolve());
+    });
+    // It may be dismissed before anyone has waited for it.
+    this.ready.catch(() => undefined);
+  }
+
+  /** Call it before a command starts. Returns the environment to give it. */
+  begin(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+    const mark = randomUUID();
+    this.command = { mark, family: new ProcessFamily(mark), pid: null };
+    this.ending = null;
+    this.instructGuard();
+    // A command under several supervisors, as with nested locks, carries the mark of each.
+    return { ...environment, CONCLAVE_LOCK_MARKS: `${environment.CONCLAVE_LOCK_MARKS ?? ''} ${mark}`.trim() };
+  }
+
+  started(pid: number): void {
+    if (this.command === null) return;
+    this.command.pid = pid;
+    this.command.family.add(pid);
+    this.instructGuard();
+  }
+
+  /** The guard kills the command at this time, by `machineTimeMs`, unless a later call replaces it. */
+  killAt(timeMs: number): void {
+    this.killAtMs = timeMs;
+    this.instructGuard();
+  }
+
+  /** Sends SIGTERM to the command and its children, and leaves them as much time as they need. */
+  terminate(): void {
+    this.command?.family.terminate();
+  }
+
+  /** Sends SIGTERM to the command and its children, and SIGKILL after `graceMs`. Returns whether anything was running. */
+  async end(graceMs: number): Promise<boolean> {
+    this.ending ??= this.command?.family.end(graceMs) ?? null;
+    return (await this.ending) ?? false;
+  }
+
+  /** A shell that a signal has ended leaves its children at work, so they are ended here. */
+  async exited(exitCode: number, isInterrupted: boolean, graceMs = GRACE_MS): Promise<void> {
+    const { command } = this;
+    if (command === null) return;
+    if (command.pid !== null) command.family.forget(command.pid);
+    command.pid = null;
+    this.instructGuard();
+    const isSignal = exitCode >= SIGNAL_EXIT_CODES.least && exitCode <= SIGNAL_EXIT_CODES.most;
+    await (isSignal || isInterrupted ? this.end(graceMs) : this.ending);
+    this.command = null;
+    this.instructGuard();
+  }
+
+  dismiss(): void {
+    this.guard.kill('SIGKILL');
+  }
+
+  private instructGuard(): void {
+    const { command, killAtMs } = this;
+    const order: GuardOrder | null = command && { mark: command.mark, pid: command.pid, killAtMs };
+    this.guard.stdin.write(`${JSON.stringify(order)}\n`);
+  }
+}
