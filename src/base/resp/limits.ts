@@ -34,7 +34,7 @@ export const REQUEST_BYTES_MAX = 64 * MEBIBYTE;
 export const REQUEST_ARGUMENTS_MAX = 256 * KIBIBYTE;
 
 /** A transaction is encoded as one entry, and answered as one reply, each without interruption. */
-export const TRANSACTION_COMMANDS_MAX = 250_000;
+export const TRANSACTION_COMMANDS_MAX = 128 * KIBIBYTE;
 
 /** One whole reply, including that of a transaction. */
 export const REPLY_BYTES_MAX = 64 * MEBIBYTE;

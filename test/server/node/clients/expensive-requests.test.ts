@@ -1,7 +1,7 @@
 /** Requests that would keep a node busy for seconds are refused at once, or leave time for other clients. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ScriptCluster, words } from '../../replica/scripts/script-cluster.js';
-import { startHost, until } from './harness.js';
+import { startHost } from './harness.js';
 
 const LONG = `*${'a'.repeat(30_000)}b`;
 const SLOW = `*${'a?'.repeat(200)}b*`;
@@ -41,17 +41,12 @@ it('a key that is named like the option is no pattern', async () => {
   expect(await client.call(`HSCAN MATCH 0 MATCH ${LONG} MATCH *`)).toEqual(['0', []]);
 });
 
-it('other clients are served while a transaction runs slow commands of the node', async () => {
-  const host = await startHost();
-  const [client, other] = [await host.connect(), await host.connect()];
-  const status = host.engine.status();
+it('a transaction with slow commands of the node lets other work run between them', async () => {
+  let nowMs = performance.now();
   let calls = 0;
   let callsBeforeOtherWork = 0;
-  let nowMs = performance.now();
-  await client.ask('MULTI', ...Array(50).fill('INFO'));
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
-  onTestFinished(() => clock.mockRestore());
-  host.engine.status = () => {
+  // Only INFO asks for this figure.
+  const longestPauseMs = (): number => {
     nowMs += 20;
     calls += 1;
     if (calls === 1) {
@@ -59,10 +54,12 @@ it('other clients are served while a transaction runs slow commands of the node'
         callsBeforeOtherWork = calls;
       });
     }
-    return status;
+    return 0;
   };
+  const client = await (await startHost({ information: { longestPauseMs } })).connect();
+  await client.ask('MULTI', ...Array(50).fill('INFO stats'));
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => clock.mockRestore());
   expect(await client.call('EXEC')).toHaveLength(50);
-  await until(() => callsBeforeOtherWork > 0);
-  expect(callsBeforeOtherWork).toBeLessThan(calls / 5);
-  expect(await other.call('PING')).toBe('PONG');
+  expect(callsBeforeOtherWork).toBe(1);
 });

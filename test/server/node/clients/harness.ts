@@ -49,6 +49,7 @@ export interface HostOptions {
   /** n1 by default. */
   readonly id?: string;
   readonly clusterVersion?: () => number;
+  readonly expectLongWork?: () => void;
   readonly limits?: Partial<NodeLimits>;
   readonly password?: string;
   readonly engine?: LocalEngine;
@@ -129,7 +130,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     messages,
     steps,
     log,
-    expectLongWork: () => {},
+    expectLongWork: options.expectLongWork ?? (() => {}),
     faults,
     clientFaults,
     information: {

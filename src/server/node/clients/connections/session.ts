@@ -199,7 +199,8 @@ export class Session implements Client, InputHolder {
     this.server.statistics.bytesReceived += chunk.length;
     if (this.closing) return;
     this.input.push(chunk);
-    if (this.input.hasLongRequest) this.server.expectLongWork();
+    // The peers must hear of long work before it begins.
+    if (this.input.hasLongRequest || this.interpreter.hasLongTransaction) this.server.expectLongWork();
     this.pump();
     this.note();
   }

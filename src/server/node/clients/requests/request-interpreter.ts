@@ -81,6 +81,10 @@ export class RequestInterpreter {
     return this.transaction?.sizeBytes ?? 0;
   }
 
+  get hasLongTransaction(): boolean {
+    return this.transaction?.isLong === true;
+  }
+
   /** Whether a command must wait for the end of a pause. `raw` is as the client sent it. */
   isPaused(raw: readonly BinaryString[]): boolean {
     const name = upperCase(raw[0] ?? '');
