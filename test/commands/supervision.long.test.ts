@@ -25,9 +25,9 @@ describe.each([
     child.stdout?.on('data', (chunk) => (seen += chunk));
     await eventually(() => expect(seen).toMatch(/^\d+\n\d+\n$/));
     child.kill(signal);
-    await outcome;
     const pids = seen.trim().split('\n').map(Number);
     await eventually(() => expect(pids.map((pid) => identityOf(pid))).toEqual([null, null]));
+    await outcome;
   });
 });
 
