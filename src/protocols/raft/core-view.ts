@@ -12,6 +12,7 @@ import type {
 } from '../consensus/types.js';
 import type { RecoveredState } from './options.js';
 import type { FollowerProgress } from './replication/progress.js';
+import { timeoutTicksOf } from './slow-elections.js';
 import type { RaftState } from './state.js';
 
 export class CoreView {
@@ -131,7 +132,7 @@ export class CoreView {
 
   /** How long this node waits for a leader before it starts an election. */
   get electionTimeoutTicks(): number {
-    return this.state.electionTimeoutTicks + this.state.patience.extraTicks;
+    return timeoutTicksOf(this.state);
   }
 
   /** The answers to this node's current campaign, its own vote included; empty if it is not campaigning. */

@@ -12,6 +12,7 @@ import {
   resetElectionTimer,
   setLeader,
 } from './roles.js';
+import { allowForFirstAnswers, deferToRival, isDeferring } from './slow-elections.js';
 import type { Campaign, RaftState } from './state.js';
 
 /**
@@ -40,7 +41,14 @@ export function campaign(
   changeRole(state, 'candidate', reason);
   resetElectionTimer(state);
   setLeader(state, null);
-  state.campaign = { preVote, leadershipTransfer, votesGranted: new Map(), recovering: new Map() };
+  state.campaign = {
+    preVote,
+    leadershipTransfer,
+    votesGranted: new Map(),
+    recovering: new Map(),
+    startTick: state.nowTick,
+    undecided: preVote ? electionIn(state.campaign) : null,
+  };
   state.events.push({ type: 'electionStarted', term: state.currentTerm, preVote });
   for (const voter of votersOf(state.configuration)) {
     if (voter !== state.id) askForVote(state, voter, preVote, leadershipTransfer);
@@ -54,6 +62,7 @@ export function handleRequestVote(state: RaftState, message: RequestVote): void 
   const granted = refusal === null;
   const { preVote, from } = message;
   if (granted && !preVote) giveVote(state, from);
+  if (granted && preVote) deferToRival(state, message);
   const reason = refusal ?? 'its log is up to date';
   const term = state.currentTerm;
   state.events.push({ type: 'voteAnswered', term, candidate: from, preVote, granted, reason });
@@ -74,8 +83,9 @@ export function handleRequestVote(state: RaftState, message: RequestVote): void 
 
 /** "If votes received from majority of servers: become leader" (Figure 2). Each voter counts once. */
 export function handleRequestVoteResponse(state: RaftState, message: RequestVoteResponse): void {
-  const { campaign: current, configuration } = state;
+  const { configuration } = state;
   const { from: voter, granted, preVote, recovering } = message;
+  const current = preVote ? state.campaign : electionIn(state.campaign);
   if (current === null || current.preVote !== preVote) return;
   if (granted && message.term !== state.currentTerm + (preVote ? 1 : 0)) return;
   if (current.votesGranted.has(voter)) return;
@@ -87,8 +97,18 @@ export function handleRequestVoteResponse(state: RaftState, message: RequestVote
   } else if (isUnanimous(state, current)) {
     win(state, current, current.recovering);
   } else if (!isQuorum(configuration, (id) => current.votesGranted.get(id) !== false)) {
-    becomeFollower(state, state.currentTerm, null, 'lost the election');
+    lose(state, current);
   }
+}
+
+/** The real election that a campaign is, or that it has left undecided. A PreVote changes no term, so that one can still be won. */
+function electionIn(current: Campaign | null): Campaign | null {
+  return current?.preVote === true ? current.undecided : current;
+}
+
+/** The refusals of a PreVote may answer an earlier one, so they do not end an undecided election. */
+function lose(state: RaftState, lost: Campaign): void {
+  if (lost.undecided === null) becomeFollower(state, state.currentTerm, null, 'lost the election');
 }
 
 /**
@@ -112,16 +132,13 @@ function hasQuorum(state: RaftState, { votesGranted, recovering }: Campaign): bo
   return isQuorum(state.configuration, (id) => votesGranted.get(id) === true && !recovering.has(id));
 }
 
-function win(
-  state: RaftState,
-  { preVote, leadershipTransfer }: Campaign,
-  unanimousVotes: ReadonlyMap<NodeId, number>,
-): void {
-  if (preVote) {
-    campaign(state, false, leadershipTransfer);
+function win(state: RaftState, won: Campaign, unanimousVotes: ReadonlyMap<NodeId, number>): void {
+  if (won.preVote) {
+    if (!isDeferring(state)) campaign(state, false, won.leadershipTransfer);
     return;
   }
   becomeLeader(state);
+  allowForFirstAnswers(state, won);
   state.unanimousVotes = unanimousVotes;
   appendNoop(state);
 }

@@ -29,6 +29,9 @@ export function changeRole(state: RaftState, to: Role, reason: string): void {
 export function setLeader(state: RaftState, leader: NodeId | null): void {
   if (state.leader === leader) return;
   state.leader = leader;
+  state.leaderLostTick = state.nowTick;
+  state.termsWithoutLeader = 0;
+  state.diskWaitTicks = 0;
   state.events.push({ type: 'leaderChanged', term: state.currentTerm, leader });
   refuseForwardedReads(state);
   if (leader !== null && state.transfer !== null) endTransfer(state, leader === state.transfer.target);
@@ -47,6 +50,8 @@ export function advanceTerm(state: RaftState, term: Term, votedFor: NodeId | nul
   state.events.push({ type: 'termAdvanced', term, from: state.currentTerm });
   state.currentTerm = term;
   state.votedFor = votedFor;
+  if (state.leader === null) state.termsWithoutLeader += 1;
+  state.diskWaitTicks = 0;
   state.durability.markHardState();
 }
 

@@ -30,6 +30,9 @@ export interface Campaign {
   readonly votesGranted: Map<NodeId, boolean>;
   /** The voters that are recovering, with the incarnation of their process, whatever they answered. */
   readonly recovering: Map<NodeId, number>;
+  readonly startTick: number;
+  /** In a PreVote: this node's election in the current term, if it timed out undecided. Its late votes still count. */
+  readonly undecided: Campaign | null;
 }
 
 /** A leadership transfer in progress. It outlives this node's leadership, until the next leader is known. */
@@ -67,6 +70,18 @@ export class RaftState {
   /** A snapshot that has arrived completely and that the driver is making durable. */
   installing: SnapshotReceiving | null = null;
   campaign: Campaign | null = null;
+  /** The last time that this node let a rival go first, see `slow-elections.ts`. */
+  deferral: { readonly term: Term; readonly untilTick: number } | null = null;
+  /** Until this tick, a new leader that no quorum has answered yet does not step down. */
+  firstAnswersDueTick = 0;
+  /** How long this node has waited for its disk in this term, while it has no leader. */
+  diskWaitTicks = 0;
+  /** When this node last knew a leader, or was created. */
+  leaderLostTick = 0;
+  /** How often the term has changed since this node last knew a leader. */
+  termsWithoutLeader = 0;
+  /** Ticks since this core was created. */
+  nowTick = 0;
   transfer: LeadershipTransfer | null = null;
   /** One for each other member while this node is the leader, otherwise empty. */
   readonly progress = new Map<NodeId, Progress>();

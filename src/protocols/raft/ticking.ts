@@ -5,10 +5,12 @@ import { quorumTimeoutTicks } from './long-work.js';
 import { tickForwardedReads } from './reads/reads.js';
 import type { Progress } from './replication/progress.js';
 import { becomeFollower, setLeader } from './roles.js';
+import { awaitOwnDisk, timeoutTicksOf } from './slow-elections.js';
 import type { RaftState } from './state.js';
 import { tickTransfer } from './transfer.js';
 
 export function tick(state: RaftState, passed: number): void {
+  state.nowTick += 1;
   tickForwardedReads(state);
   tickTransfer(state);
   if (state.role === 'leader') tickLeader(state, passed);
@@ -17,9 +19,10 @@ export function tick(state: RaftState, passed: number): void {
 
 /** "If election timeout elapses without receiving AppendEntries or granting vote: convert to candidate". */
 function tickElection(state: RaftState): void {
-  state.electionElapsedTicks += 1;
   state.patience.tick();
-  if (state.electionElapsedTicks < state.electionTimeoutTicks + state.patience.extraTicks) return;
+  if (awaitOwnDisk(state)) return;
+  state.electionElapsedTicks += 1;
+  if (state.electionElapsedTicks < timeoutTicksOf(state)) return;
   setLeader(state, null);
   campaign(state, true, false);
 }
@@ -50,6 +53,8 @@ function checkQuorum(state: RaftState): void {
   state.electionElapsedTicks = 0;
   const isActive = (each?: Progress): boolean => each?.countsInQuorum === true && each.recentlyActive;
   const hasQuorum = isQuorum(configuration, (voter) => voter === id || isActive(progress.get(voter)));
+  if (!hasQuorum && state.nowTick < state.firstAnswersDueTick) return;
+  state.firstAnswersDueTick = 0;
   for (const each of progress.values()) each.beginPeriod();
   if (!hasQuorum) becomeFollower(state, state.currentTerm, null, 'lost quorum');
 }

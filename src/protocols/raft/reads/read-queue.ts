@@ -38,6 +38,8 @@ export class ReadQueue {
   toForward: number[] = [];
   readonly forwarded = new Map<number, ForwardedReads>();
   forwardedCount = 0;
+  /** The leader has answered a forwarded read that was no longer waiting. */
+  areAnswersLate = false;
   ready: ReadReady[] = [];
   refused: ReadRefused[] = [];
 }

@@ -9,6 +9,9 @@ import type { ReadIndex, ReadIndexResponse } from '../messages.js';
 import type { RaftState } from '../state.js';
 import type { ReadRequest } from './read-queue.js';
 
+/** How many election timeouts a forwarded read waits on a slow network. */
+const LATE_ANSWER_TIMEOUTS = 8;
+
 /** A read from this node's own clients. It is refused at once if there is no leader. */
 export function requestRead(state: RaftState, context: number): void {
   if (state.role === 'leader') {
@@ -48,7 +51,10 @@ export function handleReadIndexResponse(state: RaftState, message: ReadIndexResp
   const { reads } = state;
   if (message.incarnation !== state.options.incarnation) return;
   const forwarded = reads.forwarded.get(message.context);
-  if (forwarded === undefined) return;
+  if (forwarded === undefined) {
+    reads.areAnswersLate = true;
+    return;
+  }
   reads.forwarded.delete(message.context);
   if (message.refused !== null) {
     refuseOwn(state, forwarded.contexts, message.refused);
@@ -104,13 +110,18 @@ export function refuseLeaderReads(state: RaftState): void {
 export function refuseForwardedReads(state: RaftState): void {
   for (const { contexts } of state.reads.forwarded.values()) refuseOwn(state, contexts, 'noLeader');
   state.reads.forwarded.clear();
+  state.reads.areAnswersLate = false;
 }
 
-/** Messages may be lost: a forwarded read is refused if no answer arrives within an election timeout. */
+/**
+ * Messages may be lost: a forwarded read is refused if no answer arrives within an election timeout. Once an answer has arrived
+ * later than that, the network is slow, and reads wait longer.
+ */
 export function tickForwardedReads(state: RaftState): void {
+  const timeouts = state.reads.areAnswersLate ? LATE_ANSWER_TIMEOUTS : 1;
   for (const [context, forwarded] of state.reads.forwarded) {
     forwarded.waitedTicks += 1;
-    if (forwarded.waitedTicks < state.options.electionTimeoutTicksMax) continue;
+    if (forwarded.waitedTicks < timeouts * state.options.electionTimeoutTicksMax) continue;
     state.reads.forwarded.delete(context);
     refuseOwn(state, forwarded.contexts, 'noLeader');
   }

@@ -30,6 +30,7 @@ export interface DriverParts {
 export interface DriverTimes {
   readonly tickMs: number;
   readonly electionTimeoutMs: number;
+  readonly requestTimeoutMs: number;
 }
 
 export class RaftDriver {
@@ -57,7 +58,7 @@ export class RaftDriver {
     this.core = core;
     this.engine = engine;
     this.host = host;
-    this.disk = new DiskWatch(times.electionTimeoutMs);
+    this.disk = new DiskWatch(times.electionTimeoutMs, times.requestTimeoutMs);
     this.tickedMs = host.nowMs();
     this.applier = new Applier(host, engine);
     turns.carryOut = () => this.turn();
@@ -171,6 +172,8 @@ export class RaftDriver {
       this.parts.wal.append(persist, () => {
         if (this.parts.turns.isStopped) return;
         this.disk.ended(this.host.nowMs());
+        // The votes and acknowledgements that waited for this write leave before the next tick.
+        this.diskHangs = false;
         this.host.steps.entries('entriesDurable', persist.entries);
         this.core.persisted(persist.sequence);
         this.parts.turns.wake();

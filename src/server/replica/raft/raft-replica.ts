@@ -76,7 +76,7 @@ export class RaftReplica implements NodeReplica {
     const recoveryEnded = (): void => this.forgetLoss();
     this.driver = new RaftDriver(
       { core, wal, engine, keeper, host, turns, recoveryEnded },
-      { tickMs: settings.tickMs, electionTimeoutMs },
+      { tickMs: settings.tickMs, electionTimeoutMs, requestTimeoutMs: settings.requestTimeoutMs },
     );
   }
 

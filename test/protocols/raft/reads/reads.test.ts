@@ -187,6 +187,23 @@ describe('ReadIndex on a follower', () => {
     expect(refused()).toEqual([{ context: 3, reason: 'noLeader' }]);
   });
 
+  it('waits longer once an answer has arrived too late', () => {
+    const core = start({ options: { random: () => 0.99 } });
+    ask(core, append('n2', 1));
+    const readSlowly = (context: number) => {
+      core.requestRead(context);
+      const [message] = only(settle(core).messages, 'readIndex');
+      for (let done = 0; done < 50; done += 1) {
+        core.tick();
+        core.step(append('n2', 1));
+      }
+      core.step({ ...message!, type: 'readIndexResponse', from: 'n2', to: 'n1', index: 0, refused: null });
+      return settle(core).effects.flatMap((effect) => effect.readsReady);
+    };
+    expect(readSlowly(1)).toEqual([]);
+    expect(readSlowly(2)).toEqual([{ context: 2, index: 0 }]);
+  });
+
   it('is refused if the node that was asked no longer leads', () => {
     const core = start();
     ask(core, append('n2', 1));
