@@ -11,6 +11,7 @@ import { drawWorkload, ofSingleKeys, withApplications } from '../workload/worklo
 import { drawFaults } from './faults/draw-faults.js';
 import { drawSpareCount } from './faults/draw-member-changes.js';
 import { DEMOTED, KEPT } from './faults/members.js';
+import { drawLastingFaults } from './lasting-faults.js';
 import { drawLockPlan } from './locks/lock-plan.js';
 import { drawPaxosPlan } from './paxos-plan.js';
 import {
@@ -41,7 +42,9 @@ export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
   const ofRaft = drawRaftPlan(seed, choices);
   const drawn = choices.sharding === undefined ? ofRaft : withShards(ofRaft, choices.sharding);
   const plan = withWorkload(choices.engine === 'paxos' ? asPaxosPlan(drawn) : drawn, choices);
-  return choices.schedule === undefined ? plan : withSchedule(plan, choices.schedule, choices.durationMs);
+  if (choices.schedule !== undefined) return withSchedule(plan, choices.schedule, choices.durationMs);
+  const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);
+  return lasting === undefined || plan.engine !== 'raft' ? plan : { ...plan, lasting };
 }
 
 /** Draws from streams of its own, so that the rest of the plan is the same for every workload. */

@@ -2,33 +2,14 @@
 
 import { findKind } from '../../contracts/faults/catalogue.js';
 import type { CheckResult } from '../check/verdict.js';
-import { judgeMessages, type Subscription } from '../workload/judge-messages.js';
+import { judgeMessages } from '../workload/judge-messages.js';
 import { checkOperations } from './check-operations.js';
-import type { ClientObserver, Clients } from './clients.js';
-import type { SimulatedEngine } from './engines/engine.js';
-import type { EventQueue } from './event-queue.js';
+import type { EndingRun } from './ending-run.js';
 import { TimeCheck } from './invariants/time-is-right.js';
+import { checkLastingFaults } from './lasting-faults.js';
 import { Liveness } from './liveness.js';
-import type { LockClients } from './locks/lock-clients.js';
-import type { Plan } from './plan.js';
 import { everyPrefixOf, keyPrefixesOf } from './shards/shard-plan.js';
-import type { SimulatedNode } from './simulated-node.js';
 import { ViolationError } from './violation.js';
-
-export interface EndingRun {
-  readonly plan: Plan;
-  readonly engine: SimulatedEngine;
-  readonly queue: EventQueue;
-  readonly nodes: readonly SimulatedNode[];
-  readonly clients: Clients;
-  readonly clientObserver: ClientObserver;
-  readonly lockClients: LockClients | null;
-  readonly subscriptions: readonly Subscription[];
-  readonly hasViolation: () => boolean;
-  /** Also ends at a violation. */
-  readonly runUntil: (isOver: () => boolean) => Promise<void>;
-  readonly violated: (error: ViolationError) => void;
-}
 
 /** Resolves to the verdict on the history; null if a violation came before it was checked. */
 export async function runFinalChecks(run: EndingRun): Promise<CheckResult['verdict'] | null> {
@@ -39,6 +20,7 @@ export async function runFinalChecks(run: EndingRun): Promise<CheckResult['verdi
   const verdict = run.hasViolation() ? null : checkHistory(run);
   await checkLeasesEnd(run);
   await checkTime(run);
+  await checkLastingFaults(run);
   return verdict;
 }
 

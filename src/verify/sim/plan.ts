@@ -46,6 +46,14 @@ export interface Plan {
   /** The number of clients that watch keys. */
   readonly watchers?: number | undefined;
   readonly faults: readonly PlannedFault[];
+  /** Only for Raft: faults that begin after all other checks, and never end. */
+  readonly lasting?: LastingFaults | undefined;
+}
+
+/** How much longer every message and every operation of a disk takes. */
+export interface LastingFaults {
+  readonly delayMs: number;
+  readonly diskMs: number;
 }
 
 /** The settings that a user can choose; the others are drawn from the seed. */

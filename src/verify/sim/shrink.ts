@@ -52,6 +52,7 @@ class Shrinker {
     let before: Plan;
     do {
       before = this.plan;
+      await this.removeLastingFaults();
       await this.endEarlier();
       await reduceList(this.plan.faults, (faults) => this.accept({ ...this.plan, faults }));
       await this.shortenFaults();
@@ -78,6 +79,11 @@ class Shrinker {
     } else this.refuted.add(name);
     this.options.onRun?.(this.runs, this.plan);
     return isSame;
+  }
+
+  private async removeLastingFaults(): Promise<void> {
+    const { lasting, ...plan } = this.plan;
+    if (lasting !== undefined) await this.accept(plan);
   }
 
   /** Nothing after the violation can matter. */

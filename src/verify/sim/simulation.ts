@@ -16,13 +16,14 @@ import { publishes } from '../workload/workload.js';
 import { type ClientObserver, Clients } from './clients.js';
 import { TraceDigest } from './digest.js';
 import { digestStep } from './digest-steps.js';
+import type { EndingRun } from './ending-run.js';
 import type { EngineWatch, SimulatedEngine } from './engines/engine.js';
 import type { Sabotage } from './engines/open-replica.js';
 import { paxosEngine } from './engines/paxos.js';
 import { raftEngine } from './engines/raft.js';
 import { shardedEngine } from './engines/sharded.js';
 import { EventQueue } from './event-queue.js';
-import { type EndingRun, runFinalChecks } from './final-checks.js';
+import { runFinalChecks } from './final-checks.js';
 import { FrontEnd } from './front-end.js';
 import { LockClients } from './locks/lock-clients.js';
 import { Nemesis } from './nemesis.js';
@@ -332,6 +333,7 @@ export class Simulation {
       clients,
       engine,
       lockClients,
+      network: this.network,
       nodes,
       plan,
       queue,

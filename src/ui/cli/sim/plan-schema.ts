@@ -10,6 +10,7 @@ import { PLAN_NODES_MAX, type Plan } from '../../../verify/sim/plan.js';
 import { OPERATION_KINDS } from '../../../verify/workload/workload.js';
 
 const MS_MAX = 1e12;
+const LASTING_MS_MAX = 60_000;
 const COUNT_MAX = 1e9;
 const ELEMENT_BYTES_MAX = 10_000;
 
@@ -84,9 +85,14 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   ),
   watchers: v.optional(whole(1, 1000)),
   faults: v.array(v.lazy((fault) => ('words' in Object(fault) ? scheduledFault : drawnFault))),
+  lasting: v.optional(fields({ delayMs: number(0, LASTING_MS_MAX), diskMs: number(0, LASTING_MS_MAX) })),
 });
 
 export const planSchema: v.GenericSchema<unknown, Plan> = v.pipe(
   anyPlan,
   v.check(({ engine, sharding }) => engine === 'raft' || sharding === undefined, 'only Raft can have shards'),
+  v.check(
+    ({ engine, lasting }) => engine === 'raft' || lasting === undefined,
+    'only Raft can have lasting faults',
+  ),
 );

@@ -5,6 +5,7 @@ import { wrapWords } from '../../../base/text/text-width.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import type { RunOutcome } from '../../../verify/sim/campaigns/worker-protocol.js';
 import type { PlannedFault } from '../../../verify/sim/faults/planned-fault.js';
+import { lastingText } from '../../../verify/sim/lasting-faults.js';
 import type { Plan } from '../../../verify/sim/plan.js';
 import { secondsText } from '../../../verify/sim/transcript/fault-text.js';
 import { countText, nodesText } from './figures.js';
@@ -13,12 +14,15 @@ const WIDTH = 80;
 
 /** Describes the cluster, its timing and the planned faults. Ends with a blank line. */
 export function formatPlan(plan: Plan, bug: string | null, paint: Paint): string {
-  const { faults } = plan;
+  const { faults, lasting } = plan;
   const lines = [
     paint('bold', planTitle(plan)),
     timingText(plan),
     ...(bug === null ? [] : [`Planted bug: ${paint('yellow', bug)}`]),
     ...wrapWords(faultsText(faults), WIDTH),
+    ...(lasting === undefined
+      ? []
+      : wrapWords(`At the end, ${lastingText(lasting)}, and the leaders restart.`, WIDTH)),
   ];
   return `${lines.join('\n')}\n\n`;
 }

@@ -15,6 +15,7 @@ import { cutTailVotes } from './cut-tail-votes.js';
 import { doubleApplyAfterRestart } from './double-apply-after-restart.js';
 import { folderNotSynced } from './folder-not-synced.js';
 import { forwardAgainUnseen } from './forward-again-unseen.js';
+import { lateVotesDropped } from './late-votes-dropped.js';
 import { leaderCountsItselfBeforeFsync } from './leader-counts-itself-before-fsync.js';
 import { leaseReadOnJumpingClock } from './lease-read-on-jumping-clock.js';
 import { deposedLeaderRenews } from './locks/deposed-leader-renews.js';
@@ -60,6 +61,7 @@ const raftBugs: readonly PlantedBug[] = [
   folderNotSynced,
   forwardAgainUnseen,
   inheritedPopDropped,
+  lateVotesDropped,
   leaderCountsItselfBeforeFsync,
   learnerCounted,
   leaseReadOnJumpingClock,

@@ -208,8 +208,19 @@ describe('a plan file', () => {
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'MALFORMED_PLAN' });
   });
 
+  it('has version 5 with lasting faults', () => {
+    const saved = {
+      plan: { ...drawPlan(1), lasting: { delayMs: 350, diskMs: 0 } },
+      bug: null,
+      invariant: 'x',
+    };
+    writePlanFile(file, saved);
+    expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(5);
+    expect(readPlanFile(file)).toEqual(saved);
+  });
+
   it('is rejected if it has a newer version or an unknown bug', async () => {
-    writeFileSync(file, '{"version":5}');
+    writeFileSync(file, '{"version":6}');
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'PLAN_TOO_NEW' });
     writePlanFile(file, { plan, bug: 'of-tomorrow', invariant: 'x' });
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'UNKNOWN_BUG' });
