@@ -7,6 +7,7 @@ import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { creationFlags, creationRequest } from '../src/ui/cli/clusters/creation-flags.js';
 import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
 import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
+import { START_PROGRESS_LINE_MS } from '../src/ui/cli/clusters/start-progress.js';
 import { formatUpResult, runUp } from '../src/ui/cli/clusters/up-command.js';
 import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
 
@@ -46,7 +47,7 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     const result = await runUp(this.clusters, request, {
       timeoutMs: this.timeoutMs(flags),
       isPatient: flags.timeout === undefined,
-      progress: this.progress(),
+      progress: this.progress(START_PROGRESS_LINE_MS),
       interruptible: this.context.interruptible,
     });
     this.print(formatUpResult(result, this.paint));

@@ -8,7 +8,8 @@ import { confirm } from '../../src/ui/terminal/confirm.js';
 
 export default class NodeStart extends NodeActionCommand {
   static override summary = 'Start nodes that are down.';
-  static override description = `Returns once the nodes answer. Running nodes are left alone.
+  static override description =
+    `Returns once the nodes answer and have applied their logs. Running nodes are left alone.
 
 A node that may have lost the end of its log cannot vote until the others have restored it. With --accept-loss it can vote at once, but writes that it acknowledged last may be lost.`;
   static override examples = [

@@ -13,6 +13,10 @@ export class Progress {
     private readonly lineMs = Number.POSITIVE_INFINITY,
   ) {}
 
+  get isOnTerminal(): boolean {
+    return this.stream?.isTTY === true;
+  }
+
   update(text: string): void {
     if (this.stream?.isTTY !== true) {
       this.writeLine(text);

@@ -5,7 +5,7 @@ import type { EngineName } from '../../contracts/report/engines.js';
 import { reasonAgainstName } from '../../contracts/report/node-names.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { Backend } from './backend.js';
-import type { NodeFailure, Patience } from './control.js';
+import type { NodeFailure, Patience, StartPatience } from './control.js';
 import type { Operation } from './operation.js';
 import type { Settings, Tempo } from './settings.js';
 import type { ShardingChoice } from './sharding.js';
@@ -73,10 +73,9 @@ export interface UpRequest {
   readonly rollback: boolean;
 }
 
-export interface UpOptions extends Patience {
+export interface UpOptions extends StartPatience {
   /** Wait longer than `timeoutMs` if the cluster's election timeout requires it. */
   readonly isPatient: boolean;
-  readonly onProgress?: ((status: ClusterStatus) => void) | undefined;
   /** Called once, if another operation on the cluster has to finish first. */
   readonly onWait?: ((operation: string, pid: number) => void) | undefined;
 }

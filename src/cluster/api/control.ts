@@ -118,7 +118,14 @@ export interface Patience {
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface ActionPatience extends Patience {
+export interface StartPatience extends Patience {
+  /** Called again and again while nodes start or apply their logs. */
+  readonly onProgress?: ((status: ClusterStatus) => void) | undefined;
+}
+
+export interface ActionPatience extends StartPatience {
+  /** Nodes that were started must also have applied their logs, so that reads work. By default they only have to answer. */
+  readonly untilApplied?: boolean;
   /** Strikes in the middle of another operation, as a crash would, instead of waiting for its end. Only for `kill`. */
   readonly ignoresLock?: boolean;
 }

@@ -1,5 +1,6 @@
 /** The status of a cluster, as `status --json` prints it. Always live; nothing is cached. */
 
+import { type Applying, describeApplying } from '../../contracts/report/applying.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { PaxosFigures } from '../../contracts/report/paxos-report.js';
 import type { RaftReport } from '../../contracts/report/raft-report.js';
@@ -63,6 +64,8 @@ export interface NodeStatus extends Reported {
    * acknowledged writes.
    */
   readonly recovering?: string;
+  /** Present while the node has committed entries left to apply; its reads wait for them. With shards, the sums of its groups. */
+  readonly applying?: Applying;
   /** Left out for members. */
   readonly membership?: PartialMembership;
 }
@@ -109,6 +112,13 @@ export interface ClusterStatus {
 /** Without nodes that are not members, or not for certain. */
 export function settledNodesOf({ nodes }: ClusterStatus): readonly NodeStatus[] {
   return nodes.filter(({ membership }) => membership === undefined);
+}
+
+/** For example `n1 is applying its log (entry 120 of 1000)`, for each node that is. */
+export function describeApplyingNodes({ nodes }: ClusterStatus): readonly string[] {
+  return nodes.flatMap(({ applying, id }) =>
+    applying === undefined ? [] : `${id} is ${describeApplying(applying)}`,
+  );
 }
 
 /** The leader and its term. */

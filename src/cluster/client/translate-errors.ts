@@ -3,6 +3,7 @@
 import { type ErrorCode, TOO_MANY_CLIENTS } from '../../base/resp/error-code.js';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 import { toReadable } from '../../base/text/printable.js';
+import { APPLYING } from '../../contracts/report/applying.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../api/client-error.js';
 import { describeAddress } from './node-address.js';
@@ -18,6 +19,7 @@ const MEANINGS: Readonly<Partial<Record<ErrorCode, Meaning>>> = {
   NOAUTH: ['WRONG_PASSWORD', 'provide the cluster password'],
   WRONGPASS: ['WRONG_PASSWORD', 'check the cluster password'],
 };
+const APPLYING_HINT = 'try again once it has finished; `conclave status` shows how far it is';
 const NAMED_SHARD = /^shard (\d+) \(/;
 const meaningOf: ReadonlyMap<string | null, Meaning> = new Map(Object.entries(MEANINGS));
 
@@ -26,7 +28,8 @@ export function clusterError(reply: Reply, address: NodeAddress): ClientError | 
   if (!(reply instanceof ErrorReply)) return null;
   const meaning = meaningOf.get(reply.code);
   if (meaning !== undefined) {
-    const [code, hint] = meaning;
+    const [code, usualHint] = meaning;
+    const hint = code === 'NO_QUORUM' && reply.detail.includes(APPLYING) ? APPLYING_HINT : usualHint;
     const detail = toReadable(reply.detail);
     const [reason, advice] = code === 'NOT_SUPPORTED' ? splitAdvice(detail) : [detail, null];
     const error = new ClientError(code, `${describeAddress(address)} answered: ${reason}`, advice ?? hint);

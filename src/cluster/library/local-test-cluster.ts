@@ -125,7 +125,8 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
   }
 
   private async act(action: NodeAction, nodes: Selector): Promise<readonly string[]> {
-    const results = await this.run(() => controlOf(this.backend).act(action, String(nodes), this.patience));
+    const options = { ...this.patience, untilApplied: true };
+    const results = await this.run(() => controlOf(this.backend).act(action, String(nodes), options));
     return results.map(({ id }) => id);
   }
 

@@ -33,6 +33,7 @@ import { endOperation, withOperation } from './registry/operations.js';
 import { withPassword } from './registry/password.js';
 import { portsOf } from './registry/ports.js';
 import { removeCluster, saveClusterRecord } from './registry/registry.js';
+import { awaitApplied } from './state/await-applied.js';
 import { awaitUsable, findEnded, type Judge } from './state/await-cluster.js';
 import { withoutRemovedVoters } from './state/can-start.js';
 import { clusterStatus, observeNodes, withUnfinished } from './state/status.js';
@@ -245,7 +246,17 @@ async function awaitStart(
   if (wait) {
     const electionsMs = options.isPatient ? ELECTIONS_MAX * 2 * record.electionTimeoutMs : 0;
     const timeoutMs = Math.max(options.timeoutMs, electionsMs);
-    return awaitUsable(context, started, judge, { ...options, timeoutMs });
+    const usable = await awaitUsable(context, started, judge, { ...options, timeoutMs });
+    if (record.engine !== 'raft' || !record.formed) return usable;
+    const ids = record.members.map(({ id }) => id);
+    const status = await awaitApplied(context.home, record, ids, options);
+    // Applying its log may end a node, as when its data does not fit into the memory.
+    const ended = findEnded(context.home, record, launched).filter(({ id }) =>
+      usable.failed.every((one) => one.id !== id),
+    );
+    const failed = [...usable.failed, ...ended];
+    judge(failed, true);
+    return { status, failed };
   }
   const failed = [...started.failed, ...findEnded(context.home, record, launched)];
   judge(failed, true);

@@ -4,6 +4,7 @@
  */
 
 import { ErrorReply, isError, OK, type Reply } from '../../base/resp/reply.js';
+import { type Applying, describeApplying } from '../../contracts/report/applying.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { ChangeOutcome, FailureReason } from '../../protocols/paxos/effects.js';
 
@@ -26,6 +27,20 @@ export function inShard(
 export function readUnconfirmed(waitedMs: number): ErrorReply {
   return new ErrorReply(
     `CLUSTERDOWN the read could not be confirmed with a majority of the nodes within ${Math.round(waitedMs)} ms`,
+  );
+}
+
+/** A majority has confirmed the read, but the node that has to answer it is not that far yet. */
+export function readBehindLog(applying: Applying, waitedMs: number): ErrorReply {
+  return new ErrorReply(
+    `CLUSTERDOWN the node is still ${describeApplying(applying)}, and could not answer the read within ${Math.round(waitedMs)} ms`,
+  );
+}
+
+/** The reply to a write is known only once its entry is applied. */
+export function writeBehindLog(applying: Applying, waitedMs: number): ErrorReply {
+  return new ErrorReply(
+    `UNKNOWNOUTCOME the leader is still ${describeApplying(applying)}, and did not reach the write within ${Math.round(waitedMs)} ms; it may or may not happen`,
   );
 }
 

@@ -22,6 +22,7 @@ import {
   votingMembersOf,
 } from '../registry/cluster-record.js';
 import { observeFor } from '../state/after-election.js';
+import { awaitApplied } from '../state/await-applied.js';
 import { observeNodes } from '../state/status.js';
 import type { NodeContext } from './node-action.js';
 import { restart, start } from './start-actions.js';
@@ -34,7 +35,23 @@ const ANSWER_MS_MAX = 1000;
 const STARTING: readonly NodeAction[] = ['start', 'restart'];
 
 /** Throws a `UserError` for an unknown cluster, node or selector, and if too few nodes start. */
-export function actOnNodes(
+export async function actOnNodes(
+  context: ClusterContext,
+  cluster: string,
+  action: NodeAction,
+  selector: string,
+  options: LockWait & ActionPatience,
+): Promise<readonly NodeActionResult[]> {
+  const results = await actUnderLock(context, cluster, action, selector, options);
+  if (options.untilApplied !== true || !STARTING.includes(action)) return results;
+  // The lock is free again, so that a node with a long log can be stopped meanwhile.
+  const record = requireClusterRecord(context.home, cluster);
+  const ids = results.map(({ id }) => id);
+  if (record.engine === 'raft') await awaitApplied(context.home, record, ids, options);
+  return results;
+}
+
+function actUnderLock(
   context: ClusterContext,
   cluster: string,
   action: NodeAction,

@@ -14,13 +14,13 @@ import { describeFailures, type FailedNode } from '../processes/node-failure.js'
 import type { StartedNodes } from '../processes/start-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { CommitWatch } from './commit-watch.js';
 import { nodesCutOff } from './reachability.js';
 import { type ShardGroup, shardGroups } from './shard-groups.js';
 import {
   findLeader,
   hasStarted,
   isIsolated,
-  ledReportOf,
   type ObservedNode,
   observeNodes,
   settledAmong,
@@ -159,29 +159,6 @@ export function findEnded(
     const error = explainEnd(home, record, node);
     return error === null ? [] : [{ id: node.id, error }];
   });
-}
-
-/**
- * Detects when the leader has committed an entry of its own term. A status shows only the term of the last
- * entry, so this remembers the last entry of that term until the commit index reaches it.
- */
-export class CommitWatch {
-  private seen: { readonly leader: string; readonly term: number; readonly index: number } | null = null;
-
-  hasLeaderCommitted(nodes: readonly ObservedNode[]): boolean {
-    const leader = findLeader(nodes);
-    const report = ledReportOf(leader?.report ?? null);
-    if (leader === null || report === null) return false;
-    // A gateway answers commands only once the leader of etcd has committed an entry.
-    if (report.engine === 'etcd') return true;
-    const { member } = leader;
-    const known = this.seen?.leader === member.id && this.seen.term === report.term;
-    if (!known) {
-      if (report.lastLogTerm !== report.term) return false;
-      this.seen = { leader: member.id, term: report.term, index: report.lastLogIndex };
-    }
-    return this.seen !== null && report.commitIndex >= this.seen.index;
-  }
 }
 
 function timeoutError(record: ClusterRecord, status: ClusterStatus, timeoutMs: number): UserError {

@@ -10,6 +10,7 @@ import { quorumRead } from '../../client/quorum-read.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
+import { applyingOf } from './observed-node.js';
 import { missingReads } from './shard-conditions.js';
 import { type ShardGroup, shardGroups } from './shard-groups.js';
 import { findLeader, hasQuorum, isIsolated, ledReportOf, type ObservedNode, observeNodes } from './status.js';
@@ -23,6 +24,9 @@ const ANSWER_MS_MAX = 500;
  */
 const MESSAGES_MAX = 6;
 
+/** What injected faults may add to a read: about as long as a node tries. */
+const SLOW_LINKS_MS = 3000;
+
 /** What to confirm: that the leader still leads, or that every node can serve. */
 export type RoundScope = 'leader' | 'every node';
 
@@ -34,11 +38,11 @@ export async function missingRound(
   shards: readonly ShardGroup[] | null,
 ): Promise<string | null> {
   if (shards !== null) {
-    return scope === 'leader' ? null : missingReads(record, nodes, shards, ANSWER_MS_MAX + delayMsOf(record));
+    return scope === 'leader' ? null : missingReads(record, nodes, shards, readMsOf(record, nodes));
   }
   const leader = findLeader(nodes);
   const asked = scope === 'leader' ? nodes.filter((node) => node === leader) : nodes;
-  const rounds = await Promise.all(asked.map((node) => isConfirmed(record, node)));
+  const rounds = await Promise.all(asked.map((node) => isConfirmed(record, node, readMsOf(record, nodes))));
   const cutOff = asked.filter((_, position) => rounds[position] === false).map(({ member }) => member.id);
   if (cutOff.length === 0) return null;
   return `${cutOff.join(', ')} ${cutOff.length === 1 ? 'does' : 'do'} not reach a majority`;
@@ -62,7 +66,8 @@ export async function confirmedLeader(
     const node = findLeader(voters);
     const term = ledReportOf(node?.report ?? null)?.term;
     if (node !== null && term !== undefined) {
-      const holds = record.sharding === undefined ? await isConfirmed(record, node) : isFollowed(voters);
+      const canRead = record.sharding === undefined && applyingOf(node) === null;
+      const holds = canRead ? await isConfirmed(record, node, readMsOf(record, nodes)) : isFollowed(voters);
       if (holds) return { leader: node.member.id, term };
     }
     const isOver = performance.now() >= deadline || (node === null && isFirst);
@@ -87,24 +92,38 @@ export function isFollowed(nodes: readonly ObservedNode[]): boolean {
   return hasQuorum(nodes, following);
 }
 
-function delayMsOf({ messageDelayMs = 0 }: ClusterRecord): number {
-  return MESSAGES_MAX * messageDelayMs;
+/** How long a read may take. */
+function readMsOf({ messageDelayMs = 0 }: ClusterRecord, nodes: readonly ObservedNode[]): number {
+  const hasSlowLinks = nodes.some(({ report }) =>
+    report?.peers.some(({ receiving, sending }) =>
+      [sending, receiving].some((link) => link === 'slow' || link === 'lossy'),
+    ),
+  );
+  return ANSWER_MS_MAX + MESSAGES_MAX * messageDelayMs + (hasSlowLinks ? SLOW_LINKS_MS : 0);
 }
 
 /** A leader with the same term before and after the round has led during the whole round. */
-async function isConfirmed(record: ClusterRecord, { member, report }: ObservedNode): Promise<boolean> {
-  const later = await reportAfterRound(record, member).catch(() => null);
+async function isConfirmed(
+  record: ClusterRecord,
+  { member, report }: ObservedNode,
+  readMs: number,
+): Promise<boolean> {
+  const later = await reportAfterRound(record, member, readMs).catch(() => null);
   if (later === null || report === null) return false;
   const [before, after] = [ledReportOf(report), ledReportOf(later)];
   return before?.role !== 'leader' || (after?.leader === before.leader && after.term === before.term);
 }
 
 /** Null if the node answers with an error. Rejects with `ClientError` if it does not answer in time. */
-async function reportAfterRound(record: ClusterRecord, member: MemberAddress): Promise<NodeReport | null> {
+async function reportAfterRound(
+  record: ClusterRecord,
+  member: MemberAddress,
+  readMs: number,
+): Promise<NodeReport | null> {
   const options = { password: clientPassword(record), timeoutMs: ANSWER_MS_MAX };
   const connection = await connectToNode(member, options);
   try {
-    const reply = await connection.call(quorumRead(record.engine), ANSWER_MS_MAX + delayMsOf(record));
+    const reply = await connection.call(quorumRead(record.engine), readMs);
     if (reply instanceof ErrorReply) return null;
     const report = await nodeReport(connection, record.engine, ANSWER_MS_MAX);
     return report.clusterId === record.clusterId ? report : null;

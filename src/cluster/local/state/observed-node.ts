@@ -1,5 +1,7 @@
 /** What is known of one node after it was queried. */
+
 import { describeNodeFault } from '../../../contracts/faults/node-fault.js';
+import type { Applying } from '../../../contracts/report/applying.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { NodeProcessState, PartialMembership } from '../../api/status.js';
 import type { ProcessIdentity } from '../processes/process-identity.js';
@@ -43,4 +45,13 @@ export function hasStarted(node: ObservedNode, nodes: readonly ObservedNode[]): 
 /** The reports of the nodes that answered. */
 export function reportsOf(nodes: readonly ObservedNode[]): readonly NodeReport[] {
   return nodes.flatMap(({ report }) => report ?? []);
+}
+
+/** Null unless the node has committed entries left to apply, in any of its groups. */
+export function applyingOf({ report }: ObservedNode): Applying | null {
+  if (report?.engine !== 'raft') return null;
+  const groups = [report, ...(report.sharding?.held ?? [])];
+  const applied = groups.reduce((sum, { lastApplied }) => sum + lastApplied, 0);
+  const committed = groups.reduce((sum, { commitIndex }) => sum + commitIndex, 0);
+  return applied < committed ? { applied, committed } : null;
 }

@@ -23,7 +23,7 @@ import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { membersBehind } from './member-reports.js';
 import { queryNode } from './node-probe.js';
-import { hasStarted, type ObservedNode, refusesClients, reportsOf } from './observed-node.js';
+import { applyingOf, hasStarted, type ObservedNode, refusesClients, reportsOf } from './observed-node.js';
 import { otherVersionsOf } from './other-versions.js';
 import { describeShards } from './shard-status.js';
 
@@ -241,11 +241,9 @@ async function observeNode(
   return { member, process: readState(), identity, report: null, savedFaults };
 }
 
-function describeNode(
-  engine: EngineName,
-  { member, process, identity, report, savedFaults, wantsPassword, membership, place }: ObservedNode,
-  commitIndex: number | null,
-): NodeStatus {
+function describeNode(engine: EngineName, node: ObservedNode, commitIndex: number | null): NodeStatus {
+  const { member, process, identity, report, savedFaults, wantsPassword, membership, place } = node;
+  const applying = applyingOf(node);
   const isAlive = process === 'running' || process === 'paused';
   const led = ledReportOf(report);
   // The process of a gateway says nothing about a node elsewhere.
@@ -276,6 +274,7 @@ function describeNode(
     }),
     ...(wantsPassword ? { wantsPassword } : {}),
     ...(report?.recovering ? { recovering: report.recovering } : {}),
+    ...(applying && { applying }),
     ...(membership === undefined ? {} : { membership }),
   };
 }

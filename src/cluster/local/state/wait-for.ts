@@ -7,7 +7,7 @@ import { chooseShard } from '../../../contracts/shards/shard-choice.js';
 import { clusterOption } from '../../api/clusters.js';
 import { operationOf } from '../../api/operation.js';
 import { nameShards } from '../../api/sharding.js';
-import type { ClusterStatus } from '../../api/status.js';
+import { type ClusterStatus, describeApplyingNodes } from '../../api/status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { presentRecord } from '../registry/present-record.js';
@@ -154,5 +154,7 @@ async function missingByRound(
 ): Promise<string | null> {
   if (round === undefined) return null;
   const asked = isOfAllNodes ? settledAmong(nodes) : shards.flatMap((shard) => shard.nodes);
-  return missingRound(record, asked, round, record.sharding === undefined ? null : shards);
+  const missing = await missingRound(record, asked, round, record.sharding === undefined ? null : shards);
+  const applying = missing === null ? [] : describeApplyingNodes(summarize(record, nodes));
+  return applying.length > 0 ? applying.join(', ') : missing;
 }

@@ -7,7 +7,7 @@ import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { LogIndex } from '../../../protocols/consensus/types.js';
 import type { ReadCommand } from '../../store/command.js';
 import type { Answer } from '../engine.js';
-import { readUnconfirmed } from '../error-replies.js';
+import { readBehindLog, readUnconfirmed } from '../error-replies.js';
 import type { Host } from '../host.js';
 
 export interface Read {
@@ -143,7 +143,9 @@ export class LinearizableReads {
   private gaveUp(batch: ReadBatch, nowMs: number): boolean {
     const waitedMs = nowMs - batch.startedMs;
     if (waitedMs < this.timeoutMs) return false;
-    const error = readUnconfirmed(waitedMs);
+    const error = this.unconfirmed.has(batch)
+      ? readUnconfirmed(waitedMs)
+      : readBehindLog({ applied: this.ports.appliedIndex(), committed: batch.index }, waitedMs);
     for (const read of batch.reads) read.answer(error);
     return true;
   }

@@ -303,7 +303,8 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   tick(): void {
-    this.pending.expire(this.parts.host.nowMs());
+    const { appliedIndex: applied, commitIndex: committed } = this.parts.core;
+    this.pending.expire(this.parts.host.nowMs(), { applied, committed });
     this.writes.tick();
     this.reads.tick();
     this.replicaCounts.tick();

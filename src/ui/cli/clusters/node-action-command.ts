@@ -2,10 +2,12 @@
 import { string } from '@oclif/core/args';
 import { controlOf } from '../../../cluster/api/backend.js';
 import type { NodeAction, NodeActionResult } from '../../../cluster/api/control.js';
+import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
 import type { ShardMove } from '../../../contracts/shards/placement.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { formatFailures } from './failures-text.js';
+import { START_PROGRESS_LINE_MS, showStart } from './start-progress.js';
 
 const SELECTOR_HELP = `Nodes such as n1 or n1,n3, or one of ${SELECTOR_WORDS.join(', ')}. These words select only nodes on which the command has an effect. With shards, leader is that of the group of all nodes; for one shard, use leader:3, followers:3 or replicas:key=user:1001.`;
 
@@ -34,9 +36,13 @@ export abstract class NodeActionCommand extends BaseCommand {
     const backend = this.backend(flags);
     const control = controlOf(backend);
     const timeoutMs = this.timeoutMs(flags);
-    const nodes = await this.context.interruptible((signal) =>
-      control.act(this.action, selector, { timeoutMs, signal }),
-    );
+    const progress = this.progress(START_PROGRESS_LINE_MS);
+    const onProgress = (status: ClusterStatus): void => showStart(progress, status);
+    const nodes = await this.context
+      .interruptible((signal) =>
+        control.act(this.action, selector, { timeoutMs, signal, onProgress, untilApplied: true }),
+      )
+      .finally(() => progress.clear());
     for (const node of nodes) {
       this.print(`${node.id} ${node.outcome}${node.pid === null ? '' : ` (pid ${node.pid})`}\n`);
     }

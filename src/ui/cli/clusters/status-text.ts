@@ -6,11 +6,12 @@ import type { Paint, Style } from '../../../base/text/paint.js';
 import { type Column, formatTable } from '../../../base/text/table.js';
 import { describeUnfinished } from '../../../cluster/api/operation.js';
 import { describeSharding } from '../../../cluster/api/sharding.js';
-import type {
-  ClusterStatus,
-  NodeProcessState,
-  NodeStatus,
-  PartialMembership,
+import {
+  type ClusterStatus,
+  describeApplyingNodes,
+  type NodeProcessState,
+  type NodeStatus,
+  type PartialMembership,
 } from '../../../cluster/api/status.js';
 import { describeOtherVersion } from '../../../cluster/api/upgrade.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
@@ -92,6 +93,7 @@ export function formatStatus(status: ClusterStatus, paint: Paint): string {
     status.nodes.map((node) => formatNode(node, columns, paint)),
   );
   const notes = status.nodes.flatMap((node) => notesOn(node, status.electionTimeoutMs));
+  notes.push(...describeApplyingNodes(status).map((text) => `${text}; its reads wait for that.`));
   for (const operation of status.unfinished ?? []) {
     const advice = operation.pid === null ? ` To finish it: ${operation.command}` : '';
     notes.push(describeUnfinished(status.cluster, operation) + advice);

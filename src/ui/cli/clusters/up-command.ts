@@ -10,10 +10,10 @@ import {
   type UpRequest,
   type UpResult,
 } from '../../../cluster/api/clusters.js';
-import { type ClusterStatus, settledNodesOf } from '../../../cluster/api/status.js';
+import { settledNodesOf } from '../../../cluster/api/status.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { CommandContext } from '../command-context.js';
-import { isServing } from './shards-text.js';
+import { showStart } from './start-progress.js';
 import { formatStatus } from './status-text.js';
 
 export interface UpCommandOptions {
@@ -37,7 +37,7 @@ export async function runUp(
         timeoutMs: options.timeoutMs,
         isPatient: options.isPatient,
         signal,
-        onProgress: (status) => progress.update(describeProgress(status)),
+        onProgress: (status) => showStart(progress, status),
         onWait: (operation, pid) => progress.update(`Waiting for "${operation}" (process ${pid}) …`),
       }),
     );
@@ -84,16 +84,4 @@ export function formatUpResult({ outcome, started, ephemeral, status }: UpResult
       ? ''
       : `\nTry: ${hints.map((one) => paint('cyan', one)).join('\n     ')}\n`;
   return `${sentences[outcome]}\n${data}\n${formatStatus(status, paint)}${hint}`;
-}
-
-function describeProgress(status: ClusterStatus): string {
-  const nodes = settledNodesOf(status);
-  const answering = nodes.filter((node) => node.reachable).length;
-  const start = `Starting "${status.cluster}": ${answering} of ${nodes.length} nodes answer`;
-  if (!ENGINES[status.engine].hasLeader) return `${start} …`;
-  const { sharding, shards } = status;
-  if (sharding !== undefined)
-    return `${start}, ${shards.filter(isServing).length} of ${shards.length} shards have a leader …`;
-  const leader = status.leader === null ? 'no leader yet' : `${status.leader} leads`;
-  return `${start}, term ${status.term ?? '-'}, ${leader} …`;
 }

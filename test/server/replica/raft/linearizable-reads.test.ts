@@ -97,6 +97,16 @@ describe('linearizable reads', () => {
     expect(replies).toEqual(['at 10']);
   });
 
+  it('say that the node is applying its log if they time out after the confirmation', () => {
+    applied = 12;
+    read();
+    reads.requestConfirmation();
+    reads.ready(1, 99);
+    nowMs = 1000;
+    reads.tick();
+    expect((replies[0] as ErrorReply).message).toContain('still applying its log (entry 12 of 99)');
+  });
+
   it.each([
     ['refused', () => reads.refused(1)],
     ['never confirmed', () => {}],

@@ -1,10 +1,11 @@
 /** Writes that this node proposed as leader, by log index, until their outcome is known. */
 
 import type { Reply } from '../../../../base/resp/reply.js';
+import type { Applying } from '../../../../contracts/report/applying.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
 import type { LogIndex, Term } from '../../../../protocols/consensus/types.js';
 import type { Answer } from '../../engine.js';
-import { hiddenBySnapshot, notCommittedInTime, overwritten } from '../../error-replies.js';
+import { hiddenBySnapshot, notCommittedInTime, overwritten, writeBehindLog } from '../../error-replies.js';
 import { Queue } from '../../queue.js';
 
 interface PendingWrite {
@@ -54,8 +55,8 @@ export class PendingWrites {
     this.answerWhere((pending) => pending.index <= index, hiddenBySnapshot);
   }
 
-  /** Answers writes that have timed out; their entries may still be committed later. */
-  expire(nowMs: number): void {
+  /** Answers writes that have timed out; their entries may still be committed later. `progress`: how far the node has applied its log. */
+  expire(nowMs: number, progress?: Applying): void {
     for (const pending of this.former.values()) {
       if (nowMs - pending.startedMs < this.timeoutMs) return;
       this.former.delete(pending.index);
@@ -64,7 +65,9 @@ export class PendingWrites {
     for (let first = this.latest.first; first !== undefined; first = this.latest.first) {
       if (nowMs - first.startedMs < this.timeoutMs) return;
       this.latest.shift();
-      first.answer(notCommittedInTime(nowMs - first.startedMs));
+      const waitedMs = nowMs - first.startedMs;
+      const isCommitted = progress !== undefined && first.index <= progress.committed;
+      first.answer(isCommitted ? writeBehindLog(progress, waitedMs) : notCommittedInTime(waitedMs));
     }
   }
 

@@ -64,7 +64,8 @@ export class RelayedReads {
     const nowMs = host.nowMs();
     for (const [request, read] of [...this.reads]) {
       const waitedMs = nowMs - read.startedMs;
-      if (waitedMs >= requestMs) {
+      // A replica that works on the read gives up after the same time, and its error says why.
+      if (waitedMs >= requestMs + (read.asked === null ? 0 : electionMs)) {
         this.reads.delete(request);
         read.answer(readUnconfirmed(waitedMs));
       } else if (read.asked === null || nowMs - read.askedMs >= 2 * electionMs)

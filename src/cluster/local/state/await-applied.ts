@@ -1,0 +1,85 @@
+/** Waits until nodes that were just started can answer reads: they must have applied what their groups have committed. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { StartPatience } from '../../api/control.js';
+import type { ClusterStatus } from '../../api/status.js';
+import { ProgressDeadline } from '../members/progress-deadline.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { CommitWatch } from './commit-watch.js';
+import { shardGroups } from './shard-groups.js';
+import {
+  findLeader,
+  hasQuorum,
+  ledReportOf,
+  type ObservedNode,
+  observeNodes,
+  settledAmong,
+  summarize,
+} from './status.js';
+
+const POLL_MS = 20;
+/** Asking takes time from nodes that are busy applying, so a long wait asks less often. */
+const POLL_MS_MAX = 200;
+const ANSWER_MS_MAX = 2000;
+
+/**
+ * Resolves with the last status. The timeout counts only the time without progress, and then the wait just ends: the nodes run, and
+ * the status says what they lack. Nothing is awaited from a group without a quorum. Only for Raft.
+ */
+export async function awaitApplied(
+  home: Home,
+  record: ClusterRecord,
+  ids: readonly string[],
+  { onProgress, signal, timeoutMs }: StartPatience,
+): Promise<ClusterStatus> {
+  const deadline = new ProgressDeadline(timeoutMs);
+  const watches: AppliedWatch[] = [];
+  for (let pollMs = POLL_MS; ; pollMs = Math.min(pollMs + POLL_MS / 4, POLL_MS_MAX)) {
+    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+    const status = summarize(record, nodes);
+    const hasFaults = status.nodes.some(({ faults }) => faults.length > 0);
+    const groups = [
+      { nodes: settledAmong(nodes), quorum: hasQuorum(nodes, nodes) },
+      ...shardGroups(record, nodes),
+    ];
+    const pending = groups.filter((group, place) => {
+      watches[place] ??= new AppliedWatch(ids, (id, index) => deadline.advance(`${id} ${place}`, index));
+      return !watches[place].isDone(group.nodes, group.quorum && !hasFaults);
+    });
+    if (pending.length === 0 || deadline.isOver) return status;
+    onProgress?.(status);
+    await sleep(pollMs, undefined, { signal });
+  }
+}
+
+/** Follows one group. Its goal is fixed once, so that clients that keep writing do not prolong the wait. */
+class AppliedWatch {
+  private readonly commits = new CommitWatch();
+  private goal: number | null = null;
+  private behind: readonly string[] = [];
+
+  constructor(
+    private readonly ids: readonly string[],
+    private readonly advanced: (id: string, index: number) => void,
+  ) {}
+
+  /** `isSound`: entries will reach every node. Otherwise a node is awaited only for those that it knows to be committed. */
+  isDone(nodes: readonly ObservedNode[], isSound: boolean): boolean {
+    if (this.commits.hasLeaderCommitted(nodes))
+      this.goal ??= ledReportOf(findLeader(nodes)?.report ?? null)?.commitIndex ?? null;
+    this.behind = nodes
+      .filter((node) => this.ids.includes(node.member.id) && this.isBehind(node, isSound))
+      .map(({ member }) => member.id);
+    return this.behind.length === 0;
+  }
+
+  private isBehind({ member: { id }, process, report }: ObservedNode, isSound: boolean): boolean {
+    const led = ledReportOf(report);
+    // A node that is busy applying may miss a question.
+    if (led === null) return process === 'running' && this.behind.includes(id);
+    const goal = this.goal ?? Number.POSITIVE_INFINITY;
+    this.advanced(id, Math.min(led.lastApplied, goal));
+    return led.lastApplied < (isSound ? goal : Math.min(goal, led.commitIndex));
+  }
+}
