@@ -43,6 +43,7 @@ export interface Round {
   value: RegisterValue | null;
   next: Ballot | null;
   nextPromised: number;
+  readonly beganTick: number;
   sentTick: number;
 }
 

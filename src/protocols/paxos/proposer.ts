@@ -274,6 +274,7 @@ export class Proposer<Reply> {
       value: null,
       next: null,
       nextPromised: 0,
+      beganTick: nowTick,
       sentTick: nowTick,
     };
     return operation.round;
@@ -332,9 +333,18 @@ export class Proposer<Reply> {
       this.fail(operation, 'contended');
       return;
     }
-    const choices = Math.min(2 ** Math.min(operation.conflicts, DOUBLINGS_MAX), options.backoffTicksMax + 1);
-    const waitTicks = Math.floor(options.random() * choices);
+    const waitTicks = this.backoffTicks(operation.conflicts, nowTick - round.beganTick);
     operation.retryTick = nowTick + waitTicks;
     if (waitTicks === 0) this.prepare(operation);
+  }
+
+  /**
+   * On a slow network, the winner needs about as long as the lost round has taken. A retry before then would interrupt it, and
+   * the two would duel until both time out.
+   */
+  private backoffTicks(conflicts: number, roundTicks: number): number {
+    const { backoffTicksMax, random, resendTicks } = this.state.options;
+    if (roundTicks > 2 * resendTicks) return Math.floor(roundTicks * (0.5 + random()));
+    return Math.floor(random() * Math.min(2 ** Math.min(conflicts, DOUBLINGS_MAX), backoffTicksMax + 1));
   }
 }

@@ -1,5 +1,6 @@
 /** "CASPaxos: Replicated State Machines without logs" (Rystsov 2018): changes, and saving a round trip. */
 import { describe, expect, it } from 'vitest';
+import { Random } from '../../../src/base/random/random.js';
 import type { Change } from '../../../src/protocols/paxos/effects.js';
 import { compareAndSet, increment, Network, read, remove, set } from './network.js';
 import { DEFAULTS } from './test-node.js';
@@ -192,6 +193,28 @@ function writeAndSend(network: Network, id: string): void {
 }
 
 describe('conflicts', () => {
+  it.each([1, 2, 3, 4, 5])(
+    'proposers take turns although a message takes longer than any backoff (seed %i)',
+    (seed) => {
+      const delayTicks = 35;
+      const random = new Random(seed, 'backoff');
+      const network = new Network(3, { requestTicks: 40 * delayTicks, random: () => random.next() });
+      const ages = new Map<object, number>();
+      network.delays = (message) => message.from !== message.to && (ages.get(message) ?? 0) < delayTicks;
+      const requests = network.all.map(
+        ({ options: { id } }) => [id, network.start(id, 'k', increment)] as const,
+      );
+      const outcomes = () => requests.map(([id, request]) => network.outcome(id, request)?.type);
+      for (let tick = 1; tick <= 40 * delayTicks; tick += 1) {
+        for (const message of network.queue) ages.set(message, (ages.get(message) ?? 0) + 1);
+        network.ticks(1);
+        // The highest ballot needs two round trips, and no one interrupts it.
+        if (tick === 5 * delayTicks) expect(outcomes()).toContain('chosen');
+      }
+      expect(outcomes()).toEqual(['chosen', 'chosen', 'chosen']);
+    },
+  );
+
   it('the round after a rejection uses a higher ballot than the one it lost to (fast-forward)', () => {
     const network = new Network(3, { preparesAhead: false });
     const winner = { counter: 500, nodeId: 'n3' };
