@@ -1,5 +1,5 @@
 /** A store with a log that grows by one entry per command, for tests. */
-import { ErrorReply, MapReply, type Reply, SimpleString } from '../../../src/base/resp/reply.js';
+import { DoubleReply, ErrorReply, MapReply, type Reply, SimpleString } from '../../../src/base/resp/reply.js';
 import { upperCase } from '../../../src/base/resp/upper-case.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
 import { SnapshotLoader } from '../../../src/server/store/codec/snapshot-loader.js';
@@ -33,10 +33,14 @@ export class Machine {
   }
 
   version(key: string): number {
-    const request = { kind: 'single', database: this.database, arguments: ['#VERSION', key] } as const;
+    const request = {
+      kind: 'single',
+      database: this.database,
+      arguments: ['#VERSION', key, 'EXACT'],
+    } as const;
     const version = this.store.read(request, this.nowMs, () => 0.5);
-    if (typeof version !== 'number') throw new Error('expected a number as version');
-    return version;
+    if (!(version instanceof DoubleReply)) throw new Error('expected a double as version');
+    return version.value;
   }
 
   watch(...keys: string[]): WatchedKey[] {
