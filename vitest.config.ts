@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './test/longest-first.js';
+import { NATIVE_SOURCES, nativeSources } from './test/native-sources.js';
 
 /**
  * Shared by all projects, so that they run in parallel. Limited by the number of available ports. One more
@@ -12,6 +13,7 @@ const MAX_WORKERS = Math.min(availableParallelism() + 1, 16);
 const COMMON = {
   // Loading the product again for each file would take longer than many tests.
   isolate: false,
+  server: { deps: { external: [NATIVE_SOURCES] } },
   setupFiles: ['test/setup.ts'],
   expect: { poll: { timeout: 30_000, interval: 20 } },
   testTimeout: 180_000,
@@ -19,8 +21,8 @@ const COMMON = {
 };
 
 /**
- * Tests that changes rarely break or that take minutes: every command combined with every kind of failure,
- * long runs of kills and random faults, and third-party test suites.
+ * Tests that are slow by nature: most of those with real processes or terminals, every command combined with every kind of
+ * failure, large data, long runs of random faults, and third-party test suites.
  */
 const LONG = 'test/**/*.long.test.ts';
 
@@ -43,6 +45,9 @@ const ALONE = [
   'test/process/write-costs.long.test.ts',
 ];
 
+/** Coverage and watch mode follow the source files themselves. */
+const plugins = process.argv.includes('run') && !process.argv.includes('--coverage') ? [nativeSources()] : [];
+
 /** Some tests and examples install packages, which bring tests of their own. */
 const INSTALLED = '**/node_modules/**';
 
@@ -60,10 +65,14 @@ export default defineConfig({
     // Covers only this process, not the nodes and commands that tests start.
     coverage: { include: ['src/**'], reporter: ['text-summary', 'html'] },
     projects: [
-      { test: { ...COMMON, name: 'short', include: SHORT, exclude: [LONG, INSTALLED] } },
-      { test: { ...COMMON, name: 'long', include: [LONG], exclude: [...ALONE, INSTALLED, ...CAMPAIGNS] } },
-      { test: { ...COMMON, name: 'campaigns', include: CAMPAIGNS } },
+      { plugins, test: { ...COMMON, name: 'short', include: SHORT, exclude: [LONG, INSTALLED] } },
       {
+        plugins,
+        test: { ...COMMON, name: 'long', include: [LONG], exclude: [...ALONE, INSTALLED, ...CAMPAIGNS] },
+      },
+      { plugins, test: { ...COMMON, name: 'campaigns', include: CAMPAIGNS } },
+      {
+        plugins,
         test: {
           ...COMMON,
           name: 'alone',
