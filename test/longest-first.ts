@@ -5,21 +5,23 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** Sorted by duration. All other files take a fraction of the time. */
 const LONGEST = [
   'test/process/redis-suite.long.test.ts',
+  'test/process/redis-comparison-ways.long.test.ts',
   'test/process/operations/every-step.long.test.ts',
   'test/process/kill-rounds-paxos.long.test.ts',
   'test/process/kill-rounds.long.test.ts',
   'test/verify/sim/random-runs.long.test.ts',
   'test/verify/sim/bugs.long.test.ts',
-  'test/process/failover.test.ts',
+  'test/process/failover.long.test.ts',
   'test/process/lost-data.long.test.ts',
   'test/commands/pipes.long.test.ts',
-  'test/commands/dash.test.ts',
+  'test/commands/dash.long.test.ts',
   'test/commands/sim.long.test.ts',
   'test/commands/troubles.long.test.ts',
   'test/commands/up-and-down.long.test.ts',
-  'test/commands/repl.test.ts',
+  'test/commands/repl.long.test.ts',
   'test/cluster/local/up.long.test.ts',
   'test/cluster/local/partial-start.long.test.ts',
+  'test/commands/cluster.test.ts',
 ];
 
 export class LongestFirst extends BaseSequencer {

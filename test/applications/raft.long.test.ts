@@ -1,12 +1,12 @@
 /** Libraries that were written for Redis run unchanged on a follower. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Cluster, hasProgram, STEADY_LEADER } from '../process/cluster.js';
+import { Cluster, hasProgram } from '../process/cluster.js';
 import { type Node, PROGRAMS, runToEnd, testProgram } from './programs.js';
 
 let cluster: Cluster;
 
 beforeAll(async () => {
-  cluster = await Cluster.upForAll({ nodes: 3, flags: STEADY_LEADER });
+  cluster = await Cluster.upForAll({ nodes: 3 });
 });
 
 afterAll(() => cluster.close());

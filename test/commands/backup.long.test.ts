@@ -19,7 +19,7 @@ const PAIRS = 50;
 let conclave: Conclave;
 
 beforeAll(() => {
-  conclave = new Conclave();
+  conclave = new Conclave({ timing: 'default' });
 });
 
 /** Starts the nodes that the test before has ended. */

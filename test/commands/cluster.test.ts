@@ -9,7 +9,8 @@ let conclave: Conclave;
 
 beforeAll(async () => {
   conclave = new Conclave();
-  await conclave.output('up');
+  // The last tests wait for elections.
+  await conclave.output('up', '--election-timeout', '1500');
 });
 
 afterAll(() => conclave.remove());

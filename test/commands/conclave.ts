@@ -1,6 +1,9 @@
-/** Runs commands on real clusters in a temporary home folder. `remove` kills all their nodes. */
+/**
+ * Runs commands on real clusters in a temporary home folder. `remove` kills all their nodes. A cluster that `up` creates here gets a
+ * timing at which a busy machine causes no election, unless the test asks for another.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,6 +15,16 @@ import { runInProcess } from '../ui/cli/commands-in-process.js';
 const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
 /** A killed process ends at once, unless it waits for a disk. */
 const KILLED_MS_MAX = 10_000;
+
+const STEADY_LEADER = ['--election-timeout', '3000'];
+const TIMING_FLAG = /^--(election-timeout|heartbeat|tempo)\b/;
+
+export interface ConclaveOptions {
+  /** The script of another installation. */
+  readonly program?: string | undefined;
+  /** `default` is the product's own timing. Use it only if the test is about that, or has to wait for elections. */
+  readonly timing?: 'steady' | 'default' | undefined;
+}
 
 export interface Outcome {
   readonly stdout: string;
@@ -37,10 +50,14 @@ export interface RunOptions {
 }
 
 export class Conclave {
-  readonly home = new Home(mkdtempSync(join(tmpdir(), 'conclave-cli-')));
+  readonly home = new Home(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-cli-'))));
+  private readonly program: string;
+  private readonly isSteady: boolean;
 
-  /** `program`: the script of another installation. */
-  constructor(private readonly program = RUN) {}
+  constructor({ program = RUN, timing = 'steady' }: ConclaveOptions = {}) {
+    this.program = program;
+    this.isSteady = timing === 'steady';
+  }
 
   /** Starts a command as a process and collects its output in `outcome`. */
   start(
@@ -50,8 +67,11 @@ export class Conclave {
     const { NO_COLOR: _, FORCE_COLOR: __, CONCLAVE_CLUSTER: ___, ...inherited } = process.env;
     const identity = options.uid === undefined ? {} : { uid: options.uid, gid: options.uid };
     const [program, before] = options.wrapper ?? [process.execPath, []];
-    const command =
-      options.wrapper === undefined ? [this.program, ...args] : [process.execPath, this.program, ...args];
+    const command = [
+      ...(options.wrapper === undefined ? [] : [process.execPath]),
+      this.program,
+      ...this.timed(args),
+    ];
     const child = spawn(program, [...before, ...command], {
       env: { ...inherited, CONCLAVE_HOME: this.home.folder, ...options.env },
       stdio: 'pipe',
@@ -81,7 +101,7 @@ export class Conclave {
    */
   async run(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
     const isOwnProcess = Object.keys(options).length > 0 || this.program !== RUN;
-    const outcome = isOwnProcess ? null : await runInProcess(this.home, args);
+    const outcome = isOwnProcess ? null : await runInProcess(this.home, this.timed(args));
     if (outcome === null) return this.start(args, options).outcome;
     return { ...outcome, stdout: outcome.stdout.toString('latin1') };
   }
@@ -105,6 +125,13 @@ export class Conclave {
     const { stdout, code } = await this.run([...args.slice(0, at), '--json', ...args.slice(at)]);
     const { error } = parse(stdout) as { error: Omit<Failure, 'exit'> };
     return { exit: code, ...error };
+  }
+
+  /** An existing cluster keeps its timing. */
+  private timed(args: readonly string[]): readonly string[] {
+    if (!this.isSteady || args[0] !== 'up' || args.some((word) => TIMING_FLAG.test(word))) return args;
+    const name = args.find((_, at) => ['-c', '--cluster'].includes(args[at - 1] ?? '')) ?? 'default';
+    return existsSync(this.home.recordFile(name)) ? args : ['up', ...STEADY_LEADER, ...args.slice(1)];
   }
 
   pids(): number[] {

@@ -9,7 +9,7 @@ const SIGNALS = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 let conclave: Conclave;
 
 beforeAll(() => {
-  conclave = new Conclave();
+  conclave = new Conclave({ timing: 'default' });
 });
 
 beforeEach(async () => {

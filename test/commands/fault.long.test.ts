@@ -6,7 +6,7 @@ import { Conclave } from './conclave.js';
 let conclave: Conclave;
 
 beforeAll(async () => {
-  conclave = new Conclave();
+  conclave = new Conclave({ timing: 'default' });
   await conclave.output('up', '--nodes', '3', '--timeout', '60s');
 });
 

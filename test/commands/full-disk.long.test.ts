@@ -15,13 +15,13 @@ const mountDisk = (): boolean =>
   spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=192m', 'tmpfs', conclave.home.folder]).status === 0;
 const unmountDisk = (): void => void spawnSync('umount', [conclave.home.folder]);
 
-conclave = new Conclave();
+conclave = new Conclave({ timing: 'default' });
 const canMount = mountDisk();
 unmountDisk();
 conclave.remove();
 
 beforeEach(() => {
-  conclave = new Conclave();
+  conclave = new Conclave({ timing: 'default' });
 });
 
 afterEach(() => {

@@ -12,7 +12,7 @@ const CONTENDERS = Number(process.env.CONCLAVE_TEST_CONTENDERS ?? 12);
 const FAMILY = `trap '' TERM; orphan=$(sleep 600 >&- & echo $!); env -i sleep 600 &
   trap 'echo asked' TERM; echo $$ $orphan $!; while :; do wait; done`;
 
-const conclave = new Conclave();
+const conclave = new Conclave({ timing: 'default' });
 
 beforeAll(() => conclave.output('up', '--timeout', '60s'));
 afterAll(() => conclave.remove());

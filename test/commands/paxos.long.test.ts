@@ -6,7 +6,7 @@ import { Conclave } from './conclave.js';
 let conclave: Conclave;
 
 beforeAll(async () => {
-  conclave = new Conclave();
+  conclave = new Conclave({ timing: 'default' });
   const { code, stderr } = await conclave.run(['up'], { env: { CONCLAVE_ENGINE: 'paxos' } });
   expect({ code, stderr }).toMatchObject({ code: 0 });
 });

@@ -16,7 +16,7 @@ const canHide =
 let conclave: Conclave;
 
 beforeEach(() => {
-  conclave = new Conclave();
+  conclave = new Conclave({ timing: 'default' });
   if (isRoot) chownSync(conclave.home.folder, OTHER_USER, OTHER_USER);
 });
 

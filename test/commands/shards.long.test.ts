@@ -29,7 +29,7 @@ let conclave: Conclave;
 let started: ClusterStatus;
 
 beforeAll(async () => {
-  conclave = new Conclave();
+  conclave = new Conclave({ timing: 'default' });
   started = await conclave.json('up', '--nodes', '6', '--shards', String(SHARDS), '--redirects', ...PATIENT);
 });
 

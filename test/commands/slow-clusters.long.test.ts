@@ -13,7 +13,7 @@ const MEMBERS_PER_ENTRY = 5_000;
 let conclave: Conclave;
 
 beforeEach(() => {
-  conclave = new Conclave();
+  conclave = new Conclave({ timing: 'default' });
 });
 
 afterEach(() => conclave.remove());

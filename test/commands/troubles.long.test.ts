@@ -12,7 +12,7 @@ describe.for(ENGINE_NAMES)('%s', (engine) => {
 
   beforeEach(({ skip }) => {
     skip(!hasOwnData && !hasEtcd, 'needs etcd');
-    conclave = new Conclave();
+    conclave = new Conclave({ timing: 'default' });
   });
 
   afterEach(() => conclave?.remove());

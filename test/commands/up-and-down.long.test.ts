@@ -11,7 +11,7 @@ import { Conclave } from './conclave.js';
 let conclave: Conclave;
 
 beforeEach(() => {
-  conclave = new Conclave();
+  conclave = new Conclave({ timing: 'default' });
 });
 
 afterEach(() => {

@@ -10,7 +10,7 @@ import { Conclave } from './conclave.js';
 let conclave: Conclave;
 
 beforeAll(() => {
-  conclave = new Conclave();
+  conclave = new Conclave({ timing: 'default' });
 });
 
 afterAll(() => conclave.remove());

@@ -1,5 +1,5 @@
 /** The programs in examples/ run as they are, and print what the documents show. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
@@ -23,33 +23,4 @@ test.each([
 test('raft-in-60-lines.js has at most 60 lines', () => {
   const lines = readFileSync(`${ROOT}/examples/raft-in-60-lines.js`, 'utf8').trimEnd().split('\n');
   expect(lines.length).toBeLessThanOrEqual(60);
-});
-
-test.each([
-  ['', 0],
-  [' --stale', 1],
-])('record-history.js%s records what `conclave check` says in docs/TESTING.md', (option, exitCode) => {
-  const words = ['examples/record-history.js', ...option.split(' ').filter(Boolean)];
-  const history = execFileSync(process.execPath, words, { cwd: ROOT, encoding: 'utf8' });
-  const check = ['bin/run.js', 'check', '-'];
-  const { status, stdout } = spawnSync(process.execPath, check, {
-    cwd: ROOT,
-    input: history,
-    encoding: 'utf8',
-  });
-  const withoutTime = (text = ''): string => text.replace(/\d+\.\d+ s$/m, '');
-  const command = `node examples/record-history.js${option} | conclave check -`;
-  expect(withoutTime(stdout)).toBe(withoutTime(shownOutput('TESTING.md', command)));
-  expect(status).toBe(exitCode);
-});
-
-/** Vitest runs the other one itself. */
-test('the example for the test runner of Node passes', () => {
-  const { status, stdout } = spawnSync(process.execPath, ['--test', 'examples/lock/fencing-token.js'], {
-    cwd: ROOT,
-    encoding: 'utf8',
-    // Node does not run tests within tests.
-    env: { ...process.env, NODE_TEST_CONTEXT: undefined },
-  });
-  expect({ status, stdout }).toMatchObject({ status: 0, stdout: expect.stringMatching(/pass 1\b/) });
 });

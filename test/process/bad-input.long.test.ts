@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, test } from 
 import { OK, type Reply } from '../../src/base/resp/reply.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { Generator } from '../protocols/raft/generator.js';
-import { Cluster, STEADY_LEADER } from './cluster.js';
+import { Cluster } from './cluster.js';
 
 const GARBAGE = Buffer.from(
   Array.from({ length: 256 * 1024 }, new Generator(7).next).map((one) => one * 256),
@@ -28,7 +28,7 @@ describe('unknown programs', () => {
   let pids: Map<string, number | null>;
 
   beforeAll(async () => {
-    cluster = await Cluster.upForAll({ nodes: 3, flags: STEADY_LEADER });
+    cluster = await Cluster.upForAll({ nodes: 3 });
     pids = new Map(cluster.ids.map((id) => [id, cluster.pid(id)]));
   });
 
@@ -154,7 +154,7 @@ class Stranger {
 }
 
 test('the other nodes reject a node with the wrong secret, and accept it with the right one', async () => {
-  const cluster = await Cluster.up({ nodes: 3, flags: STEADY_LEADER });
+  const cluster = await Cluster.up({ nodes: 3 });
   const leader = await cluster.leader();
   const [wrong, other] = cluster.others(leader.id) as [string, string];
   await cluster.signal(wrong, 'SIGKILL');
@@ -193,7 +193,7 @@ test('a second process cannot use the same data folder', async () => {
 });
 
 test('a node reports file and offset of a damaged log, and can be rebuilt as the error suggests', async () => {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   const connection = await cluster.connect('n1');
   for (const value of ['the needle in the log', 'after', 'and more']) {
     expect(await call(connection, 'SET', 'k', value)).toEqual(OK);

@@ -1,16 +1,6 @@
 /** A cluster of real node processes, started and stopped by the real command in a separate home folder. */
-import { execFile, spawn } from 'node:child_process';
-import {
-  existsSync,
-  mkdtempSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawn } from 'node:child_process';
+import { existsSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
@@ -18,9 +8,9 @@ import type { Backend } from '../../src/cluster/api/backend.js';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { nodeReport, type ReportDetail } from '../../src/cluster/client/node-report.js';
-import { identityOf, signalProcess, stateOf } from '../../src/cluster/local/processes/process-identity.js';
+import { identityOf, stateOf } from '../../src/cluster/local/processes/process-identity.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
-import { Home } from '../../src/cluster/local/registry/home.js';
+import type { Home } from '../../src/cluster/local/registry/home.js';
 import { isPortFree } from '../../src/cluster/local/registry/ports.js';
 import { LocalClusters } from '../../src/cluster/machine/local-clusters.js';
 import type {
@@ -31,11 +21,9 @@ import type {
 import type { RaftReport } from '../../src/contracts/report/raft-report.js';
 import type { ClusterEvent } from '../../src/contracts/trace/events.js';
 import { freeBasePort } from '../cluster/local/free-ports.js';
-import { runInProcess } from '../ui/cli/commands-in-process.js';
+import { Conclave, type ConclaveOptions, type Outcome } from '../commands/conclave.js';
 
-const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
 const NODE_ENTRY = fileURLToPath(new URL('../../dist/node/main.js', import.meta.url));
-const COMMAND_MS_MAX = 60_000;
 const ANSWER_MS_MAX = 20_000;
 /** Long enough for a running node to answer, even on a busy machine. */
 const STATUS_MS_MAX = 5000;
@@ -43,26 +31,19 @@ const CLUSTER = 'default';
 const EVENTS_MAX = 1000;
 const LOG_LINES_SHOWN = 12;
 
-/** Flags of `up` for tests that a change of the leader would fail. A busy machine must not cause one. */
-export const STEADY_LEADER = ['--election-timeout', '3000'];
-
-export interface Outcome {
-  readonly stdout: string;
-  readonly stderr: string;
-  readonly code: number;
-}
-
-export interface UpOptions {
+export interface UpOptions extends Pick<ConclaveOptions, 'timing'> {
   readonly nodes: number;
   /** Further flags of `conclave up`. */
   readonly flags?: readonly string[];
 }
 
 export class Cluster {
-  readonly home = new Home(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-process-'))));
+  readonly home: Home;
   private readonly ports: number[] = [];
 
-  private constructor() {}
+  private constructor(private readonly conclave: Conclave) {
+    this.home = conclave.home;
+  }
 
   /**
    * Starts a cluster for the current test. When the test ends, stops the cluster and checks that nothing is
@@ -77,7 +58,7 @@ export class Cluster {
 
   /** Like `up`, but for several tests: the caller has to call `close`. */
   static async upForAll(options: UpOptions): Promise<Cluster> {
-    const cluster = new Cluster();
+    const cluster = new Cluster(new Conclave({ timing: options.timing }));
     try {
       const basePort = String(await freeBasePort(options.nodes));
       await cluster.command(
@@ -88,7 +69,7 @@ export class Cluster {
       cluster.ports.push(...cluster.members.flatMap((member) => [member.clientPort, member.peerPort]));
       return cluster;
     } catch (error) {
-      cluster.destroy();
+      cluster.conclave.remove();
       throw error;
     }
   }
@@ -122,25 +103,10 @@ export class Cluster {
     return text.split('\n').flatMap((line) => (line.startsWith('{') ? [JSON.parse(line)] : []));
   }
 
-  /**
-   * Runs `conclave` and returns its outcome, even a failure. Runs it in this process unless the command needs
-   * its own.
-   */
+  /** Runs `conclave` and returns its outcome, even a failure. */
   async run(...args: string[]): Promise<Outcome> {
-    const outcome = await runInProcess(this.home, args);
-    return outcome === null ? this.runInOwnProcess(args) : { ...outcome, stdout: outcome.stdout.toString() };
-  }
-
-  private runInOwnProcess(args: readonly string[]): Promise<Outcome> {
-    const env = { ...process.env, CONCLAVE_HOME: this.home.folder };
-    const limits = { env, timeout: COMMAND_MS_MAX, killSignal: 'SIGKILL' } as const;
-    return new Promise((resolve, reject) => {
-      execFile(process.execPath, [RUN, ...args], limits, (error, stdout, stderr) => {
-        const code = error === null ? 0 : error.code;
-        if (typeof code === 'number') resolve({ stdout, stderr, code });
-        else reject(error);
-      });
-    });
+    const outcome = await this.conclave.run(args);
+    return { ...outcome, stdout: Buffer.from(outcome.stdout, 'latin1').toString() };
   }
 
   /** Runs a `conclave` command, and throws if it fails. */
@@ -300,13 +266,8 @@ export class Cluster {
       expect(this.ports.filter((_, position) => !isFree[position])).toEqual([]);
       expect(filesIn(this.home.folder), 'files are left').toEqual([]);
     } finally {
-      this.destroy();
+      this.conclave.remove();
     }
-  }
-
-  private destroy(): void {
-    for (const { identity } of findNodeProcesses(this.home)) signalProcess(identity, 'SIGKILL');
-    rmSync(this.home.folder, { recursive: true, force: true, maxRetries: 5 });
   }
 
   private showLogs(): void {

@@ -23,7 +23,7 @@ test.each([
   ['from the middle', 0.5],
   ['completely', 0],
 ])('an acknowledged write survives if the last batch of a node is zeroed %s', async (_name, part) => {
-  const cluster = await Cluster.up({ nodes: 3, flags: ['--engine', 'paxos'] });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--engine', 'paxos'] });
   await cluster.healthy();
   expect(await call(cluster, 'n1', 'SET', 'precious', 'silver')).toEqual(OK);
   expect(await call(cluster, 'n3', 'FAULT', 'ISOLATE')).toEqual(OK);

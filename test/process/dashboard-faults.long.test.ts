@@ -10,7 +10,7 @@ import { Cluster } from './cluster.js';
 const MS_MAX = 20_000;
 
 test('the leader and another node are cut off, until one of the others is healed', async () => {
-  const cluster = await Cluster.up({ nodes: 5 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 5 });
   const { backend } = cluster;
   const actions = new LiveActions(new LocalClusters(cluster.home), backend.name, MS_MAX);
   const store = new DashboardStore(new LiveSource(backend));

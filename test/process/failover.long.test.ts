@@ -13,7 +13,7 @@ const call = (connection: NodeConnection, ...command: string[]): Promise<Reply> 
 const REQUEST_MS_MAX = 20_000;
 
 test('after the leader is killed, every remaining node acknowledges the next write', async () => {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   await cluster.command('node', 'stop', 'all');
   await cluster.startWith({ requestTimeoutMs: REQUEST_MS_MAX });
   const leader = await cluster.leader();
@@ -34,7 +34,7 @@ test('after the leader is killed, every remaining node acknowledges the next wri
 test.each(['frozen', 'isolated'])(
   'while the leader is %s, the other nodes answer reads and apply each write exactly once',
   async (how) => {
-    const cluster = await Cluster.up({ nodes: 3 });
+    const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
     const leader = await cluster.leader();
     const lost = await cluster.connect(leader.id);
     const others = await Promise.all(cluster.others(leader.id).map((id) => cluster.connect(id)));
@@ -58,7 +58,7 @@ test.each(['frozen', 'isolated'])(
 );
 
 test('a frozen leader is replaced; when it resumes, it steps down and catches up, and nothing is lost', async () => {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   const leader = await cluster.leader();
   const load = new Load(cluster);
   await load.progress(50);
@@ -105,7 +105,7 @@ test('a leader that receives SIGTERM transfers leadership without an election ti
 });
 
 test.each(['down', 'crash'] as const)('a cluster has all its data after a %s of all nodes', async (how) => {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   const load = new Load(cluster);
   await load.progress(100);
   if (how === 'crash') {
@@ -122,7 +122,7 @@ test.each(['down', 'crash'] as const)('a cluster has all its data after a %s of 
 });
 
 test('a node whose data folder was wiped is rebuilt from a snapshot', async () => {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   await cluster.command('down');
   await cluster.startWith({ snapshotLogBytes: 32 * 1024 });
   const leader = await cluster.leader();
@@ -149,7 +149,7 @@ test('a node whose data folder was wiped is rebuilt from a snapshot', async () =
 test.each(['leader', 'follower'] as const)(
   'a %s without quorum answers with an error before the timeout',
   async (role) => {
-    const cluster = await Cluster.up({ nodes: 3 });
+    const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
     const leader = await cluster.leader();
     const alone = role === 'leader' ? leader.id : cluster.others(leader.id)[0]!;
     const connections = [await cluster.connect(alone), await cluster.connect(alone)] as const;

@@ -6,7 +6,7 @@ import { Cluster } from './cluster.js';
 const LEADER_MS_MAX = 20_000;
 
 test('faults survive a restart, wait for a node that is down, and end with their time', async () => {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   const { backend } = cluster;
   const begin = (...words: string[]) => beginFault(backend, words, LEADER_MS_MAX);
   const faultsOf = async (id: string) => (await cluster.status(id, 'without digest'))?.faults;

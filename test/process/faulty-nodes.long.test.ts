@@ -9,7 +9,7 @@ const ANSWER_MS_MAX = 20_000;
 const HOUR_S = 3600;
 
 test.each(['raft', 'paxos'])('%s survives faults of disks, clocks and clients', async (engine) => {
-  const cluster = await Cluster.up({ nodes: 3, flags: ['--engine', engine] });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--engine', engine] });
   await cluster.healthy();
   const begin = (...words: string[]) => beginFault(cluster.backend, words, LEADER_MS_MAX);
   const heal = () => cluster.command('fault', 'heal');
@@ -56,7 +56,7 @@ test.each(['raft', 'paxos'])('%s survives faults of disks, clocks and clients', 
 });
 
 test('a node that refuses clients is visible again once the fault is healed', async () => {
-  const cluster = await Cluster.up({ nodes: 1 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 1 });
   await cluster.command('fault', 'client', 'n1', 'refuse');
   expect(await cluster.status('n1')).toBeNull();
   expect((await cluster.run('get', 'k', '--timeout', '1s')).code).toBe(1);
@@ -65,7 +65,7 @@ test('a node that refuses clients is visible again once the fault is healed', as
 });
 
 test('a slow disk delays each write', async () => {
-  const cluster = await Cluster.up({ nodes: 1 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 1 });
   await cluster.leader();
   const client = await cluster.connect('n1');
   await cluster.command('fault', 'slow-disk', 'n1', '200ms');

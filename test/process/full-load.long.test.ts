@@ -10,7 +10,7 @@ const FULL_LOAD_DEPTH = 16;
 const ANSWER_MS_MAX = 30_000;
 
 test('ten seconds of full load cause no election', async () => {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   const before = await cluster.leader();
   await cluster.converged();
   const startedMs = Date.now();

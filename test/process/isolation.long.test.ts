@@ -6,7 +6,7 @@ import { Cluster } from './cluster.js';
 const ANSWER_MS_MAX = 10_000;
 
 test('an isolated leader is replaced, acknowledges nothing, and becomes a follower once healed', async () => {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   const { id } = await cluster.leader();
   const isolated = await cluster.connect(id);
   expect(await isolated.call(['FAULT', 'ISOLATE'], ANSWER_MS_MAX)).toEqual(OK);
@@ -28,7 +28,7 @@ test('an isolated leader is replaced, acknowledges nothing, and becomes a follow
 });
 
 test('under Paxos, the others continue at once, and the isolated node catches up once healed', async () => {
-  const cluster = await Cluster.up({ nodes: 3, flags: ['--engine', 'paxos'] });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--engine', 'paxos'] });
   await cluster.healthy();
   const [isolated, other] = [await cluster.connect('n1'), await cluster.connect('n2')];
   await isolated.call(['FAULT', 'ISOLATE'], ANSWER_MS_MAX);
@@ -41,7 +41,7 @@ test('under Paxos, the others continue at once, and the isolated node catches up
 });
 
 test('a leader with links that drop, duplicate, delay and reorder messages loses no acknowledged write', async () => {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   const { id } = await cluster.leader();
   const leader = await cluster.connect(id);
   const [peer = '', other = ''] = cluster.others(id);

@@ -21,7 +21,7 @@ interface Rounds {
 
 /** Kills one or two of five Raft nodes in each round, the leader in the first. */
 export async function killRaftNodes(rounds: number): Promise<void> {
-  const cluster = await Cluster.up({ nodes: 5 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 5 });
   const { id: first } = await cluster.leader();
   const load = await killInRounds(cluster, { rounds, victimsMax: 2, first });
   await cluster.converged();
@@ -36,7 +36,7 @@ export async function killPaxosNodes({
   nodes,
   ...options
 }: Rounds & { readonly nodes: number }): Promise<void> {
-  const cluster = await Cluster.up({ nodes, flags: ['--engine', 'paxos'] });
+  const cluster = await Cluster.up({ timing: 'default', nodes, flags: ['--engine', 'paxos'] });
   const load = await killInRounds(cluster, options);
   await cluster.healthy();
   for (const id of cluster.ids) await load.verify(await cluster.connect(id));

@@ -6,7 +6,7 @@ import { Cluster } from './cluster.js';
 const ANSWER_MS_MAX = 60_000;
 
 test.each(['raft', 'paxos'])('under %s, a node reports how long it was suspended', async (engine) => {
-  const cluster = await Cluster.up({ nodes: 3, flags: ['--engine', engine] });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--engine', engine] });
   const client = await cluster.connect('n2');
   const { electionTimeoutMs, heartbeatMs } = cluster.configuration('n2');
   await cluster.signal('n2', 'SIGSTOP');

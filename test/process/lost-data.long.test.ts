@@ -14,7 +14,7 @@ const ANSWER_MS_MAX = 20_000;
 
 /** n1 leads, n3 is isolated, and n1 and n2 acknowledge a write. Then all processes are killed at once. */
 async function acknowledgeAndKill(): Promise<Cluster> {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   if ((await cluster.leader()).id !== 'n1') await cluster.command('leader', 'transfer', 'n1');
   const [one, three] = [await cluster.connect('n1'), await cluster.connect('n3')];
   await three.call(['FAULT', 'ISOLATE'], ANSWER_MS_MAX);
@@ -124,7 +124,7 @@ test.each([
 ])(
   'a single node %s does not start without --accept-loss, and says what may be lost',
   async (_name, deleted, reason) => {
-    const cluster = await Cluster.up({ nodes: 1 });
+    const cluster = await Cluster.up({ timing: 'default', nodes: 1 });
     await cluster.command('put', 'precious', 'gold');
     await cluster.signal('n1', 'SIGKILL');
     const folder = join(dataOf(cluster, 'n1'), 'log');

@@ -29,7 +29,7 @@ async function errorOf(
 }
 
 test('nodes are added, demoted, promoted, replaced and removed while the cluster serves', async () => {
-  const cluster = await Cluster.up({ nodes: 1 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 1 });
   await cluster.command('put', 'key', 'value');
   expect(await cluster.command('node', 'add', '2')).toMatch(/^n2 added \(pid \d+\)\nn3 added \(pid \d+\)\n$/);
   expect(await cluster.command('node', 'add', '--learner', '--name', 'copy')).toMatch(/^copy added/);
@@ -51,7 +51,7 @@ test('nodes are added, demoted, promoted, replaced and removed while the cluster
 });
 
 test('a learner that is down gets no vote: the cluster could not do without it', async () => {
-  const cluster = await Cluster.up({ nodes: 1 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 1 });
   await cluster.command('node', 'add', '--learner');
   await cluster.command('node', 'stop', 'n2');
   expect(await errorOf(cluster, 'node', 'promote', 'n2')).toMatchObject({
@@ -64,7 +64,7 @@ test('a learner that is down gets no vote: the cluster could not do without it',
 });
 
 test('a change ends as soon as a node that has to catch up exits', async () => {
-  const cluster = await Cluster.up({ nodes: 1 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 1 });
   await cluster.command('node', 'add', '--learner');
   const record = requireClusterRecord(cluster.home, 'default');
   const scene = requestContext(cluster.home, record, { timeoutMs: ANSWER_MS_MAX });
@@ -80,7 +80,7 @@ test('a change ends as soon as a node that has to catch up exits', async () => {
 });
 
 test('impossible changes are refused with the reason, and change nothing', async () => {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   const { id: leader } = await cluster.leader();
   expect(await errorOf(cluster, 'node', 'remove', 'all')).toMatchObject({
     code: 'CHANGE_REFUSED',
@@ -118,7 +118,7 @@ test('impossible changes are refused with the reason, and change nothing', async
 test.each(['raft', 'paxos'])(
   'under %s, one node continues alone after the others are lost for good',
   async (engine) => {
-    const cluster = await Cluster.up({ nodes: 3, flags: ['--engine', engine] });
+    const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--engine', engine] });
     await cluster.command('put', 'key', 'value');
     await cluster.healthy();
     expect(await cluster.command('get', 'key', '--at', 'n1')).toBe('value');

@@ -35,7 +35,7 @@ test(
     const file = relative(process.cwd(), expect.getState().testPath ?? '');
     console.log(`seed ${seed}; replay: TEST_SEED=${seed} npx vitest run ${file}`);
     const generator = new Generator(seed);
-    const cluster = await Cluster.up({ nodes: 3 });
+    const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
     const load = new Load(cluster);
     const clients = new HistoryClients(cluster, 'raft', seed);
     await load.progress(PROGRESS);
@@ -63,7 +63,7 @@ test(
 test(
   'a node whose whole folder is deleted under load is replaced, and every acknowledged write is there',
   async () => {
-    const cluster = await Cluster.up({ nodes: 3 });
+    const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
     const load = new Load(cluster);
     await load.progress(PROGRESS);
     await cluster.signal('n2', 'SIGKILL');

@@ -49,7 +49,7 @@ async function rolesSeenBy(connection: NodeConnection): Promise<Record<string, R
 }
 
 test('a node that lost its disk is replaced under load, and no acknowledged write is lost', async () => {
-  const cluster = await Cluster.up({ nodes: 3, flags: ['--engine', 'paxos'] });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--engine', 'paxos'] });
   const load = new Load({ members: cluster.members.slice(0, 2) });
   await load.progress(100);
   await cluster.signal('n3', 'SIGKILL');
@@ -71,7 +71,7 @@ test('a node that lost its disk is replaced under load, and no acknowledged writ
 });
 
 test('if the node that adds a voter is killed, another one completes the change', async () => {
-  const cluster = await Cluster.up({ nodes: 3, flags: ['--engine', 'paxos'] });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--engine', 'paxos'] });
   const [n1, n2] = [await cluster.connect('n1'), await cluster.connect('n2')];
   const keys = Array.from({ length: 5000 }, (_, place) => `key:${place}`);
   await Promise.all(keys.map((key) => call(n1, 'SET', key, key)));

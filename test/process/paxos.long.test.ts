@@ -6,7 +6,8 @@ import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { Cluster } from './cluster.js';
 
-const upPaxos = (nodes = 3): Promise<Cluster> => Cluster.up({ nodes, flags: ['--engine', 'paxos'] });
+const upPaxos = (nodes = 3): Promise<Cluster> =>
+  Cluster.up({ timing: 'default', nodes, flags: ['--engine', 'paxos'] });
 
 const call = (connection: NodeConnection, ...command: string[]): Promise<Reply> =>
   connection.call(command, 30_000);
@@ -183,7 +184,7 @@ test('a node does not start with a data folder of the other engine', async () =>
 let sharedCluster: Promise<Cluster> | null = null;
 
 function shared(): Promise<Cluster> {
-  sharedCluster ??= Cluster.upForAll({ nodes: 1, flags: ['--engine', 'paxos'] });
+  sharedCluster ??= Cluster.upForAll({ timing: 'default', nodes: 1, flags: ['--engine', 'paxos'] });
   return sharedCluster;
 }
 

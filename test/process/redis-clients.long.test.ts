@@ -1,13 +1,13 @@
 /** Common Redis clients, unchanged, with a leader and with a follower. */
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { Cluster, STEADY_LEADER } from './cluster.js';
+import { Cluster } from './cluster.js';
 import { testRedisClients } from './redis-clients.js';
 
 let cluster: Cluster;
 
 beforeAll(async () => {
-  cluster = await Cluster.upForAll({ nodes: 3, flags: STEADY_LEADER });
+  cluster = await Cluster.upForAll({ nodes: 3 });
 });
 
 afterAll(() => cluster.close());

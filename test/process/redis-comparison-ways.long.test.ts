@@ -10,7 +10,7 @@ import { shardOfKey } from '../../src/contracts/shards/slots.js';
 import { commandTable } from '../../src/server/store/commands/command-table.js';
 import { freePort } from '../cluster/local/free-ports.js';
 import { TEST_SEED } from '../seed.js';
-import { Cluster, hasProgram, STEADY_LEADER } from './cluster.js';
+import { Cluster, hasProgram } from './cluster.js';
 import { differencesBetween, type ServerAddress, startRedis } from './redis-comparison/comparison.js';
 import { playAtOnce } from './redis-comparison/conversation.js';
 import { SCRIPTS, STRINGS, TRANSACTIONS } from './redis-comparison/random/any-type.js';
@@ -98,8 +98,7 @@ for (const { flags, name, nodes, refusal, ways } of SETUPS) {
     beforeAll(async () => {
       redis = { host: HOST, port: await freePort() };
       stopRedis = await startRedis(redis.port);
-      const steady = name === 'Raft' || name === 'shards' ? STEADY_LEADER : [];
-      cluster = await Cluster.upForAll({ nodes, flags: [...flags, '--endpoint', ...steady] });
+      cluster = await Cluster.upForAll({ nodes, flags: [...flags, '--endpoint'] });
     });
 
     afterAll(async () => {

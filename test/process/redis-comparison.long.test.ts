@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Random } from '../../src/base/random/random.js';
 import { freePort } from '../cluster/local/free-ports.js';
 import { TEST_SEED } from '../seed.js';
-import { Cluster, hasProgram, STEADY_LEADER } from './cluster.js';
+import { Cluster, hasProgram } from './cluster.js';
 import { differencesBetween, differencesIn, startRedis } from './redis-comparison/comparison.js';
 import { playAtOnce } from './redis-comparison/conversation.js';
 import { INTENDED_DIFFERENCES } from './redis-comparison/meant-differences.js';
@@ -31,7 +31,7 @@ describe.skipIf(!hasProgram('redis-server'))(
     let stopRedis: () => Promise<void>;
 
     beforeAll(async () => {
-      cluster = await Cluster.upForAll({ nodes: 3, flags: STEADY_LEADER });
+      cluster = await Cluster.upForAll({ nodes: 3 });
       const { leader } = JSON.parse(await cluster.command('status', '--json'));
       follower = { host: HOST, port: cluster.member(cluster.others(leader)[0]!).clientPort };
       redis = { host: HOST, port: await freePort() };

@@ -6,7 +6,7 @@
 import { expect, test } from 'vitest';
 import { otherPorts } from '../cluster/local/free-ports.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
-import { Cluster, hasProgram, STEADY_LEADER } from './cluster.js';
+import { Cluster, hasProgram } from './cluster.js';
 import { runUnit, SOURCE, SUITE_MS_MAX } from './redis-suite/run-unit.js';
 import { UNITS, type Unit } from './redis-suite/units.js';
 
@@ -43,7 +43,7 @@ test.skipIf(SOURCE === '' || !hasProgram('tclsh'))(
 );
 
 async function runLane({ engine, nodes, queue }: Lane, number: number): Promise<void> {
-  const cluster = await Cluster.up({ nodes, flags: [...STEADY_LEADER, '--engine', engine] });
+  const cluster = await Cluster.up({ nodes, flags: ['--engine', engine] });
   const isEtcd = engine === 'etcd';
   const { clientPort } = cluster.member(isEtcd ? 'n1' : (await cluster.leader()).id);
   const ownPort = otherPorts() + FIRST_OWN_PORT + PORTS_PER_LANE * number;

@@ -13,7 +13,7 @@ const password = 'open sesame';
 test('ioredis and node-redis follow the leader, and a subscriber gets messages again after its node is killed', async () => {
   const file = join(temporaryFolder(), 'password');
   writeFileSync(file, password);
-  const cluster = await Cluster.up({ nodes: 3, flags: ['--password-file', file] });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--password-file', file] });
   const sentinels = cluster.ids.map((id) => ({ host: '127.0.0.1', port: cluster.member(id).clientPort }));
   const ignore = (): void => undefined;
   const options = { sentinels, password, sentinelPassword: password, failoverDetector: true };

@@ -15,7 +15,11 @@ const KEYS = Array.from({ length: 24 }, (_, key) => `key${key}`);
 const PATIENCE = ['--timeout', '60s'];
 
 async function filled(nodes: number, replicas: number): Promise<Cluster> {
-  const cluster = await Cluster.up({ nodes, flags: ['--shards', `${SHARDS}`, '--replicas', `${replicas}`] });
+  const cluster = await Cluster.up({
+    timing: 'default',
+    nodes,
+    flags: ['--shards', `${SHARDS}`, '--replicas', `${replicas}`],
+  });
   for (const key of KEYS) await cluster.command('put', key, 'value');
   return cluster;
 }

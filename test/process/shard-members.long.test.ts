@@ -68,7 +68,7 @@ test(`grows from 3 to 9 nodes and shrinks to 3 under load with kills, and loses 
 }, 400_000);
 
 test('moves what ring diff has shown, frees what it gave up, and replaces a dead node with its weight', async () => {
-  const cluster = await Cluster.up({ nodes: 3, flags: ['--shards', '8'] });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--shards', '8'] });
   for (let key = 0; key < 24; key += 1) await cluster.command('put', `key${key}`, 'x'.repeat(10_000));
   await cluster.command('snapshot', ...PATIENCE);
   const heldBy = async (id: string) => (await cluster.status(id, 'without digest'))?.sharding?.held ?? [];
@@ -107,7 +107,7 @@ test('moves what ring diff has shown, frees what it gave up, and replaces a dead
 });
 
 test('a failed add is undone before the vote, and finished by the same command after it', async () => {
-  const cluster = await Cluster.up({ nodes: 1, flags: ['--shards', '2'] });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 1, flags: ['--shards', '2'] });
   const control = controlOf(cluster.backend);
   const interruption = new AbortController();
   const learner = { count: 1, name: null, asLearners: true };

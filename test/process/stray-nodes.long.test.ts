@@ -39,7 +39,7 @@ async function findings(cluster: Cluster): Promise<readonly string[]> {
 test.each(ENGINES)(
   'under %s, a node that never became a member is left alone until it is removed',
   async (engine) => {
-    const cluster = await Cluster.up({ nodes: 3, flags: ['--engine', engine] });
+    const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--engine', engine] });
     await interruptJoin(cluster, 'n4');
     expect(await findings(cluster)).toEqual(['stray node: conclave node add']);
     await cluster.command('node', 'kill', 'n3');
@@ -67,7 +67,7 @@ test.each(ENGINES)(
 test.each(ENGINES)(
   'under %s, a node whose command was killed after it got its vote starts again',
   async (engine) => {
-    const cluster = await Cluster.up({ nodes: 1, flags: ['--engine', engine] });
+    const cluster = await Cluster.up({ timing: 'default', nodes: 1, flags: ['--engine', engine] });
     await cluster.command('node', 'add');
     // As the killed command leaves it.
     const record = requireClusterRecord(cluster.home, 'default');

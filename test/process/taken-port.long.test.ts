@@ -8,7 +8,7 @@ import { runInProcess } from '../ui/cli/commands-in-process.js';
 import { Cluster } from './cluster.js';
 
 test('no command reaches a cluster that has taken the port of a node', async () => {
-  const cluster = await Cluster.up({ nodes: 3 });
+  const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
   const { clientPort } = cluster.member('n1');
   await cluster.signal('n1', 'SIGKILL');
   const other = new Home(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-other-'))));

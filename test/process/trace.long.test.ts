@@ -168,7 +168,7 @@ describe('under Paxos', () => {
   let cluster: Cluster;
 
   beforeAll(async () => {
-    cluster = await Cluster.upForAll({ nodes: 3, flags: ['--engine', 'paxos'] });
+    cluster = await Cluster.upForAll({ timing: 'default', nodes: 3, flags: ['--engine', 'paxos'] });
     await cluster.healthy();
   });
   afterAll(() => cluster.close());

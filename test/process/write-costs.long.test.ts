@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { VerbatimReply } from '../../src/base/resp/reply.js';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
-import { Cluster, STEADY_LEADER } from './cluster.js';
+import { Cluster } from './cluster.js';
 
 const PRELOAD = fileURLToPath(new URL('count-allocations.js', import.meta.url));
 const ANSWER_MS_MAX = 20_000;
@@ -75,7 +75,7 @@ async function startCounted(): Promise<Cluster> {
   process.env.ALLOCATIONS_FOLDER = folder;
   process.env.CONCLAVE_NODE_OPTIONS = `${before} --import=${PRELOAD}`;
   try {
-    return await Cluster.up({ nodes: 3, flags: STEADY_LEADER });
+    return await Cluster.up({ nodes: 3 });
   } finally {
     process.env.CONCLAVE_NODE_OPTIONS = before;
     delete process.env.ALLOCATIONS_FOLDER;

@@ -6,7 +6,7 @@ import { Conclave } from '../../commands/conclave.js';
 
 export class EndpointCluster extends Conclave {
   constructor() {
-    super();
+    super({ timing: 'default' });
     onTestFinished(() => this.remove());
   }
 

@@ -6,7 +6,7 @@ import { Conclave } from '../../commands/conclave.js';
 
 /** `program`: bin/run.js of another copy of conclave. */
 export async function outputFacts(lines: readonly string[], program?: string): Promise<readonly string[]> {
-  const conclave = new Conclave(program);
+  const conclave = new Conclave({ program, timing: 'default' });
   const folder = mkdtempSync(join(tmpdir(), 'conclave-surface-'));
   try {
     writeFileSync(join(folder, 'ok.ndjson'), historyOfRead(null));

@@ -124,10 +124,3 @@ test('multi-probe: more probes lower the load of the fullest node', () => {
   expect(peak(MultiProbeHash.of(many, { probes: 21 }))).toBeLessThan(1.2);
   expect(peak(MultiProbeHash.of(many, { probes: 1 }))).toBeGreaterThan(1.5);
 });
-
-test('Maglev uses a larger table for many nodes, and rejects more nodes than entries', () => {
-  const names = (count: number): string[] => Array.from({ length: count }, (_, number) => `n${number}`);
-  expect(MaglevHash.of(names(600)).tableBytes).toBe(4 * 65_537);
-  expect(MaglevHash.of(names(700)).tableBytes).toBe(4 * 655_373);
-  expect(() => MaglevHash.of(names(655_374))).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }));
-});

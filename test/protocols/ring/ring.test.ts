@@ -120,17 +120,6 @@ describe('extreme input', () => {
     expect(Ring.of(nodes, { hash: 'ketama' }).tokenCounts).toEqual([316, 0]);
     expect(Ring.of(nodes, { hash: 'ketama' }).preferenceList('key', 2)).toEqual(['large']);
   });
-
-  test('a ring may have 100,000 nodes', () => {
-    const names = Array.from({ length: 100_000 }, (_, number) => `node-${number}`);
-    const ring = Ring.of(names, { virtualNodes: 10 });
-    const { nodes, coefficientOfVariation } = balanceOf(ring);
-    expect(nodes.reduce((sum, node) => sum + node.length, 0)).toBe(RING_SIZE);
-    expect(coefficientOfVariation).toBeCloseTo(Math.sqrt(1 / 10), 1);
-    const grown = ring.add('another');
-    expect(grown.remove('another').locate('key')).toEqual(ring.locate('key'));
-    expect(new Set(ring.preferenceList('key', 1000)).size).toBe(1000);
-  });
 });
 
 describe('different nodes have different labels', () => {

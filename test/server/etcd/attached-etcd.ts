@@ -174,7 +174,7 @@ export interface Gateway {
 }
 
 export function newHome(program?: string): Conclave {
-  const conclave = new Conclave(program);
+  const conclave = new Conclave({ program });
   onTestFinished(() => conclave.remove());
   return conclave;
 }

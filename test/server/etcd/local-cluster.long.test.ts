@@ -9,7 +9,7 @@ import { Conclave } from '../../commands/conclave.js';
 import { hasEtcd } from './etcd-cluster.js';
 
 test('without etcd, the error names the package', async () => {
-  const conclave = new Conclave();
+  const conclave = new Conclave({ timing: 'default' });
   const command = ['up', '--engine', 'etcd', '--etcd-binary', '/nowhere/etcd'];
   expect(await conclave.failure(...command)).toMatchObject({
     exit: 1,
@@ -23,7 +23,7 @@ describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
   let conclave: Conclave;
 
   beforeAll(async () => {
-    conclave = new Conclave();
+    conclave = new Conclave({ timing: 'default' });
     await conclave.output('up', '--engine', 'etcd');
   });
 

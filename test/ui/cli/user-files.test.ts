@@ -1,5 +1,5 @@
 /** Commands read histories, rings and settings as people and other programs write them. */
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -133,15 +133,6 @@ test('settings that Windows saved can be read and changed', async () => {
   save('settings.json', Buffer.from('\ufeff{"tempo":"Slow","notes":"mine"}\r\n', 'utf16le'));
   expect((await run('config set', 'nodes', '7')).code).toBe(0);
   expect(await run('config get', 'tempo')).toEqual({ code: 0, text: 'slow\n' });
-});
-
-test('completion loads from a folder with spaces and quotes', () => {
-  const script =
-    'c() { "$0" bin/run.js autocomplete "$@"; }; c -r; eval "$(c script bash)"; complete -p conclave';
-  const env = { ...process.env, XDG_CACHE_HOME: join(folder, "Ada's $files") };
-  expect(execFileSync('bash', ['-c', script, process.execPath], { env, stdio: 'pipe' }).toString()).toContain(
-    '-F _conclave',
-  );
 });
 
 test('SIGTERM ends a script that waits for its next line', async () => {

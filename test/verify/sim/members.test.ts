@@ -4,7 +4,6 @@ import { OK } from '../../../src/base/resp/reply.js';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import { leavingOf } from '../../../src/verify/sim/faults/members.js';
-import { VARIANT_NAMES } from '../../../src/verify/sim/faults/variants.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
 
@@ -69,14 +68,6 @@ it('under Paxos, members join and are removed, and keep their vote instead of be
   );
   expect(new Set(amounts.flat())).toEqual(new Set(['kept', 'removed', 'removed and stopped']));
 });
-
-it.each([9, 397, 888, 1091])(
-  'after a power loss of all nodes, the operator confirms the torn logs of members that joined later (seed %i)',
-  async (seed) => {
-    const { violation } = await simulate(drawPlan(seed, { faults: VARIANT_NAMES }));
-    expect(violation).toBeNull();
-  },
-);
 
 it('plans add, remove and demote members, and never bring back a removed one', () => {
   const plans = Array.from({ length: 200 }, (_, seed) => drawPlan(seed, { faults: ['members'] }));

@@ -2,5 +2,5 @@
 import { describe } from 'vitest';
 import { itViolatesNoInvariant } from './random-runs.js';
 
-describe('Raft violates no invariant', () => itViolatesNoInvariant('raft', { fresh: 12 }));
+describe('Raft violates no invariant', () => itViolatesNoInvariant('raft', { fixed: 10, fresh: 16 }));
 describe('Paxos violates no invariant', () => itViolatesNoInvariant('paxos', { fresh: 8 }));

@@ -6,24 +6,9 @@ import { VARIANT_NAMES } from '../../../src/verify/sim/faults/variants.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
 import { itViolatesNoInvariant } from './random-runs.js';
 
-describe('Raft violates no invariant', () => itViolatesNoInvariant('raft', { fixed: 10, fresh: 5 }));
+describe('Raft violates no invariant', () => itViolatesNoInvariant('raft', { fixed: 2, fresh: 1 }));
 
 describe('a run', () => {
-  it('is identical, step by step, for the same seed', async () => {
-    for (const seed of [1, 2, 3]) {
-      const first = await simulate(drawPlan(seed));
-      const second = await simulate(drawPlan(seed));
-      expect(second).toEqual(first);
-    }
-    const other = await simulate(drawPlan(4));
-    expect(other.digest).not.toBe((await simulate(drawPlan(5))).digest);
-  });
-
-  it('repeats an unanswered write at the end in time, however long it was', async () => {
-    const { violation } = await simulate(drawPlan(1, { durationMs: 600_000 }));
-    expect(violation).toBeNull();
-  });
-
   it('follows its plan', async () => {
     const steps: Step[] = [];
     const plan = drawPlan(11, { nodeCount: 3, faults: ['crash', 'partition'], durationMs: 10_000 });

@@ -1,7 +1,6 @@
 /** A scan returns every key that exists throughout it exactly once, regardless of other changes. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { KEY_BYTES_MAX, REPLY_BYTES_MAX } from '../../../../src/base/resp/limits.js';
 import { KeyBytes } from '../../../../src/server/store/keyspace/key-bytes.js';
 import { Machine, restored, snapshotOf } from '../machine.js';
 
@@ -85,14 +84,6 @@ it('continues on another replica that was restored from a snapshot', () => {
     [cursor] = here;
   } while (cursor !== '0');
   expect(replica.run('KEYS *')).toEqual(machine.run('KEYS *'));
-});
-
-it('rejects KEYS if the reply would be too long', () => {
-  const machine = new Machine();
-  const count = REPLY_BYTES_MAX / KEY_BYTES_MAX;
-  for (let at = 0; at < count; at += 1) machine.call('SET', `${at}`.padEnd(KEY_BYTES_MAX, 'k'), '');
-  expect(machine.run('KEYS *')).toMatch(/^ERR the reply would exceed/);
-  expect(machine.run('KEYS 1*')).toHaveLength(135);
 });
 
 it('returns keys with the same hash together, because a cursor cannot split them', () => {

@@ -77,7 +77,7 @@ async function tortured(
   { load = [], schedule, seconds, timing = [] }: Attack,
 ): Promise<RunReport> {
   const installation = await installWithBug(bug);
-  const conclave = new Conclave(installation.run);
+  const conclave = new Conclave({ program: installation.run, timing: 'default' });
   try {
     const file = join(conclave.home.folder, 'schedule.txt');
     await conclave.output('up', ...timing);

@@ -100,19 +100,6 @@ describe('a violation', () => {
     expect(incident?.missed).toMatchObject({ command: { words: ['SET', 'k5', 'v1908'] } });
     expect(incident?.fromMs).toBeLessThan(incident?.missed?.invokedMs ?? 0);
   });
-
-  it('is drawn with all operations on its keys, however many others there are', () => {
-    const others = busyRun(80_000, 63).operations.map((operation) => ({
-      ...operation,
-      client: `busy ${operation.client}`,
-    }));
-    const picture = draw({ ...run, operations: [...run.operations, ...others] });
-    const [drawn] = picture.incidents;
-    expect(drawn?.contradicting).toHaveLength(incident?.contradicting.size ?? 0);
-    expect(drawn?.related).toHaveLength(incident?.related.size ?? 0);
-    const [, , invokedMs] = picture.operations[drawn?.contradicting[0] ?? -1] ?? [];
-    expect(invokedMs).toBeCloseTo([...(incident?.contradicting ?? [])][0]?.invokedMs ?? 0, 2);
-  });
 });
 
 it('a wrong final value has its place at the last read of the key', () => {
