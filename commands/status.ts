@@ -7,8 +7,6 @@ import { formatStatus } from '../src/ui/cli/clusters/status-text.js';
 import { watchInPipe } from '../src/ui/cli/clusters/watch-status.js';
 import { loadStatusWatch } from '../src/ui/dashboard/load.js';
 
-const ANSWER_MS_MAX = 1000;
-
 export default class Status extends BaseCommand {
   static override summary = 'Show the state of a cluster.';
   static override description =
@@ -24,8 +22,8 @@ export default class Status extends BaseCommand {
   async run(): Promise<ClusterStatus | undefined> {
     const { flags } = await this.parse(Status);
     const backend = this.backend(flags);
-    const deadlineMs = Math.min(this.timeoutMs(flags), ANSWER_MS_MAX);
-    const query = (): Promise<ClusterStatus> => backend.describe(deadlineMs);
+    const timeoutMs = Math.min(this.timeoutMs(flags), backend.answerTimeoutMs);
+    const query = (): Promise<ClusterStatus> => backend.describe(timeoutMs);
     if (flags.watch) {
       const { isTerminal } = await import('../src/ui/dashboard/plain/print-dashboard.js');
       const isLive = this.context.ownsTerminal && isTerminal(process) && !this.jsonEnabled();

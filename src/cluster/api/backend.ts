@@ -26,6 +26,8 @@ export interface Backend {
   readonly sharding: Sharding | null;
   /** How long a node may take to report that there is no leader or no quorum. */
   readonly patienceMs: number;
+  /** How long a running node may take to answer before it counts as unreachable. */
+  readonly answerTimeoutMs: number;
   /** The members at this moment, without nodes that are being added. */
   readonly nodes: readonly NodeAddress[];
   /** One port for the whole cluster, on the host of its nodes; null if it has no endpoint. */
@@ -39,8 +41,8 @@ export interface Backend {
    * cluster has no password.
    */
   readonly password: string | null;
-  /** Queries all nodes in parallel; one that does not answer in time counts as unreachable. */
-  describe(timeoutMs: number): Promise<ClusterStatus>;
+  /** Queries all nodes in parallel; one that does not answer in time, by default `answerTimeoutMs`, counts as unreachable. */
+  describe(timeoutMs?: number): Promise<ClusterStatus>;
   /** Resolves with the status in which the condition held. Throws `TIMEOUT` with what is missing. */
   waitFor(condition: Condition, patience: Patience): Promise<ClusterStatus>;
   /** The leader, confirmed by a majority. Throws `NO_LEADER`. `shard`: left out for the group of all nodes. */

@@ -27,7 +27,7 @@ export class AttachedBackend extends LocalBackend {
     this.watch = new AttachedWatch(place, record);
   }
 
-  override async describe(timeoutMs: number): Promise<ClusterStatus> {
+  override async describe(timeoutMs?: number): Promise<ClusterStatus> {
     await this.startGateway();
     return super.describe(timeoutMs);
   }

@@ -1,6 +1,7 @@
 /** Starts the gateway to an attached cluster when it is needed, since it stops when no one uses it. */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import { UserError } from '../../base/errors/user-error.js';
+import { pollUntil } from '../../base/system/poll.js';
 import type { EtcdReport } from '../../contracts/report/etcd-report.js';
 import { readNodeProcess } from '../local/processes/node-files.js';
 import { stateOf } from '../local/processes/process-identity.js';
@@ -16,7 +17,6 @@ export const GATEWAY = 'gateway';
 const START_MS_MAX = 10_000;
 /** How long a new gateway may take to reach etcd. */
 const CONNECT_MS_MAX = 3000;
-const POLL_MS = 50;
 /** A gateway that is too busy to answer does not stop, either. */
 const GREETING_MS_MAX = 500;
 
@@ -40,15 +40,10 @@ export async function ensureGateway(home: Home, cluster: string): Promise<void> 
     await start();
   }
   const record = requireClusterRecord(home, cluster);
-  const deadline = performance.now() + CONNECT_MS_MAX;
-  while (performance.now() < deadline) {
-    const reports = await Promise.all(
-      record.members.map((member) => probeNode(record, member, CONNECT_MS_MAX)),
-    );
-    const gateways = reports.flatMap((report) => (report?.engine === 'etcd' ? report : []));
-    if (gateways.some(knowsMembers)) return;
-    await sleep(POLL_MS);
-  }
+  await pollUntil({ timeoutMs: CONNECT_MS_MAX }, async () => {
+    const reports = await Promise.all(record.members.map((member) => probeNode(record, member)));
+    return reports.some((report) => report?.engine === 'etcd' && knowsMembers(report));
+  });
 }
 
 function isRunning(home: Home, cluster: string): boolean {

@@ -11,13 +11,11 @@ import type { Home } from './registry/home.js';
 import { removeCluster, setClusterAside } from './registry/registry.js';
 import { probeNode } from './state/node-probe.js';
 
-const ANSWER_MS_MAX = 500;
-
 /**
  * A node that answers is running, even if this user cannot see its process, so its data must not be deleted.
  */
 async function requireNoAnswers(record: ClusterRecord): Promise<void> {
-  const answers = await Promise.all(record.members.map((member) => probeNode(record, member, ANSWER_MS_MAX)));
+  const answers = await Promise.all(record.members.map((member) => probeNode(record, member)));
   const alive = record.members.filter((_, position) => answers[position] !== null).map(({ id }) => id);
   if (alive.length === 0) return;
   throw new UserError(

@@ -13,6 +13,7 @@ import type { Control, Patience } from '../api/control.js';
 import type { Keys, KeysOptions } from '../api/keys.js';
 import type { Operation, OperationState } from '../api/operation.js';
 import type { ClusterStatus } from '../api/status.js';
+import { answerTimeoutMs } from '../api/timeouts.js';
 import type { Watch } from '../api/watch.js';
 import { readEndpointPort } from './endpoint/endpoint-file.js';
 import { LocalControl } from './local-control.js';
@@ -72,7 +73,7 @@ export class LocalBackend implements Backend {
   /**
    * Reads the record again: the cluster may have been recreated or moved to other ports since it was opened.
    */
-  async describe(timeoutMs: number): Promise<ClusterStatus> {
+  async describe(timeoutMs?: number): Promise<ClusterStatus> {
     const { clusterStatus } = await import('./state/status.js');
     const { withEndpoint } = await import('./endpoint/endpoint-status.js');
     const record = readClusterRecord(this.home, this.name) ?? this.record;
@@ -108,6 +109,10 @@ export class LocalBackend implements Backend {
 
   get patienceMs(): number {
     return nodeLimits(this.record.electionTimeoutMs).requestTimeoutMs;
+  }
+
+  get answerTimeoutMs(): number {
+    return answerTimeoutMs(this.record);
   }
 
   async keys({ nodes, ...given }: KeysOptions): Promise<Keys> {

@@ -43,7 +43,6 @@ import { checkSameShape, newSharding, withEtcdProgram, withMemoryLimit, withTimi
 const PORT_ATTEMPTS_MAX = 5;
 /** A few split votes in a row are bad luck; more are a fault. */
 const ELECTIONS_MAX = 4;
-const ANSWER_MS_MAX = 500;
 /** Nodes that are rolled back have nothing to lose, so they get little time to exit. */
 const ROLLBACK_GRACE_MS = 1000;
 
@@ -179,7 +178,7 @@ async function startMissing(
  * `up` does not undo it.
  */
 async function requireAble(home: Home, record: ClusterRecord): Promise<void> {
-  const groups = groupTroubles(await observeNodes(home, record, ANSWER_MS_MAX)).filter(
+  const groups = groupTroubles(await observeNodes(home, record)).filter(
     ({ trouble }) => trouble === 'paused' || trouble === 'isolated',
   );
   const stuck = groups.flatMap(({ ids }) => ids);
@@ -260,7 +259,7 @@ async function awaitStart(
   }
   const failed = [...started.failed, ...findEnded(context.home, record, launched)];
   judge(failed, true);
-  return { status: await clusterStatus(context.home, record, ANSWER_MS_MAX), failed };
+  return { status: await clusterStatus(context.home, record), failed };
 }
 
 /** Ports can change only if the user did not choose them and the cluster was never ready. */

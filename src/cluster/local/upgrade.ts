@@ -3,14 +3,15 @@
  * the versions that the nodes report.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../base/errors/user-error.js';
 import { packageVersion } from '../../base/system/package-version.js';
+import { poll } from '../../base/system/poll.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import { FORMATS } from '../../contracts/versions/formats.js';
 import { clusterOption } from '../api/clusters.js';
 import { NodesFailedError, type Patience } from '../api/control.js';
 import type { Operation } from '../api/operation.js';
+import { electionMsMax } from '../api/timeouts.js';
 import {
   describeOtherVersion,
   type OnUpgradeStep,
@@ -38,8 +39,6 @@ import { membersAmong, type ObservedNode, observeLocalNodes, reportsOf } from '.
 import { describeProblem, groupTroubles } from './state/trouble.js';
 import { requirementOf, waitFor } from './state/wait-for.js';
 
-const POLL_MS = 20;
-const ANSWER_MS_MAX = 1000;
 /** With fewer, no majority is left while one restarts. */
 const SERVING_VOTERS_MIN = 3;
 
@@ -51,16 +50,16 @@ interface UpgradePlan {
   readonly isAtOnce: boolean;
 }
 
-/** `patience` applies to each step. */
+/** `options` applies to each step. */
 export function upgradeCluster(
   home: Home,
   cluster: string,
-  patience: Patience,
+  options: Patience,
   onStep: OnUpgradeStep,
 ): Promise<UpgradeResult> {
   requireClusterRecord(home, cluster);
-  return withOperationLock(home, cluster, 'upgrade', patience, () =>
-    new Upgrade(home, cluster, patience, onStep).run(),
+  return withOperationLock(home, cluster, 'upgrade', options, () =>
+    new Upgrade(home, cluster, options, onStep).run(),
   );
 }
 
@@ -70,7 +69,7 @@ class Upgrade {
   constructor(
     private readonly home: Home,
     private readonly cluster: string,
-    private readonly patience: Patience,
+    private readonly options: Patience,
     private readonly onStep: OnUpgradeStep,
   ) {}
 
@@ -102,21 +101,20 @@ class Upgrade {
 
   /** Waits for nodes that an interrupted upgrade has only just launched. Throws if the version of one stays unknown. */
   private async observe(): Promise<readonly ObservedNode[]> {
-    const { home, patience, record } = this;
-    const deadline = performance.now() + patience.timeoutMs;
-    for (;;) {
-      const nodes = await observeLocalNodes(home, record, ANSWER_MS_MAX);
+    const { home, options, record } = this;
+    return poll(options, async (deadline) => {
+      const nodes = await observeLocalNodes(home, record);
       const groups = groupTroubles(
         nodes,
         nodes.filter((node) => isAlive(node) && node.report === null),
       );
       if (groups.length === 0 || firstReleaseNodes(home, record).length > 0) return nodes;
-      if (performance.now() >= deadline || groups.some(({ trouble }) => trouble !== 'silent')) {
+      if (deadline.isOver || groups.some(({ trouble }) => trouble !== 'silent')) {
         const { hint, problem } = describeProblem(home, record, groups);
         throw new UserError('UNREACHABLE', `Cannot upgrade "${record.name}": ${problem}.`, hint);
       }
-      await sleep(POLL_MS, undefined, { signal: patience.signal });
-    }
+      return undefined;
+    });
   }
 
   /** It goes first, because a new endpoint understands old nodes, but not always the reverse. */
@@ -146,12 +144,12 @@ class Upgrade {
 
   /** Ctrl-C takes effect only once the stopped nodes have been launched again. */
   private async restart(ids: readonly string[], step: string): Promise<void> {
-    const { cluster, home, patience, record } = this;
-    patience.signal?.throwIfAborted();
+    const { cluster, home, options, record } = this;
+    options.signal?.throwIfAborted();
     this.onStep(`${step}.`);
     const processes = processesOf(home, cluster, neededMembersOf(record));
     const context = { home, entryFile: nodeEntryFile() };
-    const results = await restart({ context, record, processes, wait: patience }, ids);
+    const results = await restart({ context, record, processes, wait: options }, ids);
     const failures = results.flatMap(({ failure }) => failure ?? []);
     const [first] = failures;
     if (first !== undefined) throw new NodesFailedError(first.code, first.message, first.hint, failures);
@@ -162,19 +160,19 @@ class Upgrade {
 
   /** Resolves with the leader once every node has caught up and serves. A gateway can restart whatever the state of etcd. */
   private async awaitHealth(): Promise<string | null> {
-    const { home, patience, record } = this;
+    const { home, options, record } = this;
     if (record.attached !== undefined) return null;
     const hint = `An upgrade needs every node. Faults end with: conclave fault heal${clusterOption(record.name)}.`;
     const healthy = { ...requirementOf({ type: 'healthy', text: 'healthy' }, record.engine), hint };
     // Slow clusters need time for an election.
-    const timeoutMs = patience.timeoutMs + 4 * record.electionTimeoutMs;
-    const { leader } = await waitFor(home, record, healthy, timeoutMs, patience.signal);
-    await awaitWholeShards(home, record, neededMembersOf(record), patience);
+    const timeoutMs = options.timeoutMs + electionMsMax(record);
+    const { leader } = await waitFor(home, record, healthy, timeoutMs, options.signal);
+    await awaitWholeShards(home, record, neededMembersOf(record), options);
     return leader;
   }
 
   private async awaitClusterVersion(): Promise<void> {
-    const { home, patience, record } = this;
+    const { home, options, record } = this;
     if (record.attached !== undefined) return;
     const { version } = FORMATS.clusterVersion;
     const missing = (nodes: readonly ObservedNode[]): string | null =>
@@ -186,8 +184,8 @@ class Upgrade {
       home,
       record,
       { name: `cluster version ${version}`, missing, hint },
-      patience.timeoutMs,
-      patience.signal,
+      options.timeoutMs,
+      options.signal,
     );
   }
 }

@@ -131,6 +131,7 @@ export function paxosSettings(configuration: NodeConfiguration): PaxosReplicaSet
     configuration: configurationAtStart(configuration),
     dataFolder: configuration.dataFolder,
     tickMs: PAXOS_TICK_MS,
+    messageDelayMs: configuration.messageDelayMs ?? 0,
     requestTimeoutMs: limits.requestTimeoutMs,
     snapshotLogBytes: snapshotLogBytes(configuration),
     dataBytesMax: configuration.dataBytesMax ?? memoryShare(configuration.members.length),

@@ -1,8 +1,9 @@
 /** Makes running nodes read their faults again, and waits until they have. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
+import { pollUntil } from '../../../base/system/poll.js';
 import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../contracts/configuration/configuration.js';
 import { clusterOption } from '../../api/clusters.js';
 import { type ProcessIdentity, signalProcess, stateOf } from '../processes/process-identity.js';
@@ -11,7 +12,6 @@ import type { Home } from '../registry/home.js';
 import { ifPresent } from '../registry/presence.js';
 import { readFaults } from './fault-files.js';
 
-const POLL_MS = 2;
 /** A node reads its faults within milliseconds, unless it is very busy. */
 const APPLIED_MS_MAX = 5000;
 
@@ -28,18 +28,14 @@ export async function applyFaults(home: Home, cluster: string, nodes: readonly s
 }
 
 async function applyAt(home: Home, cluster: string, node: string, identity: ProcessIdentity): Promise<void> {
-  const deadlineMs = performance.now() + APPLIED_MS_MAX;
   signalProcess(identity, FAULTS_SIGNAL);
-  while (stateOf(identity) === 'running' && !isUpToDate(home, cluster, node)) {
-    if (performance.now() > deadlineMs) {
-      throw new UserError(
-        'NODE_SILENT',
-        `${node} did not apply its faults within ${APPLIED_MS_MAX / 1000} s.`,
-        `It applies them once it is less busy. To see whether it has: conclave status${clusterOption(cluster)}`,
-      );
-    }
-    await sleep(POLL_MS);
-  }
+  const isDone = (): boolean => stateOf(identity) !== 'running' || isUpToDate(home, cluster, node);
+  if (await pollUntil({ timeoutMs: APPLIED_MS_MAX }, isDone)) return;
+  throw new UserError(
+    'NODE_SILENT',
+    `${node} did not apply its faults within ${APPLIED_MS_MAX / 1000} s.`,
+    `It applies them once it is less busy. To see whether it has: conclave status${clusterOption(cluster)}`,
+  );
 }
 
 function isUpToDate(home: Home, cluster: string, node: string): boolean {

@@ -9,7 +9,6 @@ import type { Home } from '../registry/home.js';
 import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
 import { type Diagnosis, describeProblem, diagnose, groupTroubles } from '../state/trouble.js';
 
-const ANSWER_MS_MAX = 500;
 /** Errors that an unavailable node may have caused. All but the last guarantee that nothing was done. */
 const EXPLAINABLE: readonly string[] = [
   'TIMEOUT',
@@ -31,7 +30,7 @@ export async function explainRefusal(
   waitedMs: number | null,
 ): Promise<unknown> {
   if (!(error instanceof ClientError) || !EXPLAINABLE.includes(error.code)) return error;
-  const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  const nodes = await observeNodes(home, record);
   if (error.code === 'UNKNOWN_OUTCOME') return explainUnknownOutcome(error, home, record, nodes);
   const diagnosis = diagnoseFor(error, home, record, nodes);
   if (diagnosis !== null) {

@@ -6,7 +6,7 @@ import { LogFileReader } from './node-log.js';
 
 /** At first only the end of each file is read, at most this much. */
 const FIRST_BYTES_MAX = 32 * 1024 * 1024;
-const POLL_MS = 100;
+const FOLLOW_INTERVAL_MS = 100;
 
 /** All lines so far, oldest first. */
 export function readLogs(
@@ -41,7 +41,7 @@ export async function followLogs(
     const files = presentNodes().map(logOf);
     for (const line of inOrderOfTime(files.map((file) => file.next()))) onLine(line);
     // Unlike watching, polling detects replaced files and works on every file system.
-    await sleep(POLL_MS, undefined, { signal }).catch(() => undefined);
+    await sleep(FOLLOW_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
   }
 }
 

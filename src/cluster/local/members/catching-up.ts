@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
+import { pollUntil } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -12,8 +13,7 @@ import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
 import { type RequestContext, stalledHint } from './request-change.js';
 import { hasEnded } from './stuck-shards.js';
 
-const POLL_MS = 200;
-const ANSWER_MS_MAX = 500;
+const PROGRESS_INTERVAL_MS = 200;
 
 /**
  * Runs `work`, and reports meanwhile how far `ids` have come. Progress extends the deadline of `context`. Throws `NODE_ENDED` as soon
@@ -33,7 +33,7 @@ export async function whileCatchingUp<T>(
     if (ended !== undefined) lost.abort(endedError(context, ended));
   };
   // The cluster notices only after a while that a node has exited, and may give it a vote until then.
-  look(await observeNodes(context.home, context.record, ANSWER_MS_MAX));
+  look(await observeNodes(context.home, context.record));
   lost.signal.throwIfAborted();
   const watching = watch(context, ids, onProgress, look, done.signal);
   try {
@@ -72,19 +72,13 @@ export async function awaitCaughtUp(
     onProgress(progress);
   };
   await whileCatchingUp(context, ids, look, async ({ signal }) => {
-    while (behind.size > 0) {
-      signal?.throwIfAborted();
-      if (context.deadline.isOver) {
-        const names = [...behind].join(', ');
-        const waited = durationText(context.deadline.timeoutMs);
-        throw new UserError(
-          'TIMEOUT',
-          `${names} received nothing for ${waited}.`,
-          stalledHint(context, await observeNodes(context.home, context.record, ANSWER_MS_MAX)),
-        );
-      }
-      await sleep(POLL_MS, undefined, { signal });
-    }
+    const { deadline, home, record } = context;
+    if (await pollUntil({ deadline, signal }, () => behind.size === 0)) return;
+    throw new UserError(
+      'TIMEOUT',
+      `${[...behind].join(', ')} received nothing for ${durationText(deadline.timeoutMs)}.`,
+      stalledHint(context, await observeNodes(home, record)),
+    );
   });
 }
 
@@ -96,7 +90,7 @@ async function watch(
   done: AbortSignal,
 ): Promise<void> {
   while (!done.aborted) {
-    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+    const nodes = await observeNodes(home, record);
     look(nodes);
     const reports = reportsOf(nodes);
     const progress = ids.flatMap((id) => progressOf(id, reports) ?? []);
@@ -105,7 +99,7 @@ async function watch(
       else deadline.advance(`${id} ${unit}`, amount);
     }
     if (!done.aborted) onProgress(progress);
-    await sleep(POLL_MS, undefined, { signal: done }).catch(() => undefined);
+    await sleep(PROGRESS_INTERVAL_MS, undefined, { signal: done }).catch(() => undefined);
   }
 }
 

@@ -2,15 +2,16 @@
  * Changes the members of etcd in a local cluster, by the JSON interface of etcd itself. Its members have no password, and listen on
  * the loopback interface.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
+import { poll } from '../../../base/system/poll.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
 import { clientUrl, peerUrl } from '../processes/etcd-settings.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 
-const ANSWER_MS_MAX = 5000;
-const POLL_MS = 100;
+/** etcd answers a change of its members only once that is committed. */
+const CHANGE_MS_MAX = 5000;
 
 interface EtcdMember {
   readonly ID: string;
@@ -21,21 +22,20 @@ interface EtcdMember {
  * Removes the node's member and adds a new one at the same address: etcd must not mistake a member without data for one that
  * still has what it acknowledged. The others need a majority. Repeats what etcd refuses for the moment.
  */
-export async function renewEtcdMember(record: ClusterRecord, id: string, patience: Patience): Promise<void> {
+export async function renewEtcdMember(record: ClusterRecord, id: string, options: Patience): Promise<void> {
   const peerURLs = record.members.filter((member) => member.id === id).map(peerUrl);
-  const deadline = performance.now() + patience.timeoutMs;
-  for (;;) {
+  await poll(options, async (deadline) => {
     const failure = await renew(record, id, peerURLs);
-    if (failure === null) return;
-    if (performance.now() >= deadline) {
+    if (failure === null) return true;
+    if (deadline.isOver) {
       throw new UserError(
         'CHANGE_REFUSED',
         `etcd refused to replace the member of ${id}: ${failure}.`,
         `See: conclave status${clusterOption(record.name)}`,
       );
     }
-    await sleep(POLL_MS, undefined, { signal: patience.signal });
-  }
+    return undefined;
+  });
 }
 
 /** Null if it is done, else why not. */
@@ -62,7 +62,7 @@ async function call(url: string, action: string, request: object): Promise<unkno
   const response = await fetch(`${url}/v3/cluster/member/${action}`, {
     method: 'POST',
     body: JSON.stringify(request),
-    signal: AbortSignal.timeout(ANSWER_MS_MAX),
+    signal: AbortSignal.timeout(CHANGE_MS_MAX),
   });
   const answer = (await response.json()) as { readonly error?: string };
   if (response.ok) return answer;

@@ -17,8 +17,6 @@ import type { ObservedNode } from '../state/observed-node.js';
 import { observeShards } from '../state/shard-status.js';
 import { observeNodes } from '../state/status.js';
 
-const ANSWER_MS_MAX = 1000;
-
 interface ShardCopy {
   readonly shard: ShardId;
   readonly end: LogPosition;
@@ -33,7 +31,7 @@ export async function findLostShards(
   sharding: Sharding,
   intact: readonly string[],
 ): Promise<LostShards> {
-  const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  const nodes = await observeNodes(home, record);
   const copies: (ShardCopy & { readonly id: string; readonly isWhole: boolean })[] = [];
   for (const node of nodes.filter(({ member }) => intact.includes(member.id))) {
     const { id } = node.member;

@@ -3,8 +3,8 @@
  * needs no command to go on, and any later command can wait for its end.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
+import { poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { newestSharding, type ShardState } from '../../../contracts/report/shard-state.js';
 import { movesBetween, replicasMoved, type ShardMove } from '../../../contracts/shards/placement.js';
@@ -15,9 +15,6 @@ import { electoratesAmong, isIsolated, observeNodes } from '../state/status.js';
 import { type RequestContext, stalledHint } from './request-change.js';
 import { describeStuck, isBlocked, isStopped, noteProgress } from './stuck-shards.js';
 
-const POLL_MS = 100;
-const ANSWER_MS_MAX = 1000;
-
 /**
  * The shards, once each has a majority; none for a cluster without shards. One that has none could not leave its nodes, and must
  * not lose them. `rebuilt`: only the shards that this node may have matter, and it does not count. Throws `NO_QUORUM`.
@@ -26,10 +23,10 @@ export async function requireShardMajorities(
   context: RequestContext,
   rebuilt?: string,
 ): Promise<readonly ShardState[]> {
-  const { deadline, home, record, signal } = context;
+  const { deadline, home, record } = context;
   if (record.sharding === undefined) return [];
-  for (;;) {
-    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  return poll(context, async () => {
+    const nodes = await observeNodes(home, record);
     const shards = observeShards(
       record,
       nodes.filter(({ member }) => member.id !== rebuilt),
@@ -51,8 +48,8 @@ export async function requireShardMajorities(
           : `${rebuilt} cannot be rebuilt`;
       throw new UserError('NO_QUORUM', `${what} while ${problem}.`, hint);
     }
-    await sleep(POLL_MS, undefined, { signal });
-  }
+    return undefined;
+  });
 }
 
 /**
@@ -65,11 +62,11 @@ export async function awaitMoves(
   ids: readonly string[],
   onProgress: OnCatchingUp,
 ): Promise<void> {
-  const { deadline, home, record, signal } = context;
+  const { deadline, home, record } = context;
   if (record.sharding === undefined) return;
   deadline.advance('placement', 1);
-  for (;;) {
-    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  await poll(context, async () => {
+    const nodes = await observeNodes(home, record);
     // A node that is cut off cannot learn that it may delete its copy.
     const shards = observeShards(
       record,
@@ -81,7 +78,7 @@ export async function awaitMoves(
       const all = replicasMoved(moves);
       const done = Math.max(all - replicasMoved(movesTo(shards, shards)), 0);
       onProgress([{ id: ids.join(), done, all, unit: 'replicas', moves }]);
-      if (pending.length === 0) return;
+      if (pending.length === 0) return true;
       deadline.advance('replicas', done + shards.length - pending.length);
       for (const shard of pending) noteProgress(deadline, shard, shard.learners);
     }
@@ -90,8 +87,8 @@ export async function awaitMoves(
       throw new UserError('NODE_ENDED', `Not all replicas can move, because ${problem}.`, hint);
     }
     if (deadline.isOver) throw stalledError(context, nodes, pending);
-    await sleep(POLL_MS, undefined, { signal });
-  }
+    return undefined;
+  });
 }
 
 function movesTo(from: readonly ShardState[], to: readonly ShardState[]): readonly ShardMove[] {

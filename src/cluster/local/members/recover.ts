@@ -12,6 +12,7 @@ import { clusterChanged, clusterOption } from '../../api/clusters.js';
 import type { Patience, Survivor } from '../../api/control.js';
 import { operationOf } from '../../api/operation.js';
 import type { ClusterStatus } from '../../api/status.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import { start } from '../nodes/start-actions.js';
 import type { ClusterContext } from '../processes/launch.js';
@@ -36,8 +37,6 @@ import { observeNodes } from '../state/status.js';
 import { canServe } from '../state/trouble.js';
 import { restartCluster } from '../up.js';
 import { findLostShards } from './lost-shards.js';
-
-const ANSWER_MS_MAX = 1000;
 
 /**
  * What the node still has; `id` null: the node with the newest data. Starts it if it is down. Throws if the cluster has a majority,
@@ -175,7 +174,7 @@ async function requireLostMajority(
   intact: readonly string[],
 ): Promise<void> {
   const option = clusterOption(record.name);
-  if (canServe(await observeNodes(home, record, ANSWER_MS_MAX))) {
+  if (canServe(await observeNodes(home, record))) {
     const repair = repairOf(record.engine, votingMembersOf(record).length) ?? 'replace';
     throw new UserError(
       'HAS_MAJORITY',
@@ -196,10 +195,10 @@ async function timeOfLastWrite(record: ClusterRecord, id: string): Promise<numbe
   const member = record.members.find((one) => one.id === id);
   if (member === undefined) return null;
   try {
-    const options = { password: clientPassword(record), timeoutMs: ANSWER_MS_MAX };
+    const options = { password: clientPassword(record), timeoutMs: answerTimeoutMs(record) };
     const connection = await connectToNode(member, options);
     try {
-      const entries = await connection.call(['RAFT', 'LOG'], ANSWER_MS_MAX);
+      const entries = await connection.call(['RAFT', 'LOG'], answerTimeoutMs(record));
       const times = (Array.isArray(entries) ? entries : []).map(timeOf);
       return Math.max(...times, 0) || null;
     } finally {

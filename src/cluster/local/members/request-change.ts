@@ -3,9 +3,9 @@
  * possible: a leader may be lost at any moment, and a change may be complete although no one could report that.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
 import { ErrorReply } from '../../../base/resp/reply.js';
+import { Deadline, poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { toReadable } from '../../../base/text/printable.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
@@ -15,6 +15,7 @@ import { ClientError } from '../../api/client-error.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import type { NodeConnection } from '../../client/node-connection.js';
 import { type ClusterRecord, isMajority, type MemberAddress } from '../registry/cluster-record.js';
@@ -30,10 +31,7 @@ import {
   type Trouble,
   troubleOf,
 } from '../state/trouble.js';
-import { ProgressDeadline } from './progress-deadline.js';
 
-const POLL_MS = 50;
-const ANSWER_MS_MAX = 1000;
 /** These answers say that nothing is wrong with the request. It may succeed a little later, or has already. */
 const TEMPORARY: readonly (string | null)[] = ['TRYAGAIN', 'CLUSTERDOWN', 'UNKNOWNOUTCOME'];
 
@@ -42,18 +40,18 @@ const MAY_ANSWER: readonly (Trouble | null)[] = [null, 'silent', 'recovering'];
 export interface RequestContext {
   readonly home: Home;
   readonly record: ClusterRecord;
-  readonly deadline: ProgressDeadline;
+  readonly deadline: Deadline;
   readonly signal?: AbortSignal | undefined;
   /** The subcommands that were sent and not refused. They have taken effect, or may do so later. */
   readonly sent: Set<string>;
 }
 
-export function requestContext(home: Home, record: ClusterRecord, patience: Patience): RequestContext {
+export function requestContext(home: Home, record: ClusterRecord, options: Patience): RequestContext {
   return {
     home,
     record,
-    deadline: new ProgressDeadline(patience.timeoutMs),
-    signal: patience.signal,
+    deadline: new Deadline(options.timeoutMs),
+    signal: options.signal,
     sent: new Set(),
   };
 }
@@ -105,16 +103,16 @@ export function requestChange(
 
 /** Waits only for nodes that run, since they may answer a little later. */
 async function requireMajority({ deadline, home, record, signal }: RequestContext): Promise<void> {
-  for (;;) {
-    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  await poll({ deadline, signal }, async () => {
+    const nodes = await observeNodes(home, record);
     const diagnosis = diagnose(home, record, nodes);
-    if (diagnosis === null) return;
+    if (diagnosis === null) return true;
     const starting = nodes.filter((node) => MAY_ANSWER.includes(troubleOf(node, nodes)));
     const ids = starting.map(({ member }) => member.id);
     if (!isMajority(withoutRemovedVoters(home, record), ids) || deadline.isOver)
       throw noMajorityError(record, diagnosis);
-    await sleep(POLL_MS, undefined, { signal });
-  }
+    return undefined;
+  });
 }
 
 /** Calls `attempt` until it returns null. Otherwise it returns why it has to be repeated. */
@@ -123,13 +121,13 @@ async function repeat(
   attempt: (connection: NodeConnection) => Promise<string | null>,
 ): Promise<void> {
   const { deadline, signal } = context;
-  for (;;) {
+  await poll(context, async () => {
     signal?.throwIfAborted();
     const reason = await withRecipient(context, attempt);
-    if (reason === null) return;
+    if (reason === null) return true;
     if (deadline.isOver) throw await timeoutError(context, reason);
-    await sleep(POLL_MS, undefined, { signal });
-  }
+    return undefined;
+  });
 }
 
 async function withRecipient(
@@ -139,7 +137,7 @@ async function withRecipient(
   const recipient = await findRecipient(home, record);
   if (recipient === null) return 'no node could take the request';
   try {
-    const options = { password: clientPassword(record), timeoutMs: ANSWER_MS_MAX, signal };
+    const options = { password: clientPassword(record), timeoutMs: answerTimeoutMs(record), signal };
     const connection = await connectToNode(recipient, options);
     const abort = (): void => connection.close();
     signal?.addEventListener('abort', abort, { once: true });
@@ -158,7 +156,7 @@ async function withRecipient(
 
 /** The leader; without leaders, any voter that has lost nothing. */
 async function findRecipient(home: Home, record: ClusterRecord): Promise<MemberAddress | null> {
-  const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  const nodes = await observeNodes(home, record);
   if (ENGINES[record.engine].hasLeader) return findLeader(nodes)?.member ?? null;
   const able = nodes.find(
     ({ member, report }) =>
@@ -168,15 +166,17 @@ async function findRecipient(home: Home, record: ClusterRecord): Promise<MemberA
 }
 
 async function membersFrom(
-  { engine }: ClusterRecord,
+  record: ClusterRecord,
   connection: NodeConnection,
 ): Promise<readonly MemberReport[] | null> {
-  return parseMembers(await connection.call([engine.toUpperCase(), 'MEMBERS'], ANSWER_MS_MAX));
+  return parseMembers(
+    await connection.call([record.engine.toUpperCase(), 'MEMBERS'], answerTimeoutMs(record)),
+  );
 }
 
 async function timeoutError(context: RequestContext, reason: string): Promise<UserError> {
   const { home, record, deadline } = context;
-  const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  const nodes = await observeNodes(home, record);
   const diagnosis = diagnose(home, record, nodes);
   if (diagnosis !== null) return noMajorityError(record, diagnosis);
   const message = `No progress for ${durationText(deadline.timeoutMs)}: ${reason}.`;

@@ -1,5 +1,6 @@
 /** Why a shard does not serve or does not reach its planned nodes, and what helps. */
 
+import type { Deadline } from '../../../base/system/poll.js';
 import type { ShardState } from '../../../contracts/report/shard-state.js';
 import { clusterOption } from '../../api/clusters.js';
 import { recoverCommand } from '../../api/operation-commands.js';
@@ -15,7 +16,6 @@ import {
   groupTroubles,
   remediesFor,
 } from '../state/trouble.js';
-import type { ProgressDeadline } from './progress-deadline.js';
 import { stalledHint } from './request-change.js';
 
 export interface ShardScene {
@@ -52,7 +52,7 @@ export function isBlocked(shard: ShardState, nodes: readonly ObservedNode[]): bo
 
 /** A large shard takes long, so what its replicas on the nodes `behind` receive counts as progress. */
 export function noteProgress(
-  deadline: ProgressDeadline,
+  deadline: Deadline,
   { commitIndex, id, reports }: ShardState,
   behind: readonly string[],
 ): void {

@@ -1,24 +1,19 @@
 /** Waits until nodes that have started again count for all their shards, so that another node may go down. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
+import { poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import type { ShardState } from '../../../contracts/report/shard-state.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
+import { electionMsMax } from '../../api/timeouts.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { observeShards } from '../state/shard-status.js';
 import { observeNodes } from '../state/status.js';
-import { ProgressDeadline } from './progress-deadline.js';
 import { stalledHint } from './request-change.js';
 import { describeStuck, hasEnded, isStopped, noteProgress, type ShardScene } from './stuck-shards.js';
-
-const POLL_MS = 50;
-const ANSWER_MS_MAX = 1000;
-/** Slow clusters need time for an election. */
-const ELECTION_TIMEOUTS = 4;
 
 /**
  * Resolves once each replica on `ids` follows a leader and has what that had committed meanwhile; at once without shards.
@@ -32,10 +27,9 @@ export async function awaitWholeShards(
   onProgress: (whole: number, all: number) => void = () => {},
 ): Promise<void> {
   if (record.sharding === undefined) return;
-  const deadline = new ProgressDeadline(timeoutMs + ELECTION_TIMEOUTS * record.electionTimeoutMs);
   const goals = new Map<ShardId, number>();
-  for (;;) {
-    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  await poll({ signal, timeoutMs: timeoutMs + electionMsMax(record) }, async (deadline) => {
+    const nodes = await observeNodes(home, record);
     const shards = observeShards(record, nodes).filter(({ replicas }) =>
       replicas.some((id) => ids.includes(id)),
     );
@@ -46,7 +40,7 @@ export async function awaitWholeShards(
     const pending = shards.filter((shard) => behindIn(shard).length > 0);
     onProgress(shards.length - pending.length, shards.length);
     const [first] = pending;
-    if (first === undefined) return;
+    if (first === undefined) return true;
     deadline.advance('shards', shards.length - pending.length);
     for (const shard of pending) noteProgress(deadline, shard, behindIn(shard));
     const scene = { home, record, nodes };
@@ -64,8 +58,8 @@ export async function awaitWholeShards(
         stalledHint(scene, nodes),
       );
     }
-    await sleep(POLL_MS, undefined, { signal });
-  }
+    return undefined;
+  });
 }
 
 function isWhole({ leader, reports }: ShardState, id: string, goal = Number.POSITIVE_INFINITY): boolean {

@@ -1,6 +1,6 @@
 /** Starts, stops, restarts, kills, pauses and resumes single nodes. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { pollUntil } from '../../../base/system/poll.js';
 import type { ActionPatience, NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
 import { awaitWholeShards } from '../members/whole-shards.js';
@@ -8,13 +8,7 @@ import type { ClusterContext } from '../processes/launch.js';
 import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
 import { requirePermission } from '../processes/permission.js';
 import { type ProcessIdentity, signalProcess, stateOf } from '../processes/process-identity.js';
-import {
-  hasEnded,
-  processesBeforeStart,
-  settledProcessesOf,
-  stopGraceMs,
-  stopNodes,
-} from '../processes/stop-nodes.js';
+import { processesBeforeStart, settledProcessesOf, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import {
   neededMembersOf,
   requireClusterRecord,
@@ -29,9 +23,7 @@ import { restart, start } from './start-actions.js';
 
 export type { NodeAction, NodeActionResult } from '../../api/control.js';
 
-const POLL_MS = 20;
 const SIGNAL_MS_MAX = 2000;
-const ANSWER_MS_MAX = 1000;
 const STARTING: readonly NodeAction[] = ['start', 'restart'];
 
 /** Throws a `UserError` for an unknown cluster, node or selector, and if too few nodes start. */
@@ -138,7 +130,7 @@ async function restartAndCatchUp(
   const { context, record, wait } = scene;
   const results = await restart(scene, ids);
   if (record.sharding === undefined) return results;
-  const nodes = await observeNodes(context.home, record, ANSWER_MS_MAX);
+  const nodes = await observeNodes(context.home, record);
   if (nodes.every(({ report }) => report?.faults.length === 0))
     await awaitWholeShards(context.home, record, ids, wait);
   return results;
@@ -158,20 +150,12 @@ async function signalAll(
       const processes = scene.processes.get(id) ?? [];
       const before = processes.map(stateOf);
       const sent = processes.filter((identity) => signalProcess(identity, signal));
-      await Promise.all(sent.map((identity) => isInState(identity, expected)));
+      await Promise.all(
+        sent.map((identity) => pollUntil({ timeoutMs: SIGNAL_MS_MAX }, () => stateOf(identity) === expected)),
+      );
       const pid = expected === 'ended' ? null : (sent[0]?.pid ?? null);
       if (sent.length === 0) return { id, outcome: 'was not running', pid: null };
       return { id, outcome: before.every((state) => state === expected) ? unchanged : done, pid };
     }),
   );
-}
-
-async function isInState(identity: ProcessIdentity, expected: ReturnType<typeof stateOf>): Promise<boolean> {
-  if (expected === 'ended') return hasEnded(identity, SIGNAL_MS_MAX);
-  const deadline = performance.now() + SIGNAL_MS_MAX;
-  while (stateOf(identity) !== expected) {
-    if (performance.now() >= deadline) return false;
-    await sleep(POLL_MS);
-  }
-  return true;
 }

@@ -20,8 +20,6 @@ import { ifPresent } from '../registry/presence.js';
 import { observeShards } from '../state/shard-status.js';
 import { hasQuorum, observeNodes } from '../state/status.js';
 
-const ANSWER_MS_MAX = 1000;
-
 /** Null if it lost nothing. Throws `HOME_NOT_READABLE`, or `DAMAGED_FILE` if the note cannot be parsed. */
 export function readNodeLoss(home: Home, record: ClusterRecord, id: string): Loss | null {
   // Every new replica of a shard begins as one that has lost its disk, which says nothing about the node.
@@ -95,7 +93,7 @@ export function acceptNodeLoss(
 async function groupsToAccept(home: Home, record: ClusterRecord, id: string): Promise<readonly GroupId[]> {
   const lost = [...readGroupLosses(home, record, id)].filter(([, { of }]) => of !== 'disk');
   if (lost.length === 0) return [];
-  const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  const nodes = await observeNodes(home, record);
   const serving = [
     ...(hasQuorum(nodes, nodes) ? [GROUP_ID] : []),
     ...observeShards(record, nodes).flatMap((shard) => (shard.quorum ? groupOf(shard.id) : [])),

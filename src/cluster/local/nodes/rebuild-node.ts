@@ -6,15 +6,16 @@
 
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError, usageError, withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
+import { poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { decodeLoss, encodeLoss, LOSS_FILE } from '../../../server/wal/loss.js';
 import { NEW_REPLICA } from '../../../server/wal/shared/group-folders.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult, OnRebuilding } from '../../api/control.js';
+import { answerTimeoutMs, electionMsMax } from '../../api/timeouts.js';
 import { renewEtcdMember } from '../members/etcd-members.js';
 import { requireShardMajorities } from '../members/moving-replicas.js';
 import { requestContext } from '../members/request-change.js';
@@ -39,9 +40,6 @@ import { findLeader, hasQuorum, ledReportOf, type ObservedNode, observeNodes } f
 import { diagnose } from '../state/trouble.js';
 import { readGroupLosses, readNodeLoss } from './node-loss.js';
 import { start } from './start-actions.js';
-
-const POLL_MS = 50;
-const ANSWER_MS_MAX = 1000;
 
 export interface RebuildOptions extends LockWait {
   readonly onProgress?: OnRebuilding;
@@ -135,37 +133,33 @@ export async function requireQuorumOfOthers(
   id: string,
   { timeoutMs, signal }: RebuildOptions,
 ): Promise<void> {
-  const deadline = performance.now() + Math.min(timeoutMs, ANSWER_MS_MAX + 4 * record.electionTimeoutMs);
-  for (;;) {
-    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
-    const running = nodes.filter(({ member, process }) => member.id !== id && process === 'running');
-    try {
-      checkQuorumOfOthers(record, nodes, id);
-      break;
-    } catch (error) {
-      if (
-        !isMajority(
-          record,
-          running.map(({ member }) => member.id),
-        ) ||
-        performance.now() >= deadline
-      )
-        throw error;
-      await sleep(POLL_MS, undefined, { signal });
-    }
-  }
+  const electionMs = Math.min(timeoutMs, answerTimeoutMs(record) + electionMsMax(record));
+  await poll({ signal, timeoutMs: electionMs }, async (deadline) => {
+    const nodes = await observeNodes(home, record);
+    const error = missingQuorumOfOthers(record, nodes, id);
+    if (error === null) return true;
+    const running = nodes.flatMap(({ member, process }) =>
+      member.id !== id && process === 'running' ? member.id : [],
+    );
+    if (!isMajority(record, running) || deadline.isOver) throw error;
+    return undefined;
+  });
   await requireShardMajorities(requestContext(home, record, { timeoutMs, signal }), id);
 }
 
 /** The other nodes that follow one leader and have lost nothing must be a majority of all nodes. */
-function checkQuorumOfOthers(record: ClusterRecord, nodes: readonly ObservedNode[], id: string): void {
+function missingQuorumOfOthers(
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+  id: string,
+): UserError | null {
   const leader = findLeader(nodes.filter(({ member }) => member.id !== id));
   const leaderId = leader?.member.id ?? null;
   const sound = nodes.filter(({ member, report }) => {
     const led = ledReportOf(report);
     return member.id !== id && leaderId !== null && led?.leader === leaderId && led.recovering === null;
   });
-  if (hasQuorum(nodes, sound)) return;
+  if (hasQuorum(nodes, sound)) return null;
   const voters = votingMembersOf(record);
   const needed = Math.floor(voters.length / 2) + 1;
   const have =
@@ -173,7 +167,7 @@ function checkQuorumOfOthers(record: ClusterRecord, nodes: readonly ObservedNode
       ? 'there is no leader'
       : `only ${sound.map(({ member }) => member.id).join(', ')} ${sound.length === 1 ? 'does' : 'do'}`;
   const others = voters.filter((voter) => voter !== id).length;
-  throw new UserError(
+  return new UserError(
     'NO_QUORUM',
     others < needed
       ? `${id} cannot be rebuilt: the ${others === 1 ? 'other node is' : 'other nodes are'} not a majority without it. Nothing was done.`
@@ -230,16 +224,15 @@ export async function awaitRecovery(
   id: string,
   options: RebuildOptions,
 ): Promise<void> {
-  const deadline = performance.now() + options.timeoutMs;
-  for (;;) {
-    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  await poll(options, async (deadline) => {
+    const nodes = await observeNodes(home, record);
     const node = nodes.find(({ member }) => member.id === id);
     const own = ledReportOf(node?.report ?? null);
-    if (own !== null && own.recovering === null && own.lastApplied > 0) break;
+    if (own !== null && own.recovering === null && own.lastApplied > 0) return true;
     if (node?.process === 'crashed' || node?.process === 'stopped') throw exitedEarly(record, id);
     const all = ledReportOf(findLeader(nodes)?.report ?? null)?.lastLogIndex ?? 0;
     options.onProgress?.(own?.lastLogIndex ?? 0, all, 'entries');
-    if (performance.now() >= deadline) {
+    if (deadline.isOver) {
       const diagnosis = diagnose(home, record, nodes);
       throw new UserError(
         'TIMEOUT',
@@ -251,8 +244,8 @@ export async function awaitRecovery(
         diagnosis?.hint ?? `See: conclave status${clusterOption(record.name)}`,
       );
     }
-    await sleep(POLL_MS, undefined, { signal: options.signal });
-  }
+    return undefined;
+  });
   await awaitWholeShards(home, record, [id], options, (whole, all) =>
     options.onProgress?.(whole, all, 'shards'),
   );

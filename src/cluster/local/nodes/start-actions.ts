@@ -3,9 +3,10 @@
  * failed.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
+import { poll } from '../../../base/system/poll.js';
 import type { NodeActionResult } from '../../api/control.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import { tryStartEndpoint } from '../endpoint/endpoint-process.js';
 import { firstReleaseNodes, requireCompatiblePeers } from '../processes/first-release.js';
 import { isFull } from '../processes/node-exit.js';
@@ -24,9 +25,6 @@ import { checkDataFolders } from '../registry/data-folders.js';
 import { findEnded, silentNode } from '../state/await-cluster.js';
 import { hasStarted, observeLocalNodes } from '../state/status.js';
 import type { NodeContext } from './node-action.js';
-
-const POLL_MS = 20;
-const ANSWER_MS_MAX = 500;
 
 /**
  * Resolves once every started node has answered or exited. Throws if none could be started, or too few for a
@@ -103,21 +101,24 @@ async function awaitAnswers(
   { context, record, wait }: NodeContext,
   { launched, failed }: StartedNodes,
 ): Promise<readonly FailedNode[]> {
-  const deadline = performance.now() + wait.timeoutMs;
   const answered = new Set<string>();
-  for (;;) {
+  return poll(wait, async (deadline) => {
     const ended = findEnded(context.home, record, launched);
     const silent = record.members.filter(
       ({ id }) =>
         launched.some((node) => node.id === id) && !ended.some((node) => node.id === id) && !answered.has(id),
     );
     if (silent.length === 0) return [...failed, ...ended];
-    const nodes = await observeLocalNodes(context.home, record, ANSWER_MS_MAX);
+    const nodes = await observeLocalNodes(
+      context.home,
+      record,
+      Math.min(wait.timeoutMs, answerTimeoutMs(record)),
+    );
     for (const node of nodes) if (hasStarted(node, nodes)) answered.add(node.member.id);
-    if (performance.now() >= deadline) {
+    if (deadline.isOver) {
       const late = silent.filter(({ id }) => !answered.has(id));
       return [...failed, ...ended, ...late.map(({ id }) => silentNode(record, id, wait.timeoutMs))];
     }
-    await sleep(POLL_MS, undefined, { signal: wait.signal });
-  }
+    return undefined;
+  });
 }

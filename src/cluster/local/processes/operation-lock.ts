@@ -2,9 +2,9 @@
  * Allows one operation at a time on a cluster, with a lock file that names its owner. A lock is broken only
  * if its owner no longer runs; otherwise others wait for it.
  */
+
 import { randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   explainFileError,
   explainReadError,
@@ -13,6 +13,7 @@ import {
   withFileErrors,
 } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
+import { Deadline, poll } from '../../../base/system/poll.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import type { Home } from '../registry/home.js';
 import { isAbsence } from '../registry/presence.js';
@@ -20,8 +21,7 @@ import { removeIfEmpty } from '../registry/registry.js';
 import { remove } from '../registry/remove.js';
 import { identityOf, isProcessIdentity, type ProcessIdentity, stateOf } from './process-identity.js';
 
-const POLL_MS = 25;
-const BRIEF_POLL_MS = 2;
+const BRIEF_RETRY_MS = 2;
 const BRIEF_WAIT_MS_MAX = 5000;
 /** Breaking a lock takes microseconds, so the owner of an older breaker file must have died. */
 const BREAKER_AGE_MS_MAX = 5000;
@@ -103,12 +103,12 @@ export function breakStaleLock(home: Home, cluster: string): boolean {
 
 /** Like `withOperationLock`, for short synchronous work. */
 export function withBriefLock<T>(home: Home, name: string, operation: string, work: () => T): T {
-  const deadline = performance.now() + BRIEF_WAIT_MS_MAX;
-  while (tryLock(home, name, { process: ownIdentity(), operation }, false) !== 'taken') {
-    const lock = readLock(home, name);
-    if (lock === null || (lock.stale && breakStaleLock(home, name))) continue;
-    if (performance.now() >= deadline) throw busyError(name, lock.owner);
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BRIEF_POLL_MS);
+  const deadline = new Deadline(BRIEF_WAIT_MS_MAX);
+  for (;;) {
+    const outcome = tryToTake(home, name, { process: ownIdentity(), operation }, false);
+    if (typeof outcome === 'string') break;
+    if (deadline.isOver) throw busyError(name, outcome.heldBy);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BRIEF_RETRY_MS);
   }
   try {
     return work();
@@ -119,30 +119,37 @@ export function withBriefLock<T>(home: Home, name: string, operation: string, wo
 
 /** Takes the lock for `owner` without waiting. Returns false if another process holds it. */
 export function takeFreeLock(home: Home, name: string, owner: LockOwner): boolean {
-  while (tryLock(home, name, owner, false) !== 'taken') {
-    const lock = readLock(home, name);
-    if (lock !== null && !(lock.stale && breakStaleLock(home, name))) return false;
-  }
-  return true;
+  return tryToTake(home, name, owner, false) === 'taken';
 }
 
-async function takeLock(home: Home, cluster: string, operation: string, wait: LockWait): Promise<() => void> {
-  const deadline = performance.now() + wait.timeoutMs;
+function takeLock(home: Home, cluster: string, operation: string, wait: LockWait): Promise<() => void> {
+  const owner = { process: ownIdentity(), operation };
   let hasReported = false;
-  for (;;) {
-    const owner = { process: ownIdentity(), operation };
-    const outcome = tryLock(home, cluster, owner, wait.isOptional === true);
+  return poll(wait, (deadline) => {
+    const outcome = tryToTake(home, cluster, owner, wait.isOptional === true);
     if (outcome === 'disk not writable') return () => undefined;
     if (outcome === 'taken') return () => releaseLock(home, cluster);
-    const lock = readLock(home, cluster);
-    if (lock === null) continue;
-    if (lock.stale && breakStaleLock(home, cluster)) continue;
-    if (lock.owner !== null && !hasReported) {
+    if (outcome.heldBy !== null && !hasReported) {
       hasReported = true;
-      wait.onWait?.(lock.owner.operation, lock.owner.process.pid);
+      wait.onWait?.(outcome.heldBy.operation, outcome.heldBy.process.pid);
     }
-    if (performance.now() >= deadline) throw busyError(cluster, lock.owner);
-    await sleep(POLL_MS, undefined, { signal: wait.signal });
+    if (deadline.isOver) throw busyError(cluster, outcome.heldBy);
+    return undefined;
+  });
+}
+
+/** Takes the lock if it is free or stale. */
+function tryToTake(
+  home: Home,
+  name: string,
+  owner: LockOwner,
+  isOptional: boolean,
+): 'taken' | 'disk not writable' | { readonly heldBy: LockOwner | null } {
+  for (;;) {
+    const outcome = tryLock(home, name, owner, isOptional);
+    if (outcome !== 'held by another') return outcome;
+    const lock = readLock(home, name);
+    if (lock !== null && !(lock.stale && breakStaleLock(home, name))) return { heldBy: lock.owner };
   }
 }
 

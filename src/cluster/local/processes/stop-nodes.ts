@@ -1,6 +1,7 @@
 /** Stops node processes: with SIGTERM first, then with SIGKILL, and always within a time limit. */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import { UserError } from '../../../base/errors/user-error.js';
+import { pollUntil } from '../../../base/system/poll.js';
 import type { StopOutcome } from '../../api/control.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -9,7 +10,6 @@ import { requirePermission } from './permission.js';
 import { isEnding, type ProcessIdentity, sameProcess, signalProcess, stateOf } from './process-identity.js';
 import { findNodeProcesses } from './process-table.js';
 
-const POLL_MS = 10;
 /** A killed process disappears at once, unless the kernel is waiting for a disk. */
 const KILLED_MS_MAX = 5000;
 
@@ -192,11 +192,6 @@ export async function endProcess(identity: ProcessIdentity, graceMs: number): Pr
 }
 
 /** Waits for the process to end, at most `timeoutMs`. Returns whether it has. */
-export async function hasEnded(identity: ProcessIdentity, timeoutMs: number): Promise<boolean> {
-  const deadline = performance.now() + timeoutMs;
-  while (stateOf(identity) !== 'ended') {
-    if (performance.now() >= deadline) return false;
-    await sleep(POLL_MS);
-  }
-  return true;
+export function hasEnded(identity: ProcessIdentity, timeoutMs: number): Promise<boolean> {
+  return pollUntil({ timeoutMs }, () => stateOf(identity) === 'ended');
 }

@@ -1,12 +1,13 @@
 /** Waits out an election, so that the selector `leader` also works right after a fault, and on a busy machine. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '../../../base/system/poll.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { needsLeader, shardSelectorOf } from '../../../contracts/report/node-names.js';
 import { chooseShard } from '../../../contracts/shards/shard-choice.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Patience } from '../../api/control.js';
 import type { SelectorContext } from '../../api/selectors.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { shardGroups } from './shard-groups.js';
@@ -14,8 +15,6 @@ import { observeShards } from './shard-status.js';
 import { findLeader, type ObservedNode, observeNodes } from './status.js';
 import { noLeaderError } from './trouble.js';
 
-const ANSWER_MS_MAX = 1000;
-const POLL_MS = 50;
 /** A cluster that needs longer is probably partitioned. */
 const ELECTION_TIMEOUTS_MAX = 10;
 
@@ -30,19 +29,21 @@ async function observeAfterElection(
   atOnce: boolean,
   shard: ShardId | null,
 ): Promise<readonly ObservedNode[]> {
-  const deadline = performance.now() + Math.min(timeoutMs, ELECTION_TIMEOUTS_MAX * record.electionTimeoutMs);
-  for (;;) {
-    const nodes = await observeNodes(home, record, Math.min(timeoutMs, ANSWER_MS_MAX));
-    const state = shard === null ? undefined : observeShards(record, nodes)[shard];
-    const voters = state?.replicas ?? votingMembersOf(record);
-    const hasLeader = (state === undefined ? findLeader(nodes) : state.leader) !== null;
-    const running = nodes.filter(
-      ({ member, process }) => process === 'running' && voters.includes(member.id),
-    );
-    const canElect = ENGINES[record.engine].hasLeader && 2 * running.length > voters.length;
-    if (atOnce || hasLeader || !canElect || performance.now() >= deadline) return nodes;
-    await sleep(POLL_MS, undefined, { signal });
-  }
+  return poll(
+    { signal, timeoutMs: Math.min(timeoutMs, ELECTION_TIMEOUTS_MAX * record.electionTimeoutMs) },
+    async (deadline) => {
+      const nodes = await observeNodes(home, record, Math.min(timeoutMs, answerTimeoutMs(record)));
+      const state = shard === null ? undefined : observeShards(record, nodes)[shard];
+      const voters = state?.replicas ?? votingMembersOf(record);
+      const hasLeader = (state === undefined ? findLeader(nodes) : state.leader) !== null;
+      const running = nodes.filter(
+        ({ member, process }) => process === 'running' && voters.includes(member.id),
+      );
+      const canElect = ENGINES[record.engine].hasLeader && 2 * running.length > voters.length;
+      if (atOnce || hasLeader || !canElect || deadline.isOver) return nodes;
+      return undefined;
+    },
+  );
 }
 
 /** What `selector` needs to know of the leaders and shards. Queries the nodes only if it needs anything. Throws if its shard lacks the leader. */

@@ -1,9 +1,8 @@
 /** Waits until nodes that were just started can answer reads: they must have applied what their groups have committed. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '../../../base/system/poll.js';
 import type { StartPatience } from '../../api/control.js';
 import type { ClusterStatus } from '../../api/status.js';
-import { ProgressDeadline } from '../members/progress-deadline.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { CommitWatch } from './commit-watch.js';
@@ -18,11 +17,6 @@ import {
   summarize,
 } from './status.js';
 
-const POLL_MS = 20;
-/** Asking takes time from nodes that are busy applying, so a long wait asks less often. */
-const POLL_MS_MAX = 200;
-const ANSWER_MS_MAX = 2000;
-
 /**
  * Resolves with the last status. The timeout counts only the time without progress, and then the wait just ends: the nodes run, and
  * the status says what they lack. Nothing is awaited from a group without a quorum. Only for Raft.
@@ -33,10 +27,9 @@ export async function awaitApplied(
   ids: readonly string[],
   { onProgress, signal, timeoutMs }: StartPatience,
 ): Promise<ClusterStatus> {
-  const deadline = new ProgressDeadline(timeoutMs);
   const watches: AppliedWatch[] = [];
-  for (let pollMs = POLL_MS; ; pollMs = Math.min(pollMs + POLL_MS / 4, POLL_MS_MAX)) {
-    const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  return poll({ signal, timeoutMs }, async (deadline) => {
+    const nodes = await observeNodes(home, record);
     const status = summarize(record, nodes);
     const hasFaults = status.nodes.some(({ faults }) => faults.length > 0);
     const groups = [
@@ -49,8 +42,8 @@ export async function awaitApplied(
     });
     if (pending.length === 0 || deadline.isOver) return status;
     onProgress?.(status);
-    await sleep(pollMs, undefined, { signal });
-  }
+    return undefined;
+  });
 }
 
 /** Follows one group. Its goal is fixed once, so that clients that keep writing do not prolong the wait. */

@@ -1,13 +1,14 @@
 /** Waits until a cluster that was just started is ready. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
+import { poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
 import { NodesFailedError } from '../../api/control.js';
 import { shardsLack } from '../../api/sharding.js';
 import { type ClusterStatus, settledNodesOf } from '../../api/status.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { ClusterContext, LaunchedNode } from '../processes/launch.js';
 import { explainEnd } from '../processes/node-exit.js';
 import { describeFailures, type FailedNode } from '../processes/node-failure.js';
@@ -27,9 +28,6 @@ import {
   summarize,
 } from './status.js';
 import { diagnoseShards } from './trouble.js';
-
-const POLL_MS = 20;
-const ANSWER_MS_MAX = 500;
 
 export interface AwaitOptions {
   readonly timeoutMs: number;
@@ -52,18 +50,21 @@ export async function awaitUsable(
   judge: Judge,
   options: AwaitOptions,
 ): Promise<{ readonly status: ClusterStatus; readonly failed: readonly FailedNode[] }> {
-  const deadline = performance.now() + options.timeoutMs;
   const isUsable = usabilityOf(record);
   const waitingAmong = shardWatch();
   let silent = launched.map(({ id }) => id);
   let wasReady = false;
-  for (;;) {
+  return poll(options, async (deadline) => {
     options.signal?.throwIfAborted();
     const ended = findEnded(context.home, record, launched);
     const allFailed = [...failed, ...ended];
     const hasEnded = (id: string): boolean => ended.some((one) => one.id === id);
     judge(allFailed, silent.every(hasEnded));
-    const nodes = await observeNodes(context.home, record, ANSWER_MS_MAX);
+    const nodes = await observeNodes(
+      context.home,
+      record,
+      Math.min(options.timeoutMs, answerTimeoutMs(record)),
+    );
     const status = summarize(record, nodes);
     const started = nodes.filter((node) => hasStarted(node, nodes)).map(({ member }) => member.id);
     silent = launched.map(({ id }) => id).filter((id) => !hasEnded(id) && !started.includes(id));
@@ -76,7 +77,7 @@ export async function awaitUsable(
     if (isReady && wasReady) return { status, failed: allFailed };
     wasReady = isReady;
     options.onProgress?.(status);
-    if (performance.now() >= deadline) {
+    if (deadline.isOver) {
       if (!usable) {
         judge(allFailed, true);
         throw timeoutError(record, status, options.timeoutMs);
@@ -86,8 +87,8 @@ export async function awaitUsable(
       if (waiting.length > 0) throw shardsError(context.home, record, waiting, withSilent);
       return { status, failed: withSilent };
     }
-    await sleep(POLL_MS, undefined, { signal: options.signal });
-  }
+    return undefined;
+  });
 }
 
 /** The node is running and may still become ready. */

@@ -9,8 +9,6 @@ import type { Home } from '../registry/home.js';
 import { readEtcdCommit } from './etcd-commit.js';
 import { ledReportOf, observeNodes } from './status.js';
 
-const ANSWER_MS_MAX = 1000;
-
 export interface DataCopy {
   readonly id: string;
   /** Its last entry; null if that is unknown, or if the cluster has no common log. */
@@ -29,7 +27,7 @@ export async function rankCopies(
   ids: readonly string[],
 ): Promise<readonly DataCopy[]> {
   const { hasOwnData } = ENGINES[record.engine];
-  const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  const nodes = await observeNodes(home, record);
   const lastOf = async (id: string): Promise<LogPosition | null> => {
     const report = ledReportOf(nodes.find(({ member }) => member.id === id)?.report ?? null);
     if (report?.engine === 'raft') return { index: report.lastLogIndex, term: report.lastLogTerm };

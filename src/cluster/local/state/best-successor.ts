@@ -14,7 +14,6 @@ import { shardGroups } from './shard-groups.js';
 import { findLeader, ledReportOf, type ObservedNode, observeNodes } from './status.js';
 import { describeProblem, groupTroubles, noLeaderError, type Trouble } from './trouble.js';
 
-const ANSWER_MS_MAX = 1000;
 /** They keep clients out, not the other nodes. */
 const ONLY_FOR_CLIENTS: ReadonlySet<Trouble> = new Set(['locked', 'refusing']);
 
@@ -105,14 +104,14 @@ interface ObservedLeader {
 
 async function observeLeader(home: Home, record: ClusterRecord, shard?: ShardId): Promise<ObservedLeader> {
   if (!ENGINES[record.engine].hasLeader) throw leaderlessError();
-  const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+  const nodes = await observeNodes(home, record);
   const group = shard === undefined ? undefined : shardGroups(record, nodes)[shard];
   const leader = findLeader(group?.nodes ?? nodes);
   // Only the full report of a replica has its followers.
   const answer =
     leader === null || group === undefined
       ? leader?.report
-      : await queryNode(record, leader.member, ANSWER_MS_MAX, 'without digest', shard);
+      : await queryNode(record, leader.member, { shard });
   const report = answer === 'wrong password' ? null : ledReportOf(answer ?? null);
   if (report === null) throw noLeaderError(home, record, nodes, group);
   return { report, nodes: group?.nodes ?? nodes };

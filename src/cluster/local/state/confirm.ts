@@ -1,9 +1,10 @@
 /** Confirms that nodes can serve right now, with a read that needs a majority. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorReply } from '../../../base/resp/reply.js';
+import { poll } from '../../../base/system/poll.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
+import { answerTimeoutMs, electionMsMax } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import { nodeReport } from '../../client/node-report.js';
 import { quorumRead } from '../../client/quorum-read.js';
@@ -16,8 +17,8 @@ import { type ShardGroup, shardGroups } from './shard-groups.js';
 import { findLeader, hasQuorum, isIsolated, ledReportOf, type ObservedNode, observeNodes } from './status.js';
 import { noLeaderError } from './trouble.js';
 
-const POLL_MS = 20;
-const ANSWER_MS_MAX = 500;
+/** A node without a majority leaves a read unanswered, so this is short. The callers try again until their own time is up. */
+const READ_MS = 500;
 /**
  * Messages in a row until a follower has an answer: to the leader and back, and two rounds of the leader, if the first
  * one had already begun.
@@ -58,22 +59,25 @@ export async function confirmedLeader(
   timeoutMs: number,
   shard?: ShardId,
 ): Promise<{ readonly leader: string; readonly term: number }> {
-  const deadline = performance.now() + Math.min(timeoutMs, 2 * ANSWER_MS_MAX + 4 * record.electionTimeoutMs);
-  for (let isFirst = true; ; isFirst = false) {
-    const nodes = await observeNodes(home, record, Math.min(2 * ANSWER_MS_MAX, timeoutMs));
-    const group = shard === undefined ? undefined : shardGroups(record, nodes)[shard];
-    const voters = group?.nodes ?? nodes;
-    const node = findLeader(voters);
-    const term = ledReportOf(node?.report ?? null)?.term;
-    if (node !== null && term !== undefined) {
-      const canRead = record.sharding === undefined && applyingOf(node) === null;
-      const holds = canRead ? await isConfirmed(record, node, readMsOf(record, nodes)) : isFollowed(voters);
-      if (holds) return { leader: node.member.id, term };
-    }
-    const isOver = performance.now() >= deadline || (node === null && isFirst);
-    if (isOver) throw noLeaderError(home, record, nodes, group);
-    await sleep(POLL_MS);
-  }
+  let hasSeenLeader = false;
+  return poll(
+    { timeoutMs: Math.min(timeoutMs, answerTimeoutMs(record) + electionMsMax(record)) },
+    async (deadline) => {
+      const nodes = await observeNodes(home, record, Math.min(timeoutMs, answerTimeoutMs(record)));
+      const group = shard === undefined ? undefined : shardGroups(record, nodes)[shard];
+      const voters = group?.nodes ?? nodes;
+      const node = findLeader(voters);
+      const term = ledReportOf(node?.report ?? null)?.term;
+      if (node !== null && term !== undefined) {
+        const canRead = record.sharding === undefined && applyingOf(node) === null;
+        const holds = canRead ? await isConfirmed(record, node, readMsOf(record, nodes)) : isFollowed(voters);
+        if (holds) return { leader: node.member.id, term };
+      }
+      hasSeenLeader ||= node !== null;
+      if (!hasSeenLeader || deadline.isOver) throw noLeaderError(home, record, nodes, group);
+      return undefined;
+    },
+  );
 }
 
 /**
@@ -99,7 +103,7 @@ function readMsOf({ messageDelayMs = 0 }: ClusterRecord, nodes: readonly Observe
       [sending, receiving].some((link) => link === 'slow' || link === 'lossy'),
     ),
   );
-  return ANSWER_MS_MAX + MESSAGES_MAX * messageDelayMs + (hasSlowLinks ? SLOW_LINKS_MS : 0);
+  return READ_MS + MESSAGES_MAX * messageDelayMs + (hasSlowLinks ? SLOW_LINKS_MS : 0);
 }
 
 /** A leader with the same term before and after the round has led during the whole round. */
@@ -120,12 +124,12 @@ async function reportAfterRound(
   member: MemberAddress,
   readMs: number,
 ): Promise<NodeReport | null> {
-  const options = { password: clientPassword(record), timeoutMs: ANSWER_MS_MAX };
+  const options = { password: clientPassword(record), timeoutMs: answerTimeoutMs(record) };
   const connection = await connectToNode(member, options);
   try {
     const reply = await connection.call(quorumRead(record.engine), readMs);
     if (reply instanceof ErrorReply) return null;
-    const report = await nodeReport(connection, record.engine, ANSWER_MS_MAX);
+    const report = await nodeReport(connection, record.engine, answerTimeoutMs(record));
     return report.clusterId === record.clusterId ? report : null;
   } finally {
     connection.close();

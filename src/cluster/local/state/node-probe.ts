@@ -1,51 +1,76 @@
 /** Queries the status of one node, and checks that it is the right node. */
 
+import { WAIT_MS_MAX } from '../../../base/text/duration.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { ClientError } from '../../api/client-error.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import { nodeReport, type ReportDetail } from '../../client/node-report.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import { clientPassword } from '../registry/password.js';
 
-/** Null if nothing answers within `deadlineMs`, or if another node or program answers. */
-export async function probeNode(
-  record: ClusterRecord,
-  member: MemberAddress,
-  deadlineMs: number,
-): Promise<NodeReport | null> {
-  const answer = await queryNode(record, member, deadlineMs);
+const WATCHDOG_STEP_MS = 50;
+
+export interface QueryOptions {
+  /** By default, `answerTimeoutMs`. */
+  readonly timeoutMs?: number | undefined;
+  readonly detail?: ReportDetail | undefined;
+  /** The report is that of the node's replica of this shard. */
+  readonly shard?: ShardId | undefined;
+  /** The query ends as soon as this returns false. */
+  readonly isRunning?: () => boolean;
+}
+
+/** Null if nothing answers in time, or if another node or program answers. */
+export async function probeNode(record: ClusterRecord, member: MemberAddress): Promise<NodeReport | null> {
+  const answer = await queryNode(record, member);
   return answer === 'wrong password' ? null : answer;
 }
 
-/**
- * Like `probeNode`, but reports if the node needs a different password than the one in the record. With `shard`, the report is that of
- * its replica.
- */
+/** Like `probeNode`, but reports if the node needs a different password than the one in the record. */
 export async function queryNode(
   record: ClusterRecord,
   member: MemberAddress,
-  deadlineMs: number,
-  detail: ReportDetail = 'without digest',
-  shard?: ShardId,
+  { detail, isRunning = () => true, shard, timeoutMs = answerTimeoutMs(record) }: QueryOptions = {},
 ): Promise<NodeReport | 'wrong password' | null> {
-  const started = performance.now();
   try {
-    const connection = await connectToNode(member, {
-      password: clientPassword(record),
-      timeoutMs: deadlineMs,
-      shard,
-    });
-    try {
-      const remainingMs = Math.max(1, deadlineMs - (performance.now() - started));
-      const report = await nodeReport(connection, record.engine, remainingMs, detail);
+    return await withWatchdog(timeoutMs, isRunning, async (signal) => {
+      const options = { password: clientPassword(record), timeoutMs: WAIT_MS_MAX, shard, signal };
+      const connection = await connectToNode(member, options);
+      signal.addEventListener('abort', () => connection.close());
+      const report = await nodeReport(connection, record.engine, WAIT_MS_MAX, detail).finally(() =>
+        connection.close(),
+      );
       return report.clusterId === record.clusterId && report.id === member.id ? report : null;
-    } finally {
-      connection.close();
-    }
+    });
   } catch (error) {
     if (error instanceof ClientError && error.code === 'WRONG_PASSWORD') return 'wrong password';
     // The error does not matter here: the node's process and its log say more.
     return null;
+  }
+}
+
+/**
+ * Aborts `query` after `timeoutMs`, or once the node no longer runs: the kernel still accepts connections for a paused process,
+ * but it never answers. Time is counted in short steps, so that a stall of this process is not held against the node.
+ */
+export async function withWatchdog<T>(
+  timeoutMs: number,
+  isRunning: () => boolean,
+  query: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const silence = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  const step = (leftMs: number): void => {
+    if (leftMs <= 0 || !isRunning()) silence.abort();
+    else timer = setTimeout(step, Math.min(leftMs, WATCHDOG_STEP_MS), leftMs - WATCHDOG_STEP_MS);
+  };
+  step(Math.max(timeoutMs, 1));
+  try {
+    silence.signal.throwIfAborted();
+    return await query(silence.signal);
+  } finally {
+    clearTimeout(timer);
   }
 }

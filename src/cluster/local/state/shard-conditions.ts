@@ -63,7 +63,7 @@ export function withDigests(
 ): Promise<readonly ObservedNode[]> {
   return Promise.all(
     nodes.map(async (node) => {
-      const report = await queryNode(record, node.member, timeoutMs, 'with digest', id);
+      const report = await queryNode(record, node.member, { timeoutMs, detail: 'with digest', shard: id });
       return { ...node, report: report === 'wrong password' ? null : report };
     }),
   );

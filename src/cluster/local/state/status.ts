@@ -22,7 +22,7 @@ import { type ClusterRecord, joiningOf, type MemberAddress } from '../registry/c
 import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { membersBehind } from './member-reports.js';
-import { queryNode } from './node-probe.js';
+import { type QueryOptions, queryNode } from './node-probe.js';
 import { applyingOf, hasStarted, type ObservedNode, refusesClients, reportsOf } from './observed-node.js';
 import { otherVersionsOf } from './other-versions.js';
 import { describeShards } from './shard-status.js';
@@ -35,16 +35,16 @@ export function ledReportOf(report: NodeReport | null): RaftReport | EtcdReport 
 }
 
 /**
- * Queries all nodes in parallel; one that does not answer within `deadlineMs` counts as unreachable. The nodes of an attached cluster
+ * Queries all nodes in parallel; one that does not answer within `timeoutMs`, by default `answerTimeoutMs`, counts as unreachable. The nodes of an attached cluster
  * are the members of etcd.
  */
 export async function observeNodes(
   home: Home,
   record: ClusterRecord,
-  deadlineMs: number,
+  timeoutMs?: number,
   detail?: ReportDetail,
 ): Promise<readonly ObservedNode[]> {
-  const nodes = await observeLocalNodes(home, record, deadlineMs, detail);
+  const nodes = await observeLocalNodes(home, record, timeoutMs, detail);
   return withMembership(record, record.attached === undefined ? nodes : nodes.flatMap(nodesBehind(record)));
 }
 
@@ -52,13 +52,13 @@ export async function observeNodes(
 export function observeLocalNodes(
   home: Home,
   record: ClusterRecord,
-  deadlineMs: number,
+  timeoutMs?: number,
   detail?: ReportDetail,
 ): Promise<readonly ObservedNode[]> {
   const identities = identitiesOf(home, record);
   return Promise.all(
     record.members.map((member) =>
-      observeNode(home, record, member, identities.get(member.id) ?? null, deadlineMs, detail),
+      observeNode(home, record, member, identities.get(member.id) ?? null, { timeoutMs, detail }),
     ),
   );
 }
@@ -101,9 +101,16 @@ export function settledAmong(nodes: readonly ObservedNode[]): readonly ObservedN
 export async function clusterStatus(
   home: Home,
   record: ClusterRecord,
-  deadlineMs: number,
+  timeoutMs?: number,
 ): Promise<ClusterStatus> {
-  return withUnfinished(home, record, summarize(record, await observeNodes(home, record, deadlineMs)));
+  const startedMs = performance.now();
+  let nodes = await observeNodes(home, record, timeoutMs);
+  // If a leader stalls, the others answer before they replace it, and it answers afterwards: together they would show no leader.
+  const isSkewed =
+    performance.now() - startedMs > record.electionTimeoutMs &&
+    nodes.every(({ process, report }) => report !== null || process !== 'running');
+  if (isSkewed) nodes = await observeNodes(home, record, timeoutMs);
+  return withUnfinished(home, record, summarize(record, nodes));
 }
 
 export function withUnfinished(home: Home, record: ClusterRecord, status: ClusterStatus): ClusterStatus {
@@ -228,17 +235,20 @@ async function observeNode(
   record: ClusterRecord,
   member: MemberAddress,
   identity: ProcessIdentity | null,
-  deadlineMs: number,
-  detail: ReportDetail | undefined,
+  options: QueryOptions,
 ): Promise<ObservedNode> {
-  const readState = (): NodeProcessState => nodeProcessStateNow(home, record.name, member.id, identity);
-  const process = readState();
-  // The kernel still accepts connections for a paused process, but it never answers: do not wait for it.
-  const answer = process === 'running' ? await queryNode(record, member, deadlineMs, detail) : null;
+  let process: NodeProcessState = 'running';
+  const isRunning = (): boolean => {
+    // A node that was seen paused stays so in this observation: if it has resumed since, it had no chance to answer.
+    if (process === 'running') process = nodeProcessStateNow(home, record.name, member.id, identity);
+    return process === 'running';
+  };
+  const answer = await queryNode(record, member, { ...options, isRunning });
   if (answer === 'wrong password') return { member, process, identity, report: null, wantsPassword: true };
   if (answer !== null) return { member, process, identity, report: answer };
-  const savedFaults = faultNames(home, record.name, member.id);
-  return { member, process: readState(), identity, report: null, savedFaults };
+  // The query may have failed because the process ended.
+  isRunning();
+  return { member, process, identity, report: null, savedFaults: faultNames(home, record.name, member.id) };
 }
 
 function describeNode(engine: EngineName, node: ObservedNode, commitIndex: number | null): NodeStatus {

@@ -2,12 +2,14 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
+import { type Deadline, poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { chooseShard } from '../../../contracts/shards/shard-choice.js';
 import { clusterOption } from '../../api/clusters.js';
 import { operationOf } from '../../api/operation.js';
 import { nameShards } from '../../api/sharding.js';
 import { type ClusterStatus, describeApplyingNodes } from '../../api/status.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { presentRecord } from '../registry/present-record.js';
@@ -20,12 +22,12 @@ import { describeProblem, diagnose, diagnoseShards, groupTroubles } from './trou
 
 export { leadershipOf, type Requirement, requirementOf };
 
-const POLL_MS = 20;
-const ANSWER_MS_MAX = 500;
+/** The last comparison may begin just before the deadline. */
+const DIGEST_MS_MIN = 500;
 const STILL_COMPARING = 'the nodes have not finished comparing their data';
 
 /** The groups that a requirement is about, as they were at one moment. */
-interface Scene {
+interface WaitContext {
   readonly home: Home;
   readonly record: ClusterRecord;
   readonly nodes: readonly ObservedNode[];
@@ -42,26 +44,25 @@ export async function waitFor(
   timeoutMs: number,
   signal?: AbortSignal,
 ): Promise<ClusterStatus> {
-  const deadline = performance.now() + timeoutMs;
-  for (;;) {
+  return poll({ signal, timeoutMs }, async (deadline) => {
     // A node that was removed meanwhile will never answer.
     const record = presentRecord(home, opened);
-    const nodes = await observeNodes(home, record, Math.min(ANSWER_MS_MAX, timeoutMs));
-    const scene = sceneOf(home, record, nodes, requirement);
+    const nodes = await observeNodes(home, record, Math.min(timeoutMs, answerTimeoutMs(record)));
+    const context = contextOf(home, record, nodes, requirement);
     const restore = requirement.round === 'every node' ? operationOf(record, 'restore') : undefined;
     const missing =
-      missingNow(scene, requirement) ??
+      missingNow(context, requirement) ??
       (restore === undefined ? null : 'the restore is not finished') ??
-      (requirement.sameData ? await missingSameData(scene, requirement, deadline, signal) : null) ??
-      (await missingByRound(scene, requirement));
+      (requirement.sameData ? await missingSameData(context, requirement, deadline, signal) : null) ??
+      (await missingByRound(context, requirement));
     if (missing === null) return summarize(record, nodes);
-    if (performance.now() >= deadline) {
+    if (deadline.isOver) {
       const isSilent = missing === missingAnswers(settledAmong(nodes));
       const diagnosis = isSilent
         ? describeProblem(home, record, groupTroubles(nodes))
-        : ((scene.isOfAllNodes ? diagnose(home, record, nodes) : null) ??
-          diagnoseShards(home, record, scene.shards));
-      // Why a node does not answer says that it does not.
+        : ((context.isOfAllNodes ? diagnose(home, record, nodes) : null) ??
+          diagnoseShards(home, record, context.shards));
+      // The diagnosis already names the nodes that do not answer.
       const reasons = [...(isSilent ? [] : [missing]), ...(diagnosis === null ? [] : [diagnosis.problem])];
       throw new UserError(
         'TIMEOUT',
@@ -70,16 +71,16 @@ export async function waitFor(
           (restore === undefined ? generalHint(record, requirement) : `To finish it: ${restore.command}`),
       );
     }
-    await sleep(POLL_MS, undefined, { signal });
-  }
+    return undefined;
+  });
 }
 
-function sceneOf(
+function contextOf(
   home: Home,
   record: ClusterRecord,
   nodes: readonly ObservedNode[],
   { coversShards, shard }: Requirement,
-): Scene {
+): WaitContext {
   const chosen = shard === undefined ? null : chooseShard(shard, record.sharding?.shards ?? 1);
   const shards = shardGroups(record, nodes).filter(({ id }) =>
     chosen === null ? coversShards : id === chosen,
@@ -87,7 +88,10 @@ function sceneOf(
   return { home, record, nodes, shards, isOfAllNodes: chosen === null || record.sharding === undefined };
 }
 
-function missingNow({ isOfAllNodes, nodes, record, shards }: Scene, requirement: Requirement): string | null {
+function missingNow(
+  { isOfAllNodes, nodes, record, shards }: WaitContext,
+  requirement: Requirement,
+): string | null {
   const ofAllNodes = isOfAllNodes ? missingInGroup(record, nodes, requirement) : null;
   if (ofAllNodes !== null) return ofAllNodes;
   for (const shard of shards) {
@@ -120,19 +124,19 @@ function generalHint({ name }: ClusterRecord, { hint }: Requirement): string {
 
 /** Gives the nodes until the deadline: a digest of gigabytes takes many seconds. One group at a time reads its keys. */
 async function missingSameData(
-  { home, isOfAllNodes, record, shards }: Scene,
+  { home, isOfAllNodes, record, shards }: WaitContext,
   requirement: Requirement,
-  deadline: number,
+  deadline: Deadline,
   signal?: AbortSignal,
 ): Promise<string | null> {
   const compare = async (
-    observe: (patienceMs: number) => Promise<readonly ObservedNode[]>,
+    observe: (timeoutMs: number) => Promise<readonly ObservedNode[]>,
   ): Promise<string | null> => {
-    const patienceMs = Math.max(ANSWER_MS_MAX, deadline - performance.now());
+    const timeoutMs = Math.max(DIGEST_MS_MIN, deadline.remainingMs);
     const done = new AbortController();
     const either = signal === undefined ? done.signal : AbortSignal.any([signal, done.signal]);
-    const late = sleep(2 * patienceMs, [], { signal: either, ref: false });
-    const nodes = await Promise.race([observe(patienceMs), late]).finally(() => done.abort());
+    const late = sleep(2 * timeoutMs, [], { signal: either, ref: false });
+    const nodes = await Promise.race([observe(timeoutMs), late]).finally(() => done.abort());
     return missingAnswers(settledAmong(nodes)) === null
       ? missingInGroup(record, nodes, requirement)
       : STILL_COMPARING;
@@ -149,7 +153,7 @@ async function missingSameData(
 }
 
 async function missingByRound(
-  { isOfAllNodes, nodes, record, shards }: Scene,
+  { isOfAllNodes, nodes, record, shards }: WaitContext,
   { round }: Requirement,
 ): Promise<string | null> {
   if (round === undefined) return null;

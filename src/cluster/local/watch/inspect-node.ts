@@ -4,13 +4,13 @@ import { MapReply, type Reply } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Inspection } from '../../api/observation.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import { LogFileReader } from '../logs/node-log.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
 
-const ANSWER_MS_MAX = 1000;
 const LOG_FILE_BYTES_MAX = 16 * 1024;
 const LINES_MAX = 50;
 
@@ -36,10 +36,10 @@ async function newestEntries(
   const connection = await connectToNode(member, {
     password: clientPassword(record),
     shard,
-    timeoutMs: ANSWER_MS_MAX,
+    timeoutMs: answerTimeoutMs(record),
   });
   try {
-    const reply = await connection.call(['RAFT', 'LOG'], ANSWER_MS_MAX);
+    const reply = await connection.call(['RAFT', 'LOG'], answerTimeoutMs(record));
     return Array.isArray(reply) ? reply.flatMap(parseEntry) : [];
   } finally {
     connection.close();

@@ -6,12 +6,12 @@ import { toPrintable } from '../../../base/text/printable.js';
 import { listOf, readFields, text } from '../../../contracts/report/fields.js';
 import { type HeldRegister, REGISTER_FIELDS } from '../../../contracts/report/paxos-report.js';
 import type { RegisterInspection } from '../../api/observation.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToAny } from '../../client/connect-to-any.js';
 import type { NodeConnection } from '../../client/node-connection.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { clientPassword } from '../registry/password.js';
 
-const ANSWER_MS_MAX = 2000;
 const KEYS_MAX = 20;
 
 /**
@@ -21,26 +21,31 @@ export async function inspectRegisters(
   record: ClusterRecord,
   key: string,
 ): Promise<readonly RegisterInspection[]> {
-  const options = { password: clientPassword(record), timeoutMs: ANSWER_MS_MAX };
+  const timeoutMs = answerTimeoutMs(record);
+  const options = { password: clientPassword(record), timeoutMs };
   const connection = await connectToAny(record.members, options);
   try {
-    const found = await someKeys(connection);
+    const found = await someKeys(connection, timeoutMs);
     const wanted = key === '' ? found : [toBinary(key), ...found];
     const keys = [...new Set(wanted)].slice(0, KEYS_MAX);
-    return await Promise.all(keys.map((one) => inspectRegister(connection, one)));
+    return await Promise.all(keys.map((one) => inspectRegister(connection, one, timeoutMs)));
   } finally {
     connection.close();
   }
 }
 
-async function someKeys(connection: NodeConnection): Promise<readonly string[]> {
-  const reply = await connection.call(['SCAN', '0', 'COUNT', String(KEYS_MAX)], ANSWER_MS_MAX);
+async function someKeys(connection: NodeConnection, timeoutMs: number): Promise<readonly string[]> {
+  const reply = await connection.call(['SCAN', '0', 'COUNT', String(KEYS_MAX)], timeoutMs);
   const [, keys] = Array.isArray(reply) ? reply : [];
   return [...(listOf(text).read(keys) ?? [])].sort();
 }
 
-async function inspectRegister(connection: NodeConnection, key: string): Promise<RegisterInspection> {
-  const reply = await connection.call(['PAXOS', 'REGISTER', key], ANSWER_MS_MAX);
+async function inspectRegister(
+  connection: NodeConnection,
+  key: string,
+  timeoutMs: number,
+): Promise<RegisterInspection> {
+  const reply = await connection.call(['PAXOS', 'REGISTER', key], timeoutMs);
   return { key: toPrintable(key), acceptors: Array.isArray(reply) ? reply.map(parseAcceptor) : [] };
 }
 

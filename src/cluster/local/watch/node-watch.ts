@@ -1,9 +1,11 @@
 /** Checks the process of one node and polls its report over a persistent connection. */
 
+import { WAIT_MS_MAX } from '../../../base/text/duration.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Observation } from '../../api/observation.js';
 import type { NodeProcessState } from '../../api/status.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import type { NodeConnection } from '../../client/node-connection.js';
 import { memberReport } from '../../client/node-report.js';
@@ -12,9 +14,8 @@ import { readNodeProcess } from '../processes/node-files.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
-import { nodeProcessStateNow } from '../state/status.js';
-
-const ANSWER_MS_MAX = 1000;
+import { withWatchdog } from '../state/node-probe.js';
+import { nodeProcessState, nodeProcessStateNow } from '../state/status.js';
 
 export class NodeWatch {
   private connection: NodeConnection | null = null;
@@ -42,11 +43,19 @@ export class NodeWatch {
     if (this.isPolling || this.isClosed) return;
     this.isPolling = true;
     const polledMs = Date.now();
-    // The kernel still accepts connections for a paused process, but it never answers.
-    const report = this.processNow().process === 'running' ? await this.status().catch(() => null) : null;
+    const identity = readNodeProcess(this.home, this.record.name, this.member.id);
+    let hasRun = true;
+    const isRunning = (): boolean => {
+      hasRun &&= nodeProcessState(identity) === 'running';
+      return hasRun;
+    };
+    const query = (signal: AbortSignal): Promise<NodeReport> => this.status(signal);
+    const report = await withWatchdog(answerTimeoutMs(this.record), isRunning, query).catch(() => null);
     this.isPolling = false;
     if (this.isClosed) return;
     const { process, pid } = this.processNow();
+    // It was resumed or started during the poll, so it had no chance to answer.
+    if (!hasRun && process === 'running') return this.poll();
     this.lastProcess = process;
     const { id } = this.member;
     // The report may lack events that happened after the poll was sent, so it must not count as newer than
@@ -70,17 +79,23 @@ export class NodeWatch {
   }
 
   /** Rejects if another node or program answers. */
-  private async status(): Promise<NodeReport> {
+  private async status(signal: AbortSignal): Promise<NodeReport> {
     if (this.connection?.isOpen !== true) {
       const closed = (): void => {
         if (!this.isClosed) setImmediate(this.lost);
       };
-      const options = { password: clientPassword(this.record), shard: this.shard, timeoutMs: ANSWER_MS_MAX };
+      const options = {
+        password: clientPassword(this.record),
+        shard: this.shard,
+        timeoutMs: WAIT_MS_MAX,
+        signal,
+      };
       this.connection = await connectToNode(this.member, options, { closed });
       // `close` found no connection yet, and an open one would keep the process alive.
       if (this.isClosed) this.connection.close();
     }
-    const report = await memberReport(this.connection, this.record, ANSWER_MS_MAX);
+    signal.addEventListener('abort', () => this.connection?.close());
+    const report = await memberReport(this.connection, this.record, WAIT_MS_MAX);
     if (report === null) throw new Error('another node answered');
     return report;
   }

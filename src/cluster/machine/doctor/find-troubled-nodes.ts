@@ -32,8 +32,6 @@ import type { Examination, Problem } from './findings.js';
 import { describeFullMemory } from './memory.js';
 import { shardProblems } from './shard-problems.js';
 
-const ANSWER_MS_MAX = 1000;
-
 const KINDS = {
   crashed: 'crashed node',
   paused: 'paused node',
@@ -50,7 +48,7 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
     readableRecords(home).map(async (record) => {
       // If the gateway cannot start, its members count as silent, and another finding says why.
       if (record.attached !== undefined) await ensureGateway(home, record.name).catch(() => undefined);
-      const nodes = await observeNodes(home, record, ANSWER_MS_MAX);
+      const nodes = await observeNodes(home, record);
       return [
         ...nodes.flatMap((node) => describeNode(record, node, nodes, earlier)),
         ...nodes.flatMap((node) => describeFaults(record, node, nodes)),

@@ -53,7 +53,7 @@ export class PaxosReplica implements NodeReplica {
     };
     const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
     const recovery = this.core.isRecovering ? new RegisterRecovery(parts, dataFolder) : null;
-    this.surveys = new RegisterSurveys(parts, recovery, requestTimeoutMs);
+    this.surveys = new RegisterSurveys(parts, recovery, requestTimeoutMs, settings.messageDelayMs ?? 0);
     this.log = new RegisterLog(recovered, host, snapshotLogBytes);
     const { log, surveys } = this;
     const { lossReason, wal } = recovered;

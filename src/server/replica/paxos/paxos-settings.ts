@@ -8,6 +8,8 @@ export interface PaxosReplicaSettings extends CommonSettings {
   readonly configuration: Configuration;
   /** The data folders of stopped voters, from which a sole survivor takes what is newer than its own. */
   readonly intactFolders?: readonly string[];
+  /** How long each message between nodes takes on purpose. Missing: no delay. */
+  readonly messageDelayMs?: number;
   /** Timing in ticks, and limits, of the core. */
   readonly paxos: Omit<PaxosOptions, 'id' | 'groupId' | 'configuration' | 'random' | 'isRecovering'>;
 }

@@ -7,13 +7,16 @@ import type { InspectedAcceptor, InspectedRegister } from '../engine.js';
 import type { PaxosParts } from './paxos-parts.js';
 import { PeerQuestions } from './peer-questions.js';
 
-/** A node that has not answered by then is reported as not answering. */
-const ANSWER_MS_MAX = 500;
+/** A peer that takes this much longer than a round trip is reported as not answering. */
+const PEER_MARGIN_MS = 500;
 
 export class RegisterInspection {
   private readonly questions: PeerQuestions<{ readonly register: InspectedRegister | null }>;
 
-  constructor(private readonly parts: PaxosParts) {
+  constructor(
+    private readonly parts: PaxosParts,
+    private readonly messageDelayMs: number,
+  ) {
     this.questions = new PeerQuestions(parts.host);
   }
 
@@ -23,7 +26,7 @@ export class RegisterInspection {
     const { nodes } = core;
     this.questions.ask({
       nodes,
-      timeoutMs: ANSWER_MS_MAX,
+      timeoutMs: 2 * this.messageDelayMs + PEER_MARGIN_MS,
       send: (to, request) => {
         if (to === core.id) this.inspected(to, request, core.register(key));
         else turns.send(to, { type: 'survey', message: { type: 'inspectRegister', request, key } });

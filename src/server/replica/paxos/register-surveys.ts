@@ -25,10 +25,11 @@ export class RegisterSurveys {
     /** Null if nothing was lost. */
     private readonly recovery: RegisterRecovery | null,
     timeoutMs: number,
+    messageDelayMs: number,
   ) {
     this.index = new RegisterIndex(parts.registers);
     this.keys = new KeySurvey(this.index, parts, timeoutMs);
-    this.inspection = new RegisterInspection(parts);
+    this.inspection = new RegisterInspection(parts, messageDelayMs);
   }
 
   /** Number of keys, as far as this node's acceptor knows. */

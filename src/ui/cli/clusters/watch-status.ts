@@ -6,7 +6,7 @@ import type { ClusterStatus } from '../../../cluster/api/status.js';
 import type { CommandContext } from '../command-context.js';
 import { formatStatus } from './status-text.js';
 
-const POLL_MS = 250;
+const REFRESH_MS = 250;
 
 /** Returns when `signal` is aborted. */
 export async function watchInPipe(
@@ -22,7 +22,7 @@ export async function watchInPipe(
     const comparable = JSON.stringify(withoutClocks(status));
     if (comparable !== last) write(text);
     last = comparable;
-    await sleep(POLL_MS, undefined, { signal }).catch(() => undefined);
+    await sleep(REFRESH_MS, undefined, { signal }).catch(() => undefined);
   }
 }
 

@@ -6,7 +6,6 @@ import { describeEvent } from '../../../contracts/trace/describe-event.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 
 const PAST_EVENTS_MAX = 200;
-const ANSWER_MS_MAX = 2000;
 /** Streams are merged by time, a little behind the present. */
 const MERGE_MS = 300;
 
@@ -29,7 +28,7 @@ export class Narrator {
 
   /** Prints the past events: how the first leader was elected. */
   async narratePast(): Promise<void> {
-    const options = { nodes: null, count: PAST_EVENTS_MAX, timeoutMs: ANSWER_MS_MAX };
+    const options = { nodes: null, count: PAST_EVENTS_MAX, timeoutMs: this.backend.answerTimeoutMs };
     const events = await this.backend.watch.recentEvents(options);
     for (const event of events) if (belongsToStory(event)) this.print(describeEvent(event));
   }

@@ -12,7 +12,6 @@ import { withRingErrors } from './ring-errors.js';
 
 /** More tokens for one node have no benefit and would not fit in memory. */
 const VIRTUAL_NODES_MAX = 1_000_000;
-const ANSWER_MS_MAX = 1000;
 
 /** Options of the ring, apart from its nodes. */
 export const ringOptionFlags = {
@@ -64,7 +63,7 @@ export abstract class RingCommand extends BaseCommand {
       );
       return null;
     }
-    const status = await backend.describe(Math.min(this.timeoutMs(flags), ANSWER_MS_MAX));
+    const status = await backend.describe(Math.min(this.timeoutMs(flags), backend.answerTimeoutMs));
     if (status.holders === undefined) {
       this.warnOf(
         `No node of "${backend.name}" answers, so this assumes equal weights and no unfinished move.`,

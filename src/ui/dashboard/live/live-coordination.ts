@@ -11,11 +11,10 @@ import type { CoordinationFeed } from '../source.js';
 const FRAME_MS = 200;
 const READ_PAUSE_MS = 400;
 const RETRY_MS = 1000;
-const ANSWER_MS_MAX = 2000;
 /** A short look at another view leaves no gap in the changes. */
 const LINGER_MS = 30_000;
 
-type Cluster = Pick<Backend, 'connectionKey' | 'keys' | 'traits'>;
+type Cluster = Pick<Backend, 'answerTimeoutMs' | 'connectionKey' | 'keys' | 'traits'>;
 
 export class LiveCoordination extends Observable implements CoordinationFeed {
   private known = NOTHING_KNOWN;
@@ -78,7 +77,11 @@ export class LiveCoordination extends Observable implements CoordinationFeed {
 
   /** Until another cluster has the name. */
   private async followCluster(cluster: Cluster, signal: AbortSignal): Promise<void> {
-    const keys = await cluster.keys({ nodes: null, consistency: 'linearizable', timeoutMs: ANSWER_MS_MAX });
+    const keys = await cluster.keys({
+      nodes: null,
+      consistency: 'linearizable',
+      timeoutMs: cluster.answerTimeoutMs,
+    });
     const ending = new AbortController();
     const end = (): void => {
       ending.abort();

@@ -1,14 +1,12 @@
-/** Polls the leader of the session's cluster for the prompt. */
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import { leaderlessShards, type SeenLeader } from '../session/leader-news.js';
 
-const ANSWER_MS_MAX = 300;
 const PERIOD_MS = 1000;
 
 /** Queries the nodes; null if the cluster does not exist or its files cannot be read. */
 export async function lookForLeader(clusters: Clusters, cluster: string): Promise<SeenLeader | null> {
   try {
-    return (await clusters.find(cluster)?.describe(ANSWER_MS_MAX)) ?? null;
+    return (await clusters.find(cluster)?.describe()) ?? null;
   } catch {
     return null;
   }
@@ -21,6 +19,10 @@ export class LeaderWatch {
   private timer: NodeJS.Timeout | undefined;
 
   constructor(private readonly look: () => Promise<SeenLeader | null>) {}
+
+  get isLooking(): boolean {
+    return this.looking !== null;
+  }
 
   /** Polls regularly, and calls `onChange` whenever the result changes. */
   start(onChange: () => void): void {

@@ -14,7 +14,9 @@ export function formatPrompt(facts: PromptFacts, paint: Paint): string {
   return `${paint('bold', cluster)} [${leaderText(facts, paint)}]${selected}${transaction}> `;
 }
 
-function leaderText({ engine, exists, leader, quorum, shards, term }: PromptFacts, paint: Paint): string {
+function leaderText(facts: PromptFacts, paint: Paint): string {
+  const { engine, exists, isPending, leader, quorum, shards, term } = facts;
+  if (isPending) return paint('dim', 'connecting');
   if (!exists) return paint('yellow', 'not created');
   if (shards !== undefined) {
     const all = formatCount(shards.all, 'shard');

@@ -19,6 +19,8 @@ export interface PromptFacts {
   readonly cluster: string;
   /** Whether the cluster exists, as of the last poll. */
   readonly exists: boolean;
+  /** Present while the first answers of the cluster are awaited: `exists` says nothing yet. */
+  readonly isPending?: true;
   /** Null if the cluster does not exist. Paxos clusters never have a leader. */
   readonly engine: EngineName | null;
   /** A majority of the nodes answered. */
@@ -81,6 +83,7 @@ class Session implements ReplSession {
     return {
       cluster: this.settings.cluster,
       exists: seen !== null,
+      ...(seen === null && this.watch.isLooking && { isPending: true }),
       engine: seen?.engine ?? null,
       quorum: seen?.quorum ?? false,
       leader: seen?.leader ?? null,

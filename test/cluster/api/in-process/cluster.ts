@@ -35,6 +35,7 @@ import { NodeInProcess } from './node.js';
 export class ClusterInProcess implements Backend {
   readonly traits: EngineTraits;
   readonly patienceMs = 3000;
+  readonly answerTimeoutMs = 1000;
   readonly password = null;
   readonly sharding = null;
   readonly removalCommand = 'conclave down --wipe';

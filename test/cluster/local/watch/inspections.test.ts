@@ -11,6 +11,7 @@ import { Home } from '../../../../src/cluster/local/registry/home.js';
 import { inspectNode } from '../../../../src/cluster/local/watch/inspect-node.js';
 import { inspectRegisters } from '../../../../src/cluster/local/watch/inspect-registers.js';
 import { type Behaviour, deadAddress, greeting, ListeningNode } from '../../client/listening-node.js';
+import { clusterRecord } from '../cluster-record.js';
 import { acceptorReply } from './paxos-node.js';
 
 const home = new Home(mkdtempSync(join(tmpdir(), 'conclave-inspect-')));
@@ -24,7 +25,7 @@ afterEach(async () => {
 
 async function cluster(engine: 'raft' | 'paxos', behaviour: Behaviour): Promise<ClusterRecord> {
   listening = await ListeningNode.start('n1', greeting(behaviour));
-  return { name: 'default', engine, members: [listening.address] } as unknown as ClusterRecord;
+  return clusterRecord([listening.address], { engine });
 }
 
 it('returns the newest log entries and the last lines of the log file', async () => {
@@ -49,7 +50,7 @@ it('returns the newest log entries and the last lines of the log file', async ()
 
 it('returns nothing for a node that is down, and never queries the log of a Paxos node', async () => {
   const members = [await deadAddress('n1')];
-  const down = { name: 'default', engine: 'raft', members } as unknown as ClusterRecord;
+  const down = clusterRecord(members);
   expect(await inspectNode(home, down, 'n1')).toEqual({ entries: [], lines: [] });
   const record = await cluster('paxos', () => OK);
   await inspectNode(home, record, 'n1');

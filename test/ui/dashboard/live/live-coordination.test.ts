@@ -9,6 +9,7 @@ import { eventually } from '../../../eventually.js';
 
 /** It has one lock of its own name. Each watch gets one long value, and then COMPACTED. */
 class PlayedCluster {
+  readonly answerTimeoutMs = 1000;
   readonly traits = ENGINES.raft;
   openKeys = 0;
 

@@ -19,6 +19,7 @@ test.each<[string, Partial<PromptFacts>]>([
   ['default [n1 term 3]> ', {}],
   ['default [no leader, term 3]> ', LEADERLESS],
   ['default [no answer]> ', { ...LEADERLESS, term: null }],
+  ['test [connecting]> ', { ...LEADERLESS, cluster: 'test', exists: false, isPending: true }],
   ['test [not created]> ', { ...LEADERLESS, cluster: 'test', exists: false, engine: null }],
   ['default [paxos]> ', { engine: 'paxos', leader: null, term: null }],
   ['default [paxos, no quorum]> ', { ...LEADERLESS, engine: 'paxos', term: null }],

@@ -317,7 +317,10 @@ test('Tab offers existing keys, nodes and clusters, and never fails', async () =
 test('the prompt shows the leader after a refresh', async () => {
   const { session, ask } = await openTestSession();
   expect(session.prompt()).toMatchObject({ cluster: 'default', exists: false, leader: null });
-  await session.refresh();
+  const refreshing = session.refresh();
+  expect(session.prompt().isPending).toBe(true);
+  await refreshing;
+  expect(session.prompt().isPending).toBeUndefined();
   expect(session.prompt()).toMatchObject({
     exists: true,
     engine: 'raft',

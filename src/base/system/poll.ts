@@ -1,0 +1,80 @@
+/** Waits for a condition that nothing announces, by checking it again and again. */
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const INTERVAL_MS_MIN = 2;
+const INTERVAL_MS = 20;
+const INTERVAL_MS_MAX = 100;
+
+/** A new time limit, or one that several waits share. */
+export type PollOptions = ({ readonly timeoutMs: number } | { readonly deadline: Deadline }) & {
+  readonly signal?: AbortSignal | undefined;
+};
+
+/**
+ * Calls `check` until it returns something other than undefined. `check` must return or throw once the deadline is over: only
+ * it can say what is missing. Rejects if `signal` is aborted.
+ */
+export async function poll<T>(
+  options: PollOptions,
+  check: (deadline: Deadline) => T | undefined | Promise<T | undefined>,
+): Promise<T> {
+  const deadline = 'deadline' in options ? options.deadline : new Deadline(options.timeoutMs);
+  const startedMs = performance.now();
+  for (;;) {
+    const result = await check(deadline);
+    if (result !== undefined) return result;
+    await sleep(intervalAfter(performance.now() - startedMs), undefined, { signal: options.signal });
+  }
+}
+
+/** Resolves with whether the condition came true in time. */
+export function pollUntil(options: PollOptions, holds: () => boolean | Promise<boolean>): Promise<boolean> {
+  return poll(options, async (deadline) => (await holds()) || (deadline.isOver ? false : undefined));
+}
+
+/** Many waits end within milliseconds. A long one checks less often, since checking takes time from the work that it waits for. */
+function intervalAfter(waitedMs: number): number {
+  if (waitedMs < INTERVAL_MS) return Math.max(waitedMs, INTERVAL_MS_MIN);
+  return Math.min(Math.max(waitedMs / 20, INTERVAL_MS), INTERVAL_MS_MAX);
+}
+
+/** A time limit. If the work reports its progress, only the time without progress counts. */
+export class Deadline {
+  private readonly reached = new Map<string, number>();
+  /** Where each log ended when it was first seen. */
+  private readonly firstEnds = new Map<string, number>();
+  private deadline: number;
+
+  constructor(
+    readonly timeoutMs: number,
+    private readonly nowMs: () => number = () => performance.now(),
+  ) {
+    this.deadline = nowMs() + timeoutMs;
+  }
+
+  get remainingMs(): number {
+    return this.deadline - this.nowMs();
+  }
+
+  get isOver(): boolean {
+    return this.remainingMs <= 0;
+  }
+
+  /**
+   * `part` has a log up to `index`, of one that ends at `end` and grows. Only coming closer counts: a node that merely keeps pace
+   * with the clients would extend the time for ever, whatever else the work waits for.
+   */
+  approach(part: string, index: number, end: number): void {
+    const firstEnd = this.firstEnds.get(part) ?? end;
+    this.firstEnds.set(part, firstEnd);
+    this.advance(part, Math.min(index, firstEnd));
+    this.advance(`${part} closeness`, 1 / (1 + Math.max(end - index, 0)));
+  }
+
+  /** `part` has come as far as `amount`. Only a new best extends the time. */
+  advance(part: string, amount: number): void {
+    if (amount <= (this.reached.get(part) ?? 0)) return;
+    this.reached.set(part, amount);
+    this.deadline = this.nowMs() + this.timeoutMs;
+  }
+}
