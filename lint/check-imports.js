@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseSync } from 'oxc-parser';
-import { BARRIERS, INJECTED_IO, MODULES } from './layers.js';
+import { BARRIERS, FOUNDATIONS, INJECTED_IO, MODULES } from './layers.js';
 
 const projectFolder = fileURLToPath(new URL('..', import.meta.url));
 
@@ -78,14 +78,25 @@ function forbidden(path, targets, packages) {
   if (module === undefined) return [`${path}: the module ${name} is not in lint/layers.js`];
   const unlisted = packages.filter((one) => !module.packages.some((allowed) => isWithin(one, allowed)));
   return [
-    ...targets.map((target) => [target, objection(name, moduleOf(target))]),
+    ...targets.map((target) => [
+      target,
+      name === moduleOf(target) ? objectionWithin(name, path, target) : objection(name, moduleOf(target)),
+    ]),
     ...unlisted.map((one) => [one, `lint/layers.js does not list it for ${name}`]),
   ].flatMap(([target, reason]) => (reason === null ? [] : `${path} imports ${target}, but ${reason}`));
 }
 
+/** Why a file may not import another one of its module, or null if it may. */
+function objectionWithin(module, importer, imported) {
+  const folders = FOUNDATIONS[module] ?? [];
+  const placeOf = (path) => folders.findIndex((folder) => isWithin(path, `src/${module}/${folder}`));
+  const [own, other] = [placeOf(importer), placeOf(imported)];
+  if (own < 0 || (other >= 0 && other <= own)) return null;
+  return `within ${module}, ${folders[own]} may import only ${folders.slice(0, own + 1).join(', ')}`;
+}
+
 /** Why one module may not import another, or null if it may. */
 function objection(importer, imported) {
-  if (importer === imported) return null;
   const [own, other] = [MODULES.get(importer), MODULES.get(imported)];
   if (other === undefined) return 'that is in no module';
   if (other.level > own.level) return 'that is in a higher layer';

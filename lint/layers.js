@@ -117,3 +117,6 @@ export const BARRIERS = [
   },
   { from: ['commands'], to: ['verify/sim'], reason: 'a command only parses flags and prints' },
 ];
+
+/** The lowest folders of a module, from the bottom up. Within the module, each imports only itself and those before it. */
+export const FOUNDATIONS = { 'cluster/local': ['registry', 'processes', 'state'] };

@@ -1,8 +1,8 @@
 /** All commands on one real Raft cluster. */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from 'vitest';
+import { identityOf } from '../../src/base/process/process-identity.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
-import { identityOf } from '../../src/cluster/local/processes/process-identity.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;

@@ -7,7 +7,7 @@ import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { signalProcess, stateOf } from '../../src/cluster/local/processes/process-identity.js';
+import { signalProcess, stateOf } from '../../src/base/process/process-identity.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../src/cluster/local/registry/home.js';
 import { runInProcess } from '../ui/cli/commands-in-process.js';

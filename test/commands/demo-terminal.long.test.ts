@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect } from 'vitest';
-import { signalProcess } from '../../src/cluster/local/processes/process-identity.js';
+import { signalProcess } from '../../src/base/process/process-identity.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../src/cluster/local/registry/home.js';
 import { eventually } from '../eventually.js';

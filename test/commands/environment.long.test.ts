@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { identityOf } from '../../src/cluster/local/processes/process-identity.js';
+import { identityOf } from '../../src/base/process/process-identity.js';
 import { Conclave } from './conclave.js';
 
 let conclave: Conclave;

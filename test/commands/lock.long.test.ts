@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { identityOf } from '../../src/cluster/local/processes/process-identity.js';
+import { identityOf } from '../../src/base/process/process-identity.js';
 import { eventually } from '../eventually.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave } from './conclave.js';

@@ -1,6 +1,6 @@
 /** A command behaves under `run` as it does without: signals, what it inherits, and exit codes. */
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { identityOf } from '../../src/cluster/local/processes/process-identity.js';
+import { identityOf } from '../../src/base/process/process-identity.js';
 import { eventually } from '../eventually.js';
 import { ctrl, hasPseudoTerminal, PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 import { Conclave } from './conclave.js';

@@ -1,6 +1,6 @@
 /** How the commands that run a command end it, and what they say of a lock that they cannot release. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { identityOf } from '../../src/cluster/local/processes/process-identity.js';
+import { identityOf } from '../../src/base/process/process-identity.js';
 import { eventually } from '../eventually.js';
 import { Conclave } from './conclave.js';
 

@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { findProgram } from '../../src/base/system/programs.js';
-import { endpointFile } from '../../src/cluster/local/endpoint/endpoint-file.js';
+import { endpointFile } from '../../src/cluster/local/registry/endpoint-file.js';
 import { freeBasePort, freePort } from '../cluster/local/free-ports.js';
 import { Conclave } from '../commands/conclave.js';
 import { filesIn, readJson, unpack } from './stored-folder.js';

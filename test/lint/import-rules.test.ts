@@ -169,3 +169,14 @@ describe('pure modules', () => {
     writeFileSync(join(folder, path), text);
   }
 });
+
+test('in cluster/local, registry, processes and state import only downward', () => {
+  const folders = ['registry', 'processes', 'state', 'nodes'];
+  const importable = (from: string): string[] =>
+    folders.filter(
+      (to) =>
+        problemsBetween(`cluster/local/${from}`, `cluster/local/${to}`, (path) => `import '${path}';`)
+          .length === 0,
+    );
+  expect(folders.map(importable)).toEqual(folders.map((_, place) => folders.slice(0, place + 1)));
+});

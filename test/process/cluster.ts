@@ -4,11 +4,11 @@ import { existsSync, openSync, readdirSync, readFileSync, writeFileSync } from '
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFailed, onTestFinished } from 'vitest';
+import { identityOf, stateOf } from '../../src/base/process/process-identity.js';
 import type { Backend } from '../../src/cluster/api/backend.js';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { nodeReport, type ReportDetail } from '../../src/cluster/client/node-report.js';
-import { identityOf, stateOf } from '../../src/cluster/local/processes/process-identity.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
 import type { Home } from '../../src/cluster/local/registry/home.js';
 import { isPortFree } from '../../src/cluster/local/registry/ports.js';

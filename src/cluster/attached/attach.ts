@@ -16,8 +16,8 @@ import type { Patience } from '../api/control.js';
 import type { ClusterStatus } from '../api/status.js';
 import { quorumRead } from '../client/quorum-read.js';
 import { chooseTiming } from '../local/election-timing.js';
+import { portsOfOthers } from '../local/new-cluster.js';
 import { PREFIX } from '../local/processes/etcd-settings.js';
-import { withOperationLock } from '../local/processes/operation-lock.js';
 import { stopGraceMs, stopNodes } from '../local/processes/stop-nodes.js';
 import {
   type ClusterRecord,
@@ -26,7 +26,7 @@ import {
   requireClusterRecord,
 } from '../local/registry/cluster-record.js';
 import type { Home } from '../local/registry/home.js';
-import { portsOfOthers } from '../local/registry/new-cluster.js';
+import { withOperationLock } from '../local/registry/operation-lock.js';
 import { chooseFreePorts, LOOPBACK } from '../local/registry/ports.js';
 import { removeCluster, saveClusterRecord } from '../local/registry/registry.js';
 import { writeWhole } from '../local/registry/write-whole.js';

@@ -1,10 +1,10 @@
 /** Starts the gateway to an attached cluster when it is needed, since it stops when no one uses it. */
 
 import { UserError } from '../../base/errors/user-error.js';
+import { stateOf } from '../../base/process/process-identity.js';
 import { pollUntil } from '../../base/system/poll.js';
 import type { EtcdReport } from '../../contracts/report/etcd-report.js';
 import { readNodeProcess } from '../local/processes/node-files.js';
-import { stateOf } from '../local/processes/process-identity.js';
 import { type MemberAddress, requireClusterRecord } from '../local/registry/cluster-record.js';
 import type { Home } from '../local/registry/home.js';
 import { clientPassword } from '../local/registry/password.js';
@@ -72,6 +72,6 @@ function knowsMembers({ connecting, etcdMembers, rejected }: EtcdReport): boolea
 async function moveGateway(home: Home, cluster: string, error: UserError): Promise<void> {
   const record = requireClusterRecord(home, cluster);
   if (record.attached === undefined || record.attached.isGatewayKept) throw error;
-  const { moveToFreePorts } = await import('../local/registry/new-cluster.js');
+  const { moveToFreePorts } = await import('../local/new-cluster.js');
   saveClusterRecord(home, await moveToFreePorts(home, record, new Set(record.members.flatMap(portsOf))));
 }

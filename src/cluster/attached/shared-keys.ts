@@ -6,9 +6,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ETCD_CLUSTER_FILE } from '../../contracts/configuration/configuration.js';
-import { nodeDataFolder } from '../local/processes/node-files.js';
 import type { ClusterRecord } from '../local/registry/cluster-record.js';
-import { readableRecords } from '../local/registry/cluster-record.js';
+import { nodeDataFolder, readableRecords } from '../local/registry/cluster-record.js';
 import type { Home } from '../local/registry/home.js';
 import { GATEWAY } from './gateway.js';
 

@@ -5,8 +5,8 @@
 import { createServer } from 'node:net';
 import { basename, resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
-import { LISTENING, readEndpointPort } from '../local/endpoint/endpoint-file.js';
 import { requireClusterRecord, settledMembersOf } from '../local/registry/cluster-record.js';
+import { LISTENING, readEndpointPort } from '../local/registry/endpoint-file.js';
 import { Home } from '../local/registry/home.js';
 import { nodeLimits } from '../local/registry/node-limits.js';
 import { clientPassword } from '../local/registry/password.js';

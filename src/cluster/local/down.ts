@@ -2,12 +2,12 @@
 
 import { UserError } from '../../base/errors/user-error.js';
 import type { DownResult } from '../api/control.js';
-import { ENDPOINT } from './endpoint/endpoint-file.js';
-import { type LockWait, withOperationLock } from './processes/operation-lock.js';
 import { findNodeProcesses } from './processes/process-table.js';
 import { stopGraceMs, stopNodes } from './processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from './registry/cluster-record.js';
+import { ENDPOINT } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
+import { type LockWait, withOperationLock } from './registry/operation-lock.js';
 import { removeCluster, setClusterAside } from './registry/registry.js';
 import { probeNode } from './state/node-probe.js';
 

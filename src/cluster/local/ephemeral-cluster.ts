@@ -1,5 +1,6 @@
 /** A temporary cluster that is always removed afterwards, even if its owner is killed. */
 import { existsSync } from 'node:fs';
+import type { ProcessIdentity } from '../../base/process/process-identity.js';
 import type { Backend } from '../api/backend.js';
 import type { EphemeralRequest, StartCluster } from '../api/clusters.js';
 import { takeDown } from './down.js';
@@ -7,10 +8,9 @@ import { OwnerWatch } from './ephemeral/owner-watch.js';
 import { takePortBlock } from './ephemeral/port-block.js';
 import { LocalBackend } from './local-backend.js';
 import { nodeEntryFile } from './processes/launch.js';
-import { ownIdentity, releaseLock, takeFreeLock } from './processes/operation-lock.js';
-import type { ProcessIdentity } from './processes/process-identity.js';
 import { listClusterNames } from './registry/cluster-record.js';
 import type { Home } from './registry/home.js';
+import { ownIdentity, releaseLock, takeFreeLock } from './registry/operation-lock.js';
 import { removeIfEmpty } from './registry/registry.js';
 import { bringUp } from './up.js';
 

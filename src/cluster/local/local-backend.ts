@@ -15,7 +15,6 @@ import type { Operation, OperationState } from '../api/operation.js';
 import type { ClusterStatus } from '../api/status.js';
 import { answerTimeoutMs } from '../api/timeouts.js';
 import type { Watch } from '../api/watch.js';
-import { readEndpointPort } from './endpoint/endpoint-file.js';
 import { LocalControl } from './local-control.js';
 import {
   type ClusterRecord,
@@ -24,6 +23,7 @@ import {
   removalCommand,
   settledMembersOf,
 } from './registry/cluster-record.js';
+import { readEndpointPort } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
 import { nodeLimits } from './registry/node-limits.js';
 import { clientPassword } from './registry/password.js';

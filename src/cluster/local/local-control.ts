@@ -24,9 +24,9 @@ import { normalSelector } from '../api/selectors.js';
 import type { ClusterStatus, Leadership } from '../api/status.js';
 import type { OnUpgradeStep, UpgradeResult } from '../api/upgrade.js';
 import type { ClusterContext } from './processes/launch.js';
-import type { LockWait } from './processes/operation-lock.js';
 import { requireClusterRecord } from './registry/cluster-record.js';
 import type { Home } from './registry/home.js';
+import type { LockWait } from './registry/operation-lock.js';
 
 export class LocalControl implements Control {
   readonly ownsProcesses = true;
@@ -150,7 +150,7 @@ export class LocalControl implements Control {
   }
 
   async losses(selector: string): Promise<readonly NodeLoss[]> {
-    const { readNodeLoss } = await import('./nodes/node-loss.js');
+    const { readNodeLoss } = await import('./registry/intact-data.js');
     const record = requireClusterRecord(this.home, this.backend.name);
     const names = this.normal(selector);
     const named = names.split(',');

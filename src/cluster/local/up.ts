@@ -11,12 +11,12 @@ import type { ClusterStatus } from '../api/status.js';
 import { chooseTiming } from './election-timing.js';
 import { arrangeEndpoint } from './endpoint/endpoint-process.js';
 import { withEndpoint } from './endpoint/endpoint-status.js';
+import { type ClusterPlan, moveToFreePorts, planCluster } from './new-cluster.js';
 import { findEtcd } from './processes/find-etcd.js';
 import type { ClusterContext } from './processes/launch.js';
 import { NodeEndedError } from './processes/node-exit.js';
 import { describeFailures, type FailedNode, requireQuorum } from './processes/node-failure.js';
 import { forgetEtcdData } from './processes/node-files.js';
-import { ownIdentity, withOperationLock } from './processes/operation-lock.js';
 import { type StartedNodes, startEachNode } from './processes/start-nodes.js';
 import { processesBeforeStart, stopNodes } from './processes/stop-nodes.js';
 import {
@@ -28,14 +28,14 @@ import {
   settledMembersOf,
 } from './registry/cluster-record.js';
 import type { Home } from './registry/home.js';
-import { type ClusterPlan, moveToFreePorts, planCluster } from './registry/new-cluster.js';
+import { withoutRemovedVoters } from './registry/intact-data.js';
+import { ownIdentity, withOperationLock } from './registry/operation-lock.js';
 import { endOperation, withOperation } from './registry/operations.js';
 import { withPassword } from './registry/password.js';
 import { portsOf } from './registry/ports.js';
 import { removeCluster, saveClusterRecord } from './registry/registry.js';
 import { awaitApplied } from './state/await-applied.js';
 import { awaitUsable, findEnded, type Judge } from './state/await-cluster.js';
-import { withoutRemovedVoters } from './state/can-start.js';
 import { clusterStatus, observeNodes, withUnfinished } from './state/status.js';
 import { describeProblem, groupTroubles } from './state/trouble.js';
 import { checkSameShape, newSharding, withEtcdProgram, withMemoryLimit, withTiming } from './up-request.js';

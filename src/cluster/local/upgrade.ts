@@ -18,23 +18,24 @@ import {
   type UpgradedNode,
   type UpgradeResult,
 } from '../api/upgrade.js';
-import { knownEndpointPort } from './endpoint/endpoint-file.js';
 import { startEndpoint, stopEndpoint } from './endpoint/endpoint-process.js';
 import { awaitWholeShards } from './members/whole-shards.js';
 import { restart } from './nodes/start-actions.js';
 import { firstReleaseNodes } from './processes/first-release.js';
 import { nodeEntryFile } from './processes/launch.js';
-import { withOperationLock } from './processes/operation-lock.js';
 import { processesBeforeStart, processesOf } from './processes/stop-nodes.js';
 import {
   type ClusterRecord,
   neededMembersOf,
   requireClusterRecord,
+  upgradeCommand,
   votingMembersOf,
 } from './registry/cluster-record.js';
+import { knownEndpointPort } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
+import { withOperationLock } from './registry/operation-lock.js';
 import { endOperation, operationOf, saveOperation } from './registry/operations.js';
-import { otherVersionsOf, upgradeCommand } from './state/other-versions.js';
+import { otherVersionsOf } from './state/other-versions.js';
 import { membersAmong, type ObservedNode, observeLocalNodes, reportsOf } from './state/status.js';
 import { describeProblem, groupTroubles } from './state/trouble.js';
 import { requirementOf, waitFor } from './state/wait-for.js';
@@ -149,7 +150,7 @@ class Upgrade {
     this.onStep(`${step}.`);
     const processes = processesOf(home, cluster, neededMembersOf(record));
     const context = { home, entryFile: nodeEntryFile() };
-    const results = await restart({ context, record, processes, wait: options }, ids);
+    const results = await restart({ ...context, record, processes, wait: options }, ids);
     const failures = results.flatMap(({ failure }) => failure ?? []);
     const [first] = failures;
     if (first !== undefined) throw new NodesFailedError(first.code, first.message, first.hint, failures);

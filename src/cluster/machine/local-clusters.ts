@@ -48,7 +48,7 @@ export class LocalClusters implements Clusters {
   }
 
   async list(): Promise<readonly ListedCluster[]> {
-    const { listClusters } = await import('../local/registry/list-clusters.js');
+    const { listClusters } = await import('../local/processes/list-clusters.js');
     return listClusters(this.home);
   }
 

@@ -36,7 +36,6 @@ import type { TorturePlan } from './plan.js';
 import type { Finding, Leader, RecordedRun } from './run.js';
 
 const OBSERVE_MS = 250;
-const ANSWER_MS_MAX = 1000;
 const RECOVERY_MS_MAX = 60_000;
 const FINAL_READS_MS_MAX = 60_000;
 /** A cluster that has not recovered may not answer at all. */
@@ -151,7 +150,7 @@ class Torture {
 
   private async recordAll(): Promise<RecordedRun> {
     const { backend, folder, isShared, plan, signal } = this.request;
-    const firstLeaders = leadersOf(await backend.describe(ANSWER_MS_MAX));
+    const firstLeaders = leadersOf(await backend.describe());
     await this.saveBeginning(firstLeaders);
     const background = [this.guard(this.load.start()), this.guard(this.observe())];
     if (plan.workload === 'all') background.push(this.guard(this.coordination.run(this.ending.signal)));
@@ -268,7 +267,7 @@ class Torture {
     while (!this.ending.signal.aborted) {
       const atMs = this.nowMs();
       const members = backend.nodes.map(({ id }) => id);
-      const status = await backend.describe(ANSWER_MS_MAX);
+      const status = await backend.describe();
       // A node that is joining may not have started yet.
       this.lost.see({ ...status, nodes: status.nodes.filter(({ id }) => members.includes(id)) }, atMs);
       await folder.flush();

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
-import { signalProcess } from '../../../src/cluster/local/processes/process-identity.js';
+import { signalProcess } from '../../../src/base/process/process-identity.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
 

@@ -2,13 +2,9 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { isEnding, type ProcessIdentity, stateOf } from '../../../src/base/process/process-identity.js';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
-import {
-  isEnding,
-  type ProcessIdentity,
-  stateOf,
-} from '../../../src/cluster/local/processes/process-identity.js';
 import { settledProcessesOf } from '../../../src/cluster/local/processes/stop-nodes.js';
 import { markAsStopping } from '../../../src/server/node/process-file.js';
 import { World } from './world.js';

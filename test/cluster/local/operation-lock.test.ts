@@ -2,12 +2,12 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { identityOf } from '../../../src/base/process/process-identity.js';
 import {
   breakStaleLock,
   readLock,
   withOperationLock,
-} from '../../../src/cluster/local/processes/operation-lock.js';
-import { identityOf } from '../../../src/cluster/local/processes/process-identity.js';
+} from '../../../src/cluster/local/registry/operation-lock.js';
 import { World } from './world.js';
 
 let world: World;

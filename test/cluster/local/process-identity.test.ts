@@ -2,16 +2,16 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { takeDown } from '../../../src/cluster/local/down.js';
-import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
-import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import {
   identityOf,
   isProcessIdentity,
   parseStat,
   signalProcess,
   stateOf,
-} from '../../../src/cluster/local/processes/process-identity.js';
+} from '../../../src/base/process/process-identity.js';
+import { takeDown } from '../../../src/cluster/local/down.js';
+import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
+import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import { World } from './world.js';
 
 let world: World;

@@ -2,10 +2,10 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { signalProcess } from '../../../src/base/process/process-identity.js';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { rebuildNode } from '../../../src/cluster/local/nodes/rebuild-node.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
-import { signalProcess } from '../../../src/cluster/local/processes/process-identity.js';
 import { examine } from '../../../src/cluster/machine/doctor/doctor.js';
 import { World } from './world.js';
 

@@ -1,7 +1,7 @@
 /** Without /proc, a process is recognized by the start time that `ps` prints. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { identityOf, stateOf } from '../../../src/cluster/local/processes/process-identity.js';
+import { identityOf, stateOf } from '../../../src/base/process/process-identity.js';
 
 test.skipIf(spawnSync('ps').error)('a process is recognized in any time zone (needs ps)', () => {
   const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');

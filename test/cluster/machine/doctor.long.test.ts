@@ -4,12 +4,8 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { takeDown } from '../../../src/cluster/local/down.js';
-import {
-  forgetNodeProcess,
-  nodeDataFolder,
-  readNodeProcess,
-} from '../../../src/cluster/local/processes/node-files.js';
-import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
+import { forgetNodeProcess, readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
+import { nodeDataFolder, requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { checkDataFolders } from '../../../src/cluster/local/registry/data-folders.js';
 import { saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
 import { examine } from '../../../src/cluster/machine/doctor/doctor.js';

@@ -2,20 +2,26 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { identityOf, signalProcess } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
+import { portsOfOthers } from '../new-cluster.js';
 import { recordProcess } from '../processes/launch.js';
 import { ownEnvironment } from '../processes/own-environment.js';
-import { identityOf, signalProcess } from '../processes/process-identity.js';
 import { settledProcessesOf, stopNodes } from '../processes/stop-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
+import {
+  ENDPOINT,
+  endpointFile,
+  LISTENING,
+  newPortHint,
+  readEndpointPort,
+} from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
-import { portsOfOthers } from '../registry/new-cluster.js';
 import { nextFreePorts, portsOf } from '../registry/ports.js';
 import { remove } from '../registry/remove.js';
 import { writeJson } from '../registry/write-whole.js';
-import { ENDPOINT, endpointFile, LISTENING, newPortHint, readEndpointPort } from './endpoint-file.js';
 
 const START_MS_MAX = 30_000;
 const GRACE_MS = 1000;

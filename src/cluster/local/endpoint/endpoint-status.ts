@@ -1,10 +1,10 @@
 /** The state of the endpoint of a cluster. */
 import type { ClusterStatus, EndpointStatus } from '../../api/status.js';
 import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
+import { ENDPOINT, knownEndpointPort } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { LOOPBACK } from '../registry/ports.js';
 import { nodeProcessStateNow } from '../state/status.js';
-import { ENDPOINT, knownEndpointPort } from './endpoint-file.js';
 
 /** Null if the cluster has no endpoint. */
 export function endpointStatus(home: Home, cluster: string): EndpointStatus | null {

@@ -5,9 +5,9 @@
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
+import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import { ownEnvironment } from '../processes/own-environment.js';
-import { identityOf, type ProcessIdentity } from '../processes/process-identity.js';
 import type { Home } from '../registry/home.js';
 
 /**

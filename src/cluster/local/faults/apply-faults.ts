@@ -3,14 +3,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
+import { type ProcessIdentity, signalProcess, stateOf } from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
 import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../contracts/configuration/configuration.js';
 import { clusterOption } from '../../api/clusters.js';
-import { type ProcessIdentity, signalProcess, stateOf } from '../processes/process-identity.js';
 import { processesOf } from '../processes/stop-nodes.js';
+import { readFaults } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
 import { ifPresent } from '../registry/presence.js';
-import { readFaults } from './fault-files.js';
 
 /** A node reads its faults within milliseconds, unless it is very busy. */
 const APPLIED_MS_MAX = 5000;

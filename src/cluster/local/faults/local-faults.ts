@@ -1,15 +1,17 @@
 /** The faults of a cluster on this machine. */
 
+import { UserError } from '../../../base/errors/user-error.js';
 import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
 import { needsOwnData } from '../../../contracts/faults/node-fault.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { clusterOption } from '../../api/clusters.js';
 import type { ClusterFault, FaultControl, HealChoice } from '../../api/faults/fault-control.js';
-import { withOperationLock } from '../processes/operation-lock.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
+import { readFaults, removeFault, writeFault } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
+import { withOperationLock } from '../registry/operation-lock.js';
 import { applyFaults } from './apply-faults.js';
-import { readFaults, removeFault, writeFault } from './fault-files.js';
-import { requireOwnData } from './require-own-data.js';
 
 /** Changing the faults takes a moment, so the wait for another command is short as well. */
 const LOCK_MS_MAX = 10_000;
@@ -93,4 +95,15 @@ function grouped(faults: readonly FaultAtNode[]): readonly ClusterFault[] {
     byId.set(id, { id, text, nodes, sinceMs, untilMs });
   }
   return [...byId.values()].sort((one, other) => one.sinceMs - other.sinceMs);
+}
+
+/** Throws `NOT_SUPPORTED` if the nodes leave their data to another program. */
+function requireOwnData({ engine, name }: ClusterRecord): void {
+  if (ENGINES[engine].hasOwnData) return;
+  const option = clusterOption(name);
+  throw new UserError(
+    'NOT_SUPPORTED',
+    `The links, disks and clocks of "${name}" are those of ${engine}, which conclave cannot disturb.`,
+    `Kill or pause nodes instead, or disturb their clients: conclave node pause leader${option} ; conclave fault client leader cut${option}`,
+  );
 }

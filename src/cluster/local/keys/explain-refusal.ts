@@ -2,12 +2,18 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { durationText } from '../../../base/text/duration.js';
-import { shardStates } from '../../../contracts/report/shard-state.js';
 import { ClientError } from '../../api/client-error.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { shardGroups } from '../state/shard-groups.js';
 import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
-import { type Diagnosis, describeProblem, diagnose, groupTroubles } from '../state/trouble.js';
+import {
+  type Diagnosis,
+  describeProblem,
+  diagnose,
+  diagnoseShards,
+  groupTroubles,
+} from '../state/trouble.js';
 
 /** Errors that an unavailable node may have caused. All but the last guarantee that nothing was done. */
 const EXPLAINABLE: readonly string[] = [
@@ -56,7 +62,7 @@ function diagnoseFor(
   record: ClusterRecord,
   nodes: readonly ObservedNode[],
 ): (Diagnosis & { readonly subject: string }) | null {
-  const shards = shardStates(reportsOf(nodes).filter((report) => report.engine === 'raft'));
+  const shards = reportsOf(nodes).length === 0 ? [] : shardGroups(record, nodes);
   if (shards.length === 0 || (shard === null && code === 'NO_QUORUM')) {
     const diagnosis = diagnose(home, record, nodes);
     return diagnosis && { ...diagnosis, subject: `"${record.name}"` };
@@ -65,14 +71,9 @@ function diagnoseFor(
   const isNeeded = (id: number): boolean => (shard === null ? code === 'TIMEOUT' : id === shard);
   const stopped = shards.find(({ id, quorum }) => !quorum && isNeeded(id));
   if (stopped === undefined) return null;
-  const replicas = nodes.filter(({ member }) => stopped.replicas.includes(member.id));
-  const groups = groupTroubles(nodes, replicas);
-  if (groups.length === 0) return null;
-  const names = replicas.map(({ member }) => member.id).join(', ');
-  return {
-    ...describeProblem(home, record, groups),
-    subject: `Shard ${stopped.id} (${names}) of "${record.name}"`,
-  };
+  const diagnosis = diagnoseShards(home, record, [stopped]);
+  const names = stopped.nodes.map(({ member }) => member.id).join(', ');
+  return diagnosis && { ...diagnosis, subject: `Shard ${stopped.id} (${names}) of "${record.name}"` };
 }
 
 /** Checking whether the write happened takes a read, so the cluster has to be repaired first. */

@@ -12,14 +12,14 @@ import type { AddRequest, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { addCommand } from '../../api/operation-commands.js';
 import type { ClusterContext } from '../processes/launch.js';
-import { withOperationLock } from '../processes/operation-lock.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { withOperationLock } from '../registry/operation-lock.js';
 import { endOperation, saveOperation } from '../registry/operations.js';
 import { presentRecord } from '../registry/present-record.js';
 import { awaitCaughtUp, whileCatchingUp } from './catching-up.js';
 import { areVoters, joinNodes } from './join-nodes.js';
-import type { MemberOptions } from './member-options.js';
 import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
+import type { MemberOptions } from './request-change.js';
 import {
   askForMembers,
   leftUnfinished,
@@ -51,15 +51,15 @@ export function addNodes(
     const known = await askForMembers(asked);
     const before = request.asLearners ? [] : await requireShardMajorities(asked);
     const movesReplicas = before.length > 0;
-    const added = await joinNodes(context, asked, known, { ...request, change }, async (scene, ids) => {
-      if (request.asLearners) await awaitCaughtUp(scene, ids, options.onProgress);
+    const added = await joinNodes(context, asked, known, { ...request, change }, async (requests, ids) => {
+      if (request.asLearners) await awaitCaughtUp(requests, ids, options.onProgress);
       else if (!areVoters(known, ids)) {
-        await whileCatchingUp(scene, ids, options.onProgress, (watched) =>
+        await whileCatchingUp(requests, ids, options.onProgress, (watched) =>
           requestChange(watched, ['PROMOTE', ...ids], (members) => areVoters(members, ids)),
         );
       }
-      if (movesReplicas) saveOperation(home, scene.record, { ...change, joining: [], nodes: ids });
-      registerVoters(home, scene.record, ids, !request.asLearners);
+      if (movesReplicas) saveOperation(home, requests.record, { ...change, joining: [], nodes: ids });
+      registerVoters(home, requests.record, ids, !request.asLearners);
     });
     if (movesReplicas)
       await finishMoves(asked, { ...change, nodes: added.map(({ id }) => id) }, before, options);

@@ -8,7 +8,7 @@ import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { CatchingUp, OnCatchingUp } from '../../api/control.js';
 import { joiningOf } from '../registry/cluster-record.js';
-import { lastFatalLine } from '../state/can-start.js';
+import { lastFatalLine } from '../registry/intact-data.js';
 import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
 import { type RequestContext, stalledHint } from './request-change.js';
 import { hasEnded } from './stuck-shards.js';

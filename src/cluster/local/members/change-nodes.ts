@@ -7,14 +7,14 @@ import type { MemberAction, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { resolveSelectors } from '../nodes/resolve-selectors.js';
 import type { ClusterContext } from '../processes/launch.js';
-import { withOperationLock } from '../processes/operation-lock.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { withOperationLock } from '../registry/operation-lock.js';
 import { endOperation, saveOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
 import { areLearners, areRemoved, areVoters } from './join-nodes.js';
-import type { MemberOptions } from './member-options.js';
 import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
+import type { MemberOptions } from './request-change.js';
 import {
   askForMembers,
   leftUnfinished,
@@ -70,8 +70,8 @@ export function changeNodes(
   const { home } = context;
   return withOperationLock(home, cluster, `node ${action}`, options, async () => {
     const record = requireClusterRecord(home, cluster);
-    const scene = requestContext(home, record, options);
-    const known = await askForMembers(scene);
+    const requests = requestContext(home, record, options);
+    const known = await askForMembers(requests);
     const kind = `node ${action}` as const;
     const earlier = earlierChange(
       record,
@@ -87,11 +87,12 @@ export function changeNodes(
     saveOperation(home, record, change);
     try {
       if (action !== 'promote') requireVoterLeft(record, known, due);
-      if (record.sharding === undefined) await request(scene, action, due, options);
-      else await changeWithShards(scene, action, known, ids, options);
+      if (record.sharding === undefined) await request(requests, action, due, options);
+      else await changeWithShards(requests, action, known, ids, options);
     } catch (error) {
       const isRefused = error instanceof UserError && error.code === 'CHANGE_REFUSED';
-      if (scene.sent.size > 0 || (earlier !== undefined && !isRefused)) throw leftUnfinished(error, change);
+      if (requests.sent.size > 0 || (earlier !== undefined && !isRefused))
+        throw leftUnfinished(error, change);
       endOperation(home, record, change);
       throw error;
     }
@@ -106,21 +107,21 @@ export function changeNodes(
 }
 
 async function request(
-  scene: RequestContext,
+  requests: RequestContext,
   action: MemberAction,
   due: readonly string[],
   { onProgress }: MemberOptions,
 ): Promise<void> {
   if (due.length === 0) return;
   const { isDone } = PROCEDURES[action];
-  await whileCatchingUp(scene, action === 'promote' ? due : [], onProgress, (watched) =>
+  await whileCatchingUp(requests, action === 'promote' ? due : [], onProgress, (watched) =>
     requestChange(watched, [action.toUpperCase(), ...due], (members) => isDone(members, due)),
   );
 }
 
 /** Replicas follow the votes. So a node loses its vote first, and is removed once they have left it. */
 async function changeWithShards(
-  scene: RequestContext,
+  requests: RequestContext,
   action: MemberAction,
   known: readonly MemberReport[],
   ids: readonly string[],
@@ -128,16 +129,16 @@ async function changeWithShards(
 ): Promise<void> {
   const members = action === 'remove' ? ids.filter((id) => !areRemoved(known, [id])) : ids;
   if (members.length === 0) return;
-  const before = await requireShardMajorities(scene);
+  const before = await requireShardMajorities(requests);
   const vote = action === 'promote' ? 'promote' : 'demote';
   const due = members.filter((id) => !PROCEDURES[vote].isDone(known, [id]));
-  await request(scene, vote, due, options);
-  registerVoters(scene.home, scene.record, members, vote === 'promote');
+  await request(requests, vote, due, options);
+  registerVoters(requests.home, requests.record, members, vote === 'promote');
   const hasReplicas = before.some(({ replicas }) => replicas.some((id) => members.includes(id)));
   // A node without replicas can leave although others are stuck.
   if (action !== 'remove' || due.length > 0 || hasReplicas)
-    await awaitMoves(scene, before, members, options.onProgress);
-  if (action === 'remove') await request(scene, action, members, options);
+    await awaitMoves(requests, before, members, options.onProgress);
+  if (action === 'remove') await request(requests, action, members, options);
 }
 
 /** A client may have added members that have no process here. They can be changed like all others. */

@@ -30,7 +30,7 @@ export async function joinNodes(
   asked: RequestContext,
   known: readonly MemberReport[],
   { change, count, name, weight }: Join,
-  complete: (scene: RequestContext, ids: readonly string[]) => Promise<void>,
+  complete: (requests: RequestContext, ids: readonly string[]) => Promise<void>,
 ): Promise<readonly NodeActionResult[]> {
   const { home, sent } = asked;
   // The earlier command may have been interrupted while it was taking its nodes out again.
@@ -40,16 +40,16 @@ export async function joinNodes(
   const names = isContinued ? change.joining : chooseNames(asked.record, known, count, name);
   const fresh = isContinued ? null : await startNewNodes(context, asked, { ...change, joining: names });
   const record = fresh?.record ?? asked.record;
-  const scene: RequestContext = { ...asked, record };
+  const requests: RequestContext = { ...asked, record };
   try {
-    const started = fresh?.started ?? (await startJoining(context, scene, names));
+    const started = fresh?.started ?? (await startJoining(context, requests, names));
     const words = record.members
       .filter(({ id }) => names.includes(id) && !areMembers(known, [id]))
       .flatMap((one) => [one.id, one.host, `${one.clientPort}`, `${one.peerPort}`]);
     const weighted = weight === undefined ? [] : ['WEIGHT', `${weight}`];
     if (words.length > 0)
-      await requestChange(scene, ['ADD', ...words, ...weighted], (members) => areMembers(members, names));
-    await complete(scene, names);
+      await requestChange(requests, ['ADD', ...words, ...weighted], (members) => areMembers(members, names));
+    await complete(requests, names);
     return started.map((node) => ({ ...node, outcome: 'added' }));
   } catch (error) {
     // Once the replaced node may have left, taking out the new one would shrink the cluster.
@@ -63,7 +63,7 @@ export async function joinNodes(
     if (mayHaveReplicas || change.nodes.some(mayHaveLeft)) throw leftUnfinished(error, change);
     // Nodes that may have their vote keep running: the cluster may need them.
     if (!(await leaveCluster(home, record, names))) throw stillListed(error, record, names, change);
-    await discard(scene, names);
+    await discard(requests, names);
     throw error;
   }
 }
@@ -91,9 +91,9 @@ export function areRemoved(members: readonly MemberReport[], ids: readonly strin
 
 /** Whether a majority confirmed that `ids` are no members. */
 async function leaveCluster(home: Home, record: ClusterRecord, ids: readonly string[]): Promise<boolean> {
-  const scene = requestContext(home, record, { timeoutMs: ROLLBACK_MS_MAX });
+  const requests = requestContext(home, record, { timeoutMs: ROLLBACK_MS_MAX });
   try {
-    await requestChange(scene, ['REMOVE', ...ids], (members) => areRemoved(members, ids));
+    await requestChange(requests, ['REMOVE', ...ids], (members) => areRemoved(members, ids));
     return true;
   } catch {
     return false;

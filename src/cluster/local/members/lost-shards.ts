@@ -9,10 +9,9 @@ import { readOnlyNodeFileSystem } from '../../../server/wal/files/node-file-syst
 import type { LogPosition } from '../../../server/wal/log/log-checks.js';
 import { compareEnds, readGroupCopies } from '../../../server/wal/shared/group-copies.js';
 import type { LostShards } from '../../api/control.js';
-import { readGroupLosses } from '../nodes/node-loss.js';
-import { nodeDataFolder } from '../processes/node-files.js';
-import { type ClusterRecord, foundersOf } from '../registry/cluster-record.js';
+import { type ClusterRecord, foundersOf, nodeDataFolder } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { readGroupLosses } from '../registry/intact-data.js';
 import type { ObservedNode } from '../state/observed-node.js';
 import { observeShards } from '../state/shard-status.js';
 import { observeNodes } from '../state/status.js';

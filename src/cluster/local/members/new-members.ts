@@ -1,9 +1,9 @@
 /** Chooses names and ports for new nodes of an existing cluster. */
 import type { MemberReport } from '../../../contracts/report/member-report.js';
 import { checkNewName } from '../../api/clusters.js';
+import { portsOfOthers } from '../new-cluster.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { portsOfOthers } from '../registry/new-cluster.js';
 import { chooseFreePorts, LOOPBACK, portsOf } from '../registry/ports.js';
 
 /**

@@ -16,23 +16,22 @@ import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import { start } from '../nodes/start-actions.js';
 import type { ClusterContext } from '../processes/launch.js';
-import { nodeDataFolder } from '../processes/node-files.js';
-import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
 import { processesBeforeStart, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import {
   type ClusterRecord,
   neededMembersOf,
+  nodeDataFolder,
   requireClusterRecord,
   settledMembersOf,
   votingMembersOf,
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { intactMembers, isIntactMajority, lossHint, withoutRemovedVoters } from '../registry/intact-data.js';
+import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
 import { clientPassword } from '../registry/password.js';
 import { recoveredFrom } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { compareCopies, hasOneLog, rankCopies } from '../state/best-copy.js';
-import { withoutRemovedVoters } from '../state/can-start.js';
-import { intactMembers, isIntactMajority, lossHint } from '../state/intact-data.js';
 import { observeNodes } from '../state/status.js';
 import { canServe } from '../state/trouble.js';
 import { restartCluster } from '../up.js';
@@ -58,7 +57,7 @@ export function examineSurvivor(
       record,
       record.members.map((member) => member.id),
     );
-    await start({ context, record, processes, wait: patience }, [survivor.id]);
+    await start({ ...context, record, processes, wait: patience }, [survivor.id]);
     const { hasOwnData, hasSharedLog } = ENGINES[record.engine];
     return {
       ...survivor,

@@ -11,14 +11,14 @@ import type { NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { checkSelector } from '../../api/selectors.js';
 import type { ClusterContext } from '../processes/launch.js';
-import { withOperationLock } from '../processes/operation-lock.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { withOperationLock } from '../registry/operation-lock.js';
 import { endOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
 import { areLearners, areRemoved, areVoters, joinNodes } from './join-nodes.js';
-import type { MemberOptions } from './member-options.js';
 import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
+import type { MemberOptions } from './request-change.js';
 import { askForMembers, type RequestContext, requestChange, requestContext } from './request-change.js';
 import { earlierChange, forgetMembers, registerVoters, setNodeAside } from './save-members.js';
 
@@ -54,12 +54,18 @@ export function replaceNode(
     const { asLearners = false } = change;
     const before = await requireShardMajorities(asked);
     const weight = known.find(({ id }) => id === former)?.weight ?? undefined;
-    const added = await joinNodes(context, asked, known, { count: 1, name, weight, change }, (scene, ids) => {
-      const exchange = { former, ids, known, asLearners };
-      return record.sharding === undefined || asLearners
-        ? exchangeAtOnce(scene, exchange, options)
-        : exchangeReplicas(scene, exchange, before, options);
-    });
+    const added = await joinNodes(
+      context,
+      asked,
+      known,
+      { count: 1, name, weight, change },
+      (requests, ids) => {
+        const exchange = { former, ids, known, asLearners };
+        return record.sharding === undefined || asLearners
+          ? exchangeAtOnce(requests, exchange, options)
+          : exchangeReplicas(requests, exchange, before, options);
+      },
+    );
     // A voter without its data would look like a loss.
     registerVoters(home, record, [former], false);
     await stopNodes(home, cluster, [former], stopGraceMs(record));
@@ -82,7 +88,7 @@ interface Exchange {
 }
 
 async function exchangeAtOnce(
-  scene: RequestContext,
+  requests: RequestContext,
   { asLearners, former, ids, known }: Exchange,
   { onProgress }: MemberOptions,
 ): Promise<void> {
@@ -91,13 +97,13 @@ async function exchangeAtOnce(
   const replacing = areRemoved(known, [former]) ? [] : ['REPLACING', former];
   const words = hasRole(known) ? ['REMOVE', former] : ['PROMOTE', ...ids, ...replacing];
   if (!isDone(known))
-    await whileCatchingUp(scene, ids, onProgress, (watched) => requestChange(watched, words, isDone));
-  registerVoters(scene.home, scene.record, ids, !asLearners);
+    await whileCatchingUp(requests, ids, onProgress, (watched) => requestChange(watched, words, isDone));
+  registerVoters(requests.home, requests.record, ids, !asLearners);
 }
 
 /** Both votes change in one step, so the replicas move only once. The old node can be removed when they have left it. */
 async function exchangeReplicas(
-  scene: RequestContext,
+  requests: RequestContext,
   { former, ids, known }: Exchange,
   before: readonly ShardState[],
   { onProgress }: MemberOptions,
@@ -108,11 +114,11 @@ async function exchangeReplicas(
   const demoting = hasNoVote(known) ? [] : ['DEMOTING', former];
   const words = areVoters(known, ids) ? ['DEMOTE', former] : ['PROMOTE', ...ids, ...demoting];
   if (!isDone(known))
-    await whileCatchingUp(scene, ids, onProgress, (watched) => requestChange(watched, words, isDone));
-  registerVoters(scene.home, scene.record, ids, true);
-  registerVoters(scene.home, scene.record, [former], false);
-  await awaitMoves(scene, before, ids, onProgress);
-  if (!isGone(known)) await requestChange(scene, ['REMOVE', former], isGone);
+    await whileCatchingUp(requests, ids, onProgress, (watched) => requestChange(watched, words, isDone));
+  registerVoters(requests.home, requests.record, ids, true);
+  registerVoters(requests.home, requests.record, [former], false);
+  await awaitMoves(requests, before, ids, onProgress);
+  if (!isGone(known)) await requestChange(requests, ['REMOVE', former], isGone);
 }
 
 /** Throws if the node is not a member: then it has no place that another one could take. */

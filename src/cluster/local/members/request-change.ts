@@ -13,15 +13,15 @@ import { type MemberReport, parseMembers } from '../../../contracts/report/membe
 import { electoratesOf } from '../../../contracts/report/membership.js';
 import { ClientError } from '../../api/client-error.js';
 import { clusterOption } from '../../api/clusters.js';
-import type { Patience } from '../../api/control.js';
+import type { OnCatchingUp, Patience } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import type { NodeConnection } from '../../client/node-connection.js';
 import { type ClusterRecord, isMajority, type MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { withoutRemovedVoters } from '../registry/intact-data.js';
 import { clientPassword } from '../registry/password.js';
-import { withoutRemovedVoters } from '../state/can-start.js';
 import { findLeader, type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
 import {
   type Diagnosis,
@@ -205,4 +205,9 @@ export function leftUnfinished(error: unknown, { command }: MemberChange): unkno
 function noMajorityError({ name }: ClusterRecord, { hint, problem }: Diagnosis): UserError {
   const message = `The members of "${name}" cannot change without a majority: ${problem}.`;
   return new UserError('NO_QUORUM', message, hint);
+}
+
+/** `timeoutMs`: the longest time without progress. */
+export interface MemberOptions extends Patience {
+  readonly onProgress: OnCatchingUp;
 }

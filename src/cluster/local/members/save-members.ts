@@ -4,11 +4,12 @@
  */
 
 import type { MemberChange } from '../../api/operation.js';
-import { nodeDataFolder, writeNodeConfiguration } from '../processes/node-files.js';
+import { writeNodeConfiguration } from '../processes/node-files.js';
 import {
   type ClusterRecord,
   foundersOf,
   type MemberAddress,
+  nodeDataFolder,
   type SavedOperation,
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';

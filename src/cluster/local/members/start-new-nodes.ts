@@ -26,17 +26,17 @@ export interface NewNodes {
  */
 export async function startNewNodes(
   context: ClusterContext,
-  scene: RequestContext,
+  requests: RequestContext,
   change: MemberChange,
 ): Promise<NewNodes> {
-  const { home, record: known } = scene;
+  const { home, record: known } = requests;
   const names = change.joining;
   const avoid = new Set<number>();
   for (let attempt = 1; ; attempt += 1) {
     const addresses = await addressesFor(home, known, names, avoid);
     const record = registerMembers(home, known, addresses, change);
     try {
-      return { record, addresses, started: await startJoining(context, { ...scene, record }, names) };
+      return { record, addresses, started: await startJoining(context, { ...requests, record }, names) };
     } catch (error) {
       await stopNodes(home, known.name, names, ROLLBACK_GRACE_MS);
       forgetMembers(home, record, names);
@@ -54,7 +54,7 @@ export async function startJoining(
 ): Promise<readonly NodeActionResult[]> {
   const processes = await processesBeforeStart(home, record, names);
   const started = await start(
-    { context, record, processes, wait: { timeoutMs: deadline.timeoutMs, signal } },
+    { ...context, record, processes, wait: { timeoutMs: deadline.timeoutMs, signal } },
     names,
   );
   const failed = started.flatMap(({ failure }) => failure ?? []);

@@ -6,7 +6,7 @@ import { clusterOption } from '../../api/clusters.js';
 import { recoverCommand } from '../../api/operation-commands.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { canStart } from '../state/can-start.js';
+import { canStart } from '../registry/intact-data.js';
 import type { ObservedNode } from '../state/observed-node.js';
 import { shardGroups } from '../state/shard-groups.js';
 import {
@@ -18,7 +18,7 @@ import {
 } from '../state/trouble.js';
 import { stalledHint } from './request-change.js';
 
-export interface ShardScene {
+export interface ShardContext {
   readonly home: Home;
   readonly record: ClusterRecord;
   readonly nodes: readonly ObservedNode[];
@@ -63,24 +63,26 @@ export function noteProgress(
 }
 
 /** Describes the first of `shards`, which must not be empty, and counts the others. */
-export function describeStuck(scene: ShardScene, shards: readonly ShardState[]): Diagnosis {
+export function describeStuck(context: ShardContext, shards: readonly ShardState[]): Diagnosis {
   const [shard, ...others] = [...shards].sort((one, other) => Number(one.quorum) - Number(other.quorum));
   if (shard === undefined) throw new Error('No shard is stuck.');
-  const { hint, problem } = shard.quorum ? describeMove(scene, shard) : describeNoMajority(scene, shard);
+  const { hint, problem } = shard.quorum ? describeMove(context, shard) : describeNoMajority(context, shard);
   const rest = others.length === 1 ? '1 other shard waits' : `${others.length} other shards wait`;
   return { hint, problem: others.length === 0 ? problem : `${problem} (${rest}, too)` };
 }
 
-function awaitedBy({ planned, replicas }: ShardState): readonly string[] {
+/** The nodes that the shard has yet to move to. */
+export function awaitedBy({ planned, replicas }: ShardState): readonly string[] {
   return planned.filter((id) => !replicas.includes(id));
 }
 
-function describeNoMajority(scene: ShardScene, { id, reports }: ShardState): Diagnosis {
-  const { home, nodes, record } = scene;
+function describeNoMajority(context: ShardContext, { id, reports }: ShardState): Diagnosis {
+  const { home, nodes, record } = context;
   // If no replica answers, any silent node may have one.
   const suspects = reports.size === 0 ? nodes : (shardGroups(record, nodes)[id]?.nodes ?? []);
   const groups = groupTroubles(suspects, suspects);
-  if (groups.length === 0) return { problem: `shard ${id} has no majority`, hint: stalledHint(scene, nodes) };
+  if (groups.length === 0)
+    return { problem: `shard ${id} has no majority`, hint: stalledHint(context, nodes) };
   const lost = suspects.filter((node) => hasEnded(node) && !canStart(home, record, node.member.id));
   const curable = groupTroubles(
     suspects,
@@ -96,11 +98,11 @@ function describeNoMajority(scene: ShardScene, { id, reports }: ShardState): Dia
   };
 }
 
-function describeMove(scene: ShardScene, shard: ShardState): Diagnosis {
-  const { home, nodes, record } = scene;
+function describeMove(context: ShardContext, shard: ShardState): Diagnosis {
+  const { home, nodes, record } = context;
   const awaited = nodes.filter(({ member }) => awaitedBy(shard).includes(member.id));
   const groups = groupTroubles(nodes, awaited);
-  if (groups.length === 0) return { problem: describeDelay(shard), hint: stalledHint(scene, nodes) };
+  if (groups.length === 0) return { problem: describeDelay(shard), hint: stalledHint(context, nodes) };
   const [first = ''] = groups.flatMap(({ ids }) => ids);
   const removal = `conclave node remove ${first}${clusterOption(record.name)}`;
   const remedies = canStart(home, record, first) ? remediesFor(record, groups) : [];

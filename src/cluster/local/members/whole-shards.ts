@@ -13,7 +13,7 @@ import type { Home } from '../registry/home.js';
 import { observeShards } from '../state/shard-status.js';
 import { observeNodes } from '../state/status.js';
 import { stalledHint } from './request-change.js';
-import { describeStuck, hasEnded, isStopped, noteProgress, type ShardScene } from './stuck-shards.js';
+import { describeStuck, hasEnded, isStopped, noteProgress, type ShardContext } from './stuck-shards.js';
 
 /**
  * Resolves once each replica on `ids` follows a leader and has what that had committed meanwhile; at once without shards.
@@ -43,11 +43,11 @@ export async function awaitWholeShards(
     if (first === undefined) return true;
     deadline.advance('shards', shards.length - pending.length);
     for (const shard of pending) noteProgress(deadline, shard, behindIn(shard));
-    const scene = { home, record, nodes };
-    requireRunning(scene, pending.flatMap(behindIn));
+    const context = { home, record, nodes };
+    requireRunning(context, pending.flatMap(behindIn));
     const lacking = pending.filter((shard) => (deadline.isOver ? !shard.quorum : isStopped(shard, nodes)));
     if (lacking.length > 0) {
-      const { hint, problem } = describeStuck(scene, lacking);
+      const { hint, problem } = describeStuck(context, lacking);
       throw new UserError('NO_QUORUM', `${ids.join(', ')} cannot catch up, because ${problem}.`, hint);
     }
     if (deadline.isOver) {
@@ -55,7 +55,7 @@ export async function awaitWholeShards(
       throw new UserError(
         'TIMEOUT',
         `No progress for ${durationText(deadline.timeoutMs)}: ${problem}.`,
-        stalledHint(scene, nodes),
+        stalledHint(context, nodes),
       );
     }
     return undefined;
@@ -67,7 +67,7 @@ function isWhole({ leader, reports }: ShardState, id: string, goal = Number.POSI
   return leader !== null && report?.leader === leader && !report.isRecovering && report.commitIndex >= goal;
 }
 
-function requireRunning({ nodes, record }: ShardScene, ids: readonly string[]): void {
+function requireRunning({ nodes, record }: ShardContext, ids: readonly string[]): void {
   const id = nodes.find((node) => hasEnded(node) && ids.includes(node.member.id))?.member.id;
   if (id === undefined) return;
   const hint = `To see why: conclave logs ${id}${clusterOption(record.name)}`;

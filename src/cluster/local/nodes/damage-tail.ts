@@ -3,10 +3,9 @@ import { join } from 'node:path';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { wipeLastBatch } from '../../../server/wal/wipe-last-batch.js';
 import type { ClusterContext } from '../processes/launch.js';
-import { nodeDataFolder } from '../processes/node-files.js';
-import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
-import { requireClusterRecord } from '../registry/cluster-record.js';
+import { nodeDataFolder, requireClusterRecord } from '../registry/cluster-record.js';
+import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
 import { awaitRecovery, checkRebuild, requireQuorumOfOthers } from './rebuild-node.js';
 import { start } from './start-actions.js';
 
@@ -30,7 +29,7 @@ export function damageTail(
     await requireQuorumOfOthers(home, record, id, wait);
     const folder = join(nodeDataFolder(home, record, id), 'log');
     if (!withFileErrors(home.folder, () => wipeLastBatch(folder, KEPT_SHARE))) return;
-    await start({ context, record, processes, wait }, [id]);
+    await start({ ...context, record, processes, wait }, [id]);
     await awaitRecovery(home, record, id, wait);
   });
 }

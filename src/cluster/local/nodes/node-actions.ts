@@ -1,24 +1,29 @@
 /** Starts, stops, restarts, kills, pauses and resumes single nodes. */
 
+import { type ProcessIdentity, signalProcess, stateOf } from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
 import type { ActionPatience, NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
 import { awaitWholeShards } from '../members/whole-shards.js';
 import type { ClusterContext } from '../processes/launch.js';
-import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
-import { requirePermission } from '../processes/permission.js';
-import { type ProcessIdentity, signalProcess, stateOf } from '../processes/process-identity.js';
-import { processesBeforeStart, settledProcessesOf, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import {
+  processesBeforeStart,
+  requirePermission,
+  settledProcessesOf,
+  stopGraceMs,
+  stopNodes,
+} from '../processes/stop-nodes.js';
 import {
   neededMembersOf,
   requireClusterRecord,
   settledMembersOf,
   votingMembersOf,
 } from '../registry/cluster-record.js';
+import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
 import { observeFor } from '../state/after-election.js';
 import { awaitApplied } from '../state/await-applied.js';
 import { observeNodes } from '../state/status.js';
-import type { NodeContext } from './node-action.js';
+import type { NodeContext } from './start-actions.js';
 import { restart, start } from './start-actions.js';
 
 export type { NodeAction, NodeActionResult } from '../../api/control.js';
@@ -60,10 +65,9 @@ function actUnderLock(
     const processes = STARTING.includes(action)
       ? await processesBeforeStart(home, record, members)
       : await settledProcessesOf(home, cluster, members);
-    const scene: NodeContext = { context, record, processes, wait };
     const settled = settledMembersOf(record).map(({ id }) => id);
     const eligible = (STARTING.includes(action) ? neededMembersOf(record) : members).filter((id) =>
-      isEligible(action, scene.processes.get(id) ?? []),
+      isEligible(action, processes.get(id) ?? []),
     );
     const chosen = resolveSelector(selector, {
       cluster,
@@ -75,7 +79,7 @@ function actUnderLock(
       engine: record.engine,
       random: Math.random,
     });
-    return carryOut(action, scene, chosen);
+    return carryOut(action, { ...context, record, processes, wait }, chosen);
   };
   if (action === 'kill' && wait.ignoresLock) return act();
   return withOperationLock(home, cluster, `node ${action}`, { ...wait, isOptional }, act);
@@ -101,34 +105,34 @@ function isEligible(action: NodeAction, processes: readonly ProcessIdentity[]): 
 
 async function carryOut(
   action: NodeAction,
-  scene: NodeContext,
+  context: NodeContext,
   ids: readonly string[],
 ): Promise<readonly NodeActionResult[]> {
   switch (action) {
     case 'start':
-      return start(scene, ids);
+      return start(context, ids);
     case 'restart':
-      return restartAndCatchUp(scene, ids);
+      return restartAndCatchUp(context, ids);
     case 'stop': {
-      const outcomes = await stopNodes(scene.context.home, scene.record.name, ids, stopGraceMs(scene.record));
+      const outcomes = await stopNodes(context.home, context.record.name, ids, stopGraceMs(context.record));
       return ids.map((id) => ({ id, outcome: outcomes.get(id) ?? 'was not running', pid: null }));
     }
     case 'kill':
-      return signalAll(scene, ids, 'SIGKILL', ['killed', 'was not running'], 'ended');
+      return signalAll(context, ids, 'SIGKILL', ['killed', 'was not running'], 'ended');
     case 'pause':
-      return signalAll(scene, ids, 'SIGSTOP', ['paused', 'was already paused'], 'paused');
+      return signalAll(context, ids, 'SIGSTOP', ['paused', 'was already paused'], 'paused');
     case 'resume':
-      return signalAll(scene, ids, 'SIGCONT', ['resumed', 'was not paused'], 'running');
+      return signalAll(context, ids, 'SIGCONT', ['resumed', 'was not paused'], 'running');
   }
 }
 
 /** A script that restarts one node after the other must not stop a shard. With faults or nodes that are down, that cannot be promised. */
 async function restartAndCatchUp(
-  scene: NodeContext,
+  context: NodeContext,
   ids: readonly string[],
 ): Promise<readonly NodeActionResult[]> {
-  const { context, record, wait } = scene;
-  const results = await restart(scene, ids);
+  const { record, wait } = context;
+  const results = await restart(context, ids);
   if (record.sharding === undefined) return results;
   const nodes = await observeNodes(context.home, record);
   if (nodes.every(({ report }) => report?.faults.length === 0))
@@ -138,16 +142,16 @@ async function restartAndCatchUp(
 
 /** Resolves once the processes are in the state that the signal causes. */
 async function signalAll(
-  scene: NodeContext,
+  context: NodeContext,
   ids: readonly string[],
   signal: NodeJS.Signals,
   [done, unchanged]: readonly [done: string, unchanged: string],
   expected: ReturnType<typeof stateOf>,
 ): Promise<readonly NodeActionResult[]> {
-  requirePermission(scene.processes, ids);
+  requirePermission(context.processes, ids);
   return Promise.all(
     ids.map(async (id) => {
-      const processes = scene.processes.get(id) ?? [];
+      const processes = context.processes.get(id) ?? [];
       const before = processes.map(stateOf);
       const sent = processes.filter((identity) => signalProcess(identity, signal));
       await Promise.all(

@@ -21,24 +21,22 @@ import { requireShardMajorities } from '../members/moving-replicas.js';
 import { requestContext } from '../members/request-change.js';
 import { awaitWholeShards } from '../members/whole-shards.js';
 import type { ClusterContext } from '../processes/launch.js';
-import { nodeDataFolder } from '../processes/node-files.js';
-import { type LockWait, withOperationLock } from '../processes/operation-lock.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
 import {
   type ClusterRecord,
   isMajority,
+  nodeDataFolder,
   requireClusterRecord,
   votingMembersOf,
 } from '../registry/cluster-record.js';
-import { adoptDataFolder } from '../registry/data-folders.js';
+import { adoptDataFolder, refuseNewerNode } from '../registry/data-folders.js';
 import type { Home } from '../registry/home.js';
-import { refuseNewerNode } from '../registry/newer-node.js';
+import { lossHint, readGroupLosses, readNodeLoss } from '../registry/intact-data.js';
+import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
 import { setAside } from '../registry/registry.js';
 import { remove } from '../registry/remove.js';
-import { lossHint } from '../state/intact-data.js';
 import { findLeader, hasQuorum, ledReportOf, type ObservedNode, observeNodes } from '../state/status.js';
 import { diagnose } from '../state/trouble.js';
-import { readGroupLosses, readNodeLoss } from './node-loss.js';
 import { start } from './start-actions.js';
 
 export interface RebuildOptions extends LockWait {
@@ -73,7 +71,7 @@ export function rebuildNode(
         await renewEtcdMember(record, id, options);
         adoptDataFolder(home, record, id);
       }
-      const [result] = await start({ context, record, processes, wait: options }, [id]);
+      const [result] = await start({ ...context, record, processes, wait: options }, [id]);
       pid = result?.pid ?? null;
     }
     await awaitRecovery(home, record, id, options);

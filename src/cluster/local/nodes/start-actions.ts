@@ -4,11 +4,13 @@
  */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { poll } from '../../../base/system/poll.js';
 import type { NodeActionResult } from '../../api/control.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { tryStartEndpoint } from '../endpoint/endpoint-process.js';
 import { firstReleaseNodes, requireCompatiblePeers } from '../processes/first-release.js';
+import type { ClusterContext } from '../processes/launch.js';
 import { isFull } from '../processes/node-exit.js';
 import {
   describeFailures,
@@ -17,76 +19,83 @@ import {
   nodesFailedError,
   requireQuorum,
 } from '../processes/node-failure.js';
-import { nodeDataFolder } from '../processes/node-files.js';
-import { requirePermission } from '../processes/permission.js';
 import { type StartedNodes, startEachNode } from '../processes/start-nodes.js';
-import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import { requirePermission, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import { nodeDataFolder } from '../registry/cluster-record.js';
 import { checkDataFolders } from '../registry/data-folders.js';
+import type { LockWait } from '../registry/operation-lock.js';
 import { findEnded, silentNode } from '../state/await-cluster.js';
 import { hasStarted, observeLocalNodes } from '../state/status.js';
-import type { NodeContext } from './node-action.js';
+
+/** What an action on nodes works with. */
+export interface NodeContext extends ClusterContext {
+  readonly record: ClusterRecord;
+  readonly processes: ReadonlyMap<string, readonly ProcessIdentity[]>;
+  readonly wait: LockWait;
+}
 
 /**
  * Resolves once every started node has answered or exited. Throws if none could be started, or too few for a
  * quorum.
  */
-export function start(scene: NodeContext, ids: readonly string[]): Promise<readonly NodeActionResult[]> {
-  return startAll(scene, ids, [], 'started');
+export function start(context: NodeContext, ids: readonly string[]): Promise<readonly NodeActionResult[]> {
+  return startAll(context, ids, [], 'started');
 }
 
 /** Like `start`, but does not stop a running node that could not start again. */
 export async function restart(
-  scene: NodeContext,
+  context: NodeContext,
   ids: readonly string[],
 ): Promise<readonly NodeActionResult[]> {
-  const { context, record, processes } = scene;
+  const { home, record, processes } = context;
   requirePermission(processes, ids);
-  const failed = ids.flatMap((id) => [...lostData(scene, id), ...lacksRoom(scene, id)].slice(0, 1));
+  const failed = ids.flatMap((id) => [...lostData(context, id), ...lacksRoom(context, id)].slice(0, 1));
   const sound = ids.filter((id) => !failed.some((one) => one.id === id));
   // It would keep running, and the others could not connect to it.
-  const stuck = failed.find(({ id }) => firstReleaseNodes(context.home, record).includes(id));
+  const stuck = failed.find(({ id }) => firstReleaseNodes(home, record).includes(id));
   if (stuck !== undefined) throw stuck.error;
-  requireCompatiblePeers(context.home, record, sound);
-  await stopNodes(context.home, record.name, sound, stopGraceMs(record));
+  requireCompatiblePeers(home, record, sound);
+  await stopNodes(home, record.name, sound, stopGraceMs(record));
   const left = new Map([...processes].filter(([id]) => !sound.includes(id)));
-  return startAll({ ...scene, processes: left }, ids, failed, 'restarted');
+  return startAll({ ...context, processes: left }, ids, failed, 'restarted');
 }
 
-function lostData({ context, record }: NodeContext, id: string): readonly FailedNode[] {
+function lostData({ home, record }: NodeContext, id: string): readonly FailedNode[] {
   try {
-    checkDataFolders(context.home, record, [id]);
+    checkDataFolders(home, record, [id]);
     return [];
   } catch (error) {
     return [failedNode(id, error)];
   }
 }
 
-function lacksRoom({ context, record, processes }: NodeContext, id: string): readonly FailedNode[] {
-  const folder = nodeDataFolder(context.home, record, id);
+function lacksRoom({ home, record, processes }: NodeContext, id: string): readonly FailedNode[] {
+  const folder = nodeDataFolder(home, record, id);
   if ((processes.get(id) ?? []).length === 0 || !isFull(folder)) return [];
   const message = `${id} was not restarted and is still running: the disk that holds ${folder} is full, so it might not start again.`;
   return [failedNode(id, new UserError('DISK_FULL', message, 'Free some space first.'))];
 }
 
 async function startAll(
-  scene: NodeContext,
+  context: NodeContext,
   ids: readonly string[],
   failedBefore: readonly FailedNode[],
   word: string,
 ): Promise<readonly NodeActionResult[]> {
-  const { context, record, processes } = scene;
+  const { home, record, processes } = context;
   const isDown = (id: string): boolean => (processes.get(id) ?? []).length === 0;
   const isFailed = (failed: readonly FailedNode[], id: string): boolean =>
     failed.some((one) => one.id === id);
   const down = ids.filter((id) => isDown(id) && !isFailed(failedBefore, id));
   const started = startEachNode(context, record, down);
-  const failed = [...failedBefore, ...(await awaitAnswers(scene, started))];
+  const failed = [...failedBefore, ...(await awaitAnswers(context, started))];
   const able = record.members
     .map(({ id }) => id)
     .filter((id) => !isDown(id) || (down.includes(id) && !isFailed(failed, id)));
-  if (failed.length === ids.length) throw nodesFailedError(context.home, record, failed, able);
-  await tryStartEndpoint(context.home, record.name);
-  requireQuorum(context.home, record, failed, able);
+  if (failed.length === ids.length) throw nodesFailedError(home, record, failed, able);
+  await tryStartEndpoint(home, record.name);
+  requireQuorum(home, record, failed, able);
   return ids.map((id) => {
     const [failure] = describeFailures(failed.filter((one) => one.id === id));
     if (failure !== undefined) return { id, outcome: 'did not start', pid: null, failure };
@@ -98,22 +107,18 @@ async function startAll(
 
 /** Resolves with the nodes that failed once each of the others has answered. */
 async function awaitAnswers(
-  { context, record, wait }: NodeContext,
+  { home, record, wait }: NodeContext,
   { launched, failed }: StartedNodes,
 ): Promise<readonly FailedNode[]> {
   const answered = new Set<string>();
   return poll(wait, async (deadline) => {
-    const ended = findEnded(context.home, record, launched);
+    const ended = findEnded(home, record, launched);
     const silent = record.members.filter(
       ({ id }) =>
         launched.some((node) => node.id === id) && !ended.some((node) => node.id === id) && !answered.has(id),
     );
     if (silent.length === 0) return [...failed, ...ended];
-    const nodes = await observeLocalNodes(
-      context.home,
-      record,
-      Math.min(wait.timeoutMs, answerTimeoutMs(record)),
-    );
+    const nodes = await observeLocalNodes(home, record, Math.min(wait.timeoutMs, answerTimeoutMs(record)));
     for (const node of nodes) if (hasStarted(node, nodes)) answered.add(node.member.id);
     if (deadline.isOver) {
       const late = silent.filter(({ id }) => !answered.has(id));

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { UserError } from '../../../base/errors/user-error.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
+import { upgradeCommand } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { upgradeCommand } from '../state/other-versions.js';
 import { processesOf } from './stop-nodes.js';
 
 /** Judges by the file that each node was started with, so it also works for those that do not answer. */

@@ -5,9 +5,9 @@ import { REMOVED_CODE } from '../../../contracts/configuration/configuration.js'
 import { INJECTED_FAULT } from '../../../contracts/faults/disk-rule.js';
 import { repairOf } from '../../../server/wal/damage-remedy.js';
 import { clusterOption } from '../../api/clusters.js';
-import { findFatal, LogFileReader } from '../logs/node-log.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { findFatal, LogFileReader } from '../registry/node-log.js';
 import type { LaunchedNode } from './launch.js';
 
 const LINES_SHOWN = 10;

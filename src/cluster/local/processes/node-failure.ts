@@ -4,8 +4,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { type NodeFailure, NodesFailedError } from '../../api/control.js';
 import { type ClusterRecord, isMajority, settledMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { withoutRemovedVoters } from '../state/can-start.js';
-import { LOST_DATA_CODES, lossHint } from '../state/intact-data.js';
+import { LOST_DATA_CODES, lossHint, withoutRemovedVoters } from '../registry/intact-data.js';
 
 export interface FailedNode {
   readonly id: string;

@@ -1,12 +1,14 @@
 /** The files of one node: its configuration, its data folder and its recorded process. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withFileErrors } from '../../../base/errors/user-error.js';
+import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import { ETCD_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
-import { type ClusterRecord, foundersOf } from '../registry/cluster-record.js';
+import { type ClusterRecord, foundersOf, nodeDataFolder } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { nodeLimits } from '../registry/node-limits.js';
 import { ifPresent } from '../registry/presence.js';
@@ -14,14 +16,6 @@ import { remove } from '../registry/remove.js';
 import { writeJson, writeWhole } from '../registry/write-whole.js';
 import { etcdFolder, etcdPart, etcdSettings } from './etcd-settings.js';
 import { countMemoryKills } from './memory-kills.js';
-import { isProcessIdentity, type ProcessIdentity } from './process-identity.js';
-
-/** An absolute path. Ephemeral clusters keep their data in a separate place. */
-export function nodeDataFolder(home: Home, record: ClusterRecord, node: string): string {
-  return record.ephemeral
-    ? join(home.ephemeralFolder(record.name), node)
-    : join(home.nodeFolder(record.name, node), 'data');
-}
 
 /** Writes `node.json`, readable by its owner only, since it holds the cluster's secret and password. */
 export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: string): void {

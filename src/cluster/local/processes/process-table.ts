@@ -3,10 +3,10 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { sep } from 'node:path';
+import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { commandLineOf } from '../../../base/system/process-texts.js';
-import { ENDPOINT, ENDPOINT_FILE } from '../endpoint/endpoint-file.js';
+import { ENDPOINT, ENDPOINT_FILE } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
-import { identityOf, type ProcessIdentity } from './process-identity.js';
 
 export interface NodeProcess {
   readonly identity: ProcessIdentity;

@@ -1,13 +1,20 @@
 /** Stops node processes: with SIGTERM first, then with SIGKILL, and always within a time limit. */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import {
+  isEnding,
+  maySignal,
+  notPermitted,
+  type ProcessIdentity,
+  sameProcess,
+  signalProcess,
+  stateOf,
+} from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
 import type { StopOutcome } from '../../api/control.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { forgetNodeProcess, type RecordedProcess, readNodeProcess, writeNodeProcess } from './node-files.js';
-import { requirePermission } from './permission.js';
-import { isEnding, type ProcessIdentity, sameProcess, signalProcess, stateOf } from './process-identity.js';
 import { findNodeProcesses } from './process-table.js';
 
 /** A killed process disappears at once, unless the kernel is waiting for a disk. */
@@ -194,4 +201,16 @@ export async function endProcess(identity: ProcessIdentity, graceMs: number): Pr
 /** Waits for the process to end, at most `timeoutMs`. Returns whether it has. */
 export function hasEnded(identity: ProcessIdentity, timeoutMs: number): Promise<boolean> {
   return pollUntil({ timeoutMs }, () => stateOf(identity) === 'ended');
+}
+
+/** Throws `NOT_PERMITTED` if processes of `nodes` belong to another user, and names them. */
+export function requirePermission(
+  processes: ReadonlyMap<string, readonly ProcessIdentity[]>,
+  nodes: readonly string[],
+): void {
+  const others = nodes.flatMap((node) => {
+    const foreign = (processes.get(node) ?? []).filter((identity) => !maySignal(identity));
+    return foreign.map(({ pid }) => `process ${pid} (${node})`);
+  });
+  if (others.length > 0) throw notPermitted(`Nothing was done: ${others.join(', ')}`);
 }

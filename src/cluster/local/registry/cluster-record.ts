@@ -4,12 +4,14 @@
  */
 
 import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import * as v from 'valibot';
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { explainReadError, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
 import { parseJson } from '../../../base/input/json-file.js';
 import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
+import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import type { MemberAddress as Address, EtcdAccess } from '../../../contracts/configuration/configuration.js';
 import { ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
 import { SHARDS_MAX, type Sharding } from '../../../contracts/shards/slots.js';
@@ -17,7 +19,6 @@ import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
 import { checkClusterName, clusterOption } from '../../api/clusters.js';
 import type { Operation } from '../../api/operation.js';
-import type { ProcessIdentity } from '../processes/process-identity.js';
 import { withoutMarks } from './former-marks.js';
 import type { Home } from './home.js';
 import type { NodePorts } from './ports.js';
@@ -293,4 +294,15 @@ export function readableRecords(home: Home): readonly ClusterRecord[] {
       return [];
     }
   });
+}
+
+/** An absolute path. Ephemeral clusters keep their data in a separate place. */
+export function nodeDataFolder(home: Home, record: ClusterRecord, node: string): string {
+  return record.ephemeral
+    ? join(home.ephemeralFolder(record.name), node)
+    : join(home.nodeFolder(record.name, node), 'data');
+}
+
+export function upgradeCommand({ name }: ClusterRecord): string {
+  return `conclave upgrade${clusterOption(name)}`;
 }

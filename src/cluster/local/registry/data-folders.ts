@@ -7,20 +7,23 @@
  *
  * A copy made during the last run passes for the original: nothing distinguishes them.
  */
+
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { explainReadError, UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
+import { checkFormat, withFormatErrors } from '../../../contracts/versions/file-format.js';
+import type { FormatName } from '../../../contracts/versions/formats.js';
 import { BEGUN_FILE } from '../../../server/wal/begun.js';
 import { damageRemedy, repairOf } from '../../../server/wal/damage-remedy.js';
+import { refuseNewerData } from '../../../server/wal/newer-data.js';
 import { clusterOption } from '../../api/clusters.js';
 import { operationOf } from '../../api/operation.js';
-import { nodeDataFolder } from '../processes/node-files.js';
-import { type ClusterRecord, votingMembersOf } from './cluster-record.js';
+import { type ClusterRecord, nodeDataFolder, votingMembersOf } from './cluster-record.js';
+import { readFaults } from './fault-files.js';
 import { forgetFalseLoss, hasFirstReleaseLog, hasUncountedRuns } from './first-release.js';
 import type { Home } from './home.js';
-import { refuseNewerNode } from './newer-node.js';
 import { isAbsence, isThere } from './presence.js';
 
 /** In the data folder and in the log folder. */
@@ -175,5 +178,21 @@ function syncFolder(folder: string): void {
     fsyncSync(opened);
   } finally {
     closeSync(opened);
+  }
+}
+
+/** The tools must not start, repair or replace a node whose files a newer version wrote. Throws `DATA_TOO_NEW` or `HOME_TOO_NEW`. */
+export function refuseNewerNode(home: Home, record: ClusterRecord, id: string): void {
+  refuseNewerFile('node', home.nodeConfigurationFile(record.name, id));
+  readFaults(home, record.name, id);
+  withFormatErrors(() => refuseNewerData(nodeDataFolder(home, record, id)));
+}
+
+/** For a JSON file that is about to be replaced. One that is missing or damaged passes. */
+function refuseNewerFile(format: FormatName, file: string): void {
+  try {
+    checkFormat(format, file, JSON.parse(readFileSync(file, 'utf8')));
+  } catch (error) {
+    if (error instanceof UserError) throw error;
   }
 }

@@ -8,10 +8,9 @@ import { withFileErrors } from '../../../base/errors/user-error.js';
 import { BEGUN_FILE } from '../../../server/wal/begun.js';
 import { SEGMENT_SUFFIX } from '../../../server/wal/log/segment-header.js';
 import { LOSS_FILE } from '../../../server/wal/loss.js';
-import { LogFileReader } from '../logs/node-log.js';
-import { nodeDataFolder } from '../processes/node-files.js';
-import { type ClusterRecord, foundersOf } from './cluster-record.js';
+import { type ClusterRecord, foundersOf, nodeDataFolder } from './cluster-record.js';
 import type { Home } from './home.js';
+import { LogFileReader } from './node-log.js';
 import { isThere, listFolder } from './presence.js';
 import { remove } from './remove.js';
 

@@ -1,4 +1,6 @@
 /** Saves operations of several steps in the record of their cluster. The caller holds the operation lock to change them. */
+
+import { stateOf } from '../../../base/process/process-identity.js';
 import { clusterChanged } from '../../api/clusters.js';
 import {
   isSameOperation,
@@ -7,16 +9,9 @@ import {
   operationOf,
   type UnfinishedOperation,
 } from '../../api/operation.js';
-import {
-  busyError,
-  type LockWait,
-  ownIdentity,
-  readLock,
-  withOperationLock,
-} from '../processes/operation-lock.js';
-import { stateOf } from '../processes/process-identity.js';
 import { type ClusterRecord, readClusterRecord, type SavedOperation } from './cluster-record.js';
 import type { Home } from './home.js';
+import { busyError, type LockWait, ownIdentity, readLock, withOperationLock } from './operation-lock.js';
 import { isSameCluster, presentRecord } from './present-record.js';
 import { saveClusterRecord } from './registry.js';
 import { remove } from './remove.js';

@@ -8,8 +8,8 @@ import { makeFolder } from '../../../base/system/make-folder.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { SettingValue } from '../../api/settings.js';
-import { withBriefLock } from '../processes/operation-lock.js';
 import type { Home } from '../registry/home.js';
+import { withBriefLock } from '../registry/operation-lock.js';
 import { remove } from '../registry/remove.js';
 import { loadConf } from './load-conf.js';
 import {

@@ -27,7 +27,7 @@ export async function awaitApplied(
   ids: readonly string[],
   { onProgress, signal, timeoutMs }: StartPatience,
 ): Promise<ClusterStatus> {
-  const watches: AppliedWatch[] = [];
+  const trackers: AppliedTracker[] = [];
   return poll({ signal, timeoutMs }, async (deadline) => {
     const nodes = await observeNodes(home, record);
     const status = summarize(record, nodes);
@@ -37,8 +37,8 @@ export async function awaitApplied(
       ...shardGroups(record, nodes),
     ];
     const pending = groups.filter((group, place) => {
-      watches[place] ??= new AppliedWatch(ids, (id, index) => deadline.advance(`${id} ${place}`, index));
-      return !watches[place].isDone(group.nodes, group.quorum && !hasFaults);
+      trackers[place] ??= new AppliedTracker(ids, (id, index) => deadline.advance(`${id} ${place}`, index));
+      return !trackers[place].isDone(group.nodes, group.quorum && !hasFaults);
     });
     if (pending.length === 0 || deadline.isOver) return status;
     onProgress?.(status);
@@ -47,7 +47,7 @@ export async function awaitApplied(
 }
 
 /** Follows one group. Its goal is fixed once, so that clients that keep writing do not prolong the wait. */
-class AppliedWatch {
+class AppliedTracker {
   private readonly commits = new CommitWatch();
   private goal: number | null = null;
   private behind: readonly string[] = [];

@@ -51,7 +51,7 @@ export async function awaitUsable(
   options: AwaitOptions,
 ): Promise<{ readonly status: ClusterStatus; readonly failed: readonly FailedNode[] }> {
   const isUsable = usabilityOf(record);
-  const waitingAmong = shardWatch();
+  const waitingAmong = shardCheck();
   let silent = launched.map(({ id }) => id);
   let wasReady = false;
   return poll(options, async (deadline) => {
@@ -111,7 +111,7 @@ function leaderCheck(): (nodes: readonly ObservedNode[]) => boolean {
 }
 
 /** The function that it returns picks the shards that cannot take writes yet. */
-function shardWatch(): (shards: readonly ShardGroup[]) => readonly ShardGroup[] {
+function shardCheck(): (shards: readonly ShardGroup[]) => readonly ShardGroup[] {
   const checks: ReturnType<typeof leaderCheck>[] = [];
   return (shards) =>
     shards.filter(({ id, nodes, quorum }) => {

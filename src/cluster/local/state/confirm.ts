@@ -4,6 +4,9 @@ import { ErrorReply } from '../../../base/resp/reply.js';
 import { poll } from '../../../base/system/poll.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
+import { keyInShard } from '../../../contracts/shards/slots.js';
+import { ClientError } from '../../api/client-error.js';
+import { nameShards } from '../../api/sharding.js';
 import { answerTimeoutMs, electionMsMax } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import { nodeReport } from '../../client/node-report.js';
@@ -12,7 +15,6 @@ import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js
 import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
 import { applyingOf } from './observed-node.js';
-import { missingReads } from './shard-conditions.js';
 import { type ShardGroup, shardGroups } from './shard-groups.js';
 import { findLeader, hasQuorum, isIsolated, ledReportOf, type ObservedNode, observeNodes } from './status.js';
 import { noLeaderError } from './trouble.js';
@@ -134,4 +136,49 @@ async function reportAfterRound(
   } finally {
     connection.close();
   }
+}
+
+/** Null if each of `nodes` can read a key of each of `shards`, which takes a majority of that shard. Else what is missing. */
+export async function missingReads(
+  record: ClusterRecord,
+  nodes: readonly ObservedNode[],
+  shards: readonly ShardGroup[],
+  timeoutMs: number,
+): Promise<string | null> {
+  const problems = await Promise.all(
+    nodes.map(async (node) => {
+      const unread = await unreadShards(record, node, shards, timeoutMs);
+      return unread.length === 0
+        ? null
+        : `${node.member.id} does not reach a majority of ${nameShards(unread)}`;
+    }),
+  );
+  return problems.find((problem) => problem !== null) ?? null;
+}
+
+async function unreadShards(
+  record: ClusterRecord,
+  { member }: ObservedNode,
+  shards: readonly ShardGroup[],
+  timeoutMs: number,
+): Promise<readonly ShardGroup[]> {
+  const { sharding } = record;
+  const options = { password: clientPassword(record), cluster: record, sharding, timeoutMs };
+  const connection = await connectToNode(member, options).catch(orNull);
+  if (connection === null) return shards;
+  try {
+    const replies = await Promise.all(
+      shards.map(({ id }) =>
+        connection.call(['EXISTS', keyInShard(id, sharding?.shards ?? 1)], timeoutMs).catch(orNull),
+      ),
+    );
+    return shards.filter((_, place) => replies[place] === null || replies[place] instanceof ErrorReply);
+  } finally {
+    connection.close();
+  }
+}
+
+function orNull(error: unknown): null {
+  if (error instanceof ClientError) return null;
+  throw error;
 }

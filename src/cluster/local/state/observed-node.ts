@@ -1,10 +1,10 @@
 /** What is known of one node after it was queried. */
 
+import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { describeNodeFault } from '../../../contracts/faults/node-fault.js';
 import type { Applying } from '../../../contracts/report/applying.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { NodeProcessState, PartialMembership } from '../../api/status.js';
-import type { ProcessIdentity } from '../processes/process-identity.js';
 import type { MemberAddress } from '../registry/cluster-record.js';
 
 /** One node with its full report. */

@@ -1,13 +1,10 @@
 /** Compares the versions that nodes report with the installed one. */
+
 import { packageVersion } from '../../../base/system/package-version.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
-import { clusterOption } from '../../api/clusters.js';
 import type { OtherVersion } from '../../api/upgrade.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
-
-export function upgradeCommand({ name }: ClusterRecord): string {
-  return `conclave upgrade${clusterOption(name)}`;
-}
+import { upgradeCommand } from '../registry/cluster-record.js';
 
 export function otherVersionsOf(
   record: ClusterRecord,

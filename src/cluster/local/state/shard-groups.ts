@@ -1,7 +1,7 @@
-/** Presents each shard as if it were a cluster of its own, so that the same rules find its leader, its quorum and its troubles. */
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { ShardState } from '../../../contracts/report/shard-state.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
+import { queryNode } from './node-probe.js';
 import type { ObservedNode } from './observed-node.js';
 import { observeShards } from './shard-status.js';
 
@@ -49,4 +49,18 @@ function replicaReport(report: NodeReport | null, state: ShardState): NodeReport
     followers: [],
     sharding: null,
   };
+}
+
+/** The replicas of the shard with new reports, which have the digests of their keys. */
+export function withDigests(
+  record: ClusterRecord,
+  { id, nodes }: ShardGroup,
+  timeoutMs: number,
+): Promise<readonly ObservedNode[]> {
+  return Promise.all(
+    nodes.map(async (node) => {
+      const report = await queryNode(record, node.member, { timeoutMs, detail: 'with digest', shard: id });
+      return { ...node, report: report === 'wrong password' ? null : report };
+    }),
+  );
 }

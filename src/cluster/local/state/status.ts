@@ -1,5 +1,6 @@
 /** The current status of a cluster. Always queried live; nothing is cached. */
 
+import { type ProcessIdentity, stateOf } from '../../../base/process/process-identity.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { isCutOff, reachMajority } from '../../../contracts/report/links.js';
@@ -15,10 +16,9 @@ import type { RaftReport } from '../../../contracts/report/raft-report.js';
 import { newestSharding } from '../../../contracts/report/shard-state.js';
 import type { ClusterStatus, NodeProcessState, NodeStatus } from '../../api/status.js';
 import type { ReportDetail } from '../../client/node-report.js';
-import { faultNames } from '../faults/fault-files.js';
-import { type ProcessIdentity, stateOf } from '../processes/process-identity.js';
 import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
 import { type ClusterRecord, joiningOf, type MemberAddress } from '../registry/cluster-record.js';
+import { faultNames } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { membersBehind } from './member-reports.js';

@@ -1,11 +1,12 @@
 /** What keeps nodes from taking part in their cluster, and the commands that help. */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import { shellWord } from '../../../base/text/shell-word.js';
 import { cuttersOf } from '../../../contracts/report/links.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import { nameShards } from '../../api/sharding.js';
-import { attachCommand } from '../registry/attach-command.js';
+import { PREFIX } from '../processes/etcd-settings.js';
 import {
   type ClusterRecord,
   isMajority,
@@ -13,8 +14,7 @@ import {
   settledMembersOf,
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { canStart, withoutRemovedVoters } from './can-start.js';
-import { lossHint } from './intact-data.js';
+import { canStart, lossHint, withoutRemovedVoters } from '../registry/intact-data.js';
 import type { ShardGroup } from './shard-groups.js';
 import {
   electoratesAmong,
@@ -109,10 +109,17 @@ export function describeTroubles(groups: readonly TroubledNodes[]): string {
     .join('; ');
 }
 
-/** The commands, in order, that make the nodes take part again. */
-export function remediesFor(record: ClusterRecord, groups: readonly TroubledNodes[]): readonly string[] {
+/** The commands, in order, that make the nodes take part again. `failed`: nodes to leave out, because they cannot start. */
+export function remediesFor(
+  record: ClusterRecord,
+  groups: readonly TroubledNodes[],
+  failed: readonly string[] = [],
+): readonly string[] {
   const of = (...troubles: readonly Trouble[]): readonly string[] =>
-    groups.filter(({ trouble }) => troubles.includes(trouble)).flatMap(({ causes }) => causes);
+    groups
+      .filter(({ trouble }) => troubles.includes(trouble))
+      .flatMap(({ causes }) => causes)
+      .filter((id) => !failed.includes(id));
   const cluster = clusterOption(record.name);
   const command = (action: string, ids: readonly string[]): readonly string[] =>
     ids.length === 0 ? [] : [`conclave ${action} ${ids.length === 1 ? ids[0] : ids.join(',')}${cluster}`];
@@ -198,11 +205,7 @@ function adviseFor(home: Home, record: ClusterRecord, groups: readonly TroubledN
   const failed = groups
     .filter(({ trouble }) => trouble === 'stopped' || trouble === 'crashed')
     .flatMap(({ ids }) => ids.filter((id) => !canStart(home, record, id)));
-  const others = groups.map((group) => ({
-    ...group,
-    causes: group.causes.filter((id) => !failed.includes(id)),
-  }));
-  const remedies = remediesFor(record, others);
+  const remedies = remediesFor(record, groups, failed);
   const intact = record.members.map(({ id }) => id).filter((id) => !failed.includes(id));
   const isQuorumLost = !isMajority(withoutRemovedVoters(home, record), intact);
   if (failed.length > 0 && (isQuorumLost || remedies.length === 0)) {
@@ -244,4 +247,26 @@ export function noLeaderError(
     `${subject} "${record.name}" has no leader right now${reason}.`,
     diagnosis?.hint ?? `Wait for one with: conclave wait --for leader${clusterOption(record.name)}`,
   );
+}
+
+/** Attaches the cluster again, with another user or password; null if it is not attached. Words in capitals are for the reader to fill in. */
+function attachCommand({ attached, name }: ClusterRecord): string | null {
+  if (attached === undefined) return null;
+  const { caFile, certificateFile, endpoints, keyFile, prefix, user } = attached.access;
+  const options: readonly (readonly [flag: string, value: string | null])[] = [
+    ['--etcd', endpoints.join()],
+    ['--cacert', caFile],
+    ['--cert', certificateFile],
+    ['--key', keyFile],
+    ['--prefix', prefix === PREFIX ? null : prefix],
+    ['--user', user ?? 'USER'],
+  ];
+  return [
+    'conclave attach',
+    ...options.flatMap(([flag, value]) => (value === null ? [] : [flag, shellWord(value)])),
+    '--password-file FILE',
+    ...(attached.isGatewayKept ? ['--gateway'] : []),
+  ]
+    .join(' ')
+    .concat(clusterOption(name));
 }

@@ -6,12 +6,11 @@ import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Inspection } from '../../api/observation.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
-import { LogFileReader } from '../logs/node-log.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { lastLines } from '../registry/intact-data.js';
 import { clientPassword } from '../registry/password.js';
 
-const LOG_FILE_BYTES_MAX = 16 * 1024;
 const LINES_MAX = 50;
 
 /** Leaves out what is not available, for example because the node is down. */
@@ -23,7 +22,7 @@ export async function inspectNode(
 ): Promise<Inspection> {
   // Paxos nodes have no shared log.
   const entries = record.engine === 'raft' ? await newestEntries(record, node, shard).catch(() => []) : [];
-  return { entries, lines: lastLines(home, record, node) };
+  return { entries, lines: newestLines(home, record, node) };
 }
 
 async function newestEntries(
@@ -55,11 +54,12 @@ function parseEntry(reply: Reply): Inspection['entries'] {
   return [{ index, term, text }];
 }
 
-function lastLines(home: Home, record: ClusterRecord, node: string): Inspection['lines'] {
-  const reader = new LogFileReader(home.nodeLogFile(record.name, node), null, LOG_FILE_BYTES_MAX);
-  return [...reader.next(), ...reader.rest()].slice(-LINES_MAX).map((line) => ({
-    timeMs: line.time ?? 0,
-    text: line.message,
-    isBad: line.level === 'warn' || line.level === 'error' || line.level === 'fatal',
-  }));
+function newestLines(home: Home, record: ClusterRecord, node: string): Inspection['lines'] {
+  return lastLines(home, record, node)
+    .slice(-LINES_MAX)
+    .map((line) => ({
+      timeMs: line.time ?? 0,
+      text: line.message,
+      isBad: line.level === 'warn' || line.level === 'error' || line.level === 'fatal',
+    }));
 }

@@ -43,7 +43,7 @@ export class LocalWatch implements Watch {
   }
 
   async readLogs(nodes: readonly string[] | null, filter: LogFilter): Promise<readonly NodeLogLine[]> {
-    const { readLogs } = await import('../logs/logs.js');
+    const { readLogs } = await import('./logs.js');
     return readLogs(this.home, this.opened.name, this.named(nodes), filter);
   }
 
@@ -53,7 +53,7 @@ export class LocalWatch implements Watch {
     onLine: (line: NodeLogLine) => void,
     signal: AbortSignal,
   ): Promise<void> {
-    const { followLogs } = await import('../logs/logs.js');
+    const { followLogs } = await import('./logs.js');
     return followLogs(this.home, this.opened.name, () => this.named(nodes), filter, onLine, signal);
   }
 

@@ -1,10 +1,10 @@
 /** Finds endpoints that do not run although their nodes do, or that cannot start. */
 
-import { newPortHint, readEndpointPort } from '../../local/endpoint/endpoint-file.js';
 import { startEndpoint } from '../../local/endpoint/endpoint-process.js';
 import { endpointStatus } from '../../local/endpoint/endpoint-status.js';
 import { findNodeProcesses } from '../../local/processes/process-table.js';
 import { readableRecords } from '../../local/registry/cluster-record.js';
+import { newPortHint, readEndpointPort } from '../../local/registry/endpoint-file.js';
 import type { Home } from '../../local/registry/home.js';
 import { isPortFree } from '../../local/registry/ports.js';
 import { type Problem, problemOfError, underLock } from './findings.js';

@@ -12,13 +12,13 @@ import {
   settledMembersOf,
 } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
-import { rankCopies } from '../../local/state/best-copy.js';
 import {
   adviseOnLoss,
   intactMembers,
   isIntactMajority,
   type LossAdvice,
-} from '../../local/state/intact-data.js';
+} from '../../local/registry/intact-data.js';
+import { rankCopies } from '../../local/state/best-copy.js';
 import { type Examination, type Problem, problemOfError } from './findings.js';
 import { faultOf, faultOfRunning, type NodeFault } from './node-faults.js';
 

@@ -1,15 +1,20 @@
 /** Finds stale locks, damaged files, and data that belongs to no cluster. */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import { stateOf } from '../../../base/process/process-identity.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { clusterOption } from '../../api/clusters.js';
 import { folderAside } from '../../local/nodes/rebuild-node.js';
-import { nodeDataFolder, readNodeProcess } from '../../local/processes/node-files.js';
-import { breakStaleLock, readLock } from '../../local/processes/operation-lock.js';
-import { stateOf } from '../../local/processes/process-identity.js';
+import { readNodeProcess } from '../../local/processes/node-files.js';
 import { findNodeProcesses } from '../../local/processes/process-table.js';
-import { listClusterNames, readableRecords, readClusterRecord } from '../../local/registry/cluster-record.js';
+import {
+  listClusterNames,
+  nodeDataFolder,
+  readableRecords,
+  readClusterRecord,
+} from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
+import { breakStaleLock, readLock } from '../../local/registry/operation-lock.js';
 import { isThere, listFolder } from '../../local/registry/presence.js';
 import { saveClusterRecord, setAside, setClusterAside } from '../../local/registry/registry.js';
 import { recordFromNodes } from '../../local/registry/restore-record.js';

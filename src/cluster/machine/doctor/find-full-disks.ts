@@ -2,8 +2,7 @@
 
 import { accessSync, constants, statfsSync, statSync } from 'node:fs';
 import { withFileErrors } from '../../../base/errors/user-error.js';
-import { nodeDataFolder } from '../../local/processes/node-files.js';
-import { readableRecords } from '../../local/registry/cluster-record.js';
+import { nodeDataFolder, readableRecords } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 import { isThere } from '../../local/registry/presence.js';
 import { type Problem, problemOfError } from './findings.js';

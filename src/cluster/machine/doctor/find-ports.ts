@@ -1,11 +1,11 @@
 /** Finds ports of stopped nodes that another program uses. */
 
 import { clusterOption } from '../../api/clusters.js';
+import { moveToFreePorts } from '../../local/new-cluster.js';
 import { processesOf } from '../../local/processes/stop-nodes.js';
 import type { ClusterRecord } from '../../local/registry/cluster-record.js';
 import { readableRecords } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
-import { moveToFreePorts } from '../../local/registry/new-cluster.js';
 import { isPortFree, portsOf } from '../../local/registry/ports.js';
 import { saveClusterRecord } from '../../local/registry/registry.js';
 import { type Problem, underLock } from './findings.js';

@@ -1,12 +1,12 @@
 /** Finds node processes that should not run, and recorded pids that now belong to other programs. */
 
-import { ENDPOINT } from '../../local/endpoint/endpoint-file.js';
+import { identityOf, sameProcess, stateOf } from '../../../base/process/process-identity.js';
 import { recordProcess } from '../../local/processes/launch.js';
 import { forgetNodeProcess, readNodeProcess } from '../../local/processes/node-files.js';
-import { identityOf, sameProcess, stateOf } from '../../local/processes/process-identity.js';
 import { findNodeProcesses } from '../../local/processes/process-table.js';
 import { endProcess } from '../../local/processes/stop-nodes.js';
 import { listClusterNames, readableRecords } from '../../local/registry/cluster-record.js';
+import { ENDPOINT } from '../../local/registry/endpoint-file.js';
 import type { Home } from '../../local/registry/home.js';
 import { type Examination, type Problem, underLock } from './findings.js';
 

@@ -1,15 +1,15 @@
 /** Finds nodes that should take part in their cluster but do not, and clusters that have lost quorum. */
 
+import { identityOf } from '../../../base/process/process-identity.js';
 import { durationText } from '../../../base/text/duration.js';
 import { isLongPause } from '../../../contracts/report/process-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import { describeOtherVersion } from '../../api/upgrade.js';
 import { ensureGateway } from '../../attached/gateway.js';
 import { describeOverlaps } from '../../attached/shared-keys.js';
-import { readLock } from '../../local/processes/operation-lock.js';
-import { identityOf } from '../../local/processes/process-identity.js';
 import { type ClusterRecord, isBeingChanged, readableRecords } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
+import { readLock } from '../../local/registry/operation-lock.js';
 import { otherVersionsOf } from '../../local/state/other-versions.js';
 import {
   membersAmong,
@@ -49,15 +49,19 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
       // If the gateway cannot start, its members count as silent, and another finding says why.
       if (record.attached !== undefined) await ensureGateway(home, record.name).catch(() => undefined);
       const nodes = await observeNodes(home, record);
+      // Earlier findings say why these cannot start.
+      const failed = earlier.flatMap(({ failedNodes = [], finding }) =>
+        finding.cluster === record.name ? failedNodes : [],
+      );
       return [
-        ...nodes.flatMap((node) => describeNode(record, node, nodes, earlier)),
+        ...nodes.flatMap((node) => describeNode(record, node, nodes, failed)),
         ...nodes.flatMap((node) => describeFaults(record, node, nodes)),
         ...nodes.flatMap((node) => describePause(record, node)),
         ...nodes.flatMap((node) => describeAlarms(record, node)),
         ...[...(nodes[0]?.warnings ?? []), ...describeOverlaps(home, record)].map((warning) =>
           problem(record, 'gateway warning', `"${record.name}": ${warning}`, undefined),
         ),
-        ...describeStrays(home, record, nodes, earlier),
+        ...describeStrays(home, record, nodes, failed),
         ...otherVersionsOf(record, reportsOf(nodes)).map((other) =>
           problem(
             record,
@@ -67,14 +71,8 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
           ),
         ),
         ...describeFullMemory(record, nodes),
-        ...describeQuorum(record, nodes, earlier),
-        ...shardProblems(
-          record,
-          nodes,
-          nodes
-            .filter((node) => earlier.some((one) => isAbout(one, record, node)))
-            .map(({ member }) => member.id),
-        ),
+        ...describeQuorum(record, nodes, failed),
+        ...shardProblems(record, nodes, failed),
       ];
     }),
   );
@@ -85,15 +83,14 @@ function describeNode(
   record: ClusterRecord,
   node: ObservedNode,
   nodes: readonly ObservedNode[],
-  earlier: readonly Problem[],
+  failed: readonly string[],
 ): readonly Problem[] {
   const [group] = groupTroubles(nodes, [node]);
   // What is wrong with a node that is not a member does not matter.
   if (group === undefined || group.trouble === 'stopped' || node.membership !== undefined) return [];
   const { trouble } = group;
   if (trouble === 'crashed' && isBeingChanged(record, node.member.id)) return [];
-  // An earlier finding says why it cannot start.
-  if (trouble === 'crashed' && earlier.some((one) => isAbout(one, record, node))) return [];
+  if (trouble === 'crashed' && failed.includes(node.member.id)) return [];
   // A pid that now belongs to another program is reported separately.
   if (trouble === 'crashed' && node.identity !== null && identityOf(node.identity.pid) !== null) return [];
   const message = `${describeTroubles([group])} in "${record.name}".`;
@@ -142,7 +139,7 @@ function describeStrays(
   home: Home,
   record: ClusterRecord,
   nodes: readonly ObservedNode[],
-  earlier: readonly Problem[],
+  failed: readonly string[],
 ): readonly Problem[] {
   // They may be about to join or to leave.
   if (readLock(home, record.name)?.stale === false) return [];
@@ -153,7 +150,7 @@ function describeStrays(
   return [
     ...nodes
       .filter(({ member, membership }) => membership === 'none' && !isBeingChanged(record, member.id))
-      .filter((node) => !earlier.some((one) => isAbout(one, record, node)))
+      .filter((node) => !failed.includes(node.member.id))
       .map(({ member: { id } }) =>
         stray(id, `${id} is not a member of "${record.name}", but its files are still here.`),
       ),
@@ -163,25 +160,17 @@ function describeStrays(
   ];
 }
 
-function isAbout(
-  { finding, failedNodes }: Problem,
-  record: ClusterRecord,
-  { member }: ObservedNode,
-): boolean {
-  return finding.cluster === record.name && failedNodes?.includes(member.id) === true;
-}
-
 /** A cluster that is down needs no quorum. Remedies for nodes that cannot start are in their own findings. */
 function describeQuorum(
   record: ClusterRecord,
   nodes: readonly ObservedNode[],
-  earlier: readonly Problem[],
+  failed: readonly string[],
 ): readonly Problem[] {
   const isUp = nodes.some(({ process }) => process === 'running' || process === 'paused');
   if (!isUp || canServe(nodes)) return [];
   const group = record.sharding === undefined ? '' : 'The group of all nodes of ';
   const message = `${group}"${record.name}" has no quorum: ${describeTroubles(groupTroubles(nodes))}.`;
-  const startable = settledAmong(nodes).filter((node) => !earlier.some((one) => isAbout(one, record, node)));
+  const startable = settledAmong(nodes).filter((node) => !failed.includes(node.member.id));
   return [problem(record, 'no quorum', message, commandsFor(record, groupTroubles(nodes, startable)))];
 }
 

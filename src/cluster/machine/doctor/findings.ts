@@ -2,8 +2,8 @@
 import { READ_HINT, UserError } from '../../../base/errors/user-error.js';
 import { NewerFormatError } from '../../../contracts/versions/newer-format.js';
 import type { Finding, FindingKind } from '../../api/clusters.js';
-import { withOperationLock } from '../../local/processes/operation-lock.js';
 import type { Home } from '../../local/registry/home.js';
+import { withOperationLock } from '../../local/registry/operation-lock.js';
 
 const LOCK_WAIT_MS = 2000;
 

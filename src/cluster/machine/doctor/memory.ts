@@ -4,7 +4,7 @@ import { countMemoryKills } from '../../local/processes/memory-kills.js';
 import { readNodeProcess } from '../../local/processes/node-files.js';
 import type { ClusterRecord } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
-import { lastLines } from '../../local/state/can-start.js';
+import { lastLines } from '../../local/registry/intact-data.js';
 import type { ObservedNode } from '../../local/state/status.js';
 import type { Problem } from './findings.js';
 

@@ -11,13 +11,16 @@ import { DamagedLogError, DiskFailureError, LostWritesError } from '../../../ser
 import { type DataFault, examineData } from '../../../server/wal/examine-data.js';
 import { LOSS_FILE, type Loss } from '../../../server/wal/loss.js';
 import { clusterOption, type FindingKind } from '../../api/clusters.js';
-import { nodeDataFolder } from '../../local/processes/node-files.js';
-import { type ClusterRecord, isMajority, votingMembersOf } from '../../local/registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  isMajority,
+  nodeDataFolder,
+  votingMembersOf,
+} from '../../local/registry/cluster-record.js';
 import { checkDataFolders } from '../../local/registry/data-folders.js';
 import { isFalseLoss } from '../../local/registry/first-release.js';
 import type { Home } from '../../local/registry/home.js';
-import { lastFatalLine } from '../../local/state/can-start.js';
-import { LOST_DATA_CODES } from '../../local/state/intact-data.js';
+import { LOST_DATA_CODES, lastFatalLine } from '../../local/registry/intact-data.js';
 import { explainMemoryCrash } from './memory.js';
 
 const MEBIBYTE = 1024 * 1024;

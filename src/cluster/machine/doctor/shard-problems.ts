@@ -1,6 +1,8 @@
 /** Finds shards that cannot serve, replicas that do not count, and moves that cannot continue. */
+
 import { clusterOption, type FindingKind } from '../../api/clusters.js';
 import { nameShards, shardsLack } from '../../api/sharding.js';
+import { awaitedBy } from '../../local/members/stuck-shards.js';
 import type { ClusterRecord } from '../../local/registry/cluster-record.js';
 import type { ObservedNode } from '../../local/state/observed-node.js';
 import { type ShardGroup, shardGroups } from '../../local/state/shard-groups.js';
@@ -23,12 +25,9 @@ export function shardProblems(
   if (nodes.every(({ report }) => report === null)) return [];
   const shards = shardGroups(record, nodes);
   const problem = (kind: FindingKind, text: string, groups: readonly TroubledNodes[]): Problem => {
-    const curable = groups.map((group) => ({
-      ...group,
-      causes: group.causes.filter((id) => !failed.includes(id)),
-    }));
     const fallback = `conclave status${clusterOption(record.name)}`;
-    const command = remediesFor(record, curable).join(' ; ') || (failed.length === 0 ? fallback : undefined);
+    const command =
+      remediesFor(record, groups, failed).join(' ; ') || (failed.length === 0 ? fallback : undefined);
     const message = `In "${record.name}", ${text}${groups.length === 0 ? '' : `: ${describeTroubles(groups)}`}.`;
     return { finding: { kind, cluster: record.name, message, remedy: null, command }, repair: null };
   };
@@ -36,7 +35,7 @@ export function shardProblems(
   const troublesOf = (some: readonly ShardGroup[]): readonly TroubledNodes[] =>
     groupTroubles(
       nodes,
-      nodes.filter(({ member }) => some.some((shard) => isAwaited(member.id, shard))),
+      nodes.filter(({ member }) => some.some((shard) => awaitedBy(shard).includes(member.id))),
     );
   const stuck = shards.filter((shard) => shard.quorum && troublesOf([shard]).length > 0);
   return [
@@ -53,10 +52,6 @@ export function shardProblems(
         : problem('recovering node', `${node.member.id} is recovering ${nameShards(recovering)}`, []);
     }),
   ];
-}
-
-function isAwaited(id: string, { planned, replicas }: ShardGroup): boolean {
-  return planned.includes(id) && !replicas.includes(id);
 }
 
 /** A new replica also starts as recovering, but has no vote then. A node that recovers as a whole has a finding of its own. */

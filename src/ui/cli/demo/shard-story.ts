@@ -36,7 +36,7 @@ export interface ShardDemoResult {
 
 const KEY = 'user:1001';
 /** Enough for elections and moves at the slow tempo. */
-const PATIENCE_MS = 60_000;
+const STEP_TIMEOUT_MS = 60_000;
 const RETRY_MS = 20;
 
 interface Story extends DemoContext {
@@ -93,7 +93,7 @@ async function failOver(
   stage.title(`Kill its leader: send SIGKILL to ${leader}, then write and read every shard at ${survivor}`);
   await killNode(story, backend, leader);
   const times = await Promise.all(keys.map((key) => writeAndRead(story, key, 'second', survivor)));
-  const { shards: after } = await backend.describe(PATIENCE_MS);
+  const { shards: after } = await backend.describe(STEP_TIMEOUT_MS);
   const spared = before.filter((one) => one.leader !== leader).map(({ id }) => times[id] ?? 0);
   const otherShardsMs = spared.length === 0 ? null : Math.max(...spared);
   if (otherShardsMs !== null) {
@@ -131,7 +131,11 @@ async function addNode(story: Story): Promise<Pick<ShardDemoResult, 'addedNode' 
   const before = (await waitFor(story, 'healthy')).map(({ replicas }) => replicas);
   const startedMs = performance.now();
   const request = { count: 1, name: null, asLearners: false };
-  const [added] = await controlOf(backend).add(request, { timeoutMs: PATIENCE_MS, signal }, () => undefined);
+  const [added] = await controlOf(backend).add(
+    request,
+    { timeoutMs: STEP_TIMEOUT_MS, signal },
+    () => undefined,
+  );
   const after = (await waitFor(story, 'healthy')).map(({ replicas }) => replicas);
   const moves = movesBetween(before, after);
   for (const { from, shard, to } of moves)
@@ -172,7 +176,7 @@ async function writeAndRead(
   for (;;) {
     const read = await attempt().catch((error: unknown) => {
       const isLost = error instanceof UserError && error.code === 'KEY_NOT_FOUND';
-      if (isLost || since(startedMs) > PATIENCE_MS) throw error;
+      if (isLost || since(startedMs) > STEP_TIMEOUT_MS) throw error;
       return null;
     });
     if (read === value) return since(startedMs);
@@ -185,7 +189,7 @@ async function waitFor(
   { backend, signal }: Story,
   condition: 'converged' | 'healthy',
 ): Promise<readonly ShardStatus[]> {
-  return (await backend.waitFor(parseCondition(condition), { timeoutMs: PATIENCE_MS, signal })).shards;
+  return (await backend.waitFor(parseCondition(condition), { timeoutMs: STEP_TIMEOUT_MS, signal })).shards;
 }
 
 function namesOf(nodes: readonly string[]): string {

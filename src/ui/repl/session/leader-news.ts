@@ -22,8 +22,8 @@ export function leaderlessShards({ shards = [] }: SeenLeader): readonly ShardId[
 }
 
 /** Shorter waits are not reported. */
-const PATIENCE_MS = 250;
-const POLL_MS = 100;
+const QUIET_MS = 250;
+const REFRESH_MS = 100;
 const SHARDS_LISTED_MAX = 6;
 
 /** Calls `report` with a sentence for each change until `work` is done. Returns the result of `work`. */
@@ -57,7 +57,7 @@ class LeaderNews {
   ) {}
 
   async follow(signal: AbortSignal): Promise<void> {
-    for (let pauseMs = PATIENCE_MS; ; pauseMs = POLL_MS) {
+    for (let pauseMs = QUIET_MS; ; pauseMs = REFRESH_MS) {
       await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
       if (signal.aborted) return;
       const seen = await this.look();

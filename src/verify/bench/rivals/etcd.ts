@@ -5,7 +5,7 @@ import { freePorts, LOOPBACK, type Rival } from './rival.js';
 const NODES = ['e1', 'e2', 'e3'];
 /** The most that its documentation recommends. A full etcd rejects writes. */
 const DATA_BYTES_MAX = 8 * 2 ** 30;
-const ANSWER_MS_MAX = 1000;
+const STATUS_TIMEOUT_MS = 1000;
 
 interface Member {
   readonly id: string;
@@ -64,7 +64,7 @@ async function isLeader(port: number): Promise<boolean | null> {
     const response = await fetch(`${urlOf(port)}/v3/maintenance/status`, {
       method: 'POST',
       body: '{}',
-      signal: AbortSignal.timeout(ANSWER_MS_MAX),
+      signal: AbortSignal.timeout(STATUS_TIMEOUT_MS),
     });
     const status = (await response.json()) as { leader?: string; header?: { member_id?: string } };
     return status.leader !== undefined && status.leader === status.header?.member_id;

@@ -1,10 +1,11 @@
 /** Starts rivals in temporary folders, and removes everything afterwards. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
+import { poll } from '../../../base/system/poll.js';
 import { findProgram, versionOf } from '../../../base/system/programs.js';
 import type { LoadTarget } from '../load/load-task.js';
 import type { System } from '../measurement/system.js';
@@ -12,7 +13,6 @@ import { ServerProcess } from './server-process.js';
 
 export const LOOPBACK = '127.0.0.1';
 const START_MS_MAX = 30_000;
-const LOOK_MS = 50;
 
 /** How to run one kind of rival. */
 export interface Rival {
@@ -87,16 +87,15 @@ async function readyTarget(
   processes: readonly ServerProcess[],
   signal: AbortSignal,
 ): Promise<LoadTarget> {
-  const deadline = performance.now() + START_MS_MAX;
-  while (performance.now() < deadline) {
+  return poll({ signal, timeoutMs: START_MS_MAX }, async (deadline) => {
     const target = await rival.target(isSpread);
     if (target !== null) return target;
     const ended = processes.find(({ isRunning }) => !isRunning);
     signal.throwIfAborted();
     if (ended !== undefined) throw notStarted(name, `Process ${ended.id} ended.`, ended.output);
-    await sleep(LOOK_MS, undefined, { signal });
-  }
-  throw notStarted(name, `Timed out after ${START_MS_MAX / 1000} s.`, processes[0]?.output ?? '');
+    if (!deadline.isOver) return undefined;
+    throw notStarted(name, `Timed out after ${START_MS_MAX / 1000} s.`, processes[0]?.output ?? '');
+  });
 }
 
 function notStarted(name: string, reason: string, output: string): UserError {

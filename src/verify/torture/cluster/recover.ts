@@ -7,7 +7,6 @@ import type { Patience } from '../../../cluster/api/control.js';
 import { type ClusterFault, isSameFault } from '../../../cluster/api/faults/fault-control.js';
 import type { Finding } from '../run.js';
 
-const ANSWER_MS_MAX = 2000;
 /** A node may have a long log to read. */
 const START_MS_MAX = 30_000;
 
@@ -40,7 +39,7 @@ export async function endFaults(
   const faults = await control.faults.list();
   const ids = faults.filter((fault) => !earlier.some((one) => isSameFault(one, fault))).map(({ id }) => id);
   if (ids.length > 0) await control.faults.heal({ ids, nodes: null });
-  const { nodes } = await backend.describe(ANSWER_MS_MAX);
+  const { nodes } = await backend.describe();
   const missing: MissingNode[] = [];
   for (const { id, process } of nodes) {
     if (process === 'running') continue;

@@ -1,8 +1,8 @@
 /** The faults of a cluster whose nodes are down: they are kept in files, and in force once the nodes start. */
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { faultNames } from '../../../../src/cluster/local/faults/fault-files.js';
 import { LocalFaults } from '../../../../src/cluster/local/faults/local-faults.js';
+import { faultNames } from '../../../../src/cluster/local/registry/fault-files.js';
 import { Home } from '../../../../src/cluster/local/registry/home.js';
 import type { FaultPlan } from '../../../../src/contracts/faults/fault-kind.js';
 import { planFault } from '../../../../src/contracts/faults/plan-fault.js';

@@ -3,9 +3,9 @@ import { appendFileSync, rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ClientError } from '../../../../src/cluster/api/client-error.js';
 import { explainRefusal } from '../../../../src/cluster/local/keys/explain-refusal.js';
-import { nodeDataFolder } from '../../../../src/cluster/local/processes/node-files.js';
 import { stopNodes } from '../../../../src/cluster/local/processes/stop-nodes.js';
 import type { ClusterRecord } from '../../../../src/cluster/local/registry/cluster-record.js';
+import { nodeDataFolder } from '../../../../src/cluster/local/registry/cluster-record.js';
 import { World } from '../world.js';
 
 let world: World;

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { clusterOption, PORT_MAX, PORT_MIN } from '../../api/clusters.js';
-import { readJsonFile } from '../registry/cluster-record.js';
-import type { Home } from '../registry/home.js';
+import { readJsonFile } from './cluster-record.js';
+import type { Home } from './home.js';
 
 /** The endpoint has its folder, log and recorded process like a node of this name, which no node can have. */
 export const ENDPOINT = '.endpoint';

@@ -1,15 +1,15 @@
 /** Plans a new cluster: its ID, its secret and its ports. */
 
 import { randomBytes, randomUUID } from 'node:crypto';
-import type { EngineName } from '../../../contracts/report/engines.js';
-import type { Sharding } from '../../../contracts/shards/slots.js';
-import { versionFor } from '../../../contracts/versions/formats.js';
-import type { Timing } from '../election-timing.js';
-import { knownEndpointPort } from '../endpoint/endpoint-file.js';
-import { findBasePort } from '../settings/settings-sources.js';
-import { type ClusterRecord, listClusterNames, readClusterRecord } from './cluster-record.js';
-import type { Home } from './home.js';
-import { chooseFreePorts, LOOPBACK, portsOf, requirePorts } from './ports.js';
+import type { EngineName } from '../../contracts/report/engines.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
+import { versionFor } from '../../contracts/versions/formats.js';
+import type { Timing } from './election-timing.js';
+import { type ClusterRecord, listClusterNames, readClusterRecord } from './registry/cluster-record.js';
+import { knownEndpointPort } from './registry/endpoint-file.js';
+import type { Home } from './registry/home.js';
+import { chooseFreePorts, LOOPBACK, portsOf, requirePorts } from './registry/ports.js';
+import { findBasePort } from './settings/settings-sources.js';
 
 export interface ClusterPlan extends Timing {
   readonly name: string;

@@ -12,14 +12,19 @@ import {
   UserError,
   withFileErrors,
 } from '../../../base/errors/user-error.js';
+import {
+  identityOf,
+  isProcessIdentity,
+  type ProcessIdentity,
+  stateOf,
+} from '../../../base/process/process-identity.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { Deadline, poll } from '../../../base/system/poll.js';
 import { tryParseJson } from '../../../base/text/json.js';
-import type { Home } from '../registry/home.js';
-import { isAbsence } from '../registry/presence.js';
-import { removeIfEmpty } from '../registry/registry.js';
-import { remove } from '../registry/remove.js';
-import { identityOf, isProcessIdentity, type ProcessIdentity, stateOf } from './process-identity.js';
+import type { Home } from './home.js';
+import { isAbsence } from './presence.js';
+import { removeIfEmpty } from './registry.js';
+import { remove } from './remove.js';
 
 const BRIEF_RETRY_MS = 2;
 const BRIEF_WAIT_MS_MAX = 5000;

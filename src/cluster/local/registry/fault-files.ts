@@ -12,10 +12,10 @@ import {
   type SavedFault,
 } from '../../../contracts/faults/saved-fault.js';
 import { withFormatErrors } from '../../../contracts/versions/file-format.js';
-import type { Home } from '../registry/home.js';
-import { ifPresent, listFolder } from '../registry/presence.js';
-import { remove } from '../registry/remove.js';
-import { writeWhole } from '../registry/write-whole.js';
+import type { Home } from './home.js';
+import { ifPresent, listFolder } from './presence.js';
+import { remove } from './remove.js';
+import { writeWhole } from './write-whole.js';
 
 /** The faults of a node that have not ended, whether it runs or not. */
 export function readFaults(home: Home, cluster: string, node: string): readonly SavedFault[] {

@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { systemErrorCode, UserError } from '../../../base/errors/user-error.js';
+import { systemErrorCode, UserError } from '../errors/user-error.js';
 
 export interface ProcessIdentity {
   readonly pid: number;

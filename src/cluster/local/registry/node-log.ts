@@ -4,8 +4,8 @@ import { StringDecoder } from 'node:string_decoder';
 import { explainReadError } from '../../../base/errors/user-error.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import type { LogLevel, LogLine } from '../../api/watch.js';
-import { isObject } from '../registry/cluster-record.js';
-import { ifPresent } from '../registry/presence.js';
+import { isObject } from './cluster-record.js';
+import { ifPresent } from './presence.js';
 
 const STANDARD_FIELDS = new Set(['level', 'time', 'msg', 'pid', 'hostname', 'node']);
 /** In pino's order, where they are numbered 10, 20 and so on. */

@@ -1,11 +1,11 @@
 /** Lists all clusters of a home folder. */
 
 import { errorMessage } from '../../../base/errors/user-error.js';
+import { stateOf } from '../../../base/process/process-identity.js';
 import type { ListedCluster } from '../../api/clusters.js';
-import { stateOf } from '../processes/process-identity.js';
-import { processesOf } from '../processes/stop-nodes.js';
-import { listClusterNames, requireClusterRecord } from './cluster-record.js';
-import type { Home } from './home.js';
+import { listClusterNames, requireClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { processesOf } from './stop-nodes.js';
 
 export function listClusters(home: Home): readonly ListedCluster[] {
   return listClusterNames(home).map((name) => {

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogFilter, LogLine, NodeLogLine } from '../../api/watch.js';
 import type { Home } from '../registry/home.js';
-import { LogFileReader } from './node-log.js';
+import { LogFileReader } from '../registry/node-log.js';
 
 /** At first only the end of each file is read, at most this much. */
 const FIRST_BYTES_MAX = 32 * 1024 * 1024;
