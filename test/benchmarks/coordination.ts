@@ -4,7 +4,8 @@
  * and golang-etcd-server-dev. `npm run benchmark -- coordination 1` sets the number of rounds.
  */
 import { setMaxListeners } from 'node:events';
-import { ClusterClient, type ClusterClientOptions } from '../../src/cluster/client/cluster-client.js';
+import { ClusterClient } from '../../src/cluster/client/cluster-client.js';
+import type { ClusterClientOptions } from '../../src/cluster/client/failover.js';
 import { ClusterLocks } from '../../src/cluster/client/locks/cluster-locks.js';
 import type { ClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { BenchmarkCluster, buildGoProgram, median, program, requireProgram } from './harness.js';

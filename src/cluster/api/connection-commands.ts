@@ -1,9 +1,12 @@
 /** The Redis commands that are more than one request and one reply: they change their connection, or take it over. */
 
 import { usageError } from '../../base/errors/user-error.js';
-import type { BinaryString } from '../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../base/resp/reply.js';
+
+type Words = readonly BinaryString[];
 
 const FOLLOWED = ['SUBSCRIBE', 'PSUBSCRIBE', 'SSUBSCRIBE', 'MONITOR', 'CHANGES FOLLOW'];
+/** These set an option of their connection, and have the same effect when they are repeated on another. */
 const SETUP = [
   ...['AUTH', 'HELLO', 'READONLY', 'READWRITE', 'SHARD SELECT', 'SHARD DEFAULT'],
   ...['CLIENT SETNAME', 'CLIENT SETINFO', 'CLIENT NO-EVICT', 'CLIENT NO-TOUCH'],
@@ -19,35 +22,91 @@ const UNANSWERED: readonly (readonly [start: string, reason: string, hint: strin
   ['CLIENT REPLY SKIP', 'turns off replies', 'Use it in a client that does not wait for replies.'],
 ];
 
+/**
+ * The database and the options, such as READONLY, that commands have set on a connection. A client that is given these keeps them up
+ * to date, and sets them again on each new connection.
+ */
+export class ConnectionSettings {
+  database = 0;
+  /** The last command for each option, in the order in which they were sent. */
+  commands: readonly Words[] = [];
+  /** Rises with every change. */
+  version = 0;
+  private queued: Words[] = [];
+
+  remember(words: Words, reply: Reply): void {
+    if (reply instanceof ErrorReply) return;
+    const name = nameOf(words);
+    if (name === 'MULTI') this.queued = [];
+    else if (name === 'RESET') this.reset();
+    else if (reply instanceof SimpleString && reply.text === 'QUEUED') this.queued.push(words);
+    else if (name === 'EXEC' && Array.isArray(reply)) {
+      for (const [place, command] of this.queued.splice(0).entries()) this.remember(command, reply[place]);
+    } else if (name === 'SELECT') this.set(Number(words[1]), this.commands);
+    else if (commandAmong(SETUP, words) !== undefined) {
+      const others = this.commands.filter((other) => optionOf(other) !== optionOf(words));
+      this.set(this.database, [...others, words]);
+    }
+  }
+
+  /** Drops the options that `isDropped` chooses by the name of their command, and returns those names. */
+  drop(isDropped: (name: string) => boolean): readonly string[] {
+    const names = [...new Set(this.commands.map(nameOf))].filter(isDropped);
+    const kept = this.commands.filter((words) => !names.includes(nameOf(words)));
+    if (names.length > 0) this.set(this.database, kept);
+    return names;
+  }
+
+  reset(): void {
+    this.set(0, []);
+  }
+
+  private set(database: number, commands: readonly Words[]): void {
+    this.database = database;
+    this.commands = commands;
+    this.version += 1;
+  }
+}
+
+/** Equal for two commands of which the later one replaces the earlier. */
+function optionOf(words: Words): string {
+  const start = commandAmong(SETUP, words);
+  if (start === 'HELLO') return `${words}`;
+  return start === 'CLIENT SETINFO' ? `${start} ${words[2]?.toUpperCase()}` : `${start}`;
+}
+
+export function nameOf([name = '']: Words): string {
+  return name.toUpperCase();
+}
+
 /** Whether the node keeps sending after the command, so that it needs `Keys.follow`. */
-export function isFollowed(words: readonly BinaryString[]): boolean {
+export function isFollowed(words: Words): boolean {
   return commandAmong(FOLLOWED, words) !== undefined;
 }
 
-/** Whether the command sets an option of its connection, and has the same effect when it is repeated on another. */
-export function isSetup(words: readonly BinaryString[]): boolean {
-  return commandAmong(SETUP, words) !== undefined;
+export function isReset(words: Words): boolean {
+  return words.length === 1 && nameOf(words) === 'RESET';
 }
 
 /** Whether the command changes what later commands on its connection do. */
-export function leavesState(words: readonly BinaryString[]): boolean {
-  return isSetup(words) || commandAmong(['SELECT', 'MULTI', 'WATCH', 'RESET'], words) !== undefined;
+export function leavesState(words: Words): boolean {
+  return commandAmong([...SETUP, 'SELECT', 'MULTI', 'WATCH', 'RESET'], words) !== undefined;
 }
 
 /** For a caller that takes exactly one reply. Throws a usage error with `hint` if more would follow. */
-export function refuseFollowed(words: readonly BinaryString[], hint: string): void {
+export function refuseFollowed(words: Words, hint: string): void {
   const command = commandAmong(FOLLOWED, words);
   if (command !== undefined) throw usageError('NOT_HERE', `${command} has a reply that never ends.`, hint);
 }
 
 /** Throws a usage error for a command that has no reply, or one that only a tool of conclave can show. */
-export function refuseUnanswered(words: readonly BinaryString[]): void {
+export function refuseUnanswered(words: Words): void {
   for (const [start, reason, hint] of UNANSWERED) {
     if (commandAmong([start], words) !== undefined) throw usageError('NOT_HERE', `${start} ${reason}.`, hint);
   }
 }
 
-function commandAmong(starts: readonly string[], words: readonly BinaryString[]): string | undefined {
+function commandAmong(starts: readonly string[], words: Words): string | undefined {
   return starts.find((start) =>
     start.split(' ').every((word, place) => words[place]?.toUpperCase() === word),
   );

@@ -3,6 +3,7 @@
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { ChangesRequest, KeyChange } from './changes.js';
+import type { ConnectionSettings } from './connection-commands.js';
 import type { Fence, Locks } from './locks.js';
 
 export interface KeysOptions {
@@ -14,8 +15,8 @@ export interface KeysOptions {
   readonly timeoutMs: number;
   /** The database of all operations; 0 by default. Locks belong to none. */
   readonly database?: number | undefined;
-  /** Commands such as READONLY that each new connection sends first. */
-  readonly setup?: (() => readonly (readonly BinaryString[])[]) | undefined;
+  /** For callers that send commands such as SELECT and READONLY. Its database replaces `database`. */
+  readonly settings?: ConnectionSettings | undefined;
 }
 
 export interface PutOptions {

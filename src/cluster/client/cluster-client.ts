@@ -5,26 +5,24 @@
 
 import { setMaxListeners } from 'node:events';
 import { blockingMsOf } from '../../base/resp/blocking-time.js';
+import { describedCommand } from '../../base/resp/catalog/catalog.js';
+import { keysOf } from '../../base/resp/catalog/command-keys.js';
 import { changesNothing, readsKeys } from '../../base/resp/catalog/read-commands.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
-import type { Consistency } from '../../contracts/report/engines.js';
-import type { Sharding } from '../../contracts/shards/slots.js';
+import { shardOfKey } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ChangesRequest, KeyChange } from '../api/changes.js';
 import { ClientError } from '../api/client-error.js';
-import type { CallOptions, CallWatcher, Following, KeysOptions } from '../api/keys.js';
-import { shardOfCommand } from './command-shard.js';
+import { isReset } from '../api/connection-commands.js';
+import type { CallOptions, CallWatcher, Following } from '../api/keys.js';
 import { connectToAny } from './connect-to-any.js';
-import type { ClusterIdentity } from './connect-to-node.js';
-import { firstAnswer } from './first-answer.js';
+import { Attempt, type ClusterClientOptions, clientClosed, databaseOf, handshakeOf } from './failover.js';
 import { followCommand } from './follow-command.js';
 import type { NodeConnection } from './node-connection.js';
-import { quorumRead, shardQuorumRead } from './quorum-read.js';
+import { quorumRead } from './quorum-read.js';
 import { clusterError } from './translate-errors.js';
 import { watchChanges } from './watch/watch-changes.js';
 
-/** How long to wait before retrying on an overloaded cluster. */
-const OVERLOADED_PAUSE_MS = 50;
 /** After this long without data on a connection, its node may have been paused. */
 const SILENT_MS_MAX = 1000;
 /**
@@ -32,33 +30,14 @@ const SILENT_MS_MAX = 1000;
  * tried.
  */
 const PROBE_MS_MAX = 200;
-const READ_PATIENCE_MS = 1000;
+const READ_HEDGE_MS = 1000;
 const OTHER_NODE_MS_MAX = 1000;
-/** Another node is tried only if at least this many times the duration of the last refusal is left. */
-const RETRY_TIME_FACTOR = 1.25;
 
 /** For the round trip to the node on a busy machine. */
 const PATIENCE_MARGIN_MS = 300;
 
 /** The longest delay of a timer: 24 days. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
-
-export interface ClusterClientOptions extends Pick<KeysOptions, 'database' | 'setup'> {
-  /** The members at this moment, in the order in which they are tried. Called whenever another node is needed. */
-  readonly members: () => readonly NodeAddress[];
-  /** One char per byte; null: no password. */
-  readonly password: string | null;
-  /** Only nodes of this cluster are used. Called for each connection, since a recovery changes its id. */
-  readonly cluster?: () => ClusterIdentity;
-  /** Null or left out for a cluster without shards. */
-  readonly sharding?: Sharding | null | undefined;
-  /** `stale`: the node that is asked answers reads from its own state. */
-  readonly consistency: Consistency;
-  /** For one command in total: connecting, waiting for the answer, and trying other nodes. Blocking comes on top. */
-  readonly timeoutMs: number;
-  /** How long a node may take to report a missing quorum; 0 by default. */
-  readonly patienceMs?: number;
-}
 
 export class ClusterClient {
   /** Null: calls are not watched. */
@@ -68,6 +47,8 @@ export class ClusterClient {
   private retired: NodeConnection[] = [];
   /** Resolves once the attempt to connect has ended, in whichever way; null if there is none. */
   private opening: Promise<void> | null = null;
+  /** The version of the settings that each connection has. One with an older version gets no more commands. */
+  private readonly versions = new WeakMap<NodeConnection, number | undefined>();
   private readonly closing = new AbortController();
 
   /** Connects on the first command. */
@@ -90,6 +71,8 @@ export class ClusterClient {
     { isBound }: CallOptions = { isBound: false },
   ): Promise<Reply> {
     if (isBound && this.connectedTo === null) throw connectionGone();
+    // RESET must clear the settings even if no node accepts them any more.
+    if (isReset(commandArguments)) this.options.settings?.reset();
     const attempt = new Attempt(this.options.members, this.options.timeoutMs);
     for (;;) {
       const connection = await this.connect(attempt, isBound);
@@ -100,13 +83,16 @@ export class ClusterClient {
       const mayAskOther = !isBound && readsKeys(commandArguments) && blockingMsOf(commandArguments) === 0;
       const failure = isBound ? null : await this.quorumFailure(connection, commandArguments, attempt);
       const outcome =
-        failure ?? (mayAskOther ? await firstAnswer(ask(), READ_PATIENCE_MS, askOther) : await ask());
+        failure ?? (mayAskOther ? await firstAnswer(ask(), READ_HEDGE_MS, askOther) : await ask());
       if (!(outcome instanceof ClientError)) return outcome;
       // A node that does not answer may be paused: the next call connects to another one.
       if (!answered(outcome) && this.connection === connection) this.retire();
-      outcome.shard ??= shardOfCommand(commandArguments, this.options.sharding);
+      const { sharding } = this.options;
+      const key = firstKeyOf(commandArguments);
+      if (sharding && key !== undefined) outcome.shard ??= shardOfKey(key, sharding.shards);
       if (isBound) throw outcome;
-      await attempt.refused(connection.address, outcome, performance.now() - askedAt);
+      if (outcome.code === 'OVERLOADED') await attempt.backOff(outcome);
+      else attempt.refused(connection.address, outcome, performance.now() - askedAt);
     }
   }
 
@@ -123,7 +109,10 @@ export class ClusterClient {
     const { cluster, consistency, patienceMs = 0, sharding } = this.options;
     if (consistency === 'stale' || changesNothing(commandArguments)) return null;
     if (attempt.remainingMs() > patienceMs + PATIENCE_MARGIN_MS) return null;
-    const read = sharding ? shardQuorumRead(commandArguments) : quorumRead(cluster?.().engine);
+    const key = firstKeyOf(commandArguments);
+    // With shards, only the state of the command's own shard matters.
+    const shardRead = key === undefined ? null : ['EXISTS', key];
+    const read = sharding ? shardRead : quorumRead(cluster?.().engine);
     const outcome = read && (await ask(connection, read, attempt.remainingMs()));
     return outcome instanceof ClientError ? outcome : null;
   }
@@ -140,7 +129,11 @@ export class ClusterClient {
 
   /** See `Keys.watchChanges`. */
   watchChanges(request: ChangesRequest): AsyncIterable<KeyChange> {
-    return watchChanges(this.options, { database: this.options.database, ...request }, this.closing.signal);
+    return watchChanges(
+      this.options,
+      { database: databaseOf(this.options), ...request },
+      this.closing.signal,
+    );
   }
 
   /** Rejects all pending and later calls. */
@@ -154,7 +147,7 @@ export class ClusterClient {
    * The open connection if `attempt` may still use its node, otherwise a new one to a node that it may use.
    */
   private async connect(attempt: Attempt, isBound: boolean): Promise<NodeConnection> {
-    if (this.isClosed) throw closed();
+    if (this.isClosed) throw clientClosed();
     const existing = this.usable(attempt);
     if (existing !== null && (isBound || (await this.isAlive(existing, attempt)))) return existing;
     if (this.opening !== null) {
@@ -172,12 +165,12 @@ export class ClusterClient {
   }
 
   private async connectAnew(attempt: Attempt): Promise<NodeConnection> {
-    if (this.isClosed) throw closed();
+    if (this.isClosed) throw clientClosed();
     const opened = await this.open(attempt, attempt.left);
     // In the meantime another call may have opened a connection too, or the client may have been closed.
     const other = this.usable(attempt);
     if (other !== null || this.isClosed) opened.close();
-    if (this.isClosed) throw closed();
+    if (this.isClosed) throw clientClosed();
     if (other !== null) return other;
     this.adopt(opened);
     return opened;
@@ -205,7 +198,23 @@ export class ClusterClient {
       command: commandArguments,
     });
     const timeoutMs = Math.min(attempt.remainingMs() + blockingMsOf(commandArguments), TIMER_MS_MAX);
-    return ask(connection, commandArguments, timeoutMs, watched);
+    return ask(connection, commandArguments, timeoutMs, (reply) => {
+      watched?.(reply);
+      this.remember(connection, commandArguments, reply);
+    });
+  }
+
+  private remember(connection: NodeConnection, command: readonly BinaryString[], reply: Reply): void {
+    const { settings } = this.options;
+    if (settings === undefined) return;
+    // RESET also undoes the handshake, which only a new connection repeats.
+    const staysCurrent = this.hasSettings(connection) && !isReset(command);
+    settings.remember(command, reply);
+    this.versions.set(connection, staysCurrent ? settings.version : undefined);
+  }
+
+  private hasSettings(connection: NodeConnection): boolean {
+    return this.versions.get(connection) === this.options.settings?.version;
   }
 
   /** Tries a node other than that of `silent`, and keeps using it if it answers. */
@@ -244,7 +253,8 @@ export class ClusterClient {
 
   private usable(attempt: Attempt): NodeConnection | null {
     const { connection } = this;
-    return connection?.isOpen === true && attempt.mayAsk(connection.address) ? connection : null;
+    if (connection?.isOpen !== true) return null;
+    return attempt.mayAsk(connection.address) && this.hasSettings(connection) ? connection : null;
   }
 
   private get isClosed(): boolean {
@@ -256,31 +266,26 @@ export class ClusterClient {
     nodes: readonly NodeAddress[],
     msMax = Infinity,
   ): Promise<NodeConnection> {
-    const { cluster, database, password, consistency, setup, sharding } = this.options;
-    const timeoutMs = Math.min(msMax, attempt.remainingMs());
+    const { consistency, settings } = this.options;
+    const version = settings?.version;
     try {
-      return await connectToAny(nodes, {
-        password,
-        cluster: cluster?.(),
-        sharding,
+      const connection = await connectToAny(nodes, {
+        ...handshakeOf(this.options),
         stale: consistency === 'stale',
-        database,
-        setup: setup?.(),
-        timeoutMs,
+        setup: settings?.commands,
+        timeoutMs: Math.min(msMax, attempt.remainingMs()),
         signal: this.closing.signal,
       });
+      this.versions.set(connection, version);
+      return connection;
     } catch (error) {
-      throw attempt.lastRefusal ?? error;
+      throw attempt.refusal ?? error;
     }
   }
 }
 
 function connectionGone(): ClientError {
   return new ClientError('UNREACHABLE', 'the connection was lost', 'start again on a new connection');
-}
-
-function closed(): ClientError {
-  return new ClientError('UNREACHABLE', 'the client is closed', 'open a new one');
 }
 
 /** Whether the error is an answer of the node. */
@@ -305,56 +310,43 @@ async function ask(
   }
 }
 
-/** One command, tried on one node after another. */
-class Attempt {
-  lastRefusal: ClientError | null = null;
-  private readonly refusing = new Set<string>();
-  /** A node that may be paused; null: none. */
-  private silent: string | null = null;
-  private readonly deadline: number;
+/**
+ * The result of `first`, or, if that takes longer than `hedgeMs`, the first answer of `first` or
+ * `askSecond`. If both fail, the error of `first`. Neither promise may reject.
+ */
+async function firstAnswer<Answer>(
+  first: Promise<Answer | ClientError>,
+  hedgeMs: number,
+  askSecond: () => Promise<Answer | ClientError>,
+): Promise<Answer | ClientError> {
+  if (await settlesWithin(first, hedgeMs)) return first;
+  const second = askSecond();
+  return new Promise((resolve) => {
+    let failures = 0;
+    const take = (outcome: Answer | ClientError): void => {
+      if (!(outcome instanceof ClientError)) resolve(outcome);
+      else {
+        failures += 1;
+        if (failures === 2) resolve(first);
+      }
+    };
+    void first.then(take);
+    void second.then(take);
+  });
+}
 
-  constructor(
-    private readonly members: () => readonly NodeAddress[],
-    timeoutMs: number,
-  ) {
-    this.deadline = performance.now() + timeoutMs;
-  }
+function settlesWithin(promise: Promise<unknown>, ms: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => resolve(false), ms);
+    void promise.then(() => {
+      clearTimeout(timer);
+      resolve(true);
+    });
+  });
+}
 
-  /** The present members that have not refused yet. */
-  get left(): readonly NodeAddress[] {
-    const left = this.members().filter((member) => this.mayAsk(member));
-    const isSilent = ({ id }: NodeAddress): boolean => id === this.silent;
-    return [...left.filter((member) => !isSilent(member)), ...left.filter(isSilent)];
-  }
-
-  mayAsk(address: NodeAddress): boolean {
-    return !this.refusing.has(address.id);
-  }
-
-  askLast(address: NodeAddress): void {
-    this.silent = address.id;
-  }
-
-  /** At least 1. */
-  remainingMs(): number {
-    return Math.max(1, Math.round(this.deadline - performance.now()));
-  }
-
-  /** Returns if the command may be tried again on the remaining nodes; throws `error` if not. */
-  async refused(address: NodeAddress, error: ClientError, tookMs: number): Promise<void> {
-    this.lastRefusal = error;
-    if (error.code === 'OVERLOADED') {
-      if (this.remainingMs() <= 2 * OVERLOADED_PAUSE_MS) throw error;
-      await new Promise((resolve) => setTimeout(resolve, OVERLOADED_PAUSE_MS));
-      // On a busy machine the pause may end too late for another answer.
-      if (this.remainingMs() < OVERLOADED_PAUSE_MS) throw error;
-      return;
-    }
-    this.refusing.add(address.id);
-    // Only these two codes guarantee that nothing was done here and that another node may succeed.
-    const isWorthIt = error.code === 'NO_QUORUM' || error.code === 'UNREACHABLE';
-    // Cut off at the deadline, a write would end with an unknown outcome instead of a clear refusal.
-    const hasTime = this.remainingMs() > tookMs * RETRY_TIME_FACTOR;
-    if (!isWorthIt || !hasTime || this.left.length === 0) throw error;
-  }
+/** The other keys of a valid command are in the same slot. */
+function firstKeyOf(command: readonly BinaryString[]): BinaryString | undefined {
+  const description = describedCommand(command[0] ?? '');
+  return description && keysOf(description, command)[0];
 }

@@ -1,7 +1,6 @@
 /** Shows whether a node reaches a majority. */
 
 import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
-import { firstKeyOf } from './command-shard.js';
 
 const SCAN = ['SCAN', '0', 'COUNT', '1'];
 const EXISTS = ['EXISTS', ''];
@@ -13,10 +12,4 @@ const EXISTS = ['EXISTS', ''];
  */
 export function quorumRead(engine: EngineName | undefined): readonly string[] {
   return engine !== undefined && ENGINES[engine].hasSharedLog ? EXISTS : SCAN;
-}
-
-/** The same for the shard of a command, since the state of the others does not matter. Null if the command names no key. */
-export function shardQuorumRead(command: readonly string[]): readonly string[] | null {
-  const key = firstKeyOf(command);
-  return key === undefined ? null : ['EXISTS', key];
 }

@@ -96,7 +96,10 @@ export interface ClusterAccess {
   put(key: string, value: string, options?: PutOptions): Promise<boolean>;
   /** The latest value, or null if the key does not exist. Rejects with `WRONGTYPE` for a collection: use `exec`. */
   get(key: string): Promise<string | null>;
-  /** Sends any Redis command, such as `exec('INCR', 'visits')`. Transactions need a Redis client. */
+  /**
+   * Sends any Redis command, such as `exec('INCR', 'visits')`. `SELECT` applies to all later calls, on any node. Transactions need a
+   * Redis client.
+   */
   exec(...command: string[]): Promise<Reply>;
   /** Like `exec`, but does nothing and rejects with FENCED unless the lock is still held. */
   execFenced(fence: Fence, ...command: string[]): Promise<Reply>;

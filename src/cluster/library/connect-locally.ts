@@ -3,9 +3,14 @@
 import { usageError } from '../../base/errors/user-error.js';
 import { WAIT_MS_MAX } from '../../base/text/duration.js';
 import { ENGINES } from '../../contracts/report/engines.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
+import { ClientError } from '../api/client-error.js';
 import { checkClusterName, PORT_MAX } from '../api/clusters.js';
-import { askSharding } from '../client/ask-sharding.js';
+import type { ConnectionSettings } from '../api/connection-commands.js';
+import { connectToAny } from '../client/connect-to-any.js';
+import type { ConnectOptions as Handshake } from '../client/connect-to-node.js';
+import { nodeReport } from '../client/node-report.js';
 import { ClusterKeys } from '../local/keys/cluster-keys.js';
 import { LocalClusters } from '../machine/local-clusters.js';
 import type { ConnectOptions } from './client.js';
@@ -48,9 +53,24 @@ function byAddresses(given: unknown, password: string | undefined, timeoutMs: nu
     timeoutMs,
   } as const;
   // The engine is not known. Nodes refuse what theirs cannot do.
-  const open = async (): Promise<ClusterKeys> =>
-    new ClusterKeys({ ...options, sharding: await askSharding(members, options) }, ENGINES.raft);
+  const open = async (settings: ConnectionSettings): Promise<ClusterKeys> =>
+    new ClusterKeys({ ...options, settings, sharding: await askSharding(members, options) }, ENGINES.raft);
   return new LocalAccess(open, timeoutMs, null);
+}
+
+/** Null if the cluster has no shards. Rejects with ClientError if no node answers. */
+async function askSharding(nodes: readonly NodeAddress[], options: Handshake): Promise<Sharding | null> {
+  const connection = await connectToAny(nodes, options);
+  try {
+    return (await nodeReport(connection, 'raft', options.timeoutMs)).sharding;
+  } catch (error) {
+    // Other engines have no such report.
+    if (error instanceof ClientError && (error.code === 'PROTOCOL' || error.code === 'NOT_SUPPORTED'))
+      return null;
+    throw error;
+  } finally {
+    connection.close();
+  }
 }
 
 /** An error does not repeat the text, which may hold a password. */

@@ -7,7 +7,7 @@ import { UserError, usageError } from '../../base/errors/user-error.js';
 import { toBytes, toJsonField, toText } from '../../base/text/binary-text.js';
 import { replyToJson } from '../../base/text/reply-text.js';
 import type { Backend } from '../api/backend.js';
-import { refuseFollowed } from '../api/connection-commands.js';
+import { ConnectionSettings, refuseFollowed } from '../api/connection-commands.js';
 import type { Keys } from '../api/keys.js';
 import { checkLease, lockBusy, lockNameOf, lockValueOf } from '../api/lock-checks.js';
 import { type HeldLock, LEASE_MS_DEFAULT } from '../api/locks.js';
@@ -31,14 +31,14 @@ export class LocalAccess {
 
   /** `backend` explains errors by the state of the nodes; null if only their addresses are known. */
   constructor(
-    private readonly open: () => Promise<Keys>,
+    private readonly open: (settings: ConnectionSettings) => Promise<Keys>,
     private readonly timeoutMs: number,
     private readonly backend: Backend | null,
   ) {}
 
   static of(backend: Backend, timeoutMs: number): LocalAccess {
     return new LocalAccess(
-      () => backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs }),
+      (settings) => backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs, settings }),
       timeoutMs,
       backend,
     );
@@ -218,7 +218,7 @@ export class LocalAccess {
   private async withKeys<T>(work: (keys: Keys) => Promise<T>): Promise<T> {
     await this.started;
     this.requireOpen();
-    this.keys ??= this.open();
+    this.keys ??= this.open(new ConnectionSettings());
     const startedMs = performance.now();
     try {
       return await work(await this.keys);

@@ -2,7 +2,9 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ErrorReply, OK } from '../../../src/base/resp/reply.js';
 import type { NodeAddress } from '../../../src/cluster/api/backend.js';
 import { ClientError, withClusterOption } from '../../../src/cluster/api/client-error.js';
-import { ClusterClient, type ClusterClientOptions } from '../../../src/cluster/client/cluster-client.js';
+import { ConnectionSettings } from '../../../src/cluster/api/connection-commands.js';
+import { ClusterClient } from '../../../src/cluster/client/cluster-client.js';
+import type { ClusterClientOptions } from '../../../src/cluster/client/failover.js';
 import { clusterError } from '../../../src/cluster/client/translate-errors.js';
 import { eventually } from '../../eventually.js';
 import { useSteadyClock } from '../../steady-clock.js';
@@ -61,6 +63,21 @@ describe('choosing a node', () => {
     expect(second.requests.map(([name]) => name)).toEqual(['HELLO', 'SET', 'SET']);
     // On a busy machine the third may complete its handshake too, if the second is slow.
     expect(third.commands).toEqual([]);
+  });
+
+  it('repeats the last value of each setting on the next node', async () => {
+    const [first, second] = [await listen('n1', well), await listen('n2', well)];
+    const client = open([first, second], { settings: new ConnectionSettings() });
+    for (const line of ['SELECT 1', 'CLIENT SETNAME a', 'CLIENT SETNAME b', 'SELECT 2'])
+      await client.call(line.split(' '));
+    await first.stop();
+    await client.call(['GET', 'a']);
+    expect(second.requests.map((words) => words.join(' '))).toEqual([
+      'HELLO 3',
+      'CLIENT SETNAME b',
+      'SELECT 2',
+      'GET a',
+    ]);
   });
 
   it('is not delayed by a node that accepts connections but never answers', async () => {

@@ -3,15 +3,14 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { UserError } from '../../../base/errors/user-error.js';
+import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
 import { toBinary } from '../../../base/text/binary-text.js';
-import { ClientError } from '../../api/client-error.js';
-import type { AcquireOptions, HeldLock, LockHolder, LockState, Locks } from '../../api/locks.js';
-import type { ClusterClientOptions } from '../cluster-client.js';
+import type { AcquireOptions, HeldLock, LockClaim, LockHolder, LockState, Locks } from '../../api/locks.js';
+import { type ClusterClientOptions, clientClosed } from '../failover.js';
 import { refusedBy } from '../refused-by.js';
 import { ConnectionPool } from './connection-pool.js';
-import { type Claim, Lease, PATIENCE_MS_MAX, patienceMsOf } from './lease.js';
-import { lockStateOf, lockStatesOf } from './lock-state.js';
+import { type Claim, HEDGE_MS_MAX, hedgeMsOf, Lease } from './lease.js';
 import { type CallTimes, repeatCall } from './repeated-call.js';
 import { waitForTurn } from './wait-for-turn.js';
 
@@ -20,6 +19,8 @@ const OBSERVE_MS = 2000;
 const LEAVE_MS_MAX = 1000;
 const OVERTAKEN_MS = 100;
 const HOST_LENGTH_MAX = 64;
+
+type Fields = ReadonlyMap<Reply, Reply>;
 
 export class ClusterLocks implements Locks {
   readonly connections: ConnectionPool;
@@ -51,7 +52,7 @@ export class ClusterLocks implements Locks {
   }
 
   async list(): Promise<readonly LockState[]> {
-    return lockStatesOf(await this.call(['LIST']));
+    return listOf(await this.call(['LIST'])).map(lockStateOf);
   }
 
   /** Without the token, a repeated call would take the lock from the next holder too. */
@@ -80,8 +81,7 @@ export class ClusterLocks implements Locks {
   }
 
   async releaseAll(): Promise<readonly unknown[]> {
-    const reason = new ClientError('UNREACHABLE', 'the client is closed', 'open a new one');
-    for (const waiter of this.waiting.keys()) waiter.abort(reason);
+    for (const waiter of this.waiting.keys()) waiter.abort(clientClosed());
     await Promise.allSettled(this.waiting.values());
     this.loseAll();
     const outcomes = await Promise.allSettled([...this.leases].map((lease) => lease.release()));
@@ -128,7 +128,7 @@ export class ClusterLocks implements Locks {
   }
 
   private leave(claim: Claim, timeoutMs: number): Promise<Reply> {
-    const times = { patienceMs: patienceMsOf(claim), timeoutMs };
+    const times = { hedgeMs: hedgeMsOf(claim), timeoutMs };
     return this.call(['RELEASE', claim.name, claim.owner], times);
   }
 
@@ -139,7 +139,7 @@ export class ClusterLocks implements Locks {
   ): Promise<Reply> {
     const usual = {
       blockingMs: 0,
-      patienceMs: PATIENCE_MS_MAX,
+      hedgeMs: HEDGE_MS_MAX,
       timeoutMs: this.connections.options.timeoutMs,
     };
     const { reply } = await repeatCall(this.connections, ['LOCK', ...words], { ...usual, ...times }, signal);
@@ -151,4 +151,39 @@ export class ClusterLocks implements Locks {
 /** It tells people where to look for the holder. */
 function newOwner(): BinaryString {
   return `${toBinary(hostname()).slice(0, HOST_LENGTH_MAX)}:${process.pid}:${randomBytes(8).toString('hex')}`;
+}
+
+function lockStateOf(reply: Reply): LockState {
+  const fields = fieldsOf(reply);
+  const held = fields.get('holder') ?? null;
+  const holder = held === null ? null : fieldsOf(held);
+  return {
+    name: String(fields.get('name')),
+    holder: holder && { ...claimOf(holder), token: Number(holder.get('token')) },
+    waiters: listOf(fields.get('waiters')).map((waiter) => claimOf(fieldsOf(waiter))),
+  };
+}
+
+function claimOf(fields: Fields): LockClaim {
+  const value = fields.get('value');
+  return {
+    owner: String(fields.get('owner')),
+    value: typeof value === 'string' && value !== '' ? value : null,
+    ttlMs: Number(fields.get('ttl')),
+    remainingMs: Number(fields.get('remaining')),
+  };
+}
+
+function fieldsOf(reply: Reply): Fields {
+  if (reply instanceof MapReply) return new Map(reply.entries);
+  throw invalid();
+}
+
+function listOf(reply: Reply | undefined): readonly Reply[] {
+  if (Array.isArray(reply)) return reply;
+  throw invalid();
+}
+
+function invalid(): UserError {
+  return new UserError('PROTOCOL', 'The cluster sent an invalid reply to LOCK.');
 }

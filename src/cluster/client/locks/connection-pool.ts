@@ -1,15 +1,14 @@
 /** Lends connections to one user at a time: a call that waits for a lock, or a transaction, blocks its connection. */
 
 import type { NodeAddress } from '../../api/backend.js';
-import { ClientError } from '../../api/client-error.js';
-import type { ClusterClientOptions } from '../cluster-client.js';
 import { connectToNode } from '../connect-to-node.js';
+import { type ClusterClientOptions, clientClosed, handshakeOf } from '../failover.js';
 import type { NodeConnection } from '../node-connection.js';
 
 const IDLE_MAX = 32;
 
 export class ConnectionPool {
-  private idle: NodeConnection[] = [];
+  private idle: { readonly connection: NodeConnection; readonly database: number | undefined }[] = [];
   /** The node that answered last. */
   private preferred: string | null = null;
   private readonly users = new Set<AbortController>();
@@ -30,7 +29,7 @@ export class ConnectionPool {
   /** Aborts the signal of `work` once that has ended, or before, if `signal` is aborted or the pool is closed. */
   async scope<T>(signal: AbortSignal | undefined, work: (over: AbortSignal) => Promise<T>): Promise<T> {
     signal?.throwIfAborted();
-    if (this.isClosed) throw closed();
+    if (this.isClosed) throw clientClosed();
     const user = new AbortController();
     const abort = (): void => user.abort(signal?.reason);
     signal?.addEventListener('abort', abort);
@@ -52,25 +51,19 @@ export class ConnectionPool {
     signal: AbortSignal,
     work: (connection: NodeConnection) => Promise<T>,
   ): Promise<T> {
-    const { cluster, database, password, sharding } = this.options;
+    const handshake = handshakeOf(this.options);
+    const { database } = handshake;
     const connection =
-      this.takeIdle(address) ??
-      (await connectToNode(address, {
-        password,
-        cluster: cluster?.(),
-        sharding,
-        database,
-        timeoutMs: connectMs,
-        signal,
-      }));
+      this.takeIdle(address, database) ??
+      (await connectToNode(address, { ...handshake, timeoutMs: connectMs, signal }));
     const close = (): void => connection.close();
     signal.addEventListener('abort', close);
     if (signal.aborted) close();
     try {
       const result = await work(connection);
       this.preferred = address.id;
-      this.idle.push(connection);
-      if (this.idle.length > IDLE_MAX) this.idle.shift()?.close();
+      this.idle.push({ connection, database });
+      if (this.idle.length > IDLE_MAX) this.idle.shift()?.connection.close();
       return result;
     } catch (error) {
       close();
@@ -82,17 +75,15 @@ export class ConnectionPool {
 
   close(): void {
     this.isClosed = true;
-    for (const user of this.users) user.abort(closed());
-    for (const connection of this.idle.splice(0)) connection.close();
+    for (const user of this.users) user.abort(clientClosed());
+    for (const { connection } of this.idle.splice(0)) connection.close();
   }
 
-  private takeIdle({ id }: NodeAddress): NodeConnection | undefined {
-    this.idle = this.idle.filter(({ isOpen }) => isOpen);
-    const place = this.idle.findIndex(({ address }) => address.id === id);
-    return place < 0 ? undefined : this.idle.splice(place, 1)[0];
+  private takeIdle({ id }: NodeAddress, database: number | undefined): NodeConnection | undefined {
+    this.idle = this.idle.filter(({ connection }) => connection.isOpen);
+    const place = this.idle.findIndex(
+      (idle) => idle.connection.address.id === id && idle.database === database,
+    );
+    return place < 0 ? undefined : this.idle.splice(place, 1)[0]?.connection;
   }
-}
-
-function closed(): ClientError {
-  return new ClientError('UNREACHABLE', 'the client is closed', 'open a new one');
 }

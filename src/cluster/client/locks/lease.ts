@@ -10,7 +10,7 @@ import { repeatCall } from './repeated-call.js';
 
 /** Even with a long lease, a broken lock or a node that hangs is noticed soon. */
 const RENEWAL_MS_MAX = 2000;
-export const PATIENCE_MS_MAX = 500;
+export const HEDGE_MS_MAX = 500;
 
 /** One attempt to hold a lock. */
 export interface Claim {
@@ -25,8 +25,8 @@ export function renewalMsOf({ ttlMs }: Claim): number {
 }
 
 /** Short enough to ask several nodes within one lease. */
-export function patienceMsOf({ ttlMs }: Claim): number {
-  return Math.min(ttlMs / 10, PATIENCE_MS_MAX);
+export function hedgeMsOf({ ttlMs }: Claim): number {
+  return Math.min(ttlMs / 10, HEDGE_MS_MAX);
 }
 
 export class Lease implements HeldLock {
@@ -93,7 +93,7 @@ export class Lease implements HeldLock {
 
   private async renew(): Promise<void> {
     const { claim, renewing } = this;
-    const times = { blockingMs: 0, patienceMs: patienceMsOf(claim), timeoutMs: Number.POSITIVE_INFINITY };
+    const times = { blockingMs: 0, hedgeMs: hedgeMsOf(claim), timeoutMs: Number.POSITIVE_INFINITY };
     try {
       const command = ['LOCK', 'RENEW', claim.name, claim.owner];
       const { reply, sentMs } = await repeatCall(this.pool, command, times, renewing.signal);

@@ -8,6 +8,7 @@ import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { WAIT_MS_MAX } from '../../../base/text/duration.js';
 import type { NodeAddress } from '../../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../../api/client-error.js';
+import { moreInformative } from '../failover.js';
 import type { NodeConnection } from '../node-connection.js';
 import { clusterError } from '../translate-errors.js';
 import type { ConnectionPool } from './connection-pool.js';
@@ -29,7 +30,7 @@ export interface CallTimes {
   /** How long a node is meant to hold back its answer. It comes on top of the other two. */
   readonly blockingMs: number;
   /** Until the next node is asked. */
-  readonly patienceMs: number;
+  readonly hedgeMs: number;
   /** For all attempts together; may be Infinity. */
   readonly timeoutMs: number;
 }
@@ -85,15 +86,14 @@ class RepeatedCall {
   }
 
   private askNext(): void {
-    this.askIn(this.times.blockingMs + this.times.patienceMs);
+    this.askIn(this.times.blockingMs + this.times.hedgeMs);
     this.ask().catch((error: unknown) => {
       if (!(error instanceof ClientError) || !PASSING.includes(error.code)) return this.reject(error);
-      // That a node is down says less than what a running one answers.
-      if (this.failure === null || error.code !== 'UNREACHABLE') this.failure = error;
+      this.failure = moreInformative(this.failure, error);
       // The time for blocking counts only while a node has the call.
       if (this.asked.size === 0 && performance.now() - this.startedMs > this.times.timeoutMs)
         return this.giveUp();
-      this.askIn(Math.min(PAUSE_MS * 2 ** Math.floor(this.turn / 3), this.times.patienceMs / 2));
+      this.askIn(Math.min(PAUSE_MS * 2 ** Math.floor(this.turn / 3), this.times.hedgeMs / 2));
     });
   }
 

@@ -5,6 +5,7 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/re
 import { toPrintable } from '../../../base/text/printable.js';
 import { ClientError } from '../../api/client-error.js';
 import type { Fence } from '../../api/locks.js';
+import { Attempt } from '../failover.js';
 import type { NodeConnection } from '../node-connection.js';
 import { refusedBy } from '../refused-by.js';
 import { clusterError } from '../translate-errors.js';
@@ -16,29 +17,33 @@ export function sendFenced(
   fence: Fence,
   command: readonly BinaryString[],
 ): Promise<Reply> {
-  const endMs = performance.now() + pool.options.timeoutMs;
-  const leftMs = (): number => Math.max(1, Math.round(endMs - performance.now()));
+  const { patienceMs = 0, timeoutMs } = pool.options;
+  const { members } = pool;
+  const attempt = new Attempt(() => members, timeoutMs);
   return pool.scope(undefined, async (over) => {
-    const { members } = pool;
-    let failure = new ClientError('UNREACHABLE', 'no nodes left to try', 'see `conclave status`');
-    for (const [place, address] of members.entries()) {
+    for (const address of members) {
+      const askedMs = performance.now();
       // A node that hangs leaves time for the others.
-      const shareMs = Math.ceil(leftMs() / (members.length - place + 1));
+      const shareMs = Math.ceil(attempt.remainingMs() / (attempt.left.length + 1));
       try {
         return await pool.lend(address, shareMs, over, async (connection) => {
           await prepare(connection, fence, command, shareMs);
-          const replies = checked(await connection.call(['EXEC'], leftMs()), connection, fence, 'EXEC');
+          const replies = checked(
+            await connection.call(['EXEC'], attempt.remainingMs()),
+            connection,
+            fence,
+            'EXEC',
+          );
           return checked(Array.isArray(replies) ? replies.at(-1) : replies, connection, fence, command[0]);
         });
       } catch (error) {
-        if (!(error instanceof ClientError) || !['UNREACHABLE', 'NO_QUORUM'].includes(error.code))
-          throw error;
-        if (failure.code !== 'NO_QUORUM') failure = error;
-        // Cut off at the deadline, the next attempt would end with an unknown outcome instead of a clear refusal.
-        if (error.code === 'NO_QUORUM' && leftMs() < (pool.options.patienceMs ?? 0)) break;
+        if (!(error instanceof ClientError)) throw error;
+        // The next node could not report a missing quorum in time.
+        if (error.code === 'NO_QUORUM' && attempt.remainingMs() < patienceMs) throw error;
+        attempt.refused(address, error, performance.now() - askedMs);
       }
     }
-    throw failure;
+    throw new ClientError('UNREACHABLE', 'no nodes left to try', 'see `conclave status`');
   });
 }
 

@@ -6,7 +6,7 @@ import { durationText } from '../../../base/text/duration.js';
 import type { AcquireOptions } from '../../api/locks.js';
 import { refusedBy } from '../refused-by.js';
 import type { ConnectionPool } from './connection-pool.js';
-import { type Claim, patienceMsOf, renewalMsOf } from './lease.js';
+import { type Claim, hedgeMsOf, renewalMsOf } from './lease.js';
 import { repeatCall } from './repeated-call.js';
 
 /** A wait that is shorter than this is not worth telling. */
@@ -44,7 +44,7 @@ export async function waitForTurn(
     // A cluster that is down from the start is an error. One who is queued already sits out a failure.
     const timeoutMs = pool.options.timeoutMs + (isQueued ? leftMs : 0);
     const command = blockingMs === 0 ? acquire : [...acquire, 'WAIT', String(blockingMs)];
-    const times = { blockingMs, patienceMs: patienceMsOf(claim), timeoutMs };
+    const times = { blockingMs, hedgeMs: hedgeMsOf(claim), timeoutMs };
     const { reply, sentMs } = await repeatCall(pool, command, times, signal);
     if (reply instanceof ErrorReply) throw refusedBy(reply, 'LOCK');
     if (typeof reply === 'number') {

@@ -4,13 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { sentence, UserError } from '../../../base/errors/user-error.js';
 import { WATCH_PROGRESS_MS } from '../../../base/resp/changes.js';
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
-import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { NodeAddress } from '../../api/backend.js';
 import type { GroupRequest, KeyChange } from '../../api/changes.js';
 import { ClientError } from '../../api/client-error.js';
 import { WatchPosition } from '../../api/watch-position.js';
 import { connectToAny } from '../connect-to-any.js';
-import type { ClusterIdentity } from '../connect-to-node.js';
+import { type ClusterClientOptions, handshakeOf } from '../failover.js';
 import { describeAddress } from '../node-address.js';
 import type { NodeConnection } from '../node-connection.js';
 import { clusterError } from '../translate-errors.js';
@@ -23,16 +23,9 @@ const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 const SHARD_WAITING_BYTES_MAX = WAITING_BYTES_MAX / 4;
 const CHANGE_BYTES = 64;
 
-/** See `ClusterClientOptions`. */
-export interface WatchOptions {
-  readonly members: () => readonly NodeAddress[];
-  readonly password: string | null;
-  readonly cluster?: () => ClusterIdentity;
-  readonly sharding?: Sharding | null | undefined;
+export interface WatchOptions extends ClusterClientOptions {
   /** For a prefix whose keys are in all shards. */
   readonly shard?: ShardId;
-  readonly timeoutMs: number;
-  readonly patienceMs?: number;
 }
 
 type Failure = ClientError | UserError;
@@ -102,7 +95,7 @@ export class GroupWatch {
   }
 
   private async connect(): Promise<void> {
-    const { cluster, members, password, timeoutMs } = this.options;
+    const { members, shard, timeoutMs } = this.options;
     const { signal } = this;
     const failed = [...this.failures.keys()];
     const nodes = members().toSorted((one, other) => failed.indexOf(one.id) - failed.indexOf(other.id));
@@ -117,14 +110,9 @@ export class GroupWatch {
     if (signal.aborted) return;
     let connection: NodeConnection | null = null;
     try {
-      connection = await connectToAny(open, {
-        password,
-        cluster: cluster?.(),
-        sharding: this.options.sharding,
-        shard: this.options.shard,
-        timeoutMs,
-        signal,
-      });
+      // The watch selects its own database, and a refusal of that is final.
+      const handshake = { ...handshakeOf(this.options), database: 0, shard };
+      connection = await connectToAny(open, { ...handshake, timeoutMs, signal });
       const { database = 0 } = this.request;
       const selected = database === 0 ? null : await connection.call(['SELECT', `${database}`], timeoutMs);
       if (selected instanceof ErrorReply) throw failureOf(selected, connection.address);

@@ -5,9 +5,15 @@
  */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
+import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';
 import type { Backend } from '../../../cluster/api/backend.js';
-import { isSetup, refuseFollowed, refuseUnanswered } from '../../../cluster/api/connection-commands.js';
+import {
+  ConnectionSettings,
+  isReset,
+  nameOf,
+  refuseFollowed,
+  refuseUnanswered,
+} from '../../../cluster/api/connection-commands.js';
 import type { Keys, KeysOptions } from '../../../cluster/api/keys.js';
 import { routeKeyOf } from './open-keys.js';
 
@@ -21,15 +27,11 @@ export interface Route {
 
 export class RedisLine {
   inTransaction = false;
-  database = 0;
   /** What a lost connection took with it, until the user ends the transaction. */
   lost: 'WATCH' | 'MULTI' | null = null;
   private isLossReported = false;
-  /** The queued commands of the transaction, in order. */
-  private queued: Words[] = [];
   private isWatching = false;
-  /** Each command once, in the order in which they were last sent. */
-  private setup: readonly Words[] = [];
+  private readonly settings = new ConnectionSettings();
   private current: { readonly route: Route; readonly keys: Keys } | null = null;
 
   /** Throws `ClientError`, or a `UserError` if the node rejects the command or the transaction is lost. */
@@ -38,7 +40,7 @@ export class RedisLine {
     refuseFollowed(words, 'End the transaction with EXEC or DISCARD first.');
     const name = nameOf(words);
     // RESET must clear the state even while no node answers.
-    if (name === 'RESET' && words.length === 1) this.reset();
+    if (isReset(words)) this.reset();
     this.noticeLoss();
     const answer = this.lost === null ? null : this.answerAfterLoss(name);
     if (answer !== null) return answer;
@@ -46,8 +48,12 @@ export class RedisLine {
     const reply = await keys.send(words, { isBound: this.isBound }).catch((error: unknown) => {
       throw this.failed(error, name, keys);
     });
-    this.remember(words, reply);
+    this.remember(name);
     return reply;
+  }
+
+  get database(): number {
+    return this.settings.database;
   }
 
   /** The route of the current connection if a transaction depends on it; null if another connection will do. */
@@ -68,10 +74,9 @@ export class RedisLine {
 
   /** Drops the options that `isDropped` chooses by their command, and returns those commands. */
   dropSetup(isDropped: (name: string) => boolean): readonly string[] {
-    const dropped = this.setup.filter((words) => isDropped(nameOf(words)));
-    this.setup = this.setup.filter((words) => !dropped.includes(words));
+    const dropped = this.settings.drop(isDropped);
     if (dropped.length > 0) this.disconnect();
-    return [...new Set(dropped.map(nameOf))];
+    return dropped;
   }
 
   /** Rejects a pending command. The next one opens a new connection. */
@@ -92,9 +97,7 @@ export class RedisLine {
       routeKeyOf(current.route.backend, current.route.options) === routeKeyOf(route.backend, route.options);
     if (current !== null && (isSame || this.isBound)) return current.keys;
     this.disconnect();
-    const setup = (): readonly Words[] =>
-      this.database === 0 ? this.setup : [...this.setup, ['SELECT', String(this.database)]];
-    const keys = await route.backend.keys({ ...route.options, setup });
+    const keys = await route.backend.keys({ ...route.options, settings: this.settings });
     this.current = { route, keys };
     return keys;
   }
@@ -143,36 +146,20 @@ export class RedisLine {
     return this.lost !== null && this.inTransaction ? this.lossError() : error;
   }
 
-  private remember(words: Words, reply: Reply): void {
-    const name = nameOf(words);
-    const { queued } = this;
-    if (!this.inTransaction) this.rememberChange(words);
-    else if (name !== 'EXEC' && name !== 'DISCARD') queued.push(words);
-    else {
-      this.endTransaction();
-      // Queued commands take effect only with EXEC.
-      const isDone = (_: Words, position: number): boolean =>
-        Array.isArray(reply) && !(reply[position] instanceof ErrorReply);
-      for (const command of queued.filter(isDone)) this.rememberChange(command);
+  private remember(name: string): void {
+    if (this.inTransaction) {
+      if (name === 'EXEC' || name === 'DISCARD') this.endTransaction();
+      return;
     }
-  }
-
-  private rememberChange(words: Words): void {
-    const name = nameOf(words);
-    if (isSetup(words)) this.setup = [...this.setup.filter((other) => `${other}` !== `${words}`), words];
-    if (name === 'SELECT') this.database = Number(words[1]);
     if (name === 'MULTI') this.inTransaction = true;
     if (name === 'WATCH') this.isWatching = true;
     if (name === 'UNWATCH') this.isWatching = false;
-    // RESET also undoes the handshake, which a new connection repeats.
-    if (name === 'RESET') this.disconnect();
   }
 
   private endTransaction(): void {
     // Keys that were watched after the loss must not stay watched.
     const isStale = this.lost !== null;
     this.inTransaction = false;
-    this.queued = [];
     this.isWatching = false;
     this.lost = null;
     if (isStale) this.disconnect();
@@ -180,12 +167,7 @@ export class RedisLine {
 
   private reset(): void {
     this.endTransaction();
-    this.setup = [];
-    this.database = 0;
+    this.settings.reset();
     this.disconnect();
   }
-}
-
-function nameOf([name = '']: Words): string {
-  return name.toUpperCase();
 }

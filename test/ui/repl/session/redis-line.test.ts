@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { OK } from '../../../../src/base/resp/reply.js';
 import type { Backend } from '../../../../src/cluster/api/backend.js';
 import { ClientError } from '../../../../src/cluster/api/client-error.js';
-import type { CallOptions, Keys } from '../../../../src/cluster/api/keys.js';
+import type { CallOptions, Keys, KeysOptions } from '../../../../src/cluster/api/keys.js';
 import { RedisLine, type Route } from '../../../../src/ui/repl/session/redis-line.js';
 
 /** A connection that fails during the next command after `lose` is called. */
@@ -11,19 +11,27 @@ function connection(): { route: Route; lose: () => void; callOptions: (CallOptio
   const callOptions: (CallOptions | undefined)[] = [];
   let isLost = false;
   let connectedTo: string | null = 'n1';
+  let given: KeysOptions | undefined;
   const keys = {
     get connectedTo() {
       return connectedTo;
     },
-    send: async (_: unknown, options?: CallOptions) => {
+    send: async (words: readonly string[], options?: CallOptions) => {
       callOptions.push(options);
-      if (!isLost) return OK;
+      if (!isLost) {
+        given?.settings?.remember(words, OK);
+        return OK;
+      }
       connectedTo = null;
       throw new ClientError('UNKNOWN_OUTCOME', 'no answer came', 'look');
     },
     close: () => undefined,
   } as unknown as Keys;
-  const backend = { connectionKey: 'one', keys: async () => keys } as unknown as Backend;
+  const open = async (options: KeysOptions): Promise<Keys> => {
+    given = options;
+    return keys;
+  };
+  const backend = { connectionKey: 'one', keys: open } as unknown as Backend;
   const lose = (): void => {
     isLost = true;
   };
