@@ -1,8 +1,9 @@
 /** The load of a comparison: each client reads and writes its own keys as fast as it can. */
+
+import { FinalValues } from '../check/final-values.js';
 import { Load } from '../workload/clients/load.js';
 import type { Target } from '../workload/clients/roaming-client.js';
 import { type Answer, type Request, single } from '../workload/operation-log.js';
-import { ExpectedValues } from './expected-values.js';
 import type { Completion } from './figures.js';
 import type { ComparePlan } from './plan.js';
 import { Workload } from './workload.js';
@@ -12,7 +13,7 @@ const ANSWER_MS_MAX = 1000;
 
 export class MeasuredLoad {
   readonly clients: Load;
-  readonly expected = new ExpectedValues();
+  readonly expected = new FinalValues();
   /** Times are on the monotonic clock. There may be millions, so the commands are not kept. */
   readonly completions: Completion[] = [];
 
@@ -32,7 +33,13 @@ export class MeasuredLoad {
     const ended = ({ outcome }: Answer): void => {
       this.completions.push({ client, startedMs, endedMs: performance.now(), outcome });
       if (value === null || outcome === 'refused') return;
-      this.expected[outcome](key, value);
+      // The writes of a key never overlap, so their count orders them even if the clock has not advanced.
+      const from = this.completions.length;
+      this.expected.wrote(key, {
+        value,
+        from,
+        until: outcome === 'unknown' ? Number.POSITIVE_INFINITY : from,
+      });
       if (outcome === 'unknown') workload.giveUp(operation);
     };
     return { command: value === null ? single('GET', key) : single('SET', key, value), ended };

@@ -1,6 +1,6 @@
 /** Reads every key after a measurement and compares it with the acknowledged writes. */
 import type { Backend } from '../../cluster/api/backend.js';
-import type { ExpectedValues, WrongValue } from './expected-values.js';
+import type { FinalValues, WrongValue } from '../check/final-values.js';
 
 const ANSWER_MS_MAX = 10_000;
 const KEYS_AT_ONCE = 100;
@@ -13,7 +13,7 @@ export interface ReadBack {
 /** Rejects with ClientError if no node answers. */
 export async function readBack(
   backend: Backend,
-  expected: ExpectedValues,
+  expected: FinalValues,
   signal: AbortSignal,
 ): Promise<ReadBack> {
   const { keys } = expected;

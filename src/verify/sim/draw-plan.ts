@@ -12,8 +12,8 @@ import { drawFaults } from './faults/draw-faults.js';
 import { drawSpareCount } from './faults/draw-member-changes.js';
 import { DEMOTED, KEPT } from './faults/members.js';
 import { drawLastingFaults } from './lasting-faults.js';
-import { drawLockPlan } from './locks/lock-plan.js';
 import { drawPaxosPlan } from './paxos-plan.js';
+import type { LockPlan } from './plan.js';
 import {
   DEFAULT_DURATION_MS,
   numberedNodes,
@@ -151,4 +151,12 @@ function drawRaftPlan(seed: number, choices: PlanChoices): Plan {
 function changesMembers(random: Random, { faults, sharding }: PlanChoices): boolean {
   const share = sharding === undefined ? CHANGING_RUNS : MOVING_RUNS;
   return faults?.includes('members') ?? random.stream('membership').chance(share);
+}
+
+function drawLockPlan(random: Random): LockPlan {
+  return {
+    contenders: random.integer(2, 4),
+    locks: random.pick([1, 1, 2]),
+    ttlMs: random.pick([150, 400, 1_000]),
+  };
 }

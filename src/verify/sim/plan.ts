@@ -8,7 +8,6 @@ import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import { WORKLOAD_NAMES, type Workload } from '../workload/workload.js';
 import type { PlannedFault } from './faults/planned-fault.js';
-import type { LockPlan } from './locks/lock-plan.js';
 import type { Latency } from './network.js';
 import type { PaxosPlan } from './paxos-plan.js';
 
@@ -89,4 +88,11 @@ export function foundersOf({ nodes, founders }: Plan): readonly NodeId[] {
 
 export function numberedNodes(count: number): readonly NodeId[] {
   return Array.from({ length: count }, (_, place) => `n${place + 1}`);
+}
+
+/** The clients of a run that compete for locks. */
+export interface LockPlan {
+  readonly contenders: number;
+  readonly locks: number;
+  readonly ttlMs: number;
 }

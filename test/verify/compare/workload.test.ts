@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { ExpectedValues } from '../../../src/verify/compare/expected-values.js';
 import { type Operation, Workload } from '../../../src/verify/compare/workload.js';
 
 const OPTIONS = { seed: 7, client: 0, keys: 5, readPercent: 30 };
@@ -42,33 +41,5 @@ describe('the commands of a client', () => {
     const [after, expected] = [take(workload, 100), take(undisturbed, 100)];
     expect(after.map(({ key }) => key)).not.toContain(given!.key);
     expect(after.map(({ value }) => value)).toEqual(expected.map(({ value }) => value));
-  });
-});
-
-describe('an acknowledged write', () => {
-  test('is kept if the key holds the last acknowledged value, or one of unknown outcome', () => {
-    const expected = new ExpectedValues();
-    expected.acknowledged('a', '1');
-    expected.acknowledged('a', '2');
-    expected.acknowledged('b', '3');
-    expected.unknown('b', '4');
-    expected.unknown('c', '5');
-    expect(expected.keys).toEqual(['a', 'b', 'c']);
-    expect(expected.judge('a', '2')).toBeNull();
-    expect(expected.judge('b', '3')).toBeNull();
-    expect(expected.judge('b', '4')).toBeNull();
-    expect(expected.judge('c', null)).toBeNull();
-    expect(expected.judge('c', '5')).toBeNull();
-  });
-
-  test('is lost if the key holds an older value, a rejected one, or none', () => {
-    const expected = new ExpectedValues();
-    expected.acknowledged('a', '1');
-    expected.acknowledged('a', '2');
-    expected.unknown('c', '5');
-    expect(expected.judge('a', '1')).toEqual({ key: 'a', acknowledged: '2', found: '1' });
-    expect(expected.judge('a', 'refused')).toEqual({ key: 'a', acknowledged: '2', found: 'refused' });
-    expect(expected.judge('a', null)).toEqual({ key: 'a', acknowledged: '2', found: null });
-    expect(expected.judge('c', '6')).toEqual({ key: 'c', acknowledged: null, found: '6' });
   });
 });

@@ -3,8 +3,8 @@
 import { factor, seconds, whole } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
+import type { WrongValue } from '../../../verify/check/final-values.js';
 import type { EngineRun } from '../../../verify/compare/engine-run.js';
-import type { WrongValue } from '../../../verify/compare/expected-values.js';
 import type { CompareFault, ComparePlan } from '../../../verify/compare/plan.js';
 import { chooseBucketMs, seriesOf } from '../../../verify/compare/series.js';
 import type { Glyphs } from '../../terminal/glyphs.js';

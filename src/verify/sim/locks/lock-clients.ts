@@ -5,13 +5,12 @@ import type { Reply } from '../../../base/resp/reply.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ClientObserver, Clients } from '../clients.js';
 import type { EventQueue } from '../event-queue.js';
-import type { Plan } from '../plan.js';
+import type { LockPlan, Plan } from '../plan.js';
 import { keyPrefixesOf } from '../shards/shard-plan.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { ViolationError } from '../violation.js';
 import { Contender, type ContenderPorts, single } from './contender.js';
 import { LockJudge } from './lock-judge.js';
-import type { LockPlan } from './lock-plan.js';
 
 const LAST_TTL_MS = 60_000;
 const LAST_WAIT_MS = 1_000;

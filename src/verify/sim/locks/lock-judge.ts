@@ -1,4 +1,5 @@
 /** Checks the promises of one lock on what its clients send and receive, in true time. */
+import { FencingTokens } from '../../check/fencing-tokens.js';
 import { ViolationError } from '../violation.js';
 
 /** One attempt to hold the lock. */
@@ -25,7 +26,7 @@ const NEVER = Number.POSITIVE_INFINITY;
 
 export class LockJudge {
   private readonly attempts = new Map<string, Attempt>();
-  private readonly grants = new Map<number, Grant>();
+  private readonly grants = new FencingTokens<Grant>();
   /** The token of each fenced write, by its place in their order. */
   private readonly writes = new Map<number, number>();
 
@@ -37,7 +38,7 @@ export class LockJudge {
   ) {}
 
   get grantCount(): number {
-    return this.grants.size;
+    return this.grants.first.size;
   }
 
   /** The owner is about to send its first call. */
@@ -66,7 +67,7 @@ export class LockJudge {
   granted(owner: string, token: number, sentMs: number): void {
     const attempt = this.attemptOf(owner);
     this.extend(attempt, sentMs);
-    const known = this.grants.get(token);
+    const known = this.grants.first.get(token);
     const grant = known ?? {
       attempt,
       token,
@@ -78,8 +79,8 @@ export class LockJudge {
       this.fail('tokens grow', `${owner} got token ${token}, which ${grant.attempt.owner} has had`);
     this.requireNewest(known === undefined ? 'tokens grow' : 'one holder at a time', owner, token, sentMs);
     grant.promisedMs = Math.max(grant.promisedMs, sentMs + this.leaseMs);
-    this.grants.set(token, grant);
-    for (const other of this.grants.values()) {
+    this.grants.add(grant, grant.knownMs);
+    for (const other of this.grants.first.values()) {
       if (other.token < token) this.compare(other, grant);
       if (other.token > token) this.compare(grant, other);
     }
@@ -99,7 +100,7 @@ export class LockJudge {
 
   /** The cluster has denied that the owner holds the lock. */
   denied(owner: string, token: number): void {
-    const promisedMs = this.grants.get(token)?.promisedMs ?? 0;
+    const promisedMs = this.grants.first.get(token)?.promisedMs ?? 0;
     if (this.nowMs() >= promisedMs) return;
     this.fail('leases last', `${owner} lost the lock ${Math.ceil(promisedMs - this.nowMs())} ms too early`);
   }
@@ -110,13 +111,12 @@ export class LockJudge {
   }
 
   private requireNewest(invariant: string, owner: string, token: number, sentMs: number): void {
-    for (const other of this.grants.values()) {
-      if (other.token <= token || other.knownMs >= sentMs) continue;
+    const newer = this.grants.newerThan(token, sentMs);
+    if (newer !== null)
       this.fail(
         invariant,
-        `${owner} succeeded with token ${token} after ${other.attempt.owner} got ${other.token}`,
+        `${owner} succeeded with token ${token} after ${newer.attempt.owner} got ${newer.token}`,
       );
-    }
   }
 
   private compare(earlier: Grant, later: Grant): void {

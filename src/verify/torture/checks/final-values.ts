@@ -1,11 +1,12 @@
 /**
- * Accounts for every acknowledged write: the value that a key has at the end must be that of a write after which no other
- * was certainly made, and a counter must have counted every acknowledged increment. This finds less than the search for an
- * order of all operations, but needs one pass, and says what is missing. It covers only strings.
+ * Accounts for every acknowledged write of a run: each key must have a possible final value, and a counter must have counted every
+ * acknowledged increment. This finds less than the search for an order of all operations, but needs one pass, and says what is
+ * missing. It covers only strings.
  */
 
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { formatReply } from '../../../base/text/reply-text.js';
+import { FinalValues } from '../../check/final-values.js';
 import type { CommandWords } from '../../check/history.js';
 import { type ScriptName, scriptNameOf } from '../../check/model/scripts.js';
 import type { Finding, RunOperation } from '../run.js';
@@ -14,29 +15,19 @@ type Found = Finding & { readonly type: 'wrong final value' };
 
 const COUNTING_SCRIPTS: ReadonlySet<ScriptName | undefined> = new Set(['increment', 'announce'] as const);
 
-/** What may have happened to a key. */
-interface Write {
-  /** Null: the key was deleted. */
-  readonly value: string | null;
-  readonly fromMs: number;
-  /** Infinity: it may still take effect. */
-  readonly untilMs: number;
-}
-
 class KeyAccount {
-  private readonly writes: Write[] = [{ value: null, fromMs: -1, untilMs: -1 }];
-  /** The latest start of an acknowledged write. What ended before was overwritten. */
-  private overwrittenMs = Number.NEGATIVE_INFINITY;
-  private last: Write | null = null;
+  private readonly written = new Set<string | null>([null]);
   private readonly increments = { acknowledged: 0, unknown: 0 };
 
+  constructor(
+    private readonly key: string,
+    private readonly values: FinalValues,
+  ) {}
+
   wrote(value: string | null, { endedMs, invokedMs, outcome }: RunOperation): void {
-    const isKnown = outcome === 'acknowledged';
-    const write = { value, fromMs: invokedMs, untilMs: isKnown ? endedMs : Number.POSITIVE_INFINITY };
-    this.writes.push(write);
-    if (!isKnown || invokedMs < this.overwrittenMs) return;
-    this.overwrittenMs = invokedMs;
-    this.last = write;
+    const until = outcome === 'acknowledged' ? endedMs : Number.POSITIVE_INFINITY;
+    this.values.wrote(this.key, { value, from: invokedMs, until });
+    this.written.add(value);
   }
 
   incremented({ outcome }: RunOperation): void {
@@ -47,11 +38,10 @@ class KeyAccount {
   judge(found: string | null): string | null {
     const { acknowledged, unknown } = this.increments;
     if (acknowledged + unknown > 0) return judgeCount(Number(found), acknowledged, unknown);
-    const possible = this.writes.filter(({ untilMs }) => untilMs >= this.overwrittenMs);
-    if (possible.some(({ value }) => value === found)) return null;
-    const isKnown = this.writes.some(({ value }) => value === found);
-    const last = this.last === null ? '' : `; ${shown(this.last.value)} was acknowledged later`;
-    return `it has ${shown(found)}${isKnown ? last : ', which was never written'}`;
+    const wrong = this.values.judge(this.key, found);
+    if (wrong === null) return null;
+    const later = `; ${shown(wrong.acknowledged)} was acknowledged later`;
+    return `it has ${shown(found)}${this.written.has(found) ? later : ', which was never written'}`;
   }
 }
 
@@ -66,9 +56,10 @@ export function judgeFinalValues(
   operations: readonly RunOperation[],
   finalReads: readonly RunOperation[],
 ): readonly Found[] {
+  const values = new FinalValues();
   const accounts = new Map<string, KeyAccount>();
   const accountOf = (key: string): KeyAccount => {
-    const account = accounts.get(key) ?? new KeyAccount();
+    const account = accounts.get(key) ?? new KeyAccount(key, values);
     accounts.set(key, account);
     return account;
   };

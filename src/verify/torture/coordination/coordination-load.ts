@@ -3,9 +3,9 @@ import { setMaxListeners } from 'node:events';
 import { Random } from '../../../base/random/random.js';
 import { shardOfKey } from '../../../contracts/shards/slots.js';
 import { isOperatingError, RoamingClient } from '../../workload/clients/roaming-client.js';
+import { type CoordinationContext, pause, RETRY_MS } from './context.js';
 import { LockClient } from './lock-client.js';
 import { COUNTERS, MARK } from './records.js';
-import { pause, RETRY_MS, type Scene } from './scene.js';
 import { type Counters, Watcher } from './watcher.js';
 
 const LOCKS = 2;
@@ -27,25 +27,25 @@ export class CoordinationLoad {
   /** The highest value of each set of counters that a writer was told. */
   private readonly acknowledged = new Map<Counters, number>();
 
-  constructor(private readonly scene: Scene) {
-    this.counters = scene.backend.traits.hasSharedLog ? countersOf(scene) : [];
+  constructor(private readonly context: CoordinationContext) {
+    this.counters = context.backend.traits.hasSharedLog ? countersOf(context) : [];
     this.watchers = this.counters.flatMap((counters, set) =>
       Array.from(
         { length: WATCHERS },
-        (_, place) => new Watcher(scene, `w${set * WATCHERS + place + 1}`, counters, place > 0),
+        (_, place) => new Watcher(context, `w${set * WATCHERS + place + 1}`, counters, place > 0),
       ),
     );
   }
 
   /** Until `ending` is aborted. Rejects only for a bug. */
   run(ending: AbortSignal): Promise<unknown> {
-    const { scene, stopping, watchers } = this;
+    const { context, stopping, watchers } = this;
     // Each client listens, and Node.js would warn of more than ten listeners.
     setMaxListeners(0, ending, stopping.signal);
     ending.addEventListener('abort', () => this.stop());
     const holders = Array.from({ length: LOCKS * CLIENTS_PER_LOCK }, (_, place) => {
-      const lock = `${scene.prefix}lock:${(place % LOCKS) + 1}`;
-      return new LockClient(scene, `h${place + 1}`, lock, stopping.signal).run();
+      const lock = `${context.prefix}lock:${(place % LOCKS) + 1}`;
+      return new LockClient(context, `h${place + 1}`, lock, stopping.signal).run();
     });
     const writers = this.counters.flatMap((counters, set) =>
       Array.from({ length: WRITERS }, (_, place) => this.count(counters, set * WRITERS + place)),
@@ -60,22 +60,22 @@ export class CoordinationLoad {
 
   /** Waits for the watchers of a cluster that has recovered, and records how far they should be. */
   async catchUp(signal: AbortSignal): Promise<void> {
-    const { scene, watchers } = this;
+    const { context, watchers } = this;
     const acknowledged = new Map(this.acknowledged);
     const goalOf = ({ counters }: Watcher): number => acknowledged.get(counters) ?? 0;
-    const endMs = scene.nowMs() + CATCH_UP_MS_MAX;
+    const endMs = context.nowMs() + CATCH_UP_MS_MAX;
     // Nodes of an earlier release serve no watcher at all.
     if (watchers.every(({ hasBegun }) => !hasBegun)) return;
-    while (watchers.some((watcher) => watcher.count < goalOf(watcher)) && scene.nowMs() < endMs) {
+    while (watchers.some((watcher) => watcher.count < goalOf(watcher)) && context.nowMs() < endMs) {
       await pause(LOOK_MS, signal);
       signal.throwIfAborted();
     }
     for (const watcher of watchers)
-      scene.record({ type: 'watch end', ...watcher.present, count: goalOf(watcher) });
+      context.record({ type: 'watch end', ...watcher.present, count: goalOf(watcher) });
   }
 
   private async count(counters: Counters, place: number): Promise<void> {
-    const { backend, seed } = this.scene;
+    const { backend, seed } = this.context;
     const { acknowledged } = this;
     const { signal } = this.stopping;
     const random = new Random(seed, `watched writer ${place}`);
@@ -103,7 +103,11 @@ export class CoordinationLoad {
 }
 
 /** One set, or with shards one in each of a few shards, which the seed chooses. */
-function countersOf({ backend: { sharding }, prefix: runPrefix, seed }: Scene): readonly Counters[] {
+function countersOf({
+  backend: { sharding },
+  prefix: runPrefix,
+  seed,
+}: CoordinationContext): readonly Counters[] {
   const commonPrefix = `${runPrefix}watched:`;
   if (sharding === null) return [{ prefix: commonPrefix, commonPrefix }];
   const byShard = new Map<number, Counters>();

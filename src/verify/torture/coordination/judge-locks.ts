@@ -1,5 +1,6 @@
 /** Judges what the clients of locks recorded. Of each kind of violation, it reports the first for each lock. */
 import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
+import { FencingTokens } from '../../check/fencing-tokens.js';
 import type { Finding } from '../run.js';
 import { type CoordinationRecord, type FencedWrite, type Hold, timeText } from './records.js';
 
@@ -37,14 +38,13 @@ function isFastClock({ text }: FaultPeriod): boolean {
 }
 
 function findLowToken(holds: readonly Hold[], isReliable: (hold: Hold) => boolean): string | null {
-  const highestBefore = highestTokens(holds, ({ fromMs }) => fromMs);
-  const byToken = new Map<number, Hold>();
+  const tokens = new FencingTokens<Hold>();
   for (const hold of holds) {
     // Without a lease, a grant may have been overtaken on its way to the client.
-    const earlier = byToken.get(hold.token) ?? highestBefore(isReliable(hold) ? hold.fromMs : hold.askedMs);
-    if (earlier !== null && earlier.token >= hold.token)
-      return `${grantText(hold)}, after ${grantText(earlier)}`;
-    byToken.set(hold.token, hold);
+    const sentMs = isReliable(hold) ? hold.fromMs : hold.askedMs;
+    const earlier = tokens.first.get(hold.token) ?? tokens.newerThan(hold.token, sentMs);
+    if (earlier !== null) return `${grantText(hold)}, after ${grantText(earlier)}`;
+    tokens.add(hold, hold.fromMs);
   }
   return null;
 }
@@ -60,14 +60,13 @@ function findOverlap(holds: readonly Hold[]): string | null {
 
 /** A write that took effect although it was sent after the next grant, or was answered with FENCED. */
 function findLateWrite(holds: readonly Hold[], writes: readonly FencedWrite[]): string | null {
-  const highestBefore = highestTokens(holds, ({ fromMs }) => fromMs);
+  const tokens = tokensOf(holds, 'fromMs');
   const seen = new Set(writes.map(({ replaced }) => replaced));
   for (const write of writes) {
     if (write.outcome !== 'acknowledged' && !seen.has(write.value)) continue;
     if (write.outcome === 'fenced') return `${writeText(write)} was answered with FENCED, but took effect`;
-    const newer = highestBefore(write.fromMs);
-    if (newer !== null && newer.token > write.token)
-      return `${writeText(write)} was accepted after ${grantText(newer)}`;
+    const newer = tokens.newerThan(write.token, write.fromMs);
+    if (newer !== null) return `${writeText(write)} was accepted after ${grantText(newer)}`;
   }
   return null;
 }
@@ -75,37 +74,25 @@ function findLateWrite(holds: readonly Hold[], writes: readonly FencedWrite[]): 
 /** A write that was sent in time, but took effect after one of a later holder. */
 function findOverwrite(writes: readonly FencedWrite[]): string | null {
   const acknowledged = writes.filter(({ outcome }) => outcome === 'acknowledged');
-  const highestBefore = highestTokens(acknowledged, ({ untilMs }) => untilMs);
+  const tokens = tokensOf(acknowledged, 'untilMs');
   for (const write of acknowledged) {
     if (write.replaced === null) continue;
     const found = Number.parseInt(write.replaced, 10);
     if (found > write.token) return `${writeText(write)} replaced one with the token ${found}`;
-    const newer = highestBefore(write.fromMs);
-    if (newer !== null && newer.token > found)
+    const newer = tokens.newerThan(found, write.fromMs);
+    if (newer !== null)
       return `${writeText(write)} found one with the token ${found}, which is older than ${writeText(newer)}`;
   }
   return null;
 }
 
-/** Returns a function that finds the item with the highest token before a time. */
-function highestTokens<Item extends { readonly token: number }>(
-  items: readonly Item[],
-  timeOf: (item: Item) => number,
-): (beforeMs: number) => Item | null {
-  const rising: Item[] = [];
-  for (const item of items.toSorted((one, other) => timeOf(one) - timeOf(other))) {
-    if (item.token > (rising.at(-1)?.token ?? 0)) rising.push(item);
-  }
-  return (beforeMs) => {
-    let [low, high] = [0, rising.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const item = rising[middle];
-      if (item !== undefined && timeOf(item) < beforeMs) low = middle + 1;
-      else high = middle;
-    }
-    return rising[low - 1] ?? null;
-  };
+function tokensOf<Use extends Hold | FencedWrite>(
+  uses: readonly Use[],
+  known: 'fromMs' | 'untilMs',
+): FencingTokens<Use> {
+  const tokens = new FencingTokens<Use>();
+  for (const use of uses.toSorted((one, other) => one[known] - other[known])) tokens.add(use, use[known]);
+  return tokens;
 }
 
 function byStart(one: { readonly fromMs: number }, other: { readonly fromMs: number }): number {

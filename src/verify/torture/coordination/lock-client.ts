@@ -3,8 +3,8 @@ import { Random } from '../../../base/random/random.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import type { Fence, HeldLock } from '../../../cluster/api/locks.js';
 import { isOperatingError } from '../../workload/clients/roaming-client.js';
+import { type CoordinationContext, openKeys, pause, RETRY_MS, someNodes } from './context.js';
 import type { FencedWrite } from './records.js';
-import { openKeys, pause, RETRY_MS, type Scene, someNodes } from './scene.js';
 
 /** etcd grants no shorter one. */
 const LEASE_MS = 2000;
@@ -24,19 +24,19 @@ export class LockClient {
   private promisedMs = 0;
 
   constructor(
-    private readonly scene: Scene,
+    private readonly context: CoordinationContext,
     private readonly client: string,
     private readonly lock: string,
     private readonly signal: AbortSignal,
   ) {
-    this.random = new Random(scene.seed, `lock client ${client}`);
+    this.random = new Random(context.seed, `lock client ${client}`);
   }
 
   /** Until the signal is aborted. Rejects only for a bug. */
   async run(): Promise<void> {
-    const { random, scene, signal } = this;
+    const { random, context, signal } = this;
     while (!signal.aborted) {
-      const keys = await openKeys(scene, someNodes(scene, random));
+      const keys = await openKeys(context, someNodes(context, random));
       try {
         let stays = true;
         while (stays && !signal.aborted) stays = (await this.takeTurn(keys)) && !random.chance(MOVE_CHANCE);
@@ -51,17 +51,17 @@ export class LockClient {
 
   /** False if the client needs other connections. */
   private async takeTurn(keys: Keys): Promise<boolean> {
-    const { client, lock, random, scene, signal } = this;
-    const askedMs = scene.nowMs();
+    const { client, lock, random, context, signal } = this;
+    const askedMs = context.nowMs();
     const held = await keys.locks.acquire(lock, { ttlMs: LEASE_MS, waitMs: WAIT_MS_MAX, signal });
     if (held === null) return false;
-    const fromMs = scene.nowMs();
+    const fromMs = context.nowMs();
     this.promisedMs = fromMs;
     await this.work(keys, held);
     const isPaused = random.chance(PAUSE_CHANCE) && !signal.aborted;
     if (isPaused) await this.sleepThroughLease(keys, held);
-    const untilMs = Math.min(this.promisedMs, scene.nowMs());
-    scene.record({ type: 'hold', client, lock, token: held.token, askedMs, fromMs, untilMs, isPaused });
+    const untilMs = Math.min(this.promisedMs, context.nowMs());
+    context.record({ type: 'hold', client, lock, token: held.token, askedMs, fromMs, untilMs, isPaused });
     // If a fault keeps the release from arriving, the lease runs out.
     if (!isPaused) await held.release().catch(() => undefined);
     return !isPaused;
@@ -81,14 +81,14 @@ export class LockClient {
 
   /** For the cluster, this is a process that is stopped: it neither renews nor releases, and then acts as the holder. */
   private async sleepThroughLease(former: Keys, held: HeldLock): Promise<void> {
-    const { lock, random, scene, signal } = this;
+    const { lock, random, context, signal } = this;
     former.close();
     await pause(random.between(1.25 * LEASE_MS, 2.5 * LEASE_MS), signal);
     if (signal.aborted) return;
-    const keys = await openKeys(scene, someNodes(scene, random));
+    const keys = await openKeys(context, someNodes(context, random));
     try {
       await this.write(keys, held);
-      const sentMs = scene.nowMs();
+      const sentMs = context.nowMs();
       // A failover can prolong a lease. But then no one else may have had the lock meanwhile.
       if ((await keys.send(['LOCK', 'RENEW', lock, held.owner])) === held.token) this.promisedMs = sentMs;
     } catch (error) {
@@ -99,19 +99,19 @@ export class LockClient {
   }
 
   private notePromise(held: HeldLock): void {
-    const nowMs = this.scene.nowMs();
+    const nowMs = this.context.nowMs();
     const leftMs = held.remainingMs();
     if (leftMs > 0) this.promisedMs = nowMs + leftMs;
   }
 
   private async write(keys: Keys, { token }: HeldLock): Promise<void> {
-    const { client, lock, scene } = this;
+    const { client, lock, context } = this;
     this.writes += 1;
     const value = `${token}:${this.writes}`;
-    const fromMs = scene.nowMs();
+    const fromMs = context.nowMs();
     const result = await this.send(keys, { name: lock, token }, value);
-    const untilMs = scene.nowMs();
-    scene.record({ type: 'fenced write', client, lock, token, fromMs, untilMs, value, ...result });
+    const untilMs = context.nowMs();
+    context.record({ type: 'fenced write', client, lock, token, fromMs, untilMs, value, ...result });
   }
 
   private async send(
@@ -120,7 +120,7 @@ export class LockClient {
     value: string,
   ): Promise<Pick<FencedWrite, 'outcome' | 'replaced'>> {
     try {
-      if (!this.scene.backend.traits.hasTransactions) {
+      if (!this.context.backend.traits.hasTransactions) {
         await keys.send(['FENCE', fence.name, String(fence.token)]);
         return { outcome: 'acknowledged', replaced: null };
       }

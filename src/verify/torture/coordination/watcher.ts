@@ -3,8 +3,8 @@ import { Random } from '../../../base/random/random.js';
 import type { ChangesRequest, KeyChange } from '../../../cluster/api/changes.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { isOperatingError } from '../../workload/clients/roaming-client.js';
+import { type CoordinationContext, openKeys, pause, RETRY_MS, someNodes } from './context.js';
 import { MARK, type SeenRevision } from './records.js';
-import { openKeys, pause, RETRY_MS, type Scene, someNodes } from './scene.js';
 
 const STAY_MS_MAX = 6000;
 const ABSENCE_MS_MAX = 2000;
@@ -31,29 +31,29 @@ export class Watcher {
 
   /** One that `roams` leaves now and then, and asks other nodes for what it has missed. Otherwise only the client resumes. */
   constructor(
-    private readonly scene: Scene,
+    private readonly context: CoordinationContext,
     private readonly name: string,
     readonly counters: Counters,
     private readonly roams: boolean,
   ) {
-    this.random = new Random(scene.seed, `watcher ${name}`);
+    this.random = new Random(context.seed, `watcher ${name}`);
   }
 
   /** What every record says about the present watch. */
   get present(): Pick<SeenRevision, 'atMs' | 'shard' | 'watch'> {
-    return { watch: `${this.name}.${this.watches}`, shard: this.counters.shard, atMs: this.scene.nowMs() };
+    return { watch: `${this.name}.${this.watches}`, shard: this.counters.shard, atMs: this.context.nowMs() };
   }
 
   /** Until `signal` is aborted. Rejects only for a bug. */
   async run(signal: AbortSignal): Promise<void> {
-    const { random, roams, scene } = this;
+    const { random, roams, context } = this;
     while (!signal.aborted) {
       try {
         await this.follow(signal);
       } catch (error) {
         if (!isOperatingError(error)) throw error;
         if (error.code === 'COMPACTED') {
-          scene.record({ type: 'compacted', ...this.present });
+          context.record({ type: 'compacted', ...this.present });
           this.watches += 1;
           this.revision = null;
           this.count = 0;
@@ -64,9 +64,9 @@ export class Watcher {
   }
 
   private async follow(signal: AbortSignal): Promise<void> {
-    const { random, roams, scene } = this;
+    const { random, roams, context } = this;
     const { commonPrefix, prefix } = this.counters;
-    const keys = await openKeys(scene, roams ? someNodes(scene, random) : null);
+    const keys = await openKeys(context, roams ? someNodes(context, random) : null);
     const leaving = roams ? setTimeout(() => keys.close(), random.between(0, STAY_MS_MAX)) : undefined;
     const request: ChangesRequest = {
       ...(this.revision === null ? { initial: true } : { from: this.revision + 1 }),
@@ -93,12 +93,12 @@ export class Watcher {
   }
 
   private record({ initial, revision }: KeyChange, all: readonly KeyChange[]): void {
-    const { scene } = this;
+    const { context } = this;
     const { prefix } = this.counters;
     this.revision = revision;
     const changes = all.filter(({ key }) => key?.startsWith(`${prefix}${MARK}`) !== true);
     this.count = Number(changes.at(-1)?.value);
-    scene.record({
+    context.record({
       type: 'revision',
       ...this.present,
       revision,

@@ -9,7 +9,7 @@ import type { CoordinationRecord } from './records.js';
 export const RETRY_MS = 200;
 const ANSWER_MS_MAX = 3000;
 
-export interface Scene {
+export interface CoordinationContext {
   readonly backend: Pick<Backend, 'keys' | 'nodes' | 'patienceMs' | 'sharding' | 'traits'>;
   /** Begins the name of every key and lock. */
   readonly prefix: string;
@@ -19,12 +19,12 @@ export interface Scene {
 }
 
 /** A client asks the first of its nodes first. So these leave out some, or all clients would gather at one node. */
-export function someNodes({ backend }: Scene, random: Random): readonly string[] {
+export function someNodes({ backend }: CoordinationContext, random: Random): readonly string[] {
   const ids = backend.nodes.map(({ id }) => id);
   return ids.slice(random.integer(0, ids.length - 1));
 }
 
-export function openKeys({ backend }: Scene, nodes: readonly string[] | null): Promise<Keys> {
+export function openKeys({ backend }: CoordinationContext, nodes: readonly string[] | null): Promise<Keys> {
   return backend.keys({ nodes, consistency: 'linearizable', timeoutMs: ANSWER_MS_MAX });
 }
 
