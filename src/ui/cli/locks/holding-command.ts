@@ -1,7 +1,9 @@
 /** What `lock` and `elect` share: they wait for a lock, and run a command under it. */
 
+import { once } from 'node:events';
 import { custom } from '@oclif/core/flags';
-import { errorMessage, usageError } from '../../../base/errors/user-error.js';
+import { errorMessage, UserError, usageError } from '../../../base/errors/user-error.js';
+import { runUnderLease } from '../../../base/process/leased-run.js';
 import { inheritedDescriptors } from '../../../base/process/proc-files.js';
 import { checkCommand, ProgramError } from '../../../base/process/run-program.js';
 import { Supervisor } from '../../../base/process/supervisor.js';
@@ -10,13 +12,17 @@ import { toJsonField } from '../../../base/text/binary-text.js';
 import { parseDuration, parseMoment } from '../../../base/text/duration.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { checkLease, lockBusy } from '../../../cluster/api/lock-checks.js';
-import { type HeldLock, LEASE_MS_DEFAULT, type Locks } from '../../../cluster/api/locks.js';
+import {
+  type AcquireOptions,
+  type HeldLock,
+  LEASE_MS_DEFAULT,
+  LEASE_SHARE_LEFT_AT_LOSS,
+  type Locks,
+} from '../../../cluster/api/locks.js';
 import { withKeys } from '../cluster-access.js';
 import { processContext } from '../command-context.js';
 import { reading } from '../flags/value-flags.js';
 import { atFlag, KeyCommand, type KeyFlags } from '../keys/key-flags.js';
-import { GuardedRun } from './guarded-run.js';
-import { holdUntilInterrupted } from './hold-until-interrupted.js';
 
 export const holdingFlags = {
   ...atFlag,
@@ -80,16 +86,22 @@ export abstract class HoldingCommand extends KeyCommand {
     await withKeys(this.access(flags), async ({ locks }) => {
       let supervisor: Supervisor | undefined;
       try {
-        const run = await context.interruptible(async (signal) => {
+        const [lock, ready] = await context.interruptible(async (signal) => {
           // It starts first, because that takes time which the lock should not be held for.
           supervisor = new Supervisor();
           await supervisor.ready;
-          const lock = await locks.acquire(name, { ttlMs, value, waitMs, signal, onQueued });
+          const granted = await locks.acquire(name, { ttlMs, value, waitMs, signal, onQueued });
           signal.throwIfAborted();
-          if (lock === null) throw lockBusy(name, waitMs ?? 0);
-          return new GuardedRun(lock, ttlMs, supervisor);
+          if (granted === null) throw lockBusy(name, waitMs ?? 0);
+          return [granted, supervisor] as const;
         });
-        context.setExitCode(await run.run({ command, stdio }));
+        lock.check();
+        if (lock.lost.aborted) throw lockLost(lock, 'The command was not started.');
+        const environment = { ...process.env, CONCLAVE_FENCING_TOKEN: String(lock.token) };
+        const marginMs = (ttlMs * LEASE_SHARE_LEFT_AT_LOSS) / 2;
+        const exitCode = await runUnderLease({ command, environment, stdio }, ready, lock, marginMs);
+        if (exitCode === null) throw lockLost(lock, 'The command was ended.');
+        context.setExitCode(exitCode);
       } finally {
         supervisor?.dismiss();
         await context.interruptible(() => this.release(locks));
@@ -129,4 +141,36 @@ export abstract class HoldingCommand extends KeyCommand {
     await super.catch(error);
     if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
   }
+}
+
+/**
+ * For the REPL, which has no terminal to give to a command: the user does the work, and Ctrl-C aborts the signal. Rejects if the lock
+ * is lost or not granted. The caller releases it.
+ */
+async function holdUntilInterrupted(
+  locks: Locks,
+  name: BinaryString,
+  options: AcquireOptions & { readonly signal: AbortSignal },
+  onHeld: (lock: HeldLock) => void,
+): Promise<void> {
+  const { signal, waitMs = 0 } = options;
+  try {
+    const lock = await locks.acquire(name, options);
+    if (lock === null) throw lockBusy(name, waitMs);
+    onHeld(lock);
+    if (!lock.lost.aborted) await once(lock.lost, 'abort', { signal });
+    throw lock.lost.reason;
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+}
+
+function lockLost(lock: HeldLock, effect: string): UserError {
+  lock.check();
+  const { reason } = lock.lost;
+  return new UserError(
+    'LOCK_LOST',
+    `${reason instanceof Error ? reason.message : 'The lock is lost: its lease was not renewed in time.'} ${effect}`,
+    'Unless it was broken, see "conclave status". A longer --ttl outlasts longer failures and pauses.',
+  );
 }
