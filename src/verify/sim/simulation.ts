@@ -17,7 +17,7 @@ import { type ClientObserver, Clients } from './clients.js';
 import { TraceDigest } from './digest.js';
 import { digestStep } from './digest-steps.js';
 import type { EndingRun } from './ending-run.js';
-import type { EngineWatch, SimulatedEngine } from './engines/engine.js';
+import type { EngineChecker, SimulatedEngine } from './engines/engine.js';
 import type { Sabotage } from './engines/open-replica.js';
 import { paxosEngine } from './engines/paxos.js';
 import { raftEngine } from './engines/raft.js';
@@ -80,7 +80,7 @@ export class Simulation {
   private readonly nodes: readonly SimulatedNode[];
   private readonly byId: ReadonlyMap<NodeId, SimulatedNode>;
   private readonly engine: SimulatedEngine;
-  private readonly watch: EngineWatch;
+  private readonly checker: EngineChecker;
   private readonly clients: Clients;
   private readonly lockClients: LockClients | null;
   private readonly watchClients: WatchClients | null;
@@ -98,7 +98,7 @@ export class Simulation {
   ) {
     const random = new Random(plan.seed, 'run');
     this.engine = plan.sharding === undefined ? ENGINES[plan.engine] : shardedEngine(plan.sharding);
-    this.watch = this.engine.watch(plan);
+    this.checker = this.engine.checker(plan);
     this.network = new Network(this.queue, random.stream('network'), plan.latency, {
       sent: (transmission) => {
         this.step({ type: 'sent', timeMs: this.nowMs, transmission });
@@ -130,12 +130,12 @@ export class Simulation {
       digest: this.digest.toString(),
       simulatedMs: this.nowMs,
       steps,
-      committed: this.watch.committedCount,
+      committed: this.checker.committedCount,
       operations: this.clients.history.length,
       delivered: this.subscriptions.reduce((count, { messages }) => count + messages.length, 0),
       grants: this.lockClients?.grantCount ?? 0,
       watched: this.watchClients?.changeCount ?? 0,
-      ...(this.watch.shardCounts && { shardCounts: this.watch.shardCounts }),
+      ...(this.checker.shardCounts && { shardCounts: this.checker.shardCounts }),
       linearizability: verdict,
     };
   }
@@ -169,7 +169,7 @@ export class Simulation {
       send: (from: NodeId, to: NodeId, message: ReplicaMessage) => this.send(from, to, message),
       record: (id: NodeId, event: Extract<Step, { type: 'event' }>['event']) => {
         this.step({ type: 'event', timeMs: this.nowMs, node: id, event });
-        this.watch.recorded?.(event);
+        this.checker.recorded?.(event);
         const node = event.type === 'roleChanged' && event.to === 'leader' ? this.byId.get(id) : undefined;
         if (node !== undefined) this.nemesis.elected(node);
       },
@@ -179,7 +179,7 @@ export class Simulation {
       stepped: (node: SimulatedNode) => this.observe(node),
       changed: (node: SimulatedNode, change: Extract<Step, { type: 'process' }>['change'], why: string) => {
         this.step({ type: 'process', timeMs: this.nowMs, node: node.id, change, why });
-        if (change === 'damaged') this.watch.damaged(node.id);
+        if (change === 'damaged') this.checker.damaged(node.id);
         this.notifyPeers(node, change);
         this.lookAtAll();
       },
@@ -280,7 +280,7 @@ export class Simulation {
   private notifyPeers(node: SimulatedNode, change: string): void {
     const isUp = change === 'started';
     if (!isUp && change !== 'killed' && change !== 'lost power' && change !== 'failed') return;
-    if (!isUp) this.watch.forget(node.id);
+    if (!isUp) this.checker.forget(node.id);
     for (const peer of this.nodes) {
       if (peer === node) continue;
       if (isUp) peer.regainConnection(node.id);
@@ -306,13 +306,13 @@ export class Simulation {
     // Comes before the invariants, which may end the run, so that the final state is visible.
     this.lookAt(node);
     if (node.replica === null) return;
-    this.watch.stepped(node.id, node.replica);
+    this.checker.stepped(node.id, node.replica);
     this.watchClients?.stepped(node.replica);
   }
 
   private observeMessage(from: NodeId, message: ReplicaMessage): void {
     const replica = this.byId.get(from)?.replica ?? null;
-    if (replica !== null) this.watch.sent(message, replica);
+    if (replica !== null) this.checker.sent(message, replica);
   }
 
   /** From now on, the cluster has to recover on its own. */

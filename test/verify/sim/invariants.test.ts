@@ -79,31 +79,31 @@ function observationOf(shape: Shape): Observation {
 /** Checks one invariant on a run that is given step by step. */
 class Run {
   readonly committed = new Map<number, Committed>();
-  private readonly watch;
+  private readonly checker;
 
   constructor(name: string, inForce: Configuration = newConfiguration(VOTERS)) {
     const invariant = [...invariants, ...shardInvariants].find((each) => each.name === name);
     if (invariant === undefined) throw new Error(`unknown invariant ${name}`);
-    this.watch = invariant.watch({ configurations: { at: () => inForce }, committed: this.committed });
+    this.checker = invariant.checker({ configurations: { at: () => inForce }, committed: this.committed });
   }
 
   reconfigured(before: Configuration, after: Configuration): this {
-    this.watch.reconfigured?.({ node: 'n1', index: 1, before, after });
+    this.checker.reconfigured?.({ node: 'n1', index: 1, before, after });
     return this;
   }
 
   stepped(shape: Shape): this {
-    this.watch.stepped?.(observationOf(shape));
+    this.checker.stepped?.(observationOf(shape));
     return this;
   }
 
   lost(how: 'damaged' | 'dropped', node: string): this {
-    this.watch[how]?.(node);
+    this.checker[how]?.(node);
     return this;
   }
 
   sent(message: object, shape: Shape = {}): this {
-    this.watch.sent?.({ groupId: 1, ...message } as RaftMessage, coreOf(shape));
+    this.checker.sent?.({ groupId: 1, ...message } as RaftMessage, coreOf(shape));
     return this;
   }
 }

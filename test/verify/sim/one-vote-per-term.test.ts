@@ -7,9 +7,9 @@ import { oneVotePerTerm } from '../../../src/verify/sim/invariants/one-vote-per-
 
 /** n1 votes in term 3, answers as a recovering node in these terms, and votes for another node in term 3. */
 function voteTwice(recoveringIn: readonly number[]): void {
-  const watch = oneVotePerTerm.watch({} as Knowledge);
+  const checker = oneVotePerTerm.checker({} as Knowledge);
   const send = (fields: object, term: number, lost: string | null) =>
-    watch.sent?.({ from: 'n1', term, ...fields } as RaftMessage, { lost, term } as RaftCore);
+    checker.sent?.({ from: 'n1', term, ...fields } as RaftMessage, { lost, term } as RaftCore);
   const vote = { type: 'requestVoteResponse', granted: true, preVote: false };
   send({ ...vote, to: 'n2' }, 3, null);
   for (const term of recoveringIn) send({ type: 'appendEntriesResponse', to: 'n4' }, term, 'disk');

@@ -56,33 +56,33 @@ function coreOf({
 /** Checks one invariant in the way the simulation does. */
 class Watched {
   private readonly observed = new Observed();
-  private readonly watch;
+  private readonly checker;
 
   constructor(name: string) {
     const invariant = paxosInvariants.find((each) => each.name === name);
     if (invariant === undefined) throw new Error(`unknown invariant ${name}`);
-    this.watch = invariant.watch(this.observed);
+    this.checker = invariant.checker(this.observed);
   }
 
   send(message: PaxosMessage, core: Core = coreOf({})): this {
     this.observed.sent(message, core);
-    this.watch.sent?.(message, core);
+    this.checker.sent?.(message, core);
     return this;
   }
 
   damage(node: string): this {
-    this.watch.damaged?.(node);
+    this.checker.damaged?.(node);
     return this;
   }
 
   restart(node: string, core: Core): this {
-    this.watch.started?.(node, core);
+    this.checker.started?.(node, core);
     return this.step(node, core);
   }
 
   step(node: string, core: Core): this {
     this.observed.stepped(node, core);
-    this.watch.stepped?.(node, core);
+    this.checker.stepped?.(node, core);
     return this;
   }
 }

@@ -12,7 +12,7 @@ import type { SimulatedNode } from '../simulated-node.js';
 import type { OpenReplica, Sabotage, SimulatedReplica } from './open-replica.js';
 
 /** Checks one run. All methods but `forget` may throw `ViolationError`. */
-export interface EngineWatch {
+export interface EngineChecker {
   /** The number of committed entries or chosen values. */
   readonly committedCount: number;
   readonly shardCounts?: ShardCounts;
@@ -32,7 +32,7 @@ export interface SimulatedEngine {
   /** The kinds of data loss that a node can recover from. */
   readonly recoversFrom: readonly Loss['of'][];
   openReplica(plan: Plan, id: NodeId, sabotage: Sabotage): OpenReplica;
-  watch(plan: Plan): EngineWatch;
+  checker(plan: Plan): EngineChecker;
   /** The time after the last fault within which the cluster must recover. */
   recoveryMs(plan: Plan): number;
   /** The nodes that are members now, as far as it is final. */

@@ -22,7 +22,7 @@ export const paxosEngine: SimulatedEngine = {
   openReplica: (plan, id, { makePaxosCore }) => {
     return (host) => PaxosReplica.open(settingsOf(plan, id), host, makePaxosCore);
   },
-  watch: () => new PaxosInvariants(),
+  checker: () => new PaxosInvariants(),
   recoveryMs: ({ paxos, requestTimeoutMs, tickMs }) => {
     return COLLECTIONS_MAX * (WAITS_MAX * paxos.collectAfterTicks * tickMs + REQUESTS_MAX * requestTimeoutMs);
   },

@@ -6,11 +6,11 @@ import type { NodeId } from '../../../protocols/consensus/types.js';
 import { RaftReplica } from '../../../server/replica/raft/raft-replica.js';
 import type { RaftReplicaSettings } from '../../../server/replica/raft/raft-settings.js';
 import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
-import { InvariantWatch } from '../invariants/invariants.js';
+import { InvariantChecker } from '../invariants/invariants.js';
 import { NodeObserver } from '../observation.js';
 import { foundersOf, type Plan } from '../plan.js';
 import { ViolationError } from '../violation.js';
-import type { EngineWatch, SimulatedEngine } from './engine.js';
+import type { EngineChecker, SimulatedEngine } from './engine.js';
 import { SEGMENT_BYTES, type SimulatedReplica } from './open-replica.js';
 
 const MEBIBYTE = 1_048_576;
@@ -25,7 +25,7 @@ export const raftEngine: SimulatedEngine = {
   openReplica: (plan, id, { makeCore }) => {
     return (host, clock) => RaftReplica.open(raftSettingsOf(plan, id), host, makeCore?.(clock));
   },
-  watch: (plan) => new RaftWatch(plan.nodes, foundersOf(plan)),
+  checker: (plan) => new RaftChecker(plan.nodes, foundersOf(plan)),
   recoveryMs: (plan) => CATCH_UP_MS + ELECTIONS_MAX * 2 * plan.electionTimeoutTicks * plan.tickMs,
   membersAmong: (nodes) => {
     const cores = nodes.flatMap(({ raft }) => raft?.core ?? []);
@@ -53,13 +53,13 @@ export function haveSameState(replicas: readonly RaftReplica[]): boolean {
   throw new ViolationError('state machines agree', 'the state machines differ after the same entry');
 }
 
-class RaftWatch implements EngineWatch {
+class RaftChecker implements EngineChecker {
   private readonly observers: ReadonlyMap<NodeId, NodeObserver>;
-  private readonly invariants: InvariantWatch;
+  private readonly invariants: InvariantChecker;
 
   constructor(nodes: readonly NodeId[], founders: readonly NodeId[]) {
     this.observers = new Map(nodes.map((id) => [id, new NodeObserver(id)]));
-    this.invariants = new InvariantWatch(founders);
+    this.invariants = new InvariantChecker(founders);
   }
 
   get committedCount(): number {

@@ -2,7 +2,7 @@
 import { ShardedReplica } from '../../../server/replica/shards/sharded-replica.js';
 import { foundersOf, type PlannedSharding } from '../plan.js';
 import { unsettledShard } from '../shards/settled.js';
-import { ShardWatch } from '../shards/shard-watch.js';
+import { ShardChecker } from '../shards/shard-checker.js';
 import type { SimulatedEngine } from './engine.js';
 import { raftEngine, raftSettingsOf } from './raft.js';
 
@@ -24,7 +24,7 @@ export function shardedEngine(sharding: PlannedSharding): SimulatedEngine {
           ...(makeCore && { makeCore: makeCore(clock) }),
         });
     },
-    watch: (plan) => new ShardWatch(foundersOf(plan), sharding),
+    checker: (plan) => new ShardChecker(foundersOf(plan), sharding),
     unfinishedWork: (members) => unsettledShard(members, sharding),
   };
 }

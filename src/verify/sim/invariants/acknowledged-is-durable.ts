@@ -4,7 +4,7 @@ import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { Observation } from '../observation.js';
 import { ViolationError } from '../violation.js';
-import type { Invariant, Watch } from './invariant.js';
+import type { Checker, Invariant } from './invariant.js';
 
 const NAME = 'acknowledged entries are durable';
 
@@ -20,10 +20,10 @@ export const acknowledgedIsDurable: Invariant = {
   name: NAME,
   source: 'Raft, Figure 2 (updated on stable storage before responding)',
   promise: 'a restarted node still has the terms it used and the entries it acknowledged',
-  watch: () => new DurabilityWatch(),
+  checker: () => new DurabilityChecker(),
 };
 
-class DurabilityWatch implements Watch {
+class DurabilityChecker implements Checker {
   private readonly byNode = new Map<NodeId, Promised>();
 
   sent(message: RaftMessage, core: RaftCore): void {

@@ -7,7 +7,7 @@ import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { Observation } from '../observation.js';
 import { ViolationError } from '../violation.js';
-import type { Invariant, Knowledge, Watch } from './invariant.js';
+import type { Checker, Invariant, Knowledge } from './invariant.js';
 
 const NAME = 'committed entries are kept';
 
@@ -15,10 +15,10 @@ export const committedIsKept: Invariant = {
   name: NAME,
   source: 'Raft, sections 5.4.1 to 5.4.3 and Figure 8',
   promise: 'once an entry is committed, a node without it can no longer win an election',
-  watch: (knowledge) => new Electable(knowledge),
+  checker: (knowledge) => new Electable(knowledge),
 };
 
-class Electable implements Watch {
+class Electable implements Checker {
   /** For a node that is down, its last core. Its disk may hold less, which only makes it less electable. */
   private readonly cores = new Map<NodeId, RaftCore>();
 

@@ -7,7 +7,7 @@ import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { NodeState, Observation } from '../observation.js';
 import { ViolationError } from '../violation.js';
-import type { Invariant, Knowledge, Watch } from './invariant.js';
+import type { Checker, Invariant, Knowledge } from './invariant.js';
 
 const NAME = 'committed entries are on a majority';
 
@@ -15,10 +15,10 @@ export const committedOnAQuorum: Invariant = {
   name: NAME,
   source: 'Raft, section 5.3',
   promise: 'a leader commits an entry only once a majority of the voters has it on disk',
-  watch: (knowledge) => new Acknowledgements(knowledge),
+  checker: (knowledge) => new Acknowledgements(knowledge),
 };
 
-class Acknowledgements implements Watch {
+class Acknowledgements implements Checker {
   /** The last index that each follower acknowledged in each term. An old leader may still count it. */
   private readonly followers = new Map<NodeId, Map<Term, LogIndex>>();
   /** The last index for which each leader counted itself toward the majority. */

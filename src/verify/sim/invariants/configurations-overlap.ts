@@ -10,7 +10,7 @@ export const configurationsOverlap: Invariant = {
   name: NAME,
   source: 'dissertation, sections 4.1 and 4.3',
   promise: 'a majority under one configuration shares a node with every majority under the next one',
-  watch: () => ({
+  checker: () => ({
     reconfigured({ node, index, before, after }) {
       if (halvesOf(before).some((left) => halvesOf(after).some((right) => alwaysMeet(left, right)))) return;
       throw new ViolationError(

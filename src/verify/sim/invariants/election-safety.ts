@@ -10,7 +10,7 @@ export const electionSafety: Invariant = {
   name: NAME,
   source: 'Raft, Figure 3',
   promise: 'at most one leader can be elected in a given term',
-  watch() {
+  checker() {
     const leaders = new Map<Term, NodeId>();
     /** By term and candidate. */
     const elections = new Map<string, { configuration: Configuration; voters: Set<NodeId> }>();

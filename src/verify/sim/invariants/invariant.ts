@@ -20,7 +20,7 @@ export interface Committed {
 }
 
 /** Checks one run. Every method may throw `ViolationError`. */
-export interface Watch {
+export interface Checker {
   /** Called after each step of a node. */
   stepped?(observation: Observation): void;
   /** Called for each new configuration in a log, before `stepped`. */
@@ -39,5 +39,5 @@ export interface Invariant {
   readonly source: string;
   /** The invariant in one sentence. */
   readonly promise: string;
-  watch(knowledge: Knowledge): Watch;
+  checker(knowledge: Knowledge): Checker;
 }

@@ -10,7 +10,7 @@ import { committedIsKept } from './committed-is-kept.js';
 import { committedOnAQuorum } from './committed-on-a-quorum.js';
 import { configurationsOverlap } from './configurations-overlap.js';
 import { electionSafety } from './election-safety.js';
-import type { Committed, Invariant, Watch } from './invariant.js';
+import type { Checker, Committed, Invariant } from './invariant.js';
 import { leaderAppendOnly } from './leader-append-only.js';
 import { leaderCompleteness } from './leader-completeness.js';
 import { logMatching } from './log-matching.js';
@@ -44,19 +44,19 @@ export const shardInvariants: readonly Invariant[] = [
   placementsAdvance,
 ];
 
-export class InvariantWatch {
+export class InvariantChecker {
   private readonly committed = new Map<LogIndex, Committed>();
   private readonly configurations: LoggedConfigurations;
-  private readonly watches: readonly Watch[];
+  private readonly checkers: readonly Checker[];
   /** The few that look at every message. */
-  private readonly messageWatches: readonly Watch[];
+  private readonly messageCheckers: readonly Checker[];
 
   /** `founders`: the voters at the start. */
   constructor(founders: readonly NodeId[], checked: readonly Invariant[] = invariants) {
     this.configurations = new LoggedConfigurations(newConfiguration(founders));
     const { committed, configurations } = this;
-    this.watches = checked.map((invariant) => invariant.watch({ configurations, committed }));
-    this.messageWatches = this.watches.filter((watch) => watch.sent !== undefined);
+    this.checkers = checked.map((invariant) => invariant.checker({ configurations, committed }));
+    this.messageCheckers = this.checkers.filter((checker) => checker.sent !== undefined);
   }
 
   /** The number of committed entries. */
@@ -67,24 +67,24 @@ export class InvariantWatch {
   /** Throws `ViolationError`. */
   stepped(observation: Observation): void {
     for (const change of this.configurations.note(observation)) {
-      for (const watch of this.watches) watch.reconfigured?.(change);
+      for (const checker of this.checkers) checker.reconfigured?.(change);
     }
-    for (const watch of this.watches) watch.stepped?.(observation);
+    for (const checker of this.checkers) checker.stepped?.(observation);
     this.noteCommitted(observation);
   }
 
   /** Throws `ViolationError`. */
   sent(message: RaftMessage, core: RaftCore): void {
-    for (const watch of this.messageWatches) watch.sent?.(message, core);
+    for (const checker of this.messageCheckers) checker.sent?.(message, core);
   }
 
   damaged(node: NodeId): void {
-    for (const watch of this.watches) watch.damaged?.(node);
+    for (const checker of this.checkers) checker.damaged?.(node);
   }
 
   /** Throws `ViolationError`. */
   dropped(node: NodeId): void {
-    for (const watch of this.watches) watch.dropped?.(node);
+    for (const checker of this.checkers) checker.dropped?.(node);
   }
 
   private noteCommitted({ core, before, now }: Observation): void {

@@ -8,7 +8,7 @@ export const leaderAppendOnly: Invariant = {
   name: NAME,
   source: 'Raft, Figure 3',
   promise: 'a leader never overwrites or deletes entries in its log',
-  watch: () => ({
+  checker: () => ({
     stepped({ node, before, now, cutFrom }) {
       if (cutFrom === null || before?.role !== 'leader' || before.term !== now.term) return;
       throw new ViolationError(

@@ -8,7 +8,7 @@ export const leaderCompleteness: Invariant = {
   name: NAME,
   source: 'Raft, Figure 3 and section 5.4.3',
   promise: 'a committed entry is in the logs of the leaders of all later terms',
-  watch: ({ committed }) => ({
+  checker: ({ committed }) => ({
     stepped({ node, core, before, now }) {
       if (now.role !== 'leader' || (before?.role === 'leader' && before.term === now.term)) return;
       for (const [index, { term, committedIn }] of committed) {

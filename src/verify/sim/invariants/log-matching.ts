@@ -18,7 +18,7 @@ export const logMatching: Invariant = {
   name: NAME,
   source: 'Raft, Figure 3 and section 5.3',
   promise: 'logs that share an entry with the same index and term are identical up to that entry',
-  watch() {
+  checker() {
     const known = new Map<number, KnownEntry>();
     return {
       stepped({ node, core, appended }) {

@@ -8,7 +8,7 @@ export const nothingGoesBack: Invariant = {
   name: NAME,
   source: 'Raft, Figure 2',
   promise: 'term, commit index and applied index never decrease while a node runs',
-  watch: () => ({
+  checker: () => ({
     stepped({ node, before, now }) {
       if (before === null) return;
       for (const field of ['term', 'commitIndex', 'appliedIndex'] as const) {

@@ -15,7 +15,7 @@ export const oneVotePerTerm: Invariant = {
   name: NAME,
   source: 'Raft, section 5.2 and Figure 2',
   promise: 'a node votes for at most one candidate in a term',
-  watch() {
+  checker() {
     const votes = new Map<NodeId, Map<Term, NodeId>>();
     /** The term in which each recovering node has answered last. */
     const recoveringIn = new Map<NodeId, Term>();

@@ -8,7 +8,7 @@ export const placementsAdvance: Invariant = {
   name: NAME,
   source: 'dissertation, section 4.4',
   promise: 'a shard never acts on an older placement than it has before',
-  watch: () => ({
+  checker: () => ({
     reconfigured({ node, index, before, after }) {
       const [from, to] = [before.placement?.version ?? 0, after.placement?.version ?? 0];
       if (to < from)

@@ -9,7 +9,7 @@ export const removedForGood: Invariant = {
   name: NAME,
   source: 'etcd raft, doc.go: "a given ID MUST be used only once"',
   promise: 'the log lists every removed node, and no later configuration has it as a member',
-  watch: () => ({
+  checker: () => ({
     reconfigured({ node, index, before, after }) {
       const members = membersOf(after);
       const back = before.removed.find((id) => members.includes(id));

@@ -8,7 +8,7 @@ export const stateMachineSafety: Invariant = {
   name: NAME,
   source: 'Raft, Figure 3',
   promise: 'no two nodes apply different entries at the same index',
-  watch: ({ committed }) => ({
+  checker: ({ committed }) => ({
     stepped({ node, core, before, now }) {
       const from = Math.max(core.firstLogIndex, (before?.commitIndex ?? 0) + 1);
       for (let index = from; index <= now.commitIndex; index += 1) {

@@ -4,7 +4,7 @@ import type { Configuration, LogIndex, NodeId, Term } from '../../../protocols/c
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { Observation } from '../observation.js';
 import { ViolationError } from '../violation.js';
-import type { Invariant, Knowledge, Watch } from './invariant.js';
+import type { Checker, Invariant, Knowledge } from './invariant.js';
 
 const NAME = 'committed entries survive moves';
 
@@ -12,10 +12,10 @@ export const survivesMoves: Invariant = {
   name: NAME,
   source: 'dissertation, sections 4.1 and 4.3',
   promise: 'a majority of the voters has every committed entry, and no voter deletes its replica',
-  watch: (knowledge) => new Holders(knowledge),
+  checker: (knowledge) => new Holders(knowledge),
 };
 
-class Holders implements Watch {
+class Holders implements Checker {
   /** For a node that is down, its last core. What its disk holds is checked when it is back. */
   private readonly cores = new Map<NodeId, RaftCore>();
   /** A fault has destroyed their data, and they have not recovered yet. That is no flaw of the protocol. */

@@ -4,7 +4,7 @@ import { registerText } from '../../../../contracts/trace/register-text.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { type Ballot, ballotText, compareBallots } from '../../../../protocols/paxos/ballot.js';
 import { ViolationError } from '../../violation.js';
-import type { Core, Knowledge, PaxosInvariant, PaxosWatch } from './invariant.js';
+import type { Core, Knowledge, PaxosChecker, PaxosInvariant } from './invariant.js';
 
 const NAME = 'accepted values are durable';
 
@@ -12,15 +12,15 @@ export const acknowledgedIsDurable: PaxosInvariant = {
   name: NAME,
   source: 'Paxos Made Simple, section 2.5: "stable storage, preserved during failures"',
   promise: 'accepted values survive a crash, including those that a proposer counted for itself',
-  watch: (knowledge) => new Acceptances(knowledge),
+  checker: (knowledge) => new Acceptances(knowledge),
 };
 
-class Acceptances implements PaxosWatch {
+class Acceptances implements PaxosChecker {
   private readonly byNode = new Map<NodeId, Map<string, Ballot>>();
 
   constructor(private readonly knowledge: Knowledge) {}
 
-  sent(message: Parameters<NonNullable<PaxosWatch['sent']>>[0], core: Core): void {
+  sent(message: Parameters<NonNullable<PaxosChecker['sent']>>[0], core: Core): void {
     if (message.type === 'accepted') this.note(message.from, message.key, message.ballot);
     else if (message.type === 'chosen') {
       for (const { key, ballot } of message.registers) this.noteOwn(message.from, core, key, ballot);

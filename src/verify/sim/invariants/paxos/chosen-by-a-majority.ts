@@ -10,7 +10,7 @@ export const chosenByAMajority: PaxosInvariant = {
   name: NAME,
   source: 'Paxos Made Simple, section 2.2: "a single value may be chosen only … by a majority"',
   promise: 'a proposer considers a value chosen only once a majority of acceptors has accepted it',
-  watch: (knowledge) => ({
+  checker: (knowledge) => ({
     sent(message, core) {
       if (message.type !== 'chosen') return;
       const { from } = message;

@@ -3,7 +3,7 @@
 import { registerText } from '../../../../contracts/trace/register-text.js';
 import { type Ballot, ballotText, compareBallots } from '../../../../protocols/paxos/ballot.js';
 import { ViolationError } from '../../violation.js';
-import type { Knowledge, PaxosInvariant, PaxosWatch, Proposal } from './invariant.js';
+import type { Knowledge, PaxosChecker, PaxosInvariant, Proposal } from './invariant.js';
 
 const NAME = 'chosen values stay chosen';
 
@@ -11,16 +11,16 @@ export const chosenStaysChosen: PaxosInvariant = {
   name: NAME,
   source: 'Paxos Made Simple, section 2.2 (P2c); CASPaxos, appendix A',
   promise: 'once a value is chosen, every proposal with a higher ballot builds on it or on its successors',
-  watch: (knowledge) => new ChosenValues(knowledge),
+  checker: (knowledge) => new ChosenValues(knowledge),
 };
 
-class ChosenValues implements PaxosWatch {
+class ChosenValues implements PaxosChecker {
   /** The highest chosen ballot of each register. */
   private readonly newest = new Map<string, Ballot>();
 
   constructor(private readonly knowledge: Knowledge) {}
 
-  sent(message: Parameters<NonNullable<PaxosWatch['sent']>>[0]): void {
+  sent(message: Parameters<NonNullable<PaxosChecker['sent']>>[0]): void {
     if (message.type === 'chosen') for (const { key, ballot } of message.registers) this.chosen(key, ballot);
     else if (message.type === 'accept') {
       const proposal = this.knowledge.proposal(message.key, message.ballot);

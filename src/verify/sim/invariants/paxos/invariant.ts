@@ -27,7 +27,7 @@ export interface Knowledge {
 }
 
 /** Checks one run. Every method may throw `ViolationError`. */
-export interface PaxosWatch {
+export interface PaxosChecker {
   /** Called for the first step of each process of `node`. */
   started?(node: NodeId, core: Core): void;
   /** Called after each step of `node`. */
@@ -44,5 +44,5 @@ export interface PaxosInvariant {
   readonly source: string;
   /** The invariant in one sentence. */
   readonly promise: string;
-  watch(knowledge: Knowledge): PaxosWatch;
+  checker(knowledge: Knowledge): PaxosChecker;
 }

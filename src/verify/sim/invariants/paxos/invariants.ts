@@ -2,12 +2,12 @@
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { PaxosReplica } from '../../../../server/replica/paxos/paxos-replica.js';
 import type { ReplicaMessage } from '../../../../server/replica/replica-message.js';
-import type { EngineWatch } from '../../engines/engine.js';
+import type { EngineChecker } from '../../engines/engine.js';
 import type { SimulatedReplica } from '../../engines/open-replica.js';
 import { acknowledgedIsDurable } from './acknowledged-is-durable.js';
 import { chosenByAMajority } from './chosen-by-a-majority.js';
 import { chosenStaysChosen } from './chosen-stays-chosen.js';
-import type { Core, PaxosInvariant, PaxosWatch } from './invariant.js';
+import type { Core, PaxosChecker, PaxosInvariant } from './invariant.js';
 import { Observed } from './observed.js';
 import { oneValuePerBallot } from './one-value-per-ballot.js';
 import { promisesNeverGoBack } from './promises-never-go-back.js';
@@ -20,10 +20,10 @@ export const paxosInvariants: readonly PaxosInvariant[] = [
   chosenStaysChosen,
 ];
 
-export class PaxosInvariants implements EngineWatch {
+export class PaxosInvariants implements EngineChecker {
   private readonly observed = new Observed();
-  private readonly watches: readonly PaxosWatch[] = paxosInvariants.map((invariant) =>
-    invariant.watch(this.observed),
+  private readonly checkers: readonly PaxosChecker[] = paxosInvariants.map((invariant) =>
+    invariant.checker(this.observed),
   );
   /** The cores that have already taken a step. */
   private readonly known = new Map<NodeId, Core>();
@@ -39,9 +39,9 @@ export class PaxosInvariants implements EngineWatch {
     const isNew = this.known.get(node) !== core;
     this.known.set(node, core);
     this.observed.stepped(node, core);
-    for (const watch of this.watches) {
-      if (isNew) watch.started?.(node, core);
-      watch.stepped?.(node, core);
+    for (const checker of this.checkers) {
+      if (isNew) checker.started?.(node, core);
+      checker.stepped?.(node, core);
     }
   }
 
@@ -50,7 +50,7 @@ export class PaxosInvariants implements EngineWatch {
     const sent = message.message;
     // A proposal must be recorded before others are compared with it.
     this.observed.sent(sent, replica.core);
-    for (const watch of this.watches) watch.sent?.(sent, replica.core);
+    for (const checker of this.checkers) checker.sent?.(sent, replica.core);
     // Every other node receives the same message, so it is counted for only one of them.
     const firstOther = replica.core.nodes.find((node) => node !== sent.from);
     if (sent.type === 'chosen' && sent.to === firstOther) this.chosen += sent.registers.length;
@@ -61,6 +61,6 @@ export class PaxosInvariants implements EngineWatch {
   }
 
   damaged(node: NodeId): void {
-    for (const watch of this.watches) watch.damaged?.(node);
+    for (const checker of this.checkers) checker.damaged?.(node);
   }
 }

@@ -12,7 +12,7 @@ export const oneValuePerBallot: PaxosInvariant = {
   name: NAME,
   source: 'Paxos Made Simple, section 2.2 (P2); Part-Time Parliament, B1',
   promise: 'a ballot is never used for two different values of the same register',
-  watch: (knowledge) => ({
+  checker: (knowledge) => ({
     sent(message) {
       if (message.type !== 'accept') return;
       const { ballot, key, value } = message;

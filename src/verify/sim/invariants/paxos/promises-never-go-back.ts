@@ -4,7 +4,7 @@ import { registerText } from '../../../../contracts/trace/register-text.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { type Ballot, ballotText, compareBallots } from '../../../../protocols/paxos/ballot.js';
 import { ViolationError } from '../../violation.js';
-import type { Core, Knowledge, PaxosInvariant, PaxosWatch } from './invariant.js';
+import type { Core, Knowledge, PaxosChecker, PaxosInvariant } from './invariant.js';
 
 const NAME = 'promises are kept';
 
@@ -12,10 +12,10 @@ export const promisesNeverGoBack: PaxosInvariant = {
   name: NAME,
   source: 'Paxos Made Simple, sections 2.2 and 2.5',
   promise: 'an acceptor never lowers its promise, unless the register was removed everywhere',
-  watch: (knowledge) => new BallotWatch(knowledge),
+  checker: (knowledge) => new BallotChecker(knowledge),
 };
 
-class BallotWatch implements PaxosWatch {
+class BallotChecker implements PaxosChecker {
   /** The highest ballot that each node has promised or accepted, by register. */
   private readonly highestByNode = new Map<NodeId, Map<string, Ballot>>();
   /** Nodes that may have lost promises. They must have recovered them before they answer again. */
@@ -23,7 +23,7 @@ class BallotWatch implements PaxosWatch {
 
   constructor(private readonly knowledge: Knowledge) {}
 
-  sent(message: Parameters<NonNullable<PaxosWatch['sent']>>[0]): void {
+  sent(message: Parameters<NonNullable<PaxosChecker['sent']>>[0]): void {
     if (message.type !== 'promise' && message.type !== 'accepted') return;
     const { ballot, from, key } = message;
     const highest = this.highestByNode.get(from) ?? new Map<string, Ballot>();

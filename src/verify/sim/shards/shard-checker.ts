@@ -6,9 +6,9 @@ import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { RaftReplica } from '../../../server/replica/raft/raft-replica.js';
 import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
 import { ShardedReplica } from '../../../server/replica/shards/sharded-replica.js';
-import type { EngineWatch } from '../engines/engine.js';
+import type { EngineChecker } from '../engines/engine.js';
 import type { SimulatedReplica } from '../engines/open-replica.js';
-import { InvariantWatch, invariants, shardInvariants } from '../invariants/invariants.js';
+import { InvariantChecker, invariants, shardInvariants } from '../invariants/invariants.js';
 import { NodeObserver } from '../observation.js';
 import type { PlannedSharding } from '../plan.js';
 import { ViolationError } from '../violation.js';
@@ -25,7 +25,7 @@ interface Held {
 
 interface Group {
   readonly shard: ShardId | null;
-  readonly watch: InvariantWatch;
+  readonly checker: InvariantChecker;
   readonly held: Map<NodeId, Held>;
   readonly former: Set<NodeId>;
   /** The newest committed voters, and the commit index that shows them. */
@@ -33,7 +33,7 @@ interface Group {
   commitIndex: number;
 }
 
-export class ShardWatch implements EngineWatch {
+export class ShardChecker implements EngineChecker {
   readonly shardCounts: ShardCounts = { ...NO_SHARD_COUNTS };
   /** In the order of `groupsOf`. */
   private readonly groups: readonly Group[];
@@ -49,13 +49,13 @@ export class ShardWatch implements EngineWatch {
     );
     this.groups = groupsOf(sharding.shards).map((shard) => {
       const voters = shard === null ? founders : (placement[shard] ?? []);
-      const watch = new InvariantWatch(voters, shard === null ? invariants : shardInvariants);
-      return { shard, watch, held: new Map(), former: new Set(), voters: voters.join(), commitIndex: 0 };
+      const checker = new InvariantChecker(voters, shard === null ? invariants : shardInvariants);
+      return { shard, checker, held: new Map(), former: new Set(), voters: voters.join(), commitIndex: 0 };
     });
   }
 
   get committedCount(): number {
-    return this.groups.reduce((count, { watch }) => count + watch.committedCount, 0);
+    return this.groups.reduce((count, { checker }) => count + checker.committedCount, 0);
   }
 
   stepped(node: NodeId, replica: SimulatedReplica): void {
@@ -78,7 +78,7 @@ export class ShardWatch implements EngineWatch {
       const shard = shardOfGroup(each.groupId);
       const core = replicaOf(replica, shard)?.core;
       try {
-        if (core !== undefined) this.groups[(shard ?? -1) + 1]?.watch.sent(each, core);
+        if (core !== undefined) this.groups[(shard ?? -1) + 1]?.checker.sent(each, core);
       } catch (error) {
         throw named(shard, error);
       }
@@ -93,8 +93,8 @@ export class ShardWatch implements EngineWatch {
   forget(): void {}
 
   damaged(node: NodeId): void {
-    for (const { held, watch } of this.groups) {
-      watch.damaged(node);
+    for (const { held, checker } of this.groups) {
+      checker.damaged(node);
       const own = held.get(node);
       if (own !== undefined) own.isDamaged = true;
     }
@@ -109,7 +109,7 @@ export class ShardWatch implements EngineWatch {
     if (held?.replica !== replica) held = this.opened(group, node, replica);
     const observation = held.observer.look(replica.core);
     if (observation === null) return;
-    group.watch.stepped(observation);
+    group.checker.stepped(observation);
     const { commitIndex, committedConfiguration } = replica.core;
     if (group.shard === null || commitIndex <= group.commitIndex) return;
     const voters = committedConfiguration.voters.join();
@@ -134,7 +134,7 @@ export class ShardWatch implements EngineWatch {
 
   private dropped(group: Group, node: NodeId, held: Held): void {
     group.held.delete(node);
-    group.watch.dropped(node);
+    group.checker.dropped(node);
     if (held.isDamaged) return;
     group.former.add(node);
     this.shardCounts.drops += 1;
