@@ -13,6 +13,9 @@ const OUTPUT = join(ROOT, 'dist', 'modules');
 const FOLDERS = ['src', 'commands'];
 const TYPESCRIPT = /\.tsx?$/;
 
+/** Escaping templates is for scripts inside pages, and would need a helper library. */
+const OPTIONS = { sourcemap: true, plugins: { taggedTemplateEscape: false } };
+
 /** Matches the compiled files, which Vitest must leave to Node.js. */
 export const NATIVE_SOURCES = /\/dist\/modules\//;
 
@@ -38,7 +41,7 @@ function compile(source: string): string {
   const output = join(OUTPUT, relative(ROOT, source)).replace(TYPESCRIPT, '.js');
   const compiledMs = statSync(output, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   if (compiledMs > statSync(source).ctimeMs) return output;
-  const { code, errors, map } = transformSync(source, readFileSync(source, 'utf8'), { sourcemap: true });
+  const { code, errors, map } = transformSync(source, readFileSync(source, 'utf8'), OPTIONS);
   if (errors.length > 0) throw errors[0];
   const encodedMap = Buffer.from(JSON.stringify({ ...map, sourcesContent: undefined })).toString('base64');
   mkdirSync(dirname(output), { recursive: true });
