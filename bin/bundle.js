@@ -5,7 +5,7 @@
  * and half of a node's startup time.
  */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join, parse } from 'node:path';
+import { dirname, join, parse } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { LIBRARIES } from './libraries.js';
@@ -16,12 +16,32 @@ const commands = readdirSync(join(root, 'commands'), { recursive: true })
   .filter((file) => file.endsWith('.ts'))
   .map((file) => join(parse(file).dir, parse(file).name));
 
+/** A library is either bundled or a dependency. Those that are bundled are in `devDependencies`. */
+const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const installed = Object.keys(dependencies).map((name) => new RegExp(`^${name}(/|$)`));
+
+/** oclif loads only plugins that are dependencies, so the commands of these are bundled like ours. */
+const PLUGINS = [
+  import.meta.resolve('@oclif/plugin-autocomplete'),
+  import.meta.resolve('@oclif/plugin-help'),
+];
+
+/** The entry points for the commands in the manifest of a plugin. `main`: the URL of its lib/index.js. */
+function commandsOfPlugin(main) {
+  const folder = dirname(dirname(fileURLToPath(main)));
+  const manifest = JSON.parse(readFileSync(join(folder, 'oclif.manifest.json'), 'utf8'));
+  return Object.values(manifest.commands).map(({ id, relativePath }) => [
+    `commands/${id.replaceAll(':', '/')}`,
+    join(folder, ...relativePath),
+  ]);
+}
+
 /** How all bundles read their sources. */
 const INPUT = {
   cwd: root,
   platform: 'node',
-  // Only developers need these: Ink loads the first if DEV is set, oclif the second for plugins in TypeScript.
-  external: ['./devtools.js', 'typescript'],
+  // Only developers need the first two: Ink loads the first if DEV is set, oclif the second for plugins in TypeScript.
+  external: ['./devtools.js', 'typescript', ...installed],
   // The development build of React runs extra checks and keeps every measurement in memory.
   transform: { define: { 'process.env.NODE_ENV': '"production"' } },
   checks: { eval: false },
@@ -80,6 +100,8 @@ const cli = {
   'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
   'bench-worker': 'src/verify/bench/load/worker.ts',
   'bench-answering-server': 'src/verify/bench/answering/server.ts',
+  ...Object.fromEntries(PLUGINS.flatMap(commandsOfPlugin)),
+  // These come last, since `autocomplete script` replaces the command of the plugin.
   ...Object.fromEntries(commands.map((name) => [`commands/${name}`, `commands/${name}.ts`])),
 };
 /** One file for what `get` imports, like most commands, since opening many files takes longer than parsing them. */
@@ -118,8 +140,8 @@ const modules = [
     format: 'cjs',
     entryFileNames: '[name].cjs',
   })),
+  ...(await bundle('timeline', [{ page: 'src/verify/torture/timeline/page/main.ts' }], { format: 'iife' }, [
+    pageStyle,
+  ])),
 ];
-await bundle('timeline', [{ page: 'src/verify/torture/timeline/page/main.ts' }], { format: 'iife' }, [
-  pageStyle,
-]);
 writeFileSync(join(root, 'dist', 'LICENSES.txt'), licensesOf(modules));

@@ -1,6 +1,9 @@
 /** Collects the licences of the packages whose code is in the bundles, since they require to be passed on with it. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+
+/** yoga-layout comes without its licence file. Its sources name the same licence and copyright holder as React's file. */
+const SAME_LICENSE = { 'yoga-layout': 'react' };
 
 /** The text of dist/LICENSES.txt: each licence, below the packages that it is for. `modules`: files that were bundled. */
 export function licensesOf(modules) {
@@ -8,10 +11,15 @@ export function licensesOf(modules) {
   const packages = new Map();
   for (const folder of [...new Set(folders)].sort()) {
     const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-    const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice)/i.test(file));
-    const text = files.map((file) => readFileSync(join(folder, file), 'utf8').trim()).join('\n\n');
+    const text = licenseIn(join(dirname(folder), SAME_LICENSE[name] ?? basename(folder)));
     packages.set(text, [...(packages.get(text) ?? []), `${name} ${version} (${license})`]);
   }
   const parts = [...packages].map(([text, names]) => `${names.join('\n')}\n\n${text}\n`);
   return parts.join(`\n${'-'.repeat(80)}\n\n`);
+}
+
+function licenseIn(folder) {
+  const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice)/i.test(file));
+  if (files.length === 0) throw new Error(`${folder} is bundled, but has no licence file to pass on.`);
+  return files.map((file) => readFileSync(join(folder, file), 'utf8').trim()).join('\n\n');
 }

@@ -25,7 +25,8 @@ const manifest: { readonly commands: Readonly<Record<string, ManifestCommand>> }
   readFileSync(new URL('../../oclif.manifest.json', import.meta.url), 'utf8'),
 );
 
-const ownCommands = Object.entries(manifest.commands);
+const OF_PLUGINS = ['help', 'autocomplete', 'autocomplete:create'];
+const ownCommands = Object.entries(manifest.commands).filter(([id]) => !OF_PLUGINS.includes(id));
 
 test('every command has a summary, a description and examples, and describes its flags', () => {
   expect(ownCommands).not.toHaveLength(0);

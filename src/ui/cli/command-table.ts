@@ -41,7 +41,8 @@ export interface CommandTable {
 
 /** Commands are loaded only when they run. */
 export function commandTableOf(config: Config): CommandTable {
-  const own = config.commands.filter((command) => command.pluginName === config.name && !command.hidden);
+  // The commands of oclif's plugins, `help` and `autocomplete`, lack the flags of `BaseCommand`.
+  const own = config.commands.filter((command) => 'cluster' in command.flags && !command.hidden);
   const byName = (one: CommandEntry, other: CommandEntry): number => (one.name < other.name ? -1 : 1);
   return {
     entries: own
