@@ -1,26 +1,17 @@
 /** Runs one unit of Redis's own tests against a node. */
 import { spawn } from 'node:child_process';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { findProgram } from '../cluster.js';
 import { editUnits } from './edit-units.js';
+import { DENIED, DENIED_ON_ETCD, SLOW } from './skip-lists.js';
 import type { Unit } from './units.js';
 
 export const SOURCE = process.env.CONCLAVE_REDIS_SOURCE ?? '';
 /** Adds the tests that take many thousands of round trips, or wait for seconds. */
-const INCLUDES_SLOW = Boolean(process.env.CONCLAVE_REDIS_SLOW);
+export const INCLUDES_SLOW = Boolean(process.env.CONCLAVE_REDIS_SLOW);
 export const SUITE_MS_MAX = INCLUDES_SLOW ? 3_600_000 : 1_500_000;
 
 /** Tests that inspect a Redis process or its files. */
@@ -40,8 +31,8 @@ export async function runUnit(unit: Unit, target: Target): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-redis-suite-'));
   try {
     cpSync(join(SOURCE, 'tests'), join(folder, 'tests'), { recursive: true });
-    editUnits(join(folder, 'tests/unit'));
-    writeFileSync(join(folder, 'skipped'), skippedTests(target));
+    editUnits(join(folder, 'tests'));
+    writeFileSync(join(folder, 'skipped'), skippedTests(target).join('\n'));
     mkdirSync(join(folder, 'src'));
     for (const name of ['redis-cli', 'redis-server', 'redis-benchmark']) {
       const program = findProgram(name);
@@ -80,11 +71,6 @@ function suiteArguments({ isBasic, name }: Unit, { clientPort, ownPort }: Target
   ];
 }
 
-/** The format is that of `runtest --skipfile`: a name or a `/regex` on each line. No test is named like a comment. */
-function skippedTests({ isEtcd }: Target): string {
-  const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
-  const files = readdirSync(path('denied')).map((name) => `denied/${name}`);
-  if (isEtcd) files.push('denied-on-etcd.txt');
-  if (!INCLUDES_SLOW) files.push('slow.txt');
-  return files.map((file) => readFileSync(path(file), 'utf8')).join('\n');
+function skippedTests({ isEtcd }: Target): string[] {
+  return [...DENIED, ...(isEtcd ? DENIED_ON_ETCD : []), ...(INCLUDES_SLOW ? [] : SLOW)];
 }

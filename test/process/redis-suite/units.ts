@@ -1,4 +1,4 @@
-/** The units of Redis's suite that run, the longest first. */
+/** The units of Redis's suite: those that run, and those that are left out. */
 
 export interface Unit {
   readonly name: string;
@@ -8,17 +8,20 @@ export interface Unit {
   readonly passedOnEtcd?: number;
   /** It uses several databases, checks encodings, and runs on three nodes and on etcd. The others run on one node. */
   readonly isBasic?: true;
+  /** All its tests are slow, so it runs only with those. */
+  readonly isSlow?: true;
 }
 
+/** The longest first. */
 export const UNITS: readonly Unit[] = [
   { name: 'type/zset', passed: 267 },
   { name: 'type/stream', passed: 54 },
   { name: 'type/stream-cgroups', passed: 47 },
-  { name: 'type/list', passed: 209 },
+  { name: 'type/list', passed: 208 },
   { name: 'scripting', passed: 91 },
   { name: 'type/set', passed: 93 },
   { name: 'type/hash', passed: 67 },
-  { name: 'type/list-2', passed: 0 },
+  { name: 'type/list-2', passed: 2, isSlow: true },
   { name: 'type/list-3', passed: 6 },
   { name: 'bitops', passed: 41 },
   { name: 'pubsub', passed: 28 },
@@ -28,9 +31,18 @@ export const UNITS: readonly Unit[] = [
   { name: 'type/string', passed: 68, isBasic: true },
   { name: 'multi', passed: 30, passedOnEtcd: 28, isBasic: true },
   { name: 'keyspace', passed: 51, isBasic: true },
-  { name: 'other', passed: 7, isBasic: true },
-  { name: 'introspection', passed: 17, isBasic: true },
+  { name: 'other', passed: 9, isBasic: true },
+  { name: 'introspection', passed: 19, isBasic: true },
   { name: 'protocol', passed: 19, isBasic: true },
-  { name: 'querybuf', passed: 0, isBasic: true },
   { name: 'type/incr', passed: 23, isBasic: true },
 ];
+
+/** The other units, by the reason. Each unit of the suite must be named in this file. */
+export const LEFT_OUT_UNITS = {
+  unitOfMissingFeature:
+    /^unit\/(acl|acl-v2|dump|functions|geo|hyperloglog|latency-monitor|slowlog|sort|tls|tracking)$/,
+  unitOfInternals:
+    /^integration\/(?!redis-)|^unit\/(aofrw|client-eviction|cluster.*|lazyfree|maxmemory|memefficiency|oom-score-adj|(pending)?querybuf|printver|replybufsize|shutdown|violations)$/,
+  unitNotTried:
+    /^integration\/redis-(benchmark|cli)$|^unit\/(auth|info|info-command|introspection-2|limits|networking|obuf-limits|pause|pubsubshard|quit|wait)$/,
+} as const;
