@@ -46,7 +46,8 @@ const ALONE = [
 ];
 
 /** Coverage and watch mode follow the source files themselves. */
-const plugins = process.argv.includes('run') && !process.argv.includes('--coverage') ? [nativeSources()] : [];
+const plugins =
+  process.argv.includes('run') && !process.argv.includes('--coverage') ? [await nativeSources()] : [];
 
 /** Some tests and examples install packages, which bring tests of their own. */
 const INSTALLED = '**/node_modules/**';
