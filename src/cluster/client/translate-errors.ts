@@ -1,5 +1,7 @@
-/** Turns error replies about the state of the cluster, rather than the command, into ClientErrors. */
+/** Turns error replies into errors: a ClientError if it is about the state of the cluster, a UserError if about the command. */
 
+import { UserError } from '../../base/errors/user-error.js';
+import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { type ErrorCode, TOO_MANY_CLIENTS } from '../../base/resp/error-code.js';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 import { toReadable } from '../../base/text/printable.js';
@@ -51,4 +53,18 @@ export function clusterError(reply: Reply, address: NodeAddress): ClientError | 
 function splitAdvice(detail: string): readonly [reason: string, advice: string | null] {
   const end = detail.lastIndexOf('. ');
   return end < 0 ? [detail, null] : [detail.slice(0, end), detail.slice(end + 2)];
+}
+
+const HASH_TAGS =
+  'With shards, keys that are used together need the same hash tag, as in {user:1}:name and {user:1}:mail.';
+
+/** An error reply of the cluster as a `UserError`, with the first word of the reply as its code. */
+export function refusedBy({ code, detail }: ErrorReply, name: string): UserError {
+  const isTooNew = detail.startsWith('unknown command') && describedCommand(name) !== undefined;
+  const hint = code === 'CROSSSLOT' ? HASH_TAGS : null;
+  return new UserError(
+    code === null || code === 'ERR' ? 'REFUSED' : code,
+    `The cluster rejected the command: ${toReadable(detail)}`,
+    isTooNew ? 'Its nodes run an earlier version of conclave. See: conclave upgrade --help' : hint,
+  );
 }

@@ -9,7 +9,6 @@ import type { NodeAction } from '../api/control.js';
 import { environmentOf, urlOf } from '../api/environment.js';
 import { beginFault } from '../api/faults/begin-fault.js';
 import type { ClusterAccess } from './client.js';
-import { userErrorOf } from './errors.js';
 import { requireText } from './given-values.js';
 import { LocalAccess } from './local-access.js';
 import type { Selector, TestCluster, TestNode, WaitCondition } from './test-cluster.js';
@@ -132,19 +131,11 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
 
   private async run<T>(work: () => Promise<T>): Promise<T> {
     if (this.stopped !== null) throw new UserError(STOPPED.code, STOPPED.message, STOPPED.hint);
-    try {
-      return await work();
-    } catch (error) {
-      throw userErrorOf(error);
-    }
+    return work();
   }
 
   private async end(): Promise<void> {
     await this.access.end(new UserError(STOPPED.code, STOPPED.message, STOPPED.hint));
-    try {
-      await this.remove();
-    } catch (error) {
-      throw userErrorOf(error);
-    }
+    await this.remove();
   }
 }

@@ -10,7 +10,6 @@ import { parseMemoryLimit } from '../api/memory-limit.js';
 import { shardingOf } from '../api/sharding.js';
 import { withEphemeralCluster } from '../local/ephemeral-cluster.js';
 import { temporaryHome } from '../local/registry/temporary-home.js';
-import { userErrorOf } from './errors.js';
 import { TIMEOUT_MS } from './given-values.js';
 import { LocalTestCluster } from './local-test-cluster.js';
 import type { ClusterOptions } from './test-cluster.js';
@@ -45,7 +44,7 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTe
         );
       });
     });
-    removed.catch((error) => reject(userErrorOf(error)));
+    removed.catch(reject);
   });
 }
 

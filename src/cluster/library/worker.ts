@@ -1,9 +1,9 @@
 /** The thread that owns a cluster or a client, and carries out the calls of a program. It ends by itself once that is gone. */
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { UserError } from '../../base/errors/user-error.js';
+import { ClientError, explainClientError } from '../api/client-error.js';
 import type { ConnectOptions } from './client.js';
 import { connectLocally } from './connect-locally.js';
-import { userErrorOf } from './errors.js';
 import { libraryHint } from './hints.js';
 import type { LocalAccess } from './local-access.js';
 import type { LocalTestCluster } from './local-test-cluster.js';
@@ -58,11 +58,13 @@ async function answer(id: number, work: () => unknown): Promise<string> {
   try {
     return JSON.stringify({ id, value: await work() } satisfies Answer);
   } catch (error) {
-    return JSON.stringify({ id, failure: failureOf(userErrorOf(error)) } satisfies Answer);
+    return JSON.stringify({ id, failure: failureOf(error) } satisfies Answer);
   }
 }
 
+/** Every error of the library is a `UserError`, unless it is a bug. */
 function failureOf(error: unknown): Failure {
+  if (error instanceof ClientError) return failureOf(explainClientError(error));
   if (error instanceof UserError)
     return {
       ...error,

@@ -6,14 +6,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
 import { toBinary } from '../../../base/text/binary-text.js';
+import { durationText } from '../../../base/text/duration.js';
 import type { AcquireOptions, HeldLock, LockClaim, LockHolder, LockState, Locks } from '../../api/locks.js';
 import { type ClusterClientOptions, clientClosed } from '../failover.js';
-import { refusedBy } from '../refused-by.js';
+import { refusedBy } from '../translate-errors.js';
 import { ConnectionPool } from './connection-pool.js';
-import { type Claim, HEDGE_MS_MAX, hedgeMsOf, Lease } from './lease.js';
+import { type Claim, HEDGE_MS_MAX, hedgeMsOf, Lease, renewalMsOf } from './lease.js';
 import { type CallTimes, repeatCall } from './repeated-call.js';
-import { waitForTurn } from './wait-for-turn.js';
 
+/** A wait that is shorter than this is not worth telling. */
+const UNNOTICED_MS = 200;
+const LATE_GRANTS_MAX = 5;
 const OBSERVE_MS = 2000;
 /** One who gives up waiting is not kept for long by a cluster that does not answer. */
 const LEAVE_MS_MAX = 1000;
@@ -186,4 +189,63 @@ function listOf(reply: Reply | undefined): readonly Reply[] {
 
 function invalid(): UserError {
   return new UserError('PROTOCOL', 'The cluster sent an invalid reply to LOCK.');
+}
+
+interface Grant {
+  readonly token: number;
+  readonly sentMs: number;
+}
+
+/**
+ * Each call renews the lease of the waiter, and keeps its place in the queue. Null if the time to wait has passed. Unless there is a
+ * grant, the caller has to leave the queue.
+ */
+async function waitForTurn(
+  pool: ConnectionPool,
+  claim: Claim,
+  { onQueued, value, waitMs = Number.POSITIVE_INFINITY }: AcquireOptions,
+  signal: AbortSignal,
+): Promise<Grant | null> {
+  const { name, owner, ttlMs } = claim;
+  const acquire = [
+    'LOCK',
+    'ACQUIRE',
+    name,
+    owner,
+    String(ttlMs),
+    ...(value === undefined ? [] : ['VALUE', value]),
+  ];
+  const endMs = performance.now() + waitMs;
+  let isQueued = false;
+  let lateGrants = 0;
+  for (;;) {
+    const leftMs = Math.max(0, Math.ceil(endMs - performance.now()));
+    const tellsSoon = !isQueued && onQueued !== undefined;
+    const blockingMs = Math.min(leftMs, renewalMsOf(claim), tellsSoon ? UNNOTICED_MS : leftMs);
+    // A cluster that is down from the start is an error. One who is queued already sits out a failure.
+    const timeoutMs = pool.options.timeoutMs + (isQueued ? leftMs : 0);
+    const command = blockingMs === 0 ? acquire : [...acquire, 'WAIT', String(blockingMs)];
+    const times = { blockingMs, hedgeMs: hedgeMsOf(claim), timeoutMs };
+    const { reply, sentMs } = await repeatCall(pool, command, times, signal);
+    if (reply instanceof ErrorReply) throw refusedBy(reply, 'LOCK');
+    if (typeof reply === 'number') {
+      // After a delay or a pause, the lease may be over already. The next call finds out, and renews it.
+      if (performance.now() - sentMs < ttlMs / 2) return { token: reply, sentMs };
+      lateGrants += 1;
+      if (lateGrants === LATE_GRANTS_MAX) throw leaseTooShort(ttlMs);
+    } else if (performance.now() >= endMs) return null;
+    else {
+      if (tellsSoon) onQueued();
+      isQueued = true;
+      lateGrants = 0;
+    }
+  }
+}
+
+function leaseTooShort(ttlMs: number): UserError {
+  return new UserError(
+    'LEASE_TOO_SHORT',
+    `The cluster answers too slowly for a lease of ${durationText(ttlMs)}.`,
+    'Choose a longer one.',
+  );
 }

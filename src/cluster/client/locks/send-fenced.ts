@@ -7,8 +7,7 @@ import { ClientError } from '../../api/client-error.js';
 import type { Fence } from '../../api/locks.js';
 import { Attempt } from '../failover.js';
 import type { NodeConnection } from '../node-connection.js';
-import { refusedBy } from '../refused-by.js';
-import { clusterError } from '../translate-errors.js';
+import { clusterError, refusedBy } from '../translate-errors.js';
 import type { ConnectionPool } from './connection-pool.js';
 
 /** See `Keys.fenced`. Another node is tried only if the command certainly had no effect. */

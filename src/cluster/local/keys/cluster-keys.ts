@@ -13,7 +13,7 @@ import { ClusterClient } from '../../client/cluster-client.js';
 import type { ClusterClientOptions } from '../../client/failover.js';
 import { ClusterLocks } from '../../client/locks/cluster-locks.js';
 import { sendFenced } from '../../client/locks/send-fenced.js';
-import { refusedBy } from '../../client/refused-by.js';
+import { refusedBy } from '../../client/translate-errors.js';
 import { deleteBySlot } from './delete-by-slot.js';
 
 /** Keys per round trip. */

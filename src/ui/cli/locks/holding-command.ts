@@ -13,7 +13,6 @@ import { parseDuration, parseMoment } from '../../../base/text/duration.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { checkLease, lockBusy } from '../../../cluster/api/lock-checks.js';
 import {
-  type AcquireOptions,
   type HeldLock,
   LEASE_MS_DEFAULT,
   LEASE_SHARE_LEFT_AT_LOSS,
@@ -115,6 +114,7 @@ export abstract class HoldingCommand extends KeyCommand {
       this.context.writeMessage(`Warning: ${errorMessage(failure)}\n`);
   }
 
+  /** The REPL has no terminal to give to a command, so the user does the work, and Ctrl-C releases the lock. */
   private holdInSession(
     name: BinaryString,
     value: BinaryString | undefined,
@@ -122,46 +122,31 @@ export abstract class HoldingCommand extends KeyCommand {
   ): Promise<void> {
     const { ttl: ttlMs = LEASE_MS_DEFAULT, wait: waitMs } = flags;
     const onQueued = (): void => this.remark(`Waiting for ${toPrintable(name)}…\n`);
-    const onHeld = ({ token }: HeldLock): void => {
-      if (this.jsonEnabled()) this.context.writeJson({ ...toJsonField('name', name), token });
-      else this.print(`Holding ${toPrintable(name)} with the token ${token}. Press Ctrl-C to release it.\n`);
-    };
     // The session closes its own connections on Ctrl-C, before the lock could be released.
     const access = { ...this.access(flags), context: processContext };
     return this.follow((signal) =>
-      withKeys(access, ({ locks }) =>
-        holdUntilInterrupted(locks, name, { ttlMs, value, waitMs, signal, onQueued }, onHeld).finally(() =>
-          this.release(locks),
-        ),
-      ),
+      withKeys(access, async ({ locks }) => {
+        try {
+          const lock = await locks.acquire(name, { ttlMs, value, waitMs, signal, onQueued });
+          if (lock === null) throw lockBusy(name, waitMs ?? 0);
+          const { lost, token } = lock;
+          if (this.jsonEnabled()) this.context.writeJson({ ...toJsonField('name', name), token });
+          else
+            this.print(`Holding ${toPrintable(name)} with the token ${token}. Press Ctrl-C to release it.\n`);
+          if (!lost.aborted) await once(lost, 'abort', { signal });
+          throw lost.reason;
+        } catch (error) {
+          if (!signal.aborted) throw error;
+        } finally {
+          await this.release(locks);
+        }
+      }),
     );
   }
 
   override async catch(error: Error): Promise<void> {
     await super.catch(error);
     if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
-  }
-}
-
-/**
- * For the REPL, which has no terminal to give to a command: the user does the work, and Ctrl-C aborts the signal. Rejects if the lock
- * is lost or not granted. The caller releases it.
- */
-async function holdUntilInterrupted(
-  locks: Locks,
-  name: BinaryString,
-  options: AcquireOptions & { readonly signal: AbortSignal },
-  onHeld: (lock: HeldLock) => void,
-): Promise<void> {
-  const { signal, waitMs = 0 } = options;
-  try {
-    const lock = await locks.acquire(name, options);
-    if (lock === null) throw lockBusy(name, waitMs);
-    onHeld(lock);
-    if (!lock.lost.aborted) await once(lock.lost, 'abort', { signal });
-    throw lock.lost.reason;
-  } catch (error) {
-    if (!signal.aborted) throw error;
   }
 }
 

@@ -5,6 +5,7 @@
 import type { Random } from '../../../base/random/random.js';
 import { ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';
 import type { HistoryCommand } from '../../check/history.js';
+import { single } from '../../workload/operation-log.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import type { LockJudge } from './lock-judge.js';
 
@@ -146,8 +147,4 @@ export class Contender {
       done(reply, sentMs);
     });
   }
-}
-
-export function single(...words: string[]): HistoryCommand {
-  return { kind: 'single', words };
 }

@@ -3,13 +3,14 @@
 import type { Random } from '../../../base/random/random.js';
 import type { Reply } from '../../../base/resp/reply.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
+import { single } from '../../workload/operation-log.js';
 import type { ClientObserver, Clients } from '../clients.js';
 import type { EventQueue } from '../event-queue.js';
 import type { LockPlan, Plan } from '../plan.js';
 import { keyPrefixesOf } from '../shards/shard-plan.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { ViolationError } from '../violation.js';
-import { Contender, type ContenderPorts, single } from './contender.js';
+import { Contender, type ContenderPorts } from './contender.js';
 import { LockJudge } from './lock-judge.js';
 
 const LAST_TTL_MS = 60_000;

@@ -1,10 +1,11 @@
 /** Judges a recorded run. Knows no protocol: only what clients sent and received, and what was seen of the nodes. */
 
 import { runInTurns } from '../../../base/system/in-turns.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
+import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import { type CheckProgress, checkInSlices } from '../../check/check-history.js';
 import type { CheckBounds, CheckResult, ExceededBound } from '../../check/verdict.js';
 import { historyOf } from '../../workload/operation-log.js';
-import { findSharedTerms } from '../cluster/election-safety.js';
 import { leaderPeriods } from '../cluster/leader-periods.js';
 import { judgeLocks } from '../coordination/judge-locks.js';
 import { judgeWatches } from '../coordination/judge-watches.js';
@@ -55,4 +56,24 @@ function valueFindings({ healedMs, operations }: RecordedRun): readonly Finding[
     operations.filter((operation) => !isLast(operation)),
     operations.filter(isLast),
   );
+}
+
+/** Raft, Figure 3: Election Safety. Clients may not notice a second leader of a term, but it only takes bad luck until they do. */
+export function findSharedTerms(events: readonly ClusterEvent[]): readonly Finding[] {
+  return [...new Set(events.map(({ shard }) => shard))].flatMap((shard) => findInGroup(events, shard));
+}
+
+/** Each shard has terms of its own. */
+function findInGroup(events: readonly ClusterEvent[], shard: ShardId | undefined): readonly Finding[] {
+  const leaders = new Map<number, Set<string>>();
+  for (const event of events) {
+    if (event.type !== 'roleChanged' || event.to !== 'leader' || event.shard !== shard) continue;
+    leaders.set(event.term, (leaders.get(event.term) ?? new Set()).add(event.node));
+  }
+  return [...leaders].flatMap(([term, nodes]): Finding[] => {
+    if (nodes.size < 2) return [];
+    const place = shard === undefined ? '' : ` in shard ${shard}`;
+    const message = `${[...nodes].sort().join(' and ')} both won the election of term ${term}${place}.`;
+    return [{ type: 'two leaders', shard, term, message }];
+  });
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ClusterEvent } from '../../../../src/contracts/trace/events.js';
 import type { Role } from '../../../../src/protocols/consensus/events.js';
-import { findSharedTerms } from '../../../../src/verify/torture/cluster/election-safety.js';
+import { findSharedTerms } from '../../../../src/verify/torture/checks/judge.js';
 
 function roleChanged(node: string, term: number, from: Role, to: Role): ClusterEvent {
   return { type: 'roleChanged', node, term, from, to, reason: '', time: 0, sequence: 1 };
