@@ -9,13 +9,14 @@ import { describeAddress } from './node-address.js';
 import type { NodeConnection } from './node-connection.js';
 import { clusterError } from './translate-errors.js';
 
-const ANSWER_MS_MAX = 5000;
+/** The nodes are under the full load of a benchmark. */
+const COUNTERS_TIMEOUT_MS = 5000;
 
 export class ClusterCounters implements CountersReader {
   private constructor(private readonly connections: readonly NodeConnection[]) {}
 
   static async open(members: readonly NodeAddress[], password: string | null): Promise<ClusterCounters> {
-    const options = { password, timeoutMs: ANSWER_MS_MAX };
+    const options = { password, timeoutMs: COUNTERS_TIMEOUT_MS };
     const attempts = members.map((member) => connectToNode(member, options));
     try {
       return new ClusterCounters(await Promise.all(attempts));
@@ -44,7 +45,7 @@ export class ClusterCounters implements CountersReader {
 
 /** Rejects with ClientError; the code is PROTOCOL if the answer lacks a counter. */
 async function countersOf(connection: NodeConnection): Promise<NodeCounters> {
-  const reply = await connection.call(['INFO', 'memory', 'persistence', 'peers', 'cpu'], ANSWER_MS_MAX);
+  const reply = await connection.call(['INFO', 'memory', 'persistence', 'peers', 'cpu'], COUNTERS_TIMEOUT_MS);
   const refusal = clusterError(reply, connection.address);
   if (refusal !== null) throw refusal;
   const text = reply instanceof VerbatimReply ? reply.text : String(reply);

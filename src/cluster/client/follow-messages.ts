@@ -10,7 +10,8 @@ import { ClientError } from '../api/client-error.js';
 import { connectToNode } from './connect-to-node.js';
 import { parseMessage } from './parse-event.js';
 
-const ANSWER_MS_MAX = 1000;
+/** A node that takes longer is tried again, and is not reported. */
+const SUBSCRIBE_TIMEOUT_MS = 1000;
 const RECONNECT_PAUSE_MS = 250;
 
 export interface MessageOptions {
@@ -65,13 +66,13 @@ async function followConnection(
     if (message !== null && !signal.aborted) onMessage(message);
   };
   const { password, shard } = options;
-  const connecting = { password, cluster: options, shard, timeoutMs: ANSWER_MS_MAX, signal };
+  const connecting = { password, cluster: options, shard, timeoutMs: SUBSCRIBE_TIMEOUT_MS, signal };
   const connection = await connectToNode(member, connecting, { push, closed });
   const close = (): void => connection.close();
   signal.addEventListener('abort', close);
   if (signal.aborted) close();
   try {
-    const reply = await connection.call(['TRACE', 'MESSAGES'], ANSWER_MS_MAX);
+    const reply = await connection.call(['TRACE', 'MESSAGES'], SUBSCRIBE_TIMEOUT_MS);
     if (!(reply instanceof ErrorReply)) await ended;
   } finally {
     signal.removeEventListener('abort', close);

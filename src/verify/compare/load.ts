@@ -9,7 +9,7 @@ import type { ComparePlan } from './plan.js';
 import { Workload } from './workload.js';
 
 /** How long to wait for an answer before switching to another node. */
-const ANSWER_MS_MAX = 1000;
+const SWITCH_AFTER_MS = 1000;
 
 export class MeasuredLoad {
   readonly clients: Load;
@@ -21,7 +21,7 @@ export class MeasuredLoad {
     const plans = Array.from({ length: plan.clients }, (_, client) => {
       const workload = new Workload({ ...plan, client });
       const next = (): readonly Request[] => [this.request(client, workload)];
-      return { name: `c${client + 1}`, node: client, answerMsMax: ANSWER_MS_MAX, next };
+      return { name: `c${client + 1}`, node: client, answerMsMax: SWITCH_AFTER_MS, next };
     });
     this.clients = new Load(target, plans, null);
   }

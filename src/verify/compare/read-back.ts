@@ -2,7 +2,7 @@
 import type { Backend } from '../../cluster/api/backend.js';
 import type { FinalValues, WrongValue } from '../check/final-values.js';
 
-const ANSWER_MS_MAX = 10_000;
+const READ_BACK_TIMEOUT_MS = 10_000;
 const KEYS_AT_ONCE = 100;
 
 export interface ReadBack {
@@ -17,7 +17,11 @@ export async function readBack(
   signal: AbortSignal,
 ): Promise<ReadBack> {
   const { keys } = expected;
-  const store = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs: ANSWER_MS_MAX });
+  const store = await backend.keys({
+    nodes: null,
+    consistency: 'linearizable',
+    timeoutMs: READ_BACK_TIMEOUT_MS,
+  });
   const broken: WrongValue[] = [];
   try {
     for (let from = 0; from < keys.length; from += KEYS_AT_ONCE) {

@@ -5,8 +5,6 @@ import type { Backend } from '../../cluster/api/backend.js';
 import { type BegunAction, beginAction } from '../../cluster/schedule/real-executor.js';
 import type { CompareFault } from './plan.js';
 
-const ANSWER_MS_MAX = 2000;
-
 export interface Strike {
   readonly victim: string;
   /** Whether the victim led the cluster; false for engines without a leader. */
@@ -24,11 +22,11 @@ export async function prepareStrike(backend: Backend, fault: CompareFault): Prom
   return {
     victim,
     wasLeader: leader !== null,
-    begin: () => beginAction(backend, words, { timeoutMs: ANSWER_MS_MAX }),
+    begin: () => beginAction(backend, words, { timeoutMs: backend.answerTimeoutMs }),
   };
 }
 
 /** Null for engines without a leader. Throws `NO_LEADER` if a cluster that needs a leader has none. */
 export async function leaderOf(backend: Backend): Promise<string | null> {
-  return backend.traits.hasLeader ? (await backend.leader(ANSWER_MS_MAX)).leader : null;
+  return backend.traits.hasLeader ? (await backend.leader(backend.answerTimeoutMs)).leader : null;
 }

@@ -7,7 +7,6 @@ import type { CoordinationRecord } from './records.js';
 
 /** After an error. */
 export const RETRY_MS = 200;
-const ANSWER_MS_MAX = 3000;
 
 export interface CoordinationContext {
   readonly backend: Pick<Backend, 'keys' | 'nodes' | 'patienceMs' | 'sharding' | 'traits'>;
@@ -25,7 +24,7 @@ export function someNodes({ backend }: CoordinationContext, random: Random): rea
 }
 
 export function openKeys({ backend }: CoordinationContext, nodes: readonly string[] | null): Promise<Keys> {
-  return backend.keys({ nodes, consistency: 'linearizable', timeoutMs: ANSWER_MS_MAX });
+  return backend.keys({ nodes, consistency: 'linearizable', timeoutMs: backend.patienceMs });
 }
 
 /** Ends early, without an error, once `signal` is aborted. */
