@@ -199,7 +199,7 @@ export async function endProcess(identity: ProcessIdentity, graceMs: number): Pr
 }
 
 /** Waits for the process to end, at most `timeoutMs`. Returns whether it has. */
-export function hasEnded(identity: ProcessIdentity, timeoutMs: number): Promise<boolean> {
+function hasEnded(identity: ProcessIdentity, timeoutMs: number): Promise<boolean> {
   return pollUntil({ timeoutMs }, () => stateOf(identity) === 'ended');
 }
 

@@ -139,7 +139,7 @@ async function reportAfterRound(
 }
 
 /** Null if each of `nodes` can read a key of each of `shards`, which takes a majority of that shard. Else what is missing. */
-export async function missingReads(
+async function missingReads(
   record: ClusterRecord,
   nodes: readonly ObservedNode[],
   shards: readonly ShardGroup[],
