@@ -1,4 +1,7 @@
-/** Gets a clone ready to be built. For a global installation from a git URL, npm does not install the build tools itself. */
+/**
+ * Gets a clone ready to be built. With NODE_ENV=production, npm does not install the build tools and the bundled libraries itself.
+ * `npm install` runs this as `postprepare`, since npm reports a `prepare` script to the users of the tarball as an install script.
+ */
 import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { requireNode, TO_BUILD } from './node-version.js';

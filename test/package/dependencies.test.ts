@@ -29,6 +29,8 @@ test('no package is both bundled and installed', () => {
 
 test('no installed package has an install script', () => {
   expect(installed.filter(({ hasInstallScript }) => hasInstallScript)).toEqual([]);
+  // For a tarball, npm counts `prepare` as one too.
+  expect(JSON.parse(read('package.json')).scripts).not.toHaveProperty('prepare');
 });
 
 test('each bundled package comes with the text of its licence', () => {
