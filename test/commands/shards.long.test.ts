@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { startCluster } from '../../src/cluster/library/index.js';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
-import { shardGroups, withDigests } from '../../src/cluster/local/state/shard-groups.js';
+import { shardGroups, withDigests } from '../../src/cluster/local/state/shard-status.js';
 import { observeNodes } from '../../src/cluster/local/state/status.js';
 import { groupOf, keyInShard } from '../../src/contracts/shards/slots.js';
 import { Conclave } from './conclave.js';

@@ -23,7 +23,7 @@ const GREETING_MS_MAX = 500;
 /** Resolves once the gateway answers clients. A new one gets a moment to reach etcd, too. */
 export async function ensureGateway(home: Home, cluster: string): Promise<void> {
   if (isRunning(home, cluster) && (await remainsRunning(home, cluster))) return;
-  const [{ actOnNodes }, { nodeEntryFile }, { probeNode }] = await Promise.all([
+  const [{ actOnNodes }, { nodeEntryFile }, { queryNode }] = await Promise.all([
     import('../local/nodes/node-actions.js'),
     import('../local/processes/launch.js'),
     import('../local/state/node-probe.js'),
@@ -41,8 +41,10 @@ export async function ensureGateway(home: Home, cluster: string): Promise<void> 
   }
   const record = requireClusterRecord(home, cluster);
   await pollUntil({ timeoutMs: CONNECT_MS_MAX }, async () => {
-    const reports = await Promise.all(record.members.map((member) => probeNode(record, member)));
-    return reports.some((report) => report?.engine === 'etcd' && knowsMembers(report));
+    const reports = await Promise.all(record.members.map((member) => queryNode(record, member)));
+    return reports.some(
+      (report) => report !== 'wrong password' && report?.engine === 'etcd' && knowsMembers(report),
+    );
   });
 }
 

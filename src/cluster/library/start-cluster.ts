@@ -9,7 +9,7 @@ import { NODES_MAX } from '../api/clusters.js';
 import { parseMemoryLimit } from '../api/memory-limit.js';
 import { shardingOf } from '../api/sharding.js';
 import { withEphemeralCluster } from '../local/ephemeral-cluster.js';
-import { temporaryHome } from '../local/registry/temporary-home.js';
+import { temporaryHome } from '../local/registry/home.js';
 import { TIMEOUT_MS } from './given-values.js';
 import { LocalTestCluster } from './local-test-cluster.js';
 import type { ClusterOptions } from './test-cluster.js';

@@ -9,14 +9,16 @@ import { ENDPOINT } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
 import { type LockWait, withOperationLock } from './registry/operation-lock.js';
 import { removeCluster, setClusterAside } from './registry/registry.js';
-import { probeNode } from './state/node-probe.js';
+import { queryNode } from './state/node-probe.js';
 
 /**
  * A node that answers is running, even if this user cannot see its process, so its data must not be deleted.
  */
 async function requireNoAnswers(record: ClusterRecord): Promise<void> {
-  const answers = await Promise.all(record.members.map((member) => probeNode(record, member)));
-  const alive = record.members.filter((_, position) => answers[position] !== null).map(({ id }) => id);
+  const answers = await Promise.all(record.members.map((member) => queryNode(record, member)));
+  const alive = record.members
+    .filter((_, position) => answers[position] !== null && answers[position] !== 'wrong password')
+    .map(({ id }) => id);
   if (alive.length === 0) return;
   throw new UserError(
     'NODE_RUNS',

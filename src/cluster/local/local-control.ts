@@ -145,7 +145,7 @@ export class LocalControl implements Control {
   }
 
   async damageTail(node: string, patience: Patience): Promise<void> {
-    const [{ damageTail }, context] = await Promise.all([import('./nodes/damage-tail.js'), this.context()]);
+    const [{ damageTail }, context] = await Promise.all([import('./nodes/node-actions.js'), this.context()]);
     await damageTail(context, this.backend.name, node, this.confirmed(patience));
   }
 

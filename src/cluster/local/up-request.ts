@@ -7,7 +7,7 @@ import { DEFAULT_REPLICAS, type Sharding } from '../../contracts/shards/slots.js
 import { clusterOption, resizeCommands, type UpRequest } from '../api/clusters.js';
 import { shardingFlags, shardingOf } from '../api/sharding.js';
 import { chooseTiming } from './election-timing.js';
-import { findEtcd } from './processes/find-etcd.js';
+import { findEtcd } from './processes/etcd-settings.js';
 import { type ClusterRecord, removalCommand, settledMembersOf } from './registry/cluster-record.js';
 
 /** Engine and size may come from the settings, so only now can the shards be checked against them. */

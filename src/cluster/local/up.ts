@@ -12,7 +12,7 @@ import { chooseTiming } from './election-timing.js';
 import { arrangeEndpoint } from './endpoint/endpoint-process.js';
 import { withEndpoint } from './endpoint/endpoint-status.js';
 import { type ClusterPlan, moveToFreePorts, planCluster } from './new-cluster.js';
-import { findEtcd } from './processes/find-etcd.js';
+import { findEtcd } from './processes/etcd-settings.js';
 import type { ClusterContext } from './processes/launch.js';
 import { NodeEndedError } from './processes/node-exit.js';
 import { describeFailures, type FailedNode, requireQuorum } from './processes/node-failure.js';

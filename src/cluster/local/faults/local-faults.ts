@@ -1,17 +1,23 @@
 /** The faults of a cluster on this machine. */
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
+import { type ProcessIdentity, signalProcess, stateOf } from '../../../base/process/process-identity.js';
+import { pollUntil } from '../../../base/system/poll.js';
+import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../contracts/configuration/configuration.js';
 import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
 import { needsOwnData } from '../../../contracts/faults/node-fault.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { ClusterFault, FaultControl, HealChoice } from '../../api/faults/fault-control.js';
+import { processesOf } from '../processes/stop-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { readFaults, removeFault, writeFault } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
 import { withOperationLock } from '../registry/operation-lock.js';
-import { applyFaults } from './apply-faults.js';
+import { ifPresent } from '../registry/presence.js';
 
 /** Changing the faults takes a moment, so the wait for another command is short as well. */
 const LOCK_MS_MAX = 10_000;
@@ -106,4 +112,41 @@ function requireOwnData({ engine, name }: ClusterRecord): void {
     `The links, disks and clocks of "${name}" are those of ${engine}, which conclave cannot disturb.`,
     `Kill or pause nodes instead, or disturb their clients: conclave node pause leader${option} ; conclave fault client leader cut${option}`,
   );
+}
+
+/** A node reads its faults within milliseconds, unless it is very busy. */
+const APPLIED_MS_MAX = 5000;
+
+/**
+ * Resolves once every running node of `nodes` has its faults in force. Does not wait for a paused node, which applies
+ * them as soon as it continues.
+ */
+async function applyFaults(home: Home, cluster: string, nodes: readonly string[]): Promise<void> {
+  const processes = processesOf(home, cluster, nodes);
+  const applied = nodes.map(async (node) => {
+    for (const identity of processes.get(node) ?? []) await applyAt(home, cluster, node, identity);
+  });
+  await Promise.all(applied);
+}
+
+async function applyAt(home: Home, cluster: string, node: string, identity: ProcessIdentity): Promise<void> {
+  signalProcess(identity, FAULTS_SIGNAL);
+  const isDone = (): boolean => stateOf(identity) !== 'running' || isUpToDate(home, cluster, node);
+  if (await pollUntil({ timeoutMs: APPLIED_MS_MAX }, isDone)) return;
+  throw new UserError(
+    'NODE_SILENT',
+    `${node} did not apply its faults within ${APPLIED_MS_MAX / 1000} s.`,
+    `It applies them once it is less busy. To see whether it has: conclave status${clusterOption(cluster)}`,
+  );
+}
+
+function isUpToDate(home: Home, cluster: string, node: string): boolean {
+  const ids = readFaults(home, cluster, node).map(({ id }) => id);
+  return activeIds(home, cluster, node).join() === ids.sort().join();
+}
+
+/** The ids of the faults that the running node has in force. */
+function activeIds(home: Home, cluster: string, node: string): readonly string[] {
+  const file = join(home.nodeFaultsFolder(cluster, node), FAULTS_ACTIVE_FILE);
+  return ifPresent(file, () => readFileSync(file, 'utf8').split('\n').filter(Boolean)) ?? [];
 }

@@ -5,7 +5,7 @@ import { durationText } from '../../../base/text/duration.js';
 import { ClientError } from '../../api/client-error.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { shardGroups } from '../state/shard-groups.js';
+import { shardGroups } from '../state/shard-status.js';
 import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
 import {
   type Diagnosis,

@@ -9,10 +9,9 @@ import type { ClusterContext } from '../processes/launch.js';
 import { stopNodes } from '../processes/stop-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { chooseNames } from './new-members.js';
 import { leftUnfinished, type RequestContext, requestChange, requestContext } from './request-change.js';
 import { forgetMembers } from './save-members.js';
-import { ROLLBACK_GRACE_MS, startJoining, startNewNodes } from './start-new-nodes.js';
+import { chooseNames, ROLLBACK_GRACE_MS, startJoining, startNewNodes } from './start-new-nodes.js';
 
 const ROLLBACK_MS_MAX = 3000;
 

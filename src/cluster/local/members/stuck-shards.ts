@@ -8,7 +8,7 @@ import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { canStart } from '../registry/intact-data.js';
 import type { ObservedNode } from '../state/observed-node.js';
-import { shardGroups } from '../state/shard-groups.js';
+import { shardGroups } from '../state/shard-status.js';
 import {
   type Diagnosis,
   describeProblem,

@@ -1,7 +1,10 @@
 /** How the nodes of a local cluster reach and run etcd: each has a member of its own beside it. */
+
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { UserError } from '../../../base/errors/user-error.js';
 import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
+import { findProgram, isExecutable } from '../../../base/system/programs.js';
 import { type NodeConfiguration, SURVIVOR_FILE } from '../../../contracts/configuration/configuration.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 
@@ -93,4 +96,15 @@ export function clientUrl({ etcdPort, host }: MemberAddress): string {
 
 export function peerUrl({ host, peerPort }: MemberAddress): string {
   return `http://${host}:${peerPort}`;
+}
+
+/** `given`: a path; undefined: searches the path of `environment`. Returns an absolute path. Throws `ETCD_NOT_FOUND`. */
+export function findEtcd(given: string | undefined, environment: NodeJS.ProcessEnv): string {
+  const program = given === undefined ? findProgram('etcd', environment) : resolve(given);
+  if (program !== null && isExecutable(program)) return program;
+  throw new UserError(
+    'ETCD_NOT_FOUND',
+    program === null ? 'etcd is not installed.' : `${program} is not a program that you may run.`,
+    'Install it (Debian and Ubuntu: apt install etcd-server; macOS: brew install etcd), or add its folder to PATH. "conclave up" also takes its path, as --etcd-binary.',
+  );
 }

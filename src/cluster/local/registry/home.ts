@@ -1,7 +1,8 @@
 /** The home folder of conclave and the paths inside it. */
 
+import { randomUUID } from 'node:crypto';
 import { realpathSync } from 'node:fs';
-import { homedir, userInfo } from 'node:os';
+import { homedir, tmpdir, userInfo } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { FAULTS_FOLDER, PROCESS_FILE } from '../../../contracts/configuration/configuration.js';
@@ -113,4 +114,9 @@ function userFolder(): string {
       'Set CONCLAVE_HOME to a folder for the files of conclave.',
     );
   }
+}
+
+/** The folder does not exist yet: the cluster creates it, and removes it in the end. */
+export function temporaryHome(): Home {
+  return new Home(join(realpathSync(tmpdir()), `conclave-${randomUUID()}`));
 }

@@ -10,8 +10,7 @@ import type { SelectorContext } from '../../api/selectors.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { shardGroups } from './shard-groups.js';
-import { observeShards } from './shard-status.js';
+import { observeShards, shardGroups } from './shard-status.js';
 import { findLeader, type ObservedNode, observeNodes } from './status.js';
 import { noLeaderError } from './trouble.js';
 

@@ -6,7 +6,7 @@ import type { ClusterStatus } from '../../api/status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { CommitWatch } from './commit-watch.js';
-import { shardGroups } from './shard-groups.js';
+import { shardGroups } from './shard-status.js';
 import {
   findLeader,
   hasQuorum,

@@ -5,7 +5,7 @@ import { poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
-import { NodesFailedError } from '../../api/control.js';
+import { NodesFailedError, type StartPatience } from '../../api/control.js';
 import { shardsLack } from '../../api/sharding.js';
 import { type ClusterStatus, settledNodesOf } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
@@ -16,8 +16,8 @@ import type { StartedNodes } from '../processes/start-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { CommitWatch } from './commit-watch.js';
-import { nodesCutOff } from './reachability.js';
-import { type ShardGroup, shardGroups } from './shard-groups.js';
+import { nodesCutOff } from './observed-node.js';
+import { type ShardGroup, shardGroups } from './shard-status.js';
 import {
   findLeader,
   hasStarted,
@@ -28,12 +28,6 @@ import {
   summarize,
 } from './status.js';
 import { diagnoseShards } from './trouble.js';
-
-export interface AwaitOptions {
-  readonly timeoutMs: number;
-  readonly signal?: AbortSignal | undefined;
-  readonly onProgress?: ((status: ClusterStatus) => void) | undefined;
-}
 
 /** Throws if too many nodes have failed. `isSettled`: all the others have answered, so no more will fail. */
 export type Judge = (failed: readonly FailedNode[], isSettled: boolean) => void;
@@ -48,7 +42,7 @@ export async function awaitUsable(
   context: ClusterContext,
   { record, launched, failed }: StartedNodes,
   judge: Judge,
-  options: AwaitOptions,
+  options: StartPatience,
 ): Promise<{ readonly status: ClusterStatus; readonly failed: readonly FailedNode[] }> {
   const isUsable = usabilityOf(record);
   const waitingAmong = shardCheck();

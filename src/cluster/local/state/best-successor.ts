@@ -10,7 +10,7 @@ import { leaderlessError } from '../../api/selectors.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { queryNode } from './node-probe.js';
-import { shardGroups } from './shard-groups.js';
+import { shardGroups } from './shard-status.js';
 import { findLeader, ledReportOf, type ObservedNode, observeNodes } from './status.js';
 import { describeProblem, groupTroubles, noLeaderError, type Trouble } from './trouble.js';
 

@@ -15,7 +15,7 @@ import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js
 import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
 import { applyingOf } from './observed-node.js';
-import { type ShardGroup, shardGroups } from './shard-groups.js';
+import { type ShardGroup, shardGroups } from './shard-status.js';
 import { findLeader, hasQuorum, isIsolated, ledReportOf, type ObservedNode, observeNodes } from './status.js';
 import { noLeaderError } from './trouble.js';
 

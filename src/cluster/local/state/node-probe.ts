@@ -22,13 +22,7 @@ export interface QueryOptions {
   readonly isRunning?: () => boolean;
 }
 
-/** Null if nothing answers in time, or if another node or program answers. */
-export async function probeNode(record: ClusterRecord, member: MemberAddress): Promise<NodeReport | null> {
-  const answer = await queryNode(record, member);
-  return answer === 'wrong password' ? null : answer;
-}
-
-/** Like `probeNode`, but reports if the node needs a different password than the one in the record. */
+/** Null if nothing answers in time, or if another node or program answers. Reports if the node needs a different password than the one in the record. */
 export async function queryNode(
   record: ClusterRecord,
   member: MemberAddress,

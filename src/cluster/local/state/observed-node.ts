@@ -1,8 +1,9 @@
-/** What is known of one node after it was queried. */
+/** What is known of nodes after they were queried, and which others they reach. */
 
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import { describeNodeFault } from '../../../contracts/faults/node-fault.js';
 import type { Applying } from '../../../contracts/report/applying.js';
+import { electoratesOf } from '../../../contracts/report/membership.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { NodeProcessState, PartialMembership } from '../../api/status.js';
 import type { MemberAddress } from '../registry/cluster-record.js';
@@ -54,4 +55,32 @@ export function applyingOf({ report }: ObservedNode): Applying | null {
   const applied = groups.reduce((sum, { lastApplied }) => sum + lastApplied, 0);
   const committed = groups.reduce((sum, { commitIndex }) => sum + commitIndex, 0);
   return applied < committed ? { applied, committed } : null;
+}
+
+/** Nodes that answer but do not reach a majority of the voters, counting themselves. */
+export function nodesCutOff(nodes: readonly ObservedNode[]): readonly string[] {
+  return nodes
+    .filter(({ report }) => report !== null && !reachesMajority(report))
+    .map(({ member }) => member.id);
+}
+
+/** Nodes that answer but do not reach every other one of `nodes`. */
+export function nodesNotFullyConnected(nodes: readonly ObservedNode[]): readonly string[] {
+  const ids = nodes.map(({ member }) => member.id);
+  return nodes
+    .filter(({ report }) => report !== null && ids.some((id) => !reaches(report, id)))
+    .map(({ member }) => member.id);
+}
+
+type Report = NonNullable<ObservedNode['report']>;
+
+function reachesMajority(report: Report): boolean {
+  return electoratesOf(report).every(
+    (voters) => voters.filter((id) => reaches(report, id)).length > voters.length / 2,
+  );
+}
+
+function reaches({ id: own, peers }: Report, id: string): boolean {
+  if (id === own) return true;
+  return peers.some((peer) => peer.id === id && peer.connected && peer.receiving !== 'cut');
 }

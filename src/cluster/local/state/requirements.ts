@@ -5,7 +5,7 @@ import type { ShardId } from '../../../contracts/shards/slots.js';
 import { type Condition, DIFFERENT_STATES } from '../../api/condition.js';
 import { type ClusterStatus, settledNodesOf } from '../../api/status.js';
 import type { RoundScope } from './confirm.js';
-import { nodesNotFullyConnected } from './reachability.js';
+import { nodesNotFullyConnected } from './observed-node.js';
 import { findLeader, ledReportOf, type ObservedNode } from './status.js';
 
 /** What a condition requires of the nodes. */

@@ -15,7 +15,7 @@ import {
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { canStart, lossHint, withoutRemovedVoters } from '../registry/intact-data.js';
-import type { ShardGroup } from './shard-groups.js';
+import type { ShardGroup } from './shard-status.js';
 import {
   electoratesAmong,
   hasQuorum,

@@ -15,7 +15,7 @@ import type { Home } from '../registry/home.js';
 import { presentRecord } from '../registry/present-record.js';
 import { isFollowed, missingRound } from './confirm.js';
 import { leadershipOf, missingAnswers, type Requirement, requirementOf } from './requirements.js';
-import { type ShardGroup, shardGroups, withDigests } from './shard-groups.js';
+import { type ShardGroup, shardGroups, withDigests } from './shard-status.js';
 import { type ObservedNode, observeNodes, settledAmong, summarize } from './status.js';
 import { describeProblem, diagnose, diagnoseShards, groupTroubles } from './trouble.js';
 

@@ -1,11 +1,16 @@
-/** The newest entries of the log of one node, and the last lines of its log file. */
+/** Details that are queried only while the user looks at them: the log of a node, its log file, and the registers of Paxos. */
 
 import { MapReply, type Reply } from '../../../base/resp/reply.js';
+import { toBinary } from '../../../base/text/binary-text.js';
 import { toPrintable } from '../../../base/text/printable.js';
+import { listOf, readFields, text } from '../../../contracts/report/fields.js';
+import { type HeldRegister, REGISTER_FIELDS } from '../../../contracts/report/paxos-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
-import type { Inspection } from '../../api/observation.js';
+import type { Inspection, RegisterInspection } from '../../api/observation.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
+import { connectToAny } from '../../client/connect-to-any.js';
 import { connectToNode } from '../../client/connect-to-node.js';
+import type { NodeConnection } from '../../client/node-connection.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { lastLines } from '../registry/intact-data.js';
@@ -62,4 +67,46 @@ function newestLines(home: Home, record: ClusterRecord, node: string): Inspectio
       text: line.message,
       isBad: line.level === 'warn' || line.level === 'error' || line.level === 'fatal',
     }));
+}
+
+const KEYS_MAX = 20;
+
+/**
+ * The register of `key` first, unless it is empty, then those of some other keys. Rejects if no node answers.
+ */
+export async function inspectRegisters(
+  record: ClusterRecord,
+  key: string,
+): Promise<readonly RegisterInspection[]> {
+  const timeoutMs = answerTimeoutMs(record);
+  const options = { password: clientPassword(record), timeoutMs };
+  const connection = await connectToAny(record.members, options);
+  try {
+    const found = await someKeys(connection, timeoutMs);
+    const wanted = key === '' ? found : [toBinary(key), ...found];
+    const keys = [...new Set(wanted)].slice(0, KEYS_MAX);
+    return await Promise.all(keys.map((one) => inspectRegister(connection, one, timeoutMs)));
+  } finally {
+    connection.close();
+  }
+}
+
+async function someKeys(connection: NodeConnection, timeoutMs: number): Promise<readonly string[]> {
+  const reply = await connection.call(['SCAN', '0', 'COUNT', String(KEYS_MAX)], timeoutMs);
+  const [, keys] = Array.isArray(reply) ? reply : [];
+  return [...(listOf(text).read(keys) ?? [])].sort();
+}
+
+async function inspectRegister(
+  connection: NodeConnection,
+  key: string,
+  timeoutMs: number,
+): Promise<RegisterInspection> {
+  const reply = await connection.call(['PAXOS', 'REGISTER', key], timeoutMs);
+  return { key: toPrintable(key), acceptors: Array.isArray(reply) ? reply.map(parseAcceptor) : [] };
+}
+
+function parseAcceptor(reply: Reply): HeldRegister {
+  const register = readFields(REGISTER_FIELDS, reply);
+  return { ...register, value: register.value === null ? null : toPrintable(register.value) };
 }

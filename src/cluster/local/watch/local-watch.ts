@@ -69,7 +69,7 @@ export class LocalWatch implements Watch {
   }
 
   async inspectRegisters(key: string): Promise<readonly RegisterInspection[]> {
-    const { inspectRegisters } = await import('./inspect-registers.js');
+    const { inspectRegisters } = await import('./inspect-node.js');
     return inspectRegisters(this.currentRecord(), key);
   }
 

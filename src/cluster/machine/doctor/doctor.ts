@@ -3,16 +3,19 @@
 import { explainReadError } from '../../../base/errors/user-error.js';
 import type { Finding } from '../../api/clusters.js';
 import type { Home } from '../../local/registry/home.js';
-import { findClosedFolder } from './find-closed-folder.js';
-import { findFailedEndpoints } from './find-endpoints.js';
 import { findFailedNodes } from './find-failed-nodes.js';
-import { findDamage, findLeftovers, findStaleLocks, findUnfinishedRebuilds } from './find-files.js';
-import { findForeignOwners } from './find-foreign-owners.js';
-import { findFullDisks } from './find-full-disks.js';
+import {
+  findDamage,
+  findFullDisks,
+  findLeftovers,
+  findStaleLocks,
+  findUnfinished,
+  findUnfinishedRebuilds,
+} from './find-files.js';
+import { findClosedFolder, findForeignOwners } from './find-foreign-owners.js';
 import { findTakenPorts } from './find-ports.js';
-import { findForeignPids, findLostProcesses, findOrphans } from './find-processes.js';
+import { findFailedEndpoints, findForeignPids, findLostProcesses, findOrphans } from './find-processes.js';
 import { findTroubledNodes } from './find-troubled-nodes.js';
-import { findUnfinished } from './find-unfinished.js';
 import { type Examination, type Problem, problemOfError } from './findings.js';
 
 type Search = (home: Home, examination: Examination) => readonly Problem[] | Promise<readonly Problem[]>;

@@ -1,9 +1,11 @@
-/** Finds stale locks, damaged files, and data that belongs to no cluster. */
+/** Finds full disks, unfinished operations, and files that are damaged or left over. */
 
-import { UserError } from '../../../base/errors/user-error.js';
+import { accessSync, constants, statfsSync, statSync } from 'node:fs';
+import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { stateOf } from '../../../base/process/process-identity.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { clusterOption } from '../../api/clusters.js';
+import { copiesKeys, describeUnfinished, type Operation } from '../../api/operation.js';
 import { folderAside } from '../../local/nodes/rebuild-node.js';
 import { readNodeProcess } from '../../local/processes/node-files.js';
 import { findNodeProcesses } from '../../local/processes/process-table.js';
@@ -15,6 +17,7 @@ import {
 } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 import { breakStaleLock, readLock } from '../../local/registry/operation-lock.js';
+import { unfinishedOf } from '../../local/registry/operations.js';
 import { isThere, listFolder } from '../../local/registry/presence.js';
 import { saveClusterRecord, setAside, setClusterAside } from '../../local/registry/registry.js';
 import { recordFromNodes } from '../../local/registry/restore-record.js';
@@ -139,4 +142,78 @@ function hasLivingNode(home: Home, cluster: string): boolean {
     const identity = readNodeProcess(home, cluster, node);
     return identity !== null && stateOf(identity) !== 'ended';
   });
+}
+
+const MEBIBYTE = 1024 * 1024;
+/**
+ * With less free space than one segment of its log, a node rejects writes; several nodes may share the disk.
+ */
+const FULL_BYTES = 16 * MEBIBYTE;
+const SHORT_BYTES = 128 * MEBIBYTE;
+
+/** Returns at most one finding per disk. */
+export function findFullDisks(home: Home): readonly Problem[] {
+  const records = readableRecords(home);
+  const folders = records.flatMap((record) =>
+    record.members.map(({ id }) => nodeDataFolder(home, record, id)),
+  );
+  const byDisk = new Map<number, string>();
+  for (const folder of [home.folder, ...folders].filter(isThere)) {
+    const disk = statSync(folder).dev;
+    if (!byDisk.has(disk)) byDisk.set(disk, folder);
+  }
+  return [...byDisk.values()].flatMap(examineDisk);
+}
+
+function examineDisk(folder: string): readonly Problem[] {
+  try {
+    withFileErrors(folder, () => accessSync(folder, constants.W_OK));
+    return describe(folder);
+  } catch (error) {
+    return [problemOfError(error, null)];
+  }
+}
+
+function describe(folder: string): readonly Problem[] {
+  const { bavail, bsize, files, ffree } = statfsSync(folder);
+  const freeBytes = bavail * bsize;
+  const hasNames = files === 0 || ffree > 0;
+  if (freeBytes >= SHORT_BYTES && hasNames) return [];
+  const left = `${Math.floor(freeBytes / MEBIBYTE)} MiB are free`;
+  const isFull = freeBytes < FULL_BYTES || !hasNames;
+  const message = isFull
+    ? `The disk that holds ${folder} is full: ${hasNames ? left : 'no more files can be created'}. Nodes reject writes or cannot start.`
+    : `The disk that holds ${folder} is nearly full: ${left}.`;
+  const finding = {
+    kind: isFull ? 'full disk' : 'nearly full disk',
+    cluster: null,
+    message,
+    remedy: null,
+    command: `df -h ${folder} (and free some space)`,
+  } as const;
+  return [{ finding, repair: null }];
+}
+
+/** Scripts know what these leave behind as stray nodes. */
+const LEAVING_STRAYS: readonly Operation['kind'][] = ['node add', 'node replace', 'node remove'];
+
+export function findUnfinished(home: Home): readonly Problem[] {
+  return readableRecords(home).flatMap((record) =>
+    unfinishedOf(home, record)
+      .filter(({ pid }) => pid === null)
+      .map((operation) => ({
+        finding: {
+          kind: LEAVING_STRAYS.includes(operation.kind) ? 'stray node' : 'unfinished operation',
+          cluster: record.name,
+          message:
+            describeUnfinished(record.name, operation) +
+            (copiesKeys(operation)
+              ? ` Finish it, or keep the keys as they are with "doctor --abandon${clusterOption(record.name)}".`
+              : ''),
+          remedy: null,
+          command: operation.command,
+        },
+        repair: null,
+      })),
+  );
 }

@@ -5,7 +5,7 @@ import { nameShards, shardsLack } from '../../api/sharding.js';
 import { awaitedBy } from '../../local/members/stuck-shards.js';
 import type { ClusterRecord } from '../../local/registry/cluster-record.js';
 import type { ObservedNode } from '../../local/state/observed-node.js';
-import { type ShardGroup, shardGroups } from '../../local/state/shard-groups.js';
+import { type ShardGroup, shardGroups } from '../../local/state/shard-status.js';
 import {
   describeTroubles,
   groupTroubles,
