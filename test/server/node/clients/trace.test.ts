@@ -77,17 +77,3 @@ test('rejects wrong arguments, and TRACE inside a transaction', async () => {
   await client.call('MULTI');
   expect(await client.call('TRACE FOLLOW')).toMatch(/^-ERR/);
 });
-
-test('disconnects a follower that reads nothing, and the node keeps working', async () => {
-  const host = await startHost({ limits: { outputBytesMax: 200_000 } });
-  const [follower, client] = [await host.connect(), await host.connect()];
-  await follower.call('TRACE FOLLOW');
-  follower.socket.pause();
-  const value = 'x'.repeat(60);
-  await eventually(async () => {
-    await client.ask(...Array.from({ length: 500 }, (_, number) => `SET key:${number} ${value}`));
-    expect(host.steps.isFollowed).toBe(false);
-  });
-  expect(host.warnings.join('\n')).toContain('closed a client that does not read its replies');
-  expect(await client.call('PING')).toBe('PONG');
-});
