@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { balanceOf, movementBetween, RING_SIZE, Ring } from '../../../src/protocols/ring/index.js';
-import { type TokenTable } from '../../../src/protocols/ring/token-table.js';
+import type { TokenTable } from '../../../src/protocols/ring/token-table.js';
 import { contents } from './arbitraries.js';
 
 /** Enough virtual nodes for two nodes to claim about nine of the same tokens. */

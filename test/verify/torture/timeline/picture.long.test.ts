@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TortureRun } from '../../../../src/verify/torture/run.js';
 import { incidentsOf } from '../../../../src/verify/torture/timeline/incidents.js';
-import { type Picture } from '../../../../src/verify/torture/timeline/picture.js';
+import type { Picture } from '../../../../src/verify/torture/timeline/picture.js';
 import { pictureOf } from '../../../../src/verify/torture/timeline/picture-of-run.js';
 import { busyRun, violatedRun } from './sample-run.js';
 
