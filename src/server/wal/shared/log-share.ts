@@ -4,7 +4,7 @@ import type { GroupId, LogEntry, LogIndex } from '../../../protocols/consensus/t
 import type { DiskFailureError } from '../errors.js';
 import type { GroupLog } from '../group-log.js';
 import { type LogPosition, type LogState, stateAfter } from '../log/log-checks.js';
-import type { GroupPlaces } from './group-places.js';
+import type { GroupPlaces, Place } from './group-places.js';
 import type { PartWriter } from './part-writer.js';
 import { decodePart, emptyPart, type Part } from './parts.js';
 
@@ -15,6 +15,11 @@ export class LogShare implements GroupLog {
   releasedIndex: LogIndex = 0;
   private unfinishedParts = 0;
   private isClosed = false;
+  /**
+   * A leader reads entry by entry for a follower that lags behind, and one part may have thousands of them. Decoding the part for
+   * each would block the node for seconds.
+   */
+  private lastRead: { readonly place: Place; readonly entries: readonly LogEntry[] } | null = null;
 
   constructor(
     private readonly group: GroupId,
@@ -30,12 +35,14 @@ export class LogShare implements GroupLog {
 
   reset({ index, term }: LogPosition, done: () => void): void {
     this.releasedIndex = index;
+    this.lastRead = null;
     this.add({ ...emptyPart(this.group, 'reset'), reset: { index, term } }, done);
   }
 
   truncatePrefix(index: LogIndex): void {
     this.releasedIndex = Math.max(this.releasedIndex, index);
     this.places.release(index);
+    this.lastRead = null;
   }
 
   /** The segments belong to all groups, so their owner begins a new one. */
@@ -51,15 +58,24 @@ export class LogShare implements GroupLog {
     const entries: LogEntry[] = [];
     for (let next = from; next <= to; next = from + entries.length) {
       const place = this.places.find(next);
-      const [shared] = place === null ? [] : this.writer.wal.read(place.sharedIndex, place.sharedIndex);
-      if (place === null || shared === undefined)
+      const stored = place === null ? [] : this.entriesAt(place);
+      const firstIndex = stored[0]?.index;
+      if (place === null || firstIndex === undefined)
         throw new Error(`Entry ${next} of group ${this.group} is not in the log.`);
-      const lastIndex = Math.min(to, place.lastIndex);
-      for (const entry of decodePart(shared.data, place.offset).entries) {
-        if (entry.index >= next && entry.index <= lastIndex) entries.push(entry);
-      }
+      const end = Math.min(to, place.lastIndex) + 1;
+      for (const entry of stored.slice(next - firstIndex, end - firstIndex)) entries.push(entry);
     }
     return entries;
+  }
+
+  /** All entries of a part, also those that later parts have replaced. */
+  private entriesAt(place: Place): readonly LogEntry[] {
+    const { offset, sharedIndex } = place;
+    if (this.lastRead?.place.sharedIndex !== sharedIndex || this.lastRead.place.offset !== offset) {
+      const [shared] = this.writer.wal.read(sharedIndex, sharedIndex);
+      this.lastRead = { place, entries: shared === undefined ? [] : decodePart(shared.data, offset).entries };
+    }
+    return this.lastRead.entries;
   }
 
   get isShortOfRoom(): boolean {

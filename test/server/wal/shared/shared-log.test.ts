@@ -197,3 +197,16 @@ test('no checkpoint gives up entries before those that replace them are durable'
   void log.trim(0);
   expect(await filesIn(disk, '/data/snapshots/')).toEqual([]);
 });
+
+test('a long append is decoded once, although a leader reads it back entry by entry', async () => {
+  const fileSystem = new SimulatedDisk();
+  const { wal } = await openGroup(await openLog(fileSystem), fileSystem, 1);
+  const entries = Array.from({ length: 20 }, (_, at) => entry(at + 1, 1));
+  await append(wal, entries);
+  const replacements = [entry(19, 2), entry(20, 2)];
+  const singly = entries.flatMap(({ index }) => wal.read(index, index));
+  expect(textOf(singly)).toEqual(textOf(entries));
+  for (const [at, read] of wal.read(1, 20).entries()) expect(read).toBe(singly[at]);
+  await append(wal, replacements);
+  expect(textOf(wal.read(17, 20))).toEqual(textOf([...entries.slice(16, 18), ...replacements]));
+});
