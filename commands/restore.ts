@@ -22,6 +22,7 @@ export default class Restore extends BaseCommand {
 Returns when the cluster has all keys; connect applications only then. After a failure or an interruption, the new cluster is removed again. If the command is killed, run it again: it adds the missing keys, and keeps those that were written since.`;
   static override examples = [
     '<%= config.bin %> restore monday.backup --cluster monday',
+    '<%= config.bin %> restore monday.backup --cluster monday --standalone',
     '<%= config.bin %> restore - --cluster monday < monday.backup',
     '<%= config.bin %> restore monday.backup --cluster big --nodes 5',
     '<%= config.bin %> restore monday.backup --cluster split --nodes 5 --shards 16',

@@ -3,6 +3,7 @@
 import { boolean, custom } from '@oclif/core/flags';
 import { inheritedDescriptors } from '../src/base/process/proc-files.js';
 import { checkCommand, ProgramError } from '../src/base/process/run-program.js';
+import { checkEndpointChoice } from '../src/cluster/api/endpoint.js';
 import { shardingOf } from '../src/cluster/api/sharding.js';
 import { faultWordsOf } from '../src/contracts/faults/fault-words.js';
 import { readFault } from '../src/contracts/faults/plan-fault.js';
@@ -35,8 +36,8 @@ With --chaos or --schedule, faults strike while the command runs. If it fails, c
 
 Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --json, only errors of conclave are JSON.`;
   static override examples = [
-    '<%= config.bin %> run --endpoint -- npm test',
-    '<%= config.bin %> run --chaos --runs 20 --shrink -- npm test',
+    '<%= config.bin %> run --standalone -- npm test',
+    '<%= config.bin %> run --standalone --chaos --runs 20 --shrink -- npm test',
     '<%= config.bin %> run --schedule outage.txt -- npm test',
     '<%= config.bin %> run --nodes 5 --engine paxos -- pytest',
     '<%= config.bin %> run --nodes 5 --shards 16 --redirects -- npm test',
@@ -55,6 +56,10 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       'Consensus engine: raft has a leader and one log; paxos decides each key separately; etcd runs an etcd cluster behind the nodes.',
     ),
     ...shardFlags,
+    standalone: boolean({
+      description:
+        'Give the command the endpoint, and let it answer as one ordinary Redis, for clients that are not written for a cluster. Not with --shards.',
+    }),
     endpoint: boolean({
       allowNo: true,
       description:
@@ -75,6 +80,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     const { settings } = this.clusters;
     const { engine = settings.value('engine'), nodes = settings.value('nodes') } = flags;
     const sharding = shardingOf(flags, { engine, nodes });
+    checkEndpointChoice(flags, sharding !== undefined);
     checkCommand(args.command);
     const stdio = inheritedDescriptors();
     const schedules = await schedulesOf(flags, engine, context);
@@ -86,7 +92,8 @@ Exits with the code of the command, with 128 plus the number of the signal that 
         nodes,
         engine,
         sharding,
-        endpoint: flags.endpoint ?? schedules !== null,
+        endpoint: flags.endpoint ?? (flags.standalone || schedules !== null),
+        standalone: flags.standalone,
         dataBytesMax: flags['max-memory'],
         tempo: 'normal',
         wait: true,

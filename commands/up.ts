@@ -19,6 +19,7 @@ export default class Up extends BaseCommand {
 Nodes that cannot start are reported, and the others keep running. Exits with code 1 only if those are not a majority, of the cluster or of a shard. After any other failure or an interruption, everything that was started is rolled back.`;
 
   static override examples = [
+    '<%= config.bin %> up --standalone',
     '<%= config.bin %> up',
     '<%= config.bin %> up --endpoint',
     '<%= config.bin %> up --nodes 5 --cluster big',

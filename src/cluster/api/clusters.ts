@@ -6,6 +6,7 @@ import { reasonAgainstName } from '../../contracts/report/node-names.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { Backend } from './backend.js';
 import type { NodeFailure, Patience, StartPatience } from './control.js';
+import type { EndpointChoice } from './endpoint.js';
 import type { Operation } from './operation.js';
 import type { Settings, Tempo } from './settings.js';
 import type { ShardingChoice } from './sharding.js';
@@ -35,7 +36,7 @@ export const TIMING_MS_MAX = 600_000;
 export const PORT_MIN = 1024;
 export const PORT_MAX = 65_535;
 
-export interface UpRequest {
+export interface UpRequest extends EndpointChoice {
   readonly name: string;
   /** Undefined: taken from the existing cluster, or from `defaults` for a new one. */
   readonly nodes?: number | undefined;
@@ -43,8 +44,6 @@ export interface UpRequest {
   /** Without `shards`, every node of a new cluster has every key. An existing cluster must match what is given. */
   readonly sharding?: ShardingChoice | undefined;
   readonly ephemeral?: boolean | undefined;
-  /** Adds or removes the endpoint; undefined: no change. */
-  readonly endpoint?: boolean | undefined;
   readonly basePort?: number | undefined;
   readonly heartbeatMs?: number | undefined;
   readonly electionTimeoutMs?: number | undefined;
@@ -163,9 +162,8 @@ export interface Finding {
   readonly isOver?: true;
 }
 
-export interface EphemeralRequest extends Pick<UpRequest, 'dataBytesMax'> {
+export interface EphemeralRequest extends Pick<UpRequest, 'dataBytesMax' | 'endpoint' | 'standalone'> {
   readonly sharding?: Sharding | undefined;
-  readonly endpoint?: boolean | undefined;
   readonly engine: EngineName;
   readonly nodes: number;
   readonly tempo: Tempo;

@@ -71,7 +71,10 @@ export interface NodeStatus extends Reported {
 }
 
 /** The process that passes connections to a node that can serve. */
-export type EndpointStatus = Pick<NodeStatus, 'host' | 'port' | 'process' | 'pid'>;
+export type EndpointStatus = Pick<NodeStatus, 'host' | 'port' | 'process' | 'pid'> & {
+  /** Present if it answers as one Redis without cluster support. */
+  readonly standalone?: true;
+};
 
 export type ShardStatus = Omit<ShardState, 'electorates' | 'reports'>;
 

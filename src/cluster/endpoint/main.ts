@@ -6,11 +6,12 @@ import { createServer } from 'node:net';
 import { basename, resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
 import { requireClusterRecord, settledMembersOf } from '../local/registry/cluster-record.js';
-import { LISTENING, readEndpointPort } from '../local/registry/endpoint-file.js';
+import { LISTENING, readEndpoint } from '../local/registry/endpoint-file.js';
 import { Home } from '../local/registry/home.js';
 import { nodeLimits } from '../local/registry/node-limits.js';
 import { clientPassword } from '../local/registry/password.js';
 import { LOOPBACK } from '../local/registry/ports.js';
+import { greetingOf } from './greeting.js';
 import type { ServedCluster } from './node-check.js';
 import { relay } from './relay.js';
 import { Router, TICK_MS } from './router.js';
@@ -20,8 +21,11 @@ const REFRESH_MS = 250;
 const clusterFolder = resolve(process.argv[2] ?? '', '../..');
 const name = basename(clusterFolder);
 const home = new Home(resolve(clusterFolder, '../..'));
-const port = readEndpointPort(home, name) ?? process.exit(1);
-const router = new Router(readCluster(), log);
+const settings = readEndpoint(home, name) ?? process.exit(1);
+const { port } = settings;
+const cluster = readCluster();
+const greeting = greetingOf(settings, cluster.sharding !== undefined);
+const router = new Router(cluster, log);
 let clients = 0;
 
 // Neither a full disk nor the end of the command that started it may stop the endpoint.
@@ -32,7 +36,7 @@ const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => 
   client.on('close', () => {
     clients -= 1;
   });
-  void relay(client, router);
+  void relay(client, router, greeting);
 });
 server.on('error', (error) => {
   log(error.message);
@@ -48,7 +52,7 @@ server.listen({ port, host: LOOPBACK }, () => {
 /** Follows the files of the cluster, and ends the process once they are deleted. */
 function refresh(): void {
   try {
-    if (readEndpointPort(home, name) !== port) process.exit(0);
+    if (readEndpoint(home, name)?.port !== port) process.exit(0);
     router.update(readCluster());
   } catch (error) {
     // The nodes keep serving while a file is damaged or cannot be opened, so the endpoint does too.

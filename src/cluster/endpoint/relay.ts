@@ -1,18 +1,13 @@
 /**
  * Passes the bytes of a client to one node and back. It never parses or keeps them, and a connection never moves to another
  * node, so no command can be repeated. The node checks the password.
- *
- * With shards, the clients of the endpoint see one server with all keys: it selects all shards for them, which also ends `MOVED`.
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { encodeRequest } from '../../base/resp/encode-request.js';
+import { GreetingReplies } from './greeting.js';
 import type { Route, Router } from './router.js';
 
 const NO_NODE = '-CLUSTERDOWN No node of the cluster accepts connections. See: conclave status\r\n';
-
-const SELECT_ALL = encodeRequest(['SHARD', 'DEFAULT', 'ALL']);
-const SELECTED = Buffer.from('+OK\r\n');
 
 /** Shared by all connections: allocating a buffer for each read costs more than copying a short reply. */
 const replies = Buffer.allocUnsafe(256 * 1024);
@@ -20,7 +15,7 @@ const replies = Buffer.allocUnsafe(256 * 1024);
 const corked: Socket[] = [];
 
 /** `client` must allow half-open connections: it may end its requests and still wait for the replies. */
-export async function relay(client: Socket, router: Router): Promise<void> {
+export async function relay(client: Socket, router: Router, greeting: readonly Buffer[]): Promise<void> {
   // The socket closes after an error, and that is handled.
   client.on('error', () => undefined);
   const refused = new Set<Route>();
@@ -28,7 +23,7 @@ export async function relay(client: Socket, router: Router): Promise<void> {
     const route = await router.choose(refused);
     if (client.destroyed) return;
     if (route === null) return void client.resume().end(NO_NODE, () => client.destroy());
-    if (await join(client, route, router.hasShards)) return;
+    if (await join(client, route, greeting)) return;
     refused.add(route);
   }
 }
@@ -37,15 +32,12 @@ export async function relay(client: Socket, router: Router): Promise<void> {
 async function join(
   client: Socket,
   { check: { address }, clients }: Route,
-  hasShards: boolean,
+  greeting: readonly Buffer[],
 ): Promise<boolean> {
-  let hiddenBytes = hasShards ? SELECTED.length : 0;
+  const hidden = new GreetingReplies(greeting.length);
   const receive = (bytes: number): boolean => {
-    // Anything else is the error with which the node refuses the connection.
-    if (hiddenBytes === SELECTED.length && replies[0] !== SELECTED[0]) hiddenBytes = 0;
-    const start = Math.min(hiddenBytes, bytes);
-    hiddenBytes -= start;
-    return start === bytes || send(client, Buffer.from(replies.subarray(start, bytes)));
+    const passed = hidden.strip(replies.subarray(0, bytes));
+    return passed.length === 0 || send(client, Buffer.from(passed));
   };
   const node = connect({
     host: address.host,
@@ -68,7 +60,7 @@ async function join(
     leave();
     return false;
   }
-  if (hasShards) send(node, SELECT_ALL);
+  for (const request of greeting) send(node, request);
   client.on('drain', () => node.resume());
   node.on('close', () => client.destroySoon());
   client.on('data', (requests) => send(node, requests) || client.pause());

@@ -92,10 +92,6 @@ export class Router {
     }
   }
 
-  get hasShards(): boolean {
-    return this.cluster.sharding !== undefined;
-  }
-
   /** The most slots that a node which answers can serve. */
   private mostSlots(): number {
     const answering = [...this.routes.values()].filter(({ check }) => ageMs(check.silentMs) < this.doubtMs);

@@ -6,6 +6,7 @@ import { WAIT_MS_MAX } from '../../base/text/duration.js';
 import { ENGINE_NAMES, type EngineName } from '../../contracts/report/engines.js';
 import { SHARDS_MAX } from '../../contracts/shards/slots.js';
 import { NODES_MAX } from '../api/clusters.js';
+import { checkEndpointChoice } from '../api/endpoint.js';
 import { parseMemoryLimit } from '../api/memory-limit.js';
 import { shardingOf } from '../api/sharding.js';
 import { withEphemeralCluster } from '../local/ephemeral-cluster.js';
@@ -14,18 +15,26 @@ import { TIMEOUT_MS } from './given-values.js';
 import { LocalTestCluster } from './local-test-cluster.js';
 import type { ClusterOptions } from './test-cluster.js';
 
+const ENDPOINT_OPTIONS = {
+  standalone: 'standalone: true',
+  endpoint: 'endpoint: true',
+  noEndpoint: 'endpoint: false',
+};
+
 /** Does the work of `startCluster`, in the thread that calls it. */
 export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTestCluster> {
-  const { endpoint, engine = 'raft', nodes = 3, timeoutMs = TIMEOUT_MS } = options;
+  const { endpoint, engine = 'raft', nodes = 3, standalone, timeoutMs = TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
     checkOptions({ ...options, nodes, engine });
     const sharding = shardingOf(options, { engine, nodes }, asOption);
+    checkEndpointChoice(options, sharding !== undefined, ENDPOINT_OPTIONS);
     const dataBytesMax =
       options.maxMemory === undefined ? undefined : parseMemoryLimit(String(options.maxMemory));
     const home = temporaryHome();
     const removed = withEphemeralCluster(home, 'default', async (start) => {
       const request = {
         endpoint,
+        standalone,
         engine,
         nodes,
         sharding,
@@ -55,12 +64,14 @@ function checkOptions({
   redirects,
   replicas,
   shards,
+  standalone,
 }: ClusterOptions & { readonly engine: EngineName }): void {
   checkCount('nodes', nodes, NODES_MAX);
   checkCount('shards', shards, SHARDS_MAX);
   checkCount('replicas', replicas, NODES_MAX);
-  if (redirects !== undefined && typeof redirects !== 'boolean') {
-    throw usageError('USAGE', `redirects must be true or false, not ${JSON.stringify(redirects)}.`);
+  for (const [name, value] of Object.entries({ redirects, standalone })) {
+    if (value !== undefined && typeof value !== 'boolean')
+      throw usageError('USAGE', `${name} must be true or false, not ${JSON.stringify(value)}.`);
   }
   if (!ENGINE_NAMES.includes(engine)) {
     throw usageError('USAGE', `engine must be ${alternatives(ENGINE_NAMES)}, not ${engine}.`);

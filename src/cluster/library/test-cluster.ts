@@ -6,6 +6,8 @@ import type { ClusterAccess } from './client.js';
 export interface ClusterOptions {
   /** Adds one address that survives the loss of any node; `url` and `environment` then name it. Default: false. */
   readonly endpoint?: boolean;
+  /** Adds the endpoint, which then answers as one Redis without cluster support. Not with `shards`. Default: false. */
+  readonly standalone?: boolean | undefined;
   /** 1 to 9; 3 by default. */
   readonly nodes?: number | undefined;
   /** `raft` (the default) has a leader; `paxos` decides each key separately. */

@@ -23,7 +23,7 @@ import {
   removalCommand,
   settledMembersOf,
 } from './registry/cluster-record.js';
-import { readEndpointPort } from './registry/endpoint-file.js';
+import { readEndpoint } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
 import { nodeLimits } from './registry/node-limits.js';
 import { clientPassword } from './registry/password.js';
@@ -55,7 +55,7 @@ export class LocalBackend implements Backend {
   }
 
   get endpointPort(): number | null {
-    return readEndpointPort(this.home, this.name);
+    return readEndpoint(this.home, this.name)?.port ?? null;
   }
 
   get clusterId(): string {

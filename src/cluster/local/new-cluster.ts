@@ -6,7 +6,7 @@ import type { Sharding } from '../../contracts/shards/slots.js';
 import { versionFor } from '../../contracts/versions/formats.js';
 import type { Timing } from './election-timing.js';
 import { type ClusterRecord, listClusterNames, readClusterRecord } from './registry/cluster-record.js';
-import { knownEndpointPort } from './registry/endpoint-file.js';
+import { knownEndpoint } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
 import { chooseFreePorts, LOOPBACK, portsOf, requirePorts } from './registry/ports.js';
 import { findBasePort } from './settings/settings-sources.js';
@@ -73,7 +73,7 @@ export async function moveToFreePorts(
 
 /** Clusters keep their ports, so those of stopped clusters are not free either. Nor is that of any endpoint. */
 export function portsOfOthers(home: Home, name: string): Set<number> {
-  const ports = new Set(listClusterNames(home).flatMap((one) => knownEndpointPort(home, one) ?? []));
+  const ports = new Set(listClusterNames(home).flatMap((one) => knownEndpoint(home, one)?.port ?? []));
   for (const other of listClusterNames(home).filter((one) => one !== name)) {
     for (const port of membersOf(home, other).flatMap(portsOf)) ports.add(port);
   }

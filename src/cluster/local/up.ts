@@ -6,6 +6,7 @@ import { ENGINES } from '../../contracts/report/engines.js';
 import type { UpOptions, UpRequest, UpResult } from '../api/clusters.js';
 import { checkClusterName, clusterExists, notStartedHere } from '../api/clusters.js';
 import { NodesFailedError } from '../api/control.js';
+import { checkEndpointChoice } from '../api/endpoint.js';
 import { operationOf } from '../api/operation.js';
 import type { ClusterStatus } from '../api/status.js';
 import { chooseTiming } from './election-timing.js';
@@ -64,6 +65,7 @@ export function bringUp(
   const { home } = context;
   return withOperationLock(home, request.name, 'up', options, async () => {
     const existing = readClusterRecord(home, request.name);
+    checkEndpointChoice(request, (existing?.sharding ?? request.sharding?.shards) !== undefined);
     if (existing === null) return createCluster(context, request, options);
     if (existing.attached !== undefined) throw notStartedHere(existing.name);
     if (request.isNew === true) throw clusterExists(request.name, removalCommand(existing));
@@ -77,7 +79,7 @@ async function completeStart(
   started: StartedCluster,
   request: UpRequest,
 ): Promise<StartedCluster> {
-  await arrangeEndpoint(home, started.record, request.endpoint);
+  await arrangeEndpoint(home, started.record, request);
   return { ...started, status: withEndpoint(home, started.status) };
 }
 

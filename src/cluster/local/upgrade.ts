@@ -31,7 +31,7 @@ import {
   upgradeCommand,
   votingMembersOf,
 } from './registry/cluster-record.js';
-import { knownEndpointPort } from './registry/endpoint-file.js';
+import { knownEndpoint } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
 import { withOperationLock } from './registry/operation-lock.js';
 import { endOperation, operationOf, saveOperation } from './registry/operations.js';
@@ -121,7 +121,7 @@ class Upgrade {
   /** It goes first, because a new endpoint understands old nodes, but not always the reverse. */
   private async restartEndpoint(): Promise<void> {
     const { cluster, home } = this;
-    if (knownEndpointPort(home, cluster) === null) return;
+    if (knownEndpoint(home, cluster) === null) return;
     this.onStep('Restarting the endpoint; its clients have to connect again.');
     await stopEndpoint(home, cluster);
     await startEndpoint(home, cluster);

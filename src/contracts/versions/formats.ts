@@ -31,7 +31,8 @@ export const FORMATS = {
   /** The version is in the name of the file. */
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
   node: { version: 2, title: 'node configuration', code: 'HOME_TOO_NEW' },
-  endpoint: { version: 1, title: 'endpoint', code: 'HOME_TOO_NEW' },
+  /** Only a standalone endpoint has version 2. */
+  endpoint: { version: 2, title: 'endpoint', code: 'HOME_TOO_NEW' },
   fault: { version: 1, title: 'fault', code: 'HOME_TOO_NEW' },
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
   /** Version 1 has only strings. */

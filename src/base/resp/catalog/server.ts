@@ -66,6 +66,17 @@ export const serverCommands = [
     summary: 'Reads settings by their Redis names',
   },
   {
+    name: 'ENDPOINT',
+    kind: 'node',
+    arity: 3,
+    flags: ['admin', 'noscript', 'no_auth', 'no_multi'],
+    changesNothing: true,
+    syntax: 'CLUSTER|STANDALONE port',
+    group: 'server',
+    since: '0.3.0',
+    summary: 'Marks a connection as one that the endpoint passes on',
+  },
+  {
     name: 'ETCD',
     kind: 'node',
     arity: -2,

@@ -4,8 +4,7 @@ import { closeSync, openSync } from 'node:fs';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { identityOf, signalProcess } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
-import { FORMATS } from '../../../contracts/versions/formats.js';
+import type { EndpointChoice } from '../../api/endpoint.js';
 import { portsOfOthers } from '../new-cluster.js';
 import { recordProcess } from '../processes/launch.js';
 import { ownEnvironment } from '../processes/own-environment.js';
@@ -16,28 +15,41 @@ import {
   endpointFile,
   LISTENING,
   newPortHint,
-  readEndpointPort,
+  readEndpoint,
+  writeEndpoint,
 } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { nextFreePorts, portsOf } from '../registry/ports.js';
 import { remove } from '../registry/remove.js';
-import { writeJson } from '../registry/write-whole.js';
 
 const START_MS_MAX = 30_000;
 const GRACE_MS = 1000;
 const PORT_ATTEMPTS_MAX = 5;
 
-/** `isWanted`: undefined keeps the endpoint if there is one. */
-export async function arrangeEndpoint(home: Home, record: ClusterRecord, isWanted?: boolean): Promise<void> {
-  if (isWanted === false) await removeEndpoint(home, record.name);
-  else if (isWanted && readEndpointPort(home, record.name) === null) await addEndpoint(home, record);
-  else await startEndpoint(home, record.name);
+/** What is not chosen stays as it is. */
+export async function arrangeEndpoint(
+  home: Home,
+  record: ClusterRecord,
+  { endpoint, standalone }: EndpointChoice,
+): Promise<void> {
+  const { name } = record;
+  if (endpoint === false) return removeEndpoint(home, name);
+  const present = readEndpoint(home, name);
+  if (present === null)
+    return endpoint || standalone ? addEndpoint(home, record, standalone === true) : undefined;
+  if (standalone !== undefined && standalone !== present.standalone) {
+    // Clients ask what the server is when they connect, so they must connect again.
+    await stopEndpoint(home, name);
+    writeEndpoint(home, name, { ...present, standalone });
+  }
+  await startEndpoint(home, name);
 }
 
 /** Resolves once the endpoint accepts connections, or at once if the cluster has none. */
 export async function startEndpoint(home: Home, cluster: string): Promise<void> {
-  const port = readEndpointPort(home, cluster);
-  if (port === null) return;
+  const settings = readEndpoint(home, cluster);
+  if (settings === null) return;
+  const { port, standalone } = settings;
   const alive = (await settledProcessesOf(home, cluster, [ENDPOINT])).get(ENDPOINT)?.[0];
   if (alive !== undefined && signalProcess(alive, 'SIGCONT')) return;
   const answer = await launch(home, cluster);
@@ -47,7 +59,11 @@ export async function startEndpoint(home: Home, cluster: string): Promise<void> 
   if (answer !== 'EADDRINUSE') {
     throw new UserError('ENDPOINT_FAILED', `${problem}.`, `See ${home.nodeLogFile(cluster, ENDPOINT)}`);
   }
-  throw new UserError('PORT_TAKEN', `${problem}: another program uses port ${port}.`, newPortHint(cluster));
+  throw new UserError(
+    'PORT_TAKEN',
+    `${problem}: another program uses port ${port}.`,
+    newPortHint(cluster, standalone),
+  );
 }
 
 /** For work on nodes, which must not fail because of the endpoint. `status` and `doctor` report one that did not start. */
@@ -62,16 +78,17 @@ export async function stopEndpoint(home: Home, cluster: string): Promise<void> {
 }
 
 /** It gets the first free port after that of the first node. */
-async function addEndpoint(home: Home, { members, name }: ClusterRecord): Promise<void> {
+async function addEndpoint(home: Home, { members, name }: ClusterRecord, standalone: boolean): Promise<void> {
   // That of a folder which was just deleted may still run.
   await stopEndpoint(home, name);
   const taken = new Set([...portsOfOthers(home, name), ...members.flatMap(portsOf)]);
   for (let attempt = 1; ; attempt += 1) {
-    const [port] = await nextFreePorts(Math.min(...members.map(({ clientPort }) => clientPort)), 1, taken);
-    withFileErrors(home.folder, () => {
-      makeFolder(home.nodeFolder(name, ENDPOINT));
-      writeJson(endpointFile(home, name), { version: FORMATS.endpoint.version, port });
-    });
+    const [port = 0] = await nextFreePorts(
+      Math.min(...members.map(({ clientPort }) => clientPort)),
+      1,
+      taken,
+    );
+    writeEndpoint(home, name, { port, standalone });
     try {
       return await startEndpoint(home, name);
     } catch (error) {

@@ -8,7 +8,7 @@ import { forgetNodeProcess, readNodeProcess } from '../../local/processes/node-f
 import { findNodeProcesses } from '../../local/processes/process-table.js';
 import { endProcess } from '../../local/processes/stop-nodes.js';
 import { listClusterNames, readableRecords } from '../../local/registry/cluster-record.js';
-import { ENDPOINT, newPortHint, readEndpointPort } from '../../local/registry/endpoint-file.js';
+import { ENDPOINT, newPortHint, readEndpoint } from '../../local/registry/endpoint-file.js';
 import type { Home } from '../../local/registry/home.js';
 import { isPortFree } from '../../local/registry/ports.js';
 import { type Examination, type Problem, problemOfError, underLock } from './findings.js';
@@ -100,11 +100,11 @@ export async function findFailedEndpoints(home: Home): Promise<readonly Problem[
 }
 
 async function examineEndpoint(home: Home, cluster: string): Promise<Problem | null> {
-  const port = readEndpointPort(home, cluster);
+  const { port = null, standalone } = readEndpoint(home, cluster) ?? {};
   const state = endpointStatus(home, cluster)?.process;
   if (port === null || state === 'running') return null;
   if (state !== 'paused' && !(await isPortFree(port))) {
-    const message = `The endpoint of "${cluster}" needs port ${port}, but another program is listening there. ${newPortHint(cluster)}`;
+    const message = `The endpoint of "${cluster}" needs port ${port}, but another program is listening there. ${newPortHint(cluster, standalone)}`;
     return { finding: { kind: 'taken port', cluster, message, remedy: null }, repair: null };
   }
   if (!findNodeProcesses(home).some((found) => found.cluster === cluster)) return null;

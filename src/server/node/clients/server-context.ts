@@ -141,6 +141,8 @@ export interface Client extends Receiver {
   authenticated: boolean;
   /** This node answers reads from its own state (READONLY). */
   stale: boolean;
+  /** Null unless the connection has come through the endpoint. */
+  endpoint: { readonly isStandalone: boolean; readonly port: number } | null;
   /** What commands without a key cover (SHARD SELECT). */
   shardScope: ShardScope;
   /** What RESET returns to. */

@@ -4,6 +4,7 @@ import { boolean, custom, option } from '@oclif/core/flags';
 import { durationOf, parseWhole } from '../../../base/text/duration.js';
 import type { UpRequest } from '../../../cluster/api/clusters.js';
 import { NODES_MAX, PORT_MAX, PORT_MIN, TIMING_MS_MAX } from '../../../cluster/api/clusters.js';
+import { checkEndpointChoice, type EndpointChoice } from '../../../cluster/api/endpoint.js';
 import { isAddressList } from '../../../cluster/api/environment.js';
 import { parseMemoryLimit } from '../../../cluster/api/memory-limit.js';
 import { TEMPOS, type Tempo } from '../../../cluster/api/settings.js';
@@ -42,6 +43,11 @@ export const creationFlags = {
     'Consensus engine of a new cluster: raft has a leader and one log; paxos decides each key separately; etcd runs an etcd cluster behind the nodes.',
   ),
   ...shardFlags,
+  standalone: boolean({
+    allowNo: true,
+    description:
+      'Add the endpoint, and let it answer as one ordinary Redis, for clients that are not written for a cluster. It stays until --no-standalone. Not with --shards.',
+  }),
   endpoint: boolean({
     allowNo: true,
     description:
@@ -89,11 +95,10 @@ export const creationFlags = {
   }),
 };
 
-interface CreationFlags extends ShardingChoice {
+interface CreationFlags extends ShardingChoice, EndpointChoice {
   readonly nodes?: number | undefined;
   readonly engine?: EngineName | undefined;
   readonly ephemeral: boolean;
-  readonly endpoint?: boolean | undefined;
   readonly 'base-port'?: number | undefined;
   readonly heartbeat?: number | undefined;
   readonly 'election-timeout'?: number | undefined;
@@ -112,6 +117,7 @@ export async function creationRequest(
   const { settings } = context.clusters;
   const { redirects, replicas, shards } = flags;
   const hasShards = shardingOf(flags, given) !== undefined;
+  checkEndpointChoice(flags, hasShards);
   const passwordFile = given['password-file'];
   const defaultFile = (flags['password-file'] ?? settings.value('password-file')) || undefined;
   if (passwordFile === undefined && defaultFile !== undefined) await warnOfSpace(defaultFile, context);
@@ -121,6 +127,7 @@ export async function creationRequest(
     sharding: hasShards ? { shards, replicas, redirects } : undefined,
     ephemeral: flags.ephemeral,
     endpoint: flags.endpoint,
+    standalone: flags.standalone,
     basePort: flags['base-port'],
     heartbeatMs: flags.heartbeat,
     electionTimeoutMs: flags['election-timeout'],

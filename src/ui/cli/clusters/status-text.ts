@@ -119,8 +119,8 @@ function shardColumns({ shards }: ClusterStatus): readonly EngineColumn[] {
 
 function formatEndpoint({ endpoint }: ClusterStatus, paint: Paint): string {
   if (endpoint === undefined) return '';
-  const { host, pid, port, process } = endpoint;
-  return `endpoint ${host}:${port}   ${paint(PROCESS_COLOURS[process], process)}${pid === null ? '' : `   pid ${pid}`}\n`;
+  const { host, pid, port, process, standalone } = endpoint;
+  return `endpoint ${host}:${port}   ${standalone ? 'standalone   ' : ''}${paint(PROCESS_COLOURS[process], process)}${pid === null ? '' : `   pid ${pid}`}\n`;
 }
 
 function notesOn({ faults, id, longestPauseMs }: NodeStatus, electionTimeoutMs: number): readonly string[] {

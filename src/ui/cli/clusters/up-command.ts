@@ -64,10 +64,10 @@ export function formatUpResult({ outcome, started, ephemeral, status }: UpResult
   const { port } = status.endpoint ?? nodes.find((node) => node.reachable) ?? nodes[0] ?? {};
   const hints = [
     `conclave put greeting hello${option}`,
-    ...(status.sharding === undefined
-      ? [`conclave node kill ${hasLeader ? 'leader' : 'random'}${option}`]
-      : [`conclave ring lookup greeting${option}`, `conclave node kill leader:key=greeting${option}`]),
-    `redis-cli -c -p ${port}${status.password ? ' --askpass' : ''}`,
+    `redis-cli${status.endpoint === undefined ? ' -c' : ''} -p ${port}${status.password ? ' --askpass' : ''} get greeting`,
+    ...(status.sharding === undefined ? [] : [`conclave ring lookup greeting${option}`]),
+    // The kill comes last, since it may end the node that redis-cli connects to.
+    `conclave node kill ${status.sharding === undefined ? (hasLeader ? 'leader' : 'random') : 'leader:key=greeting'}${option}`,
   ];
   const sentences = {
     created: `Cluster "${cluster}" is up: ${formatCount(started.length, 'new node')}.`,

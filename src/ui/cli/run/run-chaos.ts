@@ -112,6 +112,7 @@ export class ChaosRuns {
     const { cluster, command, faults } = this.setup;
     const words = [
       `conclave run --nodes ${cluster.nodes} --engine ${cluster.engine}${cluster.endpoint ? '' : ' --no-endpoint'}`,
+      ...(cluster.standalone ? ['--standalone'] : []),
       ...(cluster.sharding === undefined ? [] : [shardingFlags(cluster.sharding)]),
       ...(cluster.dataBytesMax === undefined ? [] : [`--max-memory ${cluster.dataBytesMax}`]),
       ...faults.map((fault) => `--fault ${shellWord(fault.join(' '))}`),

@@ -91,7 +91,7 @@ describe('up', () => {
 
   test('shows what was done and what to try next', async () => {
     expect(await result({}, 'test')).toMatch(
-      /^Cluster "test" is up: 3 new nodes\.\n\ncluster test .*\n\nTry: conclave put greeting hello -c test\n {5}conclave node kill leader -c test\n {5}redis-cli -c -p \d+\n$/s,
+      /^Cluster "test" is up: 3 new nodes\.\n\ncluster test .*\n\nTry: conclave put greeting hello -c test\n {5}redis-cli -c -p \d+ get greeting\n {5}conclave node kill leader -c test\n$/s,
     );
     expect(await result({ outcome: 'restarted' })).toContain('is up again, with its data.');
     expect(await result({ outcome: 'completed', started: ['n2'] })).toContain('Started n2; the rest of');
@@ -105,7 +105,7 @@ describe('up', () => {
     const leaderOf = async (): Promise<string | null> => (await cluster.describe()).leader;
     await eventually(async () => expect(await leaderOf()).toBe('n2'));
     const status = await cluster.describe();
-    expect(await result({ status })).toContain(`redis-cli -c -p ${status.nodes[1]?.port}\n`);
+    expect(await result({ status })).toContain(`redis-cli -c -p ${status.nodes[1]?.port} get greeting\n`);
   });
 
   test.each([

@@ -7,6 +7,7 @@ import { subscriptionCommands } from '../../../../base/resp/catalog/pubsub.js';
 import { serverCommands } from '../../../../base/resp/catalog/server.js';
 import { specify } from '../../../../base/resp/catalog/specification.js';
 import { monitor } from '../activity/monitor.js';
+import { endpointCommand } from '../endpoint/endpoint-command.js';
 import { acl } from '../node-commands/acl.js';
 import { authenticate } from '../node-commands/auth.js';
 import { backup } from '../node-commands/backup.js';
@@ -57,6 +58,7 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   COMMAND: commandCommand,
   CONFIG: configCommand,
   ECHO: echo,
+  ENDPOINT: endpointCommand,
   ETCD: etcd,
   EVENTS: events,
   FAULT: fault,

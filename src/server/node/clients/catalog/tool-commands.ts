@@ -7,6 +7,7 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 
 export const TOOL_COMMANDS: ReadonlySet<string> = new Set([
   'BACKUP',
+  'ENDPOINT',
   'ETCD',
   'EVENTS',
   'FAULT',

@@ -33,6 +33,7 @@ export class Session implements Client, InputHolder {
   protocol: ProtocolVersion = 2;
   database = 0;
   stale = false;
+  endpoint: Client['endpoint'] = null;
   shardScope: Client['shardScope'] = 'LED';
   defaultShardScope = this.shardScope;
   readonly writtenShards: Client['writtenShards'] = new Set();

@@ -11,6 +11,7 @@ import { LISTED_BYTES_MAX, SMALL_SIZE_MAX } from '../../../store/commands/elemen
 import { compileGlob } from '../../../store/commands/glob.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { isStandalone, portOf } from '../endpoint/identity.js';
 import type { Client } from '../server-context.js';
 
 const IMMUTABLE = "can't set immutable config";
@@ -38,6 +39,14 @@ const HINTS: ReadonlyMap<string, string> = new Map([
   ['stream-node-max-entries', '100'],
 ]);
 
+/** Clients of a single Redis ask whether it is a replica, and whether it would accept writes as one. */
+const NO_REPLICATION: readonly (readonly [string, string])[] = [
+  ['replicaof', ''],
+  ['slaveof', ''],
+  ['replica-read-only', 'yes'],
+  ['slave-read-only', 'yes'],
+];
+
 export const configCommand: NodeBehaviour = {
   inTransaction: true,
   run: immediately((client, [, subcommand = '', ...rest]) => {
@@ -61,7 +70,7 @@ function settings(client: Client): readonly (readonly [string, string])[] {
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
     ['bind', information.address.host],
-    ['cluster-enabled', 'yes'],
+    ['cluster-enabled', isStandalone(client) ? 'no' : 'yes'],
     ['daemonize', 'no'],
     ['databases', '16'],
     ['dir', configuration.dataFolder],
@@ -71,13 +80,14 @@ function settings(client: Client): readonly (readonly [string, string])[] {
     ['maxmemory', String(engine.memory?.dataBytesMax ?? 0)],
     ['maxmemory-policy', 'noeviction'],
     [NOTIFICATIONS, client.server.notifications.setting],
-    ['port', String(information.address.clientPort)],
+    ['port', String(portOf(client))],
     ['proto-max-bulk-len', String(VALUE_BYTES_MAX)],
     ['requirepass', configuration.password === null ? '' : '(set)'],
     ['save', ''],
     ['slowlog-log-slower-than', '-1'],
     ['slowlog-max-len', '128'],
     ['timeout', '0'],
+    ...(isStandalone(client) ? NO_REPLICATION : []),
     ...HINTS,
   ];
 }

@@ -8,8 +8,8 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { upToZero } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { isMaster, modeOf } from '../endpoint/identity.js';
 import type { Client } from '../server-context.js';
-import { shardsOf } from '../shards/shard-scope.js';
 import { checkPassword } from './auth.js';
 import { setName } from './client.js';
 
@@ -55,16 +55,13 @@ function takeOptions(client: Client, options: readonly BinaryString[]): ErrorRep
 }
 
 function describe(client: Client): Reply {
-  const { engine } = client.server;
-  // Under Paxos and with shards, every node accepts writes.
-  const isMaster = engine.kind === 'paxos' || shardsOf(engine) !== null || engine.status().role === 'leader';
   return new MapReply([
     ['server', 'redis'],
     ['version', REDIS_VERSION],
     ['proto', client.protocol],
     ['id', client.id],
-    ['mode', 'cluster'],
-    ['role', isMaster ? 'master' : 'replica'],
+    ['mode', modeOf(client)],
+    ['role', isMaster(client) ? 'master' : 'replica'],
     ['modules', []],
   ]);
 }

@@ -10,9 +10,10 @@ import { infoFields } from '../../../../contracts/report/fields.js';
 import { PAXOS_FIELDS, roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
 import { RAFT_FIELDS } from '../../../../contracts/report/raft-report.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
+import { nodeHash } from '../cluster/masters.js';
 import { connectedMembers } from '../connected-members.js';
+import { isMaster, isSoleMaster, isStandalone, modeOf, portOf } from '../endpoint/identity.js';
 import type { Client } from '../server-context.js';
-import { shardsOf } from '../shards/shard-scope.js';
 import { keyspaceFields } from './info-keyspace.js';
 import { wallMicroseconds } from './time.js';
 
@@ -68,7 +69,7 @@ const SECTIONS: readonly Section[] = [
   { title: 'CPU', fields: processorFields },
   { title: COMMANDS_TITLE, fields: ({ server }) => server.commandStatistics.commandFields() },
   { title: 'Errorstats', fields: ({ server }) => server.commandStatistics.errorFields() },
-  { title: 'Cluster', fields: () => [['cluster_enabled', 1]] },
+  { title: 'Cluster', fields: (client) => [['cluster_enabled', isStandalone(client) ? 0 : 1]] },
 ];
 
 function engineSection({ server }: Client): Section {
@@ -97,19 +98,20 @@ function renderFields(title: string, fields: readonly Field[]): string {
   return `# ${title}\r\n${fields.map(([name, value]) => `${name}:${value}\r\n`).join('')}`;
 }
 
-function serverFields({ server }: Client): readonly Field[] {
+function serverFields(client: Client): readonly Field[] {
+  const { server } = client;
   const { information } = server;
   const uptimeSeconds = Math.floor((performance.now() - information.startedMs) / 1000);
   return [
     ['redis_version', REDIS_VERSION],
-    ['redis_mode', 'cluster'],
+    ['redis_mode', modeOf(client)],
     ['conclave_version', information.version],
     ['os', `${process.platform} ${process.arch}`],
     ['arch_bits', 64],
     ['process_id', process.pid],
     ['run_id', information.runId],
     ['process_supervised', 'no'],
-    ['tcp_port', information.address.clientPort],
+    ['tcp_port', portOf(client)],
     ['server_time_usec', wallMicroseconds(information)],
     ['uptime_in_seconds', uptimeSeconds],
     ['uptime_in_days', Math.floor(uptimeSeconds / 86_400)],
@@ -118,11 +120,13 @@ function serverFields({ server }: Client): readonly Field[] {
   ];
 }
 
-function clientFields({ server }: Client): readonly Field[] {
+function clientFields(asking: Client): readonly Field[] {
+  const { server } = asking;
+  const peers = isStandalone(asking) ? [] : server.information.peers();
   const clients = [...server.clients()];
   return [
     ['connected_clients', clients.length],
-    ['cluster_connections', server.information.peers().filter((peer) => peer.connected).length],
+    ['cluster_connections', peers.filter((peer) => peer.connected).length],
     ['maxclients', server.configuration.limits.connectionsMax],
     ['client_recent_max_input_buffer', Math.max(...clients.map((client) => client.inputBytes))],
     ['client_recent_max_output_buffer', Math.max(...clients.map((client) => client.outputBytes))],
@@ -177,17 +181,33 @@ function mebibytes(bytes: number): string {
   return `${(bytes / (KIBIBYTE * KIBIBYTE)).toFixed(2)}M`;
 }
 
-/** Under Paxos and with shards, every node accepts writes, and none is only a replica of another. */
-const LEADERLESS_REPLICATION: readonly Field[] = [
+const SOLE_MASTER: readonly Field[] = [
   ['role', 'master'],
   ['connected_slaves', 0],
 ];
 
-function replicationFields({ server }: Client): readonly Field[] {
-  const { engine, information } = server;
+/** Those of a Redis that has never had a replica. The ID stays the same for the life of the cluster, whichever node answers. */
+function standaloneReplicationFields(client: Client): readonly Field[] {
+  return [
+    ...SOLE_MASTER,
+    ['master_failover_state', 'no-failover'],
+    ['master_replid', nodeHash(client, '')],
+    ['master_replid2', '0'.repeat(40)],
+    ['master_repl_offset', 0],
+    ['second_repl_offset', -1],
+    ['repl_backlog_active', 0],
+    ['repl_backlog_size', KIBIBYTE * KIBIBYTE],
+    ['repl_backlog_first_byte_offset', 0],
+    ['repl_backlog_histlen', 0],
+  ];
+}
+
+function replicationFields(client: Client): readonly Field[] {
+  if (isStandalone(client)) return standaloneReplicationFields(client);
+  const { engine, information } = client.server;
   const status = engine.status();
-  if (status.engine === 'paxos' || shardsOf(engine) !== null) return LEADERLESS_REPLICATION;
-  if (status.role === 'leader') {
+  if (status.engine === 'paxos' || isSoleMaster(client)) return SOLE_MASTER;
+  if (isMaster(client)) {
     return [
       ['role', 'master'],
       ['connected_slaves', connectedMembers(information).length],

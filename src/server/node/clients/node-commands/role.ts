@@ -9,18 +9,17 @@ import type { RaftStatus } from '../../../../contracts/report/raft-report.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import { connectedMembers } from '../connected-members.js';
+import { isMaster, isSoleMaster } from '../endpoint/identity.js';
 import type { Client } from '../server-context.js';
-import { shardsOf } from '../shards/shard-scope.js';
 
 export const role: NodeBehaviour = { inTransaction: true, run: immediately(roleOf) };
 
-function roleOf({ server }: Client): Reply {
-  const { engine, information } = server;
+function roleOf(client: Client): Reply {
+  const { engine, information } = client.server;
   const status = engine.status();
-  // Under Paxos and with shards, every node accepts writes, and none is only a replica of another.
-  if (status.engine === 'paxos' || shardsOf(engine) !== null) return ['master', 0, []];
+  if (status.engine === 'paxos' || isSoleMaster(client)) return ['master', 0, []];
   const members = information.members();
-  if (status.role !== 'leader') {
+  if (!isMaster(client)) {
     const leader = members.find(({ id }) => id === status.leader);
     const link = leader === undefined ? 'connect' : 'connected';
     return ['slave', leader?.host ?? '', leader?.clientPort ?? 0, link, status.lastApplied];

@@ -25,6 +25,8 @@ import { showToMonitors } from '../activity/monitor.js';
 import type { NodeCommand } from '../catalog/node-command.js';
 import { nodeCommands } from '../catalog/node-commands.js';
 import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
+import { isStandalone } from '../endpoint/identity.js';
+import { standaloneCommands } from '../endpoint/standalone-commands.js';
 import { NO_AUTHENTICATION } from '../node-commands/auth.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
 import type { Client } from '../server-context.js';
@@ -107,7 +109,7 @@ export class RequestInterpreter {
    */
   interpret(raw: readonly BinaryString[], unfit: ErrorReply | null): Request {
     const name = upperCase(raw[0] ?? '');
-    const command = nodeCommands.get(name) ?? null;
+    const command = (isStandalone(this.client) ? standaloneCommands : nodeCommands).get(name) ?? null;
     const specification =
       command?.specification ?? transactionCommands.get(name) ?? commandTable.get(name)?.specification;
     const { client } = this;

@@ -1,0 +1,36 @@
+/** What the endpoint tells a node ahead of the requests of a client. The client never sees the replies. */
+import { encodeRequest } from '../../base/resp/encode-request.js';
+import { TOO_MANY_CLIENTS } from '../../base/resp/error-code.js';
+import type { EndpointSettings } from '../local/registry/endpoint-file.js';
+
+const LINE_FEED = 10;
+
+/** With shards, the clients of the endpoint see one server with all keys: it selects all shards for them, which also ends `MOVED`. */
+export function greetingOf({ port, standalone }: EndpointSettings, hasShards: boolean): readonly Buffer[] {
+  return [
+    ...(hasShards ? [['SHARD', 'DEFAULT', 'ALL']] : []),
+    ['ENDPOINT', standalone ? 'STANDALONE' : 'CLUSTER', String(port)],
+  ].map((words) => encodeRequest(words));
+}
+
+/** Each reply is one line. During an upgrade, it is the error of a node that does not know the command yet. */
+export class GreetingReplies {
+  private line = '';
+
+  constructor(private linesLeft: number) {}
+
+  /** The part of the node's bytes that is for the client. That includes the error with which a node refuses the connection. */
+  strip(received: Buffer): Buffer {
+    let rest = received;
+    while (this.linesLeft > 0 && rest.length > 0) {
+      const end = rest.indexOf(LINE_FEED) + 1 || rest.length;
+      this.line += rest.toString('latin1', 0, end);
+      rest = rest.subarray(end);
+      if (!this.line.endsWith('\n')) break;
+      if (this.line.startsWith(`-${TOO_MANY_CLIENTS}`)) return Buffer.from(this.line, 'latin1');
+      this.line = '';
+      this.linesLeft -= 1;
+    }
+    return rest;
+  }
+}
