@@ -1,6 +1,7 @@
 /** Whether a command can add data, and how much, for the limit on memory. */
+
+import { calledIn } from '../../base/resp/catalog/specification.js';
 import { VALUE_BYTES_MAX } from '../../base/resp/limits.js';
-import { upperCase } from '../../base/resp/upper-case.js';
 import { commandName, openCommand, type StoredCommand } from './codec/command-codec.js';
 import type { SingleCommand } from './command.js';
 import { commandTable } from './commands/command-table.js';
@@ -48,9 +49,9 @@ export function mayGrow(command: StoredCommand): boolean {
 }
 
 /** Like `mayGrow`, for the arguments of one command. */
-export function isGrowing([name = '', subcommand = '']: readonly string[]): boolean {
-  if (name === 'XGROUP') return upperCase(subcommand).startsWith('CREATE');
-  return commandTable.get(name)?.specification.flags.includes('denyoom') === true;
+export function isGrowing(words: readonly string[]): boolean {
+  const command = commandTable.get(words[0] ?? '');
+  return command !== undefined && calledIn(command.specification, words).flags.includes('denyoom');
 }
 
 /** A generous estimate of the bytes that an encoded command adds. Most commands need no decoding for it. */

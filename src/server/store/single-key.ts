@@ -68,7 +68,7 @@ export function isWithoutKeys(commandArguments: readonly BinaryString[]): boolea
     return keysOf(description, commandArguments).length === 0;
   // Functions are not supported, so flushing them twice is harmless.
   if (name === 'FUNCTION') return true;
-  return description?.hasKeyBehindSubcommand === true && upperCase(second) === 'HELP';
+  return description?.subcommands !== undefined && upperCase(second) === 'HELP';
 }
 
 /** Whatever key a command names, it gets this record. */

@@ -2,6 +2,7 @@
 import { COMMAND_GROUPS } from '../../../src/base/resp/catalog/catalog.js';
 import { keysOf } from '../../../src/base/resp/catalog/command-keys.js';
 import type { CommandDescription } from '../../../src/base/resp/catalog/description.js';
+import { fixedRange, hasMovableKeys } from '../../../src/base/resp/catalog/key-specification.js';
 
 const COLUMNS = ['all engines', 'all; on Paxos with one key', 'Raft and etcd', 'only Raft'] as const;
 type Column = (typeof COLUMNS)[number];
@@ -33,13 +34,15 @@ export function shortestCall({ arity, name }: CommandDescription): readonly stri
 }
 
 export function columnOf(command: CommandDescription): Column {
-  const { flags, group, keys, movableKeys, name } = command;
+  const { flags, group, keys = [], name } = command;
   if (name === 'SWAPDB') return 'only Raft';
   const alwaysBlocks = flags.includes('blocking') && group !== 'stream';
   const needsLog =
     alwaysBlocks || ['pubsub', 'transactions'].includes(group) || BEYOND_ONE_KEY.includes(name);
   if (needsLog || keysOf(command, shortestCall(command)).length > 1) return 'Raft and etcd';
-  return movableKeys !== undefined || (keys?.last ?? 0) < 0 ? 'all; on Paxos with one key' : 'all engines';
+  return hasMovableKeys(keys) || (fixedRange(keys)?.last ?? 0) < 0
+    ? 'all; on Paxos with one key'
+    : 'all engines';
 }
 
 export function engineTable(): string {

@@ -2,7 +2,7 @@
  * Every intended difference between the replies of Redis 7.0 and those of a node, with its reason. All others
  * are bugs.
  */
-import { ReplyDecoder } from '../../../src/base/resp/reply-decoder.js';
+import { comparableCommands } from './command-info.js';
 
 export interface Answers {
   /** The line of the script. */
@@ -73,7 +73,7 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     conclave: /^\*\d+\r\n\+[A-Z]+ <subcommand> /,
   },
   {
-    line: /^(ACL|BGREWRITEAOF|BGSAVE|COMMAND GETKEYSANDFLAGS|DEBUG|LASTSAVE|LOLWUT|MEMORY|REPLICAOF)/,
+    line: /^(ACL|BGREWRITEAOF|BGSAVE|DEBUG|LASTSAVE|LOLWUT|MEMORY|REPLICAOF)/,
     why: 'the command is not supported; the error is that of Redis for unknown commands',
     conclave: /^-ERR unknown (sub)?command '/,
   },
@@ -93,14 +93,9 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     without: (answer) => answer.replace(/^[$=]\d+/, '').replace(/=[^ \r\n]*/g, '='),
   },
   {
-    line: /^COMMAND INFO [^|]*$/,
-    why: 'COMMAND INFO omits tips, key specifications and some subcommands',
-    without: (answer) => JSON.stringify(commandsOf(answer).map((command) => command?.slice(0, 7) ?? null)),
-  },
-  {
-    line: /^COMMAND INFO .*\|/,
-    why: 'a subcommand has the flags of its command',
-    without: (answer) => JSON.stringify(commandsOf(answer).map((command) => command?.slice(0, 2) ?? null)),
+    line: /^COMMAND INFO /,
+    why: 'key specifications have no notes, and only the supported subcommands are listed, in a fixed order',
+    without: comparableCommands,
   },
   {
     line: /^CONFIG GET (maxmemory\*y|latency-\*)$/,
@@ -193,11 +188,4 @@ function asReplica(answer: string): string {
 /** Removes numbers, and the lengths of bulk strings that contain them. */
 function withoutNumbers(answer: string): string {
   return answer.replace(/([$:])\d+(?=\r\n)/g, '$1').replace(/\r\n\d+(?=\r\n)/g, '\r\n');
-}
-
-/** The entries in a reply to COMMAND INFO. */
-function commandsOf(answer: string): (readonly unknown[] | null)[] {
-  const decoder = new ReplyDecoder({ replyBytesMax: answer.length, depthMax: 32 });
-  decoder.push(Buffer.from(answer, 'latin1'));
-  return decoder.next() as (readonly unknown[] | null)[];
 }

@@ -1,5 +1,7 @@
 /** Commands for the bits of a value. */
-import { APPLICATIONS_VERSION, type CommandDescription, FIRST_ARGUMENT } from './description.js';
+import { upperCase } from '../upper-case.js';
+import { APPLICATIONS_VERSION, type CommandDescription } from './description.js';
+import { type KeyUse, keyAt, keysFrom } from './key-specification.js';
 
 const BITMAP = { group: 'bitmap', clusterVersion: APPLICATIONS_VERSION } as const;
 
@@ -10,7 +12,7 @@ export const bitCommands = [
     kind: 'read',
     arity: -2,
     flags: [],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO access')],
     syntax: 'key [start end] [BYTE|BIT]',
     since: '2.6.0',
     summary: 'Counts the bits that are set',
@@ -21,7 +23,7 @@ export const bitCommands = [
     kind: 'write',
     arity: -2,
     flags: ['denyoom'],
-    keys: FIRST_ARGUMENT,
+    keys: [{ ...keyAt(1, 'RW access update'), useIn: useInBitfield }],
     syntax: 'key [GET type offset] [SET type offset value] [INCRBY type offset increment] [OVERFLOW mode]',
     since: '3.2.0',
     summary: 'Reads and writes integers of any width within a value',
@@ -32,7 +34,7 @@ export const bitCommands = [
     kind: 'read',
     arity: -2,
     flags: ['fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO access')],
     syntax: 'key [GET type offset]',
     since: '6.0.0',
     summary: 'Reads integers of any width within a value',
@@ -43,7 +45,7 @@ export const bitCommands = [
     kind: 'write',
     arity: -4,
     flags: ['denyoom'],
-    keys: { first: 2, last: -1, step: 1 },
+    keys: [keyAt(2, 'OW update'), keysFrom(3, 'RO access')],
     syntax: 'AND|OR|XOR|NOT destination key …',
     since: '2.6.0',
     summary: 'Combines values bit by bit',
@@ -54,7 +56,7 @@ export const bitCommands = [
     kind: 'read',
     arity: -3,
     flags: [],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO access')],
     syntax: 'key bit [start] [end] [BYTE|BIT]',
     since: '2.8.7',
     summary: 'Finds the first bit that is set or clear',
@@ -64,7 +66,7 @@ export const bitCommands = [
     kind: 'read',
     arity: 3,
     flags: ['fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO access')],
     syntax: 'key offset',
     group: 'bitmap',
     since: '2.2.0',
@@ -75,10 +77,21 @@ export const bitCommands = [
     kind: 'write',
     arity: 4,
     flags: ['denyoom'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW access update')],
     syntax: 'key offset value',
     group: 'bitmap',
     since: '2.2.0',
     summary: 'Writes a bit of a value',
   },
 ] as const satisfies readonly CommandDescription[];
+
+/** A malformed call counts as a write. */
+function useInBitfield(words: readonly string[]): KeyUse {
+  let at = 2;
+  while (at < words.length) {
+    const operation = upperCase(words[at] ?? '');
+    if (operation !== 'GET' && operation !== 'OVERFLOW') break;
+    at += operation === 'GET' ? 3 : 2;
+  }
+  return at === words.length ? 'RO access' : 'RW access update';
+}

@@ -1,30 +1,33 @@
 /** Which arguments of a command are keys. */
 import type { BinaryString } from '../reply.js';
+import { upperCase } from '../upper-case.js';
 import type { CommandDescription } from './description.js';
-
-/** Whether a command names the keys that it uses. */
-function hasKeys({ hasKeyBehindSubcommand, keys, movableKeys }: CommandDescription): boolean {
-  return keys !== undefined || movableKeys !== undefined || hasKeyBehindSubcommand === true;
-}
+import { findKeys, type KeySpecification } from './key-specification.js';
 
 /** For a command of the replicated machine: whether it is about all keys of one or more databases. */
-export function coversDatabases(description: CommandDescription): boolean {
-  return !hasKeys(description) && description.group !== 'scripting' && description.group !== 'pubsub';
+export function coversDatabases({ group, keys, subcommands }: CommandDescription): boolean {
+  return keys === undefined && subcommands === undefined && group !== 'pubsub';
 }
 
 /** Empty if the arguments are too malformed to tell. */
 export function keysOf(
-  { hasKeyBehindSubcommand, keys: positions, movableKeys }: CommandDescription,
-  commandArguments: readonly BinaryString[],
+  description: CommandDescription,
+  words: readonly BinaryString[],
 ): readonly BinaryString[] {
-  if (hasKeyBehindSubcommand === true) return commandArguments.slice(2, 3);
-  const keys: BinaryString[] = [];
-  if (positions !== undefined) {
-    const { first, step } = positions;
-    const last = positions.last < 0 ? commandArguments.length + positions.last : positions.last;
-    for (let at = first; at <= last && at < commandArguments.length; at += step) {
-      keys.push(commandArguments[at] ?? '');
-    }
+  let keys: readonly BinaryString[] = [];
+  for (const specification of keySpecificationsOf(description, words) ?? []) {
+    if (specification.use === 'not_key') continue;
+    const found = findKeys(specification, words);
+    keys = keys.length === 0 ? found : keys.concat(found);
   }
-  return movableKeys === undefined ? keys : keys.concat(movableKeys(commandArguments));
+  return keys;
+}
+
+function keySpecificationsOf(
+  { keys, subcommands }: CommandDescription,
+  words: readonly BinaryString[],
+): readonly KeySpecification[] | undefined {
+  if (subcommands === undefined) return keys;
+  const subcommand = subcommands[upperCase(words[1] ?? '')];
+  return typeof subcommand === 'object' ? subcommand.keys : undefined;
 }

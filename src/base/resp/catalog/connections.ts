@@ -1,5 +1,7 @@
 /** Commands for the connection that sends them, or for other connections of the same node. */
-import type { CommandDescription } from './description.js';
+import { ADMINISTRATIVE, type CommandDescription, ON_ALL_SHARDS } from './description.js';
+
+const UNPRIVILEGED = ['noscript', 'loading', 'stale'];
 
 export const connectionCommands = [
   {
@@ -7,7 +9,8 @@ export const connectionCommands = [
     kind: 'node',
     arity: -2,
     flags: [],
-    subcommands: { USERS: 2, WHOAMI: 2 },
+    subcommandDefaults: { flags: UNPRIVILEGED },
+    subcommands: { USERS: { arity: 2, flags: ADMINISTRATIVE }, WHOAMI: 2 },
     syntax: 'WHOAMI|USERS',
     group: 'server',
     since: '6.0.0',
@@ -28,26 +31,26 @@ export const connectionCommands = [
     kind: 'node',
     arity: -2,
     flags: [],
+    subcommandDefaults: { flags: UNPRIVILEGED },
     subcommands: {
       CACHING: 3,
       GETNAME: 2,
       GETREDIR: 2,
       ID: 2,
-      INFO: 2,
-      KILL: -3,
-      LIST: -2,
-      'NO-EVICT': 3,
-      PAUSE: -3,
+      INFO: { arity: 2, tips: ['nondeterministic_output'] },
+      KILL: { arity: -3, flags: ADMINISTRATIVE },
+      LIST: { arity: -2, flags: ADMINISTRATIVE, tips: ['nondeterministic_output'] },
+      'NO-EVICT': { arity: 3, flags: ADMINISTRATIVE },
+      PAUSE: { arity: -3, flags: ADMINISTRATIVE },
       REPLY: 3,
       SETNAME: 3,
       TRACKING: -3,
       TRACKINGINFO: 2,
-      UNBLOCK: -3,
-      UNPAUSE: 2,
+      UNBLOCK: { arity: -3, flags: ADMINISTRATIVE },
+      UNPAUSE: { arity: 2, flags: ADMINISTRATIVE },
     },
     syntax: 'LIST|INFO|ID|GETNAME|SETNAME|KILL|PAUSE|UNPAUSE|REPLY|UNBLOCK|TRACKING|NO-EVICT [argument …]',
     group: 'connection',
-    categories: [],
     since: '2.4.0',
     summary: 'Shows, names, pauses and ends connections of this node',
   },
@@ -78,6 +81,7 @@ export const connectionCommands = [
     kind: 'node',
     arity: -1,
     flags: ['fast'],
+    tips: ON_ALL_SHARDS,
     changesNothing: true,
     syntax: '[message]',
     group: 'connection',

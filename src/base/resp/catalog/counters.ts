@@ -1,5 +1,6 @@
 /** Commands that add to a number. */
-import { type CommandDescription, FIRST_ARGUMENT } from './description.js';
+import type { CommandDescription } from './description.js';
+import { keyAt } from './key-specification.js';
 
 export const counterCommands = [
   {
@@ -7,7 +8,7 @@ export const counterCommands = [
     kind: 'write',
     arity: 2,
     flags: ['denyoom', 'fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW access update')],
     syntax: 'key',
     group: 'string',
     since: '1.0.0',
@@ -18,7 +19,7 @@ export const counterCommands = [
     kind: 'write',
     arity: 3,
     flags: ['denyoom', 'fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW access update')],
     syntax: 'key decrement',
     group: 'string',
     since: '1.0.0',
@@ -29,7 +30,7 @@ export const counterCommands = [
     kind: 'write',
     arity: 2,
     flags: ['denyoom', 'fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW access update')],
     syntax: 'key',
     group: 'string',
     since: '1.0.0',
@@ -40,7 +41,7 @@ export const counterCommands = [
     kind: 'write',
     arity: 3,
     flags: ['denyoom', 'fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW access update')],
     syntax: 'key increment',
     group: 'string',
     since: '1.0.0',
@@ -51,7 +52,7 @@ export const counterCommands = [
     kind: 'write',
     arity: 3,
     flags: ['denyoom', 'fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW access update')],
     syntax: 'key increment',
     group: 'string',
     since: '2.6.0',

@@ -1,5 +1,5 @@
 /** Commands for whole databases. */
-import type { CommandDescription } from './description.js';
+import { type CommandDescription, ON_ALL_SHARDS } from './description.js';
 
 export const databaseCommands = [
   {
@@ -7,6 +7,7 @@ export const databaseCommands = [
     kind: 'read',
     arity: 1,
     flags: ['fast'],
+    tips: ['request_policy:all_shards', 'response_policy:agg_sum'],
     syntax: '',
     group: 'server',
     categories: ['keyspace'],
@@ -18,6 +19,7 @@ export const databaseCommands = [
     kind: 'write',
     arity: -1,
     flags: [],
+    tips: ON_ALL_SHARDS,
     syntax: '',
     group: 'server',
     categories: ['keyspace', 'dangerous'],
@@ -29,6 +31,7 @@ export const databaseCommands = [
     kind: 'write',
     arity: -1,
     flags: [],
+    tips: ON_ALL_SHARDS,
     syntax: '',
     group: 'server',
     categories: ['keyspace', 'dangerous'],
@@ -40,10 +43,9 @@ export const databaseCommands = [
     kind: 'write',
     arity: -2,
     flags: [],
-    subcommands: { FLUSH: -2 },
+    subcommands: { FLUSH: { arity: -2, flags: ['write', 'noscript'], tips: ON_ALL_SHARDS } },
     syntax: 'FLUSH',
     group: 'scripting',
-    categories: [],
     since: '7.0.0',
     summary: 'Accepts FLUSH; functions are not supported',
   },

@@ -5,32 +5,39 @@
  * clients know every command without loading that code.
  */
 
-export interface KeyPositions {
-  /** Position of the first key; the name of the command is at 0. */
-  readonly first: number;
-  /** Position of the last key; negative: counted from the end. */
-  readonly last: number;
-  /** From one key to the next. */
-  readonly step: number;
+import type { KeySpecification } from './key-specification.js';
+
+/** Tells cluster clients and proxies which nodes get a command, how to combine their replies, and whether these may vary. */
+export type Tip =
+  | `nondeterministic_output${'' | '_order'}`
+  | `request_policy:${'all_nodes' | 'all_shards' | 'multi_shard' | 'special'}`
+  | `response_policy:${'all_succeeded' | 'one_succeeded' | 'agg_logical_and' | 'agg_min' | 'agg_sum' | 'special'}`;
+
+interface Traits {
+  /** In the order of Redis. `write` and `readonly` follow from `kind`, and `movablekeys` from `keys`. */
+  readonly flags: readonly string[];
+  /** In the order of the arguments. */
+  readonly keys?: readonly KeySpecification[];
+  readonly tips?: readonly Tip[];
 }
 
-export type KeyFinder = (commandArguments: readonly string[]) => readonly string[];
+/** Without flags of its own or default ones, it has those of its command. Only one with keys reads or writes by its `kind`. */
+export interface SubcommandDescription extends Partial<Traits> {
+  /** Counted with both names. */
+  readonly arity: number;
+  /** Set if the node answers it, although the command belongs to the replicated machine. */
+  readonly kind?: 'node';
+}
 
-interface DescribedCommand {
+interface DescribedCommand extends Traits {
   /** Upper case. */
   readonly name: string;
   /** The number of arguments including the name; negative: at least that many. */
   readonly arity: number;
-  /** As COMMAND INFO shows them, without `write` and `readonly`, which follow from `kind`. */
-  readonly flags: readonly string[];
-  /** Omitted if no argument is a key, or only one after a subcommand, which Redis does not describe. */
-  readonly keys?: KeyPositions;
-  /** Finds the keys that have no fixed position. Such a command has the flag `movablekeys`. */
-  readonly movableKeys?: KeyFinder;
-  /** Whether a subcommand is followed by a key. */
-  readonly hasKeyBehindSubcommand?: true;
-  /** Arity of each subcommand by its upper-case name, counted with both names. */
-  readonly subcommands?: Readonly<Record<string, number>>;
+  /** By upper-case name. A number is the arity of one that needs no further description. */
+  readonly subcommands?: Readonly<Record<string, SubcommandDescription | number>>;
+  /** For each subcommand that does not say otherwise, except HELP. */
+  readonly subcommandDefaults?: Partial<Traits>;
   /** The arguments after the name. Words in capitals are typed literally; brackets mark optional parts. */
   readonly syntax: string;
   /** As Redis groups its commands. Commands that only conclave has are in `server`. */
@@ -67,18 +74,9 @@ export type CommandDescription = MachineCommandDescription | NodeCommandDescript
  */
 export type NameIn<Descriptions extends readonly CommandDescription[]> = Descriptions[number]['name'];
 
-export const FIRST_ARGUMENT: KeyPositions = { first: 1, last: 1, step: 1 };
-export const FIRST_TWO_ARGUMENTS: KeyPositions = { first: 1, last: 2, step: 1 };
-export const ALL_ARGUMENTS: KeyPositions = { first: 1, last: -1, step: 1 };
-export const EVERY_OTHER_ARGUMENT: KeyPositions = { first: 1, last: -1, step: 2 };
+export const ADMINISTRATIVE: readonly string[] = ['admin', 'noscript', 'loading', 'stale'];
+export const ON_ALL_NODES: readonly Tip[] = ['request_policy:all_nodes', 'response_policy:all_succeeded'];
+export const ON_ALL_SHARDS: readonly Tip[] = ['request_policy:all_shards', 'response_policy:all_succeeded'];
 
 /** The cluster version that introduced collections, scripts and messages. */
 export const APPLICATIONS_VERSION = 3;
-
-/** For keys that follow their number, which is at `position`. */
-export function countedKeys(position: number): KeyFinder {
-  return (commandArguments) => {
-    const end = position + 1 + Number(commandArguments[position]);
-    return end > position && end <= commandArguments.length ? commandArguments.slice(position + 1, end) : [];
-  };
-}

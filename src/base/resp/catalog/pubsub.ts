@@ -1,5 +1,6 @@
 /** Commands of publish/subscribe. Messages go through the cluster like writes; each node keeps its own subscriptions. */
 import { APPLICATIONS_VERSION, type CommandDescription } from './description.js';
+import { keyAt, keysFrom } from './key-specification.js';
 
 const PUBLISHING = ['pubsub', 'loading', 'stale', 'fast', 'may_replicate'];
 const SUBSCRIBING = ['pubsub', 'noscript', 'loading', 'stale'];
@@ -21,6 +22,7 @@ export const publishCommands = [
     kind: 'write',
     arity: 3,
     flags: PUBLISHING,
+    keys: [keyAt(1, 'not_key')],
     clusterVersion: APPLICATIONS_VERSION,
     syntax: 'shardchannel message',
     group: 'pubsub',
@@ -45,7 +47,7 @@ export const subscriptionCommands = [
     kind: 'node',
     arity: -2,
     flags: [],
-    categories: [],
+    subcommandDefaults: { flags: ['pubsub', 'loading', 'stale'] },
     subcommands: { CHANNELS: -2, NUMPAT: 2, NUMSUB: -2, SHARDCHANNELS: -2, SHARDNUMSUB: -2 },
     changesNothing: true,
     syntax: 'CHANNELS|NUMSUB|NUMPAT|SHARDCHANNELS|SHARDNUMSUB [argument …]',
@@ -68,6 +70,7 @@ export const subscriptionCommands = [
     kind: 'node',
     arity: -2,
     flags: SUBSCRIBING,
+    keys: [keysFrom(1, 'not_key')],
     syntax: 'shardchannel [shardchannel …]',
     group: 'pubsub',
     since: '7.0.0',
@@ -88,6 +91,7 @@ export const subscriptionCommands = [
     kind: 'node',
     arity: -1,
     flags: SUBSCRIBING,
+    keys: [keysFrom(1, 'not_key')],
     syntax: '[shardchannel …]',
     group: 'pubsub',
     since: '7.0.0',

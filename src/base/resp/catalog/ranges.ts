@@ -1,5 +1,6 @@
 /** Commands that read, write and compare parts of values. */
-import { type CommandDescription, FIRST_ARGUMENT, FIRST_TWO_ARGUMENTS } from './description.js';
+import type { CommandDescription } from './description.js';
+import { keyAt, keysFrom } from './key-specification.js';
 
 export const rangeCommands = [
   {
@@ -7,7 +8,7 @@ export const rangeCommands = [
     kind: 'write',
     arity: 3,
     flags: ['denyoom', 'fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW insert')],
     syntax: 'key value',
     group: 'string',
     since: '2.0.0',
@@ -18,7 +19,7 @@ export const rangeCommands = [
     kind: 'read',
     arity: 4,
     flags: [],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO access')],
     syntax: 'key start end',
     group: 'string',
     since: '2.4.0',
@@ -29,7 +30,7 @@ export const rangeCommands = [
     kind: 'read',
     arity: -3,
     flags: [],
-    keys: FIRST_TWO_ARGUMENTS,
+    keys: [keysFrom(1, 'RO access', { last: 2 })],
     syntax: 'key key [LEN] [IDX] [MINMATCHLEN length] [WITHMATCHLEN]',
     group: 'string',
     since: '7.0.0',
@@ -40,7 +41,7 @@ export const rangeCommands = [
     kind: 'write',
     arity: 4,
     flags: ['denyoom'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW update')],
     syntax: 'key offset value',
     group: 'string',
     since: '2.2.0',
@@ -51,7 +52,7 @@ export const rangeCommands = [
     kind: 'read',
     arity: 2,
     flags: ['fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO')],
     syntax: 'key',
     group: 'string',
     since: '2.2.0',
@@ -62,7 +63,7 @@ export const rangeCommands = [
     kind: 'read',
     arity: 4,
     flags: [],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO access')],
     syntax: 'key start end',
     group: 'string',
     since: '1.0.0',

@@ -2,17 +2,19 @@
  * Commands for Lua scripts. All count as writes, because on Raft only the leader runs scripts, and it answers once their
  * place in the log is committed.
  */
-import { APPLICATIONS_VERSION, type CommandDescription, countedKeys } from './description.js';
+import { APPLICATIONS_VERSION, type CommandDescription, ON_ALL_NODES } from './description.js';
+import { countedKeys } from './key-specification.js';
 
 const RUNS_SCRIPT = {
   kind: 'write',
   arity: -3,
-  flags: ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'],
-  movableKeys: countedKeys(2),
+  flags: ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'],
+  keys: [countedKeys(2, 'RW access update')],
   group: 'scripting',
-  categories: ['scripting'],
   clusterVersion: APPLICATIONS_VERSION,
 } as const;
+
+const RUNS_READING_SCRIPT = { ...RUNS_SCRIPT, keys: [countedKeys(2, 'RO access')] } as const;
 
 export const scriptCommands = [
   {
@@ -30,14 +32,14 @@ export const scriptCommands = [
     summary: 'Runs a cached Lua script atomically',
   },
   {
-    ...RUNS_SCRIPT,
+    ...RUNS_READING_SCRIPT,
     name: 'EVALSHA_RO',
     syntax: 'sha numkeys [key …] [argument …]',
     since: '7.0.0',
     summary: 'Runs a cached Lua script that may only read',
   },
   {
-    ...RUNS_SCRIPT,
+    ...RUNS_READING_SCRIPT,
     name: 'EVAL_RO',
     syntax: 'script numkeys [key …] [argument …]',
     since: '7.0.0',
@@ -48,10 +50,20 @@ export const scriptCommands = [
     kind: 'write',
     arity: -2,
     flags: [],
-    subcommands: { EXISTS: -3, FLUSH: -2, HELP: 2, KILL: 2, LOAD: 3 },
+    subcommandDefaults: { flags: ['noscript'] },
+    subcommands: {
+      EXISTS: { arity: -3, tips: ['request_policy:all_shards', 'response_policy:agg_logical_and'] },
+      FLUSH: { arity: -2, tips: ON_ALL_NODES },
+      HELP: 2,
+      KILL: {
+        arity: 2,
+        flags: ['noscript', 'allow_busy'],
+        tips: ['request_policy:all_shards', 'response_policy:one_succeeded'],
+      },
+      LOAD: { arity: 3, flags: ['noscript', 'stale'], tips: ON_ALL_NODES },
+    },
     syntax: 'LOAD|EXISTS|FLUSH|KILL [argument …]',
     group: 'scripting',
-    categories: [],
     since: '2.6.0',
     clusterVersion: APPLICATIONS_VERSION,
     summary: 'Manages the cache of Lua scripts',

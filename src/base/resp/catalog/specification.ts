@@ -1,32 +1,71 @@
 /** A command description in the form that servers use to check requests and to answer COMMAND. */
-import type { CommandDescription, KeyPositions } from './description.js';
+import { upperCase } from '../upper-case.js';
+import type { CommandDescription, SubcommandDescription, Tip } from './description.js';
+import { hasMovableKeys, type KeySpecification } from './key-specification.js';
 
+/** A command or a subcommand, with all that follows from its description. */
 export interface CommandSpecification {
+  /** A subcommand has both names: `CLIENT|LIST`. */
   readonly name: string;
+  readonly kind: CommandDescription['kind'];
   readonly arity: number;
-  /** As COMMAND INFO shows them. */
   readonly flags: readonly string[];
-  readonly keys: KeyPositions | null;
-  /** Arity of each subcommand by its upper-case name, counted with both names. */
-  readonly subcommands: ReadonlyMap<string, number> | null;
+  readonly keys: readonly KeySpecification[];
+  readonly tips: readonly Tip[];
+  /** By their own upper-case name. */
+  readonly subcommands: ReadonlyMap<string, CommandSpecification> | null;
+  /** For a subcommand, that of its command. */
   readonly description: CommandDescription;
 }
 
 export function specify(description: CommandDescription): CommandSpecification {
-  const { arity, keys = null, name, subcommands } = description;
-  return {
-    name,
+  const { arity, flags, keys = [], kind, name, subcommands, tips = [] } = description;
+  if (subcommands === undefined) {
+    const movable = hasMovableKeys(keys) ? ['movablekeys'] : [];
+    const all = [...accessFlags(description), ...flags, ...movable];
+    return { name, kind, arity, flags: all, keys, tips, subcommands: null, description };
+  }
+  const below = Object.entries(subcommands).map(
+    ([subcommand, its]) => [subcommand, specifySubcommand(description, subcommand, its)] as const,
+  );
+  return { name, kind, arity, flags, keys, tips, subcommands: new Map(below), description };
+}
+
+export function specifySubcommand(
+  description: CommandDescription,
+  subcommand: string,
+  own: SubcommandDescription | number,
+): CommandSpecification {
+  const {
     arity,
-    flags: flagsOf(description),
+    flags,
+    keys = [],
+    kind,
+    tips,
+  }: SubcommandDescription = {
+    ...(subcommand === 'HELP' ? { flags: ['loading', 'stale'] } : description.subcommandDefaults),
+    ...(typeof own === 'number' ? { arity: own } : own),
+  };
+  return {
+    name: `${description.name}|${subcommand}`,
+    kind: kind ?? description.kind,
+    arity,
+    flags: [...(keys.length > 0 ? accessFlags(description) : []), ...(flags ?? description.flags)],
     keys,
-    subcommands: subcommands === undefined ? null : new Map(Object.entries(subcommands)),
+    tips: tips ?? [],
+    subcommands: null,
     description,
   };
 }
 
-/** As in Redis, a command that only groups subcommands, publishes or runs a script neither reads nor writes itself. */
-function flagsOf({ flags, group, kind, name, subcommands }: CommandDescription): readonly string[] {
-  if (kind === 'node' || subcommands !== undefined || flags.includes('pubsub')) return flags;
-  if (group === 'scripting') return name.endsWith('_RO') ? ['readonly', ...flags] : flags;
-  return [kind === 'write' ? 'write' : 'readonly', ...flags];
+/** The subcommand that `words` call, or else the command itself. */
+export function calledIn(command: CommandSpecification, words: readonly string[]): CommandSpecification {
+  return command.subcommands?.get(upperCase(words[1] ?? '')) ?? command;
+}
+
+/** As in Redis, a command that publishes or runs a script neither reads nor writes itself. */
+function accessFlags({ flags, group, kind, name }: CommandDescription): readonly string[] {
+  if (kind === 'node' || flags.includes('pubsub')) return [];
+  if (group === 'scripting') return name.endsWith('_RO') ? ['readonly'] : [];
+  return [kind === 'write' ? 'write' : 'readonly'];
 }

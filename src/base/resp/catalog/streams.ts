@@ -1,6 +1,6 @@
 /** Commands on streams and their consumer groups. */
-import { upperCase } from '../upper-case.js';
-import { APPLICATIONS_VERSION, type CommandDescription, FIRST_ARGUMENT } from './description.js';
+import { APPLICATIONS_VERSION, type CommandDescription } from './description.js';
+import { keyAt, streamKeys } from './key-specification.js';
 
 export const streamCommands = [
   {
@@ -8,7 +8,7 @@ export const streamCommands = [
     kind: 'write',
     arity: -4,
     flags: ['fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW update')],
     syntax: 'key group id …',
     group: 'stream',
     since: '5.0.0',
@@ -20,7 +20,8 @@ export const streamCommands = [
     kind: 'write',
     arity: -5,
     flags: ['denyoom', 'fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW update')],
+    tips: ['nondeterministic_output'],
     syntax: 'key [NOMKSTREAM] [MAXLEN threshold|MINID threshold] [LIMIT count] id field value …',
     group: 'stream',
     since: '5.0.0',
@@ -32,7 +33,8 @@ export const streamCommands = [
     kind: 'write',
     arity: -6,
     flags: ['fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW delete')],
+    tips: ['nondeterministic_output'],
     syntax: 'key group consumer min-idle-time first [COUNT count] [JUSTID]',
     group: 'stream',
     since: '6.2.0',
@@ -44,7 +46,8 @@ export const streamCommands = [
     kind: 'write',
     arity: -6,
     flags: ['fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW update')],
+    tips: ['nondeterministic_output'],
     syntax:
       'key group consumer min-idle-time id … [IDLE milliseconds] [TIME unix-time] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID id]',
     group: 'stream',
@@ -57,7 +60,7 @@ export const streamCommands = [
     kind: 'write',
     arity: -3,
     flags: ['fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW delete')],
     syntax: 'key id …',
     group: 'stream',
     since: '5.0.0',
@@ -69,9 +72,14 @@ export const streamCommands = [
     kind: 'write',
     arity: -2,
     flags: [],
-    subcommands: { CREATE: -5, CREATECONSUMER: 5, DELCONSUMER: 5, DESTROY: 4, HELP: 2, SETID: -5 },
-    hasKeyBehindSubcommand: true,
-    categories: [],
+    subcommands: {
+      CREATE: { arity: -5, flags: ['denyoom'], keys: [keyAt(2, 'RW insert')] },
+      CREATECONSUMER: { arity: 5, flags: ['denyoom'], keys: [keyAt(2, 'RW insert')] },
+      DELCONSUMER: { arity: 5, keys: [keyAt(2, 'RW delete')] },
+      DESTROY: { arity: 4, keys: [keyAt(2, 'RW delete')] },
+      HELP: 2,
+      SETID: { arity: -5, keys: [keyAt(2, 'RW update')] },
+    },
     syntax: 'CREATE|SETID|DESTROY|CREATECONSUMER|DELCONSUMER key group [argument …]',
     group: 'stream',
     since: '5.0.0',
@@ -83,9 +91,13 @@ export const streamCommands = [
     kind: 'read',
     arity: -2,
     flags: [],
-    subcommands: { CONSUMERS: 4, GROUPS: 3, HELP: 2, STREAM: -3 },
-    hasKeyBehindSubcommand: true,
-    categories: [],
+    subcommandDefaults: { keys: [keyAt(2, 'RO access')] },
+    subcommands: {
+      CONSUMERS: { arity: 4, tips: ['nondeterministic_output'] },
+      GROUPS: 3,
+      HELP: 2,
+      STREAM: -3,
+    },
     syntax: 'STREAM|GROUPS|CONSUMERS key [argument …]',
     group: 'stream',
     since: '5.0.0',
@@ -97,7 +109,7 @@ export const streamCommands = [
     kind: 'read',
     arity: 2,
     flags: ['fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO')],
     syntax: 'key',
     group: 'stream',
     since: '5.0.0',
@@ -109,7 +121,8 @@ export const streamCommands = [
     kind: 'read',
     arity: -3,
     flags: [],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO access')],
+    tips: ['nondeterministic_output'],
     syntax: 'key group [IDLE min-idle-time] [first last count] [consumer]',
     group: 'stream',
     since: '5.0.0',
@@ -121,7 +134,7 @@ export const streamCommands = [
     kind: 'read',
     arity: -4,
     flags: [],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO access')],
     syntax: 'key first last [COUNT count]',
     group: 'stream',
     since: '5.0.0',
@@ -132,8 +145,8 @@ export const streamCommands = [
     name: 'XREAD',
     kind: 'read',
     arity: -4,
-    flags: ['blocking', 'movablekeys'],
-    movableKeys: streamKeys,
+    flags: ['blocking'],
+    keys: [streamKeys(1, 'RO access')],
     syntax: '[COUNT count] [BLOCK milliseconds] STREAMS key … id …',
     group: 'stream',
     since: '5.0.0',
@@ -144,8 +157,8 @@ export const streamCommands = [
     name: 'XREADGROUP',
     kind: 'write',
     arity: -7,
-    flags: ['blocking', 'movablekeys'],
-    movableKeys: streamKeys,
+    flags: ['blocking'],
+    keys: [streamKeys(4, 'RO access')],
     syntax: 'GROUP group consumer [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS key … id …',
     group: 'stream',
     since: '5.0.0',
@@ -157,7 +170,7 @@ export const streamCommands = [
     kind: 'read',
     arity: -4,
     flags: [],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO access')],
     syntax: 'key last first [COUNT count]',
     group: 'stream',
     since: '5.0.0',
@@ -169,7 +182,7 @@ export const streamCommands = [
     kind: 'write',
     arity: -3,
     flags: ['denyoom', 'fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW update')],
     syntax: 'key last-id [ENTRIESADDED count] [MAXDELETEDID id]',
     group: 'stream',
     since: '5.0.0',
@@ -181,7 +194,8 @@ export const streamCommands = [
     kind: 'write',
     arity: -4,
     flags: [],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW delete')],
+    tips: ['nondeterministic_output'],
     syntax: 'key MAXLEN|MINID threshold [LIMIT count]',
     group: 'stream',
     since: '5.0.0',
@@ -189,16 +203,3 @@ export const streamCommands = [
     summary: 'Deletes the oldest entries; with ~ before the threshold, only in batches',
   },
 ] as const satisfies readonly CommandDescription[];
-
-/** The first half of the arguments after STREAMS. A group or a consumer may have that name too. */
-function streamKeys(commandArguments: readonly string[]): readonly string[] {
-  for (let at = 1; at < commandArguments.length; at += 1) {
-    const option = upperCase(commandArguments[at] ?? '');
-    if (option === 'GROUP') at += 2;
-    else if (option === 'STREAMS') {
-      const count = (commandArguments.length - at - 1) / 2;
-      return Number.isInteger(count) ? commandArguments.slice(at + 1, at + 1 + count) : [];
-    }
-  }
-  return [];
-}

@@ -1,10 +1,7 @@
 /** Commands that read, write and replace whole values. */
-import {
-  ALL_ARGUMENTS,
-  type CommandDescription,
-  EVERY_OTHER_ARGUMENT,
-  FIRST_ARGUMENT,
-} from './description.js';
+import { upperCase } from '../upper-case.js';
+import type { CommandDescription } from './description.js';
+import { type KeyUse, keyAt, keysFrom } from './key-specification.js';
 
 export const stringCommands = [
   {
@@ -12,7 +9,7 @@ export const stringCommands = [
     kind: 'read',
     arity: 2,
     flags: ['fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RO access')],
     syntax: 'key',
     group: 'string',
     since: '1.0.0',
@@ -23,7 +20,7 @@ export const stringCommands = [
     kind: 'write',
     arity: 2,
     flags: ['fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW access delete')],
     syntax: 'key',
     group: 'string',
     since: '6.2.0',
@@ -34,7 +31,7 @@ export const stringCommands = [
     kind: 'write',
     arity: -2,
     flags: ['fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW access update')],
     syntax: 'key [EX seconds|PX milliseconds|EXAT unix-time|PXAT unix-time|PERSIST]',
     group: 'string',
     since: '6.2.0',
@@ -45,7 +42,7 @@ export const stringCommands = [
     kind: 'write',
     arity: 3,
     flags: ['denyoom', 'fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'RW access update')],
     syntax: 'key value',
     group: 'string',
     since: '1.0.0',
@@ -56,7 +53,8 @@ export const stringCommands = [
     kind: 'read',
     arity: -2,
     flags: ['fast'],
-    keys: ALL_ARGUMENTS,
+    keys: [keysFrom(1, 'RO access')],
+    tips: ['request_policy:multi_shard'],
     syntax: 'key …',
     group: 'string',
     since: '1.0.0',
@@ -67,7 +65,8 @@ export const stringCommands = [
     kind: 'write',
     arity: -3,
     flags: ['denyoom'],
-    keys: EVERY_OTHER_ARGUMENT,
+    keys: [keysFrom(1, 'OW update', { step: 2 })],
+    tips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
     syntax: 'key value …',
     group: 'string',
     since: '1.0.1',
@@ -78,7 +77,8 @@ export const stringCommands = [
     kind: 'write',
     arity: -3,
     flags: ['denyoom'],
-    keys: EVERY_OTHER_ARGUMENT,
+    keys: [keysFrom(1, 'OW insert', { step: 2 })],
+    tips: ['request_policy:multi_shard', 'response_policy:agg_min'],
     syntax: 'key value …',
     group: 'string',
     since: '1.0.1',
@@ -89,7 +89,7 @@ export const stringCommands = [
     kind: 'write',
     arity: 4,
     flags: ['denyoom'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'OW update')],
     syntax: 'key milliseconds value',
     group: 'string',
     since: '2.6.0',
@@ -100,7 +100,7 @@ export const stringCommands = [
     kind: 'write',
     arity: -3,
     flags: ['denyoom'],
-    keys: FIRST_ARGUMENT,
+    keys: [{ ...keyAt(1, 'RW access update'), useIn: useInSet }],
     syntax:
       'key value [NX|XX|IFEQ old] [GET] [EX seconds|PX milliseconds|EXAT unix-time|PXAT unix-time|KEEPTTL]',
     group: 'string',
@@ -112,7 +112,7 @@ export const stringCommands = [
     kind: 'write',
     arity: 4,
     flags: ['denyoom'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'OW update')],
     syntax: 'key seconds value',
     group: 'string',
     since: '2.0.0',
@@ -123,10 +123,14 @@ export const stringCommands = [
     kind: 'write',
     arity: 3,
     flags: ['denyoom', 'fast'],
-    keys: FIRST_ARGUMENT,
+    keys: [keyAt(1, 'OW insert')],
     syntax: 'key value',
     group: 'string',
     since: '1.0.0',
     summary: 'Writes a value if the key does not exist',
   },
 ] as const satisfies readonly CommandDescription[];
+
+function useInSet(words: readonly string[]): KeyUse {
+  return words.slice(3).map(upperCase).includes('GET') ? 'RW access update' : 'OW update';
+}

@@ -1,5 +1,6 @@
 /** Commands that control transactions. The session runs them itself. */
-import { ALL_ARGUMENTS, type CommandDescription } from './description.js';
+import type { CommandDescription } from './description.js';
+import { keysFrom } from './key-specification.js';
 
 export const transactionCommands = [
   {
@@ -37,7 +38,7 @@ export const transactionCommands = [
     kind: 'node',
     arity: -2,
     flags: ['noscript', 'loading', 'stale', 'fast', 'allow_busy'],
-    keys: ALL_ARGUMENTS,
+    keys: [keysFrom(1, 'RO')],
     syntax: 'key …',
     group: 'transactions',
     since: '2.2.0',

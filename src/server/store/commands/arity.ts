@@ -17,7 +17,7 @@ export function checkArity(
   if (subcommands === null || subcommand === undefined) {
     return fits(arity, count) ? null : wrongArity(name);
   }
-  const subcommandArity = subcommands.get(upperCase(subcommand));
+  const subcommandArity = subcommands.get(upperCase(subcommand))?.arity;
   if (subcommandArity === undefined) return unknownSubcommand(name, subcommand);
   return fits(subcommandArity, count) ? null : wrongArity(`${name}|${subcommand}`);
 }

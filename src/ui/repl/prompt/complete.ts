@@ -6,6 +6,7 @@ import {
   describedCommand,
   redisSyntax,
 } from '../../../base/resp/catalog/catalog.js';
+import { fixedRange } from '../../../base/resp/catalog/key-specification.js';
 import { quote } from '../../../base/text/printable.js';
 import { SETTING_NAMES } from '../../../cluster/api/settings.js';
 import { SHARD_WORDS } from '../../../contracts/report/node-names.js';
@@ -135,8 +136,8 @@ function settingValues(name: string, lookups: Lookups): readonly string[] {
 function takesKey(name: string, position: number): boolean {
   const parts = redisSyntax(name)?.split(' ') ?? [];
   const isRepeated = parts[1] === '…' && position > 1;
-  const isFixed =
-    describedCommand(name)?.keys?.first === position || describedCommand(name)?.keys?.last === position;
+  const keys = fixedRange(describedCommand(name)?.keys?.filter(({ use }) => use !== 'not_key') ?? []);
+  const isFixed = keys?.first === position || keys?.last === position;
   return isFixed || parts[position - 1] === 'key' || (isRepeated && parts[0] === 'key');
 }
 

@@ -1,5 +1,7 @@
 /** Decides whether a command could end after some words, or still needs a value. */
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { fixedRange } from '../../../base/resp/catalog/key-specification.js';
+import { calledIn, specify } from '../../../base/resp/catalog/specification.js';
 import { typedVerb } from '../prompt/typed-verb.js';
 import { meansRedis } from './shared-names.js';
 import type { Verbs } from './verbs.js';
@@ -19,10 +21,12 @@ export function isComplete(words: readonly string[], verbs: Verbs): boolean {
 function isCompleteForRedis(words: readonly string[]): boolean {
   const command = describedCommand(words[0] ?? '');
   if (command === undefined) return true;
-  const { arity, keys, subcommands, syntax } = command;
-  const least = Math.abs(subcommands?.[words[1]?.toUpperCase() ?? ''] ?? arity);
+  const { syntax } = command;
+  const called = calledIn(specify(command), words);
+  const keys = fixedRange(called.keys);
+  const least = Math.abs(called.arity);
   if (words.length <= least) return words.length === least;
-  if (keys !== undefined && keys.step > 1) return (words.length - keys.first) % keys.step === 0;
+  if (keys !== null && keys.step > 1) return (words.length - keys.first) % keys.step === 0;
   const optionsWithValue: readonly string[] = syntax.match(/[A-Z]+(?= [a-z])/g) ?? [];
   return !optionsWithValue.includes(words.at(-1)?.toUpperCase() ?? '');
 }

@@ -10,7 +10,7 @@ const BY_GROUP: Readonly<Record<string, string>> = {
   'sorted-set': 'sortedset',
   stream: 'stream',
   generic: 'keyspace',
-  pubsub: 'pubsub',
+  hyperloglog: 'hyperloglog',
   connection: 'connection',
   transactions: 'transaction',
   scripting: 'scripting',
@@ -27,6 +27,7 @@ const ORDER: readonly string[] = [
   'hash',
   'string',
   'bitmap',
+  'hyperloglog',
   'stream',
   'pubsub',
   'admin',
@@ -40,11 +41,13 @@ const ORDER: readonly string[] = [
 ];
 
 /** Without the `@`, in the order of Redis. */
-export function categoriesOf({ description, flags }: CommandSpecification): readonly string[] {
-  const group = BY_GROUP[description.group];
+export function categoriesOf({ description, flags, subcommands }: CommandSpecification): readonly string[] {
+  // A command that only groups subcommands leaves the category of its group to them.
+  const group = subcommands === null ? BY_GROUP[description.group] : undefined;
   const found = new Set(description.categories ?? (group === undefined ? [] : [group]));
   if (flags.includes('write')) found.add('write');
-  if (flags.includes('readonly')) found.add('read');
+  if (flags.includes('readonly') && !found.has('scripting')) found.add('read');
+  if (flags.includes('pubsub')) found.add('pubsub');
   if (flags.includes('admin')) found.add('admin').add('dangerous');
   if (flags.includes('blocking')) found.add('blocking');
   found.add(flags.includes('fast') ? 'fast' : 'slow');

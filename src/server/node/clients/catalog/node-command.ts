@@ -1,7 +1,7 @@
 /** Commands that a node answers itself, without the replicated machine. */
 
 import { changesNothing } from '../../../../base/resp/catalog/read-commands.js';
-import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
+import { type CommandSpecification, specifySubcommand } from '../../../../base/resp/catalog/specification.js';
 import { type BinaryString, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Answer } from '../../../replica/engine.js';
@@ -25,7 +25,7 @@ export interface NodeCommand extends NodeBehaviour {
 
 /** Adds the subcommand HELP to a command that has subcommands. */
 export function withHelp(command: NodeCommand): NodeCommand {
-  const { name, subcommands } = command.specification;
+  const { description, name, subcommands } = command.specification;
   if (subcommands === null || subcommands.has('HELP')) return command;
   const lines = [
     `${name} <subcommand> [<arg> [value] [opt] ...]. Subcommands are:`,
@@ -34,7 +34,10 @@ export function withHelp(command: NodeCommand): NodeCommand {
   ].map((line) => new SimpleString(line));
   return {
     ...command,
-    specification: { ...command.specification, subcommands: new Map([...subcommands, ['HELP', 2]]) },
+    specification: {
+      ...command.specification,
+      subcommands: new Map([...subcommands, ['HELP', specifySubcommand(description, 'HELP', 2)]]),
+    },
     run: (client, commandArguments, answer) => {
       if (upperCase(commandArguments[1] ?? '') === 'HELP') answer(lines);
       else command.run(client, commandArguments, answer);

@@ -1,4 +1,5 @@
 /** The commands of a node as the clients of a standalone endpoint see them: those of a Redis without cluster support. */
+import { specifySubcommand } from '../../../../base/resp/catalog/specification.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { immediately, type NodeCommand } from '../catalog/node-command.js';
 import { nodeCommands } from '../catalog/node-commands.js';
@@ -29,8 +30,11 @@ export const standaloneCommands: ReadonlyMap<string, NodeCommand> = new Map(
 
 /** As in Redis, MULTI queues it, and the error is one of the replies of EXEC. */
 function disabled({ specification }: NodeCommand): NodeCommand {
+  const all = [...CLUSTER_SUBCOMMANDS].map(
+    ([name, arity]) => [name, specifySubcommand(specification.description, name, arity)] as const,
+  );
   return {
-    specification: { ...specification, subcommands: specification.subcommands && CLUSTER_SUBCOMMANDS },
+    specification: { ...specification, subcommands: specification.subcommands && new Map(all) },
     inTransaction: true,
     run: immediately(() => NO_CLUSTER),
   };

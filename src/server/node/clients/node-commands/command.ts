@@ -1,23 +1,14 @@
-/**
- * COMMAND [COUNT | INFO | DOCS | LIST | GETKEYS]: the commands of this server. INFO leaves out hints for
- * proxies and key specifications: keys are always found from the first position to the last, in steps.
- */
+/** COMMAND [COUNT | INFO | DOCS | LIST | GETKEYS | GETKEYSANDFLAGS]: the commands of this server. */
 
-import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
-import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
-import {
-  type BinaryString,
-  ErrorReply,
-  MapReply,
-  type Reply,
-  SetReply,
-  SimpleString,
-} from '../../../../base/resp/reply.js';
+import { findKeys } from '../../../../base/resp/catalog/key-specification.js';
+import { type CommandSpecification, calledIn } from '../../../../base/resp/catalog/specification.js';
+import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { checkArity } from '../../../store/commands/arity.js';
 import { compileGlob } from '../../../store/commands/glob.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
 import { categoriesOf } from '../catalog/command-categories.js';
+import { commandInfo, flagSet } from '../catalog/command-info.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import { documentedArguments } from '../catalog/syntax-arguments.js';
 import type { CommandCatalog } from '../server-context.js';
@@ -27,9 +18,6 @@ export const commandCommand: NodeBehaviour = {
   run: immediately((client, [, subcommand, ...rest]) => answer(client.server.catalog, subcommand, rest)),
 };
 
-/** As COMMAND INFO shows them. */
-const NO_KEYS: readonly number[] = [0, 0, 0];
-
 function answer(
   catalog: CommandCatalog,
   subcommand: BinaryString | undefined,
@@ -37,7 +25,7 @@ function answer(
 ): Reply {
   switch (subcommand === undefined ? '' : upperCase(subcommand)) {
     case '':
-      return catalog.all().map(describe);
+      return catalog.all().map(commandInfo);
     case 'COUNT':
       return catalog.all().length;
     case 'DOCS':
@@ -45,10 +33,12 @@ function answer(
     case 'LIST':
       return list(catalog, rest);
     case 'INFO':
-      if (rest.length === 0) return catalog.all().map(describe);
+      if (rest.length === 0) return catalog.all().map(commandInfo);
       return rest.map((name) => describeFound(catalog, name));
+    case 'GETKEYS':
+      return getKeys(catalog, rest, (key) => key);
     default:
-      return getKeys(catalog, rest);
+      return getKeys(catalog, rest, (key, use) => [key, flagSet(use.split(' '))]);
   }
 }
 
@@ -56,39 +46,8 @@ function describeFound(catalog: CommandCatalog, name: BinaryString): Reply {
   const [command = '', subcommand, ...more] = name.split('|');
   const found = catalog.find(command);
   if (found === undefined || more.length > 0) return null;
-  if (subcommand === undefined) return describe(found);
-  const arity = found.subcommands?.get(upperCase(subcommand));
-  return arity === undefined ? null : describeSubcommand(found, upperCase(subcommand), arity);
-}
-
-function describe(command: CommandSpecification): Reply {
-  const { arity, flags, keys, name, subcommands } = command;
-  const below = [...(subcommands ?? [])].map(([subcommand, its]) =>
-    describeSubcommand(command, subcommand, its),
-  );
-  const positions = keys === null ? NO_KEYS : [keys.first, keys.last, keys.step];
-  return tenFields(name, arity, flags, positions, categoriesOf(command), below);
-}
-
-/** A subcommand has the flags of its command. */
-function describeSubcommand(command: CommandSpecification, subcommand: string, arity: number): Reply {
-  return tenFields(`${command.name}|${subcommand}`, arity, command.flags, NO_KEYS, categoriesOf(command), []);
-}
-
-/** As Redis 7 answers them. */
-function tenFields(
-  name: string,
-  arity: number,
-  flags: readonly string[],
-  keys: readonly number[],
-  categories: readonly string[],
-  subcommands: readonly Reply[],
-): Reply {
-  const shownFlags = new SetReply(flags.map((flag) => new SimpleString(flag)));
-  const shownCategories = new SetReply(categories.map((category) => new SimpleString(`@${category}`)));
-  const nothing = new SetReply([]);
-  const below = new SetReply(subcommands);
-  return [name.toLowerCase(), arity, shownFlags, ...keys, shownCategories, nothing, nothing, below];
+  const named = subcommand === undefined ? found : found.subcommands?.get(upperCase(subcommand));
+  return named === undefined ? null : commandInfo(named);
 }
 
 function documents(commands: readonly CommandSpecification[]): Reply {
@@ -108,7 +67,8 @@ function document({ description }: CommandSpecification): Reply {
 
 /** COMMAND LIST [FILTERBY MODULE name | ACLCAT category | PATTERN pattern]; subcommands as `client|list`. */
 function list(catalog: CommandCatalog, [option, kind, value, ...more]: readonly BinaryString[]): Reply {
-  if (option === undefined) return catalog.all().flatMap(namesOf);
+  const all = catalog.all().flatMap((command) => [command, ...(command.subcommands?.values() ?? [])]);
+  if (option === undefined) return all.map(nameOf);
   if (upperCase(option) !== 'FILTERBY' || kind === undefined || value === undefined || more.length > 0) {
     return SYNTAX_ERROR;
   }
@@ -117,29 +77,36 @@ function list(catalog: CommandCatalog, [option, kind, value, ...more]: readonly 
     case 'MODULE':
       return [];
     case 'ACLCAT':
-      return catalog
-        .all()
-        .flatMap((command) => (categoriesOf(command).includes(wanted) ? namesOf(command) : []));
+      return all.filter((command) => categoriesOf(command).includes(wanted)).map(nameOf);
     case 'PATTERN':
-      return catalog.all().flatMap(namesOf).filter(compileGlob(wanted));
+      return all.map(nameOf).filter(compileGlob(wanted));
     default:
       return SYNTAX_ERROR;
   }
 }
 
-function namesOf({ name, subcommands }: CommandSpecification): readonly string[] {
-  const command = name.toLowerCase();
-  return [command, ...[...(subcommands?.keys() ?? [])].map((each) => `${command}|${each.toLowerCase()}`)];
+function nameOf({ name }: CommandSpecification): string {
+  return name.toLowerCase();
 }
 
-function getKeys(catalog: CommandCatalog, commandArguments: readonly BinaryString[]): Reply {
-  const [name = '', subcommand = ''] = commandArguments;
-  const specification = catalog.find(name);
-  if (specification === undefined) return new ErrorReply('ERR Invalid command specified');
-  const isUnknown = specification.subcommands?.has(upperCase(subcommand)) === false;
-  if (commandArguments.length > 1 && isUnknown) return new ErrorReply('ERR Invalid command specified');
-  if (checkArity(specification, commandArguments) !== null)
+function getKeys(
+  catalog: CommandCatalog,
+  words: readonly BinaryString[],
+  show: (key: BinaryString, use: string) => Reply,
+): Reply {
+  const command = catalog.find(words[0] ?? '');
+  const called = command === undefined ? undefined : calledIn(command, words);
+  if (command === undefined || called?.subcommands !== null)
+    return new ErrorReply('ERR Invalid command specified');
+  const specifications = called.keys.filter(({ use }) => use !== 'not_key');
+  if (specifications.length === 0) return new ErrorReply('ERR The command has no key arguments');
+  if (checkArity(command, words) !== null)
     return new ErrorReply('ERR Invalid number of arguments specified for command');
-  const keys = keysOf(specification.description, commandArguments);
-  return keys.length === 0 ? new ErrorReply('ERR The command has no key arguments') : keys;
+  const found = specifications.map((each) => ({ ...each, keys: findKeys(each, words) }));
+  if (found.some(({ keys, type }) => keys.length === 0 && type !== 'unknown')) {
+    return called.flags.includes('no_mandatory_keys')
+      ? []
+      : new ErrorReply('ERR Invalid arguments specified for command');
+  }
+  return found.flatMap(({ keys, use, useIn }) => keys.map((key) => show(key, useIn?.(words) ?? use)));
 }

@@ -1,0 +1,99 @@
+/** Compares what COMMAND says about every command and subcommand with what a `redis-server` of version 7.0 says. */
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { Random } from '../../src/base/random/random.js';
+import { commandCatalog } from '../../src/server/node/clients/catalog/command-catalog.js';
+import { freePort } from '../cluster/local/free-ports.js';
+import { TEST_SEED } from '../seed.js';
+import { startHost, TestClient } from '../server/node/clients/harness.js';
+import { hasProgram } from './cluster.js';
+import { comparableCommands } from './redis-comparison/command-info.js';
+import { startRedis } from './redis-comparison/comparison.js';
+
+const OURS = commandCatalog.all().flatMap((command) => [command, ...(command.subcommands?.values() ?? [])]);
+const OUR_NAMES = new Set(OURS.map(({ name }) => name.toLowerCase()));
+/** Numbers of keys, and the options that decide where keys are or what happens to them. */
+const WORDS = ['a', 'b', '0', '1', '2', '3', '-1', 'get', 'SET', 'OVERFLOW', 'STORE', 'BY', 'LIMIT'];
+const STREAM_READS = [
+  'XREAD STREAMS a 0',
+  'XREAD COUNT 1 BLOCK 5 streams a b 0 0',
+  'XREAD STREAMS a b 0',
+  'XREAD COUNT 1 STREAMS a',
+  'XREADGROUP GROUP streams STREAMS NOACK STREAMS a b > >',
+];
+
+describe.skipIf(!hasProgram('redis-server'))('COMMAND answers like redis-server (needs redis-server)', () => {
+  let port: number;
+  let stopRedis: () => Promise<void>;
+
+  beforeAll(async () => {
+    port = await freePort();
+    stopRedis = await startRedis(port);
+  });
+  afterAll(() => stopRedis());
+
+  async function connect(protocol: 2 | 3) {
+    const redis = await TestClient.open(port);
+    onTestFinished(() => redis.destroy());
+    const node = await (await startHost()).connect();
+    await Promise.all([redis, node].map((each) => each.call(`HELLO ${protocol}`)));
+    const names = ((await redis.call('COMMAND LIST')) as string[]).sort();
+    return { redis, node, names, shared: names.filter((name) => OUR_NAMES.has(name)) };
+  }
+
+  async function bytesOf(client: TestClient, words: readonly string[]): Promise<string> {
+    client.received = '';
+    await client.call(words);
+    return client.received;
+  }
+
+  it.each([2, 3] as const)('INFO has the same bytes in RESP%i', async (protocol) => {
+    const { node, redis, shared } = await connect(protocol);
+    expect(shared.length).toBeGreaterThan(250);
+    for (const name of shared) {
+      const words = ['COMMAND', 'INFO', name];
+      const [expected, actual] = await Promise.all([bytesOf(redis, words), bytesOf(node, words)]);
+      expect.soft(comparableCommands(actual), name).toEqual(comparableCommands(expected));
+    }
+  });
+
+  it(`GETKEYS and GETKEYSANDFLAGS find the same keys in valid and invalid calls (TEST_SEED=${TEST_SEED})`, async () => {
+    const { node, redis, shared } = await connect(3);
+    const random = new Random(TEST_SEED, 'keys');
+    const calls = shared.flatMap((name) =>
+      Array.from({ length: 24 }, (_, round) =>
+        [...name.split('|'), ...Array.from({ length: round % 8 }, () => random.pick(WORDS))].join(' '),
+      ),
+    );
+    const requests = [...calls, ...STREAM_READS].flatMap((call) => [
+      `COMMAND GETKEYS ${call}`,
+      `COMMAND GETKEYSANDFLAGS ${call}`,
+    ]);
+    const [expected = [], actual = []] = await Promise.all(
+      [redis, node].map((each) => each.ask(...requests)),
+    );
+    const differences = requests
+      .map((request, at) => ({ request, redis: expected[at], node: actual[at] }))
+      .filter((each) => JSON.stringify(each.redis) !== JSON.stringify(each.node));
+    expect(differences.slice(0, 10)).toEqual([]);
+  });
+
+  it('LIST selects the same commands by every category and by patterns', async () => {
+    const { node, redis, shared } = await connect(2);
+    const categories = (await redis.call('ACL CAT')) as string[];
+    const filters = [
+      ...categories.map((each) => `ACLCAT ${each}`),
+      'ACLCAT Hash',
+      'PATTERN *|h*',
+      'PATTERN X[G-I]*',
+    ];
+    for (const filter of filters) {
+      const [expected, actual] = await Promise.all(
+        [redis, node].map(async (each) => {
+          const listed = (await each.call(`COMMAND LIST FILTERBY ${filter}`)) as string[];
+          return listed.filter((name) => shared.includes(name)).sort();
+        }),
+      );
+      expect.soft(actual, filter).toEqual(expected);
+    }
+  });
+});
