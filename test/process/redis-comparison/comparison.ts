@@ -40,16 +40,16 @@ export function differencesBetween(
   const found: string[] = [];
   for (let at = 0; at < Math.max(expected.length, actual.length); at += 1) {
     const line = script.lines[at]?.source ?? '(after the last line)';
-    const answers = { line, redis: expected[at] ?? '', conclave: actual[at] ?? '' };
+    const answers = { title: script.title, line, redis: expected[at] ?? '', conclave: actual[at] ?? '' };
     if (answers.redis === answers.conclave) continue;
     const intended = intendedDifference(answers, further);
-    if (intended === null) found.push(shown(script.title, answers));
+    if (intended === null) found.push(shown(answers));
     else used.add(intended.why);
   }
   return found;
 }
 
-function shown(title: string, { line, redis, conclave }: Answers): string {
+function shown({ title, line, redis, conclave }: Answers): string {
   return `${title}: ${line}\n  redis-server: ${JSON.stringify(redis)}\n  node:         ${JSON.stringify(conclave)}`;
 }
 

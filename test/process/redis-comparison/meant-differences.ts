@@ -5,6 +5,8 @@
 import { comparableCommands } from './command-info.js';
 
 export interface Answers {
+  /** The title of the script. */
+  readonly title: string;
   /** The line of the script. */
   readonly line: string;
   readonly redis: string;
@@ -14,20 +16,39 @@ export interface Answers {
 export interface IntendedDifference {
   /** The script lines where it may occur. */
   readonly line: RegExp;
+  /** The titles of the only scripts where it may occur. */
+  readonly title?: RegExp;
   readonly why: string;
   /** Removes the difference from a reply, after which both replies must be equal. */
   readonly without?: (answer: string) => string;
   /** The reply of a node, if it is completely different from that of Redis. */
   readonly conclave?: RegExp;
+  /** The reply of Redis, if only some of its replies may differ. */
+  readonly redis?: RegExp;
+  /** How far apart two integer replies may be. */
+  readonly tolerance?: number;
   /** It depends on timing, so it may not occur. */
   readonly isRare?: true;
 }
 
+const NO_CLUSTER = /^-ERR This instance has cluster support disabled\r\n$/;
+const POSITIVE = /^:[1-9]\d*\r\n$/;
+/** The fields of CLIENT LIST that identify a connection, or measure time or buffers. */
+const VARYING_CLIENT_FIELDS =
+  /\b(id|l?addr|fd|age|idle|qbuf(-free)?|(argv|multi|tot)-mem|rbs|rbp|obl|oll|omem|events)=\S*/g;
+
 export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
   {
-    line: /^(KEYS|SCAN|COMMAND LIST|CONFIG GET) /,
-    why: 'keys are listed in the order of their hashes, which is the same on all nodes, and tables in the order of the source',
+    line: /^(KEYS|SCAN|COMMAND LIST) /,
+    why: 'keys are listed in the order of their hashes, which is the same on all nodes, and commands in a fixed order',
     without: (answer) => answer.split('\r\n').sort().join('\r\n'),
+  },
+  {
+    line: /^CONFIG GET /,
+    why: 'settings are listed in a fixed order, and by Redis in one that changes with each start',
+    isRare: true,
+    conclave: /^[*%]/,
+    without: (answer) => answer.charAt(0) + settingsIn(answer).join(),
   },
   {
     line: /^SCAN 0( COUNT 1)?$/,
@@ -40,40 +61,42 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     without: withoutNumbers,
   },
   {
-    line: /^(HELLO|EXEC)/,
-    why: 'a follower is the replica of a cluster',
+    line: /^(HELLO( |$)|EXEC$)/,
+    why: 'a follower is the replica of a cluster, and numbers its connections itself',
     without: asReplica,
   },
   {
     line: /^EXEC$/,
+    title: /^HELLO inside MULTI changes the protocol version$/,
     why: 'if HELLO changes the protocol inside MULTI, the whole reply of EXEC uses the new one',
-    without: (answer) =>
-      asReplica(answer)
-        .replace(/(%7|\*14)\r\n/g, '')
-        .replace(/proto\r\n:\r\n/g, ''),
+    without: (answer) => asReplica(answer).replace(/(%7|\*14)\r\n/g, ''),
   },
   {
-    line: /^(WAIT|EXEC)/,
-    why: 'followers have replicated the write',
-    without: (answer) => answer.replace(/:\d+\r\n/g, ':\r\n'),
+    line: /^(WAIT |EXEC$)/,
+    title: /^WAIT/,
+    why: 'up to two followers have replicated the write',
+    without: (answer) => answer.replace(/:[0-2]\r\n/g, ':\r\n'),
   },
   {
-    line: /^(READONLY|READWRITE)$/,
+    line: /^(ASKING|READONLY|READWRITE)$/,
+    redis: NO_CLUSTER,
     why: 'a node is part of a cluster, where these commands are allowed',
     conclave: /^\+OK\r\n$/,
   },
   {
-    line: /^CLUSTER /,
+    line: /^CLUSTER (INFO|MYID|KEYSLOT a)$/,
     why: 'a node is part of a cluster, where these commands are supported',
-    conclave: /^[$=:]/,
+    redis: NO_CLUSTER,
+    conclave: /^([$=]\d+\r\n(txt:)?cluster_state:ok\r\n|\$40\r\n[0-9a-f]{40}\r\n$|:15495\r\n$)/,
   },
   {
-    line: / HELP$/,
+    line: /^[A-Z]+ HELP$/,
+    redis: /^\*\d+\r\n\+[A-Z]+ <subcommand> /,
     why: 'HELP lists the supported subcommands with our own descriptions',
     conclave: /^\*\d+\r\n\+[A-Z]+ <subcommand> /,
   },
   {
-    line: /^(ACL|BGREWRITEAOF|BGSAVE|DEBUG|LASTSAVE|LOLWUT|MEMORY|REPLICAOF)/,
+    line: /^(ACL (CAT|GETUSER|LIST)|BGREWRITEAOF|BGSAVE|DEBUG|LASTSAVE|LOLWUT|MEMORY PURGE|REPLICAOF)( |$)/,
     why: 'the command is not supported; the error is that of Redis for unknown commands',
     conclave: /^-ERR unknown (sub)?command '/,
   },
@@ -88,9 +111,9 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     conclave: /^-NOTSUPPORTED client-side caching /,
   },
   {
-    line: /^CLIENT (LIST|INFO)/,
-    why: 'addresses and sizes differ; the fields and their order are the same',
-    without: (answer) => answer.replace(/^[$=]\d+/, '').replace(/=[^ \r\n]*/g, '='),
+    line: /^(\d: )?CLIENT (LIST|INFO)/,
+    why: 'ids, addresses, times and the sizes of buffers differ',
+    without: (answer) => answer.replace(/^([$=])\d+/, '$1').replace(VARYING_CLIENT_FIELDS, '$1='),
   },
   {
     line: /^COMMAND INFO /,
@@ -100,28 +123,45 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
   {
     line: /^CONFIG GET (maxmemory\*y|latency-\*)$/,
     why: 'only settings that apply to conclave are shown',
-    conclave: /^[*%]\d+\r\n/,
+    without: (answer) =>
+      answer.charAt(0) +
+      settingsIn(answer)
+        .filter((each) => !/^(maxmemory-eviction-tenacity|latency-tracking-info-percentiles)=/.test(each))
+        .join(),
   },
   {
     line: /^CONFIG GET maxmemory maxmemory(-policy)?$/,
     why: 'memory is limited by default',
+    without: (answer) =>
+      answer.charAt(0) +
+      settingsIn(answer)
+        .join()
+        .replace(/maxmemory=\d+/, ''),
     conclave: /maxmemory\r\n\$\d+\r\n[1-9]\d+\r\n/,
   },
   {
     line: /^CONFIG GET (appendonly|proto-max-bulk-len)$/,
     why: 'the values are those of conclave: every write is synced, and a value may have up to 16 MiB',
     without: (answer) => answer.replace(/\$\d+\r\n(yes|no|\d+)\r\n/g, ''),
+    conclave: /\r\n(yes|16777216)\r\n$/,
   },
   {
     line: /^SET(RANGE|BIT) k \d{8,9} /,
+    redis: /^:/,
     why: 'a value may have up to 16 MiB, not 512',
     conclave:
       /^-ERR (string exceeds maximum allowed size \(proto-max-bulk-len\)|bit offset is not an integer or out of range)\r\n$/,
   },
   {
-    line: /^CONFIG SET /,
-    why: 'settings cannot be changed; setting the current value succeeds, and other values are not validated',
-    conclave: /^(\+OK\r\n$|-ERR CONFIG SET failed .* - can't set immutable config\r\n$)/,
+    line: /^CONFIG SET databases 16$/,
+    why: 'setting the current value succeeds, also where Redis allows no change',
+    conclave: /^\+OK\r\n$/,
+  },
+  {
+    line: /^CONFIG SET timeout abc$/,
+    why: 'settings cannot be changed, so other values are not validated',
+    without: (answer) => answer.replace(/ - .*/, ''),
+    conclave: / - can't set immutable config\r\n$/,
   },
   {
     line: /^LATENCY DOCTOR$/,
@@ -129,34 +169,40 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     conclave: /conclave trace/,
   },
   {
-    line: /^(INFO keyspace|EXEC)$/i,
+    line: /^INFO keyspace$/i,
     why: 'conclave computes the average time to live on request, Redis only periodically',
-    without: (answer) => answer.replace(/avg_ttl=\d+/g, 'avg_ttl=').replace(/^[$=]\d+/, ''),
+    without: (answer) => answer.replace(/avg_ttl=\d+/g, 'avg_ttl=').replace(/^([$=])\d+/, '$1'),
   },
   {
     line: /^PEXPIRETIME k$/,
     why: 'times after the year 287396 are rounded to the nearest double',
-    without: (answer) => String(Number(answer.slice(1))),
+    conclave: /^:\d{16,}\r\n$/,
+    tolerance: 0,
   },
   {
     line: /^OBJECT IDLETIME /,
     why: 'idle times of keys are not tracked',
     isRare: true,
-    without: (answer) => answer.replace(/^:\d+/, ':'),
+    redis: POSITIVE,
+    conclave: /^:0\r\n$/,
   },
   {
     line: /^TTL \w$/,
     why: 'the two servers do not receive the command at the same moment',
     isRare: true,
-    without: (answer) => String(Math.ceil(Number(answer.slice(1)) / 100)),
+    redis: POSITIVE,
+    conclave: POSITIVE,
+    tolerance: 10,
   },
   {
     line: /^\(after the last line\)$/,
+    title: /^WAIT by a client that disconnects$/,
     why: 'a client that closes only its own side still receives replies',
     conclave: /^:\d+\r\n<closed>$/,
   },
   {
     line: /^raw: (POST|Host:) /,
+    redis: /^<closed>$/,
     why: 'the reply to an HTTP request explains why the connection is closed',
     conclave: /^-ERR Protocol error: this port speaks RESP, not HTTP\r\n$/,
   },
@@ -169,20 +215,33 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
 
 /** The intended difference that explains two different replies, or null. */
 export function intendedDifference(
-  { line, redis, conclave }: Answers,
+  { title, line, redis, conclave }: Answers,
   further: readonly IntendedDifference[],
 ): IntendedDifference | null {
   return (
     [...further, ...INTENDED_DIFFERENCES].find((intended) => {
-      if (!intended.line.test(line)) return false;
-      const isSame = intended.without?.(redis) === intended.without?.(conclave);
-      return isSame && (intended.conclave?.test(conclave) ?? true);
+      if (!intended.line.test(line) || intended.title?.test(title) === false) return false;
+      if (intended.redis?.test(redis) === false || intended.conclave?.test(conclave) === false) return false;
+      const { tolerance, without } = intended;
+      const isNear =
+        tolerance === undefined || Math.abs(Number(redis.slice(1)) - Number(conclave.slice(1))) <= tolerance;
+      return isNear && without?.(redis) === without?.(conclave);
     }) ?? null
   );
 }
 
+/** Removes the id, the mode and the role from replies to HELLO. */
 function asReplica(answer: string): string {
-  return withoutNumbers(answer).replaceAll('standalone', 'cluster').replaceAll('master', 'replica');
+  return answer.replace(
+    /id\r\n:\d+\r\n\$4\r\nmode\r\n\$\d+\r\n(standalone|cluster)\r\n\$4\r\nrole\r\n\$\d\r\n(master|replica)\r\n/g,
+    '',
+  );
+}
+
+/** The reply to CONFIG GET as `name=value`, sorted. */
+function settingsIn(answer: string): readonly string[] {
+  const pairs = answer.matchAll(/\$\d+\r\n(.*)\r\n\$\d+\r\n(.*)\r\n/g);
+  return Array.from(pairs, ([, name, value]) => `${name}=${value}`).sort();
 }
 
 /** Removes numbers, and the lengths of bulk strings that contain them. */
