@@ -1,4 +1,6 @@
 /** Compares what COMMAND says about every command and subcommand with what a `redis-server` of version 7.0 says. */
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Random } from '../../src/base/random/random.js';
 import { commandCatalog } from '../../src/server/node/clients/catalog/command-catalog.js';
@@ -11,6 +13,8 @@ import { startRedis } from './redis-comparison/comparison.js';
 
 const OURS = commandCatalog.all().flatMap((command) => [command, ...(command.subcommands?.values() ?? [])]);
 const OUR_NAMES = new Set(OURS.map(({ name }) => name.toLowerCase()));
+const PAGE = fileURLToPath(new URL('../../docs/REDIS.md', import.meta.url));
+const MISSING_LIST = /(?<=^### Commands that conclave lacks\n[^#]*```text\n)[^`]*/m;
 /** Numbers of keys, and the options that decide where keys are or what happens to them. */
 const WORDS = ['a', 'b', '0', '1', '2', '3', '-1', 'get', 'SET', 'OVERFLOW', 'STORE', 'BY', 'LIMIT'];
 const STREAM_READS = [
@@ -96,4 +100,28 @@ describe.skipIf(!hasProgram('redis-server'))('COMMAND answers like redis-server 
       expect.soft(actual, filter).toEqual(expected);
     }
   });
+
+  // With -u, it rewrites the list.
+  it('REDIS.md lists every command and subcommand that conclave lacks', async () => {
+    const { names } = await connect(2);
+    const page = readFileSync(PAGE, 'utf8');
+    expect(page).toMatch(MISSING_LIST);
+    const missing = names.filter((name) => !OUR_NAMES.has(name));
+    await expect(page.replace(MISSING_LIST, missingList(missing))).toMatchFileSnapshot(PAGE);
+  });
 });
+
+/** Whole commands first, then a line for each command that lacks only some subcommands. */
+function missingList(names: readonly string[]): string {
+  const lines = new Map([['', names.filter((name) => !name.includes('|'))]]);
+  for (const [command = '', subcommand] of names.map((name) => name.split('|'))) {
+    if (subcommand !== undefined && OUR_NAMES.has(command))
+      lines.set(command, [...(lines.get(command) ?? [`${command}:`]), subcommand]);
+  }
+  const wrapped = (words: readonly string[]): string =>
+    words
+      .join(' ')
+      .replace(/(.{1,120})( |$)/g, '$1\n  ')
+      .trimEnd();
+  return `${[...lines.values()].map(wrapped).join('\n').toUpperCase()}\n`;
+}

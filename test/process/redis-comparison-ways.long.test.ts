@@ -3,13 +3,16 @@
  * encode a reply for another node, and only real nodes do that with bytes.
  */
 import { Redis } from 'ioredis';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Random } from '../../src/base/random/random.js';
+import { keySlot } from '../../src/base/resp/key-slot.js';
+import { PushReply } from '../../src/base/resp/reply.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { shardOfKey } from '../../src/contracts/shards/slots.js';
 import { commandTable } from '../../src/server/store/commands/command-table.js';
 import { freePort } from '../cluster/local/free-ports.js';
 import { TEST_SEED } from '../seed.js';
+import { TestClient, until } from '../server/node/clients/harness.js';
 import { Cluster, hasProgram } from './cluster.js';
 import { differencesBetween, type ServerAddress, startRedis } from './redis-comparison/comparison.js';
 import { playAtOnce } from './redis-comparison/conversation.js';
@@ -108,6 +111,20 @@ for (const { flags, name, nodes, refusal, ways } of SETUPS) {
 
     for (const [way, find] of Object.entries(ways)) {
       const families = ALL_FAMILIES.filter((family) => name !== 'Paxos' || family !== TRANSACTIONS);
+      it(`through ${way}: slots, links, memory and a transaction that subscribes`, async () => {
+        const client = await TestClient.open(
+          find(JSON.parse(await cluster.command('status', '--json')))!.port,
+        );
+        onTestFinished(() => client.destroy());
+        await client.call('HELLO 3');
+        await checkInspection(
+          client,
+          name === 'etcd' ? 0 : nodes - 1,
+          name !== 'shards' || way === 'the leader' || way === 'a follower',
+        );
+        if (name !== 'Paxos') await checkSubscribing(client);
+      });
+
       it.each(families)(`through ${way}: $name`, async (family) => {
         const node = { host: HOST, port: find(JSON.parse(await cluster.command('status', '--json')))!.port };
         const random = new Random(TEST_SEED, `${name} ${way} ${family.name}`);
@@ -139,4 +156,48 @@ async function deleteEachKey(node: ServerAddress): Promise<void> {
   const client = new Redis(node);
   await Promise.all((await client.keys('*')).map((key) => client.del(key)));
   client.disconnect();
+}
+
+/** A Redis without cluster support, or with another allocator, has no replies to compare these with. */
+async function checkInspection(client: TestClient, peers: number, holdsKeys: boolean): Promise<void> {
+  const keys = ['a', 'b', 'c'].map((name) => `${HASH_TAG}:slot:${name}`);
+  const slot = keySlot(HASH_TAG);
+  await client.ask(...keys.map((key) => `SET ${key} ${'v'.repeat(1000)}`));
+  const [asking, count, all, two, none] = await client.ask(
+    'ASKING',
+    `CLUSTER COUNTKEYSINSLOT ${slot}`,
+    ...[1000, 2, 0].map((limit) => `CLUSTER GETKEYSINSLOT ${slot} ${limit}`),
+  );
+  expect([asking, none]).toEqual(['OK', []]);
+  expect(all).toEqual(expect.arrayContaining(keys));
+  expect(all).toHaveLength(count as number);
+  expect(two).toHaveLength(2);
+
+  const links = async () => (await client.call('CLUSTER LINKS')) as Record<string, unknown>[];
+  await expect.poll(links).toHaveLength(2 * peers);
+  const lines = String(await client.call('CLUSTER NODES'))
+    .trim()
+    .split('\n');
+  const others = lines.filter((line) => !line.includes('myself')).map((line) => line.slice(0, 40));
+  expect((await links()).map(({ direction, node }) => `${node} ${direction}`).sort()).toEqual(
+    others.sort().flatMap((id) => [`${id} from`, `${id} to`]),
+  );
+
+  const memory = (await client.call('MEMORY STATS')) as Record<string, number>;
+  expect(memory['total.allocated']).toBeGreaterThan(memory['dataset.bytes']!);
+  if (holdsKeys) expect(memory['keys.count']).toBeGreaterThanOrEqual(keys.length);
+  if (holdsKeys && peers > 0) expect(memory['dataset.bytes']).toBeGreaterThan(3000);
+}
+
+async function checkSubscribing(client: TestClient): Promise<void> {
+  const replies = await client.ask(
+    'MULTI',
+    `SET ${HASH_TAG}:state 1`,
+    'SUBSCRIBE news',
+    'EXEC',
+    'PUBLISH news after',
+  );
+  expect(replies.slice(3)).toEqual([['OK', new PushReply(['subscribe', 'news', 1])], 1]);
+  await until(() => client.pushes.length > 0);
+  expect(client.pushes).toEqual([['message', 'news', 'after']]);
 }

@@ -330,6 +330,7 @@ export class ClusterNode {
         address: self,
         members: () => replica.configuration.addresses,
         peers: () => reachedMembers(replica.engine) ?? transport.peers,
+        links: () => transport.links,
         traffic: transport.traffic,
         disk,
         clockAheadMs: clock.aheadMs,

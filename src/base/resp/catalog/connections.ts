@@ -17,6 +17,18 @@ export const connectionCommands = [
     summary: 'Shows the only user, default',
   },
   {
+    name: 'ASKING',
+    kind: 'node',
+    arity: 1,
+    flags: ['fast'],
+    changesNothing: true,
+    syntax: '',
+    group: 'cluster',
+    categories: ['connection'],
+    since: '3.0.0',
+    summary: 'Does nothing: slots never migrate',
+  },
+  {
     name: 'AUTH',
     kind: 'node',
     arity: -2,

@@ -43,12 +43,20 @@ export const keyCommands = [
     kind: 'read',
     arity: -2,
     flags: [],
-    subcommands: { HELP: 2, USAGE: { arity: -3, keys: [keyAt(2, 'RO')] } },
-    syntax: 'USAGE key [SAMPLES count]',
+    subcommands: {
+      HELP: 2,
+      STATS: {
+        arity: 2,
+        kind: 'node',
+        tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
+      },
+      USAGE: { arity: -3, keys: [keyAt(2, 'RO')] },
+    },
+    syntax: 'USAGE|STATS [key] [SAMPLES count]',
     group: 'server',
     since: '4.0.0',
     clusterVersion: APPLICATIONS_VERSION,
-    summary: 'Estimates the bytes that a key takes',
+    summary: 'Estimates the bytes that a key takes, or shows the memory of this node',
   },
   {
     name: 'MOVE',

@@ -5,16 +5,22 @@
 import { APPLICATIONS_VERSION, type CommandDescription, ON_ALL_NODES } from './description.js';
 import { countedKeys } from './key-specification.js';
 
+const SCRIPT_FLAGS = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'];
+
 const RUNS_SCRIPT = {
   kind: 'write',
   arity: -3,
-  flags: ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'],
+  flags: [...SCRIPT_FLAGS, 'may_replicate'],
   keys: [countedKeys(2, 'RW access update')],
   group: 'scripting',
   clusterVersion: APPLICATIONS_VERSION,
 } as const;
 
-const RUNS_READING_SCRIPT = { ...RUNS_SCRIPT, keys: [countedKeys(2, 'RO access')] } as const;
+const RUNS_READING_SCRIPT = {
+  ...RUNS_SCRIPT,
+  flags: SCRIPT_FLAGS,
+  keys: [countedKeys(2, 'RO access')],
+} as const;
 
 export const scriptCommands = [
   {

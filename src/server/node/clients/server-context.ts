@@ -18,7 +18,7 @@ import type { ClientFaults } from '../faults/client-faults.js';
 import type { NodeFaults } from '../faults/node-faults.js';
 import type { MessageFeed } from '../message-feed.js';
 import type { NodeLog } from '../node-log.js';
-import type { PeerTraffic } from '../peers/peer-traffic.js';
+import type { PeerLink, PeerTraffic } from '../peers/peer-traffic.js';
 import type { CommandStatistics, Tally } from './activity/command-statistics.js';
 import type { ClientMemory } from './connections/client-memory.js';
 import type { ClientPause } from './connections/client-pause.js';
@@ -44,6 +44,8 @@ export interface NodeInformation {
   members(): readonly MemberAddress[];
   /** The other members, and nodes that are connected without being members. */
   peers(): ProcessReport['peers'];
+  /** A gateway to etcd has none. */
+  links(): readonly PeerLink[];
   readonly traffic: Readonly<PeerTraffic>;
   readonly disk: Readonly<SyncCount>;
   /** How far the wall clock of this node is ahead of that of the machine, by injected faults. */

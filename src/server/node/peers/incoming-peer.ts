@@ -33,6 +33,7 @@ export interface IncomingHandlers {
 export class IncomingPeer {
   /** The cluster version that the peer is ready for. */
   ready = 1;
+  readonly createdAtMs = Date.now();
   private readonly handshake: AcceptorHandshake;
   private readonly frames: FrameReader;
   private readonly deadline: NodeJS.Timeout;

@@ -10,7 +10,7 @@ import type { PartialFrame } from './frames/partial-frame.js';
 import { DialerHandshake } from './handshake/dialer-handshake.js';
 import { HandshakeError } from './handshake/handshake.js';
 import { NO_OFFER, type Offer, refusalOf } from './handshake/offer.js';
-import type { PeerTraffic } from './peer-traffic.js';
+import type { PeerLink, PeerTraffic } from './peer-traffic.js';
 import { SendQueue } from './send-queue.js';
 import type { TransportOptions } from './transport-options.js';
 
@@ -43,6 +43,19 @@ export class OutgoingPeer {
 
   get connected(): boolean {
     return this.provenAtMs !== null;
+  }
+
+  /** Null unless it is connected. */
+  get link(): PeerLink | null {
+    const { provenAtMs, socket } = this;
+    if (provenAtMs === null || socket === null) return null;
+    const createdAtMs = Math.floor(performance.timeOrigin + provenAtMs);
+    return {
+      peer: this.peer.id,
+      direction: 'to',
+      createdAtMs,
+      unsentBytes: this.queue.bytes + socket.writableLength,
+    };
   }
 
   /** Whether the connection goes to this node at this address. */

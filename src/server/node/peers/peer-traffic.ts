@@ -1,4 +1,5 @@
 /** Traffic between this node and its peers since it started, without handshakes. */
+import type { NodeId } from '../../../protocols/consensus/types.js';
 
 export interface PeerTraffic {
   messagesSent: number;
@@ -8,6 +9,15 @@ export interface PeerTraffic {
   bytesReceived: number;
   /** Writes to sockets: usually one for all messages of a turn to the same peer. */
   writes: number;
+}
+
+/** A proven connection to a peer, or from one. */
+export interface PeerLink {
+  readonly peer: NodeId;
+  readonly direction: 'to' | 'from';
+  /** In milliseconds since the epoch. */
+  readonly createdAtMs: number;
+  readonly unsentBytes: number;
 }
 
 export function newTraffic(): PeerTraffic {

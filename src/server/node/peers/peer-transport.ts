@@ -26,7 +26,7 @@ import { HandshakeError, REFUSALS } from './handshake/handshake.js';
 import { refusalOf } from './handshake/offer.js';
 import { type IncomingHandlers, IncomingPeer } from './incoming-peer.js';
 import { OutgoingPeers } from './outgoing-peers.js';
-import { newTraffic } from './peer-traffic.js';
+import { newTraffic, type PeerLink } from './peer-traffic.js';
 import type { TransportOptions } from './transport-options.js';
 
 /** How often the receiver sees that a long message is arriving on a throttled link; less than an election timeout. */
@@ -110,6 +110,14 @@ export class PeerTransport {
       sending: this.faults.conditionOf('out', id),
       receiving: this.faults.conditionOf('in', id),
     }));
+  }
+
+  get links(): readonly PeerLink[] {
+    const outgoing = this.outgoing.ids.flatMap((id) => this.outgoing.get(id)?.link ?? []);
+    const incoming = [...this.incoming].map(
+      ([peer, { createdAtMs }]): PeerLink => ({ peer, direction: 'from', createdAtMs, unsentBytes: 0 }),
+    );
+    return [...outgoing, ...incoming];
   }
 
   /** Whether this node can send to `peer` now. */

@@ -20,6 +20,10 @@ export class SendQueue {
 
   constructor(private readonly limits: SendLimits) {}
 
+  get bytes(): number {
+    return this.output.length;
+  }
+
   /**
    * Adds a frame, unless the queue and what `socket` still holds would exceed the limit. An empty queue
    * accepts any frame, so that a large one is not rejected forever.

@@ -28,7 +28,7 @@ export function unknownCommand(commandArguments: readonly BinaryString[]): Error
   for (let at = 1; at < commandArguments.length && listed.length < ECHOED_BYTES_MAX; at += 1) {
     listed += `'${echoed(commandArguments[at] ?? '', ECHOED_BYTES_MAX - listed.length)}' `;
   }
-  const name = echoed(commandArguments[0] ?? '', ECHOED_BYTES_MAX);
+  const name = echoed(commandArguments[0] ?? '');
   return new ErrorReply(`ERR unknown command '${name}', with args beginning with: ${listed}`);
 }
 
@@ -38,13 +38,13 @@ export function wrongArity(name: string): ErrorReply {
 }
 
 function unknownSubcommand(name: string, subcommand: BinaryString): ErrorReply {
-  const shown = echoed(subcommand, ECHOED_BYTES_MAX);
+  const shown = echoed(subcommand);
   return new ErrorReply(`ERR unknown subcommand '${shown}'. Try ${name} HELP.`);
 }
 
 /** Redis's error for a subcommand with too many arguments, where its arity does not rule that out. */
 export function subcommandSyntaxError(name: string, subcommand: BinaryString): ErrorReply {
-  const shown = echoed(subcommand, ECHOED_BYTES_MAX);
+  const shown = echoed(subcommand);
   return new ErrorReply(
     `ERR unknown subcommand or wrong number of arguments for '${shown}'. Try ${name} HELP.`,
   );
@@ -58,7 +58,7 @@ function fits(arity: number, count: number): boolean {
  * Shortens text for an error and keeps it on one line. Like a C string in Redis, it ends at the first zero
  * byte.
  */
-function echoed(text: BinaryString, lengthMax: number): BinaryString {
+export function echoed(text: BinaryString, lengthMax: number = ECHOED_BYTES_MAX): BinaryString {
   const end = text.indexOf('\0');
   return text.slice(0, Math.min(lengthMax, end === -1 ? text.length : end)).replace(/[\r\n]/g, ' ');
 }

@@ -20,7 +20,10 @@ const SLICE_BYTES = 64 * 1024;
 /** Arguments handled between two pauses. */
 export const SLICE_ARGUMENTS = 256;
 
-/** Used by CLUSTER COUNTKEYSINSLOT. */
+/**
+ * Used by CLUSTER COUNTKEYSINSLOT. With a limit after the slot, for GETKEYSINSLOT, the reply lists the keys. Nodes of 0.2.0 ignore
+ * the limit, and answer with the count.
+ */
 export const COUNT_KEYS_IN_SLOT_READ = '#COUNTKEYSINSLOT';
 
 export type LongHandler = (
@@ -75,23 +78,31 @@ function* setAll(execution: Execution, commandArguments: readonly BinaryString[]
 }
 
 /** The keys whose name matches a pattern. */
-export const listKeys: LongHandler = (execution, [, pattern = '']) => {
-  const matches = compileNameGlob(pattern);
+export const listKeys: LongHandler = (execution, [, pattern = '']) =>
+  collectKeys(execution, compileNameGlob(pattern));
+
+function collectKeys(
+  execution: Execution,
+  matches: (key: BinaryString) => boolean,
+  countMax = Number.POSITIVE_INFINITY,
+): LongTask<Reply> {
   const found: BinaryString[] = [];
   let bytes = 0;
   return visitKeys(
     execution,
     (key) => {
-      if (!matches(key)) return;
+      if (found.length >= countMax || !matches(key)) return;
       bytes += replyBytesMax(key);
       if (bytes <= REPLY_BYTES_MAX) found.push(key);
     },
     () => (bytes > REPLY_BYTES_MAX ? REPLY_TOO_LONG : found),
   );
-};
+}
 
-/** The number of keys in a hash slot. */
-export const countKeysInSlot: LongHandler = (execution, [, slot = '']) => {
+/** The number of keys in a hash slot, or up to `limit` of their names. */
+export const countKeysInSlot: LongHandler = (execution, [, slot = '', limit]) => {
+  if (limit !== undefined)
+    return collectKeys(execution, (key) => keySlot(key) === Number(slot), Number(limit));
   let count = 0;
   return visitKeys(
     execution,

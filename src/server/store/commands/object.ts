@@ -39,6 +39,8 @@ const HELP: readonly Reply[] = [
 
 const MEMORY_HELP: readonly Reply[] = [
   'MEMORY <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+  'STATS',
+  '    Show how this node uses its memory.',
   'USAGE <key> [SAMPLES <count>]',
   '    Estimate the bytes that <key> and its value take.',
   'HELP',

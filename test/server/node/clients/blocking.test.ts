@@ -95,3 +95,21 @@ it('a node that stops closes the connection of a blocked client without a reply'
   await until(() => waiter.ended);
   expect(waiter.received).toBe('');
 });
+
+it.each(['XGROUP CREATE s g $ MKSTREAM', 'EVAL return 0'])(
+  'CLIENT PAUSE WRITE holds %s back',
+  async (request) => {
+    const host = await startHost();
+    const [writer, other] = [await host.connect(), await host.connect()];
+    await other.call('CLIENT PAUSE 60000 WRITE');
+    expect(await writer.ask('XGROUP HELP')).toHaveLength(1);
+    writer.send('GET before', request);
+    await writer.next(1);
+    await other.call('GET after');
+    expect(host.engine.asked.filter((each) => each.startsWith('write') && !each.includes('HELP'))).toEqual(
+      [],
+    );
+    await other.call('CLIENT UNPAUSE');
+    expect(await writer.next(1)).toHaveLength(1);
+  },
+);

@@ -124,7 +124,11 @@ it('reports its shard, its state and the slots of keys', async () => {
   ).toEqual([12_182, 2, 0]);
   expect(
     await client.ask('CLUSTER COUNTKEYSINSLOT 16384', 'CLUSTER COUNTKEYSINSLOT x', 'CLUSTER MEET a b'),
-  ).toEqual(['-ERR Invalid slot', '-ERR Invalid slot', "-ERR unknown subcommand 'MEET'. Try CLUSTER HELP."]);
+  ).toEqual([
+    '-ERR Invalid slot',
+    '-ERR value is not an integer or out of range',
+    "-ERR unknown subcommand 'MEET'. Try CLUSTER HELP.",
+  ]);
 });
 
 describe('RAFT', () => {
@@ -225,4 +229,31 @@ describe('RAFT', () => {
     expect(await (await host.connect()).call('RAFT TRANSFER n2')).toBe('OK');
     expect(host.engine.transfers).toEqual(['n2']);
   });
+});
+
+it('lists the replicas of the master as CLUSTER NODES does, and refuses other ids', async () => {
+  const client = await (await startHost()).connect();
+  const [master = '', ...replicas] = String(await client.call('CLUSTER NODES'))
+    .trim()
+    .split('\n');
+  const idOf = (line = ''): string => line.slice(0, 40);
+  expect(replicas).toHaveLength(2);
+  expect(
+    await client.ask(
+      `CLUSTER REPLICAS ${idOf(master)}`,
+      `CLUSTER SLAVES ${idOf(master)}`,
+      `CLUSTER REPLICAS ${idOf(replicas[0])}`,
+      'CLUSTER REPLICAS n\r\n1',
+    ),
+  ).toEqual([replicas, replicas, '-ERR The specified node is not a master', '-ERR Unknown node n  1']);
+});
+
+it.each([
+  ['COUNTKEYSINSLOT -1', 'Invalid slot'],
+  ['GETKEYSINSLOT 1 x', 'value is not an integer or out of range'],
+  ['GETKEYSINSLOT 16384 1', 'Invalid slot or number of keys'],
+  ['GETKEYSINSLOT 1 -1', 'Invalid slot or number of keys'],
+])('refuses CLUSTER %s as Redis does', async (words, error) => {
+  const client = await (await startHost()).connect();
+  expect(await client.call(`CLUSTER ${words}`)).toBe(`-ERR ${error}`);
 });

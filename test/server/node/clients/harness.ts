@@ -143,6 +143,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
         { id: 'n2', connected: true, sending: 'ok', receiving: 'ok' },
         { id: 'n3', connected: false, sending: 'ok', receiving: 'ok' },
       ],
+      links: () => [],
       traffic: { messagesSent: 3, messagesReceived: 2, bytesSent: 30, bytesReceived: 20, writes: 4 },
       disk: { syncs: 7 },
       clockAheadMs: () => 0,

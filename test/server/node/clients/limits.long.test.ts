@@ -165,7 +165,7 @@ describe('sizes', () => {
     const client = await host.connect();
     expect(await client.call(['x'.repeat(MEBIBYTE)])).toContain("-ERR unknown command 'xxx");
     expect((await host.connect().then((other) => other.call('CLIENT LIST'))) as string).toContain(
-      ' cmd=null ',
+      ' cmd=NULL ',
     );
   });
 

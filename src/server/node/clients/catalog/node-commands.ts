@@ -5,7 +5,8 @@ import type { NameIn } from '../../../../base/resp/catalog/description.js';
 import { lockCommands } from '../../../../base/resp/catalog/locks.js';
 import { subscriptionCommands } from '../../../../base/resp/catalog/pubsub.js';
 import { serverCommands } from '../../../../base/resp/catalog/server.js';
-import { specify } from '../../../../base/resp/catalog/specification.js';
+import { type CommandSpecification, calledIn, specify } from '../../../../base/resp/catalog/specification.js';
+import type { BinaryString } from '../../../../base/resp/reply.js';
 import { monitor } from '../activity/monitor.js';
 import { endpointCommand } from '../endpoint/endpoint-command.js';
 import { acl } from '../node-commands/acl.js';
@@ -13,7 +14,7 @@ import { authenticate } from '../node-commands/auth.js';
 import { backup } from '../node-commands/backup.js';
 import { changes } from '../node-commands/changes.js';
 import { clientCommand } from '../node-commands/client.js';
-import { clusterCommand } from '../node-commands/cluster.js';
+import { asking, clusterCommand } from '../node-commands/cluster.js';
 import { commandCommand } from '../node-commands/command.js';
 import { configCommand } from '../node-commands/config.js';
 import { echo } from '../node-commands/echo.js';
@@ -24,6 +25,7 @@ import { hello } from '../node-commands/hello.js';
 import { info } from '../node-commands/info.js';
 import { latency } from '../node-commands/latency.js';
 import { fence, lock } from '../node-commands/lock.js';
+import { memoryStatistics } from '../node-commands/memory.js';
 import { paxos } from '../node-commands/paxos.js';
 import { ping } from '../node-commands/ping.js';
 import { quit } from '../node-commands/quit.js';
@@ -50,6 +52,7 @@ const DESCRIPTIONS = [...connectionCommands, ...lockCommands, ...serverCommands,
 /** One entry for each described command; the compiler checks that none is missing. */
 const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = {
   ACL: acl,
+  ASKING: asking,
   AUTH: authenticate,
   BACKUP: backup,
   CHANGES: changes,
@@ -102,3 +105,17 @@ export const nodeCommands: ReadonlyMap<string, NodeCommand> = new Map(
     return [description.name, withGuard(withHelp(command))] as const;
   }).sort(([one], [other]) => (one < other ? -1 : 1)),
 );
+
+const SUBCOMMAND_BEHAVIOUR: ReadonlyMap<string, NodeBehaviour> = new Map([
+  ['MEMORY|STATS', memoryStatistics],
+]);
+
+/** For a command of the replicated machine: null, unless `words` call a subcommand that the node answers itself. */
+export function nodeSubcommand(
+  specification: CommandSpecification | undefined,
+  words: readonly BinaryString[],
+): NodeCommand | null {
+  if (!specification?.subcommands) return null;
+  const behaviour = SUBCOMMAND_BEHAVIOUR.get(calledIn(specification, words).name);
+  return behaviour === undefined ? null : { ...behaviour, specification };
+}

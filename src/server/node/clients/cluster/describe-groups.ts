@@ -1,7 +1,8 @@
-/** The replies to CLUSTER SLOTS, SHARDS, NODES and INFO. */
+/** The replies to CLUSTER SLOTS, SHARDS, NODES, REPLICAS and INFO. */
 import { SLOT_COUNT } from '../../../../base/resp/key-slot.js';
-import { MapReply, type Reply } from '../../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
+import { echoed } from '../../../store/commands/arity.js';
 import type { Client } from '../server-context.js';
 import { isReachable, nodeHash } from './masters.js';
 import type { SlotGroup } from './slot-group.js';
@@ -43,28 +44,41 @@ export function describeShards(client: Client, groups: readonly SlotGroup[]): Re
 }
 
 export function describeNodes(client: Client, groups: readonly SlotGroup[]): Reply {
-  const { configuration, information } = client.server;
-  const lines = information.members().map((member) => {
-    const master = masterAbove(member, groups);
-    const reachable = isReachable(client, member.id);
-    const flags = [
-      ...(member.id === configuration.nodeId ? ['myself'] : []),
-      master === undefined ? 'master' : 'slave',
-      ...(isHealthy(client, member, groups) ? [] : ['fail']),
-    ];
-    return [
-      nodeHash(client, member.id),
-      `${member.host}:${member.clientPort}@${member.peerPort}`,
-      flags.join(','),
-      master === undefined ? '-' : nodeHash(client, master.id),
-      0,
-      0,
-      newestEpoch(groupsOf(master ?? member, groups)),
-      reachable ? 'connected' : 'disconnected',
-      ...groupsOf(member, groups).map(({ slots }) => slots.join('-')),
-    ].join(' ');
-  });
+  const lines = client.server.information.members().map((member) => describeNode(client, groups, member));
   return `${lines.join('\n')}\n`;
+}
+
+/** The lines of CLUSTER NODES for the replicas of the master with that id. */
+export function describeReplicas(client: Client, groups: readonly SlotGroup[], hash: BinaryString): Reply {
+  const members = client.server.information.members();
+  const master = members.find(({ id }) => nodeHash(client, id) === hash);
+  if (master === undefined) return new ErrorReply(`ERR Unknown node ${echoed(hash)}`);
+  if (masterAbove(master, groups) !== undefined)
+    return new ErrorReply('ERR The specified node is not a master');
+  return members
+    .filter((member) => masterAbove(member, groups)?.id === master.id)
+    .map((member) => describeNode(client, groups, member));
+}
+
+function describeNode(client: Client, groups: readonly SlotGroup[], member: MemberAddress): string {
+  const master = masterAbove(member, groups);
+  const reachable = isReachable(client, member.id);
+  const flags = [
+    ...(member.id === client.server.configuration.nodeId ? ['myself'] : []),
+    master === undefined ? 'master' : 'slave',
+    ...(isHealthy(client, member, groups) ? [] : ['fail']),
+  ];
+  return [
+    nodeHash(client, member.id),
+    `${member.host}:${member.clientPort}@${member.peerPort}`,
+    flags.join(','),
+    master === undefined ? '-' : nodeHash(client, master.id),
+    0,
+    0,
+    newestEpoch(groupsOf(master ?? member, groups)),
+    reachable ? 'connected' : 'disconnected',
+    ...groupsOf(member, groups).map(({ slots }) => slots.join('-')),
+  ].join(' ');
 }
 
 /** Clients refuse to connect if the state is `fail`, so it is `ok` as long as any slots are served. */

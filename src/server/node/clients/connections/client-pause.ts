@@ -2,6 +2,8 @@
  * CLIENT PAUSE: for some time this node takes no requests, or no writes, from its clients; they wait.
  * Commands that conclave itself uses are still answered, and so is CLIENT, so a pause can be ended.
  */
+import { calledIn } from '../../../../base/resp/catalog/specification.js';
+import type { BinaryString } from '../../../../base/resp/reply.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import { TOOL_COMMANDS } from '../catalog/tool-commands.js';
 
@@ -50,11 +52,13 @@ export class ClientPause {
   }
 
   /**
-   * Whether a command must wait. `name` is in upper case; `writes`: for EXEC, whether the transaction changes keys.
+   * Whether a command must wait. `name` is in upper case; `writes`: for EXEC, whether the transaction changes keys;
+   * `words`: for a command with subcommands, all of it.
    */
-  holds(name: string, writes: boolean): boolean {
+  holds(name: string, writes: boolean, words: readonly BinaryString[] = []): boolean {
     if (this.mode === null || NEVER_PAUSED.has(name)) return false;
-    const flags = commandTable.get(name)?.specification.flags ?? [];
+    const command = commandTable.get(name);
+    const flags = command === undefined ? [] : calledIn(command.specification, words).flags;
     return this.mode === 'ALL' || writes || flags.includes('write') || flags.includes('may_replicate');
   }
 

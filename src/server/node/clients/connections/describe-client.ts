@@ -6,6 +6,9 @@ export function describeClient(client: Client): string {
   const { inputBytes, outputBytes, queuedBytes } = client;
   const { subscriptions } = client.server;
   const freeBytes = Math.max(0, client.inputRoomBytes - inputBytes);
+  const [name = '', subcommand] = client.lastCommand.split('|');
+  const command = client.server.catalog.find(name);
+  const called = subcommand === undefined ? command : command?.subcommands?.get(subcommand);
   const nowMs = performance.now();
   const seconds = (sinceMs: number): number => Math.floor((nowMs - sinceMs) / 1000);
   const fields: readonly (readonly [string, string | number])[] = [
@@ -34,7 +37,7 @@ export function describeClient(client: Client): string {
     ['omem', outputBytes],
     ['tot-mem', inputBytes + freeBytes + queuedBytes + outputBytes],
     ['events', outputBytes > 0 ? 'rw' : 'r'],
-    ['cmd', client.lastCommand.toLowerCase().replace(/[^!-~]/g, '?')],
+    ['cmd', called?.name.toLowerCase() ?? 'NULL'],
     ['user', 'default'],
     ['redir', -1],
     ['resp', client.protocol],
@@ -46,9 +49,9 @@ function flagsOf(client: Client): string {
   const flags = [
     client.server.monitors.has(client) ? 'O' : '',
     client.server.subscriptions.has(client) ? 'P' : '',
+    client.queuedCommands >= 0 ? 'x' : '',
     client.blocked === null ? '' : 'b',
     client.stale ? 'r' : '',
-    client.queuedCommands >= 0 ? 'x' : '',
   ].join('');
   return flags === '' ? 'N' : flags;
 }

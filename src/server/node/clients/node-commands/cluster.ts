@@ -1,22 +1,42 @@
-/** CLUSTER SLOTS | SHARDS | NODES | INFO | MYID | KEYSLOT | COUNTKEYSINSLOT, for clients that look for the leader of a key. */
+/** CLUSTER and ASKING, for clients that look for the leader of a key, and for tools that inspect a Redis Cluster. */
 import { keySlot, SLOT_COUNT } from '../../../../base/resp/key-slot.js';
-import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Answer } from '../../../replica/engine.js';
+import { parseInteger } from '../../../store/commands/integers.js';
 import { COUNT_KEYS_IN_SLOT_READ } from '../../../store/commands/long-handlers.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
-import { describeNodes, describeShards, describeSlots, describeState } from '../cluster/describe-groups.js';
+import { NOT_AN_INTEGER } from '../../../store/errors.js';
+import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import {
+  describeNodes,
+  describeReplicas,
+  describeShards,
+  describeSlots,
+  describeState,
+} from '../cluster/describe-groups.js';
 import { canServe, epochOf, masterFirst, nodeHash } from '../cluster/masters.js';
 import type { SlotGroup } from '../cluster/slot-group.js';
 import type { Client } from '../server-context.js';
 import { shardsOf } from '../shards/shard-scope.js';
 import { Topology } from '../shards/topology.js';
 
+const INVALID_SLOT = new ErrorReply('ERR Invalid slot');
+const INVALID_SLOT_OR_LIMIT = new ErrorReply('ERR Invalid slot or number of keys');
+const OLD_REPLICA = new ErrorReply(
+  'NOTSUPPORTED a node of this shard is too old for CLUSTER GETKEYSINSLOT. Run: conclave upgrade',
+);
+
+/** Slots never migrate, so no client is sent here by ASK. */
+export const asking: NodeBehaviour = { inTransaction: true, run: immediately(() => OK) };
+
 export const clusterCommand: NodeBehaviour = {
   inTransaction: true,
-  run: (client, [, subcommand = '', argument = ''], answer) => {
-    if (upperCase(subcommand) === 'COUNTKEYSINSLOT') countKeysInSlot(client, argument, answer);
-    else answer(describe(client, upperCase(subcommand), argument));
+  waitsForEarlier: true,
+  run: (client, [, subcommand = '', argument = '', limit = ''], answer) => {
+    const name = upperCase(subcommand);
+    if (name === 'COUNTKEYSINSLOT') countKeysInSlot(client, argument, answer);
+    else if (name === 'GETKEYSINSLOT') getKeysInSlot(client, argument, limit, answer);
+    else answer(describe(client, name, argument));
   },
 };
 
@@ -30,6 +50,11 @@ function describe(client: Client, subcommand: string, argument: BinaryString): R
       return describeNodes(client, groupsOf(client));
     case 'INFO':
       return describeState(client, groupsOf(client));
+    case 'REPLICAS':
+    case 'SLAVES':
+      return describeReplicas(client, groupsOf(client), argument);
+    case 'LINKS':
+      return describeLinks(client);
     case 'MYID':
       return nodeHash(client, client.server.configuration.nodeId);
     default:
@@ -49,18 +74,50 @@ function groupsOf(client: Client): readonly SlotGroup[] {
   ];
 }
 
-/** Counts the keys with a single read; `SCAN` would need many. */
-function countKeysInSlot(client: Client, argument: BinaryString, answer: Answer): void {
-  const slot = /^\d{1,5}$/.test(argument) ? Number(argument) : Number.NaN;
-  if (!(slot < SLOT_COUNT)) {
-    answer(new ErrorReply('ERR Invalid slot'));
-    return;
+/** A frame is held only until it is written, so a link has no more room than it uses. */
+function describeLinks(client: Client): Reply {
+  return client.server.information.links().map(
+    ({ createdAtMs, direction, peer, unsentBytes }) =>
+      new MapReply([
+        ['direction', direction],
+        ['node', nodeHash(client, peer)],
+        ['create-time', createdAtMs],
+        ['events', unsentBytes > 0 ? 'rw' : 'r'],
+        ['send-buffer-allocated', unsentBytes],
+        ['send-buffer-used', unsentBytes],
+      ]),
+  );
+}
+
+function countKeysInSlot(client: Client, slotText: BinaryString, answer: Answer): void {
+  const slot = parseInteger(slotText);
+  if (slot === null) answer(NOT_AN_INTEGER);
+  else if (slot < 0 || slot >= SLOT_COUNT) answer(INVALID_SLOT);
+  else readSlot(client, [slotText], answer);
+}
+
+function getKeysInSlot(
+  client: Client,
+  slotText: BinaryString,
+  limitText: BinaryString,
+  answer: Answer,
+): void {
+  const slot = parseInteger(slotText);
+  const limit = parseInteger(limitText);
+  if (slot === null || limit === null) answer(NOT_AN_INTEGER);
+  else if (slot < 0 || slot >= SLOT_COUNT || limit < 0) answer(INVALID_SLOT_OR_LIMIT);
+  else {
+    readSlot(client, [slotText, limitText], (reply) => {
+      // Under Paxos the limit applies to each page of keys.
+      if (Array.isArray(reply)) answer(reply.slice(0, Number(limit)));
+      else answer(typeof reply === 'number' ? OLD_REPLICA : reply);
+    });
   }
-  const command = {
-    kind: 'single',
-    database: 0,
-    arguments: [COUNT_KEYS_IN_SLOT_READ, String(slot)],
-  } as const;
+}
+
+/** Visits the keys with a single read; `SCAN` would need many. */
+function readSlot(client: Client, words: readonly BinaryString[], answer: Answer): void {
+  const command = { kind: 'single', database: 0, arguments: [COUNT_KEYS_IN_SLOT_READ, ...words] } as const;
   const { engine } = client.server;
   // As in Redis, each node counts the keys that it holds. With shards, it asks the shard of the slot.
   engine.read(command, shardsOf(engine) === null ? 'stale' : 'linearizable', answer);

@@ -1,4 +1,4 @@
-/** The section `# Keyspace` of INFO. */
+/** Counts keys for the section `# Keyspace` of INFO, and for MEMORY STATS. */
 
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { Engine } from '../../../replica/engine.js';
@@ -29,8 +29,16 @@ const PATIENCE_MS = 200;
  * acceptor.
  */
 export function keyspaceFields(client: Client, done: (fields: readonly KeyspaceField[]) => void): void {
+  countKeys(client, groupsOf(client), (totals) => done(totals.flatMap(fieldsOf)));
+}
+
+/** The figures of each database, summed over the groups. */
+export function countKeys(
+  client: Client,
+  groups: readonly Group[],
+  done: (totals: readonly Figures[]) => void,
+): void {
   const totals = Array.from({ length: DATABASE_COUNT }, () => ({ keys: 0, expires: 0, leftMs: 0 }));
-  const groups = groupsOf(client);
   let left = groups.length * DATABASE_COUNT;
   const count = (group: Group): void => {
     for (const [database, total] of totals.entries()) {
@@ -40,7 +48,7 @@ export function keyspaceFields(client: Client, done: (fields: readonly KeyspaceF
         total.expires += expires;
         total.leftMs += expires * averageMs;
         left -= 1;
-        if (left === 0) done(totals.flatMap(fieldsOf));
+        if (left === 0) done(totals);
       });
     }
   };

@@ -2,7 +2,6 @@
  * INFO [section…]: the fields that monitoring tools read, and a section for the engine, `# Raft`, `# Paxos`
  * or `# Etcd`.
  */
-import { totalmem } from 'node:os';
 import { REDIS_VERSION } from '../../../../base/resp/redis-version.js';
 import { VerbatimReply } from '../../../../base/resp/reply.js';
 import { ETCD_FIELDS } from '../../../../contracts/report/etcd-report.js';
@@ -15,9 +14,9 @@ import { connectedMembers } from '../connected-members.js';
 import { isMaster, isSoleMaster, isStandalone, modeOf, portOf } from '../endpoint/identity.js';
 import type { Client } from '../server-context.js';
 import { keyspaceFields } from './info-keyspace.js';
+import { memoryFields } from './memory.js';
 import { wallMicroseconds } from './time.js';
 
-const KIBIBYTE = 1024;
 const EVERYTHING = ['all', 'everything'];
 /** As in Redis, it is long and shown only on request. */
 const COMMANDS_TITLE = 'Commandstats';
@@ -135,29 +134,6 @@ function clientFields(asking: Client): readonly Field[] {
   ];
 }
 
-function memoryFields({ server }: Client): readonly Field[] {
-  const usage = process.memoryUsage();
-  const used = usage.heapUsed + usage.arrayBuffers;
-  const { dataBytes = 0, dataBytesMax = 0 } = server.engine.memory ?? {};
-  return [
-    ['used_memory', used],
-    ['used_memory_human', mebibytes(used)],
-    ['used_memory_rss', usage.rss],
-    ['used_memory_rss_human', mebibytes(usage.rss)],
-    ['used_memory_peak', process.resourceUsage().maxRSS * KIBIBYTE],
-    ['total_system_memory', totalmem()],
-    ['mem_fragmentation_ratio', (usage.rss / used).toFixed(2)],
-    ['client_input_bytes', server.memory.inputBytes],
-    ['client_input_bytes_max', server.configuration.limits.inputBytesTotalMax],
-    ['client_output_bytes', server.memory.outputBytes],
-    ['client_output_bytes_max', server.configuration.limits.outputBytesTotalMax],
-    ['used_memory_dataset', dataBytes],
-    ['maxmemory', dataBytesMax],
-    ['maxmemory_human', dataBytesMax === 0 ? '0B' : mebibytes(dataBytesMax)],
-    ['maxmemory_policy', 'noeviction'],
-  ];
-}
-
 function statisticsFields({ server }: Client): readonly Field[] {
   const { statistics, subscriptions } = server;
   return [
@@ -177,10 +153,6 @@ function statisticsFields({ server }: Client): readonly Field[] {
   ];
 }
 
-function mebibytes(bytes: number): string {
-  return `${(bytes / (KIBIBYTE * KIBIBYTE)).toFixed(2)}M`;
-}
-
 const SOLE_MASTER: readonly Field[] = [
   ['role', 'master'],
   ['connected_slaves', 0],
@@ -196,7 +168,7 @@ function standaloneReplicationFields(client: Client): readonly Field[] {
     ['master_repl_offset', 0],
     ['second_repl_offset', -1],
     ['repl_backlog_active', 0],
-    ['repl_backlog_size', KIBIBYTE * KIBIBYTE],
+    ['repl_backlog_size', 1024 * 1024],
     ['repl_backlog_first_byte_offset', 0],
     ['repl_backlog_histlen', 0],
   ];

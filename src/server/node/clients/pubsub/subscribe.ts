@@ -1,10 +1,16 @@
 /**
  * SUBSCRIBE and UNSUBSCRIBE, for channels, patterns and sharded channels. Each waits until this node has delivered
  * all that was published before. Otherwise a node that lags behind would give old messages to a new subscriber, and
- * withhold them from one that leaves.
+ * withhold them from one that leaves. In a transaction, EXEC has done the waiting (`subscribing-transaction.ts`).
  */
 
-import { type BinaryString, type ErrorReply, isError, PushReply } from '../../../../base/resp/reply.js';
+import {
+  type BinaryString,
+  ErrorReply,
+  isError,
+  PushReply,
+  type Reply,
+} from '../../../../base/resp/reply.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 import { NO_REPLY } from '../requests/request.js';
 import { isSentinelName } from '../sentinel/failover-news.js';
@@ -12,24 +18,26 @@ import type { Client } from '../server-context.js';
 import type { SubscriptionKind } from './subscriptions.js';
 
 const RETRY_MS = 50;
+const SHARDED_IN_TRANSACTION = new ErrorReply("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");
 
 export function subscribe(kind: SubscriptionKind): NodeBehaviour {
   return {
+    inTransaction: true,
     waitsForEarlier: true,
     run: (client, [command = '', ...names], answer) => {
       const { subscriptions } = client.server;
       const begin = (failure: ErrorReply | null): void => {
         const refusal = failure ?? subscriptions.refusalOf(client, kind, names);
-        if (refusal === null && !client.isClosed) {
-          for (const name of names) {
-            subscriptions.add(client, kind, name);
-            confirm(client, command, kind, name);
-          }
-        }
-        answer(refusal ?? NO_REPLY);
+        const added = refusal === null && !client.isClosed ? names : [];
+        const confirmations = added.map((name) => {
+          subscriptions.add(client, kind, name);
+          return confirmation(client, command, kind, name);
+        });
+        answer(refusal ?? confirm(client, confirmations));
       };
+      if (client.isExecuting) begin(kind === 'sharded' ? SHARDED_IN_TRANSACTION : null);
       // Clients of Sentinel subscribe on every node, and would wait for one that is cut off.
-      if (names.every(isSentinelName)) begin(null);
+      else if (names.every(isSentinelName)) begin(null);
       else catchUpPatiently(client, begin);
     },
   };
@@ -58,6 +66,7 @@ function catchUpPatiently(client: Client, done: (failure: ErrorReply | null) => 
 /** Succeeds also if the node cannot catch up. */
 export function unsubscribe(kind: SubscriptionKind): NodeBehaviour {
   return {
+    inTransaction: true,
     waitsForEarlier: true,
     run: (client, [command = '', ...given], answer) => {
       const { engine, subscriptions } = client.server;
@@ -65,22 +74,35 @@ export function unsubscribe(kind: SubscriptionKind): NodeBehaviour {
       subscriptions.ending.set(client, { kind, names: new Set(names) });
       const end = (): void => {
         subscriptions.ending.delete(client);
-        if (names.length === 0) confirm(client, command, kind, null);
-        for (const name of names) {
+        const confirmations = names.map((name) => {
           subscriptions.remove(client, kind, name);
-          confirm(client, command, kind, name);
-        }
-        answer(NO_REPLY);
+          return confirmation(client, command, kind, name);
+        });
+        answer(
+          confirm(client, names.length > 0 ? confirmations : [confirmation(client, command, kind, null)]),
+        );
       };
-      if (subscriptions.has(client)) engine.messages?.catchUp(end);
+      if (subscriptions.has(client) && !client.isExecuting) engine.messages?.catchUp(end);
       else end();
     },
   };
 }
 
+/** Sends the confirmations, and returns the reply. In a transaction, they become part of the reply to EXEC. */
+function confirm(client: Client, confirmations: readonly Reply[]): Reply {
+  if (client.isExecuting) return confirmations;
+  for (const each of confirmations) client.push(each);
+  return NO_REPLY;
+}
+
 /** As in Redis, channels and patterns are counted together, and sharded channels separately. */
-function confirm(client: Client, command: string, kind: SubscriptionKind, name: BinaryString | null): void {
+function confirmation(
+  client: Client,
+  command: string,
+  kind: SubscriptionKind,
+  name: BinaryString | null,
+): Reply {
   const countOf = (each: SubscriptionKind): number => client.server.subscriptions.namesOf(client, each).size;
   const count = kind === 'sharded' ? countOf(kind) : countOf('channel') + countOf('pattern');
-  client.push(new PushReply([command.toLowerCase(), name, count]));
+  return new PushReply([command.toLowerCase(), name, count]);
 }

@@ -36,6 +36,12 @@ export interface Receiver {
   destroy(): void;
 }
 
+export interface Delivery {
+  readonly publication: Publication;
+  /** May leave out some subscriptions, given by their channel or pattern. */
+  readonly isMeant: ((receiver: Receiver, name: BinaryString) => boolean) | undefined;
+}
+
 type ByKind<Value> = Readonly<Record<SubscriptionKind, Value>>;
 
 const NO_NAMES: ReadonlySet<BinaryString> = new Set();
@@ -53,6 +59,8 @@ export class Subscriptions implements Audience {
     Receiver,
     { readonly kind: SubscriptionKind; readonly names: ReadonlySet<BinaryString> }
   >();
+  /** Connections whose subscriptions are about to change. They get no messages; all are collected for them instead. */
+  readonly holds = new Map<Receiver, Set<Delivery>>();
   /** By pattern. */
   private readonly globs = new Map<BinaryString, Glob>();
   private count = 0;
@@ -62,7 +70,7 @@ export class Subscriptions implements Audience {
   constructor(private readonly log: NodeLog) {}
 
   get isEmpty(): boolean {
-    return this.count === 0;
+    return this.count === 0 && this.holds.size === 0;
   }
 
   /** Whether a connection has any subscription. */
@@ -141,11 +149,9 @@ export class Subscriptions implements Audience {
     return count;
   }
 
-  /** `isMeant` may leave out some subscriptions, given by their channel or pattern. */
-  deliver(
-    { channel, isSharded, payload }: Publication,
-    isMeant?: (receiver: Receiver, name: BinaryString) => boolean,
-  ): void {
+  deliver(publication: Publication, isMeant?: Delivery['isMeant']): void {
+    const { channel, isSharded, payload } = publication;
+    for (const held of this.holds.values()) held.add({ publication, isMeant });
     if (this.count === 0) return;
     let shared: Reply | undefined;
     for (const [head, receivers] of this.matches(channel, isSharded)) {
@@ -154,8 +160,21 @@ export class Subscriptions implements Audience {
         payload.length < UNCOPIED_BYTES_MIN ? payload : new BytesReply(Buffer.from(payload, 'latin1'));
       const message = new PushReply([...head, channel, shared]);
       for (const receiver of receivers)
-        if (isMeant?.(receiver, head[1] ?? channel) !== false) receiver.push(message);
+        if (!this.holds.has(receiver) && isMeant?.(receiver, head[1] ?? channel) !== false)
+          receiver.push(message);
     }
+  }
+
+  /** What one connection gets of a message that was held, with the subscriptions that it has now. */
+  messagesFor(
+    receiver: Receiver,
+    { isMeant, publication: { channel, isSharded, payload } }: Delivery,
+  ): readonly Reply[] {
+    return [...this.matches(channel, isSharded)]
+      .filter(
+        ([head, receivers]) => receivers.has(receiver) && isMeant?.(receiver, head[1] ?? channel) !== false,
+      )
+      .map(([head]) => new PushReply([...head, channel, payload]));
   }
 
   /** Only the end of its connection tells a subscriber of a gap. */
@@ -163,7 +182,7 @@ export class Subscriptions implements Audience {
     const subscribers = this.names.size;
     if (subscribers > 0)
       this.log.warn({ subscribers }, 'closed all subscribers, because this node has missed messages');
-    for (const receiver of this.names.keys()) {
+    for (const receiver of new Set([...this.names.keys(), ...this.holds.keys()])) {
       this.removeAll(receiver);
       receiver.destroy();
     }

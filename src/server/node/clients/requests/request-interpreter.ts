@@ -1,6 +1,6 @@
 /** Interprets a request in the context of earlier ones on the same connection: MULTI, WATCH, READONLY. */
 
-import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
+import { type CommandSpecification, calledIn } from '../../../../base/resp/catalog/specification.js';
 import {
   type BinaryString,
   DoubleReply,
@@ -23,12 +23,14 @@ import { NO_MESSAGES } from '../../../store/commands/publish.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
 import { showToMonitors } from '../activity/monitor.js';
 import type { NodeCommand } from '../catalog/node-command.js';
-import { nodeCommands } from '../catalog/node-commands.js';
+import { nodeCommands, nodeSubcommand } from '../catalog/node-commands.js';
 import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
 import { isStandalone } from '../endpoint/identity.js';
 import { standaloneCommands } from '../endpoint/standalone-commands.js';
 import { NO_AUTHENTICATION } from '../node-commands/auth.js';
+import { isPublishing } from '../pubsub/pubsub.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
+import { changesSubscriptions, SubscribingTransaction } from '../pubsub/subscribing-transaction.js';
 import type { Client } from '../server-context.js';
 import { ShardRequests } from '../shards/shard-requests.js';
 import { shardsOf } from '../shards/shard-scope.js';
@@ -90,7 +92,7 @@ export class RequestInterpreter {
   /** Whether a command must wait for the end of a pause. `raw` is as the client sent it. */
   isPaused(raw: readonly BinaryString[]): boolean {
     const name = upperCase(raw[0] ?? '');
-    return this.client.server.pause.holds(name, name === 'EXEC' && this.transaction?.writes === true);
+    return this.client.server.pause.holds(name, name === 'EXEC' && this.transaction?.writes === true, raw);
   }
 
   /** Leaves MULTI and forgets the watched keys. */
@@ -109,14 +111,17 @@ export class RequestInterpreter {
    */
   interpret(raw: readonly BinaryString[], unfit: ErrorReply | null): Request {
     const name = upperCase(raw[0] ?? '');
-    const command = (isStandalone(this.client) ? standaloneCommands : nodeCommands).get(name) ?? null;
-    const specification =
-      command?.specification ?? transactionCommands.get(name) ?? commandTable.get(name)?.specification;
+    const stored = commandTable.get(name)?.specification;
+    const command =
+      (isStandalone(this.client) ? standaloneCommands : nodeCommands).get(name) ??
+      nodeSubcommand(stored, raw);
+    const specification = command?.specification ?? stored ?? transactionCommands.get(name);
     const { client } = this;
     client.lastTally = null;
     if (specification === undefined) {
       return answered(this.refuse(name, client.authenticated ? unknownCommand(raw) : NO_AUTHENTICATION));
     }
+    if (specification.subcommands !== null) client.lastCommand = calledIn(specification, raw).name;
     const tally = client.server.commandStatistics.tallyOf(specification, raw);
     const commandArguments = name === raw[0] ? raw : [name, ...raw.slice(1)];
     const refusal =
@@ -177,10 +182,6 @@ export class RequestInterpreter {
   }
 
   private nodeRequest(command: NodeCommand, commandArguments: readonly BinaryString[]): Request {
-    const { specification } = command;
-    if (specification.subcommands !== null && commandArguments.length > 1) {
-      this.client.lastCommand = `${specification.name}|${commandArguments[1]}`;
-    }
     return {
       type: command.waitsForEarlier === true ? 'alone' : 'free',
       run: (answer) => command.run(this.client, commandArguments, answer),
@@ -240,7 +241,20 @@ export class RequestInterpreter {
     const command = transaction.toCommand(client, watched);
     const refusal = this.sharded?.refusalOfTransaction(command, transaction.writes) ?? null;
     if (refusal !== null) return answered(refusal);
-    const needsMachine = command.commands.length > 0 || watched.length > 0;
+    const run = (answer: Answer, subscribing: SubscribingTransaction | null): void => {
+      const merge = (replies: readonly Reply[]): void =>
+        transaction.merge(client, replies, answer, subscribing);
+      if (command.commands.length === 0 && watched.length === 0) merge([]);
+      else {
+        (this.sharded ?? client.server.engine).write(command, (reply) => {
+          if (!Array.isArray(reply))
+            answer(reply instanceof ErrorReply && reply.code === 'OOM' ? discarded(reply) : reply);
+          else if (subscribing !== null && transaction.has(isPublishing))
+            subscribing.awaitOwnMessages(() => merge(reply));
+          else merge(reply);
+        });
+      }
+    };
     return {
       type: 'alone',
       run: (answerClient) => {
@@ -248,13 +262,8 @@ export class RequestInterpreter {
           showToMonitors(client, raw);
           answerClient(reply);
         };
-        if (!needsMachine) transaction.merge(client, [], answer);
-        else {
-          (this.sharded ?? client.server.engine).write(command, (reply) => {
-            if (Array.isArray(reply)) transaction.merge(client, reply, answer);
-            else answer(reply instanceof ErrorReply && reply.code === 'OOM' ? discarded(reply) : reply);
-          });
-        }
+        if (transaction.has(changesSubscriptions)) new SubscribingTransaction(client).run(run, answer);
+        else run(answer, null);
       },
     };
   }

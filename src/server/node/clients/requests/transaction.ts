@@ -14,6 +14,7 @@ import type { Tally } from '../activity/command-statistics.js';
 import { showToMonitors } from '../activity/monitor.js';
 import type { NodeCommand } from '../catalog/node-command.js';
 import { withReceivers } from '../pubsub/pubsub.js';
+import type { SubscribingTransaction } from '../pubsub/subscribing-transaction.js';
 import type { Client } from '../server-context.js';
 
 const NOT_IN_TRANSACTION = new ErrorReply('ERR Command not allowed inside a transaction');
@@ -68,7 +69,12 @@ export class Transaction {
 
   /** Whether any of the queued commands changes a key. */
   get writes(): boolean {
-    return this.queued.some(({ arguments: [name = ''] }) => commandTable.get(name)?.kind === 'write');
+    return this.has((name) => commandTable.get(name)?.kind === 'write');
+  }
+
+  /** `matches` gets names in upper case. */
+  has(matches: (name: BinaryString) => boolean): boolean {
+    return this.queued.some(({ arguments: [name = ''] }) => matches(name));
   }
 
   /** Queues a command. If the command is rejected, the whole transaction is. */
@@ -101,15 +107,21 @@ export class Transaction {
    * Merges the replies of the replicated machine with those of the node's own commands, which run now, one
    * after the other.
    */
-  merge(client: Client, machineReplies: readonly Reply[], answer: Answer): void {
+  merge(
+    client: Client,
+    machineReplies: readonly Reply[],
+    answer: Answer,
+    subscribing: SubscribingTransaction | null,
+  ): void {
     const left = machineReplies.slice(this.fences.length).values();
     const replies: Reply[] = [];
     let bytesLeft = REPLY_BYTES_MAX;
     client.isExecuting = true;
-    const add = ({ raw, tally }: QueuedCommand, reply: Reply): void => {
+    const add = ({ arguments: words, raw, tally }: QueuedCommand, reply: Reply): void => {
       client.server.commandStatistics.answered(tally, reply, 0);
       showToMonitors(client, raw);
       replies.push(reply);
+      subscribing?.add(words, reply);
     };
     const run = (): void => {
       const untilMs = performance.now() + SLICE_MS;

@@ -1,5 +1,6 @@
 /** `redis.call` during one run of a script: which commands it may use, and how they run. */
 import { describedCommand } from '../../../../base/resp/catalog/catalog.js';
+import { calledIn } from '../../../../base/resp/catalog/specification.js';
 import {
   REQUEST_ARGUMENTS_MAX,
   STRING_TOO_LONG,
@@ -91,10 +92,12 @@ export class ScriptCalls implements Invocation {
     words: readonly BinaryString[],
   ): ErrorReply | null {
     const { clusterVersion, mayGrow, mayWrite } = this.permissions;
-    const { flags, name } = specification;
+    const { name } = specification;
     const unfit = checkArity(specification, words);
     if (unfit !== null) return unfit.message.includes('unknown subcommand') ? UNKNOWN_COMMAND : WRONG_ARITY;
-    if (flags.includes('noscript') || specification.description.group === 'scripting') return NOT_ALLOWED;
+    const called = calledIn(specification, words);
+    const isForbidden = called.kind === 'node' || called.flags.includes('noscript');
+    if (isForbidden || specification.description.group === 'scripting') return NOT_ALLOWED;
     if (name.startsWith('XREAD') && hasBlockOption(words))
       return new ErrorReply(
         `ERR ${name.toLowerCase()} command is not allowed with BLOCK option from scripts`,

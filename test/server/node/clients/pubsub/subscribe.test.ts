@@ -183,3 +183,55 @@ describe('limits', () => {
     ]);
   });
 });
+
+describe('a transaction that subscribes', () => {
+  const MESSAGE = { channel: 'a', payload: 'meanwhile', isSharded: false };
+
+  /** Stops where the transaction is being replicated, and lets a message arrive. */
+  async function interrupted(before: readonly string[], queued: readonly string[]) {
+    const { host, subscriber } = await pair();
+    await subscriber.ask(...before, 'MULTI', ...queued);
+    host.engine.answers = 'manually';
+    subscriber.send('EXEC');
+    await until(() => host.engine.open === 1);
+    host.engine.release(1);
+    await until(() => host.engine.open === 1);
+    host.engine.store.audience?.deliver(MESSAGE);
+    return { engine: host.engine, subscriber };
+  }
+
+  it('gets a message that arrives while it is replicated, after its reply', async () => {
+    const { engine, subscriber } = await interrupted([], ['GET k', 'SUBSCRIBE a']);
+    engine.release();
+    expect(await subscriber.next(2)).toEqual([
+      [null, ['subscribe', 'a', 1]],
+      ['message', 'a', 'meanwhile'],
+    ]);
+  });
+
+  it('keeps its earlier subscriptions and their messages if it fails', async () => {
+    const { engine, subscriber } = await interrupted(['HELLO 3'], ['GET k', 'SUBSCRIBE a']);
+    engine.release();
+    await subscriber.next(1);
+    await until(() => subscriber.pushes.length === 1);
+    engine.answers = 'at once';
+    await subscriber.ask('MULTI', 'GET k', 'UNSUBSCRIBE a');
+    engine.answers = 'manually';
+    subscriber.send('EXEC');
+    await until(() => engine.open === 1);
+    engine.release(1);
+    engine.store.audience?.deliver(MESSAGE);
+    engine.refusal = new ErrorReply('TRYAGAIN the leader has changed');
+    engine.release();
+    expect(await subscriber.next(1)).toEqual(['-TRYAGAIN the leader has changed']);
+    await until(() => subscriber.pushes.length === 2);
+    expect(subscriber.pushes[1]).toEqual(['message', 'a', 'meanwhile']);
+  });
+
+  it('is closed if its node misses messages meanwhile', async () => {
+    const { engine, subscriber } = await interrupted([], ['GET k', 'SUBSCRIBE a']);
+    engine.store.audience?.missed();
+    engine.release();
+    expect(await subscriber.next(1)).toEqual([]);
+  });
+});

@@ -1,0 +1,86 @@
+/** The memory of this node: the section `# Memory` of INFO, and MEMORY STATS. Figures that only Redis's allocator has are left out. */
+import { totalmem } from 'node:os';
+import { DoubleReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
+import type { NodeBehaviour } from '../catalog/node-command.js';
+import type { Client, ServerContext } from '../server-context.js';
+import { shardsOf } from '../shards/shard-scope.js';
+import { countKeys } from './info-keyspace.js';
+
+const KIBIBYTE = 1024;
+
+/** In bytes. */
+interface MemoryUse {
+  readonly used: number;
+  readonly resident: number;
+  /** The most that was ever resident. */
+  readonly peak: number;
+  readonly dataset: number;
+}
+
+function measure({ engine }: ServerContext): MemoryUse {
+  const { arrayBuffers, heapUsed, rss } = process.memoryUsage();
+  const peak = process.resourceUsage().maxRSS * KIBIBYTE;
+  return { used: heapUsed + arrayBuffers, resident: rss, peak, dataset: engine.memory?.dataBytes ?? 0 };
+}
+
+export function memoryFields({ server }: Client): readonly (readonly [string, string | number])[] {
+  const { dataset, peak, resident, used } = measure(server);
+  const dataBytesMax = server.engine.memory?.dataBytesMax ?? 0;
+  return [
+    ['used_memory', used],
+    ['used_memory_human', mebibytes(used)],
+    ['used_memory_rss', resident],
+    ['used_memory_rss_human', mebibytes(resident)],
+    ['used_memory_peak', peak],
+    ['total_system_memory', totalmem()],
+    ['mem_fragmentation_ratio', (resident / used).toFixed(2)],
+    ['client_input_bytes', server.memory.inputBytes],
+    ['client_input_bytes_max', server.configuration.limits.inputBytesTotalMax],
+    ['client_output_bytes', server.memory.outputBytes],
+    ['client_output_bytes_max', server.configuration.limits.outputBytesTotalMax],
+    ['used_memory_dataset', dataset],
+    ['maxmemory', dataBytesMax],
+    ['maxmemory_human', dataBytesMax === 0 ? '0B' : mebibytes(dataBytesMax)],
+    ['maxmemory_policy', 'noeviction'],
+  ];
+}
+
+function mebibytes(bytes: number): string {
+  return `${(bytes / (KIBIBYTE * KIBIBYTE)).toFixed(2)}M`;
+}
+
+/** With shards, it counts the keys of all replicas on this node, since those are what takes its memory. */
+export const memoryStatistics: NodeBehaviour = {
+  inTransaction: true,
+  waitsForEarlier: true,
+  run: (client, _words, answer) => {
+    const { server } = client;
+    const groups = shardsOf(server.engine)?.all.flatMap(({ local }) => local ?? []) ?? [server.engine];
+    countKeys(client, groups, (totals) =>
+      answer(
+        statistics(
+          server,
+          totals.reduce((sum, { keys }) => sum + keys, 0),
+        ),
+      ),
+    );
+  },
+};
+
+function statistics(server: ServerContext, keyCount: number): Reply {
+  const { dataset, peak, resident, used } = measure(server);
+  return new MapReply([
+    ['peak.allocated', peak],
+    ['total.allocated', used],
+    ['clients.normal', server.memory.inputBytes + server.memory.outputBytes],
+    ['cluster.links', server.information.links().reduce((sum, { unsentBytes }) => sum + unsentBytes, 0)],
+    ['overhead.total', Math.max(0, used - dataset)],
+    ['keys.count', keyCount],
+    ['keys.bytes-per-key', keyCount === 0 ? 0 : Math.round(dataset / keyCount)],
+    ['dataset.bytes', dataset],
+    ['dataset.percentage', new DoubleReply((100 * dataset) / used)],
+    ['peak.percentage', new DoubleReply((100 * used) / peak)],
+    ['fragmentation', new DoubleReply(resident / used)],
+    ['fragmentation.bytes', resident - used],
+  ]);
+}
