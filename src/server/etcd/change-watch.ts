@@ -17,6 +17,7 @@ import type { EtcdClient, OpenStream } from './client/etcd-client.js';
 import { heldKeyOf } from './keys/held-key.js';
 import type { KeyNames } from './keys/key-names.js';
 import { expiryOf } from './keys/lease-ids.js';
+import { decodeOverwritten, OVERWRITTEN_NAME } from './keys/overwritten.js';
 
 /** A worker that blocks again and again keeps its stream. */
 const LINGER_MS = 5000;
@@ -170,7 +171,9 @@ export class ChangeWatch implements ChangeFeed {
     const place = this.names.placeOf(keyValue.key);
     if (place === null) {
       const name = this.names.withoutPrefix(keyValue.key);
-      return [{ kind: 'note', name, value: keyValue.value }];
+      const note = { kind: 'note', name, value: keyValue.value } as const;
+      if (!name.startsWith(OVERWRITTEN_NAME)) return [note];
+      return [{ ...note, overwritten: [...decodeOverwritten(note.value)].map(({ key }) => key ?? '') }];
     }
     // etcd keeps an expired key until its lease ends, or until it is overwritten.
     const hasExpired = previous !== null && isDue(expiryOf(previous.lease), this.host.wallMs());

@@ -99,6 +99,8 @@ export interface RaftNodeEngine extends ReplicatedMachine, OrderedReads {
   readonly kind: 'raft';
   /** Present in a cluster with shards. Commands without a key then cover all shards; the status and the log are those of the group of all nodes. */
   readonly shards?: Shards;
+  /** The index of the entry whose write is being answered, right after `changes` has reported it; null at any other time. */
+  readonly answeringIndex?: LogIndex | null;
   status(): RaftStatus;
   /**
    * Answers with a fingerprint of the machine and the status at that moment. All replicas have the same

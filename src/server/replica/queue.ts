@@ -29,6 +29,20 @@ export class Queue<Value> {
     this.count += 1;
   }
 
+  /** The oldest value has position 0. */
+  at(position: number): Value | undefined {
+    return position < this.count ? this.slots[(this.head + position) & (this.slots.length - 1)] : undefined;
+  }
+
+  /** Takes time for each value behind the position. */
+  insert(position: number, value: Value): void {
+    this.push(value);
+    const mask = this.slots.length - 1;
+    for (let at = this.count - 1; at > position; at -= 1)
+      this.slots[(this.head + at) & mask] = this.at(at - 1);
+    this.slots[(this.head + position) & mask] = value;
+  }
+
   /** Removes and returns the oldest value. */
   shift(): Value | undefined {
     const value = this.slots[this.head];

@@ -106,11 +106,6 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     conclave: /^-NOTSUPPORTED SAVE /,
   },
   {
-    line: /^CLIENT TRACKING ON$/,
-    why: 'nodes do not track what clients cache',
-    conclave: /^-NOTSUPPORTED client-side caching /,
-  },
-  {
     line: /^(\d: )?CLIENT (LIST|INFO)/,
     why: 'ids, addresses, times and the sizes of buffers differ',
     without: (answer) => answer.replace(/^([$=])\d+/, '$1').replace(VARYING_CLIENT_FIELDS, '$1='),

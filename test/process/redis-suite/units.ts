@@ -25,6 +25,7 @@ export const UNITS: readonly Unit[] = [
   { name: 'type/list-3', passed: 6 },
   { name: 'bitops', passed: 41 },
   { name: 'pubsub', passed: 28 },
+  { name: 'tracking', passed: 49 },
   { name: 'bitfield', passed: 14 },
   { name: 'expire', passed: 56, isBasic: true },
   { name: 'scan', passed: 16, isBasic: true },
@@ -40,7 +41,7 @@ export const UNITS: readonly Unit[] = [
 /** The other units, by the reason. Each unit of the suite must be named in this file. */
 export const LEFT_OUT_UNITS = {
   unitOfMissingFeature:
-    /^unit\/(acl|acl-v2|dump|functions|geo|hyperloglog|latency-monitor|slowlog|sort|tls|tracking)$/,
+    /^unit\/(acl|acl-v2|dump|functions|geo|hyperloglog|latency-monitor|slowlog|sort|tls)$/,
   unitOfInternals:
     /^integration\/(?!redis-)|^unit\/(aofrw|client-eviction|cluster.*|lazyfree|maxmemory|memefficiency|oom-score-adj|(pending)?querybuf|printver|replybufsize|shutdown|violations)$/,
   unitNotTried:

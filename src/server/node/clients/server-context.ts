@@ -10,6 +10,7 @@ import type { MemberAddress } from '../../../protocols/consensus/types.js';
 import type { BlockedClients } from '../../replica/blocking/blocked-clients.js';
 import type { Engine, Shard } from '../../replica/engine.js';
 import type { StepFeed } from '../../replica/step-feed.js';
+import type { Tracking } from '../../replica/tracking/tracking.js';
 import type { ShardWatchers } from '../../replica/watch/shard-watchers.js';
 import type { Watchers } from '../../replica/watch/watchers.js';
 import type { SyncCount } from '../../wal/files/counted-syncs.js';
@@ -20,12 +21,13 @@ import type { MessageFeed } from '../message-feed.js';
 import type { NodeLog } from '../node-log.js';
 import type { PeerLink, PeerTraffic } from '../peers/peer-traffic.js';
 import type { CommandStatistics, Tally } from './activity/command-statistics.js';
+import type { CachingClient, ClientCache } from './connections/client-cache.js';
 import type { ClientMemory } from './connections/client-memory.js';
 import type { ClientPause } from './connections/client-pause.js';
 import type { FollowedFeeds } from './connections/followed-feeds.js';
 import type { HeldCopy } from './connections/held-copy.js';
 import type { KeyspaceNotifications } from './pubsub/keyspace-notifications.js';
-import type { Receiver, Subscriptions } from './pubsub/subscriptions.js';
+import type { Subscriptions } from './pubsub/subscriptions.js';
 import type { ReplyMode } from './replies/reply-mode.js';
 import type { TurnShare } from './requests/turn-share.js';
 
@@ -93,6 +95,7 @@ export interface ServerContext {
   readonly turnShare: TurnShare;
   readonly subscriptions: Subscriptions;
   readonly notifications: KeyspaceNotifications;
+  readonly tracking: Tracking;
   /** The connections that have sent MONITOR. */
   readonly monitors: Set<Client>;
   readonly commandStatistics: CommandStatistics;
@@ -102,7 +105,7 @@ export interface ServerContext {
 }
 
 /** One connected client, as commands see it. */
-export interface Client extends Receiver {
+export interface Client extends CachingClient {
   readonly id: number;
   readonly server: ServerContext;
   /** `host:port` of the client, and of this node's end. */
@@ -129,6 +132,7 @@ export interface Client extends Receiver {
   readonly feeds: FollowedFeeds;
   readonly heldCopy: HeldCopy;
   readonly replyMode: ReplyMode;
+  readonly cache: ClientCache;
   readonly isClosed: boolean;
   /** The client has closed its side and may be gone, so nothing may wait for it without a time limit. */
   readonly inputEnded: boolean;

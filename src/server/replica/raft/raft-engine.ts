@@ -72,6 +72,7 @@ export class RaftEngine implements RaftNodeEngine {
   private readonly pending: PendingWrites;
   readonly reads: LinearizableReads;
   readonly machine: SharedMachine;
+  answeringIndex: LogIndex | null = null;
   /** Set by the replica, because snapshots need the engine first. */
   snapshots: Pick<SnapshotKeeper, 'take'> | null = null;
   private transfer: PendingTransfer | null = null;
@@ -257,7 +258,9 @@ export class RaftEngine implements RaftNodeEngine {
     this.applyingTerm = entry.term;
     const reply = this.machine.apply(entry);
     if (reply === undefined) return false;
+    this.answeringIndex = entry.index;
     this.pending.applied(entry.index, entry.term, reply);
+    this.answeringIndex = null;
     return true;
   }
 

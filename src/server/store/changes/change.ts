@@ -47,6 +47,8 @@ interface Note {
   readonly kind: 'note';
   readonly name: string;
   readonly value: BinaryString;
+  /** If it lists changes that later writes of the same revision have replaced: their keys. */
+  readonly overwritten?: readonly BinaryString[];
 }
 
 export type Change = Put | Delete | Expire | Flush | Swap | Note;

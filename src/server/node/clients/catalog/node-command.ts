@@ -15,7 +15,7 @@ export interface NodeBehaviour {
   /** Whether MULTI may queue it. While `isExecuting`, such a command must not wait for others. */
   readonly inTransaction?: boolean;
   /** Whether all earlier requests of this connection must be answered first. */
-  readonly waitsForEarlier?: boolean;
+  readonly waitsForEarlier?: boolean | ((commandArguments: readonly BinaryString[]) => boolean);
   run(client: Client, commandArguments: readonly BinaryString[], answer: Answer): void;
 }
 

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
+import { Tracking } from '../../../replica/tracking/tracking.js';
 import { ShardWatchers } from '../../../replica/watch/shard-watchers.js';
 import { Watchers } from '../../../replica/watch/watchers.js';
 import { CommandStatistics } from '../activity/command-statistics.js';
@@ -14,6 +15,7 @@ import { TurnShare } from '../requests/turn-share.js';
 import { announceFailovers } from '../sentinel/failover-news.js';
 import type { ServerContext, ServerStatistics } from '../server-context.js';
 import { shardsOf } from '../shards/shard-scope.js';
+import { clientId } from './client-ids.js';
 import { ClientMemory } from './client-memory.js';
 import { ClientPause } from './client-pause.js';
 import { ClientPort } from './client-port.js';
@@ -30,6 +32,7 @@ const REJECTION = `-${TOO_MANY_CLIENTS}\r\n`;
 const TIMERS = {
   nowMs: (): number => performance.now(),
   defer: setImmediate,
+  soon: (action: () => void): void => process.nextTick(action),
   after: (delayMs: number, action: () => void): (() => void) => {
     const timer = setTimeout(action, delayMs);
     return () => clearTimeout(timer);
@@ -46,6 +49,7 @@ export type ClientServerOptions = Omit<
   | 'turnShare'
   | 'subscriptions'
   | 'notifications'
+  | 'tracking'
   | 'monitors'
   | 'commandStatistics'
   | 'blockedClients'
@@ -68,7 +72,7 @@ export class ClientServer {
   private readonly sessions = new Set<Session>();
   private readonly context: ServerContext;
   private sweepTimer: NodeJS.Timeout | null = null;
-  private lastId = 0;
+  private accepted = 0;
 
   constructor(options: ClientServerOptions) {
     const statistics: ServerStatistics = {
@@ -97,6 +101,7 @@ export class ClientServer {
       turnShare: new TurnShare(),
       subscriptions,
       notifications: new KeyspaceNotifications(options.engine, subscriptions),
+      tracking: new Tracking(options.engine, TIMERS, options.configuration.electionTimeoutMs),
       monitors: new Set(),
       commandStatistics: new CommandStatistics(),
       clients: () => this.sessions,
@@ -161,8 +166,9 @@ export class ClientServer {
       socket.setTimeout(REFUSAL_MS, () => socket.destroy());
       return;
     }
-    this.lastId += 1;
-    const session: Session = new Session(this.lastId, this.context, socket, () => {
+    this.accepted += 1;
+    const id = clientId(this.accepted, this.context.information.address.clientPort);
+    const session: Session = new Session(id, this.context, socket, () => {
       this.sessions.delete(session);
     });
     this.sessions.add(session);

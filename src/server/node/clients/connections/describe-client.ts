@@ -1,4 +1,5 @@
 /** One line of CLIENT LIST, with the fields of Redis 7. */
+import { redirection } from '../node-commands/client-tracking.js';
 import type { Client } from '../server-context.js';
 
 /** Without a line break. `fd` is -1, since the runtime does not expose the descriptors of sockets. */
@@ -39,7 +40,7 @@ export function describeClient(client: Client): string {
     ['events', outputBytes > 0 ? 'rw' : 'r'],
     ['cmd', called?.name.toLowerCase() ?? 'NULL'],
     ['user', 'default'],
-    ['redir', -1],
+    ['redir', redirection(client)],
     ['resp', client.protocol],
   ];
   return fields.map(([name, value]) => `${name}=${value}`).join(' ');
@@ -51,6 +52,9 @@ function flagsOf(client: Client): string {
     client.server.subscriptions.has(client) ? 'P' : '',
     client.queuedCommands >= 0 ? 'x' : '',
     client.blocked === null ? '' : 'b',
+    client.cache.options === null ? '' : 't',
+    client.cache.isRedirectBroken ? 'R' : '',
+    (client.cache.options?.prefixes.length ?? 0) > 0 ? 'B' : '',
     client.stale ? 'r' : '',
   ].join('');
   return flags === '' ? 'N' : flags;

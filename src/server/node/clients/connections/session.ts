@@ -15,6 +15,7 @@ import type { Request } from '../requests/request.js';
 import { RequestInterpreter } from '../requests/request-interpreter.js';
 import { nameIn, RequestRunner } from '../requests/request-runner.js';
 import type { Client, ServerContext } from '../server-context.js';
+import { ClientCache } from './client-cache.js';
 import type { InputHolder } from './client-memory.js';
 import { FollowedFeeds } from './followed-feeds.js';
 import { HeldCopy } from './held-copy.js';
@@ -47,6 +48,7 @@ export class Session implements Client, InputHolder {
   private readonly interpreter: RequestInterpreter;
   readonly output: ClientOutput;
   readonly feeds: FollowedFeeds;
+  readonly cache: ClientCache = new ClientCache(this);
   readonly heldCopy = new HeldCopy();
   /** Interpreted, but waiting for the running requests. */
   private held: Request | null = null;
@@ -108,6 +110,10 @@ export class Session implements Client, InputHolder {
 
   set authenticated(value: boolean) {
     this.input.authenticated = value;
+  }
+
+  get isClosing(): boolean {
+    return this.closing;
   }
 
   get replyMode(): ReplyMode {
@@ -177,7 +183,11 @@ export class Session implements Client, InputHolder {
   }
 
   push(reply: Reply): void {
-    this.runner.push(reply);
+    this.runner.push('pushInOrder', reply);
+  }
+
+  pushBehindReplies(reply: Reply): void {
+    this.runner.push('pushBehindReplies', reply);
   }
 
   discardTransaction(): void {
@@ -296,6 +306,7 @@ export class Session implements Client, InputHolder {
     const hasAllInput = this.closing || (this.inputEnded && this.input.needsMore && !this.isHolding);
     if (hasAllInput && this.output.isDone) {
       this.closing = true;
+      this.cache.stop();
       this.output.end();
     } else if (!this.closing && this.socket.isPaused()) this.regulateInput();
     this.note();
@@ -325,6 +336,7 @@ export class Session implements Client, InputHolder {
     this.note();
     this.output.close();
     this.feeds.stop();
+    this.cache.stop();
     this.server.subscriptions.removeAll(this);
     this.server.monitors.delete(this);
     this.heldCopy.close();

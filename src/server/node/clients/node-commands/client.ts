@@ -3,7 +3,7 @@ import type { connectionCommands } from '../../../../base/resp/catalog/connectio
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import type { NodeBehaviour } from '../catalog/node-command.js';
 import type { Client } from '../server-context.js';
 import { kill } from './client-kill.js';
 import { clientInformation, clientList } from './client-list.js';
@@ -19,7 +19,7 @@ type Subcommand = keyof Extract<
 
 type Run = (client: Client, commandArguments: readonly BinaryString[], subcommand: BinaryString) => Reply;
 
-const SUBCOMMANDS: Readonly<Record<Subcommand, Run>> = {
+const SUBCOMMANDS: Readonly<Record<Exclude<Subcommand, 'TRACKING'>, Run>> = {
   CACHING: caching,
   GETNAME: ({ name }) => (name === '' ? null : name),
   GETREDIR: redirection,
@@ -31,7 +31,6 @@ const SUBCOMMANDS: Readonly<Record<Subcommand, Run>> = {
   PAUSE: pause,
   REPLY: setReplyMode,
   SETNAME: (client, [name = '']) => setName(client, name) ?? OK,
-  TRACKING: (_client, options) => tracking(options),
   TRACKINGINFO: trackingInformation,
   UNBLOCK: unblock,
   UNPAUSE: unpause,
@@ -41,9 +40,12 @@ const handlers: ReadonlyMap<string, Run> = new Map(Object.entries(SUBCOMMANDS));
 
 export const clientCommand: NodeBehaviour = {
   inTransaction: true,
-  run: immediately((client, [, subcommand = '', ...rest]) => {
-    return handlers.get(upperCase(subcommand))?.(client, rest, subcommand) ?? null;
-  }),
+  waitsForEarlier: ([, subcommand = '']) => upperCase(subcommand) === 'TRACKING',
+  run: (client, [, subcommand = '', ...rest], answer) => {
+    const name = upperCase(subcommand);
+    if (name === 'TRACKING') tracking(client, rest, answer);
+    else answer(handlers.get(name)?.(client, rest, subcommand) ?? null);
+  },
 };
 
 /** Bounded, because CLIENT LIST shows the names of all connections in one reply. */

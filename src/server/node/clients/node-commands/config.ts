@@ -1,14 +1,16 @@
 /**
  * CONFIG GET pattern…, with the names of Redis, for monitoring tools. The settings of a node are those of its
- * cluster and cannot be changed: CONFIG SET accepts only values that already apply, and ignores hints. The only
- * exception is `notify-keyspace-events`.
+ * cluster and cannot be changed: CONFIG SET accepts only values that already apply, and ignores hints. The
+ * exceptions are `notify-keyspace-events` and `tracking-table-max-keys`.
  */
 
 import { VALUE_BYTES_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { ITEMS_MAX } from '../../../replica/tracking/tracked-keys.js';
 import { LISTED_BYTES_MAX, SMALL_SIZE_MAX } from '../../../store/commands/elements/dictionary.js';
 import { compileGlob } from '../../../store/commands/glob.js';
+import { parseInteger } from '../../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import { isStandalone, portOf } from '../endpoint/identity.js';
@@ -18,6 +20,7 @@ const IMMUTABLE = "can't set immutable config";
 /** Redis rejects these before it checks the other arguments. */
 const FIXED_IN_REDIS: ReadonlySet<string> = new Set(['cluster-enabled', 'daemonize', 'databases']);
 const NOTIFICATIONS = 'notify-keyspace-events';
+const TRACKED_KEYS = 'tracking-table-max-keys';
 const NO_FILE = new ErrorReply('ERR The server is running without a config file');
 
 /**
@@ -87,6 +90,7 @@ function settings(client: Client): readonly (readonly [string, string])[] {
     ['slowlog-log-slower-than', '-1'],
     ['slowlog-max-len', '128'],
     ['timeout', '0'],
+    [TRACKED_KEYS, String(client.server.tracking.table.keysMax)],
     ...(isStandalone(client) ? NO_REPLICATION : []),
     ...HINTS,
   ];
@@ -116,7 +120,7 @@ function set(client: Client, pairs: readonly BinaryString[]): Reply {
   const chosenLimit = String(client.server.configuration.dataBytesMax ?? 0);
   const isChanged = (name: string, at: number): boolean => {
     const value = pairs[2 * at + 1];
-    if (name === NOTIFICATIONS) return false;
+    if (name === NOTIFICATIONS || name === TRACKED_KEYS) return false;
     if (HINTS.has(name)) return !/^-?\d+([kmg]b?)?$/i.test(value ?? '');
     return value !== known.get(name) && !(name === 'maxmemory' && value === chosenLimit);
   };
@@ -132,14 +136,23 @@ function set(client: Client, pairs: readonly BinaryString[]): Reply {
   }
   const changed = given.find((_, at) => isChanged(names[at] ?? '', at));
   if (changed !== undefined) return refused(changed, IMMUTABLE);
-  const at = names.indexOf(NOTIFICATIONS);
-  return at < 0 ? OK : setNotifications(client, pairs[2 * at + 1] ?? '');
+  return change(client, new Map(names.map((name, at) => [name, pairs[2 * at + 1] ?? ''])));
 }
 
-function setNotifications({ server: { notifications } }: Client, setting: BinaryString): Reply {
-  const reason = notifications.refusalOf(setting);
+/** Changes all settings, or none. */
+function change(
+  { server: { notifications, tracking } }: Client,
+  values: ReadonlyMap<string, BinaryString>,
+): Reply {
+  const events = values.get(NOTIFICATIONS);
+  const reason = events === undefined ? null : notifications.refusalOf(events);
   if (reason !== null) return refused(NOTIFICATIONS, reason);
-  notifications.change(setting);
+  const keysMax = parseInteger(values.get(TRACKED_KEYS) ?? String(tracking.table.keysMax));
+  if (keysMax === null) return refused(TRACKED_KEYS, "argument couldn't be parsed into an integer");
+  if (keysMax < 0 || keysMax > ITEMS_MAX)
+    return refused(TRACKED_KEYS, `argument must be between 0 and ${ITEMS_MAX} inclusive`);
+  if (events !== undefined) notifications.change(events);
+  tracking.table.keysMax = Number(keysMax);
   return OK;
 }
 

@@ -130,7 +130,7 @@ function clientFields(asking: Client): readonly Field[] {
     ['client_recent_max_input_buffer', Math.max(...clients.map((client) => client.inputBytes))],
     ['client_recent_max_output_buffer', Math.max(...clients.map((client) => client.outputBytes))],
     ['blocked_clients', clients.filter((client) => client.blocked !== null).length],
-    ['tracking_clients', 0],
+    ['tracking_clients', server.tracking.clientCount],
   ];
 }
 
@@ -148,6 +148,9 @@ function statisticsFields({ server }: Client): readonly Field[] {
     ['pubsub_channels', subscriptions.byName('channel').size],
     ['pubsub_patterns', subscriptions.byName('pattern').size],
     ['pubsubshard_channels', subscriptions.byName('sharded').size],
+    ['tracking_total_keys', server.tracking.table.keyCount],
+    ['tracking_total_items', server.tracking.table.itemCount],
+    ['tracking_total_prefixes', server.tracking.prefixCount],
     ['evicted_clients', server.memory.evictions],
     ['eventloop_longest_pause_ms', server.information.longestPauseMs()],
   ];

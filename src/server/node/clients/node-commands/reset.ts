@@ -10,6 +10,7 @@ export const reset: NodeBehaviour = {
   run: immediately((client) => {
     client.discardTransaction();
     client.feeds.stop();
+    client.cache.stop();
     client.server.subscriptions.removeAll(client);
     client.server.monitors.delete(client);
     client.heldCopy.end();

@@ -19,6 +19,9 @@ const PIECE_BYTES_MAX = 256 * 1024;
 /** How long a client may take to close its side after the last reply. */
 const LINGER_MS = 1000;
 
+/** Which replies a message may overtake: see `ReplyQueue`. */
+export type PushOrder = 'pushInOrder' | 'pushBehindReplies';
+
 export class ClientOutput implements OutputHolder {
   readonly replies: ReplyQueue;
   isHurried = false;
@@ -79,14 +82,14 @@ export class ClientOutput implements OutputHolder {
   }
 
   /** Messages cannot wait for room as replies do. If all connections hold too much, those that are behind end. */
-  pushInOrder(reply: Reply, protocol: ProtocolVersion, withhold: Withhold | null): void {
+  push(order: PushOrder, reply: Reply, protocol: ProtocolVersion, withhold: Withhold | null): void {
     const { configuration, memory } = this.server;
     if (memory.outputBytes > configuration.limits.outputBytesTotalMax && this.isUnread) {
       memory.evictions += 1;
       this.dropped('has unread messages while the memory for replies is used up');
       return;
     }
-    this.replies.pushInOrder(reply, protocol, withhold);
+    this.replies[order](reply, protocol, withhold);
     if (this.isUnread) this.note();
     this.flushSoon();
   }

@@ -24,6 +24,8 @@ export class ReplySlot {
   isLeftOut = false;
   /** The request only read, so an error may replace its reply. */
   isRead = false;
+  /** The request is for the replicated machine, or waits for those that are. */
+  isAboutKeys = false;
   /** It answers no request, so no error can take its place. */
   isMessage = false;
   /** An injected fault holds the reply back, and with it all later ones. */
@@ -135,6 +137,25 @@ export class ReplyQueue {
     this.lastMessage.isMessage = true;
     withhold?.(this.lastMessage);
     this.fill(this.lastMessage, reply, protocol);
+  }
+
+  /**
+   * Like `pushInOrder`, but never overtakes a known reply about keys, which a client might cache. Nor does it wait behind a request that
+   * runs after the last of these, which may block for ever.
+   */
+  pushBehindReplies(reply: Reply, protocol: ProtocolVersion, withhold: Withhold | null): void {
+    this.overflowed ||= this.bytes + replyBytesMax(reply) > this.bytesMax;
+    if (this.overflowed) return;
+    let position = 0;
+    for (let at = 0; at < this.slots.size; at += 1) {
+      const earlier = this.slots.at(at);
+      if (earlier?.reply !== undefined && (at === position || earlier.isAboutKeys)) position = at + 1;
+    }
+    const slot = new ReplySlot();
+    slot.isMessage = true;
+    this.slots.insert(position, slot);
+    withhold?.(slot);
+    this.fill(slot, reply, protocol);
   }
 
   /** The next bytes that may be sent now; then encodes waiting replies. Empty if there is nothing to send. */

@@ -26,7 +26,12 @@ export class BlockingRequests {
   }
 
   request(wait: Wait): Request {
-    return { type: 'alone', run: (answer) => this.run(wait, answer) };
+    return {
+      type: 'alone',
+      subject: wait.command,
+      isBlocking: true,
+      run: (answer) => this.run(wait, answer),
+    };
   }
 
   /** The client sends nothing more, and may be gone. As in Redis, a blocking command then ends the connection without a reply. */
@@ -61,7 +66,7 @@ export class BlockingRequests {
         if (error !== null) answer(error);
         else engine.read(read.command, read.consistency, answer);
       });
-    return { type: 'alone', run };
+    return { type: 'alone', subject: read.command, run };
   }
 
   private run(wait: Wait, answer: Answer): void {

@@ -182,14 +182,19 @@ export class RequestInterpreter {
   }
 
   private nodeRequest(command: NodeCommand, commandArguments: readonly BinaryString[]): Request {
+    const { waitsForEarlier = false } = command;
+    const isAlone =
+      typeof waitsForEarlier === 'boolean' ? waitsForEarlier : waitsForEarlier(commandArguments);
     return {
-      type: command.waitsForEarlier === true ? 'alone' : 'free',
+      type: isAlone ? 'alone' : 'free',
       run: (answer) => command.run(this.client, commandArguments, answer),
     };
   }
 
   private machineRequest(name: string, commandArguments: readonly BinaryString[]): Request {
-    const { database, stale } = this.client;
+    const { cache, database } = this.client;
+    // The change that a stale read misses may have been reported already, so the client would cache the old value for good.
+    const stale = this.client.stale && cache.options === null;
     const command = { kind: 'single', database, arguments: commandArguments } as const;
     const scoped = this.sharded?.scopedRequest(command) ?? null;
     if (scoped !== null) return scoped;
@@ -257,6 +262,7 @@ export class RequestInterpreter {
     };
     return {
       type: 'alone',
+      subject: command,
       run: (answerClient) => {
         const answer: Answer = (reply) => {
           showToMonitors(client, raw);

@@ -5,7 +5,7 @@ import type { Answer } from '../../../replica/engine.js';
 import type { SingleCommand } from '../../../store/command.js';
 import { isForApplications } from '../catalog/tool-commands.js';
 import { isPublishing, withReceivers } from '../pubsub/pubsub.js';
-import type { ClientOutput } from '../replies/client-output.js';
+import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import { ReplyMode } from '../replies/reply-mode.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
 import { WithheldReplies } from '../replies/withheld-replies.js';
@@ -53,16 +53,21 @@ export class RequestRunner {
     server.statistics.commandsProcessed += 1;
     this.replyMode.next();
     if (request.type === 'answered') {
+      this.client.cache.passRequest();
       server.commandStatistics.answered(this.client.lastTally, request.reply, 0);
       if (!this.replyMode.isSilent) this.answerNow(request.reply);
       return;
     }
     const slot = this.output.replies.reserve();
+    slot.isAboutKeys = request.type !== 'free';
     this.runningBytes += requestBytes;
     const followsWrites = this.running.start(request);
     const command = 'command' in request ? request.command.arguments : this.tracedName;
     this.runningArguments += command.length;
-    const answer = this.answerTo(request.type, requestBytes, command.length, slot);
+    let answer = this.answerTo(request.type, requestBytes, command.length, slot);
+    // A transaction, which runs alone, may turn tracking on.
+    if (server.tracking.isActive || request.type === 'alone')
+      answer = this.client.cache.follow(request, answer);
     server.steps.request(this.client.address, command, answer, (recordedAnswer) =>
       this.carryOut(request, recordedAnswer, followsWrites),
     );
@@ -75,11 +80,11 @@ export class RequestRunner {
   }
 
   /** Sends a message. Injected faults hold it back like a reply, but CLIENT REPLY does not silence it. */
-  push(reply: Reply): void {
+  push(order: PushOrder, reply: Reply): void {
     if (this.isClosed) return;
     const { protocol, server } = this.client;
     const withhold = server.clientFaults.isActive ? (slot: ReplySlot) => this.withheld.add(slot) : null;
-    this.output.pushInOrder(reply, protocol, withhold);
+    this.output.push(order, reply, protocol, withhold);
   }
 
   /** Call this when the injected faults of clients have changed. */

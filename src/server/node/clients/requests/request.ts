@@ -3,7 +3,7 @@
 import { type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { Answer } from '../../../replica/engine.js';
-import type { SingleCommand } from '../../../store/command.js';
+import type { SingleCommand, TransactionCommand } from '../../../store/command.js';
 
 /** The answer to a request that has sent all it has to say as out-of-band data. */
 export const NO_REPLY: Reply = new SimpleString('');
@@ -41,6 +41,10 @@ interface FreeTask {
 /** Runs once all earlier requests are answered; later ones wait until it is answered. */
 interface LoneTask {
   readonly type: 'alone';
+  /** What it has the replicated machine do, if anything. */
+  readonly subject?: SingleCommand | TransactionCommand;
+  /** Whether it may wait for as long as it takes. */
+  readonly isBlocking?: boolean;
   run(answer: Answer): void;
 }
 

@@ -39,7 +39,8 @@ export class ShardRequests {
     const known = commandTable.get(command.arguments[0] ?? '');
     const isScript = known?.specification.description.group === 'scripting';
     if (isScript ? slotOfCommand(command) !== null : !isAboutDatabases(command)) return null;
-    if (known?.kind === 'write') return { type: 'alone', run: (answer) => this.write(command, answer) };
+    if (known?.kind === 'write')
+      return { type: 'alone', subject: command, run: (answer) => this.write(command, answer) };
     const consistency = client.stale ? 'stale' : 'linearizable';
     return {
       type: 'alone',

@@ -139,6 +139,7 @@ export class FollowedStream implements Stream {
     this.endLocal = null;
     this.remote = null;
     endLocal?.();
+    this.reader.interrupted?.();
     if (remote === null) return;
     this.byId.delete(remote.id);
     this.parts.send(remote.node, streamMessage('close', remote.id));

@@ -14,6 +14,8 @@ export interface StreamReader {
   request(): readonly Reply[];
   /** A source has begun. Nothing says what happened between the end of the former one and now. */
   opened?(): void;
+  /** The source was left, or could not be opened. */
+  interrupted?(): void;
   /** From one opening to the next, items come in order and without a gap. */
   item(item: Reply): void;
   isFull?(): boolean;

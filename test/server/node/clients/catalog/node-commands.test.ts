@@ -85,15 +85,6 @@ describe('CLIENT', () => {
     ).toEqual(['OK', 'OK', '-ERR syntax error']);
   });
 
-  it('reports that client-side caching is not supported', async () => {
-    const replies = await (await client()).ask('CLIENT TRACKING on', 'CLIENT GETREDIR', 'CLIENT CACHING yes');
-    expect(replies).toEqual([
-      expect.stringMatching(/^-NOTSUPPORTED /),
-      -1,
-      expect.stringMatching(/^-ERR CLIENT CACHING can be called only when /),
-    ]);
-  });
-
   it('sends no replies between REPLY OFF and REPLY ON, and skips the replies it should skip', async () => {
     const one = await client();
     one.send('CLIENT REPLY OFF', 'SET k 1', 'GET k', 'NOSUCH', 'CLIENT REPLY SKIP', 'PING');
