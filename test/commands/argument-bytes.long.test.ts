@@ -65,7 +65,7 @@ test('a typed U+FFFD is a normal character, and empty input is an empty value', 
 });
 
 test('an unsupported Redis command is not treated as a typo', () => {
-  const { status, stderr } = shell('conclave exec -- PFADD k v');
+  const { status, stderr } = shell('conclave exec -- GEOADD k v');
   expect(status).toBe(1);
   expect(stderr).toContain('does not support');
   expect(stderr).toContain('conclave exec -- COMMAND LIST');

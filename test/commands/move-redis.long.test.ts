@@ -48,6 +48,28 @@ async function filled(port: number): Promise<Send> {
 }
 
 describe.skipIf(!hasRedis || !hasEtcd)('with Redis (needs redis-server and etcd)', () => {
+  test('sparse and dense HyperLogLogs count on after a move from Redis, and after one back', async () => {
+    const [first, last] = [await startServer(), await startServer()];
+    const node = await portOf('up');
+    const countOn = async (port: number, prefix: string): Promise<unknown> => {
+      const send = senderTo(port);
+      const counts = [await send(['PFCOUNT', 'sparse']), await send(['PFCOUNT', 'dense'])];
+      const elements = Array.from({ length: 20_000 }, (_, at) => prefix + at);
+      await send(['PFADD', 'sparse', ...elements.slice(0, 200)]);
+      await send(['PFADD', 'dense', ...elements]);
+      for (const key of ['sparse', 'dense']) {
+        expect(await send(['PFDEBUG', 'ENCODING', key])).toBe(key);
+        counts.push(await send(['PFCOUNT', key]), await send(['GETRANGE', key, '16', '-1']));
+      }
+      return counts;
+    };
+    await countOn(first, 'a');
+    await move(urlOf(first), 'default');
+    expect(await countOn(node, 'b')).toEqual(await countOn(first, 'b'));
+    await move('default', urlOf(last));
+    expect(await countOn(last, 'c')).toEqual(await countOn(first, 'c'));
+  });
+
   test('keys stay the same through every engine, a backup, a Redis Cluster, and back to Redis', async () => {
     const [first, last] = [await startServer(), await startServer()];
     const expected = await viewSample(await filled(first));

@@ -19,6 +19,7 @@ import { encodeEffects } from '../../src/server/store/commands/scripts/script-en
 import { Encoding } from '../../src/server/store/keyspace/key-record.js';
 import { SingleRecord } from '../../src/server/store/keyspace/single-record.js';
 import { GroupCommand, LockCommand } from '../../src/server/store/locks/handlers.js';
+import { commandFor } from '../../src/server/store/revised-commands.js';
 import { SingleKeyMachine } from '../../src/server/store/single-key.js';
 import { encodeBatch } from '../../src/server/wal/log/batch.js';
 import { DurableMarkEncoder } from '../../src/server/wal/log/durable-mark.js';
@@ -67,8 +68,9 @@ function machine(): Machine {
 }
 
 /** The stored value of the key `k`. */
-function valueAfter(...texts: string[]): Buffer {
+function valueAfter(clusterVersion: number, ...texts: string[]): Buffer {
   const sample = new Machine();
+  sample.clusterVersion = clusterVersion;
   for (const text of texts) sample.run(text);
   return Buffer.from(sample.store.appliedKeys.find(0, 'k')!.value, 'latin1');
 }
@@ -258,8 +260,11 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
     { type: 'copied', key, ballot, value: { state: null, changes: [] } },
     { type: 'configured', membership },
   ]),
-  'sorted set': valueAfter('ZADD k -1.5 a 0 b inf c'),
+  'sorted set': valueAfter(3, 'ZADD k -1.5 a 0 b inf c'),
+  'stream with batches': valueAfter(4, 'XADD k 1-2 f v', `XADD k 3 g ${'w'.repeat(200)}`, 'XDEL k 3'),
+  'revised command': encodeCommand(commandFor(2, ['XTRIM', 'k', 'MAXLEN', '~', '1'], 4), 1),
   stream: valueAfter(
+    3,
     'XADD k 1-2 f v',
     'XADD k 3-18446744073709551615 g w',
     'XADD k 4 g x',

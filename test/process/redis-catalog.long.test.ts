@@ -17,6 +17,8 @@ const PAGE = fileURLToPath(new URL('../../docs/REDIS.md', import.meta.url));
 const MISSING_LIST = /(?<=^### Commands that conclave lacks\n[^#]*```text\n)[^`]*/m;
 /** Numbers of keys, and the options that decide where keys are or what happens to them. */
 const WORDS = ['a', 'b', '0', '1', '2', '3', '-1', 'get', 'SET', 'OVERFLOW', 'STORE', 'BY', 'LIMIT'];
+/** Redis 7.0 mistakes such a destination for an option, and then names a key that the command does not write. */
+const MISREAD_SORT = /^sort .+ STORE (get|STORE|BY|LIMIT) /;
 const STREAM_READS = [
   'XREAD STREAMS a 0',
   'XREAD COUNT 1 BLOCK 5 streams a b 0 0',
@@ -68,10 +70,9 @@ describe.skipIf(!hasProgram('redis-server'))('COMMAND answers like redis-server 
         [...name.split('|'), ...Array.from({ length: round % 8 }, () => random.pick(WORDS))].join(' '),
       ),
     );
-    const requests = [...calls, ...STREAM_READS].flatMap((call) => [
-      `COMMAND GETKEYS ${call}`,
-      `COMMAND GETKEYSANDFLAGS ${call}`,
-    ]);
+    const requests = [...calls.filter((call) => !MISREAD_SORT.test(call)), ...STREAM_READS].flatMap(
+      (call) => [`COMMAND GETKEYS ${call}`, `COMMAND GETKEYSANDFLAGS ${call}`],
+    );
     const [expected = [], actual = []] = await Promise.all(
       [redis, node].map((each) => each.ask(...requests)),
     );

@@ -66,7 +66,7 @@ export function testRedisClients(role: string, portOf: () => Promise<number>): v
     expect(executed?.[3]?.[0]?.message).toBe('ERR value is not an integer or out of range');
     await expect(client.incr('m')).rejects.toThrow('ERR value is not an integer or out of range');
     await expect(client.call('NOSUCH')).rejects.toThrow("ERR unknown command 'NOSUCH'");
-    await expect(client.pfadd('counter', 'x')).rejects.toThrow('ERR unknown command');
+    await expect(client.geoadd('places', 0, 0, 'x')).rejects.toThrow('ERR unknown command');
     expect((await client.scanStream({ match: `${key}:*`, count: 100 }).toArray()).flat()).toHaveLength(100);
   });
 

@@ -88,7 +88,8 @@ it('the random commands include all commands on keys whose reply is certain', ()
     ),
   );
   const missing = [...commandTable.keys()].filter((name) => !words.has(name));
-  expect(missing).toEqual(['FLUSHALL', 'FUNCTION', 'MEMORY', 'RANDOMKEY', 'SWAPDB']);
+  // Redis 7.0 does not have the first two: as-redis.test.ts has the replies of a later release.
+  expect(missing).toEqual(['DELEX', 'DIGEST', 'FLUSHALL', 'FUNCTION', 'MEMORY', 'RANDOMKEY', 'SWAPDB']);
 });
 
 for (const { flags, name, nodes, refusal, ways } of SETUPS) {

@@ -26,6 +26,8 @@ export type ErrorCode =
   | 'NOGROUP'
   /** The consumer group exists already. */
   | 'BUSYGROUP'
+  /** A HyperLogLog is corrupted. */
+  | 'INVALIDOBJ'
   /** The owner does not hold the lock. */
   | 'LOCKLOST'
   /** The token is not that of the holder of the lock. */

@@ -7,6 +7,8 @@ export interface SingleCommand {
   /** 0 to 15. */
   readonly database: number;
   readonly arguments: readonly BinaryString[];
+  /** See `revised-commands.ts`. */
+  readonly isRevised?: true;
 }
 
 /**

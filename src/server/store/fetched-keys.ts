@@ -77,7 +77,8 @@ export class FetchedKeysMachine {
     this.execution.nowMs = Math.floor(nowMs);
   }
 
-  private carryOut({ arguments: words, database }: SingleCommand): Reply {
+  private carryOut(command: SingleCommand): Reply {
+    const { arguments: words, database } = command;
     const [name = ''] = words;
     const known = commandTable.get(name);
     const run = known?.run ?? internalCommands.get(name);
@@ -85,7 +86,7 @@ export class FetchedKeysMachine {
     const refusal = known === undefined ? null : checkArity(known.specification, words);
     if (refusal !== null) return refusal;
     if (database >= DATABASE_COUNT) return DATABASE_OUT_OF_RANGE;
-    this.execution.select(database);
+    this.execution.prepare(command);
     const effects = known?.kind === 'write' && !isScriptCommand(name) ? this.effects : null;
     return effects === null ? run(this.execution, words) : effects.write(this.execution, run, words);
   }

@@ -5,13 +5,14 @@ import { VALUE_BYTES_MAX } from '../../base/resp/limits.js';
 import { commandName, openCommand, type StoredCommand } from './codec/command-codec.js';
 import type { SingleCommand } from './command.js';
 import { commandTable } from './commands/command-table.js';
+import { DENSE_BYTES } from './commands/hyperloglog/counter.js';
 
 /** A short key takes several times its size in the log. */
 const MEMORY_PER_LOG_BYTE = 4;
 
 /** They make a collection out of others, of any size. */
 export const COMBINING_COMMANDS: ReadonlySet<string> = new Set([
-  ...['SDIFFSTORE', 'SINTERSTORE', 'SUNIONSTORE'],
+  ...['SDIFFSTORE', 'SINTERSTORE', 'SORT', 'SUNIONSTORE'],
   ...['ZDIFFSTORE', 'ZINTERSTORE', 'ZRANGESTORE', 'ZUNIONSTORE'],
 ]);
 
@@ -25,12 +26,13 @@ const EXPANDING = new Map<string, Growth>([
     (words) => words.reduce((most, word, at) => Math.max(most, fieldBytes(words[at - 1], word)), 0),
   ],
   ['BITOP', () => VALUE_BYTES_MAX],
+  ...['PFADD', 'PFDEBUG', 'PFMERGE'].map((name) => [name, () => DENSE_BYTES] as const),
   ['SETBIT', ([, , offset]) => valueBytes(Number(offset) / 8)],
   ['SETRANGE', ([, , offset]) => valueBytes(Number(offset))],
 ]);
 
 /** The name of each expanding command contains one of these. */
-const NAME_PARTS = ['BIT', 'COPY', 'SETRANGE', 'STORE'];
+const NAME_PARTS = ['BIT', 'COPY', 'PF', 'SETRANGE', 'SORT', 'STORE'];
 
 function valueBytes(length: number): number {
   return Math.min(Math.abs(length) || 0, VALUE_BYTES_MAX);

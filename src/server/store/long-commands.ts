@@ -1,7 +1,9 @@
 /** Which commands a node runs with pauses, because they may take long although they are short. */
+
 import { commandName } from './codec/command-codec.js';
 import type { ReadCommand, SingleCommand } from './command.js';
 import { commandTable, longHandlerOf } from './commands/command-table.js';
+import { readsByPattern } from './commands/sort/patterns.js';
 import { COMBINING_COMMANDS } from './growth.js';
 import { DATABASE_COUNT } from './keyspace/keyspace.js';
 
@@ -9,7 +11,7 @@ import { DATABASE_COUNT } from './keyspace/keyspace.js';
 const LONG_WRITES: ReadonlySet<string> = new Set([
   ...COMBINING_COMMANDS,
   ...['BZMPOP', 'ZMPOP', 'ZPOPMAX', 'ZPOPMIN', 'ZREMRANGEBYLEX', 'ZREMRANGEBYRANK', 'ZREMRANGEBYSCORE'],
-  ...['XAUTOCLAIM', 'XGROUP', 'XREADGROUP'],
+  ...['PFMERGE', 'XAUTOCLAIM', 'XGROUP', 'XREADGROUP'],
 ]);
 
 /** Whether the encoded command at `start` is one of these, or may contain one. */
@@ -21,6 +23,11 @@ export function mayWriteLong(bytes: Uint8Array, start: number): boolean {
 /** Whether `readLong` must answer a command. */
 export function isLongRead({ arguments: [name = ''], database }: ReadCommand): boolean {
   return longHandlerOf(name) !== null && database < DATABASE_COUNT;
+}
+
+/** Whether a long read finds its keys only as it runs, so that no entry may be applied until it ends. */
+export function needsStoreAlone({ arguments: words }: ReadCommand): boolean {
+  return readsByPattern(words);
 }
 
 /** Whether the time of a read depends on the data. A transaction may pause after each of these. */

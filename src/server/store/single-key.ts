@@ -21,6 +21,7 @@ import { RECORD_READ } from './commands/internal-reads.js';
 import { NO_MESSAGES } from './commands/publish.js';
 import { ScriptAborted } from './commands/scripts/interpreter.js';
 import type { LocalScripts } from './commands/scripts/local-scripts.js';
+import { readsByPattern } from './commands/sort/patterns.js';
 import { isCollection, isDue, type KeyRecord, typeName } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
 import { SingleRecord } from './keyspace/single-record.js';
@@ -55,7 +56,7 @@ export function singleKeyOf(commandArguments: readonly BinaryString[]): BinarySt
   const [name = '', second = ''] = commandArguments;
   if (name === RECORD_READ) return second;
   const description = commandTable.get(name)?.specification.description;
-  if (description === undefined || name === 'MOVE') return null;
+  if (description === undefined || name === 'MOVE' || readsByPattern(commandArguments)) return null;
   const keys = keysOf(description, commandArguments);
   return keys.length === 1 ? (keys[0] ?? null) : null;
 }
@@ -142,6 +143,7 @@ export class SingleKeyMachine {
     const [name = ''] = command.arguments;
     if (this.scripts !== null && isScriptCommand(name))
       return this.scripts.run(command, confined(this.key, command), this.execution.nowMs);
+    this.execution.isRevised = command.isRevised === true;
     const known = commandTable.get(name);
     if (known === undefined && !internalCommands.has(name)) return unknownCommand(command.arguments);
     if (known === undefined) return internalCommands.get(name)?.(this.execution, command.arguments) ?? null;

@@ -321,7 +321,7 @@ export class Store {
     const refusal = known === undefined ? null : checkArity(known.specification, command.arguments);
     if (refusal !== null) return refusal;
     if (command.database >= DATABASE_COUNT) return DATABASE_OUT_OF_RANGE;
-    this.execution.select(command.database);
+    this.execution.prepare(command);
     this.recorder.running(command, this.clockMs);
     return null;
   }

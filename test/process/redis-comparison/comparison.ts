@@ -58,7 +58,8 @@ export async function startRedis(port: number): Promise<() => Promise<void>> {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-redis-server-'));
   const measuresNothing = ['--slowlog-log-slower-than', '-1', '--latency-tracking', 'no'];
   const options = ['--port', String(port), '--bind', HOST, '--save', '', '--dir', folder, ...measuresNothing];
-  const child = spawn('redis-server', options, { stdio: 'ignore' });
+  // The order of SORT with ALPHA depends on the locale of Redis.
+  const child = spawn('redis-server', options, { stdio: 'ignore', env: { ...process.env, LC_ALL: 'C' } });
   const ended = new Promise((resolve) => child.on('exit', resolve));
   await eventually(() => requireListening(port));
   return async () => {

@@ -36,6 +36,12 @@ const FOR_COUNTING: readonly Edit[] = [
   ['unit/type/list.tcl', [IF_HUGE_VALUES], 'if {1}'],
   ['unit/type/set.tcl', [IF_HUGE_VALUES], 'if {1}'],
   ['unit/type/string.tcl', ['if {[string match {*jemalloc*} [s mem_allocator]]}'], 'if {1}'],
+  // The data of the slow tests is written outside them, so it would take its time even if they are skipped.
+  [
+    'unit/sort.tcl',
+    ['set result [create_random_dataset $num $cmd]'],
+    'if {$num == 10000 && "slow" in $::denytags} {set num 1}; set result [create_random_dataset $num $cmd]',
+  ],
   // The unit runs its tests twice under the same names: as functions, which conclave does not have, and as scripts.
   [
     'unit/scripting.tcl',

@@ -23,6 +23,8 @@ export const UNITS: readonly Unit[] = [
   { name: 'type/hash', passed: 67 },
   { name: 'type/list-2', passed: 2, isSlow: true },
   { name: 'type/list-3', passed: 6 },
+  { name: 'hyperloglog', passed: 16 },
+  { name: 'sort', passed: 39 },
   { name: 'bitops', passed: 41 },
   { name: 'pubsub', passed: 28 },
   { name: 'tracking', passed: 49 },
@@ -40,8 +42,7 @@ export const UNITS: readonly Unit[] = [
 
 /** The other units, by the reason. Each unit of the suite must be named in this file. */
 export const LEFT_OUT_UNITS = {
-  unitOfMissingFeature:
-    /^unit\/(acl|acl-v2|dump|functions|geo|hyperloglog|latency-monitor|slowlog|sort|tls)$/,
+  unitOfMissingFeature: /^unit\/(acl|acl-v2|dump|functions|geo|latency-monitor|slowlog|tls)$/,
   unitOfInternals:
     /^integration\/(?!redis-)|^unit\/(aofrw|client-eviction|cluster.*|lazyfree|maxmemory|memefficiency|oom-score-adj|(pending)?querybuf|printver|replybufsize|shutdown|violations)$/,
   unitNotTried:

@@ -1,11 +1,14 @@
 /** A store with a log that grows by one entry per command, for tests. */
+
 import { DoubleReply, ErrorReply, MapReply, type Reply, SimpleString } from '../../../src/base/resp/reply.js';
 import { upperCase } from '../../../src/base/resp/upper-case.js';
+import { FORMATS } from '../../../src/contracts/versions/formats.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
 import { SnapshotLoader } from '../../../src/server/store/codec/snapshot-loader.js';
 import type { SingleCommand, TransactionCommand, WatchedKey } from '../../../src/server/store/command.js';
 import { check, commandTable } from '../../../src/server/store/commands/command-table.js';
 import { finish } from '../../../src/server/store/long-task.js';
+import { commandFor } from '../../../src/server/store/revised-commands.js';
 import { Store } from '../../../src/server/store/store.js';
 
 /** Some day in 2023. */
@@ -15,6 +18,7 @@ export class Machine {
   readonly log: Uint8Array[] = [];
   nowMs = START_MS;
   database = 0;
+  clusterVersion: number = FORMATS.clusterVersion.version;
 
   constructor(readonly store = new Store()) {}
 
@@ -59,7 +63,7 @@ export class Machine {
 
   private single(request: readonly string[]): SingleCommand {
     const [name = '', ...rest] = request;
-    return { kind: 'single', database: this.database, arguments: [upperCase(name), ...rest] };
+    return commandFor(this.database, [upperCase(name), ...rest], this.clusterVersion);
   }
 
   private apply(command: SingleCommand | TransactionCommand): Reply {

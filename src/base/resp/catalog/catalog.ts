@@ -8,6 +8,7 @@ import { databaseCommands } from './databases.js';
 import type { CommandDescription } from './description.js';
 import { expiryCommands } from './expiry.js';
 import { hashCommands } from './hashes.js';
+import { hyperLogLogCommands } from './hyperloglog.js';
 import { keyCommands } from './keys.js';
 import { listCommands } from './lists.js';
 import { lockCommands } from './locks.js';
@@ -17,6 +18,7 @@ import { scanCommands } from './scan.js';
 import { scriptCommands } from './scripts.js';
 import { serverCommands } from './server.js';
 import { setCommands } from './sets.js';
+import { sortCommands } from './sort.js';
 import { sortedSetRangeCommands } from './sorted-set-ranges.js';
 import { sortedSetCommands } from './sorted-sets.js';
 import { streamCommands } from './streams.js';
@@ -30,6 +32,7 @@ const ALL: readonly CommandDescription[] = [
   ...databaseCommands,
   ...expiryCommands,
   ...hashCommands,
+  ...hyperLogLogCommands,
   ...keyCommands,
   ...listCommands,
   ...lockCommands,
@@ -39,6 +42,7 @@ const ALL: readonly CommandDescription[] = [
   ...scriptCommands,
   ...serverCommands,
   ...setCommands,
+  ...sortCommands,
   ...sortedSetCommands,
   ...sortedSetRangeCommands,
   ...streamCommands,

@@ -80,3 +80,5 @@ export const ON_ALL_SHARDS: readonly Tip[] = ['request_policy:all_shards', 'resp
 
 /** The cluster version that introduced collections, scripts and messages. */
 export const APPLICATIONS_VERSION = 3;
+/** The cluster version that introduced HyperLogLog, SORT, more conditions of SET, and the batches of streams. */
+export const COMMON_COMMANDS_VERSION = 4;

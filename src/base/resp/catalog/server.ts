@@ -199,6 +199,17 @@ export const serverCommands = [
     summary: 'Shows the Paxos state of this node or a single register, or changes the members',
   },
   {
+    name: 'PFSELFTEST',
+    kind: 'node',
+    arity: 1,
+    flags: ['admin'],
+    changesNothing: true,
+    syntax: '',
+    group: 'hyperloglog',
+    since: '2.8.9',
+    summary: 'Checks the encodings and the accuracy of counters',
+  },
+  {
     name: 'RAFT',
     kind: 'node',
     arity: -2,

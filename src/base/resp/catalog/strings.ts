@@ -1,9 +1,33 @@
 /** Commands that read, write and replace whole values. */
 import { upperCase } from '../upper-case.js';
-import type { CommandDescription } from './description.js';
+import { COMMON_COMMANDS_VERSION, type CommandDescription } from './description.js';
 import { type KeyUse, keyAt, keysFrom } from './key-specification.js';
 
 export const stringCommands = [
+  {
+    name: 'DELEX',
+    kind: 'write',
+    arity: -2,
+    flags: ['fast'],
+    keys: [{ ...keyAt(1, 'RW delete'), useIn: (words) => (words.length > 2 ? 'RW delete' : 'RM delete') }],
+    syntax: 'key [IFEQ old|IFNE old|IFDEQ digest|IFDNE digest]',
+    group: 'string',
+    since: '8.4.0',
+    clusterVersion: COMMON_COMMANDS_VERSION,
+    summary: 'Deletes a key if its value meets a condition',
+  },
+  {
+    name: 'DIGEST',
+    kind: 'read',
+    arity: 2,
+    flags: ['fast'],
+    keys: [keyAt(1, 'RO access')],
+    syntax: 'key',
+    group: 'string',
+    since: '8.4.0',
+    clusterVersion: COMMON_COMMANDS_VERSION,
+    summary: 'Returns the hash of a value, for the conditions IFDEQ and IFDNE',
+  },
   {
     name: 'GET',
     kind: 'read',
@@ -102,7 +126,7 @@ export const stringCommands = [
     flags: ['denyoom'],
     keys: [{ ...keyAt(1, 'RW access update'), useIn: useInSet }],
     syntax:
-      'key value [NX|XX|IFEQ old] [GET] [EX seconds|PX milliseconds|EXAT unix-time|PXAT unix-time|KEEPTTL]',
+      'key value [NX|XX|IFEQ old|IFNE old|IFDEQ digest|IFDNE digest] [GET] [EX seconds|PX milliseconds|EXAT unix-time|PXAT unix-time|KEEPTTL]',
     group: 'string',
     since: '1.0.0',
     summary: 'Writes a value',

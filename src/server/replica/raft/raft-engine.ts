@@ -24,7 +24,7 @@ import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { ChangeFeed } from '../../store/changes/change.js';
 import { encodeCommand } from '../../store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
-import { isLongRead } from '../../store/long-commands.js';
+import { isLongRead, needsStoreAlone } from '../../store/long-commands.js';
 import type { LongTask } from '../../store/long-task.js';
 import { guardTask, requestFailed } from '../../store/request-bugs.js';
 import type { Store } from '../../store/store.js';
@@ -326,7 +326,9 @@ export class RaftEngine implements RaftNodeEngine {
     const { machine, store } = this;
     if (isLongRead(command)) {
       const begin = (): LongTask<Reply> => store.readLong(command, this.shownMs);
-      machine.run(() => guardTask(begin, (error) => this.readFailed(command, error)), answer);
+      const guarded = (): LongTask<Reply> => guardTask(begin, (error) => this.readFailed(command, error));
+      if (needsStoreAlone(command)) machine.runAlone(guarded, answer);
+      else machine.run(guarded, answer);
     } else machine.use(() => answer(this.replyTo(command)));
   }
 

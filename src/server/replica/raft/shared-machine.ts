@@ -1,6 +1,7 @@
 /**
  * The machine, shared by entries, reads and long tasks. An entry that changes very many keys is applied in several
- * turns. Until it is done, the machine is between two entries, and everything else has to wait.
+ * turns. Until it is done, the machine is between two entries, and everything else has to wait. The same holds during a
+ * long read that cannot use a frozen copy.
  */
 
 import type { Reply } from '../../../base/resp/reply.js';
@@ -16,7 +17,15 @@ import { LongTasks } from '../long-tasks.js';
 /** Smaller entries never take long, unless they set the clock back or change many elements of a collection. */
 const LONG_ENTRY_BYTES_MIN = 16 * 1024;
 
+interface ExclusiveRead {
+  readonly begin: () => LongTask<Reply>;
+  /** Null before its first step. */
+  task: LongTask<Reply> | null;
+  reply?: Reply;
+}
+
 export class SharedMachine {
+  private read: ExclusiveRead | null = null;
   private unfinished: LongTask<Reply> | null = null;
   private unfinishedIndex = 0;
   private waiting: (() => void)[] = [];
@@ -29,13 +38,18 @@ export class SharedMachine {
     this.longTasks = new LongTasks(host, () => this.isWhole);
   }
 
-  /** Whether no entry is partly applied. */
+  /** Whether no entry is partly applied, and no read has the machine to itself. */
   get isWhole(): boolean {
-    return this.unfinished === null;
+    return this.unfinished === null && this.read === null;
   }
 
   /** Applies an entry and returns its reply; undefined if it must be called again to continue. */
   apply(entry: LogEntry): Reply | undefined {
+    if (this.read !== null) {
+      // The time for applying entries is best spent on what holds them up.
+      this.continueRead(this.read);
+      return undefined;
+    }
     const { bytes, dataBytes, end, index } = entry;
     invariant(this.isWhole || index === this.unfinishedIndex, 'an entry interrupts a partly applied one');
     const start = end - dataBytes;
@@ -60,8 +74,32 @@ export class SharedMachine {
     this.longTasks.add(begin, done);
   }
 
-  /** A snapshot replaced the machine, and with it the entry that was being applied. */
+  /** Like `run`, for a read that looks up keys between its pauses. Entries and other reads wait until it ends. */
+  runAlone(begin: () => LongTask<Reply>, done: (reply: Reply) => void): void {
+    this.run(() => this.readAlone({ begin, task: null }), done);
+  }
+
+  /** A snapshot replaced the machine, and with it the entry that was being applied. An exclusive read begins again. */
   replaced(): void {
+    if (this.read === null) this.release();
+    else this.read.task = null;
+  }
+
+  private *readAlone(read: ExclusiveRead): LongTask<Reply> {
+    this.read = read;
+    for (this.continueRead(read); read.reply === undefined; ) {
+      yield;
+      if (read.reply === undefined) this.continueRead(read);
+    }
+    return read.reply;
+  }
+
+  private continueRead(read: ExclusiveRead): void {
+    read.task ??= read.begin();
+    const step = read.task.next();
+    if (step.done !== true) return;
+    read.reply = step.value;
+    this.read = null;
     this.release();
   }
 

@@ -3,7 +3,8 @@
  * one byte for the kind, then the body. Lengths and counts are base-128 varints, low part first. The leader
  * writes the time last, in place, so a forwarded command does not have to be encoded again.
  *
- * From cluster version 2, a time may be negated: it then sets the machine's clock even if that is later.
+ * From cluster version 2, a time may be negated: it then sets the machine's clock even if that is later. From version 4, the
+ * high bit of a database marks a revised command (see `revised-commands.ts`).
  */
 
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
@@ -141,7 +142,7 @@ function singleBytesMax(command: SingleCommand): number {
 }
 
 function writeSingle(writer: PayloadWriter, command: SingleCommand): void {
-  writer.writeByte(command.database);
+  writer.writeByte(command.isRevised ? command.database | HIGH_BIT : command.database);
   writer.writeCount(command.arguments.length);
   for (const argument of command.arguments) writer.writeString(argument);
 }
@@ -153,7 +154,8 @@ function readSingle(reader: PayloadReader): SingleCommand {
   for (let at = 0; at < count; at += 1) {
     commandArguments.push(at === 0 ? readName(reader) : reader.readString());
   }
-  return { kind: 'single', database, arguments: commandArguments };
+  if (database < HIGH_BIT) return { kind: 'single', database, arguments: commandArguments };
+  return { kind: 'single', database: database - HIGH_BIT, arguments: commandArguments, isRevised: true };
 }
 
 function readName(reader: PayloadReader): string {

@@ -1,9 +1,12 @@
 /** Checks that commands of clients and scripts must pass before they reach the store or the log. */
+
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
+import { COMMON_COMMANDS_VERSION } from '../../../base/resp/catalog/description.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
 import { KEY_BYTES_MAX, PATTERN_REST_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
+import { newerComparisonIn } from './conditions.js';
 import { checkPattern } from './glob.js';
 
 type Words = readonly BinaryString[];
@@ -27,12 +30,15 @@ const TOO_MANY_PATTERNS = new ErrorReply(
 /** Null, or the error if some member might not understand the command. */
 export function checkVersion(
   { description, name }: CommandSpecification,
+  words: Words,
   inForce: number,
 ): ErrorReply | null {
-  const { clusterVersion = 1 } = description;
+  const comparison = name === 'SET' ? newerComparisonIn(words) : null;
+  const clusterVersion = comparison === null ? (description.clusterVersion ?? 1) : COMMON_COMMANDS_VERSION;
   if (clusterVersion <= inForce) return null;
+  const subject = comparison === null ? name : `SET with ${comparison}`;
   return new ErrorReply(
-    `NOTSUPPORTED ${name} needs cluster version ${clusterVersion}, but this cluster has ${inForce}; nothing was done. Start all its nodes, then run: conclave upgrade`,
+    `NOTSUPPORTED ${subject} needs cluster version ${clusterVersion}, but this cluster has ${inForce}; nothing was done. Start all its nodes, then run: conclave upgrade`,
   );
 }
 

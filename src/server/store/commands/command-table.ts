@@ -9,6 +9,7 @@ import { databaseCommands } from '../../../base/resp/catalog/databases.js';
 import type { CommandDescription } from '../../../base/resp/catalog/description.js';
 import { expiryCommands } from '../../../base/resp/catalog/expiry.js';
 import { hashCommands } from '../../../base/resp/catalog/hashes.js';
+import { hyperLogLogCommands } from '../../../base/resp/catalog/hyperloglog.js';
 import { keyCommands } from '../../../base/resp/catalog/keys.js';
 import { listCommands } from '../../../base/resp/catalog/lists.js';
 import { publishCommands } from '../../../base/resp/catalog/pubsub.js';
@@ -16,6 +17,7 @@ import { rangeCommands } from '../../../base/resp/catalog/ranges.js';
 import { scanCommands } from '../../../base/resp/catalog/scan.js';
 import { scriptCommands } from '../../../base/resp/catalog/scripts.js';
 import { setCommands } from '../../../base/resp/catalog/sets.js';
+import { sortCommands } from '../../../base/resp/catalog/sort.js';
 import { sortedSetRangeCommands } from '../../../base/resp/catalog/sorted-set-ranges.js';
 import { sortedSetCommands } from '../../../base/resp/catalog/sorted-sets.js';
 import { type CommandSpecification, specify } from '../../../base/resp/catalog/specification.js';
@@ -31,6 +33,7 @@ import { databaseHandlers } from './databases.js';
 import type { Handler } from './execution.js';
 import { expiryHandlers } from './expiry.js';
 import { hashHandlers } from './hashes/hashes.js';
+import { hyperLogLogHandlers } from './hyperloglog/hyperloglog.js';
 import { keyHandlers } from './keys.js';
 import { listHandlers } from './lists/lists.js';
 import { type LongHandler, longReads } from './long-handlers.js';
@@ -39,6 +42,7 @@ import { rangeHandlers } from './ranges.js';
 import { scanHandlers } from './scan.js';
 import { scriptHandlers } from './scripts/handlers.js';
 import { setHandlers } from './sets/sets.js';
+import { sortHandlers } from './sort/sort.js';
 import { sortedSetHandlers } from './sorted-sets/members.js';
 import { sortedSetRangeHandlers } from './sorted-sets/ranges.js';
 import { streamHandlers } from './streams/streams.js';
@@ -61,6 +65,7 @@ export const commandTable: ReadonlyMap<string, StoreCommand> = new Map(
     ...define(databaseCommands, databaseHandlers),
     ...define(expiryCommands, expiryHandlers),
     ...define(hashCommands, hashHandlers),
+    ...define(hyperLogLogCommands, hyperLogLogHandlers),
     ...define(keyCommands, keyHandlers),
     ...define(listCommands, listHandlers),
     ...define(publishCommands, publishHandlers),
@@ -68,6 +73,7 @@ export const commandTable: ReadonlyMap<string, StoreCommand> = new Map(
     ...define(scanCommands, scanHandlers),
     ...define(setCommands, setHandlers),
     ...define(scriptCommands, scriptHandlers),
+    ...define(sortCommands, sortHandlers),
     ...define(sortedSetCommands, sortedSetHandlers),
     ...define(sortedSetRangeCommands, sortedSetRangeHandlers),
     ...define(streamCommands, streamHandlers),

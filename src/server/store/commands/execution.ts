@@ -4,6 +4,7 @@ import type { CommandDescription, NameIn } from '../../../base/resp/catalog/desc
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { Collection, ReadonlyCollection } from '../collections/collection.js';
+import type { SingleCommand } from '../command.js';
 import { NO_INTERPRETER, WRONG_TYPE } from '../errors.js';
 import type { Database } from '../keyspace/database.js';
 import {
@@ -43,6 +44,10 @@ export class Execution {
   replyBytesLeft: number = REPLY_BYTES_MAX;
   /** Runs EVAL and its relatives. A log has only their effects, so applying it needs no interpreter. */
   runScript: Handler = () => NO_INTERPRETER;
+  /** That of the running command: see `revised-commands.ts`. */
+  isRevised = false;
+  /** Whether a script has called the command. Only a reply may depend on it, since a log has the effects without the script. */
+  isInScript = false;
 
   constructor(public keys: Keys) {}
 
@@ -63,6 +68,13 @@ export class Execution {
   /** The log index. */
   get version(): number {
     return this.stored.index;
+  }
+
+  /** Call it before each command that is not part of a script. */
+  prepare({ database, isRevised }: SingleCommand): void {
+    this.databaseNumber = database;
+    this.isRevised = isRevised === true;
+    this.isInScript = false;
   }
 
   select(databaseNumber: number): void {

@@ -12,6 +12,7 @@ const INFINITE = /^[+-]?inf(?:inity)?$/i;
 const HAS_NONZERO_MANTISSA = /^[+-]?(?:0x[0.]*[1-9a-f]|[0.]*[1-9])/i;
 const HEXADECIMAL = /^[+-]?0x/i;
 const LEADING_SPACE = /^[ \t-\r]+/;
+const SMALLEST_NORMAL = 2 ** -1022;
 
 /** Refuses the command unless the whole text is a number that neither overflows nor rounds to zero. */
 export function doubleArgument(text: BinaryString = '', error: ErrorReply = NOT_A_FLOAT): number {
@@ -25,6 +26,13 @@ export function doubleArgument(text: BinaryString = '', error: ErrorReply = NOT_
 export function parseDoubleBound(text: BinaryString): number | null {
   const bound = upToZero(text);
   return bound === '' ? 0 : (parseDouble(bound) ?? parseDouble(bound.replace(LEADING_SPACE, '')));
+}
+
+/** A weight of SORT. Like a bound, it may be empty or begin with spaces, but it must not overflow or underflow. */
+export function sortWeight(text: BinaryString, error: ErrorReply): number {
+  const weight = upToZero(text);
+  const value = weight === '' ? 0 : doubleArgument(weight.replace(LEADING_SPACE, ''), error);
+  return value !== 0 && Math.abs(value) < SMALLEST_NORMAL ? refuse(error) : value;
 }
 
 function parseDouble(text: BinaryString): number | null {

@@ -1,4 +1,5 @@
 /** Commands that read, write and replace whole values. */
+
 import type { stringCommands } from '../../../base/resp/catalog/strings.js';
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
@@ -6,11 +7,15 @@ import { replyBytesMax } from '../../../base/resp/reply-size.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.js';
 import { isCollection, type KeyRecord } from '../keyspace/key-record.js';
+import { wrongArity } from './arity.js';
+import { type Comparison, compares, isComparison, newerComparisonIn, valueDigest } from './conditions.js';
 import type { Execution, Handlers } from './execution.js';
 import { atOnce, createKeys, setKeys } from './long-handlers.js';
 import { positiveExpiry, TIME_OPTIONS, type TimeUnit } from './time-arguments.js';
 
 export const stringHandlers: Handlers<typeof stringCommands> = {
+  DELEX: delex,
+  DIGEST: digest,
   GET: get,
   GETDEL: getdel,
   GETEX: getex,
@@ -23,6 +28,9 @@ export const stringHandlers: Handlers<typeof stringCommands> = {
   SETEX: setex,
   SETNX: setnx,
 };
+
+const NOT_A_STRING = new ErrorReply('ERR Key should be of string type if conditions are specified');
+const BAD_CONDITION = new ErrorReply('ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE');
 
 const SECONDS_FROM_NOW: TimeUnit = { inSeconds: true, fromNow: true };
 const MILLISECONDS_FROM_NOW: TimeUnit = { inSeconds: false, fromNow: true };
@@ -40,7 +48,7 @@ function set(execution: Execution, commandArguments: readonly BinaryString[]): R
 
 /** The options that follow the value in SET. */
 interface SetOptions {
-  condition: 'NX' | 'XX' | 'IFEQ' | null;
+  condition: 'NX' | 'XX' | Comparison | null;
   comparison: BinaryString;
   returnsOld: boolean;
   keepsExpiry: boolean;
@@ -52,13 +60,14 @@ function setWithOptions(execution: Execution, commandArguments: readonly BinaryS
   const [, key = '', value = ''] = commandArguments;
   const options = parseSetOptions(commandArguments);
   if (options === null) return SYNTAX_ERROR;
+  if (!execution.isRevised && newerComparisonIn(commandArguments) !== null) return SYNTAX_ERROR;
   let expiresAtMs: number | null = null;
   if (options.timeUnit !== null) {
     const parsed = positiveExpiry(options.time, options.timeUnit, execution.nowMs, 'set');
     if (parsed instanceof ErrorReply) return parsed;
     expiresAtMs = parsed;
   }
-  const needsValue = options.returnsOld || options.condition === 'IFEQ';
+  const needsValue = options.returnsOld || isComparison(options.condition ?? '');
   const old = needsValue ? execution.findString(key) : execution.find(key);
   const allowed = conditionHolds(options, old);
   const oldValue = options.returnsOld ? (old?.reply ?? null) : null;
@@ -98,7 +107,7 @@ function takeSetOption(options: SetOptions, commandArguments: readonly BinaryStr
     options.keepsExpiry = true;
     return options.timeUnit === null ? 1 : 0;
   }
-  if (option === 'NX' || option === 'XX' || option === 'IFEQ') {
+  if (option === 'NX' || option === 'XX' || isComparison(option)) {
     return takeCondition(options, option, commandArguments[at + 1]);
   }
   const unit = TIME_OPTIONS.get(option);
@@ -107,12 +116,12 @@ function takeSetOption(options: SetOptions, commandArguments: readonly BinaryStr
 
 function takeCondition(
   options: SetOptions,
-  condition: 'NX' | 'XX' | 'IFEQ',
+  condition: 'NX' | 'XX' | Comparison,
   next: BinaryString | undefined,
 ): number {
   if (options.condition !== null && options.condition !== condition) return 0;
   options.condition = condition;
-  if (condition !== 'IFEQ') return 1;
+  if (!isComparison(condition)) return 1;
   if (next === undefined) return 0;
   options.comparison = next;
   return 2;
@@ -130,8 +139,23 @@ function takeTime(options: SetOptions, unit: TimeUnit, next: BinaryString | unde
 function conditionHolds(options: SetOptions, old: KeyRecord | null): boolean {
   if (options.condition === 'NX') return old === null;
   if (options.condition === 'XX') return old !== null;
-  if (options.condition === 'IFEQ') return old?.value === options.comparison;
-  return true;
+  return options.condition === null || compares(options.condition, old, options.comparison);
+}
+
+function delex(execution: Execution, [, key = '', ...condition]: readonly BinaryString[]): Reply {
+  if (condition.length === 0) return Number(execution.remove(key));
+  if (condition.length !== 2) return wrongArity('delex');
+  const old = execution.find(key);
+  if (old === null) return 0;
+  if (isCollection(old.encoding)) return NOT_A_STRING;
+  const comparison = upperCase(condition[0] ?? '');
+  if (!isComparison(comparison)) return BAD_CONDITION;
+  return Number(compares(comparison, old, condition[1] ?? '') && execution.remove(key));
+}
+
+function digest(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
+  const record = execution.findString(key);
+  return record === null ? null : valueDigest(record);
 }
 
 function setnx(execution: Execution, [, key = '', value = '']: readonly BinaryString[]): Reply {

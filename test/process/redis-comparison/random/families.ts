@@ -1,6 +1,18 @@
 /** The families of commands that random scripts are made of. */
+
 import { BITS, HASHES, LISTS, SETS } from './basic-types.js';
+import { HYPERLOGLOGS, SORTING, trimming } from './derived-types.js';
 import type { Family } from './random-script.js';
 import { SORTED_SETS, STREAMS } from './sorted-types.js';
 
-export const FAMILIES: readonly Family[] = [BITS, HASHES, LISTS, SETS, SORTED_SETS, STREAMS];
+export const FAMILIES: readonly Family[] = [
+  BITS,
+  HASHES,
+  HYPERLOGLOGS,
+  LISTS,
+  SETS,
+  SORTED_SETS,
+  SORTING,
+  STREAMS,
+  trimming(),
+];

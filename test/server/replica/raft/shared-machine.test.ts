@@ -83,3 +83,22 @@ it('forgets the entry if a snapshot replaces the machine', () => {
   machine.replaced();
   expect([machine.isWhole, seen]).toEqual([true, ['read']]);
 });
+
+it('entries and reads wait for a read that needs the machine alone, which sees one moment', () => {
+  apply(command('RPUSH', 'list', ...KEYS));
+  apply(command('MSET', ...KEYS.flatMap((key) => [key, 'old'])));
+  let nowMs = 0;
+  machine = new SharedMachine(store, { nowMs: () => nowMs++, defer: (action) => deferred.push(action) });
+  const order: unknown[] = [];
+  const sort = command('SORT_RO', 'list', 'ALPHA', 'GET', '*');
+  machine.runAlone(
+    () => store.readLong(sort, 1),
+    (reply) => order.push(new Set(reply as string[])),
+  );
+  machine.use(() => order.push('read'));
+  expect(order).toEqual([]);
+  apply(command('SET', 'key:999', 'new'));
+  for (const action of deferred) action();
+  expect(order).toEqual(['read', new Set(['old'])]);
+  expect(store.read(command('GET', 'key:999'), 1, () => 0)).toBe('new');
+});

@@ -1,6 +1,6 @@
 /**
- * Compares replies with those of Redis 7.0.15, byte by byte, in both versions of the protocol. Each line of
- * the table has a request, the reply in RESP2, and the reply in RESP3 if it differs. Each group starts with
+ * Compares replies with those of Redis 7.0.15, and of 8.8.0 for later commands, byte by byte, in both versions of the protocol.
+ * Each line of a table has a request, the reply in RESP2, and the reply in RESP3 if it differs. Each group starts with
  * an empty machine. Times are absolute and far in the future, so the replies do not depend on the clock.
  */
 import { readFileSync } from 'node:fs';
@@ -12,7 +12,9 @@ type Step = [request: string[], resp2: string, resp3?: string];
 
 const groups = new Map<string, Step[]>();
 let steps: Step[] = [];
-const table = readFileSync(new URL('./redis-7.0.15.ndjson', import.meta.url), 'utf8');
+const table = ['7.0.15', '8.8.0']
+  .map((version) => readFileSync(new URL(`./redis-${version}.ndjson`, import.meta.url), 'utf8'))
+  .join('');
 for (const line of table.trimEnd().split('\n')) {
   const parsed: Step | { group: string } = JSON.parse(line);
   if (Array.isArray(parsed)) steps.push(parsed);

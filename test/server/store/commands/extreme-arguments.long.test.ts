@@ -2,10 +2,12 @@
  * Every command of the store, with ordinary and extreme arguments. An exception here would stop all replicas for good,
  * and a change without `save` would make them differ.
  */
+
 import { expect, it } from 'vitest';
 import { OutputBuffer } from '../../../../src/base/bytes/output-buffer.js';
 import { Random } from '../../../../src/base/random/random.js';
 import { ErrorReply, type Reply } from '../../../../src/base/resp/reply.js';
+import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { encodeReply } from '../../../../src/server/node/peers/frames/reply-codec.js';
 import { createInterpreter } from '../../../../src/server/scripting/interpreter.js';
 import { encodeCommand, setCommandTime } from '../../../../src/server/store/codec/command-codec.js';
@@ -13,15 +15,18 @@ import type { SingleCommand, WriteCommand } from '../../../../src/server/store/c
 import { check, commandTable } from '../../../../src/server/store/commands/command-table.js';
 import { Speculation } from '../../../../src/server/store/commands/scripts/speculation.js';
 import { finish } from '../../../../src/server/store/long-task.js';
+import { commandFor } from '../../../../src/server/store/revised-commands.js';
 import { TEST_SEED } from '../../../seed.js';
 import { digestOf, Machine, restored, START_MS, snapshotOf } from '../machine.js';
 
 const ROUNDS = Number(process.env.RANDOM_ROUNDS || 40);
 const COMMANDS_PER_ROUND = 40;
+const VERSION = FORMATS.clusterVersion.version;
 
 /** Of each type, a packed key and a tree. */
 const KEYS: Readonly<Record<string, readonly string[]>> = {
   hash: ['h', 'H'],
+  hyperloglog: ['p', 'missing', 'text'],
   list: ['l', 'L'],
   set: ['s', 'S', 'integers'],
   'sorted-set': ['z', 'Z'],
@@ -90,6 +95,7 @@ function filled(): Buffer {
     machine.run(`XGROUP CREATE ${stream} g 0`);
     machine.run(`XREADGROUP GROUP g c COUNT ${count - 1} STREAMS ${stream} >`);
   }
+  machine.run('PFADD p a b');
   machine.run('MSET number 1 text abc');
   return snapshotOf(machine.store);
 }
@@ -116,7 +122,7 @@ function drawCommand(random: Random): SingleCommand {
     .split(' ')
     .filter((word) => word !== '')
     .map((word) => fill(random.pick(word.split('|'))));
-  const command = { kind: 'single', database: 0, arguments: [name, ...words] } as const;
+  const command = commandFor(0, [name, ...words], VERSION);
   return check(command.arguments) === null ? command : drawCommand(random);
 }
 
@@ -131,7 +137,7 @@ it(`commands do the same alone, in a paused transaction and in a script (seed ${
   const random = new Random(TEST_SEED);
   const snapshot = filled();
   const interpreter = createInterpreter();
-  const conditions = { interpreter, isOutOfMemory: false, clusterVersion: 3, keepsEvaluated: false };
+  const conditions = { interpreter, isOutOfMemory: false, clusterVersion: VERSION, keepsEvaluated: false };
   for (let round = 0; round < ROUNDS; round += 1) {
     const [alone, paused, scripted] = [restored(snapshot), restored(snapshot), restored(snapshot)];
     const speculation = new Speculation(scripted.appliedKeys, scripted.lastApplied, START_MS, () => 0);

@@ -30,7 +30,7 @@ test.each([
   ['help ', '[COMMAND]'],
   [
     'SET',
-    ' key value [NX|XX|IFEQ old] [GET] [EX seconds|PX milliseconds|EXAT unix-time|PXAT unix-time|KEEPTTL]',
+    ' key value [NX|XX|IFEQ old|IFNE old|IFDEQ digest|IFDNE digest] [GET] [EX seconds|PX milliseconds|EXAT unix-time|PXAT unix-time|KEEPTTL]',
   ],
   ['setnx a', ' value'],
   ['MGET a ', '[key …]'],

@@ -13,7 +13,7 @@ const rejected = new UserError('REFUSED', "The cluster rejected the command: unk
 const explain = (name: string): unknown =>
   explainUnknownCommand(rejected, [name, 'key'], new Verbs({ entries: [], standalone: [] }));
 
-it.each(['PFADD', 'pfadd', 'SORT', 'dump'])('%s is not mistaken for a typo', (name) => {
+it.each(['GEOADD', 'geoadd', 'RESTORE', 'dump'])('%s is not mistaken for a typo', (name) => {
   expect(explain(name)).toMatchObject({
     code: 'UNKNOWN_COMMAND',
     message: `conclave does not support the Redis command "${name}".`,

@@ -7,6 +7,7 @@ import { subscriptionCommands } from '../../../../base/resp/catalog/pubsub.js';
 import { serverCommands } from '../../../../base/resp/catalog/server.js';
 import { type CommandSpecification, calledIn, specify } from '../../../../base/resp/catalog/specification.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
+import { selfTest } from '../../../store/commands/hyperloglog/self-test.js';
 import { monitor } from '../activity/monitor.js';
 import { endpointCommand } from '../endpoint/endpoint-command.js';
 import { acl } from '../node-commands/acl.js';
@@ -45,7 +46,7 @@ import { pubsub } from '../pubsub/pubsub.js';
 import { subscribe, unsubscribe } from '../pubsub/subscribe.js';
 import { sentinel } from '../sentinel/sentinel.js';
 import { shardCommand } from '../shards/shard-command.js';
-import { type NodeBehaviour, type NodeCommand, withGuard, withHelp } from './node-command.js';
+import { immediately, type NodeBehaviour, type NodeCommand, withGuard, withHelp } from './node-command.js';
 
 const DESCRIPTIONS = [...connectionCommands, ...lockCommands, ...serverCommands, ...subscriptionCommands];
 
@@ -72,6 +73,7 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   LOCK: lock,
   MONITOR: monitor,
   PAXOS: paxos,
+  PFSELFTEST: { inTransaction: true, run: immediately(selfTest) },
   PING: ping,
   PSUBSCRIBE: subscribe('pattern'),
   PUBSUB: pubsub,

@@ -10,6 +10,7 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import { ITEMS_MAX } from '../../../replica/tracking/tracked-keys.js';
 import { LISTED_BYTES_MAX, SMALL_SIZE_MAX } from '../../../store/commands/elements/dictionary.js';
 import { compileGlob } from '../../../store/commands/glob.js';
+import { SPARSE_BYTES_MAX } from '../../../store/commands/hyperloglog/counter.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
@@ -35,6 +36,7 @@ const HINTS: ReadonlyMap<string, string> = new Map([
     [`zset-max-${form}-entries`, '128'],
     [`zset-max-${form}-value`, '64'],
   ]),
+  ['hll-sparse-max-bytes', String(SPARSE_BYTES_MAX)],
   ['list-compress-depth', '0'],
   ['lua-time-limit', '5000'],
   ['set-max-intset-entries', String(SMALL_SIZE_MAX)],

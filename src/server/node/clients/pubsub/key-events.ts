@@ -22,17 +22,19 @@ const COLLECTION_CLASSES: Readonly<Record<string, string>> = {
 
 /** The commands of each event that is not simply named after its command. Those of '' have none. */
 const RENAMED: Readonly<Record<string, string>> = {
-  '': 'XACK XAUTOCLAIM XCLAIM XREADGROUP',
+  '': 'PFDEBUG XACK XAUTOCLAIM XCLAIM XREADGROUP',
   copy_to: 'COPY',
   expire: 'EXPIREAT PEXPIRE PEXPIREAT',
   hset: 'HMSET HSETNX',
   incrby: 'DECR DECRBY INCR',
   lpop: 'BLPOP',
   lpush: 'LPUSHX',
+  pfadd: 'PFMERGE',
   rpop: 'BRPOP',
   rpush: 'RPUSHX',
   set: 'BITOP GETSET MSET MSETNX PSETEX SETEX SETNX',
   setbit: 'BITFIELD',
+  sortstore: 'SORT',
   zincr: 'ZINCRBY',
   zpopmax: 'BZPOPMAX',
   zpopmin: 'BZPOPMIN',
@@ -57,7 +59,7 @@ export function eventsOf(change: Write): readonly KeyEvent[] {
   const [name = ''] = words;
   const group = commandTable.get(name)?.specification.description.group;
   if (group === undefined) return [];
-  const collectionClass = COLLECTION_CLASSES[group];
+  const collectionClass = COLLECTION_CLASSES[name === 'SORT' ? 'list' : group];
   const eventClass = collectionClass ?? (group === 'generic' || name === 'GETEX' ? 'g' : '$');
   const own = namesOf(words, change).map((event): KeyEvent => [eventClass, event]);
   if (change.kind === 'put') {
@@ -70,7 +72,8 @@ export function eventsOf(change: Write): readonly KeyEvent[] {
   }
   if (MOVING.has(name)) return own;
   // The last element was removed, unless the key was to be replaced by an empty result.
-  return collectionClass === undefined || name.endsWith('STORE') ? [DELETED] : [...own, DELETED];
+  const isReplaced = name.endsWith('STORE') || name === 'SORT';
+  return collectionClass === undefined || isReplaced ? [DELETED] : [...own, DELETED];
 }
 
 function namesOf(words: Words, change: Write): readonly string[] {

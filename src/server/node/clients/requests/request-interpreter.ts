@@ -20,7 +20,9 @@ import { checkSizes, checkVersion } from '../../../store/commands/command-checks
 import { commandTable } from '../../../store/commands/command-table.js';
 import { EXACT_VERSION, VERSION_READ } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
+import { asReadIfPossible } from '../../../store/commands/sort/sort.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
+import { commandFor } from '../../../store/revised-commands.js';
 import { showToMonitors } from '../activity/monitor.js';
 import type { NodeCommand } from '../catalog/node-command.js';
 import { nodeCommands, nodeSubcommand } from '../catalog/node-commands.js';
@@ -144,7 +146,7 @@ export class RequestInterpreter {
     if (name === 'EXEC') return this.execute(raw);
     if (command !== null) return this.nodeRequest(command, commandArguments);
     if (transactionCommands.has(name)) return this.transactionRequest(name, commandArguments);
-    return this.machineRequest(name, commandArguments);
+    return this.machineRequest(commandArguments);
   }
 
   /**
@@ -176,7 +178,7 @@ export class RequestInterpreter {
       return NO_MESSAGES;
     return (
       checkSubscriberMode(this.client, specification, raw) ??
-      checkVersion(specification, server.information.clusterVersion()) ??
+      checkVersion(specification, raw, server.information.clusterVersion()) ??
       checkSizes(specification, raw)
     );
   }
@@ -191,14 +193,18 @@ export class RequestInterpreter {
     };
   }
 
-  private machineRequest(name: string, commandArguments: readonly BinaryString[]): Request {
-    const { cache, database } = this.client;
+  private machineRequest(commandArguments: readonly BinaryString[]): Request {
+    const { cache, database, server } = this.client;
     // The change that a stale read misses may have been reported already, so the client would cache the old value for good.
     const stale = this.client.stale && cache.options === null;
-    const command = { kind: 'single', database, arguments: commandArguments } as const;
+    // Without a leader, a read costs as much as a write.
+    const words = ENGINES[server.engine.kind].hasLeader
+      ? asReadIfPossible(commandArguments)
+      : commandArguments;
+    const command = commandFor(database, words, server.information.clusterVersion());
     const scoped = this.sharded?.scopedRequest(command) ?? null;
     if (scoped !== null) return scoped;
-    const known = commandTable.get(name);
+    const known = commandTable.get(words[0] ?? '');
     const wait = waitOf(command);
     if (wait !== null) return this.blocking.request(wait);
     if (known?.kind === 'write') return { type: 'write', command };

@@ -10,6 +10,7 @@ import { commandTable } from '../../../store/commands/command-table.js';
 import { databaseNumberOf } from '../../../store/commands/databases.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import { FENCE_CHECK } from '../../../store/locks/handlers.js';
+import { commandFor } from '../../../store/revised-commands.js';
 import type { Tally } from '../activity/command-statistics.js';
 import { showToMonitors } from '../activity/monitor.js';
 import type { NodeCommand } from '../catalog/node-command.js';
@@ -95,9 +96,10 @@ export class Transaction {
   /** The commands for the replicated machine, each with the database that the last SELECT before it chose. */
   toCommand(client: Client, watched: readonly WatchedKey[]): TransactionCommand {
     const commands = [...this.fences];
+    const clusterVersion = client.server.information.clusterVersion();
     let database = client.database;
     for (const { command, arguments: commandArguments } of this.queued) {
-      if (command === null) commands.push({ kind: 'single', database, arguments: commandArguments });
+      if (command === null) commands.push(commandFor(database, commandArguments, clusterVersion));
       else if (command.specification.name === 'SELECT') database = chosen(commandArguments[1], database);
     }
     return { kind: 'transaction', watched, commands };

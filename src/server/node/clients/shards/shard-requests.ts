@@ -1,10 +1,12 @@
 /** What shards change for the requests of one connection: `CROSSSLOT`, `MOVED`, and commands without a key. */
+
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { shardOfSlot } from '../../../../contracts/shards/slots.js';
 import type { Answer, Shard, Shards } from '../../../replica/engine.js';
 import { refusalInTransaction, slotOfCommand, slotOfKeys } from '../../../replica/shards/command-shard.js';
 import type { SingleCommand, TransactionCommand, WriteCommand } from '../../../store/command.js';
 import { commandTable } from '../../../store/commands/command-table.js';
+import { checkPatternSlots } from '../../../store/commands/sort/patterns.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
 import type { Request } from '../requests/request.js';
 import type { Client } from '../server-context.js';
@@ -25,7 +27,7 @@ export class ShardRequests {
     if (kind === undefined) return null;
     const command = { kind: 'single', database: 0, arguments: words } as const;
     const refusal = isQueued ? refusalInTransaction(command, this.shards.all.length) : null;
-    return refusal ?? this.admit(slotOfCommand(command), kind === 'write');
+    return refusal ?? checkPatternSlots(words) ?? this.admit(slotOfCommand(command), kind === 'write');
   }
 
   /** Each queued command was admitted by itself, but they may not fit together, and the leader may have changed since. */

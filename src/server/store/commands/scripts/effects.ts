@@ -33,7 +33,7 @@ export class Effects {
 
   /** Runs a write and records it. Throws `ScriptAborted`. */
   write(execution: Execution, run: Handler, commandArguments: readonly BinaryString[]): Reply {
-    const { databaseNumber: database, random, replyBytesLeft } = execution;
+    const { databaseNumber: database, isRevised, random, replyBytesLeft } = execution;
     execution.random = this.random;
     execution.replyBytesLeft = Math.min(replyBytesLeft, BYTES_MAX - this.bytes);
     const reply = run(execution, commandArguments);
@@ -41,7 +41,12 @@ export class Effects {
     execution.replyBytesLeft = replyBytesLeft;
     // It might succeed when it runs again.
     if (reply === REPLY_TOO_LONG) throw new ScriptAborted(reply);
-    this.commands.push({ kind: 'single', database, arguments: commandArguments });
+    this.commands.push({
+      kind: 'single',
+      database,
+      arguments: commandArguments,
+      ...(isRevised && { isRevised }),
+    });
     this.bytes += replyBytesMax(reply);
     for (const argument of commandArguments) this.bytes += ARGUMENT_BYTES + argument.length;
     if (this.bytes > BYTES_MAX || this.commands.length > REQUEST_ARGUMENTS_MAX)

@@ -1,4 +1,5 @@
 /** `redis.call` during one run of a script: which commands it may use, and how they run. */
+
 import { describedCommand } from '../../../../base/resp/catalog/catalog.js';
 import { calledIn } from '../../../../base/resp/catalog/specification.js';
 import {
@@ -18,11 +19,13 @@ import {
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { OUT_OF_MEMORY } from '../../errors.js';
 import { isGrowing } from '../../growth.js';
+import { needsMark } from '../../revised-commands.js';
 import { checkArity } from '../arity.js';
 import { checkSizes, checkVersion } from '../command-checks.js';
 import { commandTable, type StoreCommand } from '../command-table.js';
 import { databaseNumberOf } from '../databases.js';
 import type { Execution, Handler } from '../execution.js';
+import { asReadIfPossible } from '../sort/sort.js';
 import type { Effects } from './effects.js';
 import { type Invocation, ScriptAborted } from './interpreter.js';
 import type { ScriptSlots } from './script-slots.js';
@@ -75,7 +78,10 @@ export class ScriptCalls implements Invocation {
     if (command === undefined) return this.callOutsideTable(name, words);
     const refusal = this.refusalOf(command, words);
     if (refusal !== null) return refusal;
-    if (command.kind === 'read') return command.run(this.execution, words);
+    this.execution.isInScript = true;
+    this.execution.isRevised = needsMark(words, this.permissions.clusterVersion);
+    if (command.kind === 'read' || asReadIfPossible(words) !== words)
+      return command.run(this.execution, words);
     this.hasWritten = true;
     return this.effects.write(this.execution, command.run, words);
   }
@@ -107,7 +113,7 @@ export class ScriptCalls implements Invocation {
     if (words.length > REQUEST_ARGUMENTS_MAX) return TOO_MANY_ARGUMENTS;
     for (const word of words) if (word.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
     return (
-      checkVersion(specification, clusterVersion) ??
+      checkVersion(specification, words, clusterVersion) ??
       checkSizes(specification, words) ??
       this.slots?.refusalOf(specification.description, words) ??
       null

@@ -1,10 +1,12 @@
 /** Keeps a script within its shard. A key that it stored elsewhere could never be found. */
+
 import { coversDatabases, keysOf } from '../../../../base/resp/catalog/command-keys.js';
 import type { CommandDescription } from '../../../../base/resp/catalog/description.js';
 import { keySlot } from '../../../../base/resp/key-slot.js';
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { type ShardId, shardOfSlot } from '../../../../contracts/shards/slots.js';
 import { parseScan } from '../scan.js';
+import { checkPatternSlots } from '../sort/patterns.js';
 
 const NOT_LOCAL = new ErrorReply('ERR Script attempted to access a non local key in a cluster node');
 const OTHER_SLOT = new ErrorReply('ERR Script attempted to access keys that do not hash to the same slot');
@@ -39,7 +41,7 @@ export class ScriptSlots {
       this.slot ??= slot;
       if (slot !== this.slot && !this.allowsOtherSlots) return OTHER_SLOT;
     }
-    return null;
+    return checkPatternSlots(words);
   }
 
   private refusalWithoutKeys(

@@ -1,4 +1,5 @@
 /** XADD and XTRIM, which share the options for trimming. */
+
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR } from '../../errors.js';
@@ -6,12 +7,14 @@ import { refuse } from '../../refusal.js';
 import { integerArgument } from '../arguments.js';
 import { wrongArity } from '../arity.js';
 import type { Execution } from '../execution.js';
+import { addToBatch, batchFrom } from './batches.js';
 import { editStream, newStream, type Stream } from './stream.js';
 import {
   FIRST_ID,
   formatId,
   haveSameTime,
   idArgument,
+  justAfter,
   LAST_ID,
   nextId,
   type StreamId,
@@ -65,8 +68,9 @@ export function xadd(execution: Execution, commandArguments: readonly BinaryStri
   if (stream === null) return null;
   if (stream.lastId === LAST_ID) return EXHAUSTED;
   const id = given === null ? automaticId(stream, execution.nowMs) : givenId(stream, given, hasSequence);
+  if (execution.isRevised) addToBatch(stream.elements, id, commandArguments.slice(options.end + 1));
   stream.append(id, commandArguments, options.end + 1);
-  stream.deleteOldest(trimmedCount(stream, options));
+  stream.deleteOldest(trimmedCount(stream, options, execution.isRevised));
   stream.save(execution, key);
   return formatId(id);
 }
@@ -77,7 +81,7 @@ export function xtrim(execution: Execution, commandArguments: readonly BinaryStr
   checkLimit(options, false);
   const key = commandArguments[1] ?? '';
   const stream = editStream(execution, key);
-  const count = stream === null ? 0 : trimmedCount(stream, options);
+  const count = stream === null ? 0 : trimmedCount(stream, options, execution.isRevised);
   if (stream === null || count === 0) return 0;
   stream.deleteOldest(count);
   stream.save(execution, key);
@@ -94,13 +98,28 @@ function givenId({ lastId }: Stream, given: StreamId, hasSequence: boolean): Str
   return id !== null && id > lastId && haveSameTime(id, given) ? id : refuse(ID_TOO_SMALL);
 }
 
-/** As in Redis, approximate trimming deletes whole batches, or else all entries. */
-function trimmedCount(stream: Stream, { isApproximate, limit, threshold }: Options): number {
+/** As in Redis, approximate trimming deletes only whole batches. */
+function trimmedCount(
+  stream: Stream,
+  { isApproximate, limit, threshold }: Options,
+  isRevised: boolean,
+): number {
   if (threshold === null) return 0;
   const excess =
     typeof threshold === 'number' ? Math.max(stream.length - threshold, 0) : stream.positionOf(threshold);
   if (!isApproximate) return excess;
   const count = limit === 0 ? excess : Math.min(excess, limit ?? LIMIT_DEFAULT);
+  const batch = isRevised && count > 0 ? batchFrom(stream.elements, stream.idAt(count - 1)) : null;
+  if (batch === null) return estimatedCount(stream, count);
+  const end = stream.positionOf(justAfter(batch.lastId));
+  if (end < count) return Math.max(end, estimatedCount(stream, count));
+  // Redis compares MINID with the last entry of a node, even if that was deleted.
+  const isWhole = end === count && (typeof threshold === 'number' || batch.lastId < threshold);
+  return isWhole ? count : stream.positionOf(batch.firstId);
+}
+
+/** How many of the oldest `count` entries go if they are in no batch. Older logs depend on this very result. */
+function estimatedCount(stream: Stream, count: number): number {
   if (count === stream.length) return count;
   // Batches are counted from the first entry ever, so exact trimming does not move their boundaries.
   const gone = Math.max(Number(stream.entriesAdded) - stream.length, 0);

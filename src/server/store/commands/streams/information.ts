@@ -1,4 +1,5 @@
 /** XINFO: describes a stream, its groups and their consumers. */
+
 import { type BinaryString, MapReply, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { FRAME_BYTES } from '../../../../base/resp/reply-size.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
@@ -8,6 +9,7 @@ import { integerArgument } from '../arguments.js';
 import { subcommandSyntaxError } from '../arity.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
 import type { Execution } from '../execution.js';
+import { batchCount } from './batches.js';
 import { rangeReply } from './entry-replies.js';
 import { noSuchGroup } from './errors.js';
 import { type Consumer, findGroup, forEachGroup, type Group, groupCount, PAST_IDS } from './group.js';
@@ -65,7 +67,7 @@ function toMap(description: Description): Reply {
 
 function describeStream(stream: Stream): Description {
   // There is no radix tree here. Clients expect the fields, so they count the batches of approximate trimming.
-  const batches = Math.ceil(stream.length / stream.batchSize);
+  const batches = batchCount(stream.elements) || Math.ceil(stream.length / stream.batchSize);
   return {
     length: stream.length,
     'radix-tree-keys': batches,

@@ -45,6 +45,18 @@ export function haveSameTime(one: StreamId, other: StreamId): boolean {
   return one.startsWith(other.slice(0, sequenceOffset(other)));
 }
 
+/** Of the milliseconds and of the sequence numbers, each as a signed integer of 64 bits. */
+export function differencesBetween(id: StreamId, base: StreamId): readonly Integer[] {
+  const subtract = (one: Integer, other: Integer): Integer =>
+    typeof one === 'number' && typeof other === 'number'
+      ? one - other
+      : BigInt.asIntN(64, BigInt(one) - BigInt(other));
+  return [
+    subtract(numberAt(id, 0), numberAt(base, 0)),
+    subtract(numberAt(id, sequenceOffset(id)), numberAt(base, sequenceOffset(base))),
+  ];
+}
+
 /** Null after the last ID. */
 export function nextId(id: StreamId): StreamId | null {
   if (id === LAST_ID) return null;

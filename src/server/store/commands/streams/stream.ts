@@ -5,15 +5,18 @@
  *     0x01      -> [shape, ...], where a shape is [field name, ...]
  *     0x02 ...     consumer groups: see group.ts
  *     0x03 ...
+ *     0x04 ...     batches: see batches.ts
  *     ID        -> 0x00 [name, value, ...], or the number of a shape (from 1) as a byte and [value, ...]
  *
  * An ID begins with a byte of at least 0x80, so entries come last. Positions count entries, from the oldest.
  */
+
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { Collection, type ReadonlyCollection } from '../../collections/collection.js';
 import { Encoding } from '../../keyspace/key-record.js';
 import type { Execution } from '../execution.js';
 import { addIntegers, type Integer, parseInteger } from '../integers.js';
+import { BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, dropBatchesThrough, dropBatchIfEmpty } from './batches.js';
 import { packText, packTexts, unpackTexts } from './packed-texts.js';
 import { FIRST_ID, orderedNumber, type StreamId } from './stream-id.js';
 
@@ -24,9 +27,6 @@ const SHAPES_RANK = 1;
 /** Entries mostly repeat the same field names, which are then stored once. Each XADD reads all shapes. */
 const SHAPES_BYTES_MAX = 1024;
 const SHAPES_MAX = 32;
-/** The defaults of `stream-node-max-entries` and `stream-node-max-bytes`. */
-const BATCH_ENTRIES_MAX = 100;
-const BATCH_BYTES_MAX = 4096;
 
 /** `fields` are names and values in turn. */
 export type StreamEntry = readonly [id: StreamId, fields: readonly BinaryString[]];
@@ -53,7 +53,7 @@ export class Stream<Elements extends ReadonlyCollection = ReadonlyCollection> {
     return this.length === 0 ? FIRST_ID : this.idAt(0);
   }
 
-  /** About how many entries Redis would keep in one node, which approximate trimming deletes together. */
+  /** For entries that are in no batch: about how many Redis would keep in one node. */
   get batchSize(): number {
     const fitting = Math.floor((BATCH_BYTES_MAX * this.elements.size) / this.elements.packedBytes);
     return Math.max(1, Math.min(fitting, BATCH_ENTRIES_MAX));
@@ -128,12 +128,16 @@ export class EditedStream extends Stream<Collection> {
     if (!this.elements.delete(id)) return false;
     this.length -= 1;
     if (id > this.maxDeletedId) this.maxDeletedId = id;
+    dropBatchIfEmpty(this.elements, id);
     return true;
   }
 
   deleteOldest(count: number): void {
+    if (count === 0) return;
+    const newest = this.idAt(count - 1);
     this.elements.removeRange(this.base, this.base + count);
     this.length -= count;
+    dropBatchesThrough(this.elements, newest);
   }
 
   /** Stands for the name of a new group or consumer, which may be long, in the keys of pending entries. */

@@ -18,6 +18,14 @@ const STEPS: readonly (readonly [command: string, events: string])[] = [
   ['ZADD z INCR 1 x', 'zincr z'],
   ['ZMPOP 1 z MAX', 'zpopmax z, del z'],
   ['XGROUP CREATE x g $ MKSTREAM', 'xgroup-create x'],
+  ['PFADD p x', 'pfadd p'],
+  ['PFADD p x', ''],
+  ['PFCOUNT p', ''],
+  ['PFMERGE q p', 'pfadd q'],
+  ['DELEX q IFEQ x', ''],
+  ['DELEX q IFNE x', 'del q'],
+  ['SORT m ALPHA STORE n', 'sortstore n'],
+  ['SORT none STORE n', 'del n'],
 ];
 
 async function listening(setting: string) {

@@ -1,0 +1,58 @@
+/** Commands that sort the elements of a list, a set or a sorted set. */
+import { upperCase } from '../upper-case.js';
+import { COMMON_COMMANDS_VERSION, type CommandDescription } from './description.js';
+import { keyAt, searchedKeys } from './key-specification.js';
+
+const SORTING = {
+  arity: -2,
+  group: 'generic',
+  categories: ['set', 'sortedset', 'list', 'dangerous'],
+  clusterVersion: COMMON_COMMANDS_VERSION,
+} as const;
+const SYNTAX = 'key [BY pattern] [LIMIT offset count] [GET pattern] [ASC|DESC] [ALPHA]';
+/** The keys of BY and GET depend on the elements, so no argument names them. */
+const READ_KEYS = [keyAt(1, 'RO access'), searchedKeys('RO access')];
+const VALUE_COUNTS: ReadonlyMap<string, number> = new Map(
+  Object.entries({ BY: 1, GET: 1, LIMIT: 2, STORE: 1 }),
+);
+
+export const sortCommands = [
+  {
+    ...SORTING,
+    name: 'SORT',
+    kind: 'write',
+    flags: ['denyoom'],
+    keys: [...READ_KEYS, searchedKeys('OW update', findDestination)],
+    syntax: `${SYNTAX} [STORE destination]`,
+    since: '1.0.0',
+    summary: 'Sorts the elements of a list, set or sorted set, and returns or stores them',
+  },
+  {
+    ...SORTING,
+    name: 'SORT_RO',
+    kind: 'read',
+    flags: [],
+    keys: READ_KEYS,
+    syntax: SYNTAX,
+    since: '7.0.0',
+    summary: 'Returns the elements of a list, set or sorted set in order',
+  },
+] as const satisfies readonly CommandDescription[];
+
+/** Each option of a command, in upper case, with its values. The last one may lack some. */
+export function sortOptionsIn(words: readonly string[]): readonly (readonly [string, ...string[]])[] {
+  const options: [string, ...string[]][] = [];
+  for (let at = 2; at < words.length; ) {
+    const option = upperCase(words[at] ?? '');
+    const end = at + 1 + (VALUE_COUNTS.get(option) ?? 0);
+    options.push([option, ...words.slice(at + 1, end)]);
+    at = end;
+  }
+  return options;
+}
+
+function findDestination(words: readonly string[]): readonly string[] {
+  return sortOptionsIn(words)
+    .flatMap(([option, ...values]) => (option === 'STORE' ? values : []))
+    .slice(-1);
+}
