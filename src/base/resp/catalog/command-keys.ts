@@ -24,10 +24,12 @@ export function keysOf(
 }
 
 function keySpecificationsOf(
-  { keys, subcommands }: CommandDescription,
+  { keys, subcommandDefaults, subcommands }: CommandDescription,
   words: readonly BinaryString[],
 ): readonly KeySpecification[] | undefined {
   if (subcommands === undefined) return keys;
-  const subcommand = subcommands[upperCase(words[1] ?? '')];
-  return typeof subcommand === 'object' ? subcommand.keys : undefined;
+  const name = upperCase(words[1] ?? '');
+  const subcommand = subcommands[name];
+  if (subcommand === undefined || name === 'HELP') return undefined;
+  return (typeof subcommand === 'object' ? subcommand.keys : undefined) ?? subcommandDefaults?.keys;
 }
