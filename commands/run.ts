@@ -32,7 +32,7 @@ export default class Run extends BaseCommand {
 
 The command finds the cluster in its environment: REDIS_URL, or REDIS_HOST, REDIS_PORT and REDIS_PASSWORD, have the endpoint or else the first node, and CONCLAVE_NODES lists all of them as HOST:PORT,HOST:PORT. Every conclave command that it runs works on this cluster.
 
-With --chaos or --schedule, faults strike while the command runs. If it fails, conclave prints the faults and the command that repeats them, and keeps the schedule and the logs of the nodes.
+With --standalone, the command sees one ordinary Redis that survives the loss of a node. With --chaos or --schedule, faults strike while the command runs. If it fails, conclave prints the faults and the command that repeats them, and keeps the schedule and the logs of the nodes.
 
 Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --json, only errors of conclave are JSON.`;
   static override examples = [
@@ -42,7 +42,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     '<%= config.bin %> run --nodes 5 --engine paxos -- pytest',
     '<%= config.bin %> run --nodes 5 --shards 16 --redirects -- npm test',
     '<%= config.bin %> run --fault "delay 10ms" --fault "drop --probability 0.01" -- go test ./...',
-    "<%= config.bin %> run --endpoint -- sh -c 'conclave node kill leader && redis-cli -u $REDIS_URL set a 1'",
+    "<%= config.bin %> run --standalone -- sh -c 'conclave node kill leader && redis-cli -u $REDIS_URL set a 1'",
   ];
 
   static override needsProcess = true;

@@ -16,14 +16,15 @@ export default class Up extends BaseCommand {
   static override description =
     `Creates a cluster, restarts a stopped one with its data, or starts the missing nodes of a running one. The nodes are processes that keep running after this command. Returns when the cluster is ready: it has a leader, with shards one for each, or, under Paxos, every node reaches a majority.
 
+For an application that is written for a single Redis, use --standalone: one port for the whole cluster, which answers as an ordinary Redis.
+
 Nodes that cannot start are reported, and the others keep running. Exits with code 1 only if those are not a majority, of the cluster or of a shard. After any other failure or an interruption, everything that was started is rolled back.`;
 
   static override examples = [
     '<%= config.bin %> up --standalone',
     '<%= config.bin %> up',
-    '<%= config.bin %> up --endpoint',
     '<%= config.bin %> up --nodes 5 --cluster big',
-    '<%= config.bin %> up --nodes 5 --shards 16',
+    '<%= config.bin %> up --nodes 5 --shards 16 --endpoint',
     '<%= config.bin %> up --engine paxos --cluster leaderless',
     '<%= config.bin %> up --engine etcd --cluster store',
     '<%= config.bin %> up --tempo slow',

@@ -1,7 +1,7 @@
 // Twenty tills sell for five seconds. Exits with code 1 if the totals in the store are wrong.
 //
-//   conclave run --chaos --runs 20 --shrink -- node examples/retry/shop.js
-//   conclave run --chaos --runs 20 -- node examples/retry/shop.js --fixed
+//   conclave run --standalone --chaos --runs 20 --shrink -- node examples/retry/shop.js
+//   conclave run --standalone --chaos --runs 20 -- node examples/retry/shop.js --fixed
 import { Redis } from 'ioredis';
 import { addSale, addSaleOnce, retry } from './till.js';
 
