@@ -1,6 +1,6 @@
 /** Brings a cluster up: creates it, or starts the nodes that are down. Rolls back on failure. */
 
-import { UserError } from '../../base/errors/user-error.js';
+import { UserError, usageError } from '../../base/errors/user-error.js';
 import { readPasswordFile } from '../../base/input/password-file.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import type { UpOptions, UpRequest, UpResult } from '../api/clusters.js';
@@ -79,8 +79,20 @@ async function completeStart(
   started: StartedCluster,
   request: UpRequest,
 ): Promise<StartedCluster> {
+  if (request.standalone === true) requireUpgraded(started.status);
   await arrangeEndpoint(home, started.record, request);
   return { ...started, status: withEndpoint(home, started.status) };
+}
+
+/** It is the node that answers a client of the endpoint, and one of an earlier release always calls itself a cluster. */
+function requireUpgraded({ cluster, otherVersions = [] }: ClusterStatus): void {
+  const older = otherVersions.find(({ command }) => command !== null);
+  if (older === undefined) return;
+  throw usageError(
+    'CLUSTER_DIFFERS',
+    `The cluster "${cluster}" still runs conclave ${older.version} on ${older.nodes.join(', ')}, so it cannot become standalone yet.`,
+    `Upgrade it first: ${older.command}`,
+  );
 }
 
 async function createCluster(

@@ -47,8 +47,11 @@ async function isSameServer(request: MoveRequest, signal: AbortSignal): Promise<
 
 async function serverIds({ send }: SideConnection): Promise<readonly string[]> {
   const information = replyText(await send(['INFO']));
-  if (!/^cluster_enabled:1/m.test(information)) return information.match(/(?<=^master_replid:)\w+/gm) ?? [];
-  return replyText(await send(['CLUSTER', 'NODES'])).match(/^\w+/gm) ?? [];
+  // A standalone endpoint lists no nodes, so it shares only `conclave_id` with them.
+  const ids = information.match(/(?<=^conclave_id:)\w+/gm) ?? [];
+  if (!/^cluster_enabled:1/m.test(information))
+    return [...ids, ...(information.match(/(?<=^master_replid:)\w+/gm) ?? [])];
+  return [...ids, ...(replyText(await send(['CLUSTER', 'NODES'])).match(/^\w+/gm) ?? [])];
 }
 
 /** Moving an incomplete copy back would delete the keys that only the original has. */

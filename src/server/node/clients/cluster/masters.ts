@@ -14,6 +14,11 @@ export function nodeHash(client: Client, id: string): string {
   return createHash('sha256').update(`${clusterId}\0${id}`).digest('hex').slice(0, ID_DIGITS);
 }
 
+/** The same on every node, and unlike the hash of any node. */
+export function clusterHash(client: Client): string {
+  return nodeHash(client, '');
+}
+
 /**
  * Any node that reaches a majority serves every command, so it can stand in for a leader. A node that is cut off must not
  * attract clients: it names the last leader that it knew, or else a node on the other side.

@@ -9,7 +9,7 @@ import { infoFields } from '../../../../contracts/report/fields.js';
 import { PAXOS_FIELDS, roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
 import { RAFT_FIELDS } from '../../../../contracts/report/raft-report.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
-import { nodeHash } from '../cluster/masters.js';
+import { clusterHash } from '../cluster/masters.js';
 import { connectedMembers } from '../connected-members.js';
 import { isMaster, isSoleMaster, isStandalone, modeOf, portOf } from '../endpoint/identity.js';
 import type { Client } from '../server-context.js';
@@ -105,6 +105,7 @@ function serverFields(client: Client): readonly Field[] {
     ['redis_version', REDIS_VERSION],
     ['redis_mode', modeOf(client)],
     ['conclave_version', information.version],
+    ['conclave_id', clusterHash(client)],
     ['os', `${process.platform} ${process.arch}`],
     ['arch_bits', 64],
     ['process_id', process.pid],
@@ -166,7 +167,7 @@ function standaloneReplicationFields(client: Client): readonly Field[] {
   return [
     ...SOLE_MASTER,
     ['master_failover_state', 'no-failover'],
-    ['master_replid', nodeHash(client, '')],
+    ['master_replid', clusterHash(client)],
     ['master_replid2', '0'.repeat(40)],
     ['master_repl_offset', 0],
     ['second_repl_offset', -1],

@@ -21,6 +21,7 @@ import { OUT_OF_MEMORY } from '../../errors.js';
 import { isGrowing } from '../../growth.js';
 import { needsMark } from '../../revised-commands.js';
 import { checkArity } from '../arity.js';
+import { CLUSTER_COMMANDS, NO_CLUSTER } from '../cluster-support.js';
 import { checkSizes, checkVersion } from '../command-checks.js';
 import { commandTable, type StoreCommand } from '../command-table.js';
 import { databaseNumberOf } from '../databases.js';
@@ -90,6 +91,8 @@ export class ScriptCalls implements Invocation {
     const description = describedCommand(name);
     if (description === undefined) return UNKNOWN_COMMAND;
     if (checkArity({ name, arity: description.arity, subcommands: null }, words) !== null) return WRONG_ARITY;
+    // A script does not know its connection. Without shards it may combine any keys, as on a single Redis.
+    if (this.slots === null && CLUSTER_COMMANDS.has(name)) return NO_CLUSTER;
     return CONNECTION_COMMANDS.get(name)?.(this.execution, words) ?? NOT_ALLOWED;
   }
 
