@@ -30,6 +30,7 @@ import type { KeyspaceNotifications } from './pubsub/keyspace-notifications.js';
 import type { Subscriptions } from './pubsub/subscriptions.js';
 import type { ReplyMode } from './replies/reply-mode.js';
 import type { TurnShare } from './requests/turn-share.js';
+import type { SentinelClients } from './sentinel/sentinel-clients.js';
 
 export interface NodeInformation {
   /** Forty hexadecimal digits, new at each start. */
@@ -96,6 +97,7 @@ export interface ServerContext {
   readonly subscriptions: Subscriptions;
   readonly notifications: KeyspaceNotifications;
   readonly tracking: Tracking;
+  readonly sentinelClients: SentinelClients;
   /** The connections that have sent MONITOR. */
   readonly monitors: Set<Client>;
   readonly commandStatistics: CommandStatistics;

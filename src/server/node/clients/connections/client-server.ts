@@ -10,9 +10,11 @@ import { Watchers } from '../../../replica/watch/watchers.js';
 import { CommandStatistics } from '../activity/command-statistics.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
 import { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
+import { SharedNotes } from '../pubsub/shared-notes.js';
 import { Subscriptions } from '../pubsub/subscriptions.js';
 import { TurnShare } from '../requests/turn-share.js';
 import { announceFailovers } from '../sentinel/failover-news.js';
+import { SentinelClients } from '../sentinel/sentinel-clients.js';
 import type { ServerContext, ServerStatistics } from '../server-context.js';
 import { shardsOf } from '../shards/shard-scope.js';
 import { clientId } from './client-ids.js';
@@ -50,6 +52,7 @@ export type ClientServerOptions = Omit<
   | 'subscriptions'
   | 'notifications'
   | 'tracking'
+  | 'sentinelClients'
   | 'monitors'
   | 'commandStatistics'
   | 'blockedClients'
@@ -84,6 +87,7 @@ export class ClientServer {
       writes: 0,
     };
     const subscriptions = new Subscriptions(options.log);
+    const notes = new SharedNotes(options);
     this.context = {
       ...options,
       statistics,
@@ -100,13 +104,19 @@ export class ClientServer {
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
       turnShare: new TurnShare(),
       subscriptions,
-      notifications: new KeyspaceNotifications(options.engine, subscriptions),
       tracking: new Tracking(options.engine, TIMERS, options.configuration.electionTimeoutMs),
+      notifications: new KeyspaceNotifications(
+        options.engine,
+        shardsOf(options.engine),
+        subscriptions,
+        notes,
+      ),
+      sentinelClients: new SentinelClients(notes, subscriptions),
       monitors: new Set(),
       commandStatistics: new CommandStatistics(),
       clients: () => this.sessions,
     };
-    options.engine.messages?.listen(subscriptions);
+    options.engine.messages?.listen(notes.before(subscriptions));
     announceFailovers(this.context);
     options.clientFaults.changed = () => this.faultsChanged();
   }

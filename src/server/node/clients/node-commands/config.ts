@@ -7,20 +7,21 @@
 import { VALUE_BYTES_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import type { Answer } from '../../../replica/engine.js';
 import { ITEMS_MAX } from '../../../replica/tracking/tracked-keys.js';
 import { LISTED_BYTES_MAX, SMALL_SIZE_MAX } from '../../../store/commands/elements/dictionary.js';
 import { compileGlob } from '../../../store/commands/glob.js';
 import { SPARSE_BYTES_MAX } from '../../../store/commands/hyperloglog/counter.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import type { NodeBehaviour } from '../catalog/node-command.js';
 import { isStandalone, portOf } from '../endpoint/identity.js';
+import { NOTIFICATIONS } from '../pubsub/keyspace-notifications.js';
 import type { Client } from '../server-context.js';
 
 const IMMUTABLE = "can't set immutable config";
 /** Redis rejects these before it checks the other arguments. */
 const FIXED_IN_REDIS: ReadonlySet<string> = new Set(['cluster-enabled', 'daemonize', 'databases']);
-const NOTIFICATIONS = 'notify-keyspace-events';
 const TRACKED_KEYS = 'tracking-table-max-keys';
 const NO_FILE = new ErrorReply('ERR The server is running without a config file');
 
@@ -54,19 +55,19 @@ const NO_REPLICATION: readonly (readonly [string, string])[] = [
 
 export const configCommand: NodeBehaviour = {
   inTransaction: true,
-  run: immediately((client, [, subcommand = '', ...rest]) => {
+  run: (client, [, subcommand = '', ...rest], answer) => {
     switch (upperCase(subcommand)) {
       case 'GET':
-        return get(client, rest);
+        return answer(get(client, rest));
       case 'SET':
-        return set(client, rest);
+        return setAndShare(client, rest, answer);
       case 'REWRITE':
-        return NO_FILE;
+        return answer(NO_FILE);
       default:
         resetStatistics(client);
-        return OK;
+        return answer(OK);
     }
-  }),
+  },
 };
 
 function settings(client: Client): readonly (readonly [string, string])[] {
@@ -111,6 +112,15 @@ function get(client: Client, patterns: readonly BinaryString[]): Reply {
     }
   }
   return new MapReply([...found.values()]);
+}
+
+/** The next connection of a client of the endpoint may reach another node, so the reply waits until all of them can know. */
+function setAndShare(client: Client, pairs: readonly BinaryString[], answer: Answer): void {
+  const reply = set(client, pairs);
+  const isShared = pairs.some((name, at) => at % 2 === 0 && name.toLowerCase() === NOTIFICATIONS);
+  if (reply === OK && isShared && client.endpoint !== null)
+    client.server.notifications.share(() => answer(OK));
+  else answer(reply);
 }
 
 function set(client: Client, pairs: readonly BinaryString[]): Reply {

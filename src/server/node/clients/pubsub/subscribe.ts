@@ -12,8 +12,9 @@ import {
   type Reply,
 } from '../../../../base/resp/reply.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
+import { isMaster } from '../endpoint/identity.js';
 import { NO_REPLY } from '../requests/request.js';
-import { isSentinelName } from '../sentinel/failover-news.js';
+import { isSentinelName } from '../sentinel/sentinel-clients.js';
 import type { Client } from '../server-context.js';
 import type { SubscriptionKind } from './subscriptions.js';
 
@@ -25,20 +26,23 @@ export function subscribe(kind: SubscriptionKind): NodeBehaviour {
     inTransaction: true,
     waitsForEarlier: true,
     run: (client, [command = '', ...names], answer) => {
-      const { subscriptions } = client.server;
+      const { notifications, sentinelClients, subscriptions } = client.server;
       const begin = (failure: ErrorReply | null): void => {
         const refusal = failure ?? subscriptions.refusalOf(client, kind, names);
         const added = refusal === null && !client.isClosed ? names : [];
         const confirmations = added.map((name) => {
           subscriptions.add(client, kind, name);
+          if (kind === 'pattern' && name === '*') sentinelClients.subscribedToAll(client, isMaster(client));
           return confirmation(client, command, kind, name);
         });
         answer(refusal ?? confirm(client, confirmations));
       };
-      if (client.isExecuting) begin(kind === 'sharded' ? SHARDED_IN_TRANSACTION : null);
+      const prepare = (failure: ErrorReply | null): void =>
+        failure === null ? notifications.prepare(client, kind, names, () => begin(null)) : begin(failure);
+      if (client.isExecuting) prepare(kind === 'sharded' ? SHARDED_IN_TRANSACTION : null);
       // Clients of Sentinel subscribe on every node, and would wait for one that is cut off.
       else if (names.every(isSentinelName)) begin(null);
-      else catchUpPatiently(client, begin);
+      else catchUpPatiently(client, prepare);
     },
   };
 }

@@ -1,8 +1,8 @@
 /** The messages with which Sentinel announces a new master. Each node sends them to its own subscribers. */
 
-import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
 import { connectedMembers } from '../connected-members.js';
+import { isStandalone } from '../endpoint/identity.js';
 import type { Receiver } from '../pubsub/subscriptions.js';
 import type { ServerContext } from '../server-context.js';
 
@@ -11,14 +11,6 @@ import type { ServerContext } from '../server-context.js';
  * announcement arrives in the middle of that, so it waits for longer than the pauses between its attempts.
  */
 const AFTER_CRASH_MS = 3000;
-
-/** The channels of Sentinel, and the patterns that its clients use for them. */
-const SENTINEL_NAME =
-  /^(\+\*|switch-master|([-+*]|\[-\+\])(switch-master|[so]down|sentinel|slave|slave-reconf-done))$/;
-
-export function isSentinelName(name: BinaryString): boolean {
-  return SENTINEL_NAME.test(name);
-}
 
 export function announceFailovers(server: ServerContext): void {
   const { configuration, events, information } = server;
@@ -39,12 +31,11 @@ export function announceFailovers(server: ServerContext): void {
 /** It goes only to the connections that are open now: later ones already know the new master. */
 function announcement(server: ServerContext, former: MemberAddress, master: MemberAddress): () => void {
   const { clusterName } = server.configuration;
-  const present = new Set<Receiver>(server.clients());
-  // An application that subscribes to `*` expects only its own messages.
+  const present = new Set<Receiver>([...server.clients()].filter((client) => !isStandalone(client)));
   const send = (channel: string, payload: string): void =>
     server.subscriptions.deliver(
       { isSharded: false, channel, payload },
-      (receiver, name) => present.has(receiver) && isSentinelName(name),
+      (receiver, name) => present.has(receiver) && server.sentinelClients.isListening(receiver, name),
     );
   const [from, to] = [former, master].map(({ clientPort, host }) => `${host} ${clientPort}`);
   return () => {

@@ -33,6 +33,7 @@ export const sentinel: NodeBehaviour = {
     if (shardsOf(engine) !== null) return MANY_LEADERS;
     if (subcommand === 'MYID') return nodeHash(client, configuration.nodeId);
     const isKnown = name === undefined || name === configuration.clusterName;
+    if (isKnown && name !== undefined) client.server.sentinelClients.asked(client);
     if (isKnown) return answerAbout(client, subcommand);
     return subcommand === 'GET-MASTER-ADDR-BY-NAME' ? NULL_ARRAY : NO_SUCH_MASTER;
   }),

@@ -1,6 +1,7 @@
 /** What a replica reports on a stream. Requests and items travel between nodes, so they are made of replies. */
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { Change } from '../../../store/changes/change.js';
+import { noticesOf } from '../../../store/changes/key-events.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
 import { encodeLock } from '../../../store/locks/lock.js';
 import type { Host } from '../../host.js';
@@ -15,6 +16,9 @@ const KEYS_MAX = 1000;
 /** Each item lists the keys that an entry has changed, or is null if any key may have changed. */
 export const KEYS_REQUEST = ['keys'] as const;
 export type KeyItem = readonly [database: number, key: BinaryString];
+
+/** Each item is a `KeyNotice`, or null if some were missed. A node before 0.3.0 takes it for `KEYS_REQUEST`. */
+export const NOTICES_REQUEST = ['notices'] as const;
 
 /** Each item is a `LockItem`, or null if any lock may have changed. */
 export const LOCKS_REQUEST = ['locks'] as const;
@@ -43,13 +47,24 @@ export class Sources {
   /** The returned function ends the source. */
   serve(engine: RaftEngine, request: readonly Reply[], sink: Sink): () => void {
     if (request[0] === 'watch') return this.serveWatch(engine, request as WatchWords, sink);
-    // These two cannot pause. Their readers look at everything when the stream opens again.
+    // The others cannot pause. Their readers learn of the gap when the stream opens again.
     const report = (item: Reply): void => (sink.isFull() ? sink.giveUp() : sink.item(item));
     const missed = (): void => report(null);
     if (request[0] === LOCKS_REQUEST[0]) {
       return engine.locks.waits.follow({
         changed: (name, { leases, token }) =>
           report([name, encodeLock({ token, leases: leases.slice(0, 1) })]),
+        missed,
+      });
+    }
+    if (request[0] === NOTICES_REQUEST[0]) {
+      return engine.changes.subscribe({
+        changed: ({ changes }) => {
+          for (const notice of noticesOf(changes)) {
+            if (sink.isFull()) return sink.giveUp();
+            sink.item(notice);
+          }
+        },
         missed,
       });
     }

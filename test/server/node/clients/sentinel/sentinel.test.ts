@@ -77,3 +77,31 @@ it('announces the successor of a crashed leader later, and only to those that we
   expect(await early.next(1)).toEqual([['message', '+switch-master', 'test 127.0.0.1 7403 127.0.0.1 7402']]);
   expect(await late.call('PING')).toEqual(['pong', '']);
 });
+
+it('announces it to a subscription to * only where no application is likely to be', async () => {
+  const host = await startHost();
+  const subscriber = async (...requests: string[]) => {
+    const client = await host.connect();
+    await client.ask(...requests);
+    return client;
+  };
+  const onMaster = await subscriber('PSUBSCRIBE *');
+  host.engine.statusChanges = { role: 'follower', leader: 'n2' };
+  const lettuce = await subscriber('PSUBSCRIBE *');
+  const applications = [
+    onMaster,
+    await subscriber('ENDPOINT CLUSTER 7404', 'PSUBSCRIBE *'),
+    await subscriber('ENDPOINT STANDALONE 7404', 'SUBSCRIBE +switch-master'),
+    await subscriber('SUBSCRIBE orders', 'PSUBSCRIBE *'),
+  ];
+  await subscriber('SENTINEL MASTERS');
+  for (const leader of ['n1', 'n2']) host.events.record({ type: 'leaderChanged', term: 4, leader });
+  expect(await lettuce.call('PING')).toEqual(['pong', '']);
+
+  const asker = await subscriber('SENTINEL MASTER test', 'PSUBSCRIBE *master');
+  host.events.record({ type: 'leaderChanged', term: 5, leader: 'n3' });
+  const news = ['+switch-master', 'test 127.0.0.1 7402 127.0.0.1 7403'];
+  expect(await lettuce.next(1)).toEqual([['pmessage', '*', ...news]]);
+  expect(await asker.next(1)).toEqual([['pmessage', '*master', ...news]]);
+  for (const application of applications) expect(await application.call('PING')).toEqual(['pong', '']);
+});

@@ -1,16 +1,19 @@
 /** The events that Redis announces for a change of a key, derived from the command that has caused it. */
-import type { BinaryString } from '../../../../base/resp/reply.js';
-import { upperCase } from '../../../../base/resp/upper-case.js';
-import type { Change } from '../../../store/changes/change.js';
-import { commandTable } from '../../../store/commands/command-table.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { upperCase } from '../../../base/resp/upper-case.js';
+import { commandTable } from '../commands/command-table.js';
+import { DATABASE_COUNT } from '../keyspace/keyspace.js';
+import type { Change } from './change.js';
 
 /** The letter of its class in `notify-keyspace-events`, and its name. */
-export type KeyEvent = readonly [eventClass: string, name: string];
+type KeyEvent = readonly [eventClass: string, name: string];
+export type KeyNotice = readonly [database: number, key: BinaryString, ...KeyEvent];
 
 type Words = readonly BinaryString[];
 type Write = Extract<Change, { readonly kind: 'put' | 'delete' }>;
 
 const MOVING: ReadonlySet<string> = new Set(['MOVE', 'RENAME', 'RENAMENX']);
+const EXPIRED: readonly KeyEvent[] = [['x', 'expired']];
 const DELETED: KeyEvent = ['g', 'del'];
 const COLLECTION_CLASSES: Readonly<Record<string, string>> = {
   list: 'l',
@@ -43,8 +46,17 @@ const EVENT_OF: ReadonlyMap<string, string> = new Map(
   Object.entries(RENAMED).flatMap(([event, names]) => names.split(' ').map((name) => [name, event] as const)),
 );
 
+/** The events of one commit, of all classes, in the order in which Redis announces them. */
+export function noticesOf(changes: readonly Change[]): readonly KeyNotice[] {
+  return inAnnouncedOrder(changes).flatMap((change) => {
+    if (!('key' in change) || change.database >= DATABASE_COUNT) return [];
+    const events = change.kind === 'expire' ? EXPIRED : eventsOf(change);
+    return events.map((event): KeyNotice => [change.database, change.key, ...event]);
+  });
+}
+
 /** Redis announces the old name of a moved key before its new one. */
-export function inAnnouncedOrder(changes: readonly Change[]): readonly Change[] {
+function inAnnouncedOrder(changes: readonly Change[]): readonly Change[] {
   const ordered = [...changes];
   for (const [at, change] of changes.entries()) {
     const before = changes[at - 1];
@@ -54,7 +66,7 @@ export function inAnnouncedOrder(changes: readonly Change[]): readonly Change[] 
   return ordered;
 }
 
-export function eventsOf(change: Write): readonly KeyEvent[] {
+function eventsOf(change: Write): readonly KeyEvent[] {
   const words = change.cause?.arguments ?? [];
   const [name = ''] = words;
   const group = commandTable.get(name)?.specification.description.group;
