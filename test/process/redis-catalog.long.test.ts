@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Random } from '../../src/base/random/random.js';
+import { describedCommand } from '../../src/base/resp/catalog/catalog.js';
+import { keysOf } from '../../src/base/resp/catalog/command-keys.js';
 import { commandCatalog } from '../../src/server/node/clients/catalog/command-catalog.js';
 import { freePort } from '../cluster/local/free-ports.js';
 import { TEST_SEED } from '../seed.js';
@@ -80,6 +82,12 @@ describe.skipIf(!hasProgram('redis-server'))('COMMAND answers like redis-server 
       .map((request, at) => ({ request, redis: expected[at], node: actual[at] }))
       .filter((each) => JSON.stringify(each.redis) !== JSON.stringify(each.node));
     expect(differences.slice(0, 10)).toEqual([]);
+    const misrouted = requests.filter((request, at) => {
+      const [, subcommand, ...words] = request.split(' ');
+      if (subcommand !== 'GETKEYS' || !Array.isArray(expected[at])) return false;
+      return String(keysOf(describedCommand(words[0]!)!, words)) !== String(expected[at]);
+    });
+    expect(misrouted.slice(0, 10), 'nodes route by other keys').toEqual([]);
   });
 
   it('LIST selects the same commands by every category and by patterns', async () => {

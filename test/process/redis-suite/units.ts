@@ -28,6 +28,7 @@ export const UNITS: readonly Unit[] = [
   { name: 'bitops', passed: 41 },
   { name: 'pubsub', passed: 28 },
   { name: 'tracking', passed: 49 },
+  { name: 'introspection-2', passed: 34 },
   { name: 'bitfield', passed: 14 },
   { name: 'expire', passed: 56, isBasic: true },
   { name: 'scan', passed: 16, isBasic: true },
@@ -46,5 +47,5 @@ export const LEFT_OUT_UNITS = {
   unitOfInternals:
     /^integration\/(?!redis-)|^unit\/(aofrw|client-eviction|cluster.*|lazyfree|maxmemory|memefficiency|oom-score-adj|(pending)?querybuf|printver|replybufsize|shutdown|violations)$/,
   unitNotTried:
-    /^integration\/redis-(benchmark|cli)$|^unit\/(auth|info|info-command|introspection-2|limits|networking|obuf-limits|pause|pubsubshard|quit|wait)$/,
+    /^integration\/redis-(benchmark|cli)$|^unit\/(auth|info|info-command|limits|networking|obuf-limits|pause|pubsubshard|quit|wait)$/,
 } as const;

@@ -3,6 +3,7 @@ import type { BinaryString } from '../reply.js';
 import { upperCase } from '../upper-case.js';
 import type { CommandDescription } from './description.js';
 import { findKeys, type KeySpecification } from './key-specification.js';
+import { specifySubcommand } from './specification.js';
 
 /** For a command of the replicated machine: whether it is about all keys of one or more databases. */
 export function coversDatabases({ group, keys, subcommands }: CommandDescription): boolean {
@@ -24,12 +25,11 @@ export function keysOf(
 }
 
 function keySpecificationsOf(
-  { keys, subcommandDefaults, subcommands }: CommandDescription,
+  description: CommandDescription,
   words: readonly BinaryString[],
 ): readonly KeySpecification[] | undefined {
-  if (subcommands === undefined) return keys;
+  if (description.subcommands === undefined) return description.keys;
   const name = upperCase(words[1] ?? '');
-  const subcommand = subcommands[name];
-  if (subcommand === undefined || name === 'HELP') return undefined;
-  return (typeof subcommand === 'object' ? subcommand.keys : undefined) ?? subcommandDefaults?.keys;
+  const subcommand = description.subcommands[name];
+  return subcommand === undefined ? undefined : specifySubcommand(description, name, subcommand).keys;
 }

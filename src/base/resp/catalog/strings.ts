@@ -9,7 +9,7 @@ export const stringCommands = [
     kind: 'write',
     arity: -2,
     flags: ['fast'],
-    keys: [{ ...keyAt(1, 'RW delete'), useIn: (words) => (words.length > 2 ? 'RW delete' : 'RM delete') }],
+    keys: [{ ...keyAt(1, 'RW delete'), useIn: useInDelex }],
     syntax: 'key [IFEQ old|IFNE old|IFDEQ digest|IFDNE digest]',
     group: 'string',
     since: '8.4.0',
@@ -155,6 +155,17 @@ export const stringCommands = [
   },
 ] as const satisfies readonly CommandDescription[];
 
+/** A condition reads the old value, but does not return it. */
+function hasCondition(options: readonly string[]): boolean {
+  return options.some((option) => /^IFD?(EQ|NE)$/i.test(option));
+}
+
+function useInDelex(words: readonly string[]): KeyUse {
+  return hasCondition(words.slice(2)) ? 'RW delete' : 'RM delete';
+}
+
 function useInSet(words: readonly string[]): KeyUse {
-  return words.slice(3).map(upperCase).includes('GET') ? 'RW access update' : 'OW update';
+  const options = words.slice(3);
+  if (options.map(upperCase).includes('GET')) return 'RW access update';
+  return hasCondition(options) ? 'RW update' : 'OW update';
 }
