@@ -17,7 +17,7 @@ export const UNITS: readonly Unit[] = [
   { name: 'type/zset', passed: 267 },
   { name: 'type/stream', passed: 54 },
   { name: 'type/stream-cgroups', passed: 47 },
-  { name: 'type/list', passed: 208 },
+  { name: 'type/list', passed: 210 },
   { name: 'scripting', passed: 94 },
   { name: 'type/set', passed: 93 },
   { name: 'type/hash', passed: 67 },

@@ -1,8 +1,10 @@
 /** Real nodes with shards on virtual time, disks and links, driven by a test. */
+
 import { Random } from '../../../../src/base/random/random.js';
 import type { Reply } from '../../../../src/base/resp/reply.js';
 import { shardStates } from '../../../../src/contracts/report/shard-state.js';
 import { shardOfKey } from '../../../../src/contracts/shards/slots.js';
+import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { newConfiguration } from '../../../../src/protocols/consensus/configuration.js';
 import { type MemberChange, NO_CHANGE } from '../../../../src/protocols/consensus/member-change.js';
 import {
@@ -245,7 +247,7 @@ export class ShardedNodes {
       log: { info: ignore, warn: ignore, error: ignore },
       nowMs: () => queue.nowMs,
       wallMs: () => 1e12 + Math.floor(queue.nowMs),
-      clusterVersion: () => 3,
+      clusterVersion: () => FORMATS.clusterVersion.version,
       random: () => random.next(),
       randomBytes: (count) => Uint8Array.from({ length: count }, () => 256 * random.next()),
       defer: (action) => void after(0.01, action),

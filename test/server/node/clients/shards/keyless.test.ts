@@ -198,6 +198,24 @@ test('a message does not overtake the writes before it in a pipeline', async () 
   expect(deliveredMs).toBeGreaterThan(untilMs);
 });
 
+test('SORT reads keys by a pattern only within its slot, also in a script', async () => {
+  const ask = await nodes.connect('n1');
+  await ask('RPUSH {s}list 1 2', 'MSET {s}1 9 {s}2 3');
+  const script = "return redis.call('sort', KEYS[1], 'get', ARGV[1])";
+  const replies = await ask(
+    'SORT {s}list BY {s}*',
+    'SORT {s}list BY *',
+    ['EVAL', script, '1', '{s}list', '{s}*'],
+    ['EVAL', script, '1', '{s}list', '{t}*'],
+  );
+  expect(replies).toEqual([
+    ['2', '1'],
+    expect.stringMatching(/^-ERR BY option of SORT denied/),
+    ['9', '3'],
+    expect.stringMatching(/^-ERR GET option of SORT denied/),
+  ]);
+});
+
 test('while a shard is down, a flush says what it has left out, and scripts work in the others', async () => {
   const ask = await nodes.connect(await nodes.breakShard(0));
   const up = nodes.states().findIndex(({ leader }) => leader !== null);
