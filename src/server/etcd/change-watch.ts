@@ -62,6 +62,10 @@ export class ChangeWatch implements ChangeFeed {
     return end;
   }
 
+  followReads(): void {
+    if (this.stream?.isPreferred() === false) this.close();
+  }
+
   /** Call it regularly: it opens the stream, leaves a member that does not answer, and closes a stream without listeners. */
   tick(): void {
     const nowMs = this.host.nowMs();

@@ -33,6 +33,7 @@ const STRING_RUNS = 0.5;
 const LOCK_RUNS = 0.4;
 /** The share of the runs with all types in which clients watch keys. */
 const WATCH_RUNS = 0.5;
+const CACHES_PER_NODE = 2;
 /** With smaller pieces, a snapshot of long elements takes longer than a node has to catch up. */
 const LONG_ELEMENTS_CHUNK_BYTES_MIN = 1_000;
 /** How long a run continues after its schedule. */
@@ -53,6 +54,7 @@ function withWorkload(plan: Plan, choices: PlanChoices): Plan {
   const drawn = !types.chance(STRING_RUNS) ? 'all' : types.chance(LOCK_RUNS) ? 'locks' : 'strings';
   const name = choices.workload ?? (drawn === 'all' && types.chance(WATCH_RUNS) ? 'watch' : drawn);
   if (name === 'strings') return plan;
+  if (name === 'cache') return plan.engine === 'raft' ? { ...plan, caches: CACHES_PER_NODE } : plan;
   if (name === 'locks') return { ...plan, locks: drawLockPlan(new Random(plan.seed, 'locks')) };
   const workload = withApplications(
     plan.workload,

@@ -13,6 +13,7 @@ import type { Interpreter } from '../../server/store/commands/scripts/interprete
 import type { CheckResult } from '../check/verdict.js';
 import type { Subscription } from '../workload/judge-messages.js';
 import { publishes } from '../workload/workload.js';
+import { CacheClients } from './cache/cache-clients.js';
 import { type ClientObserver, Clients } from './clients.js';
 import { TraceDigest } from './digest.js';
 import { digestStep } from './digest-steps.js';
@@ -62,6 +63,8 @@ export interface RunResult {
   readonly grants: number;
   /** The number of changes that watchers received. */
   readonly watched: number;
+  /** The number of reads that the caches of clients answered. */
+  readonly cached: number;
   /** Only with shards. */
   readonly shardCounts?: ShardCounts;
   /** `Unknown`: the history was too hard to check within the bounds. Null: the run ended with a violation. */
@@ -84,6 +87,7 @@ export class Simulation {
   private readonly clients: Clients;
   private readonly lockClients: LockClients | null;
   private readonly watchClients: WatchClients | null;
+  private readonly cacheClients: CacheClients | null;
   private readonly nemesis: Nemesis;
   private readonly subscriptions: Subscription[] = [];
   private violation: Violation | null = null;
@@ -115,6 +119,7 @@ export class Simulation {
     this.clients = this.createClients(random.stream('clients'));
     this.lockClients = this.createLockClients(random.stream('lock clients'));
     this.watchClients = this.createWatchClients(random.stream('watchers'));
+    this.cacheClients = this.createCacheClients(random.stream('caches'));
     this.nemesis = this.createNemesis(random.stream('faults'));
   }
 
@@ -135,6 +140,7 @@ export class Simulation {
       delivered: this.subscriptions.reduce((count, { messages }) => count + messages.length, 0),
       grants: this.lockClients?.grantCount ?? 0,
       watched: this.watchClients?.changeCount ?? 0,
+      cached: this.cacheClients?.hitCount ?? 0,
       ...(this.checker.shardCounts && { shardCounts: this.checker.shardCounts }),
       linearizability: verdict,
     };
@@ -195,6 +201,7 @@ export class Simulation {
     const locks = engine.kind === 'raft' && engine.locks ? wrap?.(engine.locks, engine) : undefined;
     const frontEnd = new FrontEnd(engine, host, this.plan, locks);
     this.watchClients?.opened(node, engine, host);
+    this.cacheClients?.opened(node, engine, host);
     if (!publishes(this.plan.workload)) return frontEnd;
     frontEnd.subscribe(() => {
       const messages: string[] = [];
@@ -235,6 +242,13 @@ export class Simulation {
       sabotage: options.sabotage ?? {},
       violated,
     });
+  }
+
+  private createCacheClients(random: Random): CacheClients | null {
+    const { options, plan } = this;
+    if (plan.caches === undefined) return null;
+    const violated = (error: ViolationError): void => this.violated(error);
+    return new CacheClients(plan, plan.caches, { random, sabotage: options.sabotage ?? {}, violated });
   }
 
   private get clientObserver(): ClientObserver {
@@ -320,6 +334,7 @@ export class Simulation {
     this.clients.stop();
     this.lockClients?.stop();
     this.watchClients?.stop();
+    this.cacheClients?.stop();
     for (const node of this.nodes) {
       node.resume();
       node.start();

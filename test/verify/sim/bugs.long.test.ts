@@ -80,6 +80,7 @@ describe('the list of planted bugs', () => {
           bug.makePaxosCore ??
           bug.wrapRaftLocks ??
           bug.wrapHistory ??
+          bug.wrapTracked ??
           bug.wrapDisk,
         name,
       ).toBeDefined();

@@ -9,7 +9,7 @@ import { planWith } from './shard-plans.js';
 
 it('replicas move, are deleted and return under faults, with every workload', async () => {
   let counts = NO_SHARD_COUNTS;
-  const got = { delivered: 0, grants: 0, watched: 0 };
+  const got = { delivered: 0, grants: 0, watched: 0, cached: 0 };
   for (const workload of SIMULATED_WORKLOADS) {
     for (const seed of [1, 2, 3, 4]) {
       const sharding = { shards: 4, replicas: 3 };
@@ -19,7 +19,7 @@ it('replicas move, are deleted and return under faults, with every workload', as
         `conclave sim --shards 4 --time 8s --workload ${workload} --seed ${seed}`,
       ).toBeNull();
       counts = addShardCounts(counts, result.shardCounts ?? NO_SHARD_COUNTS);
-      for (const name of ['delivered', 'grants', 'watched'] as const) got[name] += result[name];
+      for (const name of ['delivered', 'grants', 'watched', 'cached'] as const) got[name] += result[name];
     }
   }
   for (const [name, count] of Object.entries({ ...counts, ...got })) expect(count, name).toBeGreaterThan(0);

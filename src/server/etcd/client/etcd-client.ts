@@ -33,6 +33,8 @@ export interface CallRequest {
 export interface OpenStream {
   /** False once its member has stopped answering, which the stream itself would not show. */
   isUsable(): boolean;
+  /** Whether calls go to its member now. */
+  isPreferred(): boolean;
   cancel(): void;
 }
 
@@ -143,6 +145,7 @@ export class EtcdClient {
     );
     return {
       cancel,
+      isPreferred: () => this.choose() === member,
       isUsable: () => connection.generation === generation && this.endpoints.isUsable(member),
     };
   }

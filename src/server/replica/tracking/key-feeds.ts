@@ -95,6 +95,7 @@ export class KeyFeeds {
     feed.isConfirming = true;
     feed.reader.read(CATCH_UP_READ, 'linearizable', (reply) => {
       feed.isConfirming = false;
+      this.engine.changes?.followReads?.();
       if (!(reply instanceof ErrorReply) && feed.isLive()) feed.currentMs = Math.max(feed.currentMs, askedMs);
     });
   }
@@ -150,6 +151,7 @@ export class KeyFeeds {
     };
     const stream = shards.follow(shard.id, {
       request: () => KEYS_REQUEST,
+      needsLeader: true,
       opened: () => setOpen(true),
       interrupted: () => setOpen(false),
       item,

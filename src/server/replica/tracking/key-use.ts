@@ -32,8 +32,8 @@ export function keyUseOf(command: ClientCommand): KeyUse {
   const written: BinaryString[] = [];
   let flushes = false;
   for (const each of command.kind === 'single' ? [command] : command.commands) {
-    const name = each.arguments[0] ?? '';
-    const isWrite = commandTable.get(name)?.kind === 'write' && !name.endsWith('_RO');
+    const known = commandTable.get(each.arguments[0] ?? '');
+    const isWrite = known?.kind === 'write' && !known.specification.flags.includes('readonly');
     const isRead = !isWrite || hasScripts(each);
     flushes ||= isWrite && isAboutDatabases(each);
     for (const key of keysIn(each)) {

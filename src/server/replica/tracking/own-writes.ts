@@ -5,9 +5,6 @@
  */
 import type { BinaryString } from '../../../base/resp/reply.js';
 
-/** After so many ticks an account ends, so that a client that keeps writing a key still learns of foreign changes. */
-const TICKS_MAX = 4;
-
 interface Account {
   /** Writes of the key that are not answered yet. */
   running: number;
@@ -28,7 +25,11 @@ export interface OwnWrite {
 export class OwnWrites {
   private readonly accounts = new Map<BinaryString, Account>();
 
-  constructor(private readonly invalidate: (key: BinaryString) => void) {}
+  /** After `ticksMax` an account ends, so that a client that keeps writing a key still learns of foreign changes. */
+  constructor(
+    private readonly ticksMax: number,
+    private readonly invalidate: (key: BinaryString) => void,
+  ) {}
 
   begin(keys: readonly BinaryString[]): OwnWrite {
     const used = new Map(keys.map((key) => [key, this.accountOf(key)]));
@@ -64,7 +65,7 @@ export class OwnWrites {
   tick(): void {
     for (const [key, account] of this.accounts) {
       account.ticks += 1;
-      if (account.ticks >= TICKS_MAX) this.giveUp(key, account);
+      if (account.ticks >= this.ticksMax) this.giveUp(key, account);
     }
   }
 

@@ -5,6 +5,7 @@
 import { type BinaryString, ErrorReply, isError, NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
 import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import { isLongRead } from '../../store/long-commands.js';
+import { isRead } from '../../store/reply-room.js';
 import type { Answer } from '../engine.js';
 import type { Host } from '../host.js';
 import { KeyFeeds, TICK_MS, type TrackedEngine } from './key-feeds.js';
@@ -43,6 +44,8 @@ export class Tracking {
   readonly table = new TrackedKeys();
   /** The longest time for which a cache stays stale while this node is cut off. */
   readonly doubtMs: number;
+  /** What NOLOOP may add to that, for a key that the client is writing. */
+  readonly hiddenMs: number;
   private readonly trackers = new Map<Tracker, OwnWrites>();
   private readonly broadcast = new Set<Tracker>();
   private readonly skippingOwn = new Map<Tracker, OwnWrites>();
@@ -62,6 +65,7 @@ export class Tracking {
     electionTimeoutMs: number,
   ) {
     this.doubtMs = Math.max(DOUBT_MS_MIN, DOUBT_ELECTIONS * electionTimeoutMs);
+    this.hiddenMs = this.doubtMs / 2;
   }
 
   get isActive(): boolean {
@@ -78,7 +82,10 @@ export class Tracking {
 
   add(send: Invalidate): Tracker {
     const tracker = new Tracker(send, (action) => this.host.soon(action));
-    this.trackers.set(tracker, new OwnWrites((key) => this.invalidate(tracker, key)));
+    this.trackers.set(
+      tracker,
+      new OwnWrites(this.hiddenMs / TICK_MS, (key) => this.invalidate(tracker, key)),
+    );
     if (this.feeds === null) this.open();
     return tracker;
   }
@@ -115,7 +122,7 @@ export class Tracking {
     const { command } = request;
     const use = keyUseOf(command);
     const began = this.moment;
-    const isAtOnce = this.isReadAtOnce(request, use);
+    const isAtOnce = this.isReadAtOnce(request);
     const keys = isAtOnce ? [] : [...use.read, ...use.written];
     for (const key of keys) this.occupy(key);
     const own = request.isBlocking ? undefined : this.skippingOwn.get(tracker)?.begin(use.written);
@@ -147,10 +154,10 @@ export class Tracking {
   }
 
   /** Whether this node evaluates the request on the keys whose changes it reports, in the moment in which it answers. */
-  private isReadAtOnce({ command, isBlocking }: TrackedRequest, use: KeyUse): boolean {
+  private isReadAtOnce({ command, isBlocking }: TrackedRequest): boolean {
     const { kind, shards } = this.engine;
     if (kind !== 'raft' || shards !== undefined || isBlocking || command.kind !== 'single') return false;
-    return use.written.length === 0 && !use.flushes && !hasScripts(command) && !isLongRead(command);
+    return isRead(command) && !isLongRead(command);
   }
 
   /** Whether the feed has already reported the changes of the write that is being answered. */

@@ -98,6 +98,8 @@ export interface ChangeListener {
 export interface ChangeFeed {
   /** Whether changes are arriving. On etcd, false while the watch stream is not open. */
   readonly isLive: boolean;
+  /** On etcd, moves the stream to the member that answers reads. Another one may be cut off, and would say so only after seconds. */
+  followReads?(): void;
   /** The returned function ends the subscription. A feed without listeners costs nothing. */
   subscribe(listener: ChangeListener): () => void;
 }

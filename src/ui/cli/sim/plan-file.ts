@@ -14,7 +14,7 @@ import { planSchema } from './plan-schema.js';
 
 const VERSION = FORMATS.plan.version;
 const FILE = fields({
-  version: v.picklist([1, 2, 3, 4, VERSION]),
+  version: v.picklist([1, 2, 3, 4, 5, VERSION]),
   plan: planSchema,
   bug: v.nullable(v.string()),
   invariant: v.string(),
@@ -36,8 +36,9 @@ export function writePlanFile(file: string, content: PlanInFile): void {
 }
 
 /** The earliest that can hold the plan, so that earlier releases read what they can run. */
-function versionOf({ faults, lasting, locks, sharding, watchers, workload }: Plan): number {
-  if (lasting !== undefined) return VERSION;
+function versionOf({ caches, faults, lasting, locks, sharding, watchers, workload }: Plan): number {
+  if (caches !== undefined) return VERSION;
+  if (lasting !== undefined) return 5;
   if (sharding !== undefined) return 4;
   if (applicationKindsOf(workload).length > 0 || (locks ?? watchers) !== undefined) return 3;
   return faults.some(({ words }) => words !== undefined) ? 2 : 1;

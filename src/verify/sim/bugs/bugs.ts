@@ -7,6 +7,7 @@ import type { PlanChoices } from '../plan.js';
 import { acknowledgeBeforeFsync } from './acknowledge-before-fsync.js';
 import { appendWithoutConsistencyCheck } from './append-without-consistency-check.js';
 import { changeSkippedAtSnapshot } from './applications/change-skipped-at-snapshot.js';
+import { cutOffNodeKeepsCaches } from './applications/cut-off-node-keeps-caches.js';
 import { inheritedPopDropped } from './applications/inherited-pop-dropped.js';
 import { scriptReadsOwnClock } from './applications/script-reads-own-clock.js';
 import { commitBeyondVerified } from './commit-beyond-verified.js';
@@ -55,6 +56,7 @@ const raftBugs: readonly PlantedBug[] = [
   commitBeyondVerified,
   commitOldTerm,
   configurationAtCommit,
+  cutOffNodeKeepsCaches,
   cutTailVotes,
   deposedLeaderRenews,
   doubleApplyAfterRestart,
@@ -105,7 +107,8 @@ export function sabotageOf(name: string | null): Sabotage {
 /** The engine that has the bug; null if it is in the disk, which both engines share. */
 export function engineOf(bug: PlantedBug): OwnEngineName | null {
   if (bug.makePaxosCore !== undefined) return 'paxos';
-  return (bug.makeCore ?? bug.shardRules ?? bug.wrapRaftLocks ?? bug.wrapHistory) === undefined
+  return (bug.makeCore ?? bug.shardRules ?? bug.wrapRaftLocks ?? bug.wrapHistory ?? bug.wrapTracked) ===
+    undefined
     ? null
     : 'raft';
 }

@@ -6,6 +6,7 @@ import type { Locks } from '../../../server/replica/locks/locks.js';
 import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/paxos/paxos-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../../../server/replica/raft/raft-replica.js';
 import type { ShardedReplica, ShardedRules } from '../../../server/replica/shards/sharded-replica.js';
+import type { TrackedEngine } from '../../../server/replica/tracking/key-feeds.js';
 import type { ChangeHistory } from '../../../server/replica/watch/history.js';
 import type { FileSystem } from '../../../server/wal/files/file-system.js';
 import type { NodeClock } from '../clock.js';
@@ -25,5 +26,6 @@ export interface Sabotage {
   readonly shardRules?: Omit<ShardedRules, 'makeCore'>;
   readonly wrapRaftLocks?: (locks: Locks, engine: RaftNodeEngine) => Locks;
   readonly wrapHistory?: (history: ChangeHistory) => ChangeHistory;
+  readonly wrapTracked?: (engine: TrackedEngine) => TrackedEngine;
   readonly wrapDisk?: (disk: FileSystem) => FileSystem;
 }

@@ -219,8 +219,15 @@ describe('a plan file', () => {
     expect(readPlanFile(file)).toEqual(saved);
   });
 
+  it('has version 6 with caches', () => {
+    const saved = { plan: drawPlan(1, { workload: 'cache' }), bug: null, invariant: 'x' };
+    writePlanFile(file, saved);
+    expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(6);
+    expect(readPlanFile(file)).toEqual(saved);
+  });
+
   it('is rejected if it has a newer version or an unknown bug', async () => {
-    writeFileSync(file, '{"version":6}');
+    writeFileSync(file, '{"version":7}');
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'PLAN_TOO_NEW' });
     writePlanFile(file, { plan, bug: 'of-tomorrow', invariant: 'x' });
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'UNKNOWN_BUG' });

@@ -39,6 +39,7 @@ function runner(bad: readonly number[], delayMs: (seed: number) => number, ran: 
       delivered: 0,
       grants: 0,
       watched: 0,
+      cached: 0,
       linearizability: seed % 5 === 0 ? 'Unknown' : 'Ok',
     };
   };

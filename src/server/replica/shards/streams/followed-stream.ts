@@ -42,6 +42,7 @@ export class FollowedStream implements Stream {
     const { host, route, silenceMs } = this.parts;
     const nowMs = host.nowMs();
     if (route.local !== this.local || nowMs - (this.remote?.heardMs ?? nowMs) > silenceMs) this.leave();
+    if (this.remote !== null && !this.maySupply(this.remote.node)) this.leave();
     if (this.remote !== null) this.confirm(this.remote, nowMs);
     else if (this.endLocal === null && nowMs >= this.retryMs) this.open(nowMs);
   }
@@ -105,6 +106,7 @@ export class FollowedStream implements Stream {
     const { parts, rejected, tried } = this;
     for (const node of [parts.route.leader, ...parts.route.replicas]) {
       if (node === null || node === parts.self || tried.has(node) || rejected.has(node)) continue;
+      if (!this.maySupply(node)) continue;
       tried.add(node);
       const id = parts.newId();
       if (!parts.send(node, streamMessage('open', id, { items: this.reader.request() }))) continue;
@@ -122,6 +124,10 @@ export class FollowedStream implements Stream {
     }
     tried.clear();
     this.retryMs = nowMs + RETRY_MS;
+  }
+
+  private maySupply(node: NodeId): boolean {
+    return this.reader.needsLeader !== true || node === this.parts.route.leader;
   }
 
   /** A full reader confirms no more bytes, so its source pauses. */

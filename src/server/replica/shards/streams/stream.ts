@@ -12,6 +12,8 @@ export const WINDOW_BYTES = 4 * 1024 * 1024;
 export interface StreamReader {
   /** What to report, from where the reader is now: see `sources.ts`. Called for each opening. */
   request(): readonly Reply[];
+  /** Whether the only source on another node is the leader. A follower may be behind for any time without saying so. */
+  readonly needsLeader?: boolean;
   /** A source has begun. Nothing says what happened between the end of the former one and now. */
   opened?(): void;
   /** The source was left, or could not be opened. */
