@@ -9,11 +9,9 @@ const NAME_BYTES_MAX = 64 * 1024 * 1024;
 /** Finding the oldest key of a `Map` takes long after many deletions, so a full table gives up this share at once. */
 const EVICTED_SHARE = 1 / 256;
 
-const NO_ONE: readonly Tracker[] = [];
-
 export class TrackedKeys {
-  /** The oldest key first. */
-  private readonly readers = new Map<BinaryString, Tracker[]>();
+  /** The oldest key first. Most keys have one reader, for which a set would be a waste. */
+  private readonly readers = new Map<BinaryString, Tracker | Set<Tracker>>();
   private limit = DEFAULT_KEYS_MAX;
   private items = 0;
   private nameBytes = 0;
@@ -36,8 +34,9 @@ export class TrackedKeys {
     this.evict();
   }
 
-  readersOf(key: BinaryString): readonly Tracker[] {
-    return this.readers.get(key) ?? NO_ONE;
+  readersOf(key: BinaryString): Iterable<Tracker> {
+    const readers = this.readers.get(key);
+    return readers === undefined ? [] : readers instanceof Set ? readers : [readers];
   }
 
   add(tracker: Tracker, key: BinaryString): void {
@@ -46,8 +45,8 @@ export class TrackedKeys {
     const name = Buffer.from(key, 'latin1').toString('latin1');
     tracker.keys.add(name);
     const readers = this.readers.get(name);
-    if (readers === undefined) this.readers.set(name, [tracker]);
-    else readers.push(tracker);
+    if (readers instanceof Set) readers.add(tracker);
+    else this.readers.set(name, readers === undefined ? tracker : new Set([readers, tracker]));
     this.items += 1;
     this.nameBytes += name.length;
     this.evict();
@@ -55,25 +54,34 @@ export class TrackedKeys {
 
   /** Returns false if the client did not have the key. */
   remove(tracker: Tracker, key: BinaryString): boolean {
+    if (!tracker.keys.delete(key)) return false;
     const readers = this.readers.get(key);
-    if (readers === undefined || !tracker.keys.delete(key)) return false;
-    if (readers.length === 1) this.readers.delete(key);
-    else readers.splice(readers.lastIndexOf(tracker), 1);
+    if (readers instanceof Set && readers.size > 1) readers.delete(tracker);
+    else this.readers.delete(key);
     this.items -= 1;
     this.nameBytes -= key.length;
     return true;
   }
 
   removeAll(tracker: Tracker): void {
-    for (const key of tracker.keys) this.remove(tracker, key);
+    if (tracker.keys.size === this.items) this.clear([tracker]);
+    else for (const key of tracker.keys) this.remove(tracker, key);
+  }
+
+  /** Much faster than `removeAll` for each. `trackers`: all that have keys. */
+  clear(trackers: Iterable<Tracker>): void {
+    for (const { keys } of trackers) keys.clear();
+    this.readers.clear();
+    this.items = 0;
+    this.nameBytes = 0;
   }
 
   /** Nothing would tell the readers of an evicted key about its next change, so they drop it now. */
   private evict(): void {
     if (!this.exceeds(0)) return;
-    for (const [key, readers] of this.readers) {
+    for (const key of this.readers.keys()) {
       if (!this.exceeds(EVICTED_SHARE)) return;
-      for (const tracker of readers.toReversed()) {
+      for (const tracker of this.readersOf(key)) {
         this.remove(tracker, key);
         tracker.invalidate(key);
       }

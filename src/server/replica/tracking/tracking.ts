@@ -233,13 +233,14 @@ export class Tracking {
     if (busy !== undefined) busy.changed = this.moment;
     for (const [tracker, own] of this.skippingOwn)
       if (!own.hides(key, isCounted)) this.invalidate(tracker, key);
-    for (const tracker of [...this.table.readersOf(key).toReversed(), ...this.broadcast])
+    for (const tracker of [...this.table.readersOf(key), ...this.broadcast])
       if (!this.skippingOwn.has(tracker)) this.invalidate(tracker, key);
   }
 
   private flushed(): void {
     this.moment += 1;
     this.flushedMoment = this.moment;
+    this.table.clear(this.trackers.keys());
     for (const [tracker, own] of this.trackers) {
       own.giveUpAll();
       this.invalidateAll(tracker);
@@ -249,6 +250,7 @@ export class Tracking {
   private missed(feed: number): void {
     this.moment += 1;
     this.missedMoments[feed] = this.moment;
+    if (this.engine.shards === undefined) this.table.clear(this.trackers.keys());
     for (const [tracker, own] of this.trackers) {
       own.giveUpAll();
       if (tracker.isBroadcast || tracker.feeds.has(feed)) this.invalidateAll(tracker);
