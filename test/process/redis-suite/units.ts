@@ -35,7 +35,7 @@ export const UNITS: readonly Unit[] = [
   { name: 'type/string', passed: 68, isBasic: true },
   { name: 'multi', passed: 31, passedOnEtcd: 29, isBasic: true },
   { name: 'keyspace', passed: 51, isBasic: true },
-  { name: 'other', passed: 9, isBasic: true },
+  { name: 'other', passed: 10, isBasic: true },
   { name: 'introspection', passed: 19, isBasic: true },
   { name: 'protocol', passed: 19, isBasic: true },
   { name: 'type/incr', passed: 23, isBasic: true },
