@@ -1,9 +1,8 @@
 /** Clients of Redis Cluster work on shards, and stay connected through a failover and a new node. */
-import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { shardOfKey } from '../../src/contracts/shards/slots.js';
 import { Cluster, hasProgram } from '../process/cluster.js';
-import { NPM_INSTALL, PROGRAMS, runToEnd, startProgram } from './programs.js';
+import { NPM_INSTALL, PROGRAMS, runToEnd, startRounds } from './programs.js';
 
 const SHARDS = 8;
 const PATIENCE = { timeout: 60_000, interval: 50 };
@@ -12,34 +11,6 @@ const HAS_CLIENTS = PROGRAMS.bullmq.isInstalled && PROGRAMS.RQ.isInstalled && ha
 const keysOf = (prefix: string): string[] => Array.from({ length: 24 }, (_, at) => `${prefix}:${at}`).sort();
 const NAMES = Array.from({ length: 1000 }, (_, at) => `tag${at}`);
 const TAGS = [0, 1].map((shard) => NAMES.find((name) => shardOfKey(name, SHARDS) === shard));
-
-/** A program of `programs/cluster/`. */
-function startClient(file: string, port: number) {
-  const variables = { REDIS_URL: `redis://127.0.0.1:${port}`, HASH_TAGS: JSON.stringify(TAGS) };
-  const child = startProgram(`cluster/${file}`, variables);
-  const errors = text(child.stderr);
-  let output = '';
-  child.stdout.on('data', (chunk) => {
-    output += chunk;
-  });
-  const rounds = (): number => output.split('round\n').length;
-  return {
-    /** Until a round that began after this call has succeeded. */
-    async completeRound(): Promise<void> {
-      const wanted = rounds() + 2;
-      await expect
-        .poll(() => rounds() >= wanted || child.exitCode !== null, { ...PATIENCE, message: file })
-        .toBe(true);
-      if (child.exitCode !== null) throw new Error(`${file}: ${await errors}`);
-    },
-    async report(): Promise<unknown> {
-      const closed = new Promise((resolve) => child.on('close', resolve));
-      child.stdin.end();
-      expect(await closed, await errors).toBe(0);
-      return JSON.parse(output.replaceAll('round\n', ''));
-    },
-  };
-}
 
 test.skipIf(!HAS_CLIENTS).each([
   { mode: 'forward', flags: [] },
@@ -55,8 +26,9 @@ test.skipIf(!HAS_CLIENTS).each([
     const { clientPort } = cluster.member(cluster.others(victim)[0]!);
     const cli = async (...words: string[]) =>
       (await runToEnd('redis-cli', ['-p', String(clientPort), ...words])).stdout;
+    const variables = { REDIS_URL: `redis://127.0.0.1:${clientPort}`, HASH_TAGS: JSON.stringify(TAGS) };
     const clients = ['ioredis.js', 'node-redis.js', 'redis_py.py', 'bullmq.js'].map((file) =>
-      startClient(file, clientPort),
+      startRounds(`cluster/${file}`, variables),
     );
     const allWork = async (value: string): Promise<void> => {
       await Promise.all(clients.map((client) => client.completeRound()));

@@ -15,6 +15,7 @@ export const NPM_INSTALL = 'npm ci --prefix test/applications/programs';
 /** Debian's Python packages are only visible to Debian's Python. */
 const INTERPRETERS: Readonly<Record<string, string>> = {
   '.js': process.execPath,
+  '.php': 'php',
   '.py': '/usr/bin/python3',
   '.rb': 'ruby',
 };
@@ -158,9 +159,34 @@ export function testProgram(name: keyof typeof PROGRAMS, nodesOf: () => Promise<
   });
 }
 
-/** Starts a file of `programs/` with its interpreter. */
-export function startProgram(file: string, variables: NodeJS.ProcessEnv): ChildProcessWithoutNullStreams {
-  return start(INTERPRETERS[extname(file)]!, [file], variables);
+/** Starts a file of `programs/` that works in rounds, as `rounds.js` describes. */
+export function startRounds(
+  file: string,
+  variables: NodeJS.ProcessEnv,
+  interpreter = INTERPRETERS[extname(file)]!,
+) {
+  const child = start(interpreter, [file], variables);
+  const errors = text(child.stderr);
+  let output = '';
+  child.stdout.on('data', (chunk) => {
+    output += chunk;
+  });
+  const rounds = (): number => output.split('round\n').length;
+  return {
+    /** Until a round that began after this call has succeeded. */
+    async completeRound(): Promise<void> {
+      const wanted = rounds() + 2;
+      const patience = { timeout: 60_000, interval: 50, message: file };
+      await expect.poll(() => rounds() >= wanted || child.exitCode !== null, patience).toBe(true);
+      if (child.exitCode !== null) throw new Error(`${file}: ${await errors}`);
+    },
+    async report(): Promise<unknown> {
+      const closed = new Promise((resolve) => child.on('close', resolve));
+      child.stdin.end();
+      expect(await closed, await errors).toBe(0);
+      return JSON.parse(output.replaceAll('round\n', ''));
+    },
+  };
 }
 
 /** The program has its own process group, so that its workers end with the test too. */

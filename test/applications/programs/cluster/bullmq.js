@@ -1,7 +1,7 @@
 import { Queue, Worker } from 'bullmq';
 import { Cluster } from 'ioredis';
+import { runRounds } from '../rounds.js';
 import { address, until } from '../support.js';
-import { runRounds } from './rounds.js';
 
 const connection = new Cluster([address], { slotsRefreshTimeout: 10_000 }).on('error', () => {});
 const added = [];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Cluster } from 'ioredis';
+import { keysOf, runRounds } from '../rounds.js';
 import { address } from '../support.js';
-import { keysOf, runRounds } from './rounds.js';
 
 const scripts = { read: { numberOfKeys: 1, lua: "return redis.call('get', KEYS[1])" } };
 const connect = () => new Cluster([address], { scripts, slotsRefreshTimeout: 10_000 }).on('error', () => {});

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createCluster } from 'redis';
-import { keysOf, runRounds } from './rounds.js';
+import { keysOf, runRounds } from '../rounds.js';
 
 const options = {
   rootNodes: [{ url: process.env.REDIS_URL }],

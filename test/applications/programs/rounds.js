@@ -1,7 +1,7 @@
-/** Keeps a cluster client busy until its input ends. It prints a line after each round, and then its report as JSON. */
+/** Keeps a client busy until its input ends. It prints a line after each round, and then its report as JSON. */
 import { AssertionError } from 'node:assert';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { numbers, report } from '../support.js';
+import { numbers, report } from './support.js';
 
 /** These end the program. Clients have many errors for a node that fails, and after those the next round begins. */
 const WRONG_REPLY = /^(CROSSSLOT|ERR|NOSCRIPT|NOTSUPPORTED|WRONGTYPE) /;
