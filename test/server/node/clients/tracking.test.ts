@@ -207,3 +207,16 @@ describe.each([false, true])('NOLOOP, with a late feed: %s', (isFeedLate) => {
     expect(await invalidated(client)).toEqual(expected);
   });
 });
+
+it.each(['INCR a', 'SET a 1 NX'])('NOLOOP shows a foreign write that comes while %s runs', async (own) => {
+  const { client, engine } = await start(new LateEngine(), 'NOLOOP');
+  await client.call('GET a');
+  engine.answers = 'manually';
+  client.send(own);
+  await until(() => engine.asked.includes(`write ${own}`));
+  engine.apply({ kind: 'single', database: 0, arguments: own.split(' ') });
+  engine.answers = 'soon';
+  engine.release();
+  await client.next(1);
+  expect(await invalidated(client)).toEqual([['a']]);
+});
