@@ -91,6 +91,8 @@ export class ScriptCalls implements Invocation {
     const description = describedCommand(name);
     if (description === undefined) return UNKNOWN_COMMAND;
     if (checkArity({ name, arity: description.arity, subcommands: null }, words) !== null) return WRONG_ARITY;
+    // Redis forbids this one before it considers whether it is a cluster.
+    if (name === 'CLUSTER' && upperCase(words[1] ?? '') === 'RESET') return NOT_ALLOWED;
     // A script does not know its connection. Without shards it may combine any keys, as on a single Redis.
     if (this.slots === null && CLUSTER_COMMANDS.has(name)) return NO_CLUSTER;
     return CONNECTION_COMMANDS.get(name)?.(this.execution, words) ?? NOT_ALLOWED;
