@@ -161,6 +161,11 @@ export class EtcdEngine implements EtcdNodeEngine {
     }
   }
 
+  refusalOf(command: KeyCommand): ErrorReply | null {
+    const deletes = this.deletedBy(command);
+    return deletes instanceof ErrorReply ? deletes : null;
+  }
+
   readInOrder(command: ReadCommand, answer: Answer): void {
     const startedMs = this.host.nowMs();
     this.enqueue(command, null, (reply) => answer(asReadReply(reply, this.host.nowMs() - startedMs)));

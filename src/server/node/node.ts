@@ -77,6 +77,9 @@ export class ClusterNode {
   private readonly diskFaults = new DiskFaults();
   private readonly disk = { syncs: 0 };
   private readonly pauses = new LoopPauses(this.clock.nowMs);
+  private readonly interpreter = createInterpreter({
+    log: (level, text) => this.log[level]({ text }, 'a script logs'),
+  });
   private lock: FolderLock | null = null;
   private etcd: EtcdProcess | null = null;
   private parts: RunningParts | null = null;
@@ -180,7 +183,7 @@ export class ClusterNode {
     return {
       fileSystem: countSyncs(diskFaults.wrap(nodeFileSystem), disk),
       log,
-      interpreter: createInterpreter({ log: (level, text) => log[level]({ text }, 'a script logs') }),
+      interpreter: this.interpreter,
       nowMs: clock.nowMs,
       wallMs: clock.wallMs,
       clusterVersion: () => this.versionInForce,
@@ -315,6 +318,7 @@ export class ClusterNode {
     return new ClientServer({
       configuration,
       engine: replica.engine,
+      interpreter: this.interpreter,
       events,
       steps,
       messages,

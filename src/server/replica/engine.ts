@@ -15,7 +15,7 @@ import type { Configuration, LogEntry, LogIndex, NodeId, Term } from '../../prot
 import type { Ballot } from '../../protocols/paxos/ballot.js';
 import type { Acceptance } from '../../protocols/paxos/register.js';
 import type { ChangeFeed } from '../store/changes/change.js';
-import type { ReadCommand, WriteCommand } from '../store/command.js';
+import type { ReadCommand, SingleCommand, TransactionCommand, WriteCommand } from '../store/command.js';
 import type { Audience } from '../store/publication.js';
 import type { KeyCopy } from './key-copy.js';
 import type { Locks } from './locks/locks.js';
@@ -50,6 +50,8 @@ interface ReplicatedMachine {
    */
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
+  /** The error for a kind of write that the engine does not support, or null. Left out if it supports all. */
+  refusalOf?(command: SingleCommand | TransactionCommand): ErrorReply | null;
   /**
    * The committed changes of all keys, through whichever node; with shards, those that this node has appended as a leader.
    * Null under Paxos, where no node learns of every change.

@@ -26,3 +26,4 @@ export function upToZero(text: BinaryString): BinaryString {
   const end = text.indexOf('\0');
   return end === -1 ? text : text.slice(0, end);
 }
+export const READ_ONLY_REPLICA = new ErrorReply("READONLY You can't write against a read only replica.");

@@ -94,11 +94,13 @@ class OneKey implements Keys {
 }
 
 /** A script can name any key, but only the one that it has declared is there. */
-function confined(keys: OneKey, { arguments: words, database: ownDatabase }: SingleCommand): Keys {
-  const ownKey = singleKeyOf(words);
-  const check = (database: number, key: BinaryString): void => {
-    if (database !== ownDatabase || key !== ownKey) throw new ScriptAborted(OTHER_KEY);
-  };
+export function checkOwnKey(script: SingleCommand, database: number, key: BinaryString): void {
+  if (database !== script.database || key !== singleKeyOf(script.arguments))
+    throw new ScriptAborted(OTHER_KEY);
+}
+
+function confined(keys: OneKey, script: SingleCommand): Keys {
+  const check = (database: number, key: BinaryString): void => checkOwnKey(script, database, key);
   return {
     find: (database, key) => {
       check(database, key);

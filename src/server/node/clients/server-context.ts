@@ -13,6 +13,7 @@ import type { StepFeed } from '../../replica/step-feed.js';
 import type { Tracking } from '../../replica/tracking/tracking.js';
 import type { ShardWatchers } from '../../replica/watch/shard-watchers.js';
 import type { Watchers } from '../../replica/watch/watchers.js';
+import type { Interpreter } from '../../store/commands/scripts/interpreter.js';
 import type { SyncCount } from '../../wal/files/counted-syncs.js';
 import type { EventFeed } from '../event-feed.js';
 import type { ClientFaults } from '../faults/client-faults.js';
@@ -78,6 +79,8 @@ export interface CommandCatalog {
 export interface ServerContext {
   readonly configuration: NodeConfiguration;
   readonly engine: Engine;
+  /** For dry runs. */
+  readonly interpreter: Interpreter;
   readonly events: EventFeed;
   readonly steps: StepFeed;
   readonly messages: MessageFeed;

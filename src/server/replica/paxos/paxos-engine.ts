@@ -17,6 +17,7 @@ import type { Answer as CoreAnswer, MembersAnswer, Outcome } from '../../../prot
 import type { ReadCommand, SingleCommand, WriteCommand } from '../../store/command.js';
 import { KEYSPACE_READ } from '../../store/commands/internal-reads.js';
 import { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
+import { FIND_SCRIPT, shareKeyOf } from '../../store/commands/scripts/script-cache.js';
 import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import { DATABASE_OUT_OF_RANGE, OUT_OF_MEMORY } from '../../store/errors.js';
 import { mayGrow } from '../../store/growth.js';
@@ -117,12 +118,21 @@ export class PaxosEngine implements PaxosNodeEngine {
     else this.request(command, answer);
   }
 
+  refusalOf(command: WriteCommand): ErrorReply | null {
+    if (command.kind !== 'single') return notSupported('MULTI');
+    const words = command.arguments;
+    if (isWithoutKeys(words) || singleKeyOf(words) !== null) return null;
+    // A script reaches its register as EVAL.
+    return notSupported(words[0]?.replace('EVALSHA', 'EVAL') ?? '');
+  }
+
   /**
    * A stale read is answered by this node alone, if it has lost nothing and knows that its value is chosen.
    */
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
-    const [name = ''] = command.arguments;
-    if (KeySurvey.answers(name)) {
+    const [name = '', script = ''] = command.arguments;
+    if (name === FIND_SCRIPT) this.decide(registerOf(INTERNAL_DATABASE, shareKeyOf(script)), command, answer);
+    else if (KeySurvey.answers(name)) {
       if (name !== KEYSPACE_READ) this.sweep.takeAll();
       if (!scanByType(command, (part, done) => this.read(part, consistency, done), answer))
         this.parts.surveys.read(command, consistency, answer);

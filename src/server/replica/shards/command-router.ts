@@ -5,6 +5,7 @@ import { shardOfSlot } from '../../../contracts/shards/slots.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
+import { FIND_SCRIPT } from '../../store/commands/scripts/script-cache.js';
 import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import { isAboutDatabases } from '../../store/fetched-keys.js';
 import type { Answer, RaftNodeEngine, Shard } from '../engine.js';
@@ -36,11 +37,11 @@ export class CommandRouter {
     const shard = this.refusalOf(command) ?? this.shardOf(command);
     if (shard instanceof ErrorReply) answer(shard);
     else if (command.kind !== 'clock' && hasScripts(command))
-      this.scripts.write(shard ?? this.nearest(covered), command, answer);
+      this.scripts.write(shard ?? nearestOf(covered, this.parts.self), command, answer);
     else if (shard !== null) shard.write(command, answer, isWanted);
     else if (command.kind === 'single' && isAboutDatabases(command)) writeDatabases(command, covered, answer);
     else if (isOnlyMessages(command)) this.parts.cluster.write(command, answer, isWanted);
-    else this.nearest(covered).write(command, answer, isWanted);
+    else nearestOf(covered, this.parts.self).write(command, answer, isWanted);
   }
 
   /** `covered` may be empty here. */
@@ -49,9 +50,10 @@ export class CommandRouter {
     const shard = this.shardOf(command);
     if (shard instanceof ErrorReply) answer(shard);
     else if (shard !== null) shard.read(command, consistency, answer);
+    else if (command.arguments[0] === FIND_SCRIPT) this.scripts.find(command, consistency, answer);
     else if (isAboutDatabases(command))
       new DatabaseRead(command, consistency, covered, answer).run(all, host.random);
-    else this.nearest(all).read(command, consistency, answer);
+    else nearestOf(all, this.parts.self).read(command, consistency, answer);
   }
 
   private refusalOf(command: WriteCommand): ErrorReply | null {
@@ -68,18 +70,18 @@ export class CommandRouter {
     const slot = slotOfCommand(command);
     return typeof slot === 'number' ? (all[shardOfSlot(slot, all.length)] ?? null) : slot;
   }
+}
 
-  /** For a command that any shard can run: the one that is most certain to have a majority. */
-  private nearest(shards: readonly Shard[]): Shard {
-    const led = shards.filter(({ leader }) => leader !== null);
-    const shard =
-      led.find(({ leader }) => leader === this.parts.self) ??
-      led.find(({ local }) => local !== null) ??
-      led[0] ??
-      shards[0];
-    invariant(shard !== undefined, 'a write covers no shard');
-    return shard;
-  }
+/** For a command that any shard can run: the one that is most certain to have a majority. */
+export function nearestOf(shards: readonly Shard[], self: NodeId): Shard {
+  const led = shards.filter(({ leader }) => leader !== null);
+  const shard =
+    led.find(({ leader }) => leader === self) ??
+    led.find(({ local }) => local !== null) ??
+    led[0] ??
+    shards[0];
+  invariant(shard !== undefined, 'a write covers no shard');
+  return shard;
 }
 
 function isOnlyMessages(command: WriteCommand): boolean {

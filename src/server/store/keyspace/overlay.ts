@@ -35,7 +35,7 @@ export class Overlay implements Keys {
   private readonly layers: Layer[] = [];
   private readonly publications: Publication[] = [];
   /** Databases that were flushed or swapped: all their keys count as changed. */
-  private readonly replaced = new Set<number>();
+  readonly replaced = new Set<number>();
 
   constructor(
     private readonly base: Keys,
@@ -84,6 +84,17 @@ export class Overlay implements Keys {
 
   publish(publication: Publication): void {
     this.publications.push(publication);
+  }
+
+  get hasMessages(): boolean {
+    return this.publications.length > 0;
+  }
+
+  /** The keys that were put or deleted, with what they hold now. */
+  written(): { database: number; key: BinaryString; record: SingleRecord | null }[] {
+    return this.layers.flatMap(({ changes }, database) =>
+      [...changes].map(([key, record]) => ({ database, key, record })),
+    );
   }
 
   /** Passes everything on to a base without `databases`. Messages come first, because the base may refuse them. */

@@ -29,6 +29,7 @@ import { NodeFaults } from '../../../../src/server/node/faults/node-faults.js';
 import { MessageFeed } from '../../../../src/server/node/message-feed.js';
 import type { Engine } from '../../../../src/server/replica/engine.js';
 import { StepFeed } from '../../../../src/server/replica/step-feed.js';
+import { createInterpreter } from '../../../../src/server/scripting/interpreter.js';
 import { freePort } from '../../../cluster/local/free-ports.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { LocalEngine } from './local-engine.js';
@@ -126,6 +127,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
   const server = new ClientServer({
     configuration: configuration(port, options),
     engine: options.realEngine ?? engine,
+    interpreter: createInterpreter(),
     events,
     messages,
     steps,

@@ -37,7 +37,7 @@ import type { Client } from '../server-context.js';
 import { ShardRequests } from '../shards/shard-requests.js';
 import { shardsOf } from '../shards/shard-scope.js';
 import { BlockingRequests } from './blocking-requests.js';
-import { answered, type Request } from './request.js';
+import { answered, type Request, type TransactionWrite } from './request.js';
 import { Transaction } from './transaction.js';
 
 /** Limited, because all watched keys are written to the log with the transaction. */
@@ -252,12 +252,16 @@ export class RequestInterpreter {
     const command = transaction.toCommand(client, watched);
     const refusal = this.sharded?.refusalOfTransaction(command, transaction.writes) ?? null;
     if (refusal !== null) return answered(refusal);
-    const run = (answer: Answer, subscribing: SubscribingTransaction | null): void => {
+    const run = (
+      write: TransactionWrite,
+      answer: Answer,
+      subscribing: SubscribingTransaction | null,
+    ): void => {
       const merge = (replies: readonly Reply[]): void =>
         transaction.merge(client, replies, answer, subscribing);
       if (command.commands.length === 0 && watched.length === 0) merge([]);
       else {
-        (this.sharded ?? client.server.engine).write(command, (reply) => {
+        write(command, (reply) => {
           if (!Array.isArray(reply))
             answer(reply instanceof ErrorReply && reply.code === 'OOM' ? discarded(reply) : reply);
           else if (subscribing !== null && transaction.has(isPublishing))
@@ -266,17 +270,21 @@ export class RequestInterpreter {
         });
       }
     };
+    const runWith = (write: TransactionWrite, answerClient: Answer): void => {
+      const answer: Answer = (reply) => {
+        showToMonitors(client, raw);
+        answerClient(reply);
+      };
+      if (!transaction.has(changesSubscriptions)) run(write, answer, null);
+      else
+        new SubscribingTransaction(client).run((done, subscribing) => run(write, done, subscribing), answer);
+    };
+    const writer = this.sharded ?? client.server.engine;
     return {
       type: 'alone',
       subject: command,
-      run: (answerClient) => {
-        const answer: Answer = (reply) => {
-          showToMonitors(client, raw);
-          answerClient(reply);
-        };
-        if (transaction.has(changesSubscriptions)) new SubscribingTransaction(client).run(run, answer);
-        else run(answer, null);
-      },
+      run: (answer) => runWith((written, done) => writer.write(written, done), answer),
+      runWith,
     };
   }
 

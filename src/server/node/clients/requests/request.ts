@@ -38,6 +38,8 @@ interface FreeTask {
   run(answer: Answer): void;
 }
 
+export type TransactionWrite = (command: TransactionCommand, answer: Answer) => void;
+
 /** Runs once all earlier requests are answered; later ones wait until it is answered. */
 interface LoneTask {
   readonly type: 'alone';
@@ -46,6 +48,8 @@ interface LoneTask {
   /** Whether it may wait for as long as it takes. */
   readonly isBlocking?: boolean;
   run(answer: Answer): void;
+  /** For a transaction: like `run`, but `write` takes the place of the engine. */
+  runWith?(write: TransactionWrite, answer: Answer): void;
 }
 
 export type Request = AnsweredRequest | ReadRequest | WriteRequest | FreeTask | LoneTask;

@@ -4,6 +4,7 @@
  */
 import { type BinaryString, ErrorReply, isError, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { SingleCommand, TransactionCommand } from '../../../store/command.js';
 import { SCRIPT_BYTES_MAX } from '../../../store/commands/scripts/script-cache.js';
@@ -59,6 +60,16 @@ export class ShardScripts {
         answer(reply);
       });
     }
+  }
+
+  /** Answers `FIND_SCRIPT` with the text that EVALSHA through this node would run. */
+  find(command: SingleCommand, consistency: Consistency, answer: Answer): void {
+    const [, name = '', id] = command.arguments;
+    const shard = this.all[Number(id)];
+    const seen = this.seen.get(name);
+    if (shard === undefined) answer(null);
+    else if (seen === undefined || seen.storedIn.has(shard.id)) shard.read(command, consistency, answer);
+    else answer(seen.text);
   }
 
   private resolve(shard: Shard, command: SingleCommand): Resolved {

@@ -14,7 +14,7 @@ import { type Interpreter, ScriptAborted } from './interpreter.js';
 import { hasScripts } from './script-entries.js';
 
 /** A node does nothing else while a script runs. */
-const SCRIPT_MS_MAX = 1000;
+export const SCRIPT_MS_MAX = 1000;
 const JUST_STOPPED = new ErrorReply(
   'TRYAGAIN another call of this script has just exceeded its time; nothing was done',
 );

@@ -12,7 +12,7 @@ import type { Execution, Handler } from '../execution.js';
 
 /** Followed by the name, the origin and the text. */
 export const KEEP_SCRIPT = '#KEEPSCRIPT';
-/** Followed by the name. It answers the text, or null. */
+/** Followed by the name and, in a cluster with shards, the id of the shard. It answers the text, or null. */
 export const FIND_SCRIPT = '#FINDSCRIPT';
 /** Followed by the keys of the shares to delete. */
 export const DROP_SCRIPTS = '#DROPSCRIPTS';

@@ -17,7 +17,7 @@ import {
   SimpleString,
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { OUT_OF_MEMORY } from '../../errors.js';
+import { OUT_OF_MEMORY, READ_ONLY_REPLICA } from '../../errors.js';
 import { isGrowing } from '../../growth.js';
 import { needsMark } from '../../revised-commands.js';
 import { checkArity } from '../arity.js';
@@ -50,6 +50,8 @@ export interface Permissions {
   /** Whether the first write may be one that adds data. As in Redis, later ones always may. */
   readonly mayGrow: boolean;
   readonly clusterVersion: number;
+  /** See `ScriptRequest`. */
+  readonly isReplica: boolean;
 }
 
 export class ScriptCalls implements Invocation {
@@ -102,7 +104,7 @@ export class ScriptCalls implements Invocation {
     { kind, specification }: StoreCommand,
     words: readonly BinaryString[],
   ): ErrorReply | null {
-    const { clusterVersion, mayGrow, mayWrite } = this.permissions;
+    const { clusterVersion, isReplica, mayGrow, mayWrite } = this.permissions;
     const { name } = specification;
     const unfit = checkArity(specification, words);
     if (unfit !== null) return unfit.message.includes('unknown subcommand') ? UNKNOWN_COMMAND : WRONG_ARITY;
@@ -114,6 +116,7 @@ export class ScriptCalls implements Invocation {
         `ERR ${name.toLowerCase()} command is not allowed with BLOCK option from scripts`,
       );
     if (kind === 'write' && !mayWrite) return READ_ONLY;
+    if (isReplica && called.flags.includes('write')) return READ_ONLY_REPLICA;
     if (!mayGrow && !this.hasWritten && isGrowing(words)) return OUT_OF_MEMORY;
     if (words.length > REQUEST_ARGUMENTS_MAX) return TOO_MANY_ARGUMENTS;
     for (const word of words) if (word.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;

@@ -31,6 +31,9 @@ const TOO_MANY_KEYS = new ErrorReply("ERR Number of keys can't be greater than n
 const NEGATIVE_KEYS = new ErrorReply("ERR Number of keys can't be negative");
 const BAD_FLUSH = new ErrorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
 const WRITE_FLAG = new ErrorReply('ERR Can not execute a script with write flag using *_ro command.');
+const WRITE_FLAG_ON_REPLICA = new ErrorReply(
+  'READONLY Can not run script with write flag on readonly replica',
+);
 const NO_CLUSTER_FLAG = new ErrorReply("ERR Can not run script on cluster, 'no-cluster' flag is set.");
 const NO_OOM_FLAG = new ErrorReply(
   "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'",
@@ -62,6 +65,8 @@ export interface ScriptRequest {
   readonly keepsEvaluated: boolean;
   /** Present if the keys are those of a shard. */
   readonly shard?: ScriptShard | undefined;
+  /** Whether to refuse writes as a replica of Redis does. Only dry runs imitate that. */
+  readonly isReplica?: boolean;
 }
 
 export class Scripts {
@@ -90,15 +95,16 @@ export class Scripts {
   }
 
   private permissionsOf(text: BinaryString, isReadOnly: boolean): Permissions {
-    const { isOutOfMemory } = this.request;
+    const { isOutOfMemory, isReplica = false } = this.request;
     // The node that took the script may have learned of the version first.
     const clusterVersion = Math.max(this.request.clusterVersion, APPLICATIONS_VERSION);
     const flags = flagsOf(text);
-    if (flags === null) return { mayWrite: !isReadOnly, mayGrow: !isOutOfMemory, clusterVersion };
+    if (flags === null) return { mayWrite: !isReadOnly, mayGrow: !isOutOfMemory, clusterVersion, isReplica };
     const mayWrite = !flags.includes('no-writes');
+    if (mayWrite && isReplica) refuse(WRITE_FLAG_ON_REPLICA);
     if (mayWrite && isReadOnly) refuse(WRITE_FLAG);
     if (mayWrite && isOutOfMemory && !flags.includes('allow-oom')) refuse(NO_OOM_FLAG);
-    return { mayWrite, mayGrow: true, clusterVersion };
+    return { mayWrite, mayGrow: true, clusterVersion, isReplica };
   }
 
   private slotsOf(text: BinaryString, firstKey: BinaryString | undefined): ScriptSlots | null {
