@@ -71,7 +71,7 @@ function attachedControl(home: Home, backend: Backend): Control {
   return {
     ownsProcesses: false,
     act: refuse,
-    faults: { begin: refuse, list: async () => [], heal: async () => [] },
+    faults: { begin: refuse, list: async () => [], journal: async () => [], heal: async () => [] },
     add: refuse,
     change: refuse,
     replace: refuse,

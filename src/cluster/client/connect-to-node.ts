@@ -6,6 +6,7 @@
 import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
 import { toReadable } from '../../base/text/printable.js';
 import type { EngineName } from '../../contracts/report/engines.js';
+import { TOOL_NAME } from '../../contracts/report/probe-name.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../api/client-error.js';
@@ -107,8 +108,8 @@ function beforeFirstCommand(error: unknown): unknown {
 }
 
 function greetings(options: ConnectOptions): string[][] {
-  const hello =
-    options.password === null ? ['HELLO', '3'] : ['HELLO', '3', 'AUTH', 'default', options.password];
+  const login = options.password === null ? [] : ['AUTH', 'default', options.password];
+  const hello = ['HELLO', '3', ...login, 'SETNAME', TOOL_NAME];
   return options.stale === true ? [hello, ['READONLY']] : [hello];
 }
 

@@ -46,6 +46,7 @@ export class LocalControl implements Control {
         return (await faults()).begin(plan);
       },
       list: async () => (await faults()).list(),
+      journal: async (fault) => (await faults()).journal(fault),
       heal: async (choice) => (await faults()).heal(choice),
     };
   }

@@ -1,9 +1,11 @@
 /** Every kind of fault, for real and simulated clusters. */
+
 import { closest } from '../../base/errors/did-you-mean.js';
 import { usageError } from '../../base/errors/user-error.js';
 import { quoted } from '../../base/errors/wrong-value.js';
 import type { FaultKind, Rules } from './fault-kind.js';
 import { ACTION_KINDS } from './kinds/actions.js';
+import { command } from './kinds/command.js';
 import { delay, drop, duplicate, reorder, throttle } from './kinds/links.js';
 import { client, clock, failingDisk, fullDisk, slowDisk } from './kinds/nodes.js';
 import { isolate, partition } from './kinds/partition.js';
@@ -24,6 +26,7 @@ export const RULE_KINDS: readonly FaultKind<Rules>[] = [
   failingDisk,
   clock,
   client,
+  command,
 ];
 
 /** What a seed draws depends on this order. */

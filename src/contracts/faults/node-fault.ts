@@ -1,6 +1,8 @@
 /** A fault as one node carries it out. A fault of the cluster may have parts at several nodes. */
+
 import { type ClientRule, describeClientRule } from './client-rule.js';
 import { type ClockRule, describeClockRule } from './clock-rule.js';
+import { type CommandRule, describeCommandRule } from './command-rule.js';
 import { type DiskRule, describeDiskRule } from './disk-rule.js';
 import { describeRule, hasEffect, type LinkRule } from './link-rule.js';
 
@@ -25,11 +27,17 @@ export type NodeFault =
   | LinkFault
   | { readonly of: 'disk'; readonly rule: DiskRule }
   | { readonly of: 'clock'; readonly rule: ClockRule }
-  | { readonly of: 'clients'; readonly rule: ClientRule };
+  | { readonly of: 'clients'; readonly rule: ClientRule }
+  | { readonly of: 'commands'; readonly rule: CommandRule };
 
 /** Whether conclave injects the fault where a node talks to its peers, its disk or its clock. Gateways to etcd do not. */
 export function needsOwnData({ of }: NodeFault): boolean {
-  return of !== 'clients';
+  return of === 'links' || of === 'disk' || of === 'clock';
+}
+
+/** Whether releases up to 0.2.0 know the fault. */
+export function isOfFirstFormat({ of }: NodeFault): boolean {
+  return of === 'links' || of === 'disk' || of === 'clock' || of === 'clients';
 }
 
 export function concerns(peers: Peers, peer: string): boolean {
@@ -47,6 +55,8 @@ export function isEffective(fault: NodeFault): boolean {
       return fault.rule.type === 'shift' ? fault.rule.byMs !== 0 : fault.rule.rate !== 1;
     case 'clients':
       return fault.rule.type !== 'delay' || fault.rule.delayMs > 0;
+    case 'commands':
+      return fault.rule.probability > 0;
   }
 }
 
@@ -61,6 +71,8 @@ export function describeNodeFault(fault: NodeFault): string {
       return `clock ${describeClockRule(fault.rule)}`;
     case 'clients':
       return `clients ${describeClientRule(fault.rule)}`;
+    case 'commands':
+      return `command ${describeCommandRule(fault.rule)}`;
   }
 }
 

@@ -6,7 +6,7 @@
 
 import { FORMATS } from '../versions/formats.js';
 import { refuseNewer, versionOfJson } from '../versions/newer-format.js';
-import type { NodeFault } from './node-fault.js';
+import { isOfFirstFormat, type NodeFault } from './node-fault.js';
 
 export interface SavedFault {
   /** The parts of one fault have the same id at every node. */
@@ -41,7 +41,8 @@ export function faultIdOf(fileName: string): string | null {
 }
 
 export function encodeFault(fault: SavedFault): string {
-  return `${JSON.stringify({ version: FORMATS.fault.version, ...fault })}\n`;
+  const version = fault.parts.every(isOfFirstFormat) ? 1 : FORMATS.fault.version;
+  return `${JSON.stringify({ version, ...fault })}\n`;
 }
 
 /**

@@ -33,7 +33,8 @@ export const FORMATS = {
   node: { version: 2, title: 'node configuration', code: 'HOME_TOO_NEW' },
   /** Only a standalone endpoint has version 2. */
   endpoint: { version: 2, title: 'endpoint', code: 'HOME_TOO_NEW' },
-  fault: { version: 1, title: 'fault', code: 'HOME_TOO_NEW' },
+  /** Faults of links, disks, clocks and connections are still written as version 1. */
+  fault: { version: 2, title: 'fault', code: 'HOME_TOO_NEW' },
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
   /** Version 1 has only strings. */
   backup: { version: 2, title: 'backup', code: 'BACKUP_TOO_NEW' },

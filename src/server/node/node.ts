@@ -10,6 +10,7 @@ import {
   type MemberAddress,
   type NodeConfiguration,
 } from '../../contracts/configuration/configuration.js';
+import { JOURNALS_FOLDER } from '../../contracts/faults/journal.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import type { ProcessReport } from '../../contracts/report/process-report.js';
 import { millisecondsOf } from '../../contracts/trace/steps.js';
@@ -31,6 +32,7 @@ import { EventFeed } from './event-feed.js';
 import { FatalError, openPort } from './fatal-error.js';
 import { ClientFaults } from './faults/client-faults.js';
 import { ClockFaults } from './faults/clock-faults.js';
+import { CommandFaults } from './faults/command-faults.js';
 import { DiskFaults } from './faults/disk-faults.js';
 import { type FaultInForce, NodeFaults } from './faults/node-faults.js';
 import { watchFolder } from './folder-watch.js';
@@ -73,6 +75,7 @@ export class ClusterNode {
   private readonly clusterVersion: ClusterVersion;
   private readonly faults: NodeFaults;
   private readonly clientFaults = new ClientFaults();
+  private readonly commandFaults: CommandFaults;
   private readonly clock = new ClockFaults();
   private readonly diskFaults = new DiskFaults();
   private readonly disk = { syncs: 0 };
@@ -109,6 +112,8 @@ export class ClusterNode {
     logEvents(this.events, log);
     this.clusterVersion = new ClusterVersion(configuration.dataFolder, log);
     this.transport = this.createTransport();
+    const journalsFolder = join(folder, '..', JOURNALS_FOLDER);
+    this.commandFaults = new CommandFaults({ node: configuration.nodeId, journalsFolder, log });
     this.faults = new NodeFaults({
       node: configuration.nodeId,
       folder: join(folder, FAULTS_FOLDER),
@@ -219,6 +224,7 @@ export class ClusterNode {
     this.clock.set(faults.flatMap((fault) => (fault.of === 'clock' ? fault.rule : [])));
     this.diskFaults.set(faults.flatMap((fault) => (fault.of === 'disk' ? fault.rule : [])));
     this.clientFaults.set(faults.filter((fault) => fault.of === 'clients'));
+    this.commandFaults.set(faults.filter((fault) => fault.of === 'commands'));
     this.parts?.replica.checkDisk();
   }
 
@@ -326,6 +332,7 @@ export class ClusterNode {
       expectLongWork: () => this.parts?.replica.noteActivity(configuration.nodeId),
       faults,
       clientFaults,
+      commandFaults: this.commandFaults,
       information: {
         runId: randomBytes(RUN_ID_BYTES).toString('hex'),
         startedMs,

@@ -73,7 +73,7 @@ describe('choosing a node', () => {
     await first.stop();
     await client.call(['GET', 'a']);
     expect(second.requests.map((words) => words.join(' '))).toEqual([
-      'HELLO 3',
+      'HELLO 3 SETNAME conclave-tool',
       'CLIENT SETNAME b',
       'SELECT 2',
       'GET a',

@@ -1,5 +1,7 @@
 /** Faults of a cluster: they outlast the command that began them, and a restart of the nodes. */
+
 import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
+import type { FaultIdentity, JournalRecord } from '../../../contracts/faults/journal.js';
 
 /** A fault in force, as `fault list --json` prints it. */
 export interface ClusterFault {
@@ -13,6 +15,8 @@ export interface ClusterFault {
   readonly sinceMs: number;
   /** Null: until it is healed. */
   readonly untilMs: number | null;
+  /** Only for a fault of single commands: how many it has struck so far. */
+  readonly strikes?: number;
 }
 
 /** The id of a fault is free again once it has ended. */
@@ -33,6 +37,8 @@ export interface FaultControl {
   begin(plan: FaultPlan): Promise<ClusterFault>;
   /** In the order in which they began. */
   list(): Promise<readonly ClusterFault[]>;
+  /** What the nodes have noted about a fault, also one that has ended recently. See `strikesIn`. */
+  journal(fault: FaultIdentity): Promise<readonly JournalRecord[]>;
   /** Returns the faults that it ended. */
   heal(choice: HealChoice): Promise<readonly ClusterFault[]>;
 }

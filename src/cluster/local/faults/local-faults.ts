@@ -7,14 +7,21 @@ import { type ProcessIdentity, signalProcess, stateOf } from '../../../base/proc
 import { pollUntil } from '../../../base/system/poll.js';
 import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../contracts/configuration/configuration.js';
 import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
-import { needsOwnData } from '../../../contracts/faults/node-fault.js';
+import { type FaultIdentity, type JournalRecord, strikesIn } from '../../../contracts/faults/journal.js';
+import { type NodeFault, needsOwnData } from '../../../contracts/faults/node-fault.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { ClusterFault, FaultControl, HealChoice } from '../../api/faults/fault-control.js';
 import { processesOf } from '../processes/stop-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
-import { readFaults, removeFault, writeFault } from '../registry/fault-files.js';
+import {
+  readFaults,
+  readJournal,
+  removeFault,
+  removeOldJournals,
+  writeFault,
+} from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
 import { withOperationLock } from '../registry/operation-lock.js';
 import { ifPresent } from '../registry/presence.js';
@@ -47,13 +54,25 @@ export class LocalFaults implements FaultControl {
         writeFault(this.home, this.record.name, node, saved);
       }
       this.remove(replaced);
+      removeOldJournals(this.home, this.record.name, before);
       await this.apply([...nodes, ...replaced.map(({ node }) => node)]);
-      return { id, text, nodes, sinceMs, untilMs };
+      return {
+        id,
+        text,
+        nodes,
+        sinceMs,
+        untilMs,
+        ...this.countsOf({ id, sinceMs }, [...parts.values()].flat()),
+      };
     });
   }
 
   async list(): Promise<readonly ClusterFault[]> {
-    return grouped(this.read());
+    return this.grouped(this.read());
+  }
+
+  async journal(fault: FaultIdentity): Promise<readonly JournalRecord[]> {
+    return readJournal(this.home, this.record.name, fault);
   }
 
   heal({ ids, nodes }: HealChoice): Promise<readonly ClusterFault[]> {
@@ -63,8 +82,24 @@ export class LocalFaults implements FaultControl {
       const healed = all.filter(({ id }) => concerned.includes(id) && (ids?.includes(id) ?? true));
       this.remove(healed);
       await this.apply(healed.map(({ node }) => node));
-      return grouped(healed);
+      return this.grouped(healed);
     });
+  }
+
+  /** One entry for each fault, in the order in which they began. */
+  private grouped(faults: readonly FaultAtNode[]): readonly ClusterFault[] {
+    const byId = new Map(faults.map((fault) => [fault.id, fault]));
+    return [...byId.values()]
+      .map(({ id, parts, sinceMs, text, untilMs }) => {
+        const nodes = faults.filter((fault) => fault.id === id).map(({ node }) => node);
+        return { id, text, nodes, sinceMs, untilMs, ...this.countsOf({ id, sinceMs }, parts) };
+      })
+      .sort((one, other) => one.sinceMs - other.sinceMs);
+  }
+
+  private countsOf(fault: FaultIdentity, parts: readonly NodeFault[]): Pick<ClusterFault, 'strikes'> {
+    if (!parts.some(({ of }) => of === 'commands')) return {};
+    return { strikes: strikesIn(readJournal(this.home, this.record.name, fault)).length };
   }
 
   private read(): readonly FaultAtNode[] {
@@ -91,16 +126,6 @@ export class LocalFaults implements FaultControl {
 
 function newId(taken: readonly string[]): string {
   for (let number = 1; ; number += 1) if (!taken.includes(`f${number}`)) return `f${number}`;
-}
-
-/** One entry for each fault, in the order in which they began. */
-function grouped(faults: readonly FaultAtNode[]): readonly ClusterFault[] {
-  const byId = new Map<string, ClusterFault>();
-  for (const { id, node, sinceMs, text, untilMs } of faults) {
-    const nodes = [...(byId.get(id)?.nodes ?? []), node];
-    byId.set(id, { id, text, nodes, sinceMs, untilMs });
-  }
-  return [...byId.values()].sort((one, other) => one.sinceMs - other.sinceMs);
 }
 
 /** Throws `NOT_SUPPORTED` if the nodes leave their data to another program. */

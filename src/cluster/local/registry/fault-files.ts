@@ -1,8 +1,15 @@
 /** The files in which the nodes keep their faults; see `contracts/faults/saved-fault.ts`. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
+import {
+  decodeRecords,
+  type FaultIdentity,
+  type JournalRecord,
+  journalFileName,
+} from '../../../contracts/faults/journal.js';
 import { describeNodeFault } from '../../../contracts/faults/node-fault.js';
 import {
   decodeFault,
@@ -16,6 +23,9 @@ import type { Home } from './home.js';
 import { ifPresent, listFolder } from './presence.js';
 import { remove } from './remove.js';
 import { writeWhole } from './write-whole.js';
+
+/** So many journals outlast their faults, for reports and for tests that ask afterwards. */
+const ENDED_JOURNALS_MAX = 64;
 
 /** The faults of a node that have not ended, whether it runs or not. */
 export function readFaults(home: Home, cluster: string, node: string): readonly SavedFault[] {
@@ -42,6 +52,20 @@ export function writeFault(home: Home, cluster: string, node: string, fault: Sav
 export function removeFault(home: Home, cluster: string, node: string, id: string): void {
   const file = join(home.nodeFaultsFolder(cluster, node), faultFileName(id));
   withFileErrors(file, () => remove(file));
+}
+
+/** Empty if no node has written to it. */
+export function readJournal(home: Home, cluster: string, fault: FaultIdentity): readonly JournalRecord[] {
+  const file = join(home.faultJournalsFolder(cluster), journalFileName(fault));
+  return decodeRecords(ifPresent(file, () => readFileSync(file, 'utf8')) ?? '');
+}
+
+export function removeOldJournals(home: Home, cluster: string, inForce: readonly FaultIdentity[]): void {
+  const folder = home.faultJournalsFolder(cluster);
+  const needed = inForce.map(journalFileName);
+  const ended = listFolder(folder).filter((name) => !needed.includes(name));
+  for (const name of ended.sort().slice(0, -ENDED_JOURNALS_MAX))
+    withFileErrors(folder, () => remove(join(folder, name)));
 }
 
 /** Null if the node has just removed it. */

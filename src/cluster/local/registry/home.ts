@@ -6,6 +6,7 @@ import { homedir, tmpdir, userInfo } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { FAULTS_FOLDER, PROCESS_FILE } from '../../../contracts/configuration/configuration.js';
+import { JOURNALS_FOLDER } from '../../../contracts/faults/journal.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 
 /** Only computes paths, all absolute; reads and creates nothing. */
@@ -54,6 +55,10 @@ export class Home {
   /** What repairs have discarded of a cluster, under a name that no node can have; null: whole clusters. */
   asideFolder(cluster: string | null): string {
     return join(cluster === null ? this.folder : this.clusterFolder(cluster), '_set-aside');
+  }
+
+  faultJournalsFolder(cluster: string): string {
+    return join(this.clusterFolder(cluster), JOURNALS_FOLDER);
   }
 
   nodeFolder(cluster: string, node: string): string {

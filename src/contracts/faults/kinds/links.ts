@@ -134,7 +134,7 @@ function probabilityIn({ options }: FaultWords): number {
   return parseProbability(options.get('probability') ?? '');
 }
 
-function parseProbability(text: string): number {
+export function parseProbability(text: string): number {
   const probability = fractionOf(text);
   if (probability >= 0 && probability <= 1) return probability;
   throw usageError('BAD_PROBABILITY', `${quoted(text)} is not a number from 0 to 1.`, 'Examples: 0.1, 10%.');

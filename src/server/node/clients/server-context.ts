@@ -17,6 +17,7 @@ import type { Interpreter } from '../../store/commands/scripts/interpreter.js';
 import type { SyncCount } from '../../wal/files/counted-syncs.js';
 import type { EventFeed } from '../event-feed.js';
 import type { ClientFaults } from '../faults/client-faults.js';
+import type { CommandFaults } from '../faults/command-faults.js';
 import type { NodeFaults } from '../faults/node-faults.js';
 import type { MessageFeed } from '../message-feed.js';
 import type { NodeLog } from '../node-log.js';
@@ -87,6 +88,7 @@ export interface ServerContext {
   readonly information: NodeInformation;
   readonly faults: NodeFaults;
   readonly clientFaults: ClientFaults;
+  readonly commandFaults: CommandFaults;
   readonly statistics: ServerStatistics;
   readonly log: NodeLog;
   readonly catalog: CommandCatalog;
@@ -146,6 +148,8 @@ export interface Client extends CachingClient {
   /** Ends the command that is blocking; null if nothing is blocking. */
   blocked: ((reason: 'TIMEOUT' | 'ERROR') => void) | null;
   name: BinaryString;
+  /** The connection is conclave's own, not that of an application: see `TOOL_NAME`. */
+  isTool: boolean;
   protocol: ProtocolVersion;
   /** 0 to 15. */
   database: number;

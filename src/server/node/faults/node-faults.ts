@@ -3,6 +3,7 @@
  * begin and end them whether the node runs, is down, or refuses clients.
  */
 
+import type { FaultIdentity } from '../../../contracts/faults/journal.js';
 import { describeNodeFault, isEffective, type NodeFault } from '../../../contracts/faults/node-fault.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
@@ -15,8 +16,8 @@ const CHECK_MS = 1000;
 /** A fault that a client of this node begins. */
 export type NewFault = Pick<SavedFault, 'parts' | 'slot' | 'text'>;
 
-/** One part of a fault, and when that fault began, in milliseconds since the epoch. */
-export type FaultInForce = NodeFault & { readonly sinceMs: number };
+/** One part of a fault, with the identity of that fault. */
+export type FaultInForce = NodeFault & FaultIdentity;
 
 export interface NodeFaultsOptions {
   readonly node: NodeId;
@@ -116,7 +117,7 @@ export class NodeFaults {
 }
 
 function partsOf(faults: readonly SavedFault[]): readonly FaultInForce[] {
-  return faults.flatMap(({ parts, sinceMs }) => {
-    return parts.filter(isEffective).map((part) => ({ ...part, sinceMs }));
+  return faults.flatMap(({ id, parts, sinceMs }) => {
+    return parts.filter(isEffective).map((part) => ({ ...part, id, sinceMs }));
   });
 }

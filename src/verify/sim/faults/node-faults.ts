@@ -1,13 +1,13 @@
 /** The faults in force at the disk, the clocks and the clients of a simulated node. */
 import { diskError } from '../../../contracts/faults/disk-rule.js';
-import type { LinkFault, NodeFault } from '../../../contracts/faults/node-fault.js';
+import type { NodeFault } from '../../../contracts/faults/node-fault.js';
 import type { NodeClock } from '../clock.js';
 import type { DiskOperation } from '../disk/simulated-file.js';
 import type { EventQueue } from '../event-queue.js';
 
 export const DISK_LATENCY_MS_MAX = 0.4;
 
-type OwnFault = Exclude<NodeFault, LinkFault>;
+type OwnFault = Extract<NodeFault, { readonly of: 'disk' | 'clock' | 'clients' }>;
 type RuleType = OwnFault['rule']['type'];
 
 export class NodeFaults {

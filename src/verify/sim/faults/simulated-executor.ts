@@ -90,7 +90,8 @@ export function beginRules({ network, struck }: FaultContext, parts: Rules['part
 }
 
 function beginRule(network: Network, node: SimulatedNode, fault: NodeFault): EndFault {
-  if (fault.of !== 'links') return node.faults.add(fault);
+  if (fault.of === 'disk' || fault.of === 'clock' || fault.of === 'clients') return node.faults.add(fault);
+  if (fault.of !== 'links') throw new Error(`the simulator has no faults of ${fault.of}`);
   const { directions, peers, rule } = fault;
   const isLink = (own: NodeId, peer: NodeId): boolean => own === node.id && concerns(peers, peer);
   return network.add({

@@ -20,11 +20,13 @@ import {
   type NodeConfiguration,
   type NodeLimits,
 } from '../../../../src/contracts/configuration/configuration.js';
+import { JOURNALS_FOLDER } from '../../../../src/contracts/faults/journal.js';
 import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { ClientServer } from '../../../../src/server/node/clients/connections/client-server.js';
 import type { NodeInformation } from '../../../../src/server/node/clients/server-context.js';
 import { EventFeed } from '../../../../src/server/node/event-feed.js';
 import { ClientFaults } from '../../../../src/server/node/faults/client-faults.js';
+import { CommandFaults } from '../../../../src/server/node/faults/command-faults.js';
 import { NodeFaults } from '../../../../src/server/node/faults/node-faults.js';
 import { MessageFeed } from '../../../../src/server/node/message-feed.js';
 import type { Engine } from '../../../../src/server/replica/engine.js';
@@ -117,11 +119,17 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
   const lines: string[] = [];
   const log = pino({ level: 'warn' }, { write: (line: string) => void lines.push(line) });
   const clientFaults = new ClientFaults();
+  const faultsFolder = options.faultsFolder ?? join(temporaryFolder(), FAULTS_FOLDER);
+  const journalsFolder = join(faultsFolder, '..', JOURNALS_FOLDER);
+  const commandFaults = new CommandFaults({ node: options.id ?? 'n1', journalsFolder, log });
   const faults = new NodeFaults({
     node: options.id ?? 'n1',
-    folder: options.faultsFolder ?? join(temporaryFolder(), FAULTS_FOLDER),
+    folder: faultsFolder,
     log,
-    apply: (parts) => clientFaults.set(parts.filter((part) => part.of === 'clients')),
+    apply: (parts) => {
+      clientFaults.set(parts.filter((part) => part.of === 'clients'));
+      commandFaults.set(parts.filter((part) => part.of === 'commands'));
+    },
     changed: (names) => events.record({ type: 'faultsChanged', term: null, faults: names }),
   });
   const server = new ClientServer({
@@ -135,6 +143,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     expectLongWork: options.expectLongWork ?? (() => {}),
     faults,
     clientFaults,
+    commandFaults,
     information: {
       runId: 'a'.repeat(40),
       startedMs: performance.now(),

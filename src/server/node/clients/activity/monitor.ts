@@ -3,8 +3,8 @@
 import { type BinaryString, OK, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { quoteBytes } from '../../../../base/text/printable.js';
+import { TOOL_COMMANDS } from '../../../../contracts/faults/tool-commands.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
-import { TOOL_COMMANDS } from '../catalog/tool-commands.js';
 import { wallMicroseconds } from '../node-commands/time.js';
 import type { Client } from '../server-context.js';
 

@@ -4,8 +4,8 @@
  */
 import { calledIn } from '../../../../base/resp/catalog/specification.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
+import { TOOL_COMMANDS } from '../../../../contracts/faults/tool-commands.js';
 import { commandTable } from '../../../store/commands/command-table.js';
-import { TOOL_COMMANDS } from '../catalog/tool-commands.js';
 
 export type PauseMode = 'WRITE' | 'ALL';
 

@@ -6,8 +6,8 @@ import type { Socket } from 'node:net';
 import { ProtocolError } from '../../../../base/resp/protocol-error.js';
 import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
+import { isForApplications, isToolCommand } from '../../../../contracts/faults/tool-commands.js';
 import { requestFailed } from '../../../store/request-bugs.js';
-import { isForApplications, isToolCommand } from '../catalog/tool-commands.js';
 import { ClientOutput } from '../replies/client-output.js';
 import type { ReplyMode } from '../replies/reply-mode.js';
 import { ClientInput } from '../requests/client-input.js';
@@ -31,6 +31,7 @@ const TOO_MUCH_UNFINISHED = new ErrorReply(
 
 export class Session implements Client, InputHolder {
   name: BinaryString = '';
+  isTool = false;
   protocol: ProtocolVersion = 2;
   database = 0;
   stale = false;

@@ -30,6 +30,8 @@ export class ReplySlot {
   isMessage = false;
   /** An injected fault holds the reply back, and with it all later ones. */
   isWithheld = false;
+  /** The same, by a fault for single commands, which has its own end. */
+  isDelayed = false;
   /** The size of the encoded reply; never too low, and little too high. */
   encodedBytesMax = 0;
   /** The memory of the reply without the long values that it refers to. */
@@ -185,7 +187,7 @@ export class ReplyQueue {
         continue;
       }
       const { builtBytes, encodedBytesMax, protocol, reply } = slot;
-      if (reply === undefined || slot.isWithheld || !this.hasRoom(encodedBytesMax)) break;
+      if (reply === undefined || slot.isWithheld || slot.isDelayed || !this.hasRoom(encodedBytesMax)) break;
       this.heldBytes -= builtBytes;
       if (slot === this.lastMessage) this.lastMessage = null;
       const failure = this.write(reply, protocol, slot.isRead);

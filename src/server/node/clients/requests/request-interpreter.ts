@@ -10,6 +10,7 @@ import {
   type Reply,
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { isToolCommand } from '../../../../contracts/faults/tool-commands.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
 import { waitOf } from '../../../replica/blocking/parse-wait.js';
@@ -23,6 +24,7 @@ import { NO_MESSAGES } from '../../../store/commands/publish.js';
 import { asReadIfPossible } from '../../../store/commands/sort/sort.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
 import { commandFor } from '../../../store/revised-commands.js';
+import { sentCommand } from '../../faults/command-match.js';
 import { showToMonitors } from '../activity/monitor.js';
 import type { NodeCommand } from '../catalog/node-command.js';
 import { nodeCommands, nodeSubcommand } from '../catalog/node-commands.js';
@@ -36,9 +38,10 @@ import { changesSubscriptions, SubscribingTransaction } from '../pubsub/subscrib
 import type { Client } from '../server-context.js';
 import { ShardRequests } from '../shards/shard-requests.js';
 import { shardsOf } from '../shards/shard-scope.js';
+import { strikeQueued, strikeRequest } from '../strikes/strikes.js';
 import { BlockingRequests } from './blocking-requests.js';
 import { answered, type Request, type TransactionWrite } from './request.js';
-import { Transaction } from './transaction.js';
+import { type QueuedCommand, Transaction } from './transaction.js';
 
 /** Limited, because all watched keys are written to the log with the transaction. */
 const WATCHED_KEYS_MAX = 1024;
@@ -136,9 +139,55 @@ export class RequestInterpreter {
       return answered(this.refuse(name, refusal));
     }
     this.blocking.note(commandArguments);
-    if (this.transaction !== null && !CONTROL_COMMANDS.has(name)) {
-      return answered(this.transaction.enqueue({ command, arguments: commandArguments, raw, tally }));
+    const valid = { specification, command, arguments: commandArguments, raw, tally };
+    const mayBeStruck = client.server.commandFaults.isActive && !client.isTool && !isToolCommand(name);
+    const { transaction } = this;
+    if (transaction !== null && !CONTROL_COMMANDS.has(name))
+      return answered(
+        mayBeStruck ? this.enqueueUnlessStruck(transaction, valid) : transaction.enqueue(valid),
+      );
+    return mayBeStruck ? this.requestUnlessStruck(name, valid) : this.requestFor(name, valid);
+  }
+
+  private enqueueUnlessStruck(transaction: Transaction, valid: QueuedCommand): Reply {
+    const { specification } = valid;
+    const error = strikeQueued(this.client, sentCommand(specification, valid.arguments));
+    if (error === null) return transaction.enqueue(valid);
+    if (error.code !== 'NOSCRIPT') {
+      valid.tally.rejected += 1;
+      return this.refuse(specification.name, error);
     }
+    // Redis looks for a script only when EXEC runs it, and still runs the other commands.
+    const command: NodeCommand = {
+      specification,
+      inTransaction: true,
+      run: (_client, _words, answer) => answer(error),
+    };
+    return transaction.enqueue({ ...valid, command });
+  }
+
+  private requestUnlessStruck(name: string, valid: QueuedCommand): Request {
+    const { client, transaction } = this;
+    if (name === 'EXEC' && transaction?.isAborted !== false) return this.requestFor(name, valid);
+    const queued = name === 'EXEC' ? (transaction?.commands ?? []) : [];
+    const sent = sentCommand(valid.specification, valid.arguments);
+    return strikeRequest({
+      client,
+      command: name === 'EXEC' ? { ...sent, keys: queued.flatMap(({ keys }) => keys) } : sent,
+      queued,
+      proceed: () => this.requestFor(name, valid),
+      refuse: (error) => {
+        valid.tally.rejected += 1;
+        return answered(this.refuse(name, error));
+      },
+    });
+  }
+
+  private requestFor(
+    name: string,
+    { arguments: commandArguments, command, raw, tally }: QueuedCommand,
+  ): Request {
+    const { client } = this;
     if (client.name !== PROBE_NAME) {
       client.lastTally = tally;
       if (name !== 'EXEC') showToMonitors(client, raw);

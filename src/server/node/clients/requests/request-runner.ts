@@ -1,16 +1,16 @@
 /** Runs the requests of one client, and puts their replies into its output in the order of the requests. */
 
 import type { BinaryString, ErrorReply, Reply } from '../../../../base/resp/reply.js';
+import { isForApplications } from '../../../../contracts/faults/tool-commands.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { SingleCommand } from '../../../store/command.js';
-import { isForApplications } from '../catalog/tool-commands.js';
 import { isPublishing, withReceivers } from '../pubsub/pubsub.js';
 import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import { ReplyMode } from '../replies/reply-mode.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
 import { WithheldReplies } from '../replies/withheld-replies.js';
 import type { Client } from '../server-context.js';
-import { NO_REPLY, type Request } from './request.js';
+import { type Interception, NO_REPLY, type Request } from './request.js';
 import { RunningRequests } from './running-requests.js';
 
 /** Requests that are not answered at once. */
@@ -27,6 +27,7 @@ export class RequestRunner {
   private readonly running: RunningRequests;
   private readonly withheld: WithheldReplies;
   private isClosed = false;
+  private isIntercepting = false;
 
   /** `answeredLate` is called for each request that is answered after `close`. */
   constructor(
@@ -41,7 +42,7 @@ export class RequestRunner {
 
   /** Nothing may start until a running request is answered. */
   get isBlocked(): boolean {
-    return this.running.isAlone || this.runningArguments >= RUNNING_ARGUMENTS_MAX;
+    return this.running.isAlone || this.isIntercepting || this.runningArguments >= RUNNING_ARGUMENTS_MAX;
   }
 
   mayStart(request: Request): boolean {
@@ -65,6 +66,7 @@ export class RequestRunner {
     const command = 'command' in request ? request.command.arguments : this.tracedName;
     this.runningArguments += command.length;
     let answer = this.answerTo(request.type, requestBytes, command.length, slot);
+    if (request.intercept !== undefined) answer = this.intercepted(request.intercept, slot, answer);
     // A transaction, which runs alone, may turn tracking on.
     if (server.tracking.isActive || request.type === 'alone')
       answer = this.client.cache.follow(request, answer);
@@ -122,6 +124,21 @@ export class RequestRunner {
         this.output.replies.leaveOut(slot);
       else this.fill(slot, reply, lastCommand, type === 'read');
       this.output.flushSoon();
+    };
+  }
+
+  private intercepted(intercept: Interception, slot: ReplySlot, answer: Answer): Answer {
+    this.isIntercepting = true;
+    const hold = (): (() => void) => {
+      slot.isDelayed = true;
+      return () => {
+        slot.isDelayed = false;
+        this.output.flushSoon();
+      };
+    };
+    return (reply) => {
+      this.isIntercepting = false;
+      answer(this.isClosed ? reply : intercept(reply, hold));
     };
   }
 

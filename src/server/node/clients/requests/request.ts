@@ -52,7 +52,15 @@ interface LoneTask {
   runWith?(write: TransactionWrite, answer: Answer): void;
 }
 
-export type Request = AnsweredRequest | ReadRequest | WriteRequest | FreeTask | LoneTask;
+/**
+ * Lets an injected fault see the reply, and returns the one to send. Later requests do not start before that. `hold` keeps the
+ * reply back, and with it all later ones, until the function that it returns is called.
+ */
+export type Interception = (reply: Reply, hold: () => () => void) => Reply;
+
+export type Request =
+  | AnsweredRequest
+  | ((ReadRequest | WriteRequest | FreeTask | LoneTask) & { readonly intercept?: Interception });
 
 export function answered(reply: Reply): Request {
   return { type: 'answered', reply };

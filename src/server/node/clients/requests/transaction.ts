@@ -1,5 +1,6 @@
 /** MULTI … EXEC on one connection: the queued commands, and the single command that they become. */
 
+import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import { REPLY_BYTES_MAX, TRANSACTION_COMMANDS_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, QUEUED, type Reply } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
@@ -11,6 +12,7 @@ import { databaseNumberOf } from '../../../store/commands/databases.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import { FENCE_CHECK } from '../../../store/locks/handlers.js';
 import { commandFor } from '../../../store/revised-commands.js';
+import { type SentCommand, sentCommand } from '../../faults/command-match.js';
 import type { Tally } from '../activity/command-statistics.js';
 import { showToMonitors } from '../activity/monitor.js';
 import type { NodeCommand } from '../catalog/node-command.js';
@@ -31,7 +33,8 @@ const COMMAND_BYTES = 128;
 const ARGUMENT_BYTES = 16;
 
 /** `command` is null for commands of the replicated machine, which are identified by their name. */
-interface QueuedCommand {
+export interface QueuedCommand {
+  readonly specification: CommandSpecification;
   readonly command: NodeCommand | null;
   readonly arguments: readonly BinaryString[];
   /** As the client sent it. */
@@ -71,6 +74,10 @@ export class Transaction {
   /** Whether any of the queued commands changes a key. */
   get writes(): boolean {
     return this.has((name) => commandTable.get(name)?.kind === 'write');
+  }
+
+  get commands(): readonly SentCommand[] {
+    return this.queued.map((each) => sentCommand(each.specification, each.arguments));
   }
 
   /** `matches` gets names in upper case. */

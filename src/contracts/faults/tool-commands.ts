@@ -2,8 +2,8 @@
  * The commands with which conclave's own tools observe and control a node. Applications never need them, so they are answered
  * while clients are paused or disturbed: otherwise the node would look dead.
  */
-import type { BinaryString } from '../../../../base/resp/reply.js';
-import { upperCase } from '../../../../base/resp/upper-case.js';
+import type { BinaryString } from '../../base/resp/reply.js';
+import { upperCase } from '../../base/resp/upper-case.js';
 
 export const TOOL_COMMANDS: ReadonlySet<string> = new Set([
   'BACKUP',

@@ -1,0 +1,52 @@
+/** A fault that strikes single commands of applications. */
+import { shellWord } from '../../base/text/shell-word.js';
+
+/** The texts of Redis 7.0, by their codes. */
+export const REDIS_ERRORS = {
+  READONLY: "READONLY You can't write against a read only replica.",
+  LOADING: 'LOADING Redis is loading the dataset in memory',
+  BUSY: 'BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.',
+  OOM: "OOM command not allowed when used memory > 'maxmemory'.",
+  NOSCRIPT: 'NOSCRIPT No matching script. Please use EVAL.',
+  MASTERDOWN: "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.",
+  NOREPLICAS: 'NOREPLICAS Not enough good replicas to write.',
+  TRYAGAIN: 'TRYAGAIN Multiple keys request during rehashing of slot',
+  CLUSTERDOWN: 'CLUSTERDOWN The cluster is down',
+} as const;
+
+export type RedisErrorName = keyof typeof REDIS_ERRORS;
+
+export const COMMAND_CLASSES = ['@write', '@read', '@script'] as const;
+
+export type CommandMatch =
+  /** In upper case. A subcommand has both names: `XGROUP|CREATE`. */
+  | { readonly type: 'name'; readonly name: string }
+  | { readonly type: 'class'; readonly name: (typeof COMMAND_CLASSES)[number] }
+  /** The start of a SHA1, in lower case. */
+  | { readonly type: 'script'; readonly sha: string };
+
+export type CommandEffect =
+  | { readonly type: 'lose-reply' }
+  | { readonly type: 'lose-request' }
+  | { readonly type: 'delay'; readonly delayMs: number }
+  | { readonly type: 'error'; readonly name: RedisErrorName };
+
+export interface CommandRule {
+  readonly match: CommandMatch;
+  /** A glob, as typed, that one of the keys must match; null: any command. */
+  readonly key: string | null;
+  readonly effect: CommandEffect;
+  /** How many matching commands pass before the first strike. */
+  readonly skip: number;
+  /** The most strikes; null: no limit. */
+  readonly times: number | null;
+  readonly probability: number;
+  readonly seed: number;
+}
+
+/** For example `INCRBY on 'till:*': lose-reply`. */
+export function describeCommandRule({ effect, key, match }: CommandRule): string {
+  const commands = match.type === 'script' ? `script:${match.sha}` : match.name;
+  const detail = 'delayMs' in effect ? ` ${effect.delayMs} ms` : 'name' in effect ? ` ${effect.name}` : '';
+  return `${commands}${key === null ? '' : ` on ${shellWord(key)}`}: ${effect.type}${detail}`;
+}

@@ -1,0 +1,106 @@
+/**
+ * The effects of faults for single commands. The faults take their turns in the order in which they began, and the first that
+ * strikes a request keeps it from the others.
+ */
+import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { REDIS_ERRORS, type RedisErrorName } from '../../../../contracts/faults/command-rule.js';
+import type { CommandFault } from '../../faults/command-faults.js';
+import { runsScript, type SentCommand } from '../../faults/command-match.js';
+import { answered, type Interception, NO_REPLY, type Request } from '../requests/request.js';
+import type { Client } from '../server-context.js';
+
+/** A valid request of an application, before anything was done for it. */
+export interface Target {
+  readonly client: Client;
+  readonly command: SentCommand;
+  /** For EXEC, the commands that it would run; otherwise none. */
+  readonly queued: readonly SentCommand[];
+  /** The request as it is without faults. Call it at most once. */
+  proceed(): Request;
+  /** Rejects it as Redis rejects a command: EXEC gets EXECABORT. */
+  refuse(error: ErrorReply): Request;
+}
+
+/** A script that ends with any other error has run, and may have written. */
+const NOT_RUN =
+  /^(NOSCRIPT|CLUSTERDOWN|TRYAGAIN|MOVED|CROSSSLOT|NOTSUPPORTED|MISCONF|OOM|READONLY|UNKNOWNOUTCOME) /;
+
+/** The request that runs in place of the target. */
+export function strikeRequest(target: Target): Request {
+  const { client, command, queued } = target;
+  const commands = [...queued, command];
+  const faults = client.server.commandFaults.inForce.filter(
+    (fault) => !fault.isSpent && commands.some(fault.matches),
+  );
+  for (const fault of faults) {
+    if (strikesReply(fault)) continue;
+    // The queued commands have had their chance of an error.
+    if (fault.strikes(fault.rule.effect.type === 'error' ? [command] : commands))
+      return struck(fault, target);
+  }
+  const waiting = faults.filter(strikesReply);
+  const request = target.proceed();
+  if (waiting.length === 0) return request;
+  const intercept: Interception = (reply, hold) => {
+    const fault = wasCarriedOut(command, reply) ? waiting.find((each) => each.strikes(commands)) : undefined;
+    if (fault === undefined) return reply;
+    const { effect } = fault.rule;
+    if (effect.type !== 'delay') return hangUp(client);
+    client.server.commandFaults.delay(fault, effect.delayMs, hold());
+    return reply;
+  };
+  if (request.type !== 'answered') return { ...request, intercept };
+  return { type: 'free', run: (answer) => answer(request.reply), intercept };
+}
+
+/** The error for a command that MULTI is about to queue, if one strikes it. */
+export function strikeQueued(client: Client, command: SentCommand): ErrorReply | null {
+  for (const fault of client.server.commandFaults.inForce) {
+    const { effect } = fault.rule;
+    if (effect.type === 'error' && fault.strikes([command])) return redisError(effect.name);
+  }
+  return null;
+}
+
+/** Such a fault counts a command only once it has been carried out, so that a refusal does not use up a strike. */
+function strikesReply({ rule: { effect } }: CommandFault): boolean {
+  return effect.type === 'lose-reply' || effect.type === 'delay';
+}
+
+/** The effects that strike before the command runs. */
+function struck(fault: CommandFault, target: Target): Request {
+  const { effect } = fault.rule;
+  switch (effect.type) {
+    case 'lose-request':
+      return { type: 'free', run: (answer) => answer(hangUp(target.client)) };
+    case 'error':
+      return withError(target, redisError(effect.name));
+    case 'lose-reply':
+    case 'delay':
+      return target.proceed();
+  }
+}
+
+function redisError(name: RedisErrorName): ErrorReply {
+  return new ErrorReply(REDIS_ERRORS[name], 'received');
+}
+
+function withError({ client, command, refuse }: Target, error: ErrorReply): Request {
+  const isOfCluster = error.code === 'TRYAGAIN' || error.code === 'CLUSTERDOWN';
+  if (!isOfCluster || command.specification.name !== 'EXEC') return refuse(error);
+  // Redis Cluster discards the transaction as well, but does not say so.
+  client.discardTransaction();
+  return answered(error);
+}
+
+/** Earlier replies are still sent; later requests are not read. */
+function hangUp(client: Client): Reply {
+  client.closeWhenAnswered();
+  return NO_REPLY;
+}
+
+function wasCarriedOut(command: SentCommand, reply: Reply): boolean {
+  if (reply instanceof ErrorReply) return runsScript(command) && !NOT_RUN.test(reply.message);
+  // A watched key has changed.
+  return command.specification.name !== 'EXEC' || Array.isArray(reply);
+}

@@ -1,0 +1,52 @@
+/** Decides which commands a fault is about. */
+import { keysOf } from '../../../base/resp/catalog/command-keys.js';
+import { type CommandSpecification, calledIn } from '../../../base/resp/catalog/specification.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { toBinary } from '../../../base/text/binary-text.js';
+import type { CommandMatch, CommandRule } from '../../../contracts/faults/command-rule.js';
+import { sha1Of } from '../../scripting/libraries/redis.js';
+import { compileGlob } from '../../store/commands/glob.js';
+
+/** A valid command of a client. */
+export interface SentCommand {
+  /** Of the subcommand, if there is one. */
+  readonly specification: CommandSpecification;
+  /** The name is in upper case. */
+  readonly words: readonly BinaryString[];
+  /** For EXEC, those of its transaction. */
+  readonly keys: readonly BinaryString[];
+}
+
+export function sentCommand(command: CommandSpecification, words: readonly BinaryString[]): SentCommand {
+  return { specification: calledIn(command, words), words, keys: keysOf(command.description, words) };
+}
+
+export function compileMatch({ key, match }: CommandRule): (command: SentCommand) => boolean {
+  const glob = key === null ? null : compileGlob(patternBytes(key));
+  return (command) => isNamed(match, command) && (glob === null || command.keys.some((each) => glob(each)));
+}
+
+export function runsScript({ specification }: SentCommand): boolean {
+  return specification.name.startsWith('EVAL');
+}
+
+function isNamed(match: CommandMatch, command: SentCommand): boolean {
+  const { description, flags, name } = command.specification;
+  if (match.type === 'name') return match.name === name || match.name === description.name;
+  if (match.type === 'script') return runsScript(command) && shaOf(command).startsWith(match.sha);
+  if (match.name === '@script') return runsScript(command);
+  if (match.name === '@read') return flags.includes('readonly');
+  // Many libraries write only through scripts.
+  return flags.includes('write') || (runsScript(command) && !flags.includes('readonly'));
+}
+
+function shaOf({ words: [name = '', script = ''] }: SentCommand): string {
+  return name.startsWith('EVALSHA') ? script.toLowerCase() : sha1Of(script);
+}
+
+/** A command line cannot hold every byte, so `\xff` stands for one. */
+function patternBytes(pattern: string): BinaryString {
+  return toBinary(pattern).replaceAll(/\\(?:x([\da-fA-F]{2})|.)/gs, (all, hex?: string) =>
+    hex === undefined ? all : `\\${String.fromCharCode(Number.parseInt(hex, 16))}`,
+  );
+}
