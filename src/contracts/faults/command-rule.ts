@@ -28,6 +28,7 @@ export type CommandMatch =
 export type CommandEffect =
   | { readonly type: 'lose-reply' }
   | { readonly type: 'lose-request' }
+  | { readonly type: 'lose-write' }
   | { readonly type: 'delay'; readonly delayMs: number }
   | { readonly type: 'error'; readonly name: RedisErrorName };
 

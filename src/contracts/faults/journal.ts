@@ -3,6 +3,7 @@
  * is one file with a line of JSON for each record. Nodes only append to it, so they agree on the order without locks, and also
  * after a restart. The tools read it.
  */
+import type { RepeatRecord } from './repeats.js';
 import type { SavedFault } from './saved-fault.js';
 
 /** In the folder of the cluster, under a name that no node can have. */
@@ -25,7 +26,7 @@ export interface Strike {
 
 export type JournalRecord =
   /** A command has matched. `by` is unique, so that the node finds its own record. */
-  { readonly type: 'match'; readonly by: string } | ({ readonly type: 'strike' } & Strike);
+  { readonly type: 'match'; readonly by: string } | ({ readonly type: 'strike' } & Strike) | RepeatRecord;
 
 /** Names sort by the start of their faults. */
 export function journalFileName({ id, sinceMs }: FaultIdentity): string {

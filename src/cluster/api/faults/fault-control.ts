@@ -2,6 +2,7 @@
 
 import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
 import type { FaultIdentity, JournalRecord } from '../../../contracts/faults/journal.js';
+import type { Repeats } from '../../../contracts/faults/repeats.js';
 
 /** A fault in force, as `fault list --json` prints it. */
 export interface ClusterFault {
@@ -17,6 +18,8 @@ export interface ClusterFault {
   readonly untilMs: number | null;
   /** Only for a fault of single commands: how many it has struck so far. */
   readonly strikes?: number;
+  /** Only for a fault that loses or delays replies. */
+  readonly repeats?: Repeats;
 }
 
 /** The id of a fault is free again once it has ended. */

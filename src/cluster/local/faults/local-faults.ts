@@ -9,6 +9,7 @@ import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../contracts/configurat
 import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
 import { type FaultIdentity, type JournalRecord, strikesIn } from '../../../contracts/faults/journal.js';
 import { type NodeFault, needsOwnData } from '../../../contracts/faults/node-fault.js';
+import { repeatsIn } from '../../../contracts/faults/repeats.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -97,9 +98,15 @@ export class LocalFaults implements FaultControl {
       .sort((one, other) => one.sinceMs - other.sinceMs);
   }
 
-  private countsOf(fault: FaultIdentity, parts: readonly NodeFault[]): Pick<ClusterFault, 'strikes'> {
-    if (!parts.some(({ of }) => of === 'commands')) return {};
-    return { strikes: strikesIn(readJournal(this.home, this.record.name, fault)).length };
+  private countsOf(
+    fault: FaultIdentity,
+    parts: readonly NodeFault[],
+  ): Pick<ClusterFault, 'strikes' | 'repeats'> {
+    const effect = parts.find((part) => part.of === 'commands')?.rule.effect.type;
+    if (effect === undefined) return {};
+    const records = readJournal(this.home, this.record.name, fault);
+    const mayBeRepeated = effect === 'lose-reply' || effect === 'delay';
+    return { strikes: strikesIn(records).length, ...(mayBeRepeated && { repeats: repeatsIn(records) }) };
   }
 
   private read(): readonly FaultAtNode[] {

@@ -21,6 +21,7 @@ const EFFECTS = {
   'lose-request': 'it is not carried out; the connection closes',
   delay: 'it is carried out; its reply is late by the given time',
   error: 'it is not carried out, and gets the named error of Redis',
+  'lose-write': 'it gets the reply that it would have had, takes no effect, and the connection closes',
 } as const satisfies Record<CommandEffect['type'], string>;
 const EFFECT_NAMES = Object.keys(EFFECTS) as readonly CommandEffect['type'][];
 const ERROR_NAMES = Object.keys(REDIS_ERRORS) as readonly RedisErrorName[];
@@ -80,6 +81,7 @@ export const command: FaultKind<Rules> = {
   },
   plan: async (words, { members }) => {
     const rule = ruleOf(words);
+    checkWrites(rule);
     return { parts: new Map(members.map((node) => [node, [{ of: 'commands', rule }]])), slot: slotOf(rule) };
   },
 };
@@ -98,6 +100,17 @@ function ruleOf({ arguments: [match = '', effect = '', value], options }: FaultW
     probability: option('probability', parseProbability) ?? 1,
     seed: option('seed', parseCount) ?? DEFAULT_SEED,
   };
+}
+
+function checkWrites({ effect, match }: CommandRule): void {
+  if (effect.type !== 'lose-write' || match.type === 'script') return;
+  const [name = ''] = match.name.split('|');
+  if (['@write', '@script', 'EXEC'].includes(name) || describedCommand(name)?.kind === 'write') return;
+  throw usageError(
+    'NOT_A_WRITE',
+    `${match.name} writes nothing, so it has no write to lose.`,
+    'Name a write, EXEC, @write or a script. For other commands, use lose-reply or lose-request.',
+  );
 }
 
 /** Another delay, limit or probability for the same commands replaces the earlier one. */

@@ -17,6 +17,8 @@ import { LateMessages } from './late-messages.js';
 /** How much of a struck command the journal keeps. */
 const NOTED_KEYS_MAX = 4;
 const NOTED_KEY_BYTES_MAX = 200;
+/** A client retries soon, so a fault without a limit may forget its oldest strikes. */
+const UNANSWERED_MAX = 10_000;
 
 export interface CommandFaultsOptions {
   readonly node: string;
@@ -60,6 +62,7 @@ export class CommandFault {
   readonly matches: (command: SentCommand) => boolean;
   private readonly random: Random;
   private readonly node: string;
+  private readonly struckWrites = new Set<string>();
   private matched = 0;
   private struck = 0;
   /** The match that this node is appending. */
@@ -95,6 +98,12 @@ export class CommandFault {
     return true;
   }
 
+  /** The digests of the writes whose replies it has struck, on any node. */
+  unanswered(): ReadonlySet<string> {
+    this.journal.catchUp();
+    return this.struckWrites;
+  }
+
   private count(): boolean {
     this.own = { by: randomUUID(), isStruck: false };
     this.journal.append({ type: 'match', by: this.own.by });
@@ -102,6 +111,12 @@ export class CommandFault {
   }
 
   private replay(record: JournalRecord): void {
+    if (record.type === 'unanswered') {
+      const { struckWrites } = this;
+      const [oldest = ''] = struckWrites;
+      if (struckWrites.size >= UNANSWERED_MAX) struckWrites.delete(oldest);
+      struckWrites.add(record.request);
+    }
     if (record.type !== 'match') return;
     this.matched += 1;
     if (this.matched <= this.rule.skip || this.isSpent || !this.random.chance(this.rule.probability)) return;

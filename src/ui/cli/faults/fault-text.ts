@@ -14,7 +14,7 @@ export function formatBegun({ id, nodes, sinceMs, text, untilMs }: ClusterFault)
 
 export function formatFaults(faults: readonly ClusterFault[], nowMs: number): string {
   if (faults.length === 0) return 'No faults.\n';
-  return formatTable(
+  const table = formatTable(
     [{ title: 'ID' }, { title: 'FAULT' }, { title: 'NODES' }, { title: 'SINCE' }, { title: 'ENDS IN' }],
     faults.map(({ id, nodes, sinceMs, text, untilMs }) => [
       id,
@@ -24,6 +24,13 @@ export function formatFaults(faults: readonly ClusterFault[], nowMs: number): st
       untilMs === null ? '-' : durationText(Math.max(0, untilMs - nowMs)),
     ]),
   );
+  return table + faults.map(formatRepeats).join('');
+}
+
+function formatRepeats({ id, repeats }: ClusterFault): string {
+  if (repeats === undefined || repeats.sent === 0) return '';
+  const sent = repeats.sent === 1 ? '1 struck write was' : `${repeats.sent} struck writes were`;
+  return `${id}: ${sent} sent again; ${repeats.applied === 0 ? 'none' : repeats.applied} applied twice.\n`;
 }
 
 /** `nodes`: the nodes whose faults were to end; null for all. */

@@ -2,13 +2,14 @@
 import type { Reply } from '../../../../base/resp/reply.js';
 import { shardOfSlot } from '../../../../contracts/shards/slots.js';
 import { type DryRun, dryRun, type KeyWrite, withoutChange } from '../../../replica/dry-runs/dry-run.js';
+import type { Answer } from '../../../replica/engine.js';
 import { nearestOf } from '../../../replica/shards/command-router.js';
 import { slotOfCommand } from '../../../replica/shards/command-shard.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import type { ScriptShard } from '../../../store/commands/scripts/script-slots.js';
 import { requestFailed } from '../../../store/request-bugs.js';
 import { withReceivers } from '../pubsub/pubsub.js';
-import type { Request } from '../requests/request.js';
+import type { LoneTask, Request } from '../requests/request.js';
 import type { Client } from '../server-context.js';
 import { coveredShards, shardsOf } from '../shards/shard-scope.js';
 
@@ -34,18 +35,37 @@ export function writeOf(request: Request): KeyWrite | null {
 export function withoutEffect(client: Client, request: Request, options: RehearsalOptions = {}): Request {
   const write = writeOf(request);
   if (write === null) return request;
-  const replyOf = async (): Promise<Reply> => (await rehearse(client, write, options)).reply;
+  const task = asLoneTask(client, request, write);
   return {
     type: 'alone',
-    run: (answer) => {
-      if (request.type === 'alone' && request.runWith !== undefined)
-        request.runWith((_transaction, done) => void replyOf().then(done), answer);
-      else {
-        const words = write.kind === 'single' ? write.arguments : [];
-        void replyOf().then((reply) => answer(withReceivers(client.server.subscriptions, words, reply)));
-      }
-    },
+    run: (answer) =>
+      void rehearse(client, write, options).then(({ reply }) => answerWith(client, task, reply, answer)),
   };
+}
+
+/** The request of a write in a form that waits for earlier requests, as a dry run before it must. */
+export function asLoneTask(client: Client, request: Request, write: KeyWrite): LoneTask {
+  if (request.type === 'alone') return request;
+  return {
+    type: 'alone',
+    subject: write,
+    run: (answer) =>
+      client.server.engine.write(write, (reply) => answerWith(client, { subject: write }, reply, answer)),
+  };
+}
+
+/** Completes a write as if the engine had given this reply. The node's own commands in a transaction do run. */
+export function answerWith(
+  client: Client,
+  { runWith, subject }: Pick<LoneTask, 'runWith' | 'subject'>,
+  reply: Reply,
+  answer: Answer,
+): void {
+  if (runWith !== undefined) runWith((_transaction, done) => done(reply), answer);
+  else
+    answer(
+      withReceivers(client.server.subscriptions, subject?.kind === 'single' ? subject.arguments : [], reply),
+    );
 }
 
 /** Never rejects. Call it once the earlier requests of the client are answered. */

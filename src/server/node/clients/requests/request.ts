@@ -41,7 +41,7 @@ interface FreeTask {
 export type TransactionWrite = (command: TransactionCommand, answer: Answer) => void;
 
 /** Runs once all earlier requests are answered; later ones wait until it is answered. */
-interface LoneTask {
+export interface LoneTask {
   readonly type: 'alone';
   /** What it has the replicated machine do, if anything. */
   readonly subject?: SingleCommand | TransactionCommand;

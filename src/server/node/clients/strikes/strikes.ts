@@ -6,8 +6,11 @@ import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { REDIS_ERRORS, type RedisErrorName } from '../../../../contracts/faults/command-rule.js';
 import type { CommandFault } from '../../faults/command-faults.js';
 import { runsScript, type SentCommand } from '../../faults/command-match.js';
+import { writeOf } from '../dry-runs/rehearsal.js';
 import { answered, type Interception, NO_REPLY, type Request } from '../requests/request.js';
 import type { Client } from '../server-context.js';
+import { LosableWrite } from './losable-write.js';
+import { WatchedWrite } from './watched-write.js';
 
 /** A valid request of an application, before anything was done for it. */
 export interface Target {
@@ -33,24 +36,37 @@ export function strikeRequest(target: Target): Request {
     (fault) => !fault.isSpent && commands.some(fault.matches),
   );
   for (const fault of faults) {
-    if (strikesReply(fault)) continue;
+    if (strikesReply(fault) || losesWrite(fault)) continue;
     // The queued commands have had their chance of an error.
     if (fault.strikes(fault.rule.effect.type === 'error' ? [command] : commands))
       return struck(fault, target);
   }
   const waiting = faults.filter(strikesReply);
-  const request = target.proceed();
-  if (waiting.length === 0) return request;
+  const losing = faults.filter(losesWrite);
+  let request = target.proceed();
+  const hasRun = (reply: Reply): boolean => wasCarriedOut(command, reply);
+  const watched = WatchedWrite.of(client, request, waiting);
+  // A repeat that fails because of the first sending, as XADD with the same ID does, was still sent.
+  if (watched !== null) request = watched.follow(request, (reply) => hasRun(reply) || isOwnError(reply));
+  const write = losing.length > 0 ? writeOf(request) : null;
+  const losable = write === null ? null : new LosableWrite(client, write);
+  if (losable !== null)
+    request = losable.decide(request, hasRun, () => losing.some((each) => each.strikes(commands)));
+  if (waiting.length === 0 && losable === null) return request;
   const intercept: Interception = (reply, hold) => {
-    const fault = wasCarriedOut(command, reply) ? waiting.find((each) => each.strikes(commands)) : undefined;
+    const lostReply = losable?.finish();
+    if (lostReply !== undefined) return lostReply;
+    const fault = hasRun(reply) ? waiting.find((each) => each.strikes(commands)) : undefined;
     if (fault === undefined) return reply;
+    watched?.struckBy(fault);
     const { effect } = fault.rule;
     if (effect.type !== 'delay') return hangUp(client);
     client.server.commandFaults.delay(fault, effect.delayMs, hold());
     return reply;
   };
   if (request.type !== 'answered') return { ...request, intercept };
-  return { type: 'free', run: (answer) => answer(request.reply), intercept };
+  const { reply } = request;
+  return { type: 'free', run: (answer) => answer(reply), intercept };
 }
 
 /** The error for a command that MULTI is about to queue, if one strikes it. */
@@ -67,6 +83,10 @@ function strikesReply({ rule: { effect } }: CommandFault): boolean {
   return effect.type === 'lose-reply' || effect.type === 'delay';
 }
 
+function losesWrite({ rule }: CommandFault): boolean {
+  return rule.effect.type === 'lose-write';
+}
+
 /** The effects that strike before the command runs. */
 function struck(fault: CommandFault, target: Target): Request {
   const { effect } = fault.rule;
@@ -77,6 +97,7 @@ function struck(fault: CommandFault, target: Target): Request {
       return withError(target, redisError(effect.name));
     case 'lose-reply':
     case 'delay':
+    case 'lose-write':
       return target.proceed();
   }
 }
@@ -99,8 +120,13 @@ function hangUp(client: Client): Reply {
   return NO_REPLY;
 }
 
+/** Whether it is the error of a command that has looked at the data. */
+function isOwnError(reply: Reply): boolean {
+  return reply instanceof ErrorReply && !NOT_RUN.test(reply.message);
+}
+
 function wasCarriedOut(command: SentCommand, reply: Reply): boolean {
-  if (reply instanceof ErrorReply) return runsScript(command) && !NOT_RUN.test(reply.message);
+  if (reply instanceof ErrorReply) return runsScript(command) && isOwnError(reply);
   // A watched key has changed.
   return command.specification.name !== 'EXEC' || Array.isArray(reply);
 }
