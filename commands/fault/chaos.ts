@@ -3,9 +3,10 @@ import { boolean } from '@oclif/core/flags';
 import { usageError } from '../../src/base/errors/user-error.js';
 import { formatDuration } from '../../src/base/text/duration.js';
 import { DRAWN_KINDS, drawSchedule } from '../../src/cluster/schedule/draw-schedule.js';
+import { KINDS_LIKE_REDIS } from '../../src/cluster/schedule/redis-draws.js';
 import { formatSchedule } from '../../src/cluster/schedule/schedule.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { drawSeed, kindsFlag, seedFlag } from '../../src/ui/cli/faults/draw-flags.js';
+import { drawSeed, kindsFlag, likeFlag, seedFlag } from '../../src/ui/cli/faults/draw-flags.js';
 import { runScheduleFor } from '../../src/ui/cli/faults/run-schedule-command.js';
 import { durationFlag } from '../../src/ui/cli/flags/value-flags.js';
 
@@ -16,6 +17,7 @@ export default class FaultChaos extends BaseCommand {
   static override examples = [
     '<%= config.bin %> fault chaos',
     '<%= config.bin %> fault chaos --seed 7 --time 5m --interval 10s --kinds kill,partition',
+    '<%= config.bin %> fault chaos --like redis',
     '<%= config.bin %> fault chaos --seed 7 --plan > schedule.txt',
   ];
 
@@ -34,18 +36,21 @@ export default class FaultChaos extends BaseCommand {
       helpValue: 'TIME',
     }),
     kinds: kindsFlag,
+    like: likeFlag,
     plan: boolean({ description: 'Print the schedule instead of running it.' }),
   };
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(FaultChaos);
     const backend = this.backend(flags);
-    const { kinds = DRAWN_KINDS, seed = drawSeed() } = flags;
+    const { like, kinds: named = DRAWN_KINDS, seed = drawSeed() } = flags;
+    const kinds = like !== undefined && named === DRAWN_KINDS ? KINDS_LIKE_REDIS : named;
     const steps = drawSchedule({
       seed,
       durationMs: flags.time,
       intervalMs: flags.interval,
       kinds,
+      like,
       nodes: backend.nodes.map(({ id }) => id),
       engine: backend.engine,
       shards: backend.sharding?.shards,
@@ -60,6 +65,7 @@ export default class FaultChaos extends BaseCommand {
     const again = [
       `conclave fault chaos --seed ${seed} --time ${formatDuration(flags.time)}`,
       `--interval ${formatDuration(flags.interval)} --kinds ${kinds.join(',')}`,
+      ...(like === undefined ? [] : [`--like ${like}`]),
     ].join(' ');
     if (flags.plan) {
       this.print(`# ${again}\n${formatSchedule(steps)}`);

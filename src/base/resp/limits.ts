@@ -39,6 +39,9 @@ export const TRANSACTION_COMMANDS_MAX = 128 * KIBIBYTE;
 /** One whole reply, including that of a transaction. */
 export const REPLY_BYTES_MAX = 64 * MEBIBYTE;
 
+/** The databases that clients see. */
+export const DATABASE_COUNT = 16;
+
 export const STRING_TOO_LONG = new ErrorReply('ERR string exceeds maximum allowed size (proto-max-bulk-len)');
 export const CHANNEL_TOO_LONG = new ErrorReply(
   `ERR a channel or pattern may have at most ${CHANNEL_BYTES_MAX} bytes`,

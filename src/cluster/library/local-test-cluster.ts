@@ -106,6 +106,18 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
     return id;
   }
 
+  async evict({ all, key }: Parameters<TestCluster['evict']>[0] = {}): Promise<number> {
+    const { evicted = 0 } = await this.run(() => {
+      const words = [
+        'evict',
+        ...(all ? ['--all'] : []),
+        ...(key === undefined ? [] : ['--key', requireText(key)]),
+      ];
+      return beginFault(this.backend, words, this.patience.timeoutMs);
+    });
+    return evicted;
+  }
+
   async heal(...faults: string[]): Promise<void> {
     const ids = faults.length === 0 ? null : faults;
     await this.run(() => {

@@ -93,6 +93,11 @@ export interface TestCluster extends ClusterAccess {
    * three above, it resolves once the fault is in force, with the name to `heal` it by.
    */
   fault(...words: string[]): Promise<string>;
+  /**
+   * Deletes the keys that have a time to live, as a Redis that is short of memory does, and resolves with their number. `all`: also
+   * those without one. `key`: only those that match this pattern.
+   */
+  evict(options?: { readonly all?: boolean; readonly key?: string }): Promise<number>;
   /** Ends these faults; without an argument, all of them. */
   heal(...faults: string[]): Promise<void>;
 

@@ -48,6 +48,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
     isolate: method('isolate'),
     delay: method('delay'),
     fault: method('fault'),
+    evict: method('evict'),
     heal: method('heal'),
     stop,
     [Symbol.asyncDispose]: () => stop(),

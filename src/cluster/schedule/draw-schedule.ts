@@ -4,7 +4,9 @@ import { usageError } from '../../base/errors/user-error.js';
 import { Random } from '../../base/random/random.js';
 import { splitList } from '../../base/text/list.js';
 import { FAULT_KINDS, requireKind } from '../../contracts/faults/catalogue.js';
+import type { FaultDraw } from '../../contracts/faults/fault-kind.js';
 import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
+import { REDIS_DRAWS } from './redis-draws.js';
 import { formatSeconds, type ScheduledStep } from './schedule.js';
 
 export interface ScheduleChoices {
@@ -13,12 +15,16 @@ export interface ScheduleChoices {
   readonly durationMs: number;
   /** Average time from the start of a fault to the next one. */
   readonly intervalMs: number;
-  /** Of `DRAWABLE_KINDS`. One that is listed twice is drawn twice as often. */
+  /** Of `CHAOS_KINDS`. One that is listed twice is drawn twice as often. */
   readonly kinds: readonly string[];
   readonly nodes: readonly string[];
   readonly engine: EngineName;
   /** Their number, if the cluster has shards. */
   readonly shards?: number | undefined;
+  /** The system whose way of showing an unknown outcome holds throughout. */
+  readonly like?: string | undefined;
+  /** The cluster is deleted before `durationMs` are over, so no fault has to end by then. */
+  readonly isOpenEnded?: boolean;
 }
 
 const DRAWABLE = FAULT_KINDS.filter(({ draw }) => draw !== undefined);
@@ -44,6 +50,18 @@ export function parseDrawnKinds(text: string): readonly string[] {
   return DRAWABLE_KINDS.filter((kind) => names.includes(kind));
 }
 
+/** With the failures of Redis, which only the clients of applications meet. */
+export const CHAOS_KINDS: readonly string[] = [...DRAWABLE_KINDS, ...REDIS_DRAWS.keys()];
+
+/** Like `parseDrawnKinds`, for all of `CHAOS_KINDS`. */
+export function parseChaosKinds(text: string): readonly string[] {
+  if (text.trim().toLowerCase() === ALL_KINDS) return DRAWN_KINDS;
+  const names = splitList(text.toLowerCase()).map((name) =>
+    REDIS_DRAWS.has(name) ? name : requireKind(name, DRAWABLE, [...REDIS_DRAWS.keys()]).name,
+  );
+  return CHAOS_KINDS.filter((kind) => names.includes(kind));
+}
+
 /** Schedules are easier to read with round times. */
 const TIME_MS = 100;
 /** All steps are in memory. This is more than a year at the usual interval. */
@@ -55,7 +73,7 @@ const SHARE_MAX = 1.5;
 
 /** Steps in order of time, each with its duration. */
 export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[] {
-  const { durationMs, engine, intervalMs, kinds, seed, shards } = choices;
+  const { durationMs, engine, intervalMs, isOpenEnded, kinds, like, seed, shards } = choices;
   if (durationMs / Math.max(intervalMs, TIME_MS) > STEPS_MAX) {
     throw usageError(
       'SCHEDULE_TOO_LONG',
@@ -77,15 +95,29 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
   while (kinds.length > 0) {
     const kind = random.pick(kinds);
     const forMs = drawTime(random, SHARE_MIN * intervalMs, SHARE_MAX * intervalMs);
-    const words = requireKind(kind, DRAWABLE).draw?.({ random, nodes, target }) ?? [];
     if (atMs + forMs > durationMs) break;
-    const isReplacement = kind === 'members' && words[0] === 'replace';
-    steps.push({ atMs, words: [kind, ...words, ...(isReplacement ? [] : ['--for', formatSeconds(forMs)])] });
+    const restMs = isOpenEnded ? null : durationMs - atMs;
+    const words =
+      REDIS_DRAWS.get(kind)?.({ random, forMs, restMs }) ?? drawStep(kind, { random, nodes, target }, forMs);
+    steps.push({ atMs, words });
     // From now on, any name may be that of a former member.
-    if (isReplacement) nodes = ['random'];
+    if (isReplacement(words)) nodes = ['random'];
     atMs += drawTime(random, 0.5 * intervalMs, 1.5 * intervalMs);
   }
-  return steps;
+  if (like === undefined || steps.length === 0) return steps;
+  return [
+    { atMs: 0, words: ['like', like, ...(isOpenEnded ? [] : ['--for', formatSeconds(durationMs)])] },
+    ...steps,
+  ];
+}
+
+function drawStep(kind: string, draw: FaultDraw, forMs: number): readonly string[] {
+  const words = [kind, ...(requireKind(kind, DRAWABLE).draw?.(draw) ?? [])];
+  return isReplacement(words) ? words : [...words, '--for', formatSeconds(forMs)];
+}
+
+function isReplacement([kind, change]: readonly string[]): boolean {
+  return kind === 'members' && change === 'replace';
 }
 
 /** A multiple of `TIME_MS`, and never 0. */

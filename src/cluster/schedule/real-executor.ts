@@ -6,8 +6,8 @@ import { planStep } from '../../contracts/faults/plan-fault.js';
 import { type Backend, controlOf, resolveOne } from '../api/backend.js';
 import { parseCondition } from '../api/condition.js';
 import type { Control, NodeAction, Patience } from '../api/control.js';
-import { faultCluster } from '../api/faults/begin-fault.js';
-import { isSameFault } from '../api/faults/fault-control.js';
+import { beginPlan, faultCluster } from '../api/faults/begin-fault.js';
+import { type ClusterFault, isSameFault } from '../api/faults/fault-control.js';
 
 /** A fault that has begun. */
 export interface BegunAction {
@@ -15,6 +15,8 @@ export interface BegunAction {
   readonly nodes: readonly string[];
   /** Null: it does not end by itself. */
   readonly forMs: number | null;
+  /** Set for a kind that `conclave fault` has. */
+  readonly fault?: ClusterFault;
   /** Undoes it; call it once `forMs` are over, or earlier. */
   readonly end: () => Promise<unknown>;
 }
@@ -106,19 +108,20 @@ export async function beginAction(
   const toTheEnd = { timeoutMs: patience.timeoutMs };
   // A step that waited for an election would delay all later ones.
   const step = await planStep(words, faultCluster(backend, patience.timeoutMs, true));
-  if ('parts' in step) return beginRules(control, step, step.kind.process === 'ends', toTheEnd);
+  if ('parts' in step) return beginRules(backend, step, step.kind.process === 'ends', toTheEnd);
   const { action, forMs, nodes } = step;
   const begun = await realExecutorOf(action)({ backend, control, forMs, nodes, patience, toTheEnd });
   return { nodes, forMs, end: async () => {}, ...begun };
 }
 
 async function beginRules(
-  control: Control,
+  backend: Backend,
   plan: FaultPlan,
   endsProcesses: boolean,
   patience: Patience,
 ): Promise<BegunAction> {
-  const begun = await control.faults.begin(plan);
+  const control = controlOf(backend);
+  const begun = await beginPlan(backend, plan, patience.timeoutMs);
   const { id, nodes } = begun;
   const end = async (): Promise<void> => {
     // It may have ended by itself, and a later fault may have its id.
@@ -126,7 +129,7 @@ async function beginRules(
     if (isThere) await control.faults.heal({ ids: [id], nodes: null });
     if (endsProcesses) await control.act('start', nodes.join(), patience);
   };
-  return { nodes, forMs: plan.forMs, end };
+  return { nodes, forMs: plan.eviction === undefined ? plan.forMs : null, fault: begun, end };
 }
 
 function onProcesses(action: NodeAction, reversal?: NodeAction): Executor {

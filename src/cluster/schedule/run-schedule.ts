@@ -5,6 +5,7 @@ import { UserError } from '../../base/errors/user-error.js';
 import { longSleep } from '../../base/system/long-sleep.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import type { Backend } from '../api/backend.js';
+import type { ClusterFault } from '../api/faults/fault-control.js';
 import { type BegunAction, beginAction } from './real-executor.js';
 import type { FaultPeriod, ScheduledStep } from './schedule.js';
 
@@ -22,7 +23,7 @@ export interface ScheduleRun {
   /** Called just before a step begins, which is late if earlier ones took long. */
   readonly reached?: (step: ScheduledStep) => void;
   /** Called when a step has taken effect, with the nodes that it struck. */
-  readonly began?: (text: string, nodes: readonly string[]) => void;
+  readonly began?: (text: string, nodes: readonly string[], fault?: ClusterFault) => void;
   /**
    * Called when a fault with a duration is over. Times are in milliseconds since the start of the schedule.
    */
@@ -97,7 +98,7 @@ async function begin(
       timeoutMs: ACTION_MS_MAX,
       signal: leavesFaults ? undefined : signal,
     });
-    began?.(text, begun.nodes);
+    began?.(text, begun.nodes, begun.fault);
     return begun;
   } catch (error) {
     signal.throwIfAborted();

@@ -10,6 +10,7 @@ import { delay, drop, duplicate, reorder, throttle } from './kinds/links.js';
 import { client, clock, failingDisk, fullDisk, slowDisk } from './kinds/nodes.js';
 import { isolate, partition } from './kinds/partition.js';
 import { preset } from './kinds/preset.js';
+import { evict, failover, like, loading } from './kinds/redis.js';
 
 /** The kinds that nodes keep in force by themselves. Each is a command under `conclave fault`. */
 export const RULE_KINDS: readonly FaultKind<Rules>[] = [
@@ -27,6 +28,10 @@ export const RULE_KINDS: readonly FaultKind<Rules>[] = [
   clock,
   client,
   command,
+  failover,
+  loading,
+  evict,
+  like,
 ];
 
 /** What a seed draws depends on this order. */
@@ -45,16 +50,20 @@ export function findKind(name: string): FaultKind | undefined {
   return BY_NAME.get(name);
 }
 
-/** By name or alias. Throws a usage error unless it is one of `usable`. */
-export function requireKind<Kind extends FaultKind>(name: string, usable: readonly Kind[]): Kind {
+/** By name or alias. Throws a usage error unless it is one of `usable`. `others`: more names that the caller accepts. */
+export function requireKind<Kind extends FaultKind>(
+  name: string,
+  usable: readonly Kind[],
+  others: readonly string[] = [],
+): Kind {
   const known = findKind(name);
   const kind = usable.find((each) => each === known);
   if (kind !== undefined) return kind;
-  const names = usable.map((each) => each.name).join(', ');
+  const names = [...usable.map((each) => each.name), ...others].join(', ');
   if (known !== undefined) {
     throw usageError('UNKNOWN_FAULT', `${name} cannot be used here.`, `Choose from: ${names}.`);
   }
-  const meant = closest(name, [...BY_NAME.keys()]);
+  const meant = closest(name, [...BY_NAME.keys(), ...others]);
   const hint = `${meant === null ? '' : `Did you mean ${meant}? `}Known: ${names}.`;
   throw usageError('UNKNOWN_FAULT', `Unknown fault ${quoted(name)}.`, hint);
 }

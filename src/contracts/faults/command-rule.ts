@@ -1,4 +1,6 @@
 /** A fault that strikes single commands of applications. */
+import type { BinaryString } from '../../base/resp/reply.js';
+import { toBinary } from '../../base/text/binary-text.js';
 import { shellWord } from '../../base/text/shell-word.js';
 
 /** The texts of Redis 7.0, by their codes. */
@@ -29,6 +31,7 @@ export type CommandEffect =
   | { readonly type: 'lose-reply' }
   | { readonly type: 'lose-request' }
   | { readonly type: 'lose-write' }
+  | { readonly type: 'failover' }
   | { readonly type: 'delay'; readonly delayMs: number }
   | { readonly type: 'error'; readonly name: RedisErrorName };
 
@@ -50,4 +53,11 @@ export function describeCommandRule({ effect, key, match }: CommandRule): string
   const commands = match.type === 'script' ? `script:${match.sha}` : match.name;
   const detail = 'delayMs' in effect ? ` ${effect.delayMs} ms` : 'name' in effect ? ` ${effect.name}` : '';
   return `${commands}${key === null ? '' : ` on ${shellWord(key)}`}: ${effect.type}${detail}`;
+}
+
+/** A command line cannot hold every byte, so `\xff` stands for one. */
+export function patternBytes(pattern: string): BinaryString {
+  return toBinary(pattern).replaceAll(/\\(?:x([\da-fA-F]{2})|.)/gs, (all, hex?: string) =>
+    hex === undefined ? all : `\\${String.fromCharCode(Number.parseInt(hex, 16))}`,
+  );
 }

@@ -8,6 +8,17 @@ export interface Rules {
   readonly parts: ReadonlyMap<string, readonly NodeFault[]>;
   /** Ends earlier faults with the same slot: a new partition replaces the last one, a longer delay the shorter one. */
   readonly slot: string;
+  /** Set if its words say how long it lasts, without `--for`. */
+  readonly lastsMs?: number;
+  /** Keys to delete when it begins. */
+  readonly eviction?: Eviction;
+}
+
+export interface Eviction {
+  /** False: only keys with a time to live. */
+  readonly takesAll: boolean;
+  /** A glob, as typed. */
+  readonly pattern: string;
 }
 
 type ProcessAction = 'kill' | 'stop' | 'pause' | 'start' | 'resume' | 'restart' | 'power-loss' | 'slow-node';
@@ -100,6 +111,8 @@ export interface FaultKind<Effect = Rules | Action> {
   readonly isInstant?: true;
   /** It only ends other faults. */
   readonly isRepair?: true;
+  /** It only changes how other faults show, so it is not counted among them. */
+  readonly isSetting?: true;
   /** It takes away data or members, so it is drawn for a user's own cluster only on request. */
   readonly isDestructive?: true;
   /** Random words to follow its name. */

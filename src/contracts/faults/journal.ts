@@ -25,8 +25,12 @@ export interface Strike {
 }
 
 export type JournalRecord =
+  /** Since the last failover, the master has been sent the script with this SHA1. */
+  | { readonly type: 'script'; readonly sha: string }
   /** A command has matched. `by` is unique, so that the node finds its own record. */
-  { readonly type: 'match'; readonly by: string } | ({ readonly type: 'strike' } & Strike) | RepeatRecord;
+  | { readonly type: 'match'; readonly by: string }
+  | ({ readonly type: 'strike' } & Strike)
+  | RepeatRecord;
 
 /** Names sort by the start of their faults. */
 export function journalFileName({ id, sinceMs }: FaultIdentity): string {

@@ -5,6 +5,7 @@ import { type ClockRule, describeClockRule } from './clock-rule.js';
 import { type CommandRule, describeCommandRule } from './command-rule.js';
 import { type DiskRule, describeDiskRule } from './disk-rule.js';
 import { describeRule, hasEffect, type LinkRule } from './link-rule.js';
+import { describeRedisRule, type RedisRule } from './redis-rule.js';
 
 /** The peers that a fault concerns. Nodes that join later are among those of `except`. */
 export type Peers =
@@ -28,7 +29,8 @@ export type NodeFault =
   | { readonly of: 'disk'; readonly rule: DiskRule }
   | { readonly of: 'clock'; readonly rule: ClockRule }
   | { readonly of: 'clients'; readonly rule: ClientRule }
-  | { readonly of: 'commands'; readonly rule: CommandRule };
+  | { readonly of: 'commands'; readonly rule: CommandRule }
+  | { readonly of: 'redis'; readonly rule: RedisRule };
 
 /** Whether conclave injects the fault where a node talks to its peers, its disk or its clock. Gateways to etcd do not. */
 export function needsOwnData({ of }: NodeFault): boolean {
@@ -57,6 +59,8 @@ export function isEffective(fault: NodeFault): boolean {
       return fault.rule.type !== 'delay' || fault.rule.delayMs > 0;
     case 'commands':
       return fault.rule.probability > 0;
+    case 'redis':
+      return true;
   }
 }
 
@@ -73,6 +77,8 @@ export function describeNodeFault(fault: NodeFault): string {
       return `clients ${describeClientRule(fault.rule)}`;
     case 'commands':
       return `command ${describeCommandRule(fault.rule)}`;
+    case 'redis':
+      return describeRedisRule(fault.rule);
   }
 }
 

@@ -60,7 +60,9 @@ export async function planKind<Effect extends Rules | Action>(
     throw usageError('UNEXPECTED_ARGUMENT', `${kind.name} has no duration.`, 'Leave out --for.');
   }
   const forMs = duration === undefined ? null : parseDuration(duration);
-  return { ...(await kind.plan(words, cluster)), text: faultText(kind, words), forMs };
+  const effect = await kind.plan(words, cluster);
+  const lastsMs = 'parts' in effect ? effect.lastsMs : undefined;
+  return { ...effect, text: faultText(kind, words), forMs: lastsMs ?? forMs };
 }
 
 /** As typed after `conclave fault`, without the duration. */

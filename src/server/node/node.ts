@@ -35,6 +35,7 @@ import { ClockFaults } from './faults/clock-faults.js';
 import { CommandFaults } from './faults/command-faults.js';
 import { DiskFaults } from './faults/disk-faults.js';
 import { type FaultInForce, NodeFaults } from './faults/node-faults.js';
+import { RedisFaults } from './faults/redis-faults.js';
 import { watchFolder } from './folder-watch.js';
 import { Idleness } from './idleness.js';
 import { logEvents } from './log-events.js';
@@ -76,6 +77,7 @@ export class ClusterNode {
   private readonly faults: NodeFaults;
   private readonly clientFaults = new ClientFaults();
   private readonly commandFaults: CommandFaults;
+  private readonly redisFaults: RedisFaults;
   private readonly clock = new ClockFaults();
   private readonly diskFaults = new DiskFaults();
   private readonly disk = { syncs: 0 };
@@ -114,6 +116,7 @@ export class ClusterNode {
     this.transport = this.createTransport();
     const journalsFolder = join(folder, '..', JOURNALS_FOLDER);
     this.commandFaults = new CommandFaults({ node: configuration.nodeId, journalsFolder, log });
+    this.redisFaults = new RedisFaults(journalsFolder, log);
     this.faults = new NodeFaults({
       node: configuration.nodeId,
       folder: join(folder, FAULTS_FOLDER),
@@ -225,6 +228,7 @@ export class ClusterNode {
     this.diskFaults.set(faults.flatMap((fault) => (fault.of === 'disk' ? fault.rule : [])));
     this.clientFaults.set(faults.filter((fault) => fault.of === 'clients'));
     this.commandFaults.set(faults.filter((fault) => fault.of === 'commands'));
+    this.redisFaults.set(faults);
     this.parts?.replica.checkDisk();
   }
 
@@ -333,6 +337,7 @@ export class ClusterNode {
       faults,
       clientFaults,
       commandFaults: this.commandFaults,
+      redisFaults: this.redisFaults,
       information: {
         runId: randomBytes(RUN_ID_BYTES).toString('hex'),
         startedMs,

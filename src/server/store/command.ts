@@ -9,6 +9,8 @@ export interface SingleCommand {
   readonly arguments: readonly BinaryString[];
   /** See `revised-commands.ts`. */
   readonly isRevised?: true;
+  /** Only for a script, so it is never stored: its writes fail as on a replica of Redis. */
+  readonly isOnReplica?: true;
 }
 
 /**

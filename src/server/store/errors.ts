@@ -17,6 +17,7 @@ export function invalidExpireTime(command: string): ErrorReply {
 export const REPLY_TOO_LONG = new ErrorReply(
   `ERR the reply would exceed ${REPLY_BYTES_MAX} bytes; request less data at a time`,
 );
+export const READ_ONLY_REPLICA = new ErrorReply("READONLY You can't write against a read only replica.");
 export const NO_INTERPRETER = new ErrorReply('NOTSUPPORTED scripts cannot run here');
 export const OUT_OF_MEMORY = new ErrorReply("OOM command not allowed when used memory > 'maxmemory'.");
 export const OFFSET_OUT_OF_RANGE = new ErrorReply('ERR offset is out of range');
@@ -26,4 +27,3 @@ export function upToZero(text: BinaryString): BinaryString {
   const end = text.indexOf('\0');
   return end === -1 ? text : text.slice(0, end);
 }
-export const READ_ONLY_REPLICA = new ErrorReply("READONLY You can't write against a read only replica.");

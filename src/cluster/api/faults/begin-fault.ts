@@ -1,8 +1,9 @@
 /** Begins faults from words, as typed after `conclave fault`: for the dashboard, schedules and the library. */
 
-import type { FaultCluster } from '../../../contracts/faults/fault-kind.js';
+import type { FaultCluster, FaultPlan } from '../../../contracts/faults/fault-kind.js';
 import { planFault } from '../../../contracts/faults/plan-fault.js';
 import { type Backend, controlOf } from '../backend.js';
+import { evictKeys } from './evict-keys.js';
 import type { ClusterFault } from './fault-control.js';
 
 /** `timeoutMs`: how long to wait for the leader if a selector needs it. See `Backend.resolve`. */
@@ -20,5 +21,12 @@ export async function beginFault(
   words: readonly string[],
   timeoutMs: number,
 ): Promise<ClusterFault> {
-  return controlOf(backend).faults.begin(await planFault(words, faultCluster(backend, timeoutMs)));
+  return beginPlan(backend, await planFault(words, faultCluster(backend, timeoutMs)), timeoutMs);
+}
+
+/** `timeoutMs`: for each request of an eviction. */
+export async function beginPlan(backend: Backend, plan: FaultPlan, timeoutMs: number): Promise<ClusterFault> {
+  const fault = await controlOf(backend).faults.begin(plan);
+  if (plan.eviction === undefined) return fault;
+  return { ...fault, evicted: await evictKeys(backend, plan.eviction, timeoutMs) };
 }

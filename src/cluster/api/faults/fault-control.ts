@@ -20,6 +20,8 @@ export interface ClusterFault {
   readonly strikes?: number;
   /** Only for a fault that loses or delays replies. */
   readonly repeats?: Repeats;
+  /** Only for an eviction, which is over at once: how many keys it has deleted. */
+  readonly evicted?: number;
 }
 
 /** The id of a fault is free again once it has ended. */

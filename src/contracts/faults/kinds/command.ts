@@ -19,6 +19,7 @@ import { parseDelay, parseProbability } from './links.js';
 const EFFECTS = {
   'lose-reply': 'the command is carried out; the connection closes before its reply',
   'lose-request': 'it is not carried out; the connection closes',
+  failover: 'a failover happens just before it, as with "fault failover"',
   delay: 'it is carried out; its reply is late by the given time',
   error: 'it is not carried out, and gets the named error of Redis',
   'lose-write': 'it gets the reply that it would have had, takes no effect, and the connection closes',
@@ -177,7 +178,7 @@ function parseEffect(text: string, value: string | undefined): CommandEffect {
   );
 }
 
-function parseKeyPattern(text: string): string {
+export function parseKeyPattern(text: string): string {
   const problem = patternProblem(text);
   if (problem === null) return text;
   throw usageError(

@@ -1,7 +1,7 @@
 /** What commands can access: the node, its engine and its clients. */
 
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
-import type { BinaryString } from '../../../base/resp/reply.js';
+import type { BinaryString, ErrorReply, Reply } from '../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../base/resp/reply-writer.js';
 import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
@@ -13,12 +13,14 @@ import type { StepFeed } from '../../replica/step-feed.js';
 import type { Tracking } from '../../replica/tracking/tracking.js';
 import type { ShardWatchers } from '../../replica/watch/shard-watchers.js';
 import type { Watchers } from '../../replica/watch/watchers.js';
+import type { SingleCommand } from '../../store/command.js';
 import type { Interpreter } from '../../store/commands/scripts/interpreter.js';
 import type { SyncCount } from '../../wal/files/counted-syncs.js';
 import type { EventFeed } from '../event-feed.js';
 import type { ClientFaults } from '../faults/client-faults.js';
 import type { CommandFaults } from '../faults/command-faults.js';
 import type { NodeFaults } from '../faults/node-faults.js';
+import type { RedisFaults } from '../faults/redis-faults.js';
 import type { MessageFeed } from '../message-feed.js';
 import type { NodeLog } from '../node-log.js';
 import type { PeerLink, PeerTraffic } from '../peers/peer-traffic.js';
@@ -89,6 +91,7 @@ export interface ServerContext {
   readonly faults: NodeFaults;
   readonly clientFaults: ClientFaults;
   readonly commandFaults: CommandFaults;
+  readonly redisFaults: RedisFaults;
   readonly statistics: ServerStatistics;
   readonly log: NodeLog;
   readonly catalog: CommandCatalog;
@@ -109,6 +112,24 @@ export interface ServerContext {
   clients(): Iterable<Client>;
   /** Call this when a long request is arriving: the node may be busy with it for a while. */
   expectLongWork(): void;
+}
+
+/** What the imitated failures of Redis do to one connection. */
+export interface ShownFailures {
+  /** Without faults, this is the only check for each request. */
+  readonly isActive: boolean;
+  /** Whether a failover has left the connection with a replica. That lasts as long as the connection. */
+  readonly isOnReplica: boolean;
+  /** Null unless the client is to see a server that loads its data. */
+  readonly loading: RedisFaults['loading'];
+  /** Call it when a command has begun to block. */
+  blocked(): void;
+  /** Call it for each valid request. `commands`: the one that was called, and for EXEC also those that it would run. */
+  refusalOf(commands: readonly CommandSpecification[]): ErrorReply | null;
+  /** The command that the engine gets. Only those about scripts differ. */
+  forEngine(command: SingleCommand): SingleCommand;
+  /** What the client gets in place of the error of a request that ran. It may close the connection. */
+  shown(error: ErrorReply): Reply;
 }
 
 /** One connected client, as commands see it. */
@@ -140,6 +161,7 @@ export interface Client extends CachingClient {
   readonly heldCopy: HeldCopy;
   readonly replyMode: ReplyMode;
   readonly cache: ClientCache;
+  readonly failures: ShownFailures;
   readonly isClosed: boolean;
   /** The client has closed its side and may be gone, so nothing may wait for it without a time limit. */
   readonly inputEnded: boolean;

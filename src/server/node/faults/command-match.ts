@@ -2,8 +2,7 @@
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
 import { type CommandSpecification, calledIn } from '../../../base/resp/catalog/specification.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { toBinary } from '../../../base/text/binary-text.js';
-import type { CommandMatch, CommandRule } from '../../../contracts/faults/command-rule.js';
+import { type CommandMatch, type CommandRule, patternBytes } from '../../../contracts/faults/command-rule.js';
 import { sha1Of } from '../../scripting/libraries/redis.js';
 import { compileGlob } from '../../store/commands/glob.js';
 
@@ -42,11 +41,4 @@ function isNamed(match: CommandMatch, command: SentCommand): boolean {
 
 function shaOf({ words: [name = '', script = ''] }: SentCommand): string {
   return name.startsWith('EVALSHA') ? script.toLowerCase() : sha1Of(script);
-}
-
-/** A command line cannot hold every byte, so `\xff` stands for one. */
-function patternBytes(pattern: string): BinaryString {
-  return toBinary(pattern).replaceAll(/\\(?:x([\da-fA-F]{2})|.)/gs, (all, hex?: string) =>
-    hex === undefined ? all : `\\${String.fromCharCode(Number.parseInt(hex, 16))}`,
-  );
 }

@@ -46,8 +46,6 @@ export interface DryRunContext {
   readonly clusterVersion: number;
   /** The shard that would run the write; undefined in a cluster without shards. */
   readonly shard: ScriptShard | undefined;
-  /** As on a replica of Redis: the writes of scripts fail with `READONLY`. */
-  readonly isReplica: boolean;
   wallMs(): number;
   random(): number;
 }

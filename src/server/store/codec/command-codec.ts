@@ -4,7 +4,8 @@
  * writes the time last, in place, so a forwarded command does not have to be encoded again.
  *
  * From cluster version 2, a time may be negated: it then sets the machine's clock even if that is later. From version 4, the
- * high bit of a database marks a revised command (see `revised-commands.ts`).
+ * high bit of a database marks a revised command (see `revised-commands.ts`). Another bit marks a script that runs as on a
+ * replica of Redis. It is only forwarded, and only under a fault that all nodes know.
  */
 
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
@@ -16,6 +17,7 @@ import { nameAt } from './command-names.js';
 const TIME_BYTES = 8;
 /** The sign of a time, and the mark of a count that has more bytes. */
 const HIGH_BIT = 0x80;
+const REPLICA_BIT = 0x20;
 /** Stored on disk and sent to peers: never renumber. */
 const KIND_SINGLE = 0;
 const KIND_TRANSACTION = 1;
@@ -142,7 +144,9 @@ function singleBytesMax(command: SingleCommand): number {
 }
 
 function writeSingle(writer: PayloadWriter, command: SingleCommand): void {
-  writer.writeByte(command.isRevised ? command.database | HIGH_BIT : command.database);
+  writer.writeByte(
+    command.database | (command.isRevised ? HIGH_BIT : 0) | (command.isOnReplica ? REPLICA_BIT : 0),
+  );
   writer.writeCount(command.arguments.length);
   for (const argument of command.arguments) writer.writeString(argument);
 }
@@ -154,7 +158,14 @@ function readSingle(reader: PayloadReader): SingleCommand {
   for (let at = 0; at < count; at += 1) {
     commandArguments.push(at === 0 ? readName(reader) : reader.readString());
   }
-  if (database < HIGH_BIT) return { kind: 'single', database, arguments: commandArguments };
+  if (database < REPLICA_BIT) return { kind: 'single', database, arguments: commandArguments };
+  if (database < HIGH_BIT)
+    return {
+      kind: 'single',
+      database: database - REPLICA_BIT,
+      arguments: commandArguments,
+      isOnReplica: true,
+    };
   return { kind: 'single', database: database - HIGH_BIT, arguments: commandArguments, isRevised: true };
 }
 

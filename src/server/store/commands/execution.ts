@@ -46,6 +46,8 @@ export class Execution {
   runScript: Handler = () => NO_INTERPRETER;
   /** That of the running command: see `revised-commands.ts`. */
   isRevised = false;
+  /** See `SingleCommand`. */
+  isOnReplica = false;
   /** Whether a script has called the command. Only a reply may depend on it, since a log has the effects without the script. */
   isInScript = false;
 
@@ -71,9 +73,10 @@ export class Execution {
   }
 
   /** Call it before each command that is not part of a script. */
-  prepare({ database, isRevised }: SingleCommand): void {
+  prepare({ database, isOnReplica, isRevised }: SingleCommand): void {
     this.databaseNumber = database;
     this.isRevised = isRevised === true;
+    this.isOnReplica = isOnReplica === true;
     this.isInScript = false;
   }
 

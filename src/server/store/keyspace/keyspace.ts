@@ -1,13 +1,13 @@
 /** All databases and the expiry of their keys. Every change to a key is made here. */
+import { DATABASE_COUNT } from '../../../base/resp/limits.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Recorder } from '../changes/change.js';
 import { Database } from './database.js';
 import { KeyTable } from './key-table.js';
 import { NO_RECORD } from './slabs.js';
 
-/** The databases that clients see. */
-export const DATABASE_COUNT = 16;
-/** One more, for replicated state that is not a client's key, such as scripts. Only internal commands change it. */
+export { DATABASE_COUNT };
+/** One more database, for replicated state that is not a client's key, such as scripts. Only internal commands change it. */
 export const INTERNAL_DATABASE = 16;
 
 export class Keyspace {

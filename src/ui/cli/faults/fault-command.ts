@@ -2,8 +2,7 @@
 import { string as stringArgument } from '@oclif/core/args';
 import { boolean, custom } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import { controlOf } from '../../../cluster/api/backend.js';
-import { faultCluster } from '../../../cluster/api/faults/begin-fault.js';
+import { beginPlan, faultCluster } from '../../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
 import type { FaultArgument, FaultKind, FaultOption, Rules } from '../../../contracts/faults/fault-kind.js';
 import { optionsOf, planKind } from '../../../contracts/faults/plan-fault.js';
@@ -28,7 +27,9 @@ export function faultCommand(kind: FaultKind<Rules>) {
   );
   return class FaultCommand extends BaseCommand {
     static override summary = kind.summary;
-    static override description = [kind.details ?? '', HEAL_NOTE].filter(Boolean).join('\n\n');
+    static override description = [kind.details ?? '', kind.isInstant ? '' : HEAL_NOTE]
+      .filter(Boolean)
+      .join('\n\n');
     static override examples = kind.examples.map((example) => `<%= config.bin %> fault ${example}`);
     static override args = args;
     static override flags = flags;
@@ -43,7 +44,7 @@ export function faultCommand(kind: FaultKind<Rules>) {
         options: optionsIn(parsed.flags, Object.keys(flags)),
       };
       const plan = await planKind(kind, words, faultCluster(backend, this.timeoutMs(parsed.flags)));
-      const fault = await controlOf(backend).faults.begin(plan);
+      const fault = await beginPlan(backend, plan, this.timeoutMs(parsed.flags));
       this.print(formatBegun(fault));
       return { cluster: backend.name, fault };
     }

@@ -1,5 +1,6 @@
 /** The output of `fault` commands. */
 
+import { formatCount } from '../../../base/text/count.js';
 import { durationText, formatUptime } from '../../../base/text/duration.js';
 import { formatTable } from '../../../base/text/table.js';
 import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
@@ -7,9 +8,14 @@ import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
 import { faultAt } from '../../../contracts/faults/fault-words.js';
 
 /** As in `f1: isolate leader (n2), for 10 s`. */
-export function formatBegun({ id, nodes, sinceMs, text, untilMs }: ClusterFault): string {
+export function formatBegun({ evicted, id, nodes, sinceMs, text, untilMs }: ClusterFault): string {
+  if (evicted !== undefined) return `${formatEviction(text, evicted)}\n`;
   const end = untilMs === null ? '' : `, for ${durationText(untilMs - sinceMs)}`;
   return `${id}: ${faultAt(text, nodes)}${end}\n`;
+}
+
+export function formatEviction(text: string, keyCount: number): string {
+  return `${text}: deleted ${formatCount(keyCount, 'key')}`;
 }
 
 export function formatFaults(faults: readonly ClusterFault[], nowMs: number): string {

@@ -5,7 +5,7 @@ import { runSchedule, type ScheduleRun } from '../../../cluster/schedule/run-sch
 import type { FaultPeriod, ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import { faultAt } from '../../../contracts/faults/fault-words.js';
 import type { CommandContext } from '../command-context.js';
-import { formatPeriodEnd, formatStep } from './fault-text.js';
+import { formatEviction, formatPeriodEnd, formatStep } from './fault-text.js';
 
 export interface ScheduleOutcome {
   readonly faults: readonly FaultPeriod[];
@@ -31,15 +31,15 @@ export async function runScheduleFor(
 }
 
 /** Like `runSchedule`, with a line for all that happens. */
-export function narrateSchedule(
-  run: Omit<ScheduleRun, 'began'>,
-  print: (line: string) => void,
-): Promise<void> {
+export function narrateSchedule(run: ScheduleRun, print: (line: string) => void): Promise<void> {
   const startedMs = performance.now();
   const printNow = (text: string): void => print(formatStep(performance.now() - startedMs, text));
   return runSchedule({
     ...run,
-    began: (text, nodes) => printNow(faultAt(text, nodes)),
+    began: (text, nodes, fault) => {
+      run.began?.(text, nodes, fault);
+      printNow(fault?.evicted === undefined ? faultAt(text, nodes) : formatEviction(text, fault.evicted));
+    },
     ended: (period) => {
       run.ended?.(period);
       print(formatPeriodEnd(period));

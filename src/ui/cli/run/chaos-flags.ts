@@ -4,10 +4,11 @@ import type { InferredFlags } from '@oclif/core/interfaces';
 import { usageError } from '../../../base/errors/user-error.js';
 import { formatDuration } from '../../../base/text/duration.js';
 import { DRAWN_KINDS, drawSchedule, kindsFor } from '../../../cluster/schedule/draw-schedule.js';
+import { KINDS_LIKE_REDIS } from '../../../cluster/schedule/redis-draws.js';
 import { parseSchedule } from '../../../cluster/schedule/schedule.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import type { CommandContext } from '../command-context.js';
-import { drawSeed, kindsFlag, seedFlag } from '../faults/draw-flags.js';
+import { drawSeed, kindsFlag, likeFlag, seedFlag } from '../faults/draw-flags.js';
 import { readTextFile } from '../faults/text-file.js';
 import { durationFlag, fileFlag, wholeFlag } from '../flags/value-flags.js';
 import type { Planner } from './trial.js';
@@ -21,6 +22,7 @@ export const chaosFlags = {
   chaos: boolean({ description: 'Inject random faults while the command runs.' }),
   seed: seedFlag,
   kinds: kindsFlag,
+  like: likeFlag,
   interval: durationFlag({
     description: 'Average time from one fault to the next (default: 1s).',
     helpValue: 'TIME',
@@ -53,7 +55,7 @@ type FlagName = keyof typeof chaosFlags;
 
 /** Flags that would do nothing without one of the others. */
 const NEEDS: readonly (readonly [readonly FlagName[], readonly FlagName[]])[] = [
-  [['seed', 'kinds', 'interval'], ['chaos']],
+  [['seed', 'kinds', 'like', 'interval'], ['chaos']],
   [
     ['runs', 'shrink', 'output'],
     ['chaos', 'schedule'],
@@ -89,7 +91,9 @@ export async function schedulesOf(
 
 function drawnSchedules(flags: ChaosFlags, engine: EngineName): Schedules {
   const possible = kindsFor(engine);
-  const kinds = flags.kinds === undefined || flags.kinds === DRAWN_KINDS ? possible : flags.kinds;
+  const { like } = flags;
+  const usual = like === undefined ? possible : KINDS_LIKE_REDIS;
+  const kinds = flags.kinds === undefined || flags.kinds === DRAWN_KINDS ? usual : flags.kinds;
   const impossible = kinds.find((kind) => DRAWN_KINDS.includes(kind) && !possible.includes(kind));
   if (impossible !== undefined) {
     throw usageError(
@@ -99,9 +103,17 @@ function drawnSchedules(flags: ChaosFlags, engine: EngineName): Schedules {
     );
   }
   const intervalMs = flags.interval ?? INTERVAL_MS;
-  const choices = { durationMs: DRAWN_STEPS * intervalMs, intervalMs, kinds, engine };
+  const choices = {
+    durationMs: DRAWN_STEPS * intervalMs,
+    intervalMs,
+    kinds,
+    engine,
+    like,
+    isOpenEnded: true,
+  };
   const others = [
-    kinds === possible ? '' : ` --kinds ${kinds.join()}`,
+    like === undefined ? '' : ` --like ${like}`,
+    kinds === usual ? '' : ` --kinds ${kinds.join()}`,
     intervalMs === INTERVAL_MS ? '' : ` --interval ${formatDuration(intervalMs)}`,
   ].join('');
   const first = flags.seed ?? drawSeed();

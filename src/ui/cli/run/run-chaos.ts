@@ -38,14 +38,14 @@ export class ChaosRuns {
         this.say(`\n${title} failed:`);
         this.reportFailure(trial, '.');
         if (drawnBy !== null) this.say(`With the same seed: ${this.commandWith(drawnBy)}`);
-        return shrink && trial.steps.length > 0 ? this.shrink(trial) : trial.exitCode;
+        return shrink && faultsOf(trial.steps).length > 0 ? this.shrink(trial) : trial.exitCode;
       }
     }
     return 0;
   }
 
   private reportPass(title: string, { durationMs, skipped, steps }: Trial): void {
-    const faults = steps.length === 0 ? 'before the first fault' : `with ${countOf(steps)}`;
+    const faults = faultsOf(steps).length === 0 ? 'before the first fault' : `with ${countOf(steps)}`;
     this.say(`${title} passed in ${durationText(durationMs)}, ${faults}.`);
     for (const text of skipped) this.say(`  Not possible: ${text}`);
   }
@@ -141,9 +141,10 @@ export async function shrinkSchedule(
 ): Promise<readonly ScheduledStep[]> {
   const harmless = new Set<string>();
   const withRepairs = (faults: readonly ScheduledStep[]): readonly ScheduledStep[] =>
-    steps.filter((step) =>
-      isRepair(step.words) ? faults.some(({ atMs }) => atMs <= step.atMs) : faults.includes(step),
-    );
+    steps.filter((step) => {
+      if (isSetting(step.words)) return faults.length > 0;
+      return isRepair(step.words) ? faults.some(({ atMs }) => atMs <= step.atMs) : faults.includes(step);
+    });
   const needed = await reduceList(faultsOf(steps), async (faults) => {
     const name = formatSchedule(faults);
     if (harmless.has(name)) return false;
@@ -155,7 +156,11 @@ export async function shrinkSchedule(
 }
 
 function faultsOf(steps: readonly ScheduledStep[]): readonly ScheduledStep[] {
-  return steps.filter(({ words }) => !isRepair(words));
+  return steps.filter(({ words }) => !isRepair(words) && !isSetting(words));
+}
+
+function isSetting([name = '']: readonly string[]): boolean {
+  return findKind(name)?.isSetting === true;
 }
 
 function isRepair([name = '']: readonly string[]): boolean {

@@ -28,6 +28,7 @@ import { EventFeed } from '../../../../src/server/node/event-feed.js';
 import { ClientFaults } from '../../../../src/server/node/faults/client-faults.js';
 import { CommandFaults } from '../../../../src/server/node/faults/command-faults.js';
 import { NodeFaults } from '../../../../src/server/node/faults/node-faults.js';
+import { RedisFaults } from '../../../../src/server/node/faults/redis-faults.js';
 import { MessageFeed } from '../../../../src/server/node/message-feed.js';
 import type { Engine } from '../../../../src/server/replica/engine.js';
 import { StepFeed } from '../../../../src/server/replica/step-feed.js';
@@ -122,6 +123,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
   const faultsFolder = options.faultsFolder ?? join(temporaryFolder(), FAULTS_FOLDER);
   const journalsFolder = join(faultsFolder, '..', JOURNALS_FOLDER);
   const commandFaults = new CommandFaults({ node: options.id ?? 'n1', journalsFolder, log });
+  const redisFaults = new RedisFaults(journalsFolder, log);
   const faults = new NodeFaults({
     node: options.id ?? 'n1',
     folder: faultsFolder,
@@ -129,6 +131,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     apply: (parts) => {
       clientFaults.set(parts.filter((part) => part.of === 'clients'));
       commandFaults.set(parts.filter((part) => part.of === 'commands'));
+      redisFaults.set(parts);
     },
     changed: (names) => events.record({ type: 'faultsChanged', term: null, faults: names }),
   });
@@ -144,6 +147,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     faults,
     clientFaults,
     commandFaults,
+    redisFaults,
     information: {
       runId: 'a'.repeat(40),
       startedMs: performance.now(),

@@ -26,9 +26,9 @@ async function filledEngine(): Promise<LocalEngine> {
   return engine;
 }
 
-function rehearse(engine: LocalEngine, command: KeyWrite, isReplica = false): Promise<DryRun> {
+function rehearse(engine: LocalEngine, command: KeyWrite): Promise<DryRun> {
   const clusterVersion = FORMATS.clusterVersion.version;
-  const context = { engine, interpreter, clusterVersion, isReplica, shard: undefined };
+  const context = { engine, interpreter, clusterVersion, shard: undefined };
   return dryRun(command, { ...context, wallMs: Date.now, random: Math.random });
 }
 
@@ -120,14 +120,14 @@ describe('a dry run', () => {
   test('as on a replica lets a script read and publish, and fails its first write', async () => {
     const engine = await filledEngine();
     const replyTo = async (text: string): Promise<Reply> =>
-      (await rehearse(engine, script(text), true)).reply;
+      (await rehearse(engine, { ...script(text), isOnReplica: true })).reply;
     expect(await replyTo(`redis.call('PUBLISH', 'c', 'm') return redis.call('GET', 'k')`)).toBe('v');
     const text = `redis.call('GET', 'k')\nredis.call('DEL', 'k')`;
     expect(await replyTo(text)).toMatchObject({
       message: `READONLY You can't write against a read only replica. script: ${interpreter.nameOf(text)}, on @user_script:2.`,
     });
     expect(await replyTo('#!lua\nreturn 1')).toMatchObject({
-      message: 'READONLY Can not run script with write flag on readonly replica',
+      message: "READONLY You can't write against a read only replica.",
     });
   });
 });

@@ -119,6 +119,9 @@ export class ClientServer {
     options.engine.messages?.listen(notes.before(subscriptions));
     announceFailovers(this.context);
     options.clientFaults.changed = () => this.faultsChanged();
+    options.redisFaults.lost = (loss) => {
+      for (const session of this.sessions) session.failures.loseServer(loss);
+    };
   }
 
   /**
@@ -176,6 +179,8 @@ export class ClientServer {
       socket.setTimeout(REFUSAL_MS, () => socket.destroy());
       return;
     }
+    // A failover that has happened by now does not concern this connection.
+    this.context.redisFaults.catchUp();
     this.accepted += 1;
     const id = clientId(this.accepted, this.context.information.address.clientPort);
     const session: Session = new Session(id, this.context, socket, () => {

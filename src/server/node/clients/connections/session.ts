@@ -15,6 +15,7 @@ import type { Request } from '../requests/request.js';
 import { RequestInterpreter } from '../requests/request-interpreter.js';
 import { nameIn, RequestRunner } from '../requests/request-runner.js';
 import type { Client, ServerContext } from '../server-context.js';
+import { RedisFailures } from '../strikes/redis-failures.js';
 import { ClientCache } from './client-cache.js';
 import type { InputHolder } from './client-memory.js';
 import { FollowedFeeds } from './followed-feeds.js';
@@ -50,6 +51,7 @@ export class Session implements Client, InputHolder {
   readonly output: ClientOutput;
   readonly feeds: FollowedFeeds;
   readonly cache: ClientCache = new ClientCache(this);
+  readonly failures: RedisFailures = new RedisFailures(this);
   readonly heldCopy = new HeldCopy();
   /** Interpreted, but waiting for the running requests. */
   private held: Request | null = null;

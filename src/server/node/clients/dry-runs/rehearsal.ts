@@ -13,11 +13,6 @@ import type { LoneTask, Request } from '../requests/request.js';
 import type { Client } from '../server-context.js';
 import { coveredShards, shardsOf } from '../shards/shard-scope.js';
 
-export interface RehearsalOptions {
-  /** As on a replica of Redis: the first write of a script fails with `READONLY`. Other writes are the caller's to refuse. */
-  readonly isReplica?: boolean;
-}
-
 /** What a request has the engine write; null for a read, a transaction of reads, or a command of the node. */
 export function writeOf(request: Request): KeyWrite | null {
   const subject =
@@ -32,14 +27,14 @@ export function writeOf(request: Request): KeyWrite | null {
  * The same request with the same reply, but without effect on the data. It waits for earlier requests, and so sees their writes.
  * A blocking command does not block. A request without a write stays as it is.
  */
-export function withoutEffect(client: Client, request: Request, options: RehearsalOptions = {}): Request {
+export function withoutEffect(client: Client, request: Request): Request {
   const write = writeOf(request);
   if (write === null) return request;
   const task = asLoneTask(client, request, write);
   return {
     type: 'alone',
     run: (answer) =>
-      void rehearse(client, write, options).then(({ reply }) => answerWith(client, task, reply, answer)),
+      void rehearse(client, write).then(({ reply }) => answerWith(client, task, reply, answer)),
   };
 }
 
@@ -69,17 +64,12 @@ export function answerWith(
 }
 
 /** Never rejects. Call it once the earlier requests of the client are answered. */
-export async function rehearse(
-  client: Client,
-  write: KeyWrite,
-  { isReplica = false }: RehearsalOptions = {},
-): Promise<DryRun> {
+export async function rehearse(client: Client, write: KeyWrite): Promise<DryRun> {
   const { engine, information, interpreter, log } = client.server;
   try {
     return await dryRun(write, {
       engine,
       interpreter,
-      isReplica,
       clusterVersion: information.clusterVersion(),
       shard: shardFor(client, write),
       wallMs: () => Date.now() + information.clockAheadMs(),

@@ -53,13 +53,13 @@ const SECTIONS: readonly Section[] = [
   { title: 'Memory', fields: memoryFields },
   {
     title: 'Persistence',
-    fields: ({ server }) => [
-      ['loading', 0],
+    fields: (client) => [
+      ...loadingFields(client),
       ['aof_enabled', 1],
       ['async_loading', 0],
       ['aof_rewrite_in_progress', 0],
       ['rdb_bgsave_in_progress', 0],
-      ['fsyncs', server.information.disk.syncs],
+      ['fsyncs', client.server.information.disk.syncs],
     ],
   },
   { title: 'Stats', fields: statisticsFields },
@@ -135,6 +135,19 @@ function clientFields(asking: Client): readonly Field[] {
   ];
 }
 
+/** ioredis waits for `loading_eta_seconds` before it asks again. */
+function loadingFields({ failures: { loading } }: Client): readonly Field[] {
+  if (loading === null) return [['loading', 0]];
+  const { sinceMs, untilMs } = loading;
+  const leftMs = Math.max(0, untilMs - Date.now());
+  return [
+    ['loading', 1],
+    ['loading_start_time', Math.floor(sinceMs / 1000)],
+    ['loading_loaded_perc', (100 - (100 * leftMs) / (untilMs - sinceMs)).toFixed(2)],
+    ['loading_eta_seconds', Math.ceil(leftMs / 1000)],
+  ];
+}
+
 function statisticsFields({ server }: Client): readonly Field[] {
   const { statistics, subscriptions } = server;
   return [
@@ -178,7 +191,24 @@ function standaloneReplicationFields(client: Client): readonly Field[] {
   ];
 }
 
+/** After an injected failover. The new master has the same address. */
+function formerMasterFields(client: Client): readonly Field[] {
+  return [
+    ['role', 'slave'],
+    ['master_host', client.server.information.address.host],
+    ['master_port', portOf(client)],
+    ['master_link_status', 'up'],
+    ['master_last_io_seconds_ago', 0],
+    ['master_sync_in_progress', 0],
+    ['slave_repl_offset', 0],
+    ['slave_read_only', 1],
+    ['connected_slaves', 0],
+    ['master_failover_state', 'no-failover'],
+  ];
+}
+
 function replicationFields(client: Client): readonly Field[] {
+  if (client.failures.isOnReplica) return formerMasterFields(client);
   if (isStandalone(client)) return standaloneReplicationFields(client);
   const { engine, information } = client.server;
   const status = engine.status();

@@ -9,13 +9,15 @@ import type { RaftStatus } from '../../../../contracts/report/raft-report.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import { connectedMembers } from '../connected-members.js';
-import { isMaster, isSoleMaster } from '../endpoint/identity.js';
+import { isMaster, isSoleMaster, portOf } from '../endpoint/identity.js';
 import type { Client } from '../server-context.js';
 
 export const role: NodeBehaviour = { inTransaction: true, run: immediately(roleOf) };
 
 function roleOf(client: Client): Reply {
   const { engine, information } = client.server;
+  // The new master has the same address.
+  if (client.failures.isOnReplica) return ['slave', information.address.host, portOf(client), 'connected', 0];
   const status = engine.status();
   if (status.engine === 'paxos' || isSoleMaster(client)) return ['master', 0, []];
   const members = information.members();

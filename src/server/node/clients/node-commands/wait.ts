@@ -14,6 +14,9 @@ import { shardsOf } from '../shards/shard-scope.js';
 import { timeoutOf } from './timeout-argument.js';
 
 const POLL_MS = 5;
+const ON_REPLICA = new ErrorReply(
+  'ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica is configured to be writable (which is not the default) writes to replicas are just local and are not propagated.',
+);
 
 export const wait: NodeBehaviour = {
   waitsForEarlier: true,
@@ -22,7 +25,8 @@ export const wait: NodeBehaviour = {
     const wanted = parseInteger(replicas);
     const timeoutMs = timeoutOf(timeout);
     const { engine } = client.server;
-    if (wanted === null) answer(NOT_AN_INTEGER);
+    if (client.failures.isOnReplica) answer(ON_REPLICA);
+    else if (wanted === null) answer(NOT_AN_INTEGER);
     else if (timeoutMs instanceof ErrorReply) answer(timeoutMs);
     else if (engine.kind !== 'raft') answer(otherVoters(engine.configuration));
     else answerByRaft(client, engine, wanted, timeoutMs, answer);

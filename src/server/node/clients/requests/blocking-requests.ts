@@ -80,6 +80,7 @@ export class BlockingRequests {
     const end = client.server.blockedClients.add(wait, {
       blocked: () => {
         client.blocked = end;
+        client.failures.blocked();
         client.resume();
       },
       answer: (reply) => {

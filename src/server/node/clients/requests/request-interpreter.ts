@@ -132,6 +132,7 @@ export class RequestInterpreter {
     const refusal =
       this.refusalOf(specification, raw, command) ??
       unfit ??
+      (client.failures.isActive ? this.failureOf(calledIn(specification, raw)) : null) ??
       this.sharded?.refusalOf(commandArguments, this.transaction !== null) ??
       null;
     if (refusal !== null) {
@@ -232,6 +233,11 @@ export class RequestInterpreter {
     );
   }
 
+  private failureOf(called: CommandSpecification): ErrorReply | null {
+    const queued = called.name === 'EXEC' ? (this.transaction?.commands ?? []) : [];
+    return this.client.failures.refusalOf([called, ...queued.map(({ specification }) => specification)]);
+  }
+
   private nodeRequest(command: NodeCommand, commandArguments: readonly BinaryString[]): Request {
     const { waitsForEarlier = false } = command;
     const isAlone =
@@ -243,14 +249,15 @@ export class RequestInterpreter {
   }
 
   private machineRequest(commandArguments: readonly BinaryString[]): Request {
-    const { cache, database, server } = this.client;
+    const { cache, database, failures, server } = this.client;
     // The change that a stale read misses may have been reported already, so the client would cache the old value for good.
     const stale = this.client.stale && cache.options === null;
     // Without a leader, a read costs as much as a write.
     const words = ENGINES[server.engine.kind].hasLeader
       ? asReadIfPossible(commandArguments)
       : commandArguments;
-    const command = commandFor(database, words, server.information.clusterVersion());
+    const plain = commandFor(database, words, server.information.clusterVersion());
+    const command = failures.isActive ? failures.forEngine(plain) : plain;
     const scoped = this.sharded?.scopedRequest(command) ?? null;
     if (scoped !== null) return scoped;
     const known = commandTable.get(words[0] ?? '');

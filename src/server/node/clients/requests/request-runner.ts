@@ -1,6 +1,6 @@
 /** Runs the requests of one client, and puts their replies into its output in the order of the requests. */
 
-import type { BinaryString, ErrorReply, Reply } from '../../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { isForApplications } from '../../../../contracts/faults/tool-commands.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { SingleCommand } from '../../../store/command.js';
@@ -120,9 +120,10 @@ export class RequestRunner {
         this.answeredLate();
         return;
       }
-      if (reply === NO_REPLY || (slot.isSilent ?? this.replyMode.isSilent))
+      const shown = reply instanceof ErrorReply ? this.client.failures.shown(reply) : reply;
+      if (shown === NO_REPLY || (slot.isSilent ?? this.replyMode.isSilent))
         this.output.replies.leaveOut(slot);
-      else this.fill(slot, reply, lastCommand, type === 'read');
+      else this.fill(slot, shown, lastCommand, type === 'read');
       this.output.flushSoon();
     };
   }

@@ -109,7 +109,12 @@ export class Transaction {
       if (command === null) commands.push(commandFor(database, commandArguments, clusterVersion));
       else if (command.specification.name === 'SELECT') database = chosen(commandArguments[1], database);
     }
-    return { kind: 'transaction', watched, commands };
+    const { failures } = client;
+    return {
+      kind: 'transaction',
+      watched,
+      commands: failures.isActive ? commands.map((each) => failures.forEngine(each)) : commands,
+    };
   }
 
   /**

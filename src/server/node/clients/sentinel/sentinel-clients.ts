@@ -33,6 +33,10 @@ export class SentinelClients {
     if (!this.notes.has(IN_USE)) this.notes.write(IN_USE, 'yes');
   }
 
+  hasAsked(client: Receiver): boolean {
+    return this.askers.has(client);
+  }
+
   /** Call it for `PSUBSCRIBE *`. */
   subscribedToAll(client: Receiver, isOnMaster: boolean): void {
     if (isOnMaster) this.bystanders.delete(client);

@@ -93,6 +93,12 @@ function struck(fault: CommandFault, target: Target): Request {
   switch (effect.type) {
     case 'lose-request':
       return { type: 'free', run: (answer) => answer(hangUp(target.client)) };
+    case 'failover': {
+      const commands = [target.command, ...target.queued].map(({ specification }) => specification);
+      // This also reads the strike, which is the failover.
+      const refusal = target.client.failures.refusalOf(commands);
+      return refusal === null ? target.proceed() : target.refuse(refusal);
+    }
     case 'error':
       return withError(target, redisError(effect.name));
     case 'lose-reply':

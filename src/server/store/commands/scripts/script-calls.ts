@@ -50,8 +50,6 @@ export interface Permissions {
   /** Whether the first write may be one that adds data. As in Redis, later ones always may. */
   readonly mayGrow: boolean;
   readonly clusterVersion: number;
-  /** See `ScriptRequest`. */
-  readonly isReplica: boolean;
 }
 
 export class ScriptCalls implements Invocation {
@@ -104,7 +102,7 @@ export class ScriptCalls implements Invocation {
     { kind, specification }: StoreCommand,
     words: readonly BinaryString[],
   ): ErrorReply | null {
-    const { clusterVersion, isReplica, mayGrow, mayWrite } = this.permissions;
+    const { clusterVersion, mayGrow, mayWrite } = this.permissions;
     const { name } = specification;
     const unfit = checkArity(specification, words);
     if (unfit !== null) return unfit.message.includes('unknown subcommand') ? UNKNOWN_COMMAND : WRONG_ARITY;
@@ -116,7 +114,7 @@ export class ScriptCalls implements Invocation {
         `ERR ${name.toLowerCase()} command is not allowed with BLOCK option from scripts`,
       );
     if (kind === 'write' && !mayWrite) return READ_ONLY;
-    if (isReplica && called.flags.includes('write')) return READ_ONLY_REPLICA;
+    if (this.execution.isOnReplica && called.flags.includes('write')) return READ_ONLY_REPLICA;
     if (!mayGrow && !this.hasWritten && isGrowing(words)) return OUT_OF_MEMORY;
     if (words.length > REQUEST_ARGUMENTS_MAX) return TOO_MANY_ARGUMENTS;
     for (const word of words) if (word.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;

@@ -3,7 +3,7 @@ import { APPLICATIONS_VERSION } from '../../../../base/resp/catalog/description.
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { REPLY_TOO_LONG } from '../../errors.js';
+import { READ_ONLY_REPLICA, REPLY_TOO_LONG } from '../../errors.js';
 import { refuse } from '../../refusal.js';
 import { integerArgument } from '../arguments.js';
 import type { Execution, Handler } from '../execution.js';
@@ -31,9 +31,6 @@ const TOO_MANY_KEYS = new ErrorReply("ERR Number of keys can't be greater than n
 const NEGATIVE_KEYS = new ErrorReply("ERR Number of keys can't be negative");
 const BAD_FLUSH = new ErrorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
 const WRITE_FLAG = new ErrorReply('ERR Can not execute a script with write flag using *_ro command.');
-const WRITE_FLAG_ON_REPLICA = new ErrorReply(
-  'READONLY Can not run script with write flag on readonly replica',
-);
 const NO_CLUSTER_FLAG = new ErrorReply("ERR Can not run script on cluster, 'no-cluster' flag is set.");
 const NO_OOM_FLAG = new ErrorReply(
   "OOM allow-oom flag is not set on the script, can not run it when used memory > 'maxmemory'",
@@ -65,8 +62,6 @@ export interface ScriptRequest {
   readonly keepsEvaluated: boolean;
   /** Present if the keys are those of a shard. */
   readonly shard?: ScriptShard | undefined;
-  /** Whether to refuse writes as a replica of Redis does. Only dry runs imitate that. */
-  readonly isReplica?: boolean;
 }
 
 export class Scripts {
@@ -84,7 +79,7 @@ export class Scripts {
     const script = command.startsWith('EVALSHA')
       ? this.find(execution, source.toLowerCase())
       : this.load(execution, source, Origin.Evaluated).script;
-    const permissions = this.permissionsOf(script.text, command.endsWith('_RO'));
+    const permissions = this.permissionsOf(script.text, command.endsWith('_RO'), execution.isOnReplica);
     const slots = this.slotsOf(script.text, keyCount > 0 ? words[3] : undefined);
     const { databaseNumber } = execution;
     const { effects } = this.request;
@@ -94,17 +89,17 @@ export class Scripts {
     return reply;
   }
 
-  private permissionsOf(text: BinaryString, isReadOnly: boolean): Permissions {
-    const { isOutOfMemory, isReplica = false } = this.request;
+  private permissionsOf(text: BinaryString, isReadOnly: boolean, isOnReplica: boolean): Permissions {
+    const { isOutOfMemory } = this.request;
     // The node that took the script may have learned of the version first.
     const clusterVersion = Math.max(this.request.clusterVersion, APPLICATIONS_VERSION);
     const flags = flagsOf(text);
-    if (flags === null) return { mayWrite: !isReadOnly, mayGrow: !isOutOfMemory, clusterVersion, isReplica };
+    if (flags === null) return { mayWrite: !isReadOnly, mayGrow: !isOutOfMemory, clusterVersion };
     const mayWrite = !flags.includes('no-writes');
-    if (mayWrite && isReplica) refuse(WRITE_FLAG_ON_REPLICA);
+    if (mayWrite && isOnReplica) refuse(READ_ONLY_REPLICA);
     if (mayWrite && isReadOnly) refuse(WRITE_FLAG);
     if (mayWrite && isOutOfMemory && !flags.includes('allow-oom')) refuse(NO_OOM_FLAG);
-    return { mayWrite, mayGrow: true, clusterVersion, isReplica };
+    return { mayWrite, mayGrow: true, clusterVersion };
   }
 
   private slotsOf(text: BinaryString, firstKey: BinaryString | undefined): ScriptSlots | null {

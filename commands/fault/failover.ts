@@ -1,0 +1,5 @@
+/** `conclave fault failover`. */
+import { failover } from '../../src/contracts/faults/kinds/redis.js';
+import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
+
+export default faultCommand(failover);

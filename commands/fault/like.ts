@@ -1,0 +1,5 @@
+/** `conclave fault like`. */
+import { like } from '../../src/contracts/faults/kinds/redis.js';
+import { faultCommand } from '../../src/ui/cli/faults/fault-command.js';
+
+export default faultCommand(like);

@@ -1,0 +1,48 @@
+/** Deletes keys as a Redis that is short of memory does, with ordinary writes, so all replicas lose the same ones. */
+import { DATABASE_COUNT } from '../../../base/resp/limits.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { patternBytes } from '../../../contracts/faults/command-rule.js';
+import type { Eviction } from '../../../contracts/faults/fault-kind.js';
+import type { Backend } from '../backend.js';
+import type { Keys } from '../keys.js';
+
+const KEYS_AT_ONCE = 200;
+
+/** Resolves with the number of deleted keys. After an error, some may be gone. */
+export async function evictKeys(backend: Backend, eviction: Eviction, timeoutMs: number): Promise<number> {
+  let count = 0;
+  for (let database = 0; database < DATABASE_COUNT; database += 1) {
+    const keys = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs, database });
+    try {
+      count += await evictFrom(keys, eviction);
+    } catch (error) {
+      throw await backend.explain(error, null, null);
+    } finally {
+      keys.close();
+    }
+  }
+  return count;
+}
+
+async function evictFrom(keys: Keys, { pattern, takesAll }: Eviction): Promise<number> {
+  // A time in the past deletes a key, and XX checks in the same write that it has a time to live.
+  const remove = (key: BinaryString): readonly BinaryString[] =>
+    takesAll ? ['DEL', key] : ['PEXPIREAT', key, '1', 'XX'];
+  let count = 0;
+  let cursor = '0';
+  do {
+    const reply = await keys.send([
+      'SCAN',
+      cursor,
+      'MATCH',
+      patternBytes(pattern),
+      'COUNT',
+      `${KEYS_AT_ONCE}`,
+    ]);
+    const [next, found] = reply as readonly [string, readonly BinaryString[]];
+    for (const removed of await Promise.all(found.map((key) => keys.send(remove(key)))))
+      count += Number(removed);
+    cursor = next;
+  } while (cursor !== '0');
+  return count;
+}

@@ -1,0 +1,82 @@
+/** The failures of a Redis server, which conclave does not have by itself. */
+
+import { parseChoice } from '../../../base/errors/did-you-mean.js';
+import { usageError } from '../../../base/errors/user-error.js';
+import { parseDuration } from '../../../base/text/duration.js';
+import type { FaultCluster, FaultKind, Rules } from '../fault-kind.js';
+import type { RedisRule } from '../redis-rule.js';
+import { parseKeyPattern } from './command.js';
+
+export const failover: FaultKind<Rules> = {
+  name: 'failover',
+  summary: 'Show clients a failover of Redis.',
+  details:
+    'Open connections are left with a read-only replica for as long as they live, even if the fault is healed. Blocked ones get UNBLOCKED and are closed. New connections reach the master, which knows no scripts until they are loaded again.',
+  examples: ['failover', 'failover --close'],
+  arguments: [],
+  options: { close: { description: 'Close the open connections instead, as Sentinel does.', value: null } },
+  plan: async ({ options }, cluster) =>
+    everywhere(cluster, { type: 'failover', closes: options.has('close') }),
+};
+
+export const loading: FaultKind<Rules> = {
+  name: 'loading',
+  summary: 'Answer LOADING for some time, as a Redis that reads its data does.',
+  details: 'INFO shows loading:1. Commands that Redis allows while it loads, such as SUBSCRIBE, still work.',
+  examples: ['loading 2s', 'loading 5s --close'],
+  arguments: [{ name: 'time', description: 'How long it lasts, such as 2s.', isRequired: true }],
+  options: { close: { description: 'Close the open connections first, as a restart does.', value: null } },
+  async plan({ arguments: [time = ''], options }, cluster) {
+    if (options.has('for'))
+      throw usageError('UNEXPECTED_ARGUMENT', 'loading has a time of its own.', 'Leave out --for.');
+    const forMs = parseDuration(time);
+    return {
+      ...everywhere(cluster, { type: 'loading', forMs, closes: options.has('close') }),
+      lastsMs: forMs,
+    };
+  },
+};
+
+export const evict: FaultKind<Rules> = {
+  name: 'evict',
+  summary: 'Delete the keys that have a time to live, as a Redis that is short of memory does.',
+  details: 'It covers all databases. The keys are gone for good: healing does not bring them back.',
+  examples: ['evict', "evict --all --key 'cache:*'"],
+  arguments: [],
+  options: {
+    all: { description: 'Also delete keys without a time to live.', value: null },
+    key: {
+      description: 'Only keys that match this pattern.',
+      value: { name: 'GLOB', parse: parseKeyPattern },
+    },
+  },
+  isInstant: true,
+  isDestructive: true,
+  plan: async ({ options }) => ({
+    parts: new Map(),
+    slot: 'evict',
+    lastsMs: 0,
+    eviction: { takesAll: options.has('all'), pattern: options.get('key') ?? '*' },
+  }),
+};
+
+export const IMITATED_SYSTEMS = ['redis'] as const;
+
+export const like: FaultKind<Rules> = {
+  name: 'like',
+  summary: 'Show an unknown outcome as Redis does, by a closed connection.',
+  details: 'Otherwise a write whose outcome is unknown gets the error UNKNOWNOUTCOME.',
+  examples: ['like redis'],
+  arguments: [
+    { name: 'system', description: 'What to imitate.', isRequired: true, choices: IMITATED_SYSTEMS },
+  ],
+  isSetting: true,
+  async plan({ arguments: [system = ''] }, cluster) {
+    parseChoice(system, IMITATED_SYSTEMS);
+    return everywhere(cluster, { type: 'close-unknown' });
+  },
+};
+
+function everywhere({ members }: FaultCluster, rule: RedisRule): Rules {
+  return { parts: new Map(members.map((node) => [node, [{ of: 'redis', rule }]])), slot: rule.type };
+}

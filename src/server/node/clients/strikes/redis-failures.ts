@@ -1,0 +1,105 @@
+/** What the imitated failures of Redis do to one connection. Replicas never learn of them. */
+import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { REDIS_ERRORS } from '../../../../contracts/faults/command-rule.js';
+import { isToolCommand } from '../../../../contracts/faults/tool-commands.js';
+import { UNBLOCKED } from '../../../replica/blocking/waiting-room.js';
+import { sha1Of } from '../../../scripting/libraries/redis.js';
+import type { SingleCommand } from '../../../store/command.js';
+import { READ_ONLY_REPLICA } from '../../../store/errors.js';
+import type { ServerLoss } from '../../faults/redis-faults.js';
+import { NO_REPLY } from '../requests/request.js';
+import type { Client, ShownFailures } from '../server-context.js';
+
+const LOADING = new ErrorReply(REDIS_ERRORS.LOADING, 'received');
+const DEMOTED = new ErrorReply(
+  'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)',
+);
+/** It stands in for a forgotten script, so the engine gives each of its usual answers about an unknown one. */
+const UNKNOWN_SHA = '0'.repeat(40);
+
+export class RedisFailures implements ShownFailures {
+  /** Milliseconds since the epoch. */
+  private readonly openedMs = Date.now();
+  private hadFailover = false;
+  /** Its last request was taken before the failover, so it must not stay blocked. */
+  private mustUnblock = false;
+
+  constructor(private readonly client: Client) {}
+
+  get isActive(): boolean {
+    return this.hadFailover || this.client.server.redisFaults.isActive;
+  }
+
+  get isOnReplica(): boolean {
+    return this.hadFailover && !this.isSpared;
+  }
+
+  get loading(): ShownFailures['loading'] {
+    return this.isSpared ? null : this.client.server.redisFaults.loading;
+  }
+
+  loseServer({ atMs, closes }: ServerLoss): void {
+    if (this.openedMs > atMs || this.isSpared) return;
+    if (closes) this.client.destroy();
+    else if (!this.hadFailover) {
+      this.hadFailover = true;
+      this.mustUnblock = true;
+      this.unblock();
+    }
+  }
+
+  blocked(): void {
+    if (this.mustUnblock) setImmediate(() => this.unblock());
+  }
+
+  refusalOf(commands: readonly CommandSpecification[]): ErrorReply | null {
+    this.client.server.redisFaults.catchUp();
+    this.mustUnblock = false;
+    const served = commands.filter(
+      ({ description: { name } }) => !isToolCommand(name) && name !== 'SENTINEL',
+    );
+    if (this.isOnReplica && served.some(({ flags }) => flags.includes('write'))) return READ_ONLY_REPLICA;
+    return this.loading !== null && served.some(({ flags }) => !flags.includes('loading')) ? LOADING : null;
+  }
+
+  forEngine(command: SingleCommand): SingleCommand {
+    const words = command.arguments;
+    const [name = '', first = '', text = ''] = words;
+    if (this.isOnReplica) return name.startsWith('EVAL') ? { ...command, isOnReplica: true } : command;
+    const { redisFaults } = this.client.server;
+    const known = (sha: BinaryString): BinaryString =>
+      this.isSpared || !redisFaults.hasForgotten(sha.toLowerCase()) ? sha : UNKNOWN_SHA;
+    if (name.startsWith('EVALSHA')) return { ...command, arguments: words.with(1, known(first)) };
+    const subcommand = name === 'SCRIPT' ? upperCase(first) : null;
+    if (subcommand === 'EXISTS')
+      return { ...command, arguments: [name, first, ...words.slice(2).map(known)] };
+    if (subcommand === 'LOAD') redisFaults.learn(sha1Of(text));
+    else if (name.startsWith('EVAL')) redisFaults.learn(sha1Of(first));
+    return command;
+  }
+
+  shown(error: ErrorReply): Reply {
+    const { client } = this;
+    if (error === UNBLOCKED && this.mustUnblock) {
+      client.closeWhenAnswered();
+      return DEMOTED;
+    }
+    if (!client.server.redisFaults.closesUnknown || error.code !== 'UNKNOWNOUTCOME' || this.isSpared)
+      return error;
+    // At once, or the reply to a later request would be taken for this one.
+    client.destroy();
+    return NO_REPLY;
+  }
+
+  /** A sentinel is another server than the one that fails. */
+  private get isSpared(): boolean {
+    return this.client.isTool || this.client.server.sentinelClients.hasAsked(this.client);
+  }
+
+  /** A subscription that waits for a majority is not blocked in the sense of Redis. */
+  private unblock(): void {
+    if (this.mustUnblock && !/SUBSCRIBE$/i.test(this.client.lastCommand)) this.client.blocked?.('ERROR');
+  }
+}

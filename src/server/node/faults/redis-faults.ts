@@ -1,0 +1,128 @@
+/** The failures of Redis that this node imitates. `clients/strikes/redis-failures.ts` has what they do to a connection. */
+import { join } from 'node:path';
+import { type JournalRecord, journalFileName } from '../../../contracts/faults/journal.js';
+import type { NodeLog } from '../node-log.js';
+import { FaultJournal } from './fault-journal.js';
+import type { FaultInForce } from './node-faults.js';
+
+/** A blocked client sends nothing, so its node must look for a failover that a command on another node has caused. */
+const POLL_MS = 10;
+
+/** The server that connections were talking to is gone. */
+export interface ServerLoss {
+  /** It concerns the connections that were opened until then, in milliseconds since the epoch. */
+  readonly atMs: number;
+  /** False: they are left with a replica. */
+  readonly closes: boolean;
+}
+
+export class RedisFaults {
+  lost: (loss: ServerLoss) => void = () => {};
+  /** Without faults, this is the only check for each request. */
+  isActive = false;
+  /** In milliseconds since the epoch; null unless clients get LOADING. */
+  loading: { readonly sinceMs: number; readonly untilMs: number } | null = null;
+  closesUnknown = false;
+  /** The names of the journals of the faults in force. */
+  private names: ReadonlySet<string> = new Set();
+  private readonly failovers = new Map<string, Failovers>();
+  private timer: NodeJS.Timeout | null = null;
+
+  /** `journalsFolder`: see `JOURNALS_FOLDER`. */
+  constructor(
+    private readonly journalsFolder: string,
+    private readonly log: NodeLog,
+  ) {}
+
+  /** Replaces all faults. It ignores those that are no failure of Redis. */
+  set(all: readonly FaultInForce[]): void {
+    const faults = all.filter(
+      (fault) => fault.of === 'redis' || (fault.of === 'commands' && fault.rule.effect.type === 'failover'),
+    );
+    const before = this.names;
+    this.names = new Set(faults.map(journalFileName));
+    this.isActive = faults.length > 0;
+    this.loading = null;
+    this.closesUnknown = false;
+    for (const [name, { journal }] of this.failovers) {
+      if (this.names.has(name)) continue;
+      // Other nodes have shown its last failover, so this one must, too.
+      journal.catchUp();
+      journal.close();
+      this.failovers.delete(name);
+    }
+    for (const fault of faults) this.use(fault, !before.has(journalFileName(fault)));
+    if (this.timer !== null) clearInterval(this.timer);
+    const isPolled = faults.some(({ of }) => of === 'commands');
+    this.timer = isPolled ? setInterval(() => this.catchUp(), POLL_MS).unref() : null;
+  }
+
+  /** Carries out the failovers that commands have caused since the last call, on any node. */
+  catchUp(): void {
+    for (const { isByCommand, journal } of this.failovers.values()) if (isByCommand) journal.catchUp();
+  }
+
+  /** Whether a failover has made the master forget the script with this SHA1, in lower case. */
+  hasForgotten(sha: string): boolean {
+    return [...this.failovers.values()].some((each) => each.hasForgotten(sha));
+  }
+
+  /** Call it when a client sends the text of a script to the master. */
+  learn(sha: string): void {
+    for (const each of this.failovers.values())
+      if (each.hasForgotten(sha)) each.journal.append({ type: 'script', sha });
+  }
+
+  private use(fault: FaultInForce, isNew: boolean): void {
+    const { sinceMs } = fault;
+    if (fault.of === 'redis') {
+      const { rule } = fault;
+      if (rule.type === 'close-unknown') this.closesUnknown = true;
+      else if (isNew && (rule.closes || rule.type === 'failover'))
+        this.lost({ atMs: sinceMs, closes: rule.closes });
+      if (rule.type === 'loading') this.loading = { sinceMs, untilMs: sinceMs + rule.forMs };
+      if (rule.type !== 'failover') return;
+    }
+    if (!isNew) return;
+    const name = journalFileName(fault);
+    // A connection is accepted only after `catchUp`, so all that are open by then are older than the failover.
+    const struck = (): void => this.lost({ atMs: Number.POSITIVE_INFINITY, closes: false });
+    this.failovers.set(
+      name,
+      new Failovers(join(this.journalsFolder, name), this.log, fault.of === 'commands', struck),
+    );
+  }
+}
+
+/**
+ * The failovers of one fault: its start, or else each of its strikes. The replicated cache keeps all scripts, since the former master
+ * still knows them. The journal lists those that the new one has been sent.
+ */
+class Failovers {
+  readonly journal: FaultJournal;
+  /** Null before the first failover. */
+  private scripts: Set<string> | null;
+
+  constructor(
+    file: string,
+    log: NodeLog,
+    readonly isByCommand: boolean,
+    private readonly struck: () => void,
+  ) {
+    this.scripts = isByCommand ? null : new Set();
+    this.journal = new FaultJournal(file, log, (record) => this.replay(record));
+  }
+
+  hasForgotten(sha: string): boolean {
+    if (this.scripts === null || this.scripts.has(sha)) return false;
+    this.journal.catchUp();
+    return !this.scripts.has(sha);
+  }
+
+  private replay(record: JournalRecord): void {
+    if (record.type === 'script') this.scripts?.add(record.sha);
+    if (record.type !== 'strike') return;
+    this.scripts = new Set();
+    this.struck();
+  }
+}

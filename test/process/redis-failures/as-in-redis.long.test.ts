@@ -1,0 +1,93 @@
+/** The failures of Redis on real clusters, next to those of a real `redis-server`. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beginFault } from '../../../src/cluster/api/faults/begin-fault.js';
+import { HOST, startServer } from '../../cluster/transfer/redis/redis-servers.js';
+import { Cluster, hasProgram } from '../cluster.js';
+import { type Feature, open, probeFailover, roleOf } from './probe-failover.js';
+
+const TIMEOUT_MS = 30_000;
+const READ_ONLY = "-READONLY You can't write against a read only replica.";
+const ALL: readonly Feature[] = ['transactions', 'messages', 'blocking', 'wait'];
+
+const SETUPS: readonly { name: string; nodes: number; flags: string[]; features: readonly Feature[] }[] = [
+  { name: 'Raft', nodes: 3, flags: ['--standalone'], features: ALL },
+  { name: 'shards', nodes: 4, flags: ['--shards', '4'], features: ALL },
+  { name: 'Paxos', nodes: 3, flags: ['--engine', 'paxos'], features: [] },
+  { name: 'etcd', nodes: 1, flags: ['--engine', 'etcd'], features: ALL.slice(0, -1) },
+];
+
+async function probeRedis(features: readonly Feature[]): Promise<Record<string, unknown>> {
+  const former = await startServer('--repl-diskless-sync-delay', '0');
+  const next = await startServer('--replicaof', HOST, String(former));
+  const control = await open(former);
+  const replication = () => expect.poll(() => control.call('INFO replication'), { timeout: TIMEOUT_MS });
+  await replication().toContain('state=online');
+  return probeFailover(former, features, async () => {
+    expect(await control.call('FAILOVER')).toBe('OK');
+    await replication().toMatch(/master_link_status:up.*no-failover/s);
+    return [next, next];
+  });
+}
+
+for (const { features, flags, name, nodes } of SETUPS) {
+  describe.skipIf(!hasProgram('redis-server') || (name === 'etcd' && !hasProgram('etcd')))(name, () => {
+    let cluster: Cluster;
+    const begin = (text: string) => beginFault(cluster.backend, text.split(' '), TIMEOUT_MS);
+    const ports = (): number[] => cluster.members.map(({ clientPort }) => clientPort);
+
+    beforeAll(async () => {
+      cluster = await Cluster.upForAll({ nodes, flags: [...flags, '--endpoint'] });
+    });
+    afterAll(() => cluster.close());
+
+    it('a client gets the same from a failover as from FAILOVER, at the endpoint and at each node', async () => {
+      const expected = await probeRedis(features);
+      expect(expected['still a replica']).toEqual(['RESET', READ_ONLY]);
+      for (const port of [cluster.backend.endpointPort!, ...ports()]) {
+        const seen = await probeFailover(port, features, async () => {
+          await begin('failover');
+          return [port, ports().find((other) => other !== port) ?? port];
+        });
+        expect(seen, `port ${port}`).toEqual(expected);
+      }
+      const [, ...role] = await roleOf(await open(cluster.backend.endpointPort!));
+      expect(role).toEqual(['master', ['role:master']]);
+    });
+
+    it('a command causes the same failover, also for the clients of other nodes', async () => {
+      const [port, other] = [ports()[0]!, ports().at(-1)!];
+      await cluster.backend.control!.faults.heal({ ids: null, nodes: null });
+      await begin('command INCR failover --key trigger --times 1');
+      const seen = await probeFailover(port, features, async () => {
+        expect(await (await open(other)).call('INCR trigger')).toBe(READ_ONLY);
+        return [port, other];
+      });
+      expect(seen).toEqual(await probeRedis(features));
+      expect(await (await open(other)).call('INCR trigger')).toBe(1);
+    });
+
+    it('evict deletes the keys that were asked for in every database, and counts them', async () => {
+      const client = await open(cluster.backend.endpointPort!);
+      const keys = Array.from({ length: 250 }, (_, at) => `cache:${at}`);
+      await client.ask(
+        ...keys.map((key) => `SET ${key} 1 EX 1000`),
+        'SET cache:kept 1',
+        'SET lock 1 EX 1000',
+      );
+      await client.ask('SELECT 15', 'RPUSH cache:list 1', 'EXPIRE cache:list 1000', 'SELECT 0');
+      await begin('loading 1m');
+      expect(await cluster.command('fault', 'evict', '--key', 'cache:*')).toBe(
+        'evict --key cache:*: deleted 251 keys\n',
+      );
+      await cluster.backend.control!.faults.heal({ ids: null, nodes: null });
+      expect(await client.ask('KEYS cache:*', 'EXISTS lock')).toEqual([['cache:kept'], 1]);
+      expect((await begin('evict')).evicted).toBe(1);
+      expect((await begin('evict --all --key cache:*')).evicted).toBe(1);
+      expect(await client.ask('EXISTS lock', 'EXISTS cache:kept')).toEqual([0, 0]);
+    });
+
+    it.runIf(name === 'Raft')('all of that leaves the replicas equal', async () => {
+      expect(await cluster.converged()).toHaveLength(nodes);
+    });
+  });
+}
