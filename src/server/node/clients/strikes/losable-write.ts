@@ -27,6 +27,8 @@ export class LosableWrite {
   decide(request: Request, hasRun: (reply: Reply) => boolean, strikes: () => boolean): Request {
     const { client, write } = this;
     const task = asLoneTask(client, request, write);
+    // Without a feed of changes, the node refuses blocking commands.
+    if (task.isBlocking && client.server.engine.changes === null) return task;
     const run = async (answer: Answer): Promise<void> => {
       const { reply } = await rehearse(client, write);
       if (!hasRun(reply)) answerWith(client, task, reply, answer);
