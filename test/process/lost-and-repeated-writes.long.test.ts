@@ -88,7 +88,7 @@ describe.each([
       [['SET K 41'], ['INCR K']],
       [[], ['SET K owner NX PX 60000']],
       [['SET K text'], ['INCR K']],
-      [[['RPUSH', 'K', ...Array.from({ length: 5000 }, String)]], ['LINSERT K BEFORE undefined a']],
+      [[['RPUSH', 'K', ...Array.from({ length: 5000 }, (_, at) => `${at}`)]], ['LINSERT K BEFORE 4999 a']],
       [['RPUSH K a b'], ['BLPOP K 0']],
       [['RPUSH K a b'], ['LMOVE K K2 LEFT LEFT']],
       [['ZADD K 1.5 a 2 b'], ['ZPOPMIN K']],
@@ -128,10 +128,11 @@ describe.each([
     expect(await ask(2, keyed(['GET K', 'INCRBY K 1']))).toEqual(['2', 3]);
   });
 
-  test.runIf(way === 'Raft')('a command that writes nothing cannot lose its write', async () => {
-    for (const match of ['GET', '@read', 'PING'])
-      await expect(fault(`${match} lose-write`)).rejects.toMatchObject({ code: 'NOT_A_WRITE' });
-  });
+  if (way === 'Raft')
+    test('a command that writes nothing cannot lose its write', async () => {
+      for (const match of ['GET', '@read', 'PING'])
+        await expect(fault(`${match} lose-write`)).rejects.toMatchObject({ code: 'NOT_A_WRITE' });
+    });
 
   test('a refusal uses up no strike of lose-write', async () => {
     await fault('@script lose-write --times 1');
@@ -140,45 +141,48 @@ describe.each([
     expect(await ask(1, keyed(['EXISTS K']))).toEqual([0]);
   });
 
-  test.runIf(hasLog)('a lost pop waits for an element, and leaves it in the list', async () => {
-    await fault('BLPOP lose-write');
-    const popped = ask(0, keyed(['BLPOP K 0']));
-    await expect.poll(async () => (await controlOf(cluster.backend).faults.list())[0]?.strikes).toBe(1);
-    await ask(1, keyed(['RPUSH K a']));
-    expect(await popped).toEqual([[expect.any(String), 'a']]);
-    expect(await ask(2, keyed(['LLEN K']))).toEqual([1]);
-  });
+  if (hasLog)
+    test('a lost pop waits for an element, and leaves it in the list', async () => {
+      await fault('BLPOP lose-write');
+      const popped = ask(0, keyed(['BLPOP K 0']));
+      await expect.poll(async () => (await controlOf(cluster.backend).faults.list())[0]?.strikes).toBe(1);
+      await ask(1, keyed(['RPUSH K a']));
+      expect(await popped).toEqual([[expect.any(String), 'a']]);
+      expect(await ask(2, keyed(['LLEN K']))).toEqual([1]);
+    });
 
-  test.runIf(hasLog)('a transaction whose watched key has changed is aborted, not lost', async () => {
-    await fault('EXEC lose-write');
-    const client = await connect(0);
-    await client.ask(...keyed(['WATCH K']));
-    await ask(1, keyed(['SET K 1']));
-    const replies = await client.ask(...keyed(['MULTI', 'INCR K', 'EXEC', 'GET K']));
-    expect(replies).toEqual(['OK', 'QUEUED', expect.not.arrayContaining([2]), '1']);
-  });
+  if (hasLog)
+    test('a transaction whose watched key has changed is aborted, not lost', async () => {
+      await fault('EXEC lose-write');
+      const client = await connect(0);
+      await client.ask(...keyed(['WATCH K']));
+      await ask(1, keyed(['SET K 1']));
+      const replies = await client.ask(...keyed(['MULTI', 'INCR K', 'EXEC', 'GET K']));
+      expect(replies).toEqual(['OK', 'QUEUED', expect.not.arrayContaining([2]), '1']);
+    });
 
-  test.runIf(hasLog)('a lost write reaches no subscriber, cache or blocked client', async () => {
-    const [listener, waiter] = [await connect(0), await connect(0)];
-    await listener.ask(...keyed(['HELLO 3', 'SET K2 v', 'CONFIG SET notify-keyspace-events KA']));
-    await listener.ask('CLIENT TRACKING ON BCAST');
-    listener.send('PSUBSCRIBE *');
-    await until(() => listener.pushes.some(([kind]) => kind === 'psubscribe'));
-    waiter.send(...keyed(['BLPOP K 0']));
-    await fault('RPUSH lose-write');
-    await fault('FLUSHALL lose-write');
-    await fault('PUBLISH lose-write --times 1');
-    const lost = keyed(['RPUSH K lost', 'PUBLISH news lost', 'FLUSHALL']);
-    expect(await Promise.all(lost.map((request) => ask(0, [request])))).toEqual([[1], [1], ['OK']]);
-    await ask(0, ['PUBLISH news last']);
-    await until(() => listener.pushes.some((push) => push.includes('last')));
-    const since = listener.pushes.findIndex(([kind]) => kind === 'psubscribe') + 1;
-    expect(listener.pushes.slice(since).filter((push) => !/key\d+}2/.test(String(push)))).toEqual([
-      ['pmessage', '*', 'news', 'last'],
-    ]);
-    expect(await ask(1, keyed(['GET K2', 'LPUSH K real']))).toEqual(['v', 1]);
-    expect(await waiter.next(1)).toEqual([[expect.any(String), 'real']]);
-  });
+  if (hasLog)
+    test('a lost write reaches no subscriber, cache or blocked client', async () => {
+      const [listener, waiter] = [await connect(0), await connect(0)];
+      await listener.ask(...keyed(['HELLO 3', 'SET K2 v', 'CONFIG SET notify-keyspace-events KA']));
+      await listener.ask('CLIENT TRACKING ON BCAST');
+      listener.send('PSUBSCRIBE *');
+      await until(() => listener.pushes.some(([kind]) => kind === 'psubscribe'));
+      waiter.send(...keyed(['BLPOP K 0']));
+      await fault('RPUSH lose-write');
+      await fault('FLUSHALL lose-write');
+      await fault('PUBLISH lose-write --times 1');
+      const lost = keyed(['RPUSH K lost', 'PUBLISH news lost', 'FLUSHALL']);
+      expect(await Promise.all(lost.map((request) => ask(0, [request])))).toEqual([[1], [1], ['OK']]);
+      await ask(0, ['PUBLISH news last']);
+      await until(() => listener.pushes.some((push) => push.includes('last')));
+      const since = listener.pushes.findIndex(([kind]) => kind === 'psubscribe') + 1;
+      expect(listener.pushes.slice(since).filter((push) => !/key\d+}2/.test(String(push)))).toEqual([
+        ['pmessage', '*', 'news', 'last'],
+      ]);
+      expect(await ask(1, keyed(['GET K2', 'LPUSH K real']))).toEqual(['v', 1]);
+      expect(await waiter.next(1)).toEqual([[expect.any(String), 'real']]);
+    });
 
   type Retry = readonly [name: string, applied: number, before: Requests, first: Requests, again?: Requests];
   const retries: Retry[] = [
@@ -215,9 +219,8 @@ describe.each([
     );
   }
 
-  test.each(retries)(
-    '%s, sent again to another node, is applied twice: %i',
-    async (_, applied, ...requests) => {
+  for (const [name, applied, ...requests] of retries)
+    test(`${name}, sent again to another node, is ${applied === 0 ? 'not ' : ''}applied twice`, async () => {
       const [before = [], first = [], again = first] = requests.map((each) => keyed(each ?? []));
       await ask(0, before);
       await fault('@write lose-reply --times 1');
@@ -225,24 +228,23 @@ describe.each([
       expect(await repeats()).toEqual({ sent: 0, applied: 0, identical: 1 });
       await ask(1, again);
       expect(await repeats()).toEqual({ sent: 1, applied, identical: 2 });
-    },
-  );
+    });
 
-  test.runIf(way === 'Raft')('a strike has one repeat, and all identical requests are counted', async () => {
-    await fault('INCR lose-reply --skip 1 --times 1');
-    await ask(0, keyed(['INCR K', 'INCR K']));
-    await ask(1, keyed(['INCR K2', 'SELECT 1', 'INCR K']));
-    expect(await repeats()).toEqual({ sent: 0, applied: 0, identical: 2 });
-    await ask(2, keyed(['INCR K', 'INCR K']));
-    expect(await repeats()).toEqual({ sent: 1, applied: 1, identical: 4 });
-    expect(await cluster.command('fault', 'list')).toContain(
-      'f1: 1 struck write was sent again; 1 applied twice.',
-    );
-  });
+  if (way === 'Raft')
+    test('a strike has one repeat, and all identical requests are counted', async () => {
+      await fault('INCR lose-reply --skip 1 --times 1');
+      await ask(0, keyed(['INCR K', 'INCR K']));
+      await ask(1, keyed(['INCR K2', 'SELECT 1', 'INCR K']));
+      expect(await repeats()).toEqual({ sent: 0, applied: 0, identical: 2 });
+      await ask(2, keyed(['INCR K', 'INCR K']));
+      expect(await repeats()).toEqual({ sent: 1, applied: 1, identical: 4 });
+      expect(await cluster.command('fault', 'list')).toContain(
+        'f1: 1 struck write was sent again; 1 applied twice.',
+      );
+    });
 
-  test.runIf(way === 'Raft')(
-    'after a delay, only a client that did not wait has sent a write again',
-    async () => {
+  if (way === 'Raft')
+    test('after a delay, only a client that did not wait has sent a write again', async () => {
       await fault('INCR delay 20ms');
       const patient = await connect(0);
       await patient.ask(...keyed(['INCR K', 'INCR K']));
@@ -255,6 +257,5 @@ describe.each([
       await expect.poll(repeats).toMatchObject({ identical: 1 });
       impatient.send(...keyed(['INCR K']));
       await expect.poll(repeats).toEqual({ sent: 1, applied: 1, identical: 2 });
-    },
-  );
+    });
 });

@@ -23,21 +23,6 @@ export function writeOf(request: Request): KeyWrite | null {
   return writes ? subject : null;
 }
 
-/**
- * The same request with the same reply, but without effect on the data. It waits for earlier requests, and so sees their writes.
- * A blocking command does not block. A request without a write stays as it is.
- */
-export function withoutEffect(client: Client, request: Request): Request {
-  const write = writeOf(request);
-  if (write === null) return request;
-  const task = asLoneTask(client, request, write);
-  return {
-    type: 'alone',
-    run: (answer) =>
-      void rehearse(client, write).then(({ reply }) => answerWith(client, task, reply, answer)),
-  };
-}
-
 /** The request of a write in a form that waits for earlier requests, as a dry run before it must. */
 export function asLoneTask(client: Client, request: Request, write: KeyWrite): LoneTask {
   if (request.type === 'alone') return request;
