@@ -38,6 +38,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
   static override examples = [
     '<%= config.bin %> run --standalone -- npm test',
     '<%= config.bin %> run --standalone --chaos --runs 20 --shrink -- npm test',
+    '<%= config.bin %> run --standalone --chaos --like redis -- npm test',
     '<%= config.bin %> run --schedule outage.txt -- npm test',
     '<%= config.bin %> run --nodes 5 --engine paxos -- pytest',
     '<%= config.bin %> run --nodes 5 --shards 16 --redirects -- npm test',
@@ -101,8 +102,11 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       faults: flags.fault ?? [],
       timeoutMs: this.timeoutMs(flags),
     };
-    if (schedules === null) context.setExitCode((await runTrial(setup)).exitCode);
-    else context.setExitCode(await new ChaosRuns(setup, flags).run(schedules));
+    if (schedules === null) {
+      const { exitCode, losses } = await runTrial(setup);
+      for (const text of losses) context.writeMessage(`${text}\n`);
+      context.setExitCode(exitCode);
+    } else context.setExitCode(await new ChaosRuns(setup, flags).run(schedules));
   }
 
   override async catch(error: Error): Promise<void> {

@@ -50,7 +50,41 @@ test('each run has the next seed, and a signal ends the series without a pass or
   });
 });
 
+test('--like redis leaves a client with a replica, and so does the saved schedule', async () => {
+  const source = `const socket = require('node:net').connect(process.env.REDIS_PORT, process.env.REDIS_HOST);
+    socket.on('data', (reply) => String(reply).includes('READONLY') && process.exit(4));
+    setInterval(() => socket.write('SET a 1\\r\\n'), 20);`;
+  const flags = '--nodes 1 --standalone --chaos --like redis --kinds failover --seed 1 --interval 300ms';
+  const command = [process.execPath, '-e', source];
+  const { code, stderr } = await run(flags, command);
+  expect(code, stderr).toBe(4);
+  expect(stderr).toContain('--chaos --seed 1 --like redis --kinds failover --interval 300ms -- ');
+  const [, again = '', file = ''] =
+    /To repeat this: conclave run (.* --schedule (\S+)) -- /.exec(stderr) ?? [];
+  expect(readFileSync(file, 'utf8')).toMatch(/^ *0s {2}like redis\n( *[\d.]+s {2}failover\n)+$/);
+  expect(await run(again, command)).toMatchObject({ code: 4 });
+});
+
+test('the report says which data was lost on purpose', async () => {
+  const source = `const port = process.env.REDIS_PORT, net = require('node:net');
+    net.connect(port, process.env.REDIS_HOST).end('SET lost 1\\r\\n').resume();
+    const socket = net.connect(port, process.env.REDIS_HOST);
+    socket.on('data', (reply) => String(reply).includes(':0') && process.exit());
+    socket.write('SET a 1 EX 100\\r\\n');
+    setInterval(() => socket.write('EXISTS a\\r\\n'), 20);`;
+  const flags = ['--nodes', '1', '--fault', 'command SET lose-write --key lost', '--schedule', '-'];
+  const input = Array.from({ length: 60 }, (_, second) => `${second}s evict\n`).join('');
+  const { code, stderr } = await conclave.start(['run', ...flags, '--', process.execPath, '-e', source], {
+    input,
+  }).outcome;
+  expect(code, stderr).toBe(0);
+  expect(stderr).toContain('lose-write lost 1 acknowledged write on purpose.');
+  expect(stderr).toContain('evict deleted 1 key on purpose.');
+});
+
 test.each([
+  ['--like redis', '--like needs --chaos'],
+  ['--chaos --kinds failovr', 'Did you mean failover?'],
   ['--seed 0', '--seed needs --chaos'],
   ['--chaos --schedule -', 'either --chaos or --schedule'],
   ['--chaos --engine etcd --kinds drop', 'cannot inject drop'],

@@ -9,6 +9,12 @@ const TIMEOUT_MS = 30_000;
 const READ_ONLY = "-READONLY You can't write against a read only replica.";
 const ALL: readonly Feature[] = ['transactions', 'messages', 'blocking', 'wait'];
 
+const WHILE_LOADING =
+  `EXEC, GET a, SET a 1, GET, PING, ECHO a, INFO server, ROLE, HELLO, SELECT 1, TIME, DBSIZE, SCAN 0, KEYS *, WAIT 0 0,
+  EVAL return 0, SCRIPT LOAD return, SCRIPT EXISTS a, PUBLISH a b, PUBSUB NUMPAT, CLIENT SETNAME a, CLIENT LIST, COMMAND COUNT,
+  CONFIG GET maxmemory, SLOWLOG LEN, MEMORY USAGE a, OBJECT HELP, BLPOP a 0, WATCH a, UNWATCH, MULTI, INCR a, EXEC, RESET,
+  SUBSCRIBE a`.split(/,\s+/);
+
 const SETUPS: readonly { name: string; nodes: number; flags: string[]; features: readonly Feature[] }[] = [
   { name: 'Raft', nodes: 3, flags: ['--standalone'], features: ALL },
   { name: 'shards', nodes: 4, flags: ['--shards', '4'], features: ALL },
@@ -84,6 +90,30 @@ for (const { features, flags, name, nodes } of SETUPS) {
       expect((await begin('evict')).evicted).toBe(1);
       expect((await begin('evict --all --key cache:*')).evicted).toBe(1);
       expect(await client.ask('EXISTS lock', 'EXISTS cache:kept')).toEqual([0, 0]);
+    });
+
+    it.runIf(name === 'Raft')('loading refuses the commands that a loading Redis refuses', async () => {
+      const slowly = ['--key-load-delay', '10000', '--loading-process-events-interval-bytes', '1024'];
+      const port = await startServer('--enable-debug-command', 'yes', '--rdbcompression', 'no', ...slowly);
+      const [control, ofRedis, ofNode] = [
+        await open(port),
+        await open(port),
+        await open(cluster.backend.endpointPort!),
+      ];
+      for (const client of [ofRedis, ofNode]) await client.ask('MULTI', 'GET a');
+      control.send('DEBUG POPULATE 10000 key 1100', 'DEBUG RELOAD');
+      const watcher = await open(port);
+      await expect
+        .poll(() => watcher.call('INFO persistence'), { timeout: TIMEOUT_MS })
+        .toMatch(/^loading:1/m);
+      await begin('loading 1m');
+      const errorsOf = async (client: typeof control) =>
+        (await client.ask(...WHILE_LOADING)).map((reply, at) => [
+          WHILE_LOADING[at],
+          /^-.*/s.exec(String(reply))?.[0],
+        ]);
+      expect(await errorsOf(ofNode)).toEqual(await errorsOf(ofRedis));
+      await cluster.backend.control!.faults.heal({ ids: null, nodes: null });
     });
 
     it.runIf(name === 'Raft')('all of that leaves the replicas equal', async () => {

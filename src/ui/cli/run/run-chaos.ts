@@ -44,15 +44,17 @@ export class ChaosRuns {
     return 0;
   }
 
-  private reportPass(title: string, { durationMs, skipped, steps }: Trial): void {
+  private reportPass(title: string, { durationMs, losses, skipped, steps }: Trial): void {
     const faults = faultsOf(steps).length === 0 ? 'before the first fault' : `with ${countOf(steps)}`;
     this.say(`${title} passed in ${durationText(durationMs)}, ${faults}.`);
+    for (const text of losses) this.say(`  ${text}`);
     for (const text of skipped) this.say(`  Not possible: ${text}`);
   }
 
   /** `part`: where its files go, within the folder of the failure. */
   private reportFailure(trial: Trial, part: string): void {
     this.say(trial.timeline);
+    for (const text of trial.losses) this.say(text);
     const parent = resolve(this.flags.output ?? join(this.setup.context.clusters.files.folder, 'failures'));
     try {
       makeFolder(parent, 0o777);

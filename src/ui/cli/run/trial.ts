@@ -13,6 +13,7 @@ import type { ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import type { CommandContext } from '../command-context.js';
 import { formatStep } from '../faults/fault-text.js';
 import { narrateSchedule } from '../faults/run-schedule-command.js';
+import { DataLosses } from './data-losses.js';
 
 export interface TrialSetup extends Omit<ProgramOrder, 'environment'> {
   readonly context: CommandContext;
@@ -32,6 +33,8 @@ export interface Trial extends ProgramEnd {
   readonly skipped: readonly string[];
   /** What happened when, as lines for people. */
   readonly timeline: string;
+  /** The data that faults took on purpose, as sentences. */
+  readonly losses: readonly string[];
   /** Empty unless the command failed under a schedule. */
   readonly logs: readonly NodeLogLine[];
 }
@@ -45,16 +48,18 @@ export function runTrial(setup: TrialSetup, plan?: Planner): Promise<Trial> {
 async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: Planner): Promise<Trial> {
   const { command, context, stdio } = setup;
   return context.clusters.withEphemeral('run', async (start) => {
+    const losses = new DataLosses();
     const [backend, steps] = await context.interruptible(async (signal) => {
       const started = await start(setup.cluster, signal);
-      for (const words of setup.faults) await beginFault(started, words, setup.timeoutMs);
+      for (const words of setup.faults)
+        losses.note(started, await beginFault(started, words, setup.timeoutMs));
       const planned = (await plan?.(started)) ?? [];
       await supervisor.ready;
       signal.throwIfAborted();
       return [started, planned] as const;
     });
     const environment = { ...process.env, ...environmentOf(backend, context.clusters.files.folder) };
-    const trial = await runUnder(backend, steps, { command, environment, stdio }, supervisor);
+    const trial = await runUnder(backend, steps, { command, environment, stdio }, supervisor, losses);
     const needsLogs = plan !== undefined && trial.exitCode !== 0;
     return { ...trial, logs: needsLogs ? await backend.watch.readLogs(null, {}) : [] };
   });
@@ -65,6 +70,7 @@ async function runUnder(
   steps: readonly ScheduledStep[],
   order: ProgramOrder,
   supervisor: Supervisor,
+  losses: DataLosses,
 ): Promise<Omit<Trial, 'logs'>> {
   const over = new AbortController();
   const lines: string[] = [];
@@ -78,6 +84,7 @@ async function runUnder(
     failure = narrateSchedule(
       {
         ...run,
+        began: (_text, _nodes, fault) => fault && losses.note(backend, fault),
         reached: (step) => reached.push(step),
         skipped: (text, { message }) => skipped.push(`${text}: ${message}`),
       },
@@ -90,5 +97,12 @@ async function runUnder(
   lines.push(formatStep(durationMs, `the command exited with code ${end.exitCode}${when}`));
   const error = await failure;
   if (error !== undefined && !isAbort(error)) throw error;
-  return { ...end, durationMs, steps: reached, skipped, timeline: lines.join('') };
+  return {
+    ...end,
+    durationMs,
+    steps: reached,
+    skipped,
+    timeline: lines.join(''),
+    losses: await losses.sentences(backend),
+  };
 }

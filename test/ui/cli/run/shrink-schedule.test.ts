@@ -17,6 +17,15 @@ test('keeps faults that fail only together and only at every third try, and the 
   expect(shrunk.map(({ words }) => words[0])).toEqual(['kill', 'isolate', 'start']);
 });
 
+test('keeps the way in which unknown outcomes show for as long as a fault is left', async () => {
+  const steps = [{ atMs: 0, words: ['like', 'redis'] }, ...STEPS.slice(2, 5)];
+  const shrunk = await shrinkSchedule(steps, 1, async (tried) =>
+    tried.some(({ words }) => words[0] === 'pause'),
+  );
+  expect(shrunk.map(({ words }) => words[0])).toEqual(['like', 'pause']);
+  expect(await shrinkSchedule(steps, 1, async () => true)).toEqual([]);
+});
+
 test('leaves nothing if the command fails anyway', async () => {
   expect(await shrinkSchedule(STEPS, 3, async () => true)).toEqual([]);
 });
