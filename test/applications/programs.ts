@@ -20,6 +20,12 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
   '.rb': 'ruby',
 };
 
+/** Debian's redis-py is several major versions behind. */
+export const CURRENT_PYTHON = {
+  needs: 'a current redis-py: CONCLAVE_PYTHON',
+  interpreter: process.env.CONCLAVE_PYTHON,
+};
+
 interface Program {
   readonly file: string;
   readonly needs: string;

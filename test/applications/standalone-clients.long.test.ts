@@ -2,10 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { Cluster } from '../process/cluster.js';
-import { NPM_INSTALL, PROGRAMS, startRounds } from './programs.js';
+import { CURRENT_PYTHON, NPM_INSTALL, PROGRAMS, startRounds } from './programs.js';
 
-/** Debian's redis-py is several major versions behind. */
-const PYTHON = process.env.CONCLAVE_PYTHON;
+const PYTHON = CURRENT_PYTHON.interpreter;
 const FROM_NPM = { needs: NPM_INSTALL, isInstalled: PROGRAMS.bullmq.isInstalled };
 const succeeds = (program: string, ...words: string[]) => spawnSync(program, words).status === 0;
 
@@ -13,7 +12,7 @@ test.for([
   { ...FROM_NPM, file: 'node-redis-cache.js', failovers: 2, report: { hits: 1 } },
   { ...FROM_NPM, file: 'valkey-glide.js', failovers: 10, report: { role: 'master' } },
   {
-    needs: 'a Python with a current redis-py in CONCLAVE_PYTHON',
+    needs: CURRENT_PYTHON.needs,
     isInstalled: PYTHON !== undefined,
     file: 'redis_py.py',
     failovers: 1,
