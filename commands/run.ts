@@ -13,6 +13,8 @@ import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
 import { shardFlags } from '../src/ui/cli/clusters/shard-flags.js';
 import { commandArgument, reading } from '../src/ui/cli/flags/value-flags.js';
 import { chaosFlags, schedulesOf } from '../src/ui/cli/run/chaos-flags.js';
+import { exploreFlags, explorePlanOf } from '../src/ui/cli/run/explore/explore-flags.js';
+import { runExplore } from '../src/ui/cli/run/explore/run-explore.js';
 import { ChaosRuns } from '../src/ui/cli/run/run-chaos.js';
 import { runTrial, type TrialSetup } from '../src/ui/cli/run/trial.js';
 
@@ -34,9 +36,13 @@ The command finds the cluster in its environment: REDIS_URL, or REDIS_HOST, REDI
 
 With --standalone, the command sees one ordinary Redis that survives the loss of a node. With --chaos or --schedule, faults strike while the command runs. If it fails, conclave prints the faults and the command that repeats them, and keeps the schedule and the logs of the nodes.
 
-Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --json, only errors of conclave are JSON.`;
+With --explore, a run without faults records what the command sends. Then the command runs again on empty data for each distinct write, such as SET order:*: once with its reply lost, once with its request lost, and once with a failover just before it. The report says whether each run failed, hung or passed, and whether the write was applied twice, and has the command that repeats a finding. The command gets no input, and its output goes into a file for each run. --explore implies --standalone, unless there are shards or you give --endpoint or --no-endpoint.
+
+Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --explore, exits with code 1 if a run failed or hung, also the one without faults. With --json, the report of --explore and errors of conclave are JSON.`;
   static override examples = [
     '<%= config.bin %> run --standalone -- npm test',
+    '<%= config.bin %> run --explore -- npm test',
+    '<%= config.bin %> run --explore --effects "lose-reply,error READONLY" --commands @script --budget 5m -- pytest',
     '<%= config.bin %> run --standalone --chaos --runs 20 --shrink -- npm test',
     '<%= config.bin %> run --standalone --chaos --like redis -- npm test',
     '<%= config.bin %> run --schedule outage.txt -- npm test',
@@ -64,7 +70,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     endpoint: boolean({
       allowNo: true,
       description:
-        'Give the command one address that survives the loss of a node (default: only with --chaos or --schedule).',
+        'Give the command one address that survives the loss of a node (default: only with --chaos, --schedule or --explore).',
     }),
     fault: faultFlag({
       multiple: true,
@@ -73,6 +79,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       helpValue: 'FAULT',
     }),
     ...chaosFlags,
+    ...exploreFlags,
   };
 
   async run(): Promise<void> {
@@ -84,6 +91,8 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     checkEndpointChoice(flags, sharding !== undefined);
     checkCommand(args.command);
     const stdio = inheritedDescriptors();
+    const exploring = explorePlanOf(flags);
+    const isOneRedis = exploring !== null && flags.endpoint === undefined && sharding === undefined;
     const schedules = await schedulesOf(flags, engine, context);
     const setup: TrialSetup = {
       context,
@@ -93,8 +102,8 @@ Exits with the code of the command, with 128 plus the number of the signal that 
         nodes,
         engine,
         sharding,
-        endpoint: flags.endpoint ?? (flags.standalone || schedules !== null),
-        standalone: flags.standalone,
+        endpoint: flags.endpoint ?? (flags.standalone || schedules !== null || exploring !== null),
+        standalone: flags.standalone || isOneRedis,
         dataBytesMax: flags['max-memory'],
         tempo: 'normal',
         wait: true,
@@ -102,7 +111,8 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       faults: flags.fault ?? [],
       timeoutMs: this.timeoutMs(flags),
     };
-    if (schedules === null) {
+    if (exploring !== null) context.setExitCode(await runExplore(setup, exploring, this.jsonEnabled()));
+    else if (schedules === null) {
       const { exitCode, losses } = await runTrial(setup);
       for (const text of losses) context.writeMessage(`${text}\n`);
       context.setExitCode(exitCode);

@@ -25,6 +25,7 @@ const LAYERS = {
   contracts: {
     versions: PURE,
     faults: PURE,
+    recording: PURE,
     report: PURE,
     trace: PURE,
     archive: PURE,

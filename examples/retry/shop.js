@@ -1,5 +1,8 @@
-// Twenty tills sell for five seconds. Exits with code 1 if the totals in the store are wrong.
+// Twenty tills sell for five seconds, so that random faults meet them. With --short, each makes three sales, which is enough for
+// faults that aim at a command. Exits with code 1 if the totals in the store are wrong.
 //
+//   conclave run --explore -- node examples/retry/shop.js --short
+//   conclave run --explore -- node examples/retry/shop.js --short --fixed
 //   conclave run --standalone --chaos --runs 20 --shrink -- node examples/retry/shop.js
 //   conclave run --standalone --chaos --runs 20 -- node examples/retry/shop.js --fixed
 import { Redis } from 'ioredis';
@@ -7,15 +10,17 @@ import { addSale, addSaleOnce, retry } from './till.js';
 
 const PRICE = 250;
 const add = process.argv.includes('--fixed') ? addSaleOnce : addSale;
+const salesMax = process.argv.includes('--short') ? 3 : Number.POSITIVE_INFINITY;
 const closing = AbortSignal.timeout(5000);
 let taken = 0;
 let recorded = 0;
 
 async function sell(till) {
-  // Only the application repeats commands here, not its client.
-  const redis = new Redis(process.env.REDIS_URL, { maxRetriesPerRequest: 0 });
+  // Only the application repeats commands here, not its client. After a failover, only a new connection reaches the master.
+  const reconnectOnError = (error) => error.message.startsWith('READONLY');
+  const redis = new Redis(process.env.REDIS_URL, { maxRetriesPerRequest: 0, reconnectOnError });
   redis.on('error', () => undefined);
-  while (!closing.aborted) {
+  for (let sales = 0; sales < salesMax && !closing.aborted; sales += 1) {
     await add(redis, till, PRICE);
     taken += PRICE;
   }

@@ -46,22 +46,27 @@ export function checkCommand([name = '']: readonly string[]): void {
 interface ProgramHooks {
   /** Called once the program runs. */
   readonly started: () => void;
+  /** Called once it has ended, before its children are. */
+  readonly exited?: () => void;
   /** From SIGTERM to SIGKILL, for the children of a program that a signal has ended. */
   readonly graceMs?: () => number;
+  /** Also ends the children of a program that has exited by itself. */
+  readonly endsChildren?: boolean;
 }
 
 /** Resolves once the program has ended, and after a signal its children too. */
 export async function runProgram(
   order: ProgramOrder,
   supervisor: Supervisor,
-  { graceMs, started }: ProgramHooks,
+  { endsChildren = false, exited, graceMs, started }: ProgramHooks,
 ): Promise<ProgramEnd> {
   const environment = supervisor.begin(order.environment);
   const end = await runWithSignals({ ...order, environment }, (pid) => {
     supervisor.started(pid);
     started();
   });
-  await supervisor.exited(end.exitCode, end.interruption !== null, graceMs?.());
+  exited?.();
+  await supervisor.exited(end.exitCode, endsChildren || end.interruption !== null, graceMs?.());
   return end;
 }
 

@@ -1,9 +1,11 @@
 /** What can be done to nodes that conclave started. */
 
 import { UserError } from '../../base/errors/user-error.js';
+import type { RecordingDetail } from '../../contracts/recording/recording.js';
 import type { ShardMove } from '../../contracts/shards/placement.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { FaultControl } from './faults/fault-control.js';
+import type { Recorder } from './recorder.js';
 import type { ClusterStatus, Leadership } from './status.js';
 import type { OnUpgradeStep, UpgradeResult } from './upgrade.js';
 
@@ -137,6 +139,11 @@ export interface Control {
   /** Throws for an unknown node or selector, and if too few nodes start. */
   act(action: NodeAction, selector: string, patience: ActionPatience): Promise<readonly NodeActionResult[]>;
   readonly faults: FaultControl;
+  /**
+   * For a temporary cluster, before each run of a command: the nodes close the connections of applications, forget what those have
+   * set, and record what they send from now on.
+   */
+  record(detail: RecordingDetail, patience: Patience): Promise<Recorder>;
   /**
    * Starts new nodes and returns once they are members. After a failure, they are removed again, unless shards are moving to them.
    * For this and the next two, `timeoutMs` counts only while there is no progress, and replicas have moved when they resolve.

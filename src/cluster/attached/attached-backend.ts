@@ -72,6 +72,7 @@ function attachedControl(home: Home, backend: Backend): Control {
     ownsProcesses: false,
     act: refuse,
     faults: { begin: refuse, list: async () => [], journal: async () => [], heal: async () => [] },
+    record: refuse,
     add: refuse,
     change: refuse,
     replace: refuse,

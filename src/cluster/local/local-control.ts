@@ -1,6 +1,7 @@
 /** Controls the nodes of a cluster on this machine. */
 
 import { UserError } from '../../base/errors/user-error.js';
+import type { RecordingDetail } from '../../contracts/recording/recording.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import { type Backend, resolveOne } from '../api/backend.js';
 import { clusterChanged, resizeCommands } from '../api/clusters.js';
@@ -20,6 +21,7 @@ import type {
 } from '../api/control.js';
 import type { FaultControl } from '../api/faults/fault-control.js';
 import type { KeysOptions } from '../api/keys.js';
+import type { Recorder } from '../api/recorder.js';
 import { normalSelector } from '../api/selectors.js';
 import type { ClusterStatus, Leadership } from '../api/status.js';
 import type { OnUpgradeStep, UpgradeResult } from '../api/upgrade.js';
@@ -49,6 +51,11 @@ export class LocalControl implements Control {
       journal: async (fault) => (await faults()).journal(fault),
       heal: async (choice) => (await faults()).heal(choice),
     };
+  }
+
+  async record(detail: RecordingDetail, { timeoutMs }: Patience): Promise<Recorder> {
+    const { beginRecording } = await import('./faults/local-recorder.js');
+    return beginRecording(this.home, requireClusterRecord(this.home, this.backend.name), detail, timeoutMs);
   }
 
   async act(

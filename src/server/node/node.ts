@@ -11,6 +11,7 @@ import {
   type NodeConfiguration,
 } from '../../contracts/configuration/configuration.js';
 import { JOURNALS_FOLDER } from '../../contracts/faults/journal.js';
+import { RECORDING_FOLDER } from '../../contracts/recording/recording.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import type { ProcessReport } from '../../contracts/report/process-report.js';
 import { millisecondsOf } from '../../contracts/trace/steps.js';
@@ -131,9 +132,10 @@ export class ClusterNode {
     return this.wasRemoved;
   }
 
-  /** Reads the injected faults again. */
+  /** Reads the injected faults again, and whether to record. */
   updateFaults(): void {
     this.faults.update();
+    this.updateRecording();
   }
 
   /** Resolves once both ports are open. Throws `FatalError` and the errors of the disk. */
@@ -147,6 +149,7 @@ export class ClusterNode {
     const replica = await openReplica(configuration, this.host());
     const clients = this.createClients(replica);
     this.parts = { replica, clients };
+    this.updateRecording();
     this.connectMembers();
     if (this.hasPeers) await openPort(self.peerPort, () => transport.listen());
     await openPort(self.clientPort, () => clients.listen(self.host, self.clientPort));
@@ -180,6 +183,10 @@ export class ClusterNode {
     await this.etcd?.stop(configuration.electionTimeoutMs);
     this.faults.close();
     await lock?.release();
+  }
+
+  private updateRecording(): void {
+    this.parts?.clients.recorder.update(join(this.folder, '..', RECORDING_FOLDER));
   }
 
   private get versionInForce(): number {

@@ -119,7 +119,7 @@ function slotOf({ effect, key, match, skip }: CommandRule): string {
   return `command ${JSON.stringify([match, key, skip, effect.type === 'delay' ? effect.type : effect])}`;
 }
 
-function parseMatch(text: string): CommandMatch {
+export function parseMatch(text: string): CommandMatch {
   if (text.startsWith('@')) return { type: 'class', name: parseChoice(text, COMMAND_CLASSES) };
   if (!/^script:/i.test(text)) return { type: 'name', name: parseCommandName(text) };
   const sha = text.slice('script:'.length).toLowerCase();
@@ -156,7 +156,7 @@ function parseCommandName(text: string): string {
   );
 }
 
-function parseEffect(text: string, value: string | undefined): CommandEffect {
+export function parseEffect(text: string, value: string | undefined): CommandEffect {
   const type = parseChoice(text, EFFECT_NAMES);
   if (type === 'delay') {
     if (value !== undefined) return { type, delayMs: parseDelay(value) };

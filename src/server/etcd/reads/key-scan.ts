@@ -5,10 +5,10 @@
  * etcd counts the rest of the database for every page, so a scan that continues reads further and further ahead.
  */
 
+import { compileNameGlob } from '../../../base/resp/glob.js';
 import type { ErrorReply, Reply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Host } from '../../replica/host.js';
-import { compileNameGlob } from '../../store/commands/glob.js';
 import type { parseScan } from '../../store/commands/scan.js';
 import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
 import { REVISION_GONE } from '../error-replies.js';

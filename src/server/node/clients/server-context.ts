@@ -8,7 +8,7 @@ import type { ProcessReport } from '../../../contracts/report/process-report.js'
 import type { ShardScope } from '../../../contracts/shards/slots.js';
 import type { MemberAddress } from '../../../protocols/consensus/types.js';
 import type { BlockedClients } from '../../replica/blocking/blocked-clients.js';
-import type { Engine, Shard } from '../../replica/engine.js';
+import type { Answer, Engine, Shard } from '../../replica/engine.js';
 import type { StepFeed } from '../../replica/step-feed.js';
 import type { Tracking } from '../../replica/tracking/tracking.js';
 import type { ShardWatchers } from '../../replica/watch/shard-watchers.js';
@@ -19,6 +19,7 @@ import type { SyncCount } from '../../wal/files/counted-syncs.js';
 import type { EventFeed } from '../event-feed.js';
 import type { ClientFaults } from '../faults/client-faults.js';
 import type { CommandFaults } from '../faults/command-faults.js';
+import type { SentCommand } from '../faults/command-match.js';
 import type { NodeFaults } from '../faults/node-faults.js';
 import type { RedisFaults } from '../faults/redis-faults.js';
 import type { MessageFeed } from '../message-feed.js';
@@ -72,6 +73,17 @@ export interface ServerStatistics {
   writes: number;
 }
 
+/** See `activity/traffic-recorder.ts`. */
+export interface Recorder {
+  /** Without a recording, this is the only check for each request. */
+  readonly isActive: boolean;
+  /** Call it for each command of an application, also one that is invalid or only queued. */
+  count(client: Client): void;
+  /** `queued`: for EXEC, what it will run. Returns what to call with the reply; null if the request is not noted. */
+  note(client: Client, command: SentCommand, queued: readonly SentCommand[]): Answer | null;
+  closed(client: Client): void;
+}
+
 /** The commands that a server supports. */
 export interface CommandCatalog {
   all(): readonly CommandSpecification[];
@@ -109,6 +121,7 @@ export interface ServerContext {
   /** The connections that have sent MONITOR. */
   readonly monitors: Set<Client>;
   readonly commandStatistics: CommandStatistics;
+  readonly recorder: Recorder;
   clients(): Iterable<Client>;
   /** Call this when a long request is arriving: the node may be busy with it for a while. */
   expectLongWork(): void;

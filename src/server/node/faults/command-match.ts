@@ -1,10 +1,10 @@
 /** Decides which commands a fault is about. */
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
 import { type CommandSpecification, calledIn } from '../../../base/resp/catalog/specification.js';
+import { compileGlob } from '../../../base/resp/glob.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { type CommandMatch, type CommandRule, patternBytes } from '../../../contracts/faults/command-rule.js';
 import { sha1Of } from '../../scripting/libraries/redis.js';
-import { compileGlob } from '../../store/commands/glob.js';
 
 /** A valid command of a client. */
 export interface SentCommand {
@@ -39,6 +39,6 @@ function isNamed(match: CommandMatch, command: SentCommand): boolean {
   return flags.includes('write') || (runsScript(command) && !flags.includes('readonly'));
 }
 
-function shaOf({ words: [name = '', script = ''] }: SentCommand): string {
+export function shaOf({ words: [name = '', script = ''] }: SentCommand): string {
   return name.startsWith('EVALSHA') ? script.toLowerCase() : sha1Of(script);
 }

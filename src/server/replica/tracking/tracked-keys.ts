@@ -2,7 +2,7 @@
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { Tracker } from './tracker.js';
 
-const DEFAULT_KEYS_MAX = 250_000;
+export const DEFAULT_KEYS_MAX = 250_000;
 /** Whatever the setting, since the table is on the heap. A key counts once for each client that has read it. */
 export const ITEMS_MAX = 1_000_000;
 const NAME_BYTES_MAX = 64 * 1024 * 1024;

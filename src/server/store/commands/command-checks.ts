@@ -3,11 +3,11 @@
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
 import { COMMON_COMMANDS_VERSION } from '../../../base/resp/catalog/description.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
+import { checkPattern } from '../../../base/resp/glob.js';
 import { KEY_BYTES_MAX, PATTERN_REST_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { newerComparisonIn } from './conditions.js';
-import { checkPattern } from './glob.js';
 
 type Words = readonly BinaryString[];
 

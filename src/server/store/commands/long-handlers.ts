@@ -3,6 +3,7 @@
  * use a frozen copy of their database.
  */
 
+import { compileNameGlob } from '../../../base/resp/glob.js';
 import { keySlot } from '../../../base/resp/key-slot.js';
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';
@@ -13,7 +14,6 @@ import { StoredKeys } from '../keyspace/stored-keys.js';
 import { finish, type LongTask } from '../long-task.js';
 import { wrongArity } from './arity.js';
 import type { Execution, Handler } from './execution.js';
-import { compileNameGlob } from './glob.js';
 
 /** Visited between two pauses. */
 const SLICE_BYTES = 64 * 1024;

@@ -4,13 +4,13 @@
  * once, no matter what is created and deleted in the meantime.
  */
 import type { scanCommands } from '../../../base/resp/catalog/scan.js';
+import { compileNameGlob } from '../../../base/resp/glob.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, upToZero } from '../errors.js';
 import { HASH_LIMIT } from '../keyspace/key-hash.js';
 import { type Encoding, isDue, typeName } from '../keyspace/key-record.js';
 import type { Execution, Handlers } from './execution.js';
-import { compileNameGlob } from './glob.js';
 import { parseInteger } from './integers.js';
 import { atOnce, listKeys } from './long-handlers.js';
 

@@ -45,21 +45,22 @@ export const chaosFlags = {
   output: fileFlag({
     char: 'o',
     description:
-      "Folder for the schedule and logs of a failure (default: failures, in conclave's own folder).",
+      "Folder for the schedule and logs of a failure (default: failures, in conclave's own folder), or for the output of the runs of --explore (default: explorations).",
     helpValue: 'FOLDER',
   }),
 };
 
 export type ChaosFlags = InferredFlags<typeof chaosFlags>;
-type FlagName = keyof typeof chaosFlags;
+type FlagName = keyof typeof chaosFlags | 'explore';
 
 /** Flags that would do nothing without one of the others. */
 const NEEDS: readonly (readonly [readonly FlagName[], readonly FlagName[]])[] = [
   [['seed', 'kinds', 'like', 'interval'], ['chaos']],
   [
-    ['runs', 'shrink', 'output'],
+    ['runs', 'shrink'],
     ['chaos', 'schedule'],
   ],
+  [['output'], ['chaos', 'schedule', 'explore']],
   [['tries'], ['shrink']],
 ];
 
@@ -68,7 +69,7 @@ export type Schedules = (run: number) => { readonly plan: Planner; readonly draw
 
 /** Null if the flags ask for no schedule. Throws a usage error if they contradict each other. */
 export async function schedulesOf(
-  flags: ChaosFlags,
+  flags: ChaosFlags & { readonly explore?: boolean | undefined },
   engine: EngineName,
   context: CommandContext,
 ): Promise<Schedules | null> {

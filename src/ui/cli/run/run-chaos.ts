@@ -1,18 +1,17 @@
 /** Runs a command under schedules until it fails, then reports and shrinks the failure. Standard output stays the command's. */
 
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { formatCount } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import { shellWord } from '../../../base/text/shell-word.js';
-import { shardingFlags } from '../../../cluster/api/sharding.js';
 import { formatSchedule, type ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import { findKind } from '../../../contracts/faults/catalogue.js';
 import { reduceList } from '../../../verify/sim/reduce-list.js';
 import { type ChaosFlags, type Schedules, TRIES } from './chaos-flags.js';
-import { runTrial, type Trial, type TrialSetup } from './trial.js';
+import { makeDatedFolder, repeatingCommand, runTrial, type Trial, type TrialSetup } from './trial.js';
 
 export class ChaosRuns {
   /** Where the files of the failure are; null until there is one. */
@@ -26,6 +25,7 @@ export class ChaosRuns {
   /** Resolves with the exit code. */
   async run(schedules: Schedules): Promise<number> {
     const { runs = 1, shrink } = this.flags;
+    const passed: Pick<Trial, 'commands' | 'faultsMet'>[] = [];
     for (let run = 1; run <= runs; run += 1) {
       const { drawnBy, plan } = schedules(run - 1);
       const title = `Run ${run} of ${runs}`;
@@ -33,20 +33,36 @@ export class ChaosRuns {
       const trial = await runTrial(this.setup, plan);
       // Runs that were left out have not passed, even if the command ended well.
       if (trial.interruption !== null) return trial.exitCode || (run < runs ? trial.interruption : 0);
-      if (trial.exitCode === 0) this.reportPass(title, trial);
-      else {
+      if (trial.exitCode === 0) {
+        this.reportPass(title, trial);
+        passed.push({ commands: trial.commands, faultsMet: trial.faultsMet });
+      } else {
         this.say(`\n${title} failed:`);
         this.reportFailure(trial, '.');
-        if (drawnBy !== null) this.say(`With the same seed: ${this.commandWith(drawnBy)}`);
+        this.say(trafficOf(trial));
+        if (drawnBy !== null) this.say(`With the same seed: ${repeatingCommand(this.setup, drawnBy)}`);
         return shrink && faultsOf(trial.steps).length > 0 ? this.shrink(trial) : trial.exitCode;
       }
     }
+    this.warnIfEmpty(passed);
     return 0;
   }
 
-  private reportPass(title: string, { durationMs, losses, skipped, steps }: Trial): void {
+  private warnIfEmpty(passed: readonly Pick<Trial, 'commands' | 'faultsMet'>[]): void {
+    const empty = passed.filter(({ faultsMet }) => faultsMet === 0);
+    if (empty.length === 0) return;
+    const where = empty.length === passed.length ? '' : ` in ${empty.length} of ${passed.length} runs`;
+    const advice = this.flags.chaos ? 'lower --interval' : 'begin the faults earlier';
+    const warning = empty.every(({ commands }) => commands === 0)
+      ? `No client sent a command${where}, so nothing was tested.\nDoes the application connect to $REDIS_URL?`
+      : `No fault met a connected client${where}, so nothing was tested.\nLet the command run longer, ${advice}, or use --explore.`;
+    this.say(this.setup.context.paintMessage('yellow', `Warning: ${warning}`));
+  }
+
+  private reportPass(title: string, trial: Trial): void {
+    const { durationMs, losses, skipped, steps } = trial;
     const faults = faultsOf(steps).length === 0 ? 'before the first fault' : `with ${countOf(steps)}`;
-    this.say(`${title} passed in ${durationText(durationMs)}, ${faults}.`);
+    this.say(`${title} passed in ${durationText(durationMs)}, ${faults}. ${trafficOf(trial)}`);
     for (const text of losses) this.say(`  ${text}`);
     for (const text of skipped) this.say(`  Not possible: ${text}`);
   }
@@ -57,10 +73,7 @@ export class ChaosRuns {
     for (const text of trial.losses) this.say(text);
     const parent = resolve(this.flags.output ?? join(this.setup.context.clusters.files.folder, 'failures'));
     try {
-      makeFolder(parent, 0o777);
-      this.folder ??= mkdtempSync(
-        join(parent, `${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}-`),
-      );
+      this.folder ??= makeDatedFolder(parent);
       const folder = join(this.folder, part);
       const schedule = join(folder, 'schedule.txt');
       makeFolder(folder, 0o777);
@@ -71,7 +84,7 @@ export class ChaosRuns {
         writeFileSync(join(folder, `${node}.log`), lines.map(({ raw }) => `${raw}\n`).join(''));
       }
       this.say(`The schedule and the logs of the nodes are in ${folder}`);
-      this.say(`To repeat this: ${this.commandWith(`--schedule ${shellWord(schedule)}`)}`);
+      this.say(`To repeat this: ${repeatingCommand(this.setup, `--schedule ${shellWord(schedule)}`)}`);
     } catch (error) {
       const code = systemErrorCode(error);
       if (code === null) throw error;
@@ -109,22 +122,13 @@ export class ChaosRuns {
     return interruption ?? failure.exitCode;
   }
 
-  /** It names size and engine, since settings may differ where it is repeated. */
-  private commandWith(schedule: string): string {
-    const { cluster, command, faults } = this.setup;
-    const words = [
-      `conclave run --nodes ${cluster.nodes} --engine ${cluster.engine}${cluster.endpoint ? '' : ' --no-endpoint'}`,
-      ...(cluster.standalone ? ['--standalone'] : []),
-      ...(cluster.sharding === undefined ? [] : [shardingFlags(cluster.sharding)]),
-      ...(cluster.dataBytesMax === undefined ? [] : [`--max-memory ${cluster.dataBytesMax}`]),
-      ...faults.map((fault) => `--fault ${shellWord(fault.join(' '))}`),
-    ];
-    return [...words, schedule, '--', ...command.map(shellWord)].join(' ');
-  }
-
   private say(text: string): void {
     this.setup.context.writeMessage(`${text}\n`);
   }
+}
+
+function trafficOf({ commands, faultsMet }: Trial): string {
+  return `Saw ${formatCount(commands, 'command')}; ${formatCount(faultsMet, 'fault')} met a connected client.`;
 }
 
 function countOf(steps: readonly ScheduledStep[]): string {

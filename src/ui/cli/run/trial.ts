@@ -1,19 +1,27 @@
 /** One run of a command: a new cluster, the command, and a schedule of faults for as long as the command runs. */
 
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ProgramOrder } from '../../../base/process/program-thread.js';
 import { type ProgramEnd, runProgram } from '../../../base/process/run-program.js';
 import { Supervisor } from '../../../base/process/supervisor.js';
 import { isAbort } from '../../../base/system/interruption.js';
-import type { Backend } from '../../../cluster/api/backend.js';
+import { makeFolder } from '../../../base/system/make-folder.js';
+import { shellWord } from '../../../base/text/shell-word.js';
+import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import type { EphemeralRequest } from '../../../cluster/api/clusters.js';
 import { environmentOf } from '../../../cluster/api/environment.js';
 import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
+import { shardingFlags } from '../../../cluster/api/sharding.js';
 import type { NodeLogLine } from '../../../cluster/api/watch.js';
 import type { ScheduledStep } from '../../../cluster/schedule/schedule.js';
+import { findKind } from '../../../contracts/faults/catalogue.js';
+import type { TrafficCounts } from '../../../contracts/recording/recording.js';
 import type { CommandContext } from '../command-context.js';
 import { formatStep } from '../faults/fault-text.js';
 import { narrateSchedule } from '../faults/run-schedule-command.js';
 import { DataLosses } from './data-losses.js';
+import { Encounters } from './encounters.js';
 
 export interface TrialSetup extends Omit<ProgramOrder, 'environment'> {
   readonly context: CommandContext;
@@ -35,8 +43,29 @@ export interface Trial extends ProgramEnd {
   readonly timeline: string;
   /** The data that faults took on purpose, as sentences. */
   readonly losses: readonly string[];
+  /** How many commands applications sent, and how many steps were faults that met one. Both are 0 without a schedule. */
+  readonly commands: number;
+  readonly faultsMet: number;
   /** Empty unless the command failed under a schedule. */
   readonly logs: readonly NodeLogLine[];
+}
+
+/** With `flags` for its faults. It names size and engine, since settings may differ where it is repeated. */
+export function repeatingCommand({ cluster, command, faults }: TrialSetup, flags: string): string {
+  const words = [
+    `conclave run --nodes ${cluster.nodes} --engine ${cluster.engine}`,
+    cluster.standalone ? '--standalone' : cluster.endpoint ? '--endpoint' : '--no-endpoint',
+    ...(cluster.sharding === undefined ? [] : [shardingFlags(cluster.sharding)]),
+    ...(cluster.dataBytesMax === undefined ? [] : [`--max-memory ${cluster.dataBytesMax}`]),
+    ...faults.map((fault) => `--fault ${shellWord(fault.join(' '))}`),
+  ];
+  return [...words, flags, '--', ...command.map(shellWord)].join(' ');
+}
+
+/** A new folder in `parent`, named after the time. Throws the errors of the file system. */
+export function makeDatedFolder(parent: string): string {
+  makeFolder(parent, 0o777);
+  return mkdtempSync(join(parent, `${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}-`));
 }
 
 /** The cluster is deleted before this returns. */
@@ -49,17 +78,19 @@ async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: P
   const { command, context, stdio } = setup;
   return context.clusters.withEphemeral('run', async (start) => {
     const losses = new DataLosses();
-    const [backend, steps] = await context.interruptible(async (signal) => {
+    const [backend, steps, recorder] = await context.interruptible(async (signal) => {
       const started = await start(setup.cluster, signal);
+      const recording = plan === undefined ? null : await controlOf(started).record('none', setup);
       for (const words of setup.faults)
         losses.note(started, await beginFault(started, words, setup.timeoutMs));
       const planned = (await plan?.(started)) ?? [];
       await supervisor.ready;
       signal.throwIfAborted();
-      return [started, planned] as const;
+      return [started, planned, recording] as const;
     });
     const environment = { ...process.env, ...environmentOf(backend, context.clusters.files.folder) };
-    const trial = await runUnder(backend, steps, { command, environment, stdio }, supervisor, losses);
+    const counts = (): TrafficCounts => recorder?.counts() ?? { commands: 0, connections: 0 };
+    const trial = await runUnder(backend, steps, { command, environment, stdio }, supervisor, losses, counts);
     const needsLogs = plan !== undefined && trial.exitCode !== 0;
     return { ...trial, logs: needsLogs ? await backend.watch.readLogs(null, {}) : [] };
   });
@@ -71,7 +102,9 @@ async function runUnder(
   order: ProgramOrder,
   supervisor: Supervisor,
   losses: DataLosses,
+  counts: () => TrafficCounts,
 ): Promise<Omit<Trial, 'logs'>> {
+  const encounters = new Encounters(counts);
   const over = new AbortController();
   const lines: string[] = [];
   const skipped: string[] = [];
@@ -84,8 +117,16 @@ async function runUnder(
     failure = narrateSchedule(
       {
         ...run,
-        began: (_text, _nodes, fault) => fault && losses.note(backend, fault),
-        reached: (step) => reached.push(step),
+        reached: (step) => {
+          reached.push(step);
+          const kind = findKind(step.words[0] ?? '');
+          encounters.reached(kind?.isRepair ? 'repair' : kind?.isSetting ? 'setting' : 'fault');
+        },
+        began: (text, _nodes, fault) => {
+          encounters.began(text);
+          if (fault) losses.note(backend, fault);
+        },
+        ended: ({ text }) => encounters.ended(text),
         skipped: (text, { message }) => skipped.push(`${text}: ${message}`),
       },
       (line) => lines.push(line),
@@ -99,6 +140,8 @@ async function runUnder(
   if (error !== undefined && !isAbort(error)) throw error;
   return {
     ...end,
+    commands: counts().commands,
+    faultsMet: encounters.total(),
     durationMs,
     steps: reached,
     skipped,

@@ -3,12 +3,16 @@
 import type { Socket } from 'node:net';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
+import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
 import { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
+import { DEFAULT_KEYS_MAX } from '../../../replica/tracking/tracked-keys.js';
 import { Tracking } from '../../../replica/tracking/tracking.js';
 import { ShardWatchers } from '../../../replica/watch/shard-watchers.js';
 import { Watchers } from '../../../replica/watch/watchers.js';
 import { CommandStatistics } from '../activity/command-statistics.js';
+import { TrafficRecorder } from '../activity/traffic-recorder.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
+import { resetStatistics } from '../node-commands/config.js';
 import { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import { SharedNotes } from '../pubsub/shared-notes.js';
 import { Subscriptions } from '../pubsub/subscriptions.js';
@@ -57,6 +61,7 @@ export type ClientServerOptions = Omit<
   | 'commandStatistics'
   | 'blockedClients'
   | 'watchers'
+  | 'recorder'
 >;
 
 /** The gateways of an attached etcd have different cluster ids, and the same revisions. */
@@ -76,6 +81,7 @@ export class ClientServer {
   private readonly context: ServerContext;
   private sweepTimer: NodeJS.Timeout | null = null;
   private accepted = 0;
+  readonly recorder: TrafficRecorder;
 
   constructor(options: ClientServerOptions) {
     const statistics: ServerStatistics = {
@@ -88,6 +94,7 @@ export class ClientServer {
     };
     const subscriptions = new Subscriptions(options.log);
     const notes = new SharedNotes(options);
+    this.recorder = new TrafficRecorder(options.log, () => this.forgetApplications());
     this.context = {
       ...options,
       statistics,
@@ -114,6 +121,7 @@ export class ClientServer {
       sentinelClients: new SentinelClients(notes, subscriptions),
       monitors: new Set(),
       commandStatistics: new CommandStatistics(),
+      recorder: this.recorder,
       clients: () => this.sessions,
     };
     options.engine.messages?.listen(notes.before(subscriptions));
@@ -160,6 +168,18 @@ export class ClientServer {
     for (const session of this.sessions) session.closeWhenAnswered();
     while (this.sessions.size > 0) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     clearTimeout(patience);
+  }
+
+  /** Between two runs of a command. The checks of the endpoint keep their connections. */
+  private forgetApplications(): void {
+    const { notifications, pause, tracking } = this.context;
+    for (const session of this.sessions) if (session.name !== PROBE_NAME) session.destroy();
+    pause.end();
+    tracking.table.keysMax = DEFAULT_KEYS_MAX;
+    resetStatistics(this.context);
+    if (notifications.setting === '') return;
+    notifications.change('');
+    notifications.share(() => undefined);
   }
 
   private faultsChanged(): void {

@@ -342,6 +342,7 @@ export class Session implements Client, InputHolder {
     this.cache.stop();
     this.server.subscriptions.removeAll(this);
     this.server.monitors.delete(this);
+    this.server.recorder.closed(this);
     this.heldCopy.close();
     this.ended();
   }

@@ -2,10 +2,10 @@
 
 import { findKeys } from '../../../../base/resp/catalog/key-specification.js';
 import { type CommandSpecification, calledIn } from '../../../../base/resp/catalog/specification.js';
+import { compileGlob } from '../../../../base/resp/glob.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { checkArity } from '../../../store/commands/arity.js';
-import { compileGlob } from '../../../store/commands/glob.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
 import { categoriesOf } from '../catalog/command-categories.js';
 import { commandInfo, flagSet } from '../catalog/command-info.js';

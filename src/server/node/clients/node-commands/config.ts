@@ -4,20 +4,20 @@
  * exceptions are `notify-keyspace-events` and `tracking-table-max-keys`.
  */
 
+import { compileGlob } from '../../../../base/resp/glob.js';
 import { VALUE_BYTES_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Answer } from '../../../replica/engine.js';
 import { ITEMS_MAX } from '../../../replica/tracking/tracked-keys.js';
 import { LISTED_BYTES_MAX, SMALL_SIZE_MAX } from '../../../store/commands/elements/dictionary.js';
-import { compileGlob } from '../../../store/commands/glob.js';
 import { SPARSE_BYTES_MAX } from '../../../store/commands/hyperloglog/counter.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 import { isStandalone, portOf } from '../endpoint/identity.js';
 import { NOTIFICATIONS } from '../pubsub/keyspace-notifications.js';
-import type { Client } from '../server-context.js';
+import type { Client, ServerContext } from '../server-context.js';
 
 const IMMUTABLE = "can't set immutable config";
 /** Redis rejects these before it checks the other arguments. */
@@ -64,7 +64,7 @@ export const configCommand: NodeBehaviour = {
       case 'REWRITE':
         return answer(NO_FILE);
       default:
-        resetStatistics(client);
+        resetStatistics(client.server);
         return answer(OK);
     }
   },
@@ -172,8 +172,7 @@ function refused(name: string, reason: string): ErrorReply {
   return new ErrorReply(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${reason}`);
 }
 
-function resetStatistics(client: Client): void {
-  const { commandStatistics, statistics } = client.server;
+export function resetStatistics({ commandStatistics, statistics }: ServerContext): void {
   commandStatistics.reset();
   statistics.commandsProcessed = 0;
   statistics.connectionsReceived = 0;

@@ -1,8 +1,9 @@
 /** PUBSUB, and the reply to PUBLISH. As in Redis Cluster, both count the subscribers of this node only. */
+
+import { compileGlob } from '../../../../base/resp/glob.js';
 import type { BinaryString, Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { subcommandSyntaxError } from '../../../store/commands/arity.js';
-import { compileGlob } from '../../../store/commands/glob.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import type { Subscriptions } from './subscriptions.js';
 

@@ -1,6 +1,7 @@
 /** The subscriptions of all connections of this node, and the delivery of messages to them. */
 
 import { UNCOPIED_BYTES_MIN } from '../../../../base/bytes/output-buffer.js';
+import { checkPattern, compileGlob, type Glob } from '../../../../base/resp/glob.js';
 import { CHANNEL_BYTES_MAX, CHANNEL_TOO_LONG } from '../../../../base/resp/limits.js';
 import {
   type BinaryString,
@@ -9,7 +10,6 @@ import {
   PushReply,
   type Reply,
 } from '../../../../base/resp/reply.js';
-import { checkPattern, compileGlob, type Glob } from '../../../store/commands/glob.js';
 import type { Audience, Publication } from '../../../store/publication.js';
 import type { NodeLog } from '../../node-log.js';
 

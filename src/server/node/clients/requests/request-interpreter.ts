@@ -10,7 +10,7 @@ import {
   type Reply,
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { isToolCommand } from '../../../../contracts/faults/tool-commands.js';
+import { isForApplications, isToolCommand } from '../../../../contracts/faults/tool-commands.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
 import { waitOf } from '../../../replica/blocking/parse-wait.js';
@@ -123,6 +123,12 @@ export class RequestInterpreter {
     const specification = command?.specification ?? stored ?? transactionCommands.get(name);
     const { client } = this;
     client.lastTally = null;
+    const isRecorded =
+      client.server.recorder.isActive &&
+      !client.isTool &&
+      client.name !== PROBE_NAME &&
+      isForApplications(name);
+    if (isRecorded) client.server.recorder.count(client);
     if (specification === undefined) {
       return answered(this.refuse(name, client.authenticated ? unknownCommand(raw) : NO_AUTHENTICATION));
     }
@@ -147,7 +153,12 @@ export class RequestInterpreter {
       return answered(
         mayBeStruck ? this.enqueueUnlessStruck(transaction, valid) : transaction.enqueue(valid),
       );
-    return mayBeStruck ? this.requestUnlessStruck(name, valid) : this.requestFor(name, valid);
+    const queued = isRecorded && transaction?.isAborted === false ? transaction.commands : [];
+    const observe = isRecorded
+      ? client.server.recorder.note(client, sentCommand(specification, commandArguments), queued)
+      : null;
+    const request = mayBeStruck ? this.requestUnlessStruck(name, valid) : this.requestFor(name, valid);
+    return observe === null || request.type === 'answered' ? request : { ...request, observe };
   }
 
   private enqueueUnlessStruck(transaction: Transaction, valid: QueuedCommand): Reply {

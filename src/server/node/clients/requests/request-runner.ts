@@ -67,6 +67,7 @@ export class RequestRunner {
     this.runningArguments += command.length;
     let answer = this.answerTo(request.type, requestBytes, command.length, slot);
     if (request.intercept !== undefined) answer = this.intercepted(request.intercept, slot, answer);
+    if (request.observe !== undefined) answer = observed(request.observe, answer);
     // A transaction, which runs alone, may turn tracking on.
     if (server.tracking.isActive || request.type === 'alone')
       answer = this.client.cache.follow(request, answer);
@@ -178,6 +179,13 @@ export class RequestRunner {
   private get tracedName(): readonly BinaryString[] {
     return [nameIn(this.client.lastCommand)];
   }
+}
+
+function observed(observe: Answer, answer: Answer): Answer {
+  return (reply) => {
+    observe(reply);
+    answer(reply);
+  };
 }
 
 /** The name of a command without its subcommand. */

@@ -60,7 +60,10 @@ export type Interception = (reply: Reply, hold: () => () => void) => Reply;
 
 export type Request =
   | AnsweredRequest
-  | ((ReadRequest | WriteRequest | FreeTask | LoneTask) & { readonly intercept?: Interception });
+  | ((ReadRequest | WriteRequest | FreeTask | LoneTask) & {
+      readonly intercept?: Interception /** Gets the reply before any fault does. */;
+      readonly observe?: Answer;
+    });
 
 export function answered(reply: Reply): Request {
   return { type: 'answered', reply };

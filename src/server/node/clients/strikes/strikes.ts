@@ -131,7 +131,7 @@ function isOwnError(reply: Reply): boolean {
   return reply instanceof ErrorReply && !NOT_RUN.test(reply.message);
 }
 
-function wasCarriedOut(command: SentCommand, reply: Reply): boolean {
+export function wasCarriedOut(command: SentCommand, reply: Reply): boolean {
   if (reply instanceof ErrorReply) return runsScript(command) && isOwnError(reply);
   // A watched key has changed.
   return command.specification.name !== 'EXEC' || Array.isArray(reply);

@@ -1,4 +1,6 @@
 /** HSCAN, SSCAN and ZSCAN. As with SCAN, a cursor is a hash, so each element that stays is returned exactly once. */
+
+import { compileNameGlob } from '../../../../base/resp/glob.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ReadonlyCollection } from '../../collections/collection.js';
 import { SYNTAX_ERROR } from '../../errors.js';
@@ -6,7 +8,6 @@ import { hashText } from '../../keyspace/key-hash.js';
 import type { CollectionEncoding } from '../../keyspace/key-record.js';
 import { refuse } from '../../refusal.js';
 import type { Execution } from '../execution.js';
-import { compileNameGlob } from '../glob.js';
 import { INVALID_CURSOR, PAGE_BYTES_MAX, parseCursor, parseScanOptions } from '../scan.js';
 import { forEachName, hashPrefix, Layout } from './dictionary.js';
 import { ReplyBudget } from './reply-budget.js';

@@ -6,12 +6,8 @@
  * Asterisks cut a pattern into segments of fixed length. The first must begin the text and the last must end it. The others are
  * searched from left to right without backtracking, so the time grows with the text, not with the product of text and pattern.
  */
-import {
-  PATTERN_PREFIX_BYTES_MAX,
-  PATTERN_REST_BYTES_MAX,
-  PATTERN_SEARCH_LENGTH_MAX,
-} from '../../../base/resp/limits.js';
-import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
+import { PATTERN_PREFIX_BYTES_MAX, PATTERN_REST_BYTES_MAX, PATTERN_SEARCH_LENGTH_MAX } from './limits.js';
+import { type BinaryString, ErrorReply } from './reply.js';
 
 const ASTERISK = 42;
 const MINUS = 45;

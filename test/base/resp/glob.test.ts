@@ -1,8 +1,8 @@
 /** Glob patterns: what they match, and which are refused. */
 import { expect, it } from 'vitest';
-import { Random } from '../../../../src/base/random/random.js';
-import { checkPattern, compileGlob } from '../../../../src/server/store/commands/glob.js';
-import { TEST_SEED } from '../../../seed.js';
+import { Random } from '../../../src/base/random/random.js';
+import { checkPattern, compileGlob } from '../../../src/base/resp/glob.js';
+import { TEST_SEED } from '../../seed.js';
 
 /** Each element of a pattern, and the same in a regular expression. */
 const ELEMENTS = { a: 'a', b: 'b', '?': '.', '[ab]': '[ab]', '[^a]': '[^a]', '[c-b]': '[b-c]', '\\*': '\\*' };

@@ -1,0 +1,144 @@
+/**
+ * What applications send during one run of a command, as nodes note it for `conclave run`. A node records while the folder of its
+ * cluster has an order, which it reads when it reads its faults. Each process writes a file of its own, so a kill loses nothing: a
+ * line of counts, which it overwrites, and then a line of JSON for each note. `run` starts its own nodes, so there is no version.
+ */
+import type { BinaryString } from '../../base/resp/reply.js';
+import { shapeOf } from './key-shape.js';
+
+/** In the folder of a cluster. No node can have this name. */
+export const RECORDING_FOLDER = '.recording';
+export const ORDER_FILE = 'order.json';
+
+/** Which requests are noted. All are counted. */
+export type RecordingDetail = 'none' | 'writes' | 'all';
+
+export interface RecordingOrder {
+  /** With a new number, a node closes the connections of applications, and forgets what they have set. */
+  readonly run: number;
+  readonly detail: RecordingDetail;
+}
+
+export interface TrafficCounts {
+  readonly commands: number;
+  /** The open connections that have sent a command. */
+  readonly connections: number;
+}
+
+export interface NotedCommand {
+  /** In upper case, such as `SET` or `XGROUP|CREATE`. A script has `script:` and its SHA1, however it was called. */
+  readonly name: string;
+  /** The first few, and of long ones the start. */
+  readonly keys: readonly BinaryString[];
+  /** How many of its kind the request has. */
+  readonly count: number;
+}
+
+/** `empty`: a pop found nothing. `refused`: it was not carried out, as after NOSCRIPT. */
+export type Answered = 'served' | 'empty' | 'refused';
+
+export interface SentRequest {
+  /** By a clock that all nodes share. */
+  readonly atMs: number;
+  /** One, or those of a transaction that differ in more than IDs. Of a transaction that writes, only the writes. */
+  readonly commands: readonly NotedCommand[];
+  readonly isTransaction: boolean;
+  readonly isWrite: boolean;
+  /** Equal for identical requests. */
+  readonly digest: string;
+}
+
+interface NotedAnswer {
+  readonly atMs: number;
+  readonly how: Answered;
+}
+
+export type Note =
+  | { readonly type: 'sent'; readonly number: number; readonly request: SentRequest }
+  | { readonly type: 'answered'; readonly number: number; readonly answer: NotedAnswer }
+  /** Further requests like the one with this number are not noted. */
+  | { readonly type: 'enough'; readonly number: number }
+  /** There is no room for further kinds of requests. */
+  | { readonly type: 'full' }
+  | { readonly type: 'script'; readonly name: string; readonly title: BinaryString };
+
+export interface RecordedRequest extends SentRequest {
+  /** Null if it was still waiting in the end. */
+  readonly answer: NotedAnswer | null;
+  /** More of its kind followed than were noted. */
+  readonly isLastNoted: boolean;
+}
+
+export interface Recording {
+  readonly commands: number;
+  /** In the order in which they arrived. */
+  readonly requests: readonly RecordedRequest[];
+  /** The first comment or line of each script, by the name in `NotedCommand`. */
+  readonly titles: ReadonlyMap<string, BinaryString>;
+  /** Some kinds of requests are missing. */
+  readonly isPartial: boolean;
+}
+
+export const SCRIPT_PREFIX = 'script:';
+export const COUNTS_BYTES = 32;
+
+export function recordingFileName(run: number, pid: number): string {
+  return `${run}.${pid}`;
+}
+
+/** Null for a file that belongs to no process of this run. */
+export function recorderOf(fileName: string, run: number): number | null {
+  const [first, pid] = fileName.split('.');
+  return first === String(run) ? Number(pid) : null;
+}
+
+export function encodeCounts({ commands, connections }: TrafficCounts): string {
+  return `${`${commands} ${connections}`.padEnd(COUNTS_BYTES - 1)}\n`;
+}
+
+export function decodeCounts(text: string): TrafficCounts {
+  const [commands = 0, connections = 0] = text.slice(0, COUNTS_BYTES).trim().split(' ').map(Number);
+  return { commands, connections };
+}
+
+/** `texts`: the file of each process. */
+export function decodeRecording(texts: readonly string[]): Recording {
+  const files = texts.map((text) => {
+    // What follows the last line break is empty, or was being written.
+    const lines = text.split('\n').slice(1, -1);
+    return lines.map((line): Note => JSON.parse(line));
+  });
+  const notes = files.flat();
+  return {
+    commands: texts.reduce((sum, text) => sum + decodeCounts(text).commands, 0),
+    requests: files.flatMap(requestsIn).sort((one, other) => one.atMs - other.atMs),
+    titles: new Map(notes.flatMap((note) => (note.type === 'script' ? [[note.name, note.title]] : []))),
+    isPartial: notes.some(({ type }) => type === 'full'),
+  };
+}
+
+function requestsIn(notes: readonly Note[]): readonly RecordedRequest[] {
+  const answers = new Map(
+    notes.flatMap((note) => (note.type === 'answered' ? [[note.number, note.answer]] : [])),
+  );
+  const last = new Set(notes.flatMap((note) => (note.type === 'enough' ? note.number : [])));
+  return notes.flatMap((note) =>
+    note.type === 'sent'
+      ? { ...note.request, answer: answers.get(note.number) ?? null, isLastNoted: last.has(note.number) }
+      : [],
+  );
+}
+
+/** Equal for commands that differ only in the IDs, the order and the number of their keys. */
+export function kindOfCommand({ keys, name }: Omit<NotedCommand, 'count'>, shape = shapeOf): string {
+  return JSON.stringify([name, ...new Set(keys.map((key) => shape(key).join('*')).sort())]);
+}
+
+/** Equal for requests with the same kinds of commands. */
+export function kindOfRequest(
+  { commands, isTransaction }: Pick<SentRequest, 'commands' | 'isTransaction'>,
+  shape = shapeOf,
+): string {
+  const kinds = new Set(commands.map((command) => kindOfCommand(command, shape)).sort());
+  return `${isTransaction ? 'MULTI' : ''}${[...kinds].join()}`;
+}

@@ -1,0 +1,291 @@
+/** `run --explore`: one run without faults, then one for each distinct request and each effect. */
+import { join } from 'node:path';
+import { UserError } from '../../../../base/errors/user-error.js';
+import { ProgramError } from '../../../../base/process/run-program.js';
+import { isAbort } from '../../../../base/system/interruption.js';
+import { formatCount } from '../../../../base/text/count.js';
+import { shellWord } from '../../../../base/text/shell-word.js';
+import type { CommandMatch } from '../../../../contracts/faults/command-rule.js';
+import {
+  kindOfRequest,
+  type RecordedRequest,
+  SCRIPT_PREFIX,
+} from '../../../../contracts/recording/recording.js';
+import { repeatingCommand, type TrialSetup } from '../trial.js';
+import { appliedTwice, usualCount } from './applied-twice.js';
+import {
+  type Attempt,
+  type Exploration,
+  hasFailed,
+  type RunSummary,
+  type Subject,
+  type Untried,
+} from './exploration.js';
+import { describeRequest, firstRunLine, progressLine, titleOf } from './exploration-text.js';
+import { type Effect, type ExplorePlan, TIME_LIMIT } from './explore-flags.js';
+import type { ReusedCluster, Run } from './reused-cluster.js';
+import { faultWords, type Shaper, shaperFor, struckIn, type Target, targetsOf } from './targets.js';
+
+interface Step {
+  readonly target: Target;
+  readonly effect: Effect;
+}
+
+/** An attempt, with what it takes to judge whether its write was applied twice. */
+interface Tried extends Step, Pick<Run, 'repeats'> {
+  readonly attempt: Omit<Attempt, 'appliedTwice'>;
+  readonly struck: RecordedRequest | undefined;
+}
+
+type SavedRun = Run & { readonly summary: RunSummary };
+
+export class Explorer {
+  private first: SavedRun | null = null;
+  private control: SavedRun | null = null;
+  private shaper: Shaper = shaperFor([]);
+  private targets: readonly Target[] = [];
+  private readonly tried: Tried[] = [];
+  private readonly overheadsMs: number[] = [];
+  private readonly warnings: string[] = [];
+  private stop: Untried['reason'] = 'budget';
+  private runs = 0;
+
+  constructor(
+    private readonly setup: TrialSetup,
+    private readonly plan: ExplorePlan,
+    private readonly cluster: Pick<ReusedCluster, 'run'>,
+    private readonly folder: string,
+    private readonly say: (line: string) => void,
+  ) {}
+
+  /** After an interruption or an error of the cluster, it still resolves with what is known. */
+  async explore(): Promise<Exploration> {
+    try {
+      await this.runAll();
+    } catch (error) {
+      if (isAbort(error)) this.stop = 'interrupted';
+      else if (error instanceof UserError && !(error instanceof ProgramError) && this.tried.length > 0) {
+        this.stop = 'error';
+        this.warnings.push(`An error ended the exploration: ${error.message}`);
+      } else throw error;
+    }
+    return this.report();
+  }
+
+  private async runAll(): Promise<void> {
+    const startedMs = performance.now();
+    const { budget } = this.plan;
+    this.say('Running the command without faults.');
+    const first = await this.run(null, this.plan.timeLimitMs);
+    this.first = first;
+    if (first.exitCode !== 0) return;
+    this.findTargets([]);
+    this.say(firstRunLine(first.summary, this.counts()));
+    for (let [step] = this.stepsLeft(); step !== undefined; [step] = this.stepsLeft()) {
+      const isSpent =
+        budget !== null &&
+        ('runs' in budget ? this.tried.length >= budget.runs : performance.now() - startedMs >= budget.ms);
+      if (isSpent) break;
+      const tried = await this.attempt(step);
+      this.tried.push(tried);
+      const all = Math.min(
+        this.tried.length + this.stepsLeft().length,
+        budget !== null && 'runs' in budget ? budget.runs : Number.POSITIVE_INFINITY,
+      );
+      this.say(progressLine(this.judged(tried), this.tried.length, all));
+    }
+    // A command that leaves something behind, such as a file, may fail in every later run, whatever the fault.
+    const last = this.tried.at(-1)?.attempt;
+    const isInDoubt = last !== undefined && this.tried.every(({ attempt }) => attempt.exitCode !== 0);
+    if (!isInDoubt && this.tried.every((tried) => this.twice(tried) !== undefined)) return;
+    this.say('Running the command without faults again, to check the findings.');
+    this.control = await this.run(null, this.timeLimitMs);
+  }
+
+  private findTargets(later: readonly RecordedRequest[]): void {
+    const requests = this.first?.recording.requests ?? [];
+    this.shaper = shaperFor(requests, later);
+    this.targets = targetsOf(requests, this.shaper);
+  }
+
+  /** Each request gets the first effect before any gets the second, so that a small budget covers many. */
+  private stepsLeft(isChosen = true): readonly Step[] {
+    const targets = this.targets.filter((target) => isNamed(this.plan, target) === isChosen);
+    return this.plan.effects.flatMap((effect) => {
+      const done = new Set(
+        this.tried.flatMap((tried) =>
+          tried.effect === effect ? kindOfRequest(tried.target, this.shaper) : [],
+        ),
+      );
+      return targets
+        .filter((target) => !done.has(target.kind) && (target.isWrite || !effect.needsWrite))
+        .map((target) => ({ target, effect }));
+    });
+  }
+
+  /** A fault that misses gets a second run, aimed by what the first has shown. */
+  private async attempt(step: Step): Promise<Tried> {
+    const [tried, requests] = await this.strike(step);
+    if (tried.attempt.outcome !== 'never struck') return tried;
+    const targetIn = (targets: readonly Target[], shaper: Shaper): Target | undefined =>
+      targets.find(({ kind }) => kind === kindOfRequest(step.target, shaper));
+    if (targetIn(targetsOf(requests, this.shaper), this.shaper) === undefined) this.findTargets(requests);
+    const target = targetIn(targetsOf(requests, this.shaper), this.shaper);
+    if (target === undefined) return tried;
+    // A run in which the wrong request was struck has its retry, too, so only one without a strike shows how many to skip.
+    const aimed = tried.attempt.struck ? (targetIn(this.targets, this.shaper) ?? target) : target;
+    return (await this.strike({ ...step, target: aimed }))[0];
+  }
+
+  private async strike({ effect, target }: Step): Promise<readonly [Tried, readonly RecordedRequest[]]> {
+    const startedMs = performance.now();
+    const fault = faultWords(target, effect);
+    const run = await this.run(
+      fault,
+      this.timeLimitMs + (this.plan.timeLimitMs === null ? effect.delayMs : 0),
+    );
+    const { exitCode, hasStruck, recording, repeats, summary } = run;
+    const struck = hasStruck ? struckIn(recording.requests, target, effect) : undefined;
+    const note = hasStruck
+      ? this.missOf(struck, target)
+      : exitCode === 0
+        ? null
+        : 'No fault struck, so the cause is another.';
+    const passed = hasStruck && note === null ? 'passed' : 'never struck';
+    const attempt = {
+      ...this.subjectOf({ effect, target }),
+      outcome: exitCode === null ? 'hung' : exitCode === 0 ? passed : 'failed',
+      struck: hasStruck,
+      note,
+      ...summary,
+      fault: fault.join(' '),
+      repeat: repeatingCommand(this.setup, `--fault ${shellWord(fault.join(' '))}`),
+    } as const;
+    this.overheadsMs.push(performance.now() - startedMs - run.durationMs);
+    return [{ effect, target, attempt, repeats, struck }, recording.requests];
+  }
+
+  /** Null if the fault struck what it was meant for. */
+  private missOf(struck: RecordedRequest | undefined, target: Target): string | null {
+    if (struck === undefined) return null;
+    if (kindOfRequest(struck, this.shaper) !== target.kind)
+      return `The fault struck ${describeRequest(struck, this.shaper)} instead.`;
+    const isInVain = struck.answer?.how === 'empty' && target.chosen.answer?.how === 'served';
+    return isInVain ? 'The fault struck when there was nothing to take.' : null;
+  }
+
+  private async run(fault: readonly string[] | null, timeLimitMs: number | null): Promise<SavedRun> {
+    const output = join(this.folder, `${this.runs}.log`);
+    this.runs += 1;
+    const run = await this.cluster.run({ fault, timeLimitMs, file: output });
+    const { durationMs, exitCode, recording } = run;
+    return {
+      ...run,
+      summary: { exitCode, durationMs: Math.round(durationMs), commands: recording.commands, output },
+    };
+  }
+
+  private get timeLimitMs(): number {
+    const { extraMs, factor } = TIME_LIMIT;
+    return this.plan.timeLimitMs ?? Math.round(factor * (this.first?.durationMs ?? 0) + extraMs);
+  }
+
+  private twice({ repeats, struck, target }: Tried): ReturnType<typeof appliedTwice> {
+    if (repeats.applied === 0) return 'no';
+    const kind = kindOfRequest(struck ?? target, this.shaper);
+    const usual = [this.first, this.control].flatMap((run) => {
+      const alike = run?.recording.requests.filter((request) => kindOfRequest(request, this.shaper) === kind);
+      return alike === undefined ? [] : usualCount(alike, struck);
+    });
+    return appliedTwice(repeats, usual);
+  }
+
+  private judged(tried: Tried): Attempt {
+    return { ...tried.attempt, appliedTwice: this.twice(tried) ?? 'unclear' };
+  }
+
+  private subjectOf({ effect, target }: Step): Subject {
+    return {
+      request: describeRequest(target, this.shaper),
+      title: titleOf(target, this.first?.recording.titles ?? new Map()),
+      isWrite: target.isWrite,
+      effect: effect.words.join(' '),
+    };
+  }
+
+  private counts(): Pick<Exploration, 'reads' | 'writes'> {
+    const writes = this.targets.filter(({ isWrite }) => isWrite).length;
+    const reads = this.targets.filter((target) => !target.isWrite && isNamed(this.plan, target)).length;
+    return { writes, reads: this.plan.reads || reads > 0 ? reads : null };
+  }
+
+  private report(): Exploration {
+    const { control, first, stop } = this;
+    const placeOf = ({ target }: Step): number =>
+      this.targets.findIndex(({ kind }) => kind === kindOfRequest(target, this.shaper));
+    const places = new Map(this.tried.map((tried) => [tried, placeOf(tried)]));
+    const runs = this.tried
+      .toSorted((one, other) => (places.get(one) ?? 0) - (places.get(other) ?? 0))
+      .map((tried) => this.judged(tried));
+    const faultsStruck = runs.filter(({ struck }) => struck).length;
+    const isBroken = [first, control].some((run) => run !== null && run.exitCode !== 0);
+    const isTwice = this.plan.failsIfAppliedTwice && runs.some((run) => run.appliedTwice === 'yes');
+    const verdicts = [
+      ['fails without faults', isBroken],
+      ['failed', isTwice || runs.some(hasFailed)],
+      ['interrupted', stop !== 'budget'],
+      ['empty', faultsStruck === 0],
+    ] as const;
+    const overheadMs = this.overheadsMs.toSorted((one, other) => one - other)[this.overheadsMs.length >> 1];
+    return {
+      verdict: verdicts.find(([, holds]) => holds)?.[0] ?? 'passed',
+      firstRun: first?.summary ?? null,
+      controlRun: control?.summary ?? null,
+      ...this.counts(),
+      faultsStruck,
+      runs,
+      untried: [
+        ...this.stepsLeft().map((step) => ({ ...this.subjectOf(step), reason: stop })),
+        ...this.stepsLeft(false).flatMap((step) =>
+          step.target.isWrite ? { ...this.subjectOf(step), reason: 'not chosen' as const } : [],
+        ),
+      ],
+      warnings: [...this.warnings, ...(first?.exitCode === 0 ? this.doubts(first, faultsStruck) : [])],
+      timeLimitMs: first?.exitCode === 0 ? this.timeLimitMs : this.plan.timeLimitMs,
+      overheadMs: overheadMs === undefined ? null : Math.round(overheadMs),
+      folder: this.folder,
+    };
+  }
+
+  private doubts({ recording: { commands, isPartial } }: Run, faultsStruck: number): readonly string[] {
+    if (commands === 0) return [NO_CLIENT];
+    if (isPartial)
+      return ['There were too many distinct requests to record. The later ones are neither tried nor named.'];
+    if (faultsStruck > 0 || this.stop !== 'budget') return [];
+    const hasSteps = this.tried.length + this.stepsLeft().length > 0;
+    const seen = `None of the ${formatCount(commands, 'command')}`;
+    const reason = hasSteps
+      ? 'No fault struck'
+      : this.plan.commands === null
+        ? `${seen} was a write${this.plan.reads ? ' or a read' : ' (--reads adds reads)'}`
+        : `${seen} fits --commands`;
+    return [`${reason}, so nothing was tested.`];
+  }
+}
+
+const NO_CLIENT =
+  'No client sent a command, so nothing was tested. Does the application connect to $REDIS_URL?';
+
+function isNamed({ commands, reads }: ExplorePlan, target: Target): boolean {
+  if (commands === null) return target.isWrite || reads;
+  return (reads && !target.isWrite) || commands.some((match) => isMatch(match, target));
+}
+
+function isMatch(match: CommandMatch, { commands, isTransaction, isWrite }: Target): boolean {
+  const has = (start: string): boolean => commands.some(({ name }) => name.startsWith(start));
+  if (match.type === 'script') return has(SCRIPT_PREFIX + match.sha);
+  if (match.name === '@script' || match.name.startsWith('EVAL')) return has(SCRIPT_PREFIX);
+  if (match.type === 'class') return isWrite === (match.name === '@write');
+  if (match.name === 'EXEC' || match.name === 'MULTI') return isTransaction;
+  return has(`${match.name}|`) || commands.some(({ name }) => name === match.name);
+}
