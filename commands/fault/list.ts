@@ -7,7 +7,7 @@ import { formatFaults } from '../../src/ui/cli/faults/fault-text.js';
 export default class FaultList extends BaseCommand {
   static override summary = 'List the faults in force.';
   static override description =
-    'Includes the faults of nodes that are down, which they will have once they start.';
+    'Includes the faults of nodes that are down, which they will have once they start. A fault for single commands shows how often it has struck.';
   static override examples = ['<%= config.bin %> fault list', '<%= config.bin %> fault list --json'];
 
   async run(): Promise<{ readonly cluster: string; readonly faults: readonly ClusterFault[] }> {

@@ -99,6 +99,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
       `${ELECTION_TIMEOUT_MS}`,
     );
     await expectAdvice(conclave);
+    expect((await conclave.failure('fault', 'command', 'GET', 'lose-reply')).code).toBe('UPGRADE_NEEDED');
     const clients = new HistoryClients(requireClusterRecord(conclave.home, 'default'), engine, SEED);
     await clients.progress(200);
     const { code, stdout } = await conclave.start(['upgrade']).outcome;

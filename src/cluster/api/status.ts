@@ -7,6 +7,7 @@ import type { RaftReport } from '../../contracts/report/raft-report.js';
 import type { ShardingReport } from '../../contracts/report/shard-report.js';
 import type { ShardState } from '../../contracts/report/shard-state.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
+import type { ClusterFault } from './faults/fault-control.js';
 import type { UnfinishedOperation } from './operation.js';
 import type { OtherVersion } from './upgrade.js';
 
@@ -110,6 +111,8 @@ export interface ClusterStatus {
   readonly holders?: ShardingReport['holders'];
   /** In order. A Raft cluster without shards has the one shard 0; the other engines have none. */
   readonly shards: readonly ShardStatus[];
+  /** Present if faults for single commands are in force; each has its number of strikes. */
+  readonly commandFaults?: readonly ClusterFault[];
 }
 
 /** Without nodes that are not members, or not for certain. */

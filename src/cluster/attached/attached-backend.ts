@@ -2,11 +2,13 @@
  * An etcd cluster that others operate. Its nodes are the members of etcd; commands go through a gateway on this machine, which
  * starts when it is needed.
  */
+import { isForEveryNode } from '../../contracts/faults/node-fault.js';
 import type { Backend } from '../api/backend.js';
 import { resolveOne } from '../api/backend.js';
 import { notStartedHere } from '../api/clusters.js';
 import type { Condition } from '../api/condition.js';
 import type { Control, Patience } from '../api/control.js';
+import type { FaultControl } from '../api/faults/fault-control.js';
 import type { Keys, KeysOptions } from '../api/keys.js';
 import type { ClusterStatus, Leadership } from '../api/status.js';
 import type { Watch } from '../api/watch.js';
@@ -68,11 +70,22 @@ function attachedControl(home: Home, backend: Backend): Control {
   };
   const transferTo = (target: string, patience: Patience): Promise<Leadership> =>
     transfer(home, backend, target, patience);
+  const faults = async (): Promise<FaultControl> => {
+    const { LocalFaults } = await import('../local/faults/local-faults.js');
+    return new LocalFaults(home, requireClusterRecord(home, backend.name));
+  };
   return {
     ownsProcesses: false,
     act: refuse,
-    faults: { begin: refuse, list: async () => [], journal: async () => [], heal: async () => [] },
     record: refuse,
+    faults: {
+      // The gateway carries out the faults of commands by itself, without touching etcd.
+      begin: async (plan) =>
+        [...plan.parts.values()].flat().every(isForEveryNode) ? (await faults()).begin(plan) : refuse(),
+      list: async () => (await faults()).list(),
+      journal: async (fault) => (await faults()).journal(fault),
+      heal: async (choice) => (await faults()).heal(choice),
+    },
     add: refuse,
     change: refuse,
     replace: refuse,

@@ -5,8 +5,8 @@
 
 import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
 import { toReadable } from '../../base/text/printable.js';
+import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import type { EngineName } from '../../contracts/report/engines.js';
-import { TOOL_NAME } from '../../contracts/report/probe-name.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../api/client-error.js';

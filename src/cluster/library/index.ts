@@ -16,7 +16,11 @@ export type {
 export { connect } from './connect.js';
 export type {
   ClusterOptions,
+  CommandEffect,
+  FailOptions,
   Selector,
+  Strike,
+  StrikeOptions,
   TestCluster,
   TestNode,
   WaitCondition,

@@ -8,14 +8,28 @@ import { parseCondition } from '../api/condition.js';
 import type { NodeAction } from '../api/control.js';
 import { environmentOf, urlOf } from '../api/environment.js';
 import { beginFault } from '../api/faults/begin-fault.js';
+import type { ClusterFault } from '../api/faults/fault-control.js';
+import { awaitStrikes } from './await-strikes.js';
 import type { ClusterAccess } from './client.js';
-import { requireText } from './given-values.js';
+import { failNextWords } from './command-fault.js';
+import { requireNumber, requireText } from './given-values.js';
 import { LocalAccess } from './local-access.js';
-import type { Selector, TestCluster, TestNode, WaitCondition } from './test-cluster.js';
+import type {
+  CommandEffect,
+  FailOptions,
+  Selector,
+  Strike,
+  StrikeOptions,
+  TestCluster,
+  TestNode,
+  WaitCondition,
+} from './test-cluster.js';
 import { STOPPED } from './thread-messages.js';
 
 export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> {
   readonly access: LocalAccess;
+  /** By id, the last fault that had it. A test may ask for its strikes after it has ended. */
+  private readonly begun = new Map<string, ClusterFault>();
   private stopped: Promise<void> | null = null;
 
   constructor(
@@ -99,11 +113,34 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
   }
 
   async fault(...words: string[]): Promise<string> {
-    const { id } = await this.run(() => {
+    const fault = await this.run(() => {
       words.forEach(requireText);
       return beginFault(this.backend, words, this.patience.timeoutMs);
     });
-    return id;
+    this.begun.set(fault.id, fault);
+    return fault.id;
+  }
+
+  async failNext(match: string, effect: CommandEffect, options: FailOptions = {}): Promise<string> {
+    return this.fault(...failNextWords(match, effect, options));
+  }
+
+  async waitForStrike(id: string, options: StrikeOptions = {}): Promise<readonly Strike[]> {
+    const { count = 1, timeoutMs = this.patience.timeoutMs } = options;
+    requireNumber('count', count, 1);
+    requireNumber('timeoutMs', timeoutMs, 0);
+    const { faults } = controlOf(this.backend);
+    const control: Parameters<typeof awaitStrikes>[0] = {
+      list: () => this.run(() => faults.list()),
+      journal: (fault) => this.run(() => faults.journal(fault)),
+    };
+    const fault = (await control.list()).find((each) => each.id === id) ?? this.begun.get(id);
+    if (fault !== undefined) return awaitStrikes(control, fault, count, timeoutMs);
+    throw usageError(
+      'UNKNOWN_FAULT',
+      `${JSON.stringify(id)} is not a fault.`,
+      'Pass what failNext or fault has returned.',
+    );
   }
 
   async evict({ all, key }: Parameters<TestCluster['evict']>[0] = {}): Promise<number> {

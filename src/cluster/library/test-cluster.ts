@@ -43,6 +43,47 @@ export type WaitCondition =
   | `${'leader' | 'healthy' | 'converged'}:${string}`
   | `commit:${string}>=${number}`;
 
+/** What happens to a command; docs/FAULTS.md describes each. For example `delay 2s` or `error READONLY`. */
+export type CommandEffect =
+  | 'lose-reply'
+  | 'lose-request'
+  | 'lose-write'
+  | 'failover'
+  | `delay ${string}`
+  | `error ${'READONLY' | 'LOADING' | 'BUSY' | 'OOM' | 'NOSCRIPT' | 'MASTERDOWN' | 'NOREPLICAS' | 'TRYAGAIN' | 'CLUSTERDOWN'}`;
+
+export interface FailOptions {
+  /** Only commands with a key that matches this pattern, such as `till:*`. */
+  readonly key?: string | undefined;
+  /** Lets this many matching commands pass first. */
+  readonly skip?: number | undefined;
+  /** How many commands to strike: 1 by default, `Infinity` for all. */
+  readonly times?: number | undefined;
+  /** Strikes only this share of the matching commands, from 0 to 1. */
+  readonly probability?: number | undefined;
+  /** Decides which commands `probability` strikes; 1 by default. */
+  readonly seed?: number | undefined;
+}
+
+export interface StrikeOptions {
+  /** How many strikes to wait for; 1 by default. */
+  readonly count?: number | undefined;
+  /** By default that of the cluster. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** A command that a fault has struck. */
+export interface Strike {
+  /** Milliseconds since the epoch. */
+  readonly atMs: number;
+  /** The node that had the connection of the client. */
+  readonly node: string;
+  /** In upper case. */
+  readonly command: string;
+  /** Its first keys. Long ones are cut. */
+  readonly keys: readonly string[];
+}
+
 export interface TestNode {
   /** Such as `n1`. */
   readonly id: string;
@@ -98,6 +139,16 @@ export interface TestCluster extends ClusterAccess {
    * those without one. `key`: only those that match this pattern.
    */
   evict(options?: { readonly all?: boolean; readonly key?: string }): Promise<number>;
+  /**
+   * Strikes the next matching command of a Redis client: `failNext('EVALSHA', 'lose-reply')`. `match` is a command, `@write`, `@read`,
+   * `@script` or `script:SHA`. Resolves like `fault`.
+   */
+  failNext(match: string, effect: CommandEffect, options?: FailOptions): Promise<string>;
+  /**
+   * Resolves once a fault of `failNext` or `fault('command', …)` has struck, with all its strikes so far. Rejects with `NOT_STRUCK` if
+   * the time is over or the fault has ended before that.
+   */
+  waitForStrike(fault: string, options?: StrikeOptions): Promise<readonly Strike[]>;
   /** Ends these faults; without an argument, all of them. */
   heal(...faults: string[]): Promise<void>;
 

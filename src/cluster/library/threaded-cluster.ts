@@ -49,6 +49,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
     delay: method('delay'),
     fault: method('fault'),
     evict: method('evict'),
+    failNext: method('failNext'),
+    waitForStrike: method('waitForStrike'),
     heal: method('heal'),
     stop,
     [Symbol.asyncDispose]: () => stop(),

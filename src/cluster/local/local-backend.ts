@@ -77,7 +77,13 @@ export class LocalBackend implements Backend {
     const { clusterStatus } = await import('./state/status.js');
     const { withEndpoint } = await import('./endpoint/endpoint-status.js');
     const record = readClusterRecord(this.home, this.name) ?? this.record;
-    return withEndpoint(this.home, await clusterStatus(this.home, record, timeoutMs));
+    const { LocalFaults } = await import('./faults/local-faults.js');
+    const status = await withEndpoint(this.home, await clusterStatus(this.home, record, timeoutMs));
+    if (status.nodes.every(({ faults }) => faults.length === 0)) return status;
+    const commandFaults = (await new LocalFaults(this.home, record).list()).filter(
+      ({ strikes }) => strikes !== undefined,
+    );
+    return commandFaults.length === 0 ? status : { ...status, commandFaults };
   }
 
   async waitFor(condition: Condition, { timeoutMs, signal }: Patience): Promise<ClusterStatus> {

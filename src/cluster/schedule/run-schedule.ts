@@ -4,6 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { UserError } from '../../base/errors/user-error.js';
 import { longSleep } from '../../base/system/long-sleep.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
+import { faultLineOf } from '../../contracts/faults/fault-words.js';
 import type { Backend } from '../api/backend.js';
 import type { ClusterFault } from '../api/faults/fault-control.js';
 import { type BegunAction, beginAction } from './real-executor.js';
@@ -142,5 +143,6 @@ export async function endOnceFree(end: BegunAction['end']): Promise<unknown> {
 
 /** Without the duration, which the period shows. */
 function textOf(words: readonly string[]): string {
-  return words.join(' ').replace(/ --for[ =]\S+/, '');
+  const at = words.findIndex((word, place) => /^--for(=|$)/.test(word) && words[place - 1] !== '--key');
+  return faultLineOf(at < 0 ? words : words.toSpliced(at, words[at] === '--for' ? 2 : 1));
 }

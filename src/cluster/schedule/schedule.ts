@@ -10,7 +10,7 @@ import { usageError } from '../../base/errors/user-error.js';
 import { withSource } from '../../base/errors/wrong-value.js';
 import { parseMoment } from '../../base/text/duration.js';
 import type { FaultCluster } from '../../contracts/faults/fault-kind.js';
-import { faultWordsOf } from '../../contracts/faults/fault-words.js';
+import { faultLineOf, faultWordsOf, withoutComment } from '../../contracts/faults/fault-words.js';
 import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
 import { isSelectorWord, needsLeader, shardSelectorOf } from '../../contracts/report/node-names.js';
 import { chooseShard } from '../../contracts/shards/shard-choice.js';
@@ -54,7 +54,7 @@ export async function readSchedule(
     throw usageError('SCHEDULE_TOO_LONG', `The schedule has more than ${LINES_MAX} lines.`, 'Split it up.');
   for (const [place, line] of lines.entries()) {
     try {
-      const [time, ...words] = faultWordsOf(line.replace(/#.*/s, ''));
+      const [time, ...words] = faultWordsOf(withoutComment(line));
       if (time === undefined) continue;
       if (words.length === 0)
         throw usageError('NO_FAULT', 'The fault is missing.', 'For example: 5s kill leader');
@@ -71,7 +71,9 @@ export async function readSchedule(
 export function formatSchedule(steps: readonly ScheduledStep[]): string {
   const times = steps.map(({ atMs }) => formatSeconds(atMs));
   const width = times.reduce((widest, { length }) => Math.max(widest, length), 0);
-  return steps.map(({ words }, place) => `${times[place]?.padStart(width)}  ${words.join(' ')}\n`).join('');
+  return steps
+    .map(({ words }, place) => `${times[place]?.padStart(width)}  ${faultLineOf(words)}\n`)
+    .join('');
 }
 
 /** Shorter than `formatDuration` where it is not a whole number: `7.5s`. */

@@ -1,7 +1,9 @@
 /** A fault that strikes single commands of applications. */
 import type { BinaryString } from '../../base/resp/reply.js';
 import { toBinary } from '../../base/text/binary-text.js';
+
 import { shellWord } from '../../base/text/shell-word.js';
+import { onOneLine } from './fault-words.js';
 
 /** The texts of Redis 7.0, by their codes. */
 export const REDIS_ERRORS = {
@@ -52,7 +54,7 @@ export interface CommandRule {
 export function describeCommandRule({ effect, key, match }: CommandRule): string {
   const commands = match.type === 'script' ? `script:${match.sha}` : match.name;
   const detail = 'delayMs' in effect ? ` ${effect.delayMs} ms` : 'name' in effect ? ` ${effect.name}` : '';
-  return `${commands}${key === null ? '' : ` on ${shellWord(key)}`}: ${effect.type}${detail}`;
+  return `${commands}${key === null ? '' : ` on ${shellWord(onOneLine(key))}`}: ${effect.type}${detail}`;
 }
 
 /** A command line cannot hold every byte, so `\xff` stands for one. */

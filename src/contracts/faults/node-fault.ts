@@ -37,6 +37,11 @@ export function needsOwnData({ of }: NodeFault): boolean {
   return of === 'links' || of === 'disk' || of === 'clock';
 }
 
+/** Whether every node needs the fault, also one that joins later, since a client may connect to any. */
+export function isForEveryNode(fault: NodeFault): boolean {
+  return !needsOwnData(fault) && fault.of !== 'clients';
+}
+
 /** Whether releases up to 0.2.0 know the fault. */
 export function isOfFirstFormat({ of }: NodeFault): boolean {
   return of === 'links' || of === 'disk' || of === 'clock' || of === 'clients';

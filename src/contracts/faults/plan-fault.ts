@@ -14,6 +14,7 @@ import type {
   FaultWords,
   Rules,
 } from './fault-kind.js';
+import { faultLineOf } from './fault-words.js';
 
 const FOR_OPTION = 'for';
 const FOR: FaultOption = {
@@ -70,7 +71,7 @@ function faultText(kind: FaultKind, { arguments: given, options }: FaultWords): 
   const flags = [...options]
     .filter(([name]) => name !== FOR_OPTION)
     .flatMap(([name, value]) => (value === '' ? [`--${name}`] : [`--${name}`, value]));
-  return [kind.name, ...given, ...flags].join(' ');
+  return faultLineOf([kind.name, ...given, ...flags]);
 }
 
 /** Separates options from arguments, and checks their number. */
@@ -83,7 +84,7 @@ function sortWords(kind: FaultKind, [alias = '', ...words]: readonly string[]): 
       given.push(word);
       continue;
     }
-    const [name = '', value] = word.slice(2).split('=', 2);
+    const [name = '', value] = word.slice(2).split(/=(.*)/s);
     options.set(name, optionValue(kind, name, value ?? null, rest));
   }
   checkArguments(kind, given);

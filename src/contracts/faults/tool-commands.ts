@@ -2,6 +2,7 @@
  * The commands with which conclave's own tools observe and control a node. Applications never need them, so they are answered
  * while clients are paused or disturbed: otherwise the node would look dead.
  */
+
 import type { BinaryString } from '../../base/resp/reply.js';
 import { upperCase } from '../../base/resp/upper-case.js';
 
@@ -18,12 +19,21 @@ export const TOOL_COMMANDS: ReadonlySet<string> = new Set([
   'TRACE',
 ]);
 
+/** With this client name, conclave marks its own connections, which faults for single commands leave alone. Nodes do not keep it. */
+export const TOOL_NAME = 'conclave-tool';
+
 /** Every connection begins with them. */
 const GREETINGS: ReadonlySet<string> = new Set(['AUTH', 'HELLO']);
 
 /** `name` is as the client sent it. */
 export function isToolCommand(name: BinaryString): boolean {
   return TOOL_COMMANDS.has(upperCase(name));
+}
+
+/** Also the greeting with which conclave marks a connection as its own. `words` begin with the name in upper case. */
+export function isToolRequest(words: readonly BinaryString[]): boolean {
+  const [name = ''] = words;
+  return TOOL_COMMANDS.has(name) || ((name === 'HELLO' || name === 'CLIENT') && words.at(-1) === TOOL_NAME);
 }
 
 /** Whether an application may depend on the answer. */

@@ -8,14 +8,19 @@ import { pollUntil } from '../../../base/system/poll.js';
 import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../contracts/configuration/configuration.js';
 import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
 import { type FaultIdentity, type JournalRecord, strikesIn } from '../../../contracts/faults/journal.js';
-import { type NodeFault, needsOwnData } from '../../../contracts/faults/node-fault.js';
+import {
+  isForEveryNode,
+  isOfFirstFormat,
+  type NodeFault,
+  needsOwnData,
+} from '../../../contracts/faults/node-fault.js';
 import { repeatsIn } from '../../../contracts/faults/repeats.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { ClusterFault, FaultControl, HealChoice } from '../../api/faults/fault-control.js';
 import { processesOf } from '../processes/stop-nodes.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, upgradeCommand } from '../registry/cluster-record.js';
 import {
   readFaults,
   readJournal,
@@ -26,6 +31,7 @@ import {
 import type { Home } from '../registry/home.js';
 import { withOperationLock } from '../registry/operation-lock.js';
 import { ifPresent } from '../registry/presence.js';
+import { observeLocalNodes } from '../state/status.js';
 
 /** Changing the faults takes a moment, so the wait for another command is short as well. */
 const LOCK_MS_MAX = 10_000;
@@ -41,7 +47,12 @@ export class LocalFaults implements FaultControl {
   ) {}
 
   async begin({ forMs, parts, slot, text }: FaultPlan): Promise<ClusterFault> {
-    if ([...parts.values()].flat().some(needsOwnData)) requireOwnData(this.record);
+    const all = [...parts.values()].flat();
+    if (all.some(needsOwnData)) requireOwnData(this.record);
+    if (!all.every(isOfFirstFormat)) await requireUpgraded(this.home, this.record);
+    // A plan leaves out nodes that are still joining.
+    const shared = [...parts.values()][0]?.filter(isForEveryNode) ?? [];
+    const partsAt = (node: string): readonly NodeFault[] => parts.get(node) ?? shared;
     return this.change('fault', async () => {
       const before = this.read();
       const replaced = before.filter((fault) => fault.slot === slot);
@@ -49,9 +60,9 @@ export class LocalFaults implements FaultControl {
       const sinceMs = Date.now();
       const untilMs = forMs === null ? null : sinceMs + forMs;
       const ids = this.record.members.map((member) => member.id);
-      const nodes = ids.filter((node) => (parts.get(node) ?? []).length > 0);
+      const nodes = ids.filter((node) => partsAt(node).length > 0);
       for (const node of nodes) {
-        const saved = { id, text, slot, sinceMs, untilMs, parts: parts.get(node) ?? [] };
+        const saved = { id, text, slot, sinceMs, untilMs, parts: partsAt(node) };
         writeFault(this.home, this.record.name, node, saved);
       }
       this.remove(replaced);
@@ -63,7 +74,7 @@ export class LocalFaults implements FaultControl {
         nodes,
         sinceMs,
         untilMs,
-        ...this.countsOf({ id, sinceMs }, [...parts.values()].flat()),
+        ...this.countsOf({ id, sinceMs }, all),
       };
     });
   }
@@ -143,6 +154,19 @@ function requireOwnData({ engine, name }: ClusterRecord): void {
     'NOT_SUPPORTED',
     `The links, disks and clocks of "${name}" are those of ${engine}, which conclave cannot disturb.`,
     `Kill or pause nodes instead, or disturb their clients: conclave node pause leader${option} ; conclave fault client leader cut${option}`,
+  );
+}
+
+/** Releases up to 0.2.0 cannot read a fault of a later format. One that is paused ignores it. */
+async function requireUpgraded(home: Home, record: ClusterRecord): Promise<void> {
+  const old = (await observeLocalNodes(home, record))
+    .filter(({ report }) => /^0\.[012]\./.test(report?.conclaveVersion ?? ''))
+    .map(({ member }) => member.id);
+  if (old.length === 0) return;
+  throw new UserError(
+    'UPGRADE_NEEDED',
+    `The version of conclave on ${old.join(', ')} is too old for this fault. Nothing was done.`,
+    `Run: ${upgradeCommand(record)}`,
   );
 }
 

@@ -12,6 +12,7 @@ import {
   nodeDataFolder,
   type SavedOperation,
 } from '../registry/cluster-record.js';
+import { passOnFaults } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
 import { withOperation } from '../registry/operations.js';
 import { presentRecord } from '../registry/present-record.js';
@@ -31,12 +32,19 @@ export function registerMembers(
   for (const id of joining) setNodeAside(home, record, id);
   // A cluster that can grow has recovered, whichever command started its node.
   const operations = (record.operations ?? []).filter(({ kind }) => kind !== 'recover');
-  return saveMembers(home, {
+  const saved = saveMembers(home, {
     ...withOperation({ ...record, operations }, { ...change, joining }),
     founders: foundersOf(record),
     members: [...record.members, ...added],
     learners: [...(record.learners ?? []), ...joining],
   });
+  passOnFaults(
+    home,
+    record.name,
+    record.members.map(({ id }) => id),
+    joining,
+  );
+  return saved;
 }
 
 /** Records that nodes are members now, and whether they vote. */

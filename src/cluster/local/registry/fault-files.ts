@@ -10,7 +10,7 @@ import {
   type JournalRecord,
   journalFileName,
 } from '../../../contracts/faults/journal.js';
-import { describeNodeFault } from '../../../contracts/faults/node-fault.js';
+import { describeNodeFault, isForEveryNode } from '../../../contracts/faults/node-fault.js';
 import {
   decodeFault,
   encodeFault,
@@ -47,6 +47,20 @@ export function writeFault(home: Home, cluster: string, node: string, fault: Sav
     makeFolder(folder);
     writeWhole(join(folder, faultFileName(fault.id)), encodeFault(fault));
   });
+}
+
+/** Gives nodes that are about to join those faults of the members that every node needs. */
+export function passOnFaults(
+  home: Home,
+  cluster: string,
+  members: readonly string[],
+  joining: readonly string[],
+): void {
+  const all = members.flatMap((node) => readFaults(home, cluster, node));
+  const shared = new Map(
+    all.filter(({ parts }) => parts.every(isForEveryNode)).map((fault) => [fault.id, fault]),
+  );
+  for (const node of joining) for (const fault of shared.values()) writeFault(home, cluster, node, fault);
 }
 
 export function removeFault(home: Home, cluster: string, node: string, id: string): void {

@@ -132,7 +132,7 @@ export function parseMatch(text: string): CommandMatch {
 }
 
 function parseCommandName(text: string): string {
-  const [name = '', ...rest] = text.toUpperCase().split(/[| ]/);
+  const [name = '', ...rest] = text.toUpperCase().split('|');
   const described = describedCommand(name);
   if (described === undefined) {
     const meant = closest(name, [...COMMAND_NAMES, ...COMMAND_CLASSES]);

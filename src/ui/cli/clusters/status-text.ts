@@ -93,6 +93,8 @@ export function formatStatus(status: ClusterStatus, paint: Paint): string {
     status.nodes.map((node) => formatNode(node, columns, paint)),
   );
   const notes = status.nodes.flatMap((node) => notesOn(node, status.electionTimeoutMs));
+  for (const { id, strikes = 0, text } of status.commandFaults ?? [])
+    notes.push(`${id} has struck ${formatCount(strikes, 'time')}: ${text}`);
   notes.push(...describeApplyingNodes(status).map((text) => `${text}; its reads wait for that.`));
   for (const operation of status.unfinished ?? []) {
     const advice = operation.pid === null ? ` To finish it: ${operation.command}` : '';

@@ -20,14 +20,18 @@ export function formatEviction(text: string, keyCount: number): string {
 
 export function formatFaults(faults: readonly ClusterFault[], nowMs: number): string {
   if (faults.length === 0) return 'No faults.\n';
+  const hasStrikes = faults.some(({ strikes }) => strikes !== undefined);
   const table = formatTable(
-    [{ title: 'ID' }, { title: 'FAULT' }, { title: 'NODES' }, { title: 'SINCE' }, { title: 'ENDS IN' }],
-    faults.map(({ id, nodes, sinceMs, text, untilMs }) => [
+    ['ID', 'FAULT', 'NODES', 'SINCE', 'ENDS IN', ...(hasStrikes ? ['STRIKES'] : [])].map((title) => ({
+      title,
+    })),
+    faults.map(({ id, nodes, sinceMs, strikes, text, untilMs }) => [
       id,
       text,
       nodes.join(', '),
       formatUptime(nowMs - sinceMs),
       untilMs === null ? '-' : durationText(Math.max(0, untilMs - nowMs)),
+      ...(hasStrikes ? [String(strikes ?? '-')] : []),
     ]),
   );
   return table + faults.map(formatRepeats).join('');

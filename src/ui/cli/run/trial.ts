@@ -16,6 +16,7 @@ import { shardingFlags } from '../../../cluster/api/sharding.js';
 import type { NodeLogLine } from '../../../cluster/api/watch.js';
 import type { ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import { findKind } from '../../../contracts/faults/catalogue.js';
+import { faultLineOf } from '../../../contracts/faults/fault-words.js';
 import type { TrafficCounts } from '../../../contracts/recording/recording.js';
 import type { CommandContext } from '../command-context.js';
 import { formatStep } from '../faults/fault-text.js';
@@ -57,7 +58,7 @@ export function repeatingCommand({ cluster, command, faults }: TrialSetup, flags
     cluster.standalone ? '--standalone' : cluster.endpoint ? '--endpoint' : '--no-endpoint',
     ...(cluster.sharding === undefined ? [] : [shardingFlags(cluster.sharding)]),
     ...(cluster.dataBytesMax === undefined ? [] : [`--max-memory ${cluster.dataBytesMax}`]),
-    ...faults.map((fault) => `--fault ${shellWord(fault.join(' '))}`),
+    ...faults.map((fault) => `--fault ${shellWord(faultLineOf(fault))}`),
   ];
   return [...words, flags, '--', ...command.map(shellWord)].join(' ');
 }

@@ -1,10 +1,13 @@
 /** Reads a schedule for the simulator, and finds a cluster that fits it. */
 
 import { closest, findChoice } from '../../../base/errors/did-you-mean.js';
+import { usageError } from '../../../base/errors/user-error.js';
 import { splitList } from '../../../base/text/list.js';
 import { NODES_MAX } from '../../../cluster/api/clusters.js';
 import { normalSelector, resolveSelector } from '../../../cluster/api/selectors.js';
 import { type CheckedStep, readSchedule } from '../../../cluster/schedule/schedule.js';
+import { isOfFirstFormat } from '../../../contracts/faults/node-fault.js';
+import type { StepPlan } from '../../../contracts/faults/plan-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { reasonAgainstName, SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
 import { shardIds } from '../../../contracts/shards/slots.js';
@@ -57,6 +60,16 @@ async function ownNames(text: string): Promise<readonly string[]> {
     }
     return names;
   };
-  await readSchedule(text, { members, resolve }, true);
+  await readSchedule(text, { members, resolve }, true, requireSimulated);
   return own;
+}
+
+/** Simulated clients do not speak the protocol of Redis. */
+function requireSimulated(plan: StepPlan): void {
+  if (!('parts' in plan) || [...plan.parts.values()].flat().every(isOfFirstFormat)) return;
+  throw usageError(
+    'UNKNOWN_FAULT',
+    `Only real nodes can have the fault "${plan.kind.name}".`,
+    'Use: conclave run --schedule FILE -- COMMAND',
+  );
 }

@@ -1,7 +1,9 @@
 /** CLIENT: shows and changes a connection, and acts on others of the same node. */
+
 import type { connectionCommands } from '../../../../base/resp/catalog/connections.js';
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { TOOL_NAME } from '../../../../contracts/faults/tool-commands.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 import type { Client } from '../server-context.js';
@@ -62,7 +64,8 @@ export function setName(client: Client, name: BinaryString): ErrorReply | null {
   if (!/^[!-~]*$/.test(name)) {
     return new ErrorReply('ERR Client names cannot contain spaces, newlines or special characters.');
   }
-  client.name = name;
+  if (name === TOOL_NAME) client.isTool = true;
+  else client.name = name;
   return null;
 }
 

@@ -6,7 +6,6 @@
 import { REDIS_VERSION } from '../../../../base/resp/redis-version.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { TOOL_NAME } from '../../../../contracts/report/probe-name.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { upToZero } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
@@ -47,9 +46,6 @@ function takeOptions(client: Client, options: readonly BinaryString[]): ErrorRep
       const refusal = checkPassword(client, first, second);
       if (refusal !== null) return refusal;
       at += 3;
-    } else if (option === 'SETNAME' && first === TOOL_NAME) {
-      client.isTool = true;
-      at += 2;
     } else if (option === 'SETNAME' && first !== undefined) {
       const refusal = setName(client, first);
       if (refusal !== null) return refusal;

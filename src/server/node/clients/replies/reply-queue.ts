@@ -129,7 +129,8 @@ export class ReplyQueue {
    */
   pushInOrder(reply: Reply, protocol: ProtocolVersion, withhold: Withhold | null): void {
     if (this.overflowed) return;
-    if (withhold === null && this.lastMessage === null && this.slots.first?.reply === undefined) {
+    const { first } = this.slots;
+    if (withhold === null && this.lastMessage === null && first?.reply === undefined && !first?.isDelayed) {
       this.push(reply, protocol);
       return;
     }
@@ -181,13 +182,13 @@ export class ReplyQueue {
   private encode(): void {
     while (this.writer.length <= this.bytesAhead) {
       const slot = this.slots.first;
-      if (slot === undefined) break;
+      if (slot === undefined || slot.isDelayed) break;
       if (slot.isLeftOut) {
         this.slots.shift();
         continue;
       }
       const { builtBytes, encodedBytesMax, protocol, reply } = slot;
-      if (reply === undefined || slot.isWithheld || slot.isDelayed || !this.hasRoom(encodedBytesMax)) break;
+      if (reply === undefined || slot.isWithheld || !this.hasRoom(encodedBytesMax)) break;
       this.heldBytes -= builtBytes;
       if (slot === this.lastMessage) this.lastMessage = null;
       const failure = this.write(reply, protocol, slot.isRead);

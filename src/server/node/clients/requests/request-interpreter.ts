@@ -10,7 +10,7 @@ import {
   type Reply,
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { isForApplications, isToolCommand } from '../../../../contracts/faults/tool-commands.js';
+import { isForApplications, isToolRequest } from '../../../../contracts/faults/tool-commands.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
 import { waitOf } from '../../../replica/blocking/parse-wait.js';
@@ -147,7 +147,8 @@ export class RequestInterpreter {
     }
     this.blocking.note(commandArguments);
     const valid = { specification, command, arguments: commandArguments, raw, tally };
-    const mayBeStruck = client.server.commandFaults.isActive && !client.isTool && !isToolCommand(name);
+    const mayBeStruck =
+      client.server.commandFaults.isActive && !client.isTool && !isToolRequest(commandArguments);
     const { transaction } = this;
     if (transaction !== null && !CONTROL_COMMANDS.has(name))
       return answered(

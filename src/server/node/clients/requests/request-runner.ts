@@ -28,6 +28,8 @@ export class RequestRunner {
   private readonly withheld: WithheldReplies;
   private isClosed = false;
   private isIntercepting = false;
+  /** SUBSCRIBE answers with messages, so they wait for the decision about its reply. */
+  private undecidedPushes: (readonly [PushOrder, Reply])[] | null = null;
 
   /** `answeredLate` is called for each request that is answered after `close`. */
   constructor(
@@ -85,6 +87,10 @@ export class RequestRunner {
   /** Sends a message. Injected faults hold it back like a reply, but CLIENT REPLY does not silence it. */
   push(order: PushOrder, reply: Reply): void {
     if (this.isClosed) return;
+    if (this.undecidedPushes !== null) {
+      this.undecidedPushes.push([order, reply]);
+      return;
+    }
     const { protocol, server } = this.client;
     const withhold = server.clientFaults.isActive ? (slot: ReplySlot) => this.withheld.add(slot) : null;
     this.output.push(order, reply, protocol, withhold);
@@ -131,6 +137,7 @@ export class RequestRunner {
 
   private intercepted(intercept: Interception, slot: ReplySlot, answer: Answer): Answer {
     this.isIntercepting = true;
+    if (/subscribe$/i.test(this.client.lastCommand)) this.undecidedPushes = [];
     const hold = (): (() => void) => {
       slot.isDelayed = true;
       return () => {
@@ -140,7 +147,11 @@ export class RequestRunner {
     };
     return (reply) => {
       this.isIntercepting = false;
-      answer(this.isClosed ? reply : intercept(reply, hold));
+      const pushes = this.undecidedPushes ?? [];
+      this.undecidedPushes = null;
+      const sent = this.isClosed ? reply : intercept(reply, hold);
+      if (!this.client.isClosing) for (const [order, message] of pushes) this.push(order, message);
+      answer(sent);
     };
   }
 

@@ -133,6 +133,8 @@ function isOwnError(reply: Reply): boolean {
 
 export function wasCarriedOut(command: SentCommand, reply: Reply): boolean {
   if (reply instanceof ErrorReply) return runsScript(command) && isOwnError(reply);
+  // A blocked client has left.
+  if (reply === NO_REPLY) return command.specification.description.group === 'pubsub';
   // A watched key has changed.
   return command.specification.name !== 'EXEC' || Array.isArray(reply);
 }

@@ -1,5 +1,7 @@
 /** Sends SET and GET over the Redis protocol. Replies arrive in the order of the requests. */
+
 import { encodeRequest } from '../../../../base/resp/encode-request.js';
+import { TOOL_NAME } from '../../../../contracts/faults/tool-commands.js';
 import type { Batch } from '../batch.js';
 import type { Conversation, ConversationEvents, ConversationOptions } from '../conversation.js';
 import { benchValue, RequestTemplate } from '../request-template.js';
@@ -28,6 +30,7 @@ export class RedisConversation implements Conversation {
     this.requests = Buffer.allocUnsafeSlow(options.pipeline * this.put.bytes.length);
     this.greetings = [
       ...(options.password === null ? [] : [['AUTH', options.password]]),
+      ['CLIENT', 'SETNAME', TOOL_NAME],
       ...(options.hasShards ? [['SHARD', 'SELECT', 'ALL']] : []),
     ];
   }
