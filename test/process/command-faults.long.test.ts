@@ -55,6 +55,8 @@ it.for([['--engine raft'], ['--engine paxos'], ['--engine etcd'], ['--shards 4']
     const pipelines = ports.map((port) => exchange(port, ...Array(20).fill(`SET b${port} 1`)));
     expect((await Promise.all(pipelines)).join().match(/-BUSY/g)).toHaveLength(7);
 
+    // Paxos has no blocking commands.
+    if (flags.endsWith('paxos')) return;
     await fault('BLPOP lose-reply --times 1');
     const popped = exchange(ports[3]!, 'BLPOP jobs 0');
     expect(await exchange(ports[0]!, 'RPUSH jobs a')).toBe(':1 open');

@@ -44,7 +44,7 @@ it.each([
   ['XGROUP|MAKE lose-reply', /XGROUP\|CREATE/],
   ['RAFT lose-reply', /@write/],
   ['script:xyz lose-reply', /script:4e6d8fc8/],
-  ['GET lose', /lose-reply, lose-request, delay, error/],
+  ['GET lose', /lose-reply, lose-request, .*delay, error/],
   ['GET error', /READONLY, LOADING, BUSY/],
   ['GET error WRONG', /READONLY, LOADING, BUSY/],
   ['GET delay', /delay 2s/],

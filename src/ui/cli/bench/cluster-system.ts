@@ -42,7 +42,13 @@ async function targetOf({ backend, isSpread, timeoutMs }: ClusterSystemOptions):
     (one, other) => Number(other.id === leader) - Number(one.id === leader),
   );
   const servers = ordered.map(({ host, clientPort }) => ({ host, port: clientPort }));
-  return { protocol: 'redis', servers, isSpread: isSpread || leader === null, password: backend.password };
+  return {
+    protocol: 'redis',
+    isConclave: true,
+    servers,
+    isSpread: isSpread || leader === null,
+    password: backend.password,
+  };
 }
 
 /** Any node forwards the requests for a shard that has no leader now, or gets another one during the round. */
@@ -57,6 +63,7 @@ async function shardedTargetOf({ backend, isSpread, timeoutMs }: ClusterSystemOp
   );
   return {
     protocol: 'redis',
+    isConclave: true,
     servers: nodes.map(({ host, clientPort }) => ({ host, port: clientPort })),
     isSpread,
     password,

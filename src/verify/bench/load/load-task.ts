@@ -16,6 +16,8 @@ export interface LoadTarget {
   readonly isSpread: boolean;
   /** One character per byte; null: none. */
   readonly password: string | null;
+  /** The servers are conclave's nodes. They are told that the load is no application, so faults for single commands leave it alone. */
+  readonly isConclave?: boolean;
   /** A cluster with shards. Its nodes are told to forward what is not theirs, instead of answering MOVED. */
   readonly hasShards?: boolean;
   /** By shard, the position of its leader in `servers`. With it, each request goes to the leader of its key. */

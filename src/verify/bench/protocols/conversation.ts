@@ -26,5 +26,6 @@ export interface ConversationOptions {
   readonly valueBytes: number;
   /** One character per byte; null: none. */
   readonly password: string | null;
+  readonly isConclave?: boolean;
   readonly hasShards?: boolean;
 }

@@ -1,7 +1,9 @@
 /** Faults for single commands, as a client sees them. */
+
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { NULL_ARRAY } from '../../../../src/base/resp/reply.js';
 import { faultWordsOf } from '../../../../src/contracts/faults/fault-words.js';
 import { planFault } from '../../../../src/contracts/faults/plan-fault.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
@@ -60,7 +62,7 @@ it('a command that did nothing does not use up a lost reply', async () => {
     'OK',
     'OK',
   ]);
-  expect(await client.ask('MULTI', 'INCR k', 'EXEC')).toEqual(['OK', 'QUEUED', null]);
+  expect(await client.ask('MULTI', 'INCR k', 'EXEC')).toEqual(['OK', 'QUEUED', NULL_ARRAY]);
   expect(await untilClosed(client, 'INCR k')).toBe('');
   expect(await stored(host, 'k')).toBe('1');
 });

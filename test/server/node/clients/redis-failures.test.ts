@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import { planFault } from '../../../../src/contracts/faults/plan-fault.js';
-import { TOOL_NAME } from '../../../../src/contracts/report/probe-name.js';
+import { TOOL_NAME } from '../../../../src/contracts/faults/tool-commands.js';
 import { type Host, startHost, type TestClient, until } from './harness.js';
 import { LocalEngine } from './local-engine.js';
 

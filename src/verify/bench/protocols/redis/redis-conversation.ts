@@ -30,7 +30,7 @@ export class RedisConversation implements Conversation {
     this.requests = Buffer.allocUnsafeSlow(options.pipeline * this.put.bytes.length);
     this.greetings = [
       ...(options.password === null ? [] : [['AUTH', options.password]]),
-      ['CLIENT', 'SETNAME', TOOL_NAME],
+      ...(options.isConclave ? [['CLIENT', 'SETNAME', TOOL_NAME]] : []),
       ...(options.hasShards ? [['SHARD', 'SELECT', 'ALL']] : []),
     ];
   }
