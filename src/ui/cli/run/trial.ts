@@ -58,7 +58,7 @@ export function repeatingCommand({ cluster, command, faults }: TrialSetup, flags
     cluster.standalone ? '--standalone' : cluster.endpoint ? '--endpoint' : '--no-endpoint',
     ...(cluster.sharding === undefined ? [] : [shardingFlags(cluster.sharding)]),
     ...(cluster.dataBytesMax === undefined ? [] : [`--max-memory ${cluster.dataBytesMax}`]),
-    ...faults.map((fault) => `--fault ${shellWord(faultLineOf(fault))}`),
+    ...faults.map((fault) => `--fault ${shellWord(faultValueOf(fault))}`),
   ];
   return [...words, flags, '--', ...command.map(shellWord)].join(' ');
 }
@@ -149,4 +149,9 @@ async function runUnder(
     timeline: lines.join(''),
     losses: await losses.sentences(backend),
   };
+}
+
+/** Quotes within quotes are hard to read, so they are used only where a word needs them. */
+function faultValueOf(words: readonly string[]): string {
+  return words.some((word) => /[\s'"\\]/.test(word)) ? faultLineOf(words) : words.join(' ');
 }

@@ -1,5 +1,4 @@
 /** `run --explore`: one run without faults, then one for each distinct request and each effect. */
-
 import { join } from 'node:path';
 import { UserError } from '../../../../base/errors/user-error.js';
 import { ProgramError } from '../../../../base/process/run-program.js';
@@ -7,7 +6,6 @@ import { isAbort } from '../../../../base/system/interruption.js';
 import { formatCount } from '../../../../base/text/count.js';
 import { shellWord } from '../../../../base/text/shell-word.js';
 import type { CommandMatch } from '../../../../contracts/faults/command-rule.js';
-import { faultLineOf } from '../../../../contracts/faults/fault-words.js';
 import {
   kindOfRequest,
   type RecordedRequest,
@@ -160,8 +158,8 @@ export class Explorer {
       struck: hasStruck,
       note,
       ...summary,
-      fault: faultLineOf(fault),
-      repeat: repeatingCommand(this.setup, `--fault ${shellWord(faultLineOf(fault))}`),
+      fault: fault.join(' '),
+      repeat: repeatingCommand(this.setup, `--fault ${shellWord(fault.join(' '))}`),
     } as const;
     this.overheadsMs.push(performance.now() - startedMs - run.durationMs);
     return [{ effect, target, attempt, repeats, struck }, recording.requests];
