@@ -109,6 +109,8 @@ export interface FaultKind<Effect = Rules | Action> {
   readonly process?: 'ends' | 'freezes';
   /** It takes no `--for`. */
   readonly isInstant?: true;
+  /** An argument says how long it lasts, so it takes no `--for`. */
+  readonly hasOwnTime?: true;
   /** It only ends other faults. */
   readonly isRepair?: true;
   /** It only changes how other faults show, so it is not counted among them. */

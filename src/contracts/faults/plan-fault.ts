@@ -26,6 +26,10 @@ export function optionsOf(kind: FaultKind): Readonly<Record<string, FaultOption>
   return { ...kind.options, [FOR_OPTION]: FOR };
 }
 
+export function takesDuration({ hasOwnTime, isInstant }: FaultKind): boolean {
+  return !hasOwnTime && !isInstant;
+}
+
 /** Plans a fault such as `['partition', 'n1,n2', '--for', '10s']`. Throws a usage error for a wrong word. */
 export async function planFault(words: readonly string[], cluster: FaultCluster): Promise<FaultPlan> {
   const { kind, sorted } = readFault(words);
@@ -57,8 +61,9 @@ export async function planKind<Effect extends Rules | Action>(
   cluster: FaultCluster,
 ): Promise<FaultPlan<Effect>> {
   const duration = words.options.get(FOR_OPTION);
-  if (duration !== undefined && kind.isInstant) {
-    throw usageError('UNEXPECTED_ARGUMENT', `${kind.name} has no duration.`, 'Leave out --for.');
+  if (duration !== undefined && !takesDuration(kind)) {
+    const reason = kind.isInstant ? 'no duration' : 'a time of its own';
+    throw usageError('UNEXPECTED_ARGUMENT', `${kind.name} has ${reason}.`, 'Leave out --for.');
   }
   const forMs = duration === undefined ? null : parseDuration(duration);
   const effect = await kind.plan(words, cluster);

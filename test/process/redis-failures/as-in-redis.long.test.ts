@@ -38,6 +38,8 @@ async function probeRedis(features: readonly Feature[]): Promise<Record<string, 
 for (const { features, flags, name, nodes } of SETUPS) {
   describe.skipIf(!hasProgram('redis-server') || (name === 'etcd' && !hasProgram('etcd')))(name, () => {
     let cluster: Cluster;
+    let probed: Promise<Record<string, unknown>> | undefined;
+    const seenAtRedis = () => (probed ??= probeRedis(features));
     const begin = (text: string) => beginFault(cluster.backend, text.split(' '), TIMEOUT_MS);
     const ports = (): number[] => cluster.members.map(({ clientPort }) => clientPort);
 
@@ -47,7 +49,7 @@ for (const { features, flags, name, nodes } of SETUPS) {
     afterAll(() => cluster.close());
 
     it('a client gets the same from a failover as from FAILOVER, at the endpoint and at each node', async () => {
-      const expected = await probeRedis(features);
+      const expected = await seenAtRedis();
       expect(expected['still a replica']).toEqual(['RESET', READ_ONLY]);
       for (const port of [cluster.backend.endpointPort!, ...ports()]) {
         const seen = await probeFailover(port, features, async () => {
@@ -68,7 +70,7 @@ for (const { features, flags, name, nodes } of SETUPS) {
         expect(await (await open(other)).call('INCR trigger')).toBe(READ_ONLY);
         return [port, other];
       });
-      expect(seen).toEqual(await probeRedis(features));
+      expect(seen).toEqual(await seenAtRedis());
       expect(await (await open(other)).call('INCR trigger')).toBe(1);
     });
 

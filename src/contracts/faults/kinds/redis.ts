@@ -1,7 +1,6 @@
 /** The failures of a Redis server, which conclave does not have by itself. */
 
 import { parseChoice } from '../../../base/errors/did-you-mean.js';
-import { usageError } from '../../../base/errors/user-error.js';
 import { parseDuration } from '../../../base/text/duration.js';
 import type { FaultCluster, FaultKind, Rules } from '../fault-kind.js';
 import type { RedisRule } from '../redis-rule.js';
@@ -26,9 +25,8 @@ export const loading: FaultKind<Rules> = {
   examples: ['loading 2s', 'loading 5s --close'],
   arguments: [{ name: 'time', description: 'How long it lasts, such as 2s.', isRequired: true }],
   options: { close: { description: 'Close the open connections first, as a restart does.', value: null } },
+  hasOwnTime: true,
   async plan({ arguments: [time = ''], options }, cluster) {
-    if (options.has('for'))
-      throw usageError('UNEXPECTED_ARGUMENT', 'loading has a time of its own.', 'Leave out --for.');
     const forMs = parseDuration(time);
     return {
       ...everywhere(cluster, { type: 'loading', forMs, closes: options.has('close') }),

@@ -5,7 +5,7 @@ import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { beginPlan, faultCluster } from '../../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
 import type { FaultArgument, FaultKind, FaultOption, Rules } from '../../../contracts/faults/fault-kind.js';
-import { optionsOf, planKind } from '../../../contracts/faults/plan-fault.js';
+import { optionsOf, planKind, takesDuration } from '../../../contracts/faults/plan-fault.js';
 import { BaseCommand } from '../base-command.js';
 import { reading } from '../flags/value-flags.js';
 import { formatBegun } from './fault-text.js';
@@ -23,7 +23,7 @@ export function faultCommand(kind: FaultKind<Rules>) {
     kind.arguments.map((argument) => [argument.name, argumentOf(argument)]),
   );
   const flags: FlagInput = Object.fromEntries(
-    Object.entries(optionsOf(kind)).map(([name, option]) => [name, flagOf(option)]),
+    Object.entries(takesDuration(kind) ? optionsOf(kind) : (kind.options ?? {})).map(([name, option]) => [name, flagOf(option)]),
   );
   return class FaultCommand extends BaseCommand {
     static override summary = kind.summary;
