@@ -42,6 +42,18 @@ describe('a Raft cluster', async () => {
     await cluster.waitFor('converged');
   });
 
+  test('has the failures of Redis, which its own commands do not meet', async () => {
+    const redis = new Redis(cluster.url);
+    await redis.set('cache:1', 'a', 'EX', 1000);
+    await cluster.fault('failover');
+    await expect(redis.set('cache:2', 'b')).rejects.toThrow('READONLY');
+    redis.disconnect();
+    await cluster.fault('loading', '1m');
+    expect(await cluster.put('cache:2', 'b')).toBe(true);
+    expect([await cluster.evict(), await cluster.evict({ all: true, key: 'cache:*' })]).toEqual([1, 1]);
+    await cluster.heal();
+  });
+
   test('has faults in its network until they are healed', async () => {
     const leader = await cluster.leader();
     const isolation = await cluster.isolate(leader);

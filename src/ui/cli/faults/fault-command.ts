@@ -23,7 +23,10 @@ export function faultCommand(kind: FaultKind<Rules>) {
     kind.arguments.map((argument) => [argument.name, argumentOf(argument)]),
   );
   const flags: FlagInput = Object.fromEntries(
-    Object.entries(takesDuration(kind) ? optionsOf(kind) : (kind.options ?? {})).map(([name, option]) => [name, flagOf(option)]),
+    Object.entries(takesDuration(kind) ? optionsOf(kind) : (kind.options ?? {})).map(([name, option]) => [
+      name,
+      flagOf(option),
+    ]),
   );
   return class FaultCommand extends BaseCommand {
     static override summary = kind.summary;
