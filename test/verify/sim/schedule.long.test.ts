@@ -42,8 +42,15 @@ it('every variant belongs to a kind of the catalogue', () => {
   expect(VARIANT_NAMES.filter((name) => findKind(name) === undefined)).toEqual([]);
 });
 
-it('runs every kind', async () => {
-  const lines = FAULT_KINDS.map(({ examples: [example = ''], isInstant }, place) =>
+const OF_REAL_NODES = ['command', 'failover', 'loading', 'evict', 'like'];
+
+it.each(OF_REAL_NODES)('refuses %s, which only the clients of real nodes can meet', async (name) => {
+  await expect(fitSchedule(`1s ${findKind(name)?.examples[0]}`, {})).rejects.toThrow('Only real nodes');
+});
+
+it('runs every other kind', async () => {
+  const kinds = FAULT_KINDS.filter(({ name }) => !OF_REAL_NODES.includes(name));
+  const lines = kinds.map(({ examples: [example = ''], isInstant }, place) =>
     `${place + 1}s ${example.replace('leader', 'random')}${isInstant ? '' : ' --for 300ms'}`.replace(
       /n1,n2|n\d/,
       'random',
@@ -53,7 +60,7 @@ it('runs every kind', async () => {
   const ended = steps.flatMap((step) =>
     step.type === 'fault' && step.phase === 'ends' ? step.fault.name : [],
   );
-  expect(ended).toEqual(FAULT_KINDS.map(({ name }) => name));
+  expect(ended).toEqual(kinds.map(({ name }) => name));
 });
 
 it.each(['raft', 'paxos'] as const)('repeats a drawn schedule step by step under %s', async (engine) => {

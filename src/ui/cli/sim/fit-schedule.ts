@@ -66,7 +66,8 @@ async function ownNames(text: string): Promise<readonly string[]> {
 
 /** Simulated clients do not speak the protocol of Redis. */
 function requireSimulated(plan: StepPlan): void {
-  if (!('parts' in plan) || [...plan.parts.values()].flat().every(isOfFirstFormat)) return;
+  if (!('parts' in plan)) return;
+  if (plan.eviction === undefined && [...plan.parts.values()].flat().every(isOfFirstFormat)) return;
   throw usageError(
     'UNKNOWN_FAULT',
     `Only real nodes can have the fault "${plan.kind.name}".`,
