@@ -185,3 +185,14 @@ it("conclave's own connections are neither struck nor counted", async () => {
   ]);
   expect(await client.call('INCR k')).toBe(READONLY);
 });
+
+it('later commands wait while the cluster decides one whose reply may be lost', async () => {
+  const [host, client] = await hostWith('INCR lose-reply');
+  host.engine.answers = 'manually';
+  client.send('INCR k', 'SET late 1');
+  await until(() => host.engine.open > 0);
+  host.engine.answers = 'at once';
+  host.engine.release();
+  await until(() => client.ended);
+  expect(host.engine.asked).toEqual(['write INCR k']);
+});
