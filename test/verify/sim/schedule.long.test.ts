@@ -45,7 +45,7 @@ it('every variant belongs to a kind of the catalogue', () => {
 const OF_REAL_NODES = ['command', 'failover', 'loading', 'evict', 'like'];
 
 it.each(OF_REAL_NODES)('refuses %s, which only the clients of real nodes can meet', async (name) => {
-  await expect(fitSchedule(`1s ${findKind(name)?.examples[0]}`, {})).rejects.toThrow('Only real nodes');
+  await expect(fitSchedule(`1s ${findKind(name)?.examples[0]}`, {})).rejects.toThrow('only real nodes');
 });
 
 it('runs every other kind', async () => {
