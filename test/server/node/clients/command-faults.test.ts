@@ -187,12 +187,12 @@ it("conclave's own connections are neither struck nor counted", async () => {
 });
 
 it('later commands wait while the cluster decides one whose reply may be lost', async () => {
-  const [host, client] = await hostWith('INCR lose-reply');
+  const [host, client] = await hostWith('GET lose-reply --key k');
   host.engine.answers = 'manually';
-  client.send('INCR k', 'SET late 1');
+  client.send('GET k', 'GET late');
   await until(() => host.engine.open > 0);
   host.engine.answers = 'at once';
   host.engine.release();
   await until(() => client.ended);
-  expect(host.engine.asked).toEqual(['write INCR k']);
+  expect(host.engine.asked).toEqual([expect.stringMatching(/GET k$/)]);
 });
