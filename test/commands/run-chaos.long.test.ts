@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Conclave, type Outcome } from './conclave.js';
 
 const SHOP = [process.execPath, fileURLToPath(new URL('../../examples/retry/shop.js', import.meta.url))];
+const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
 
 let conclave: Conclave;
 
@@ -92,4 +93,17 @@ test.each([
 ])('%s is refused before the command starts', async (flags, message) => {
   const outcome = await run(flags, ['echo', 'ran'], '1s kill n9');
   expect(outcome).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(message) });
+});
+
+test('a pass says whether its faults met a client', async () => {
+  const flags = '--nodes 1 --schedule -';
+  const waits = `until '${process.execPath}' '${RUN}' fault list | grep -q slow-disk; do :; done`;
+  const empty = await run(flags, ['sh', '-c', waits], '0s slow-disk n1 1ms');
+  expect(empty.stderr).toMatch(/Saw 0 commands; 0 faults met a connected client.\nWarning: No client sent/);
+  const met = await run(
+    flags,
+    ['sh', '-c', `${waits}; redis-cli -p $REDIS_PORT ping`],
+    '0s slow-disk n1 1ms',
+  );
+  expect(met.stderr).toMatch(/Saw 1 command; 1 fault met a connected client.\n$/);
 });

@@ -4,8 +4,8 @@ import type { BinaryString } from '../../base/resp/reply.js';
 /** The fixed texts of a key. Between each two of them was an ID: `order:17:items` has `order:` and `:items`. */
 export type KeyShape = readonly BinaryString[];
 
-/** No key has it, because its characters are bytes. */
-const ID = '\u0100';
+/** Stands for an ID. No key has it, because the characters of keys are bytes. */
+export const ID = '\u0100';
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/gi;
 /** All that base64 in its form for URLs, and most other IDs, consist of. */
 const SEGMENT = /[\w+-]+/g;

@@ -14,7 +14,8 @@ import {
   type Subject,
   type Untried,
 } from './exploration.js';
-import { type Shaper, shortName } from './targets.js';
+import type { Shaper } from './key-shaper.js';
+import { shortName } from './targets.js';
 
 const COLUMNS = 80;
 const UNTRIED_SHOWN_MAX = 30;

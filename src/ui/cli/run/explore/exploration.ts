@@ -1,6 +1,6 @@
 /** What `run --explore` has found, as `--json` prints it. */
 
-export type Outcome = 'failed' | 'hung' | 'passed' | 'never struck';
+type Outcome = 'failed' | 'hung' | 'passed' | 'never struck';
 
 /** `unclear`: it was sent again and changed data again, but runs without faults repeat it too, and not equally often. */
 export type AppliedTwice = 'yes' | 'no' | 'unclear';

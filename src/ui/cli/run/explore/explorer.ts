@@ -23,8 +23,9 @@ import {
 } from './exploration.js';
 import { describeRequest, firstRunLine, progressLine, titleOf } from './exploration-text.js';
 import { type Effect, type ExplorePlan, TIME_LIMIT } from './explore-flags.js';
+import { KeyShaper } from './key-shaper.js';
 import type { ReusedCluster, Run } from './reused-cluster.js';
-import { faultWords, type Shaper, shaperFor, struckIn, type Target, targetsOf } from './targets.js';
+import { faultWords, struckIn, type Target, targetsOf } from './targets.js';
 
 interface Step {
   readonly target: Target;
@@ -42,7 +43,7 @@ type SavedRun = Run & { readonly summary: RunSummary };
 export class Explorer {
   private first: SavedRun | null = null;
   private control: SavedRun | null = null;
-  private shaper: Shaper = shaperFor([]);
+  private shaper = new KeyShaper([]);
   private targets: readonly Target[] = [];
   private readonly tried: Tried[] = [];
   private readonly overheadsMs: number[] = [];
@@ -79,7 +80,8 @@ export class Explorer {
     const first = await this.run(null, this.plan.timeLimitMs);
     this.first = first;
     if (first.exitCode !== 0) return;
-    this.findTargets([]);
+    this.shaper = new KeyShaper(first.recording.requests);
+    this.targets = targetsOf(first.recording.requests, this.shaper.shape);
     this.say(firstRunLine(first.summary, this.counts()));
     for (let [step] = this.stepsLeft(); step !== undefined; [step] = this.stepsLeft()) {
       const isSpent =
@@ -102,19 +104,13 @@ export class Explorer {
     this.control = await this.run(null, this.timeLimitMs);
   }
 
-  private findTargets(later: readonly RecordedRequest[]): void {
-    const requests = this.first?.recording.requests ?? [];
-    this.shaper = shaperFor(requests, later);
-    this.targets = targetsOf(requests, this.shaper);
-  }
-
   /** Each request gets the first effect before any gets the second, so that a small budget covers many. */
   private stepsLeft(isChosen = true): readonly Step[] {
     const targets = this.targets.filter((target) => isNamed(this.plan, target) === isChosen);
     return this.plan.effects.flatMap((effect) => {
       const done = new Set(
         this.tried.flatMap((tried) =>
-          tried.effect === effect ? kindOfRequest(tried.target, this.shaper) : [],
+          tried.effect === effect ? kindOfRequest(tried.target, this.shaper.shape) : [],
         ),
       );
       return targets
@@ -127,14 +123,18 @@ export class Explorer {
   private async attempt(step: Step): Promise<Tried> {
     const [tried, requests] = await this.strike(step);
     if (tried.attempt.outcome !== 'never struck') return tried;
-    const targetIn = (targets: readonly Target[], shaper: Shaper): Target | undefined =>
-      targets.find(({ kind }) => kind === kindOfRequest(step.target, shaper));
-    if (targetIn(targetsOf(requests, this.shaper), this.shaper) === undefined) this.findTargets(requests);
-    const target = targetIn(targetsOf(requests, this.shaper), this.shaper);
-    if (target === undefined) return tried;
-    // A run in which the wrong request was struck has its retry, too, so only one without a strike shows how many to skip.
-    const aimed = tried.attempt.struck ? (targetIn(this.targets, this.shaper) ?? target) : target;
-    return (await this.strike({ ...step, target: aimed }))[0];
+    const targetIn = (recorded: readonly RecordedRequest[]): Target | undefined => {
+      const kind = kindOfRequest(step.target, this.shaper.shape);
+      return targetsOf(recorded, this.shaper.shape).find((target) => target.kind === kind);
+    };
+    // After a strike, the requests are no longer those of a run without faults.
+    if (tried.attempt.struck) return (await this.strike(step))[0];
+    if (targetIn(requests) === undefined) {
+      this.shaper.learn(requests);
+      this.targets = targetsOf(this.first?.recording.requests ?? [], this.shaper.shape);
+    }
+    const target = targetIn(requests);
+    return target === undefined ? tried : (await this.strike({ ...step, target }))[0];
   }
 
   private async strike({ effect, target }: Step): Promise<readonly [Tried, readonly RecordedRequest[]]> {
@@ -168,8 +168,8 @@ export class Explorer {
   /** Null if the fault struck what it was meant for. */
   private missOf(struck: RecordedRequest | undefined, target: Target): string | null {
     if (struck === undefined) return null;
-    if (kindOfRequest(struck, this.shaper) !== target.kind)
-      return `The fault struck ${describeRequest(struck, this.shaper)} instead.`;
+    if (kindOfRequest(struck, this.shaper.shape) !== target.kind)
+      return `The fault struck ${describeRequest(struck, this.shaper.shape)} instead.`;
     const isInVain = struck.answer?.how === 'empty' && target.chosen.answer?.how === 'served';
     return isInVain ? 'The fault struck when there was nothing to take.' : null;
   }
@@ -192,21 +192,24 @@ export class Explorer {
 
   private twice({ repeats, struck, target }: Tried): ReturnType<typeof appliedTwice> {
     if (repeats.applied === 0) return 'no';
-    const kind = kindOfRequest(struck ?? target, this.shaper);
+    const kind = kindOfRequest(struck ?? target, this.shaper.shape);
     const usual = [this.first, this.control].flatMap((run) => {
-      const alike = run?.recording.requests.filter((request) => kindOfRequest(request, this.shaper) === kind);
+      const alike = run?.recording.requests.filter(
+        (request) => kindOfRequest(request, this.shaper.shape) === kind,
+      );
       return alike === undefined ? [] : usualCount(alike, struck);
     });
     return appliedTwice(repeats, usual);
   }
 
   private judged(tried: Tried): Attempt {
-    return { ...tried.attempt, appliedTwice: this.twice(tried) ?? 'unclear' };
+    // The shapes of keys may have changed since.
+    return { ...tried.attempt, ...this.subjectOf(tried), appliedTwice: this.twice(tried) ?? 'unclear' };
   }
 
   private subjectOf({ effect, target }: Step): Subject {
     return {
-      request: describeRequest(target, this.shaper),
+      request: describeRequest(target, this.shaper.shape),
       title: titleOf(target, this.first?.recording.titles ?? new Map()),
       isWrite: target.isWrite,
       effect: effect.words.join(' '),
@@ -221,9 +224,10 @@ export class Explorer {
 
   private report(): Exploration {
     const { control, first, stop } = this;
-    const placeOf = ({ target }: Step): number =>
-      this.targets.findIndex(({ kind }) => kind === kindOfRequest(target, this.shaper));
-    const places = new Map(this.tried.map((tried) => [tried, placeOf(tried)]));
+    const byKind = new Map(this.targets.map(({ kind }, place) => [kind, place]));
+    const places = new Map(
+      this.tried.map((tried) => [tried, byKind.get(kindOfRequest(tried.target, this.shaper.shape))]),
+    );
     const runs = this.tried
       .toSorted((one, other) => (places.get(one) ?? 0) - (places.get(other) ?? 0))
       .map((tried) => this.judged(tried));

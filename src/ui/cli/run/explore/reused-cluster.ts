@@ -3,8 +3,10 @@ import { closeSync, openSync } from 'node:fs';
 import { UserError, withFileErrors } from '../../../../base/errors/user-error.js';
 import { runProgram } from '../../../../base/process/run-program.js';
 import { GRACE_MS, type Supervisor } from '../../../../base/process/supervisor.js';
+import { DATABASE_COUNT } from '../../../../base/resp/limits.js';
 import { WAIT_MS_MAX } from '../../../../base/text/duration.js';
 import { type Backend, controlOf } from '../../../../cluster/api/backend.js';
+import { ClientError } from '../../../../cluster/api/client-error.js';
 import { environmentOf } from '../../../../cluster/api/environment.js';
 import { beginFault } from '../../../../cluster/api/faults/begin-fault.js';
 import type { Keys } from '../../../../cluster/api/keys.js';
@@ -14,7 +16,9 @@ import { type Repeats, repeatsIn } from '../../../../contracts/faults/repeats.js
 import type { Recording, RecordingDetail } from '../../../../contracts/recording/recording.js';
 import type { TrialSetup } from '../trial.js';
 
-export interface RunOrder {
+const SINGLY_DELETED_MAX = 1000;
+
+interface RunOrder {
   /** Null: none besides those of `--fault`. */
   readonly fault: readonly string[] | null;
   readonly timeLimitMs: number | null;
@@ -86,28 +90,30 @@ export class ReusedCluster {
         const control = controlOf(held.backend);
         await control.faults.heal({ ids: null, nodes: null });
         held.recorder = await control.record(this.detail, this.setup);
-        await this.deleteData(held.backend);
-        return held;
+        if (await this.deleteData(held.backend)) return held;
       }
     } catch (error) {
-      if (!(error instanceof UserError)) throw error;
+      if (!(error instanceof UserError || error instanceof ClientError)) throw error;
     }
     await this.close();
     this.held = await this.start();
     return this.held;
   }
 
-  private deleteData(backend: Backend): Promise<void> {
+  /** False if a new cluster would be quicker. */
+  private async deleteData(backend: Backend): Promise<boolean> {
     const { context, timeoutMs } = this.setup;
-    return context.withKeys(
-      backend,
-      { nodes: null, consistency: 'linearizable', timeoutMs },
-      async (keys) => {
-        await keys.send(['FLUSHALL']);
-        await keys.send(['SCRIPT', 'FLUSH']);
-        await breakLocks(keys);
-      },
-    );
+    const using = <Result>(database: number, work: (keys: Keys) => Promise<Result>): Promise<Result> =>
+      context.withKeys(backend, { nodes: null, consistency: 'linearizable', timeoutMs, database }, work);
+    const { hasTransactions } = backend.traits;
+    await using(0, async (keys) => {
+      if (hasTransactions) await keys.send(['FLUSHALL']);
+      await keys.send(['SCRIPT', 'FLUSH']);
+      await breakLocks(keys);
+    });
+    if (hasTransactions) return true;
+    const databases = Array.from({ length: DATABASE_COUNT }, (_, database) => using(database, deleteSingly));
+    return (await Promise.all(databases)).every(Boolean);
   }
 
   private start(): Promise<Held> {
@@ -174,6 +180,14 @@ export class ReusedCluster {
 async function layoutOf(backend: Backend): Promise<string> {
   const { endpoint, nodes } = await backend.describe();
   return JSON.stringify([endpoint, nodes.map(({ id, pid, role }) => [id, pid, role === 'learner'])]);
+}
+
+/** For an engine that cannot change several keys at once. False if there are too many. */
+async function deleteSingly(keys: Keys): Promise<boolean> {
+  const found = await keys.scan('', SINGLY_DELETED_MAX + 1);
+  if (found.length > SINGLY_DELETED_MAX) return false;
+  if (found.length > 0) await keys.delete(found);
+  return true;
 }
 
 /** A broken lock goes to its next waiter. */

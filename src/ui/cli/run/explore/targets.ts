@@ -2,7 +2,7 @@
 import { compileGlob } from '../../../../base/resp/glob.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { toBinary, toText } from '../../../../base/text/binary-text.js';
-import { type KeyShape, shapeOf } from '../../../../contracts/recording/key-shape.js';
+import type { KeyShape } from '../../../../contracts/recording/key-shape.js';
 import {
   kindOfRequest,
   type NotedCommand,
@@ -10,9 +10,10 @@ import {
   SCRIPT_PREFIX,
 } from '../../../../contracts/recording/recording.js';
 import type { Effect } from './explore-flags.js';
+import type { Shaper } from './key-shaper.js';
 
 /** What a fault matches. */
-export interface Aim {
+interface Aim {
   /** As in `NotedCommand`. */
   readonly name: string;
   /** Null: any key, or none. */
@@ -33,16 +34,10 @@ export interface Target {
   readonly matched: readonly RecordedRequest[];
 }
 
-export type Shaper = (key: BinaryString) => KeyShape;
-
-/** So many keys that differ in one word are data, such as names of users, and not different writes. */
-const VARIANTS_MIN = 12;
 const GLOB_LENGTH_MAX = 200;
 const SHA_DIGITS = 8;
 const NUMBER_GLOBS = ['*[0-9]', '[0-9]*'];
 const ID_GLOBS = ['????????-????-????-????-????????????'];
-/** What separates the parts of a key. Dashes and underscores may belong to an ID. */
-const SEPARATOR = /([:/|{}#=,; ])/;
 
 /** In the order in which the application first sent them. */
 export function targetsOf(requests: readonly RecordedRequest[], shaper: Shaper): readonly Target[] {
@@ -173,59 +168,6 @@ function literal(bytes: BinaryString): string {
   return text.replaceAll(/^-|[^\p{L}\p{N}_:./{}@#=+|~%$-]/gu, (character) =>
     character === '-' ? '[-]' : '?'.repeat(toBinary(character).length),
   );
-}
-
-/**
- * Shapes keys, and also takes parts for IDs that do not look like one: those with many variants in `requests`, and those that were
- * different in `later`, another run of the same command.
- */
-export function shaperFor(
-  requests: readonly RecordedRequest[],
-  later: readonly RecordedRequest[] = [],
-): Shaper {
-  const [first, second] = [variantsIn(requests), variantsIn(later)];
-  const isId = (gap: string): boolean => {
-    const [before = new Set<string>(), after = new Set<string>()] = [first.get(gap), second.get(gap)];
-    const isReplaced =
-      [...before].some((one) => !after.has(one)) && [...after].some((one) => !before.has(one));
-    return before.size >= VARIANTS_MIN || isReplaced;
-  };
-  const ids = new Set([...first.keys()].filter(isId));
-  const known = new Map<BinaryString, KeyShape>();
-  return (key) => {
-    let shape = known.get(key);
-    if (shape === undefined) {
-      const parts = partsOf(key);
-      const kept = parts.map((part, at) => (ids.has(gapAt(parts, at)) ? ID : part));
-      shape = kept.join('').split(ID);
-      known.set(key, shape);
-    }
-    return shape;
-  };
-}
-
-/** No key has it, because its characters are bytes. */
-const ID = '\u0100';
-
-function partsOf(key: BinaryString): readonly string[] {
-  return shapeOf(key).join(ID).split(SEPARATOR);
-}
-
-function gapAt(parts: readonly string[], at: number): string {
-  return parts.with(at, '\u0101').join('');
-}
-
-/** For each key with one part left out, the parts that stood there. */
-function variantsIn(requests: readonly RecordedRequest[]): ReadonlyMap<string, Set<string>> {
-  const variants = new Map<string, Set<string>>();
-  for (const key of new Set(requests.flatMap(({ commands }) => commands.flatMap(({ keys }) => keys)))) {
-    const parts = partsOf(key);
-    for (let at = 0; at < parts.length; at += 2) {
-      const gap = gapAt(parts, at);
-      variants.set(gap, (variants.get(gap) ?? new Set<string>()).add(parts[at] ?? ''));
-    }
-  }
-  return variants;
 }
 
 function add<Value>(groups: Map<string, Value[]>, name: string, value: Value): void {

@@ -1,0 +1,157 @@
+/** `conclave run --explore`. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { Exploration } from '../../src/ui/cli/run/explore/exploration.js';
+import { Conclave, type Outcome } from './conclave.js';
+
+const pathOf = (file: string): string => fileURLToPath(new URL(`../../${file}`, import.meta.url));
+const SHOP = [process.execPath, pathOf('examples/retry/shop.js'), '--short'];
+const FUNCTIONS = `conclave() { '${process.execPath}' '${pathOf('bin/run.js')}' "$@"; }
+redis() { redis-cli -h $REDIS_HOST -p $REDIS_PORT "$@"; }
+`;
+
+let conclave: Conclave;
+
+beforeEach(() => {
+  conclave = new Conclave();
+});
+
+afterEach(() => conclave.remove());
+
+function shell(script: string): readonly string[] {
+  return ['sh', '-c', `${FUNCTIONS}cd "$CONCLAVE_HOME"\n${script}`];
+}
+
+function start(flags: string, command: readonly string[]): ReturnType<Conclave['start']> {
+  return conclave.start(['run', '--explore', ...flags.split(' ').filter(Boolean), '--', ...command]);
+}
+
+async function explore(flags: string, command: readonly string[]): Promise<Exploration & Outcome> {
+  const outcome = await start(`--json ${flags}`, command).outcome;
+  return { ...JSON.parse(outcome.stdout), ...outcome };
+}
+
+function rowsOf({ runs }: Exploration): readonly string[] {
+  return runs.map((run) => `${run.request}, ${run.effect}: ${run.outcome}, ${run.appliedTwice}`);
+}
+
+/** Runs the line of a report as a person would. */
+function repeat(line: string): Promise<Outcome> {
+  return conclave.start([], { wrapper: ['sh', ['-c', FUNCTIONS + line]] }).outcome;
+}
+
+test('it finds the bug of the example, and its line repeats that', async () => {
+  const { code, stdout, stderr } = await start('', SHOP).outcome;
+  expect(code, stderr).toBe(1);
+  expect(stdout).toContain(
+    'INCRBY till:*\n  lose-reply    failed, applied twice\n  lose-request  passed\n  failover      passed\n',
+  );
+  expect(stdout + stderr).not.toContain('cents');
+  expect(stdout.split('\n').filter((line) => line.length > 80 && !line.includes('/'))).toEqual([]);
+  const totals = '15000 cents taken, 15250 recorded\n';
+  expect(readFileSync(/Output: (.*)/.exec(stdout)?.[1] ?? '', 'utf8')).toBe(totals);
+  expect(await repeat(/Repeat: (.*)/.exec(stdout)?.[1] ?? '')).toMatchObject({ code: 1, stdout: totals });
+  expect(conclave.pids()).toEqual([]);
+});
+
+test('it clears the fixed example', async () => {
+  const found = await explore('--fail-on-applied-twice', [...SHOP, '--fixed']);
+  expect(found).toMatchObject({ code: 0, verdict: 'passed', faultsStruck: 3, untried: [], warnings: [] });
+});
+
+test('it strikes scripts, transactions, pops and random keys, and tells a retry from a repetition', async () => {
+  const script = `id=$(od -An -N8 -tx1 /dev/urandom | tr -d ' ')
+    redis set "order:$id:it's" 1; redis set order:$id 1
+    for n in 1 2 3; do redis incr visits; done
+    for n in 1 2 3; do redis incr paid || redis incr paid; done
+    sha=$(redis script load '-- Count a sale
+      return redis.call("incr", KEYS[1])')
+    redis evalsha $sha 1 sales || redis eval '-- Count a sale
+      return redis.call("incr", KEYS[1])' 1 sales
+    printf 'multi\\nget a\\nsadd queues a\\nlpush jobs 1\\nexec\\n' | redis
+    redis brpop none 0.01; redis get a; true`;
+  const found = await explore('--nodes 1 --effects lose-reply --fail-on-applied-twice', shell(script));
+  expect(rowsOf(found).map((row) => row.replace(/:[0-9a-f]{8}/, ':SHA'))).toEqual([
+    "SET order:*:it's, lose-reply: passed, no",
+    'SET order:*, lose-reply: passed, no',
+    'INCR visits, lose-reply: passed, no',
+    'INCR paid, lose-reply: passed, yes',
+    'script:SHA sales, lose-reply: passed, yes',
+    'MULTI SADD queues, LPUSH jobs, lose-reply: passed, no',
+    'BRPOP none, lose-reply: passed, no',
+  ]);
+  expect([found.code, found.runs[4]?.title]).toEqual([1, 'Count a sale']);
+});
+
+test.each(['--engine raft', '--engine paxos', '--engine etcd', '--shards 4'])(
+  'with %s, a run finds nothing of the one before',
+  async (flags) => {
+    const script = `set -ex
+      test "$(redis dbsize)$(redis -n 3 dbsize)" = 00
+      test $(redis script exists e0e1f9fabfc9d4800c877a703b823ac0578ff8db) = 0
+      test $(redis config get tracking-table-max-keys | tail -1) != 7
+      test -z "$(redis lock list)"
+      if [ -e child ]; then test -z "$(cat /proc/$(cat child)/cmdline)"; fi
+      redis script load 'return 1'; redis config set tracking-table-max-keys 7
+      redis lock acquire door me 60000
+      sleep 600 & echo $! > child
+      redis -n 3 set b 1 || true; redis set a 1
+      conclave fault command DBSIZE error BUSY`;
+    const found = await explore(`${flags} --effects lose-reply --budget 1`, shell(script));
+    expect(rowsOf(found), readFileSync(join(found.folder, '1.log'), 'utf8')).toEqual([
+      'SET b, lose-reply: passed, no',
+    ]);
+    expect(readFileSync(found.runs[0]?.output ?? '', 'utf8')).toContain('closed the connection');
+  },
+);
+
+test('what a killed node has seen still counts, and the next run has all nodes', async () => {
+  const script = 'test "$(redis get a)" = "" || exit 3; redis set a 1; conclave node kill all';
+  const found = await explore('--nodes 1 --effects lose-request', shell(script));
+  expect(rowsOf(found)).toEqual(['SET a, lose-request: passed, no']);
+  expect(found.firstRun?.commands).toBe(2);
+});
+
+test('a run that hangs is ended, and a budget names what it leaves out', async () => {
+  const script = 'redis set a 1 || sleep 600; redis get a; redis del a';
+  const flags = '--nodes 1 --effects lose-request --commands SET,GET --budget 1 --time-limit 3s';
+  const found = await explore(flags, shell(script));
+  expect([found.code, ...rowsOf(found)]).toEqual([1, 'SET a, lose-request: hung, no']);
+  expect(found.untried).toMatchObject([
+    { request: 'GET a', reason: 'budget' },
+    { request: 'DEL a', reason: 'not chosen' },
+  ]);
+});
+
+test('Ctrl-C reports what is known, even if the command ignores it', async () => {
+  const script = 'redis set a 1; redis set b 1 || { trap "" INT; touch waiting; sleep 600; }';
+  const { child, outcome } = start('--nodes 1 --effects lose-reply', shell(script));
+  await vi.waitUntil(() => existsSync(join(conclave.home.folder, 'waiting')), { timeout: 60_000 });
+  child.kill('SIGINT');
+  const { code, stdout } = await outcome;
+  expect(stdout).toContain('SET a\n  lose-reply  passed\n\nNot tried (interrupted):\n  SET b: lose-reply\n');
+  expect([code, conclave.pids()]).toEqual([130, []]);
+});
+
+test.each([
+  ['echo broken; exit 3', 1, /fails without faults: it exited with code 3.*\| broken/s],
+  ['redis set a 1; mkdir once', 1, /fails without faults when it runs again/],
+  ['conclave put a 1', 0, /Warning: No client sent a command/],
+])('%s is no finding and no pass', async (script, code, report) => {
+  const outcome = await start('--nodes 1 --effects lose-reply', shell(script)).outcome;
+  expect(outcome).toMatchObject({ code, stdout: expect.stringMatching(report) });
+  expect(outcome.stdout).not.toContain('Repeat:');
+});
+
+test.each([
+  ['--chaos', 'either --explore or --chaos'],
+  ['--effects lose-all', 'lose-reply, lose-request'],
+  ['--commands INCRBI', 'INCRBY'],
+])('%s is refused', async (flags, message) => {
+  expect(await start(flags, ['true']).outcome).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(message),
+  });
+});
