@@ -24,6 +24,8 @@ const FIRST_SUMS = [PRIME32_3, PRIME64_1, PRIME64_2, PRIME64_3, PRIME64_4, PRIME
 const LANES = 8;
 const STRIPE_BYTES = 64;
 const BLOCK_STRIPES = 16;
+/** Hashed between two pauses: 64 KiB. */
+const SLICE_STRIPES = 1024;
 const HALF = 2 ** 32;
 
 const wrap = (value: bigint): bigint => BigInt.asUintN(64, value);
@@ -32,12 +34,13 @@ const halfWordAt = (bytes: Buffer, at: number): bigint => BigInt(bytes.readUInt3
 const secretPair = (at: number): bigint => wordAt(SECRET, at) ^ wordAt(SECRET, at + 8);
 const rotate = (value: bigint, bits: bigint): bigint => wrap(value << bits) | (value >> (64n - bits));
 
-export function xxh3(input: Buffer): bigint {
+/** Yields whenever its caller may do other work. The input must not change meanwhile. */
+export function* xxh3(input: Buffer): Generator<undefined, bigint, undefined> {
   if (input.length <= 3) return hashUpTo3(input);
   if (input.length <= 8) return hashUpTo8(input);
   if (input.length <= 16) return hashUpTo16(input);
   if (input.length <= 128) return hashUpTo128(input);
-  return input.length <= 240 ? hashUpTo240(input) : hashLong(input);
+  return input.length <= 240 ? hashUpTo240(input) : yield* hashLong(input);
 }
 
 function hashUpTo3(input: Buffer): bigint {
@@ -82,7 +85,7 @@ function hashUpTo240(input: Buffer): bigint {
   return avalanche(sum + mix(input, input.length - 16, 119));
 }
 
-function hashLong(input: Buffer): bigint {
+function* hashLong(input: Buffer): Generator<undefined, bigint, undefined> {
   const sums = Buffer.alloc(STRIPE_BYTES);
   for (const [lane, sum] of FIRST_SUMS.entries()) sums.writeBigUInt64LE(sum, 8 * lane);
   const [sumWords, inputWords, secretWords] = [viewOf(sums), viewOf(input), viewOf(SECRET)];
@@ -90,6 +93,7 @@ function hashLong(input: Buffer): bigint {
   for (let stripe = 0; stripe < stripes; stripe += 1) {
     accumulate(sumWords, inputWords, stripe * STRIPE_BYTES, secretWords, 8 * (stripe % BLOCK_STRIPES));
     if (stripe % BLOCK_STRIPES === BLOCK_STRIPES - 1) scramble(sumWords, secretWords);
+    if (stripe % SLICE_STRIPES === SLICE_STRIPES - 1) yield;
   }
   accumulate(
     sumWords,

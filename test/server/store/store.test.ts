@@ -82,7 +82,7 @@ it('sets a value with IFEQ only if the old value matches', () => {
   expect(machine.run('SET key 3 IFEQ 1 GET')).toBe('2');
   expect(machine.run('SET key 3 GET IFEQ 2')).toBe('2');
   expect(machine.run('GET key')).toBe('3');
-  for (const options of ['IFEQ', 'IFEQ 3 NX', 'XX IFEQ 3']) {
+  for (const options of ['IFEQ', 'NX IFEQ 3', 'XX IFEQ 3']) {
     expect(machine.run(`SET key 4 ${options}`)).toBe('ERR syntax error');
   }
 });

@@ -7,6 +7,7 @@ import { replyBytesMax } from '../../../base/resp/reply-size.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.js';
 import { isCollection, type KeyRecord } from '../keyspace/key-record.js';
+import type { LongTask } from '../long-task.js';
 import { wrongArity } from './arity.js';
 import { type Comparison, compares, isComparison, newerComparisonIn, valueDigest } from './conditions.js';
 import type { Execution, Handlers } from './execution.js';
@@ -15,7 +16,7 @@ import { positiveExpiry, TIME_OPTIONS, type TimeUnit } from './time-arguments.js
 
 export const stringHandlers: Handlers<typeof stringCommands> = {
   DELEX: delex,
-  DIGEST: digest,
+  DIGEST: atOnce(digest),
   GET: get,
   GETDEL: getdel,
   GETEX: getex,
@@ -48,8 +49,9 @@ function set(execution: Execution, commandArguments: readonly BinaryString[]): R
 
 /** The options that follow the value in SET. */
 interface SetOptions {
-  condition: 'NX' | 'XX' | Comparison | null;
-  comparison: BinaryString;
+  existence: 'NX' | 'XX' | null;
+  comparison: Comparison | null;
+  operand: BinaryString;
   returnsOld: boolean;
   keepsExpiry: boolean;
   timeUnit: TimeUnit | null;
@@ -67,7 +69,7 @@ function setWithOptions(execution: Execution, commandArguments: readonly BinaryS
     if (parsed instanceof ErrorReply) return parsed;
     expiresAtMs = parsed;
   }
-  const needsValue = options.returnsOld || isComparison(options.condition ?? '');
+  const needsValue = options.returnsOld || (options.comparison !== null && options.existence !== 'NX');
   const old = needsValue ? execution.findString(key) : execution.find(key);
   const allowed = conditionHolds(options, old);
   const oldValue = options.returnsOld ? (old?.reply ?? null) : null;
@@ -81,8 +83,9 @@ function setWithOptions(execution: Execution, commandArguments: readonly BinaryS
 
 function parseSetOptions(commandArguments: readonly BinaryString[]): SetOptions | null {
   const options: SetOptions = {
-    condition: null,
-    comparison: '',
+    existence: null,
+    comparison: null,
+    operand: '',
     returnsOld: false,
     keepsExpiry: false,
     timeUnit: null,
@@ -107,23 +110,20 @@ function takeSetOption(options: SetOptions, commandArguments: readonly BinaryStr
     options.keepsExpiry = true;
     return options.timeUnit === null ? 1 : 0;
   }
-  if (option === 'NX' || option === 'XX' || isComparison(option)) {
-    return takeCondition(options, option, commandArguments[at + 1]);
+  if (option === 'NX' || option === 'XX') {
+    options.existence ??= option;
+    return options.existence === option ? 1 : 0;
   }
+  if (isComparison(option)) return takeComparison(options, option, commandArguments[at + 1]);
   const unit = TIME_OPTIONS.get(option);
   return unit === undefined ? 0 : takeTime(options, unit, commandArguments[at + 1]);
 }
 
-function takeCondition(
-  options: SetOptions,
-  condition: 'NX' | 'XX' | Comparison,
-  next: BinaryString | undefined,
-): number {
-  if (options.condition !== null && options.condition !== condition) return 0;
-  options.condition = condition;
-  if (!isComparison(condition)) return 1;
-  if (next === undefined) return 0;
-  options.comparison = next;
+/** As in Redis, NX or XX may follow a comparison, but not precede it. */
+function takeComparison(options: SetOptions, comparison: Comparison, next: BinaryString | undefined): number {
+  options.comparison ??= comparison;
+  if (options.existence !== null || options.comparison !== comparison || next === undefined) return 0;
+  options.operand = next;
   return 2;
 }
 
@@ -137,9 +137,8 @@ function takeTime(options: SetOptions, unit: TimeUnit, next: BinaryString | unde
 }
 
 function conditionHolds(options: SetOptions, old: KeyRecord | null): boolean {
-  if (options.condition === 'NX') return old === null;
-  if (options.condition === 'XX') return old !== null;
-  return options.condition === null || compares(options.condition, old, options.comparison);
+  if (options.existence === (old === null ? 'XX' : 'NX')) return false;
+  return options.comparison === null || compares(options.comparison, old, options.operand);
 }
 
 function delex(execution: Execution, [, key = '', ...condition]: readonly BinaryString[]): Reply {
@@ -153,9 +152,9 @@ function delex(execution: Execution, [, key = '', ...condition]: readonly Binary
   return Number(compares(comparison, old, condition[1] ?? '') && execution.remove(key));
 }
 
-function digest(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
+function* digest(execution: Execution, [, key = '']: readonly BinaryString[]): LongTask<Reply> {
   const record = execution.findString(key);
-  return record === null ? null : valueDigest(record);
+  return record === null ? null : yield* valueDigest(record);
 }
 
 function setnx(execution: Execution, [, key = '', value = '']: readonly BinaryString[]): Reply {

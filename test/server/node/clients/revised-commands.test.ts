@@ -6,6 +6,7 @@ test('new commands and conditions wait until all nodes know them', async () => {
   const client = await (await startHost({ clusterVersion: () => 3 })).connect();
   for (const text of ['PFADD p', 'PFCOUNT p', 'SORT l', 'SORT_RO l', 'DELEX k', 'DIGEST k', 'set k v ifne w'])
     expect(await client.call(text)).toMatch(/^-NOTSUPPORTED .* needs cluster version 4/);
+  expect(await client.call('SET k v IFEQ w XX')).toMatch(/^-NOTSUPPORTED SET with IFEQ and XX needs/);
   expect(await client.ask('SET k IFNE', 'SET k IFDEQ IFEQ IFNE')).toEqual(['OK', 'OK']);
 });
 
