@@ -113,8 +113,8 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     };
     if (exploring !== null) context.setExitCode(await runExplore(setup, exploring, this.jsonEnabled()));
     else if (schedules === null) {
-      const { exitCode, losses } = await runTrial(setup);
-      for (const text of losses) context.writeMessage(`${text}\n`);
+      const { exitCode, losses, strikes } = await runTrial(setup);
+      for (const text of [...strikes, ...losses]) context.writeMessage(`${text}\n`);
       context.setExitCode(exitCode);
     } else context.setExitCode(await new ChaosRuns(setup, flags).run(schedules));
   }

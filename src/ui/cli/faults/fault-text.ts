@@ -6,6 +6,7 @@ import { formatTable } from '../../../base/text/table.js';
 import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
 import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
 import { faultAt } from '../../../contracts/faults/fault-words.js';
+import type { Repeats } from '../../../contracts/faults/repeats.js';
 
 /** As in `f1: isolate leader (n2), for 10 s`. */
 export function formatBegun({ evicted, id, nodes, sinceMs, text, untilMs }: ClusterFault): string {
@@ -38,9 +39,12 @@ export function formatFaults(faults: readonly ClusterFault[], nowMs: number): st
 }
 
 function formatRepeats({ id, repeats }: ClusterFault): string {
-  if (repeats === undefined || repeats.sent === 0) return '';
+  return repeats === undefined || repeats.sent === 0 ? '' : `${id}: ${repeatsText(repeats)}\n`;
+}
+
+export function repeatsText(repeats: Repeats): string {
   const sent = repeats.sent === 1 ? '1 struck write was' : `${repeats.sent} struck writes were`;
-  return `${id}: ${sent} sent again; ${repeats.applied === 0 ? 'none' : repeats.applied} applied twice.\n`;
+  return `${sent} sent again; ${repeats.applied === 0 ? 'none' : repeats.applied} applied twice.`;
 }
 
 /** `nodes`: the nodes whose faults were to end; null for all. */

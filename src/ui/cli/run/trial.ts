@@ -7,19 +7,23 @@ import { type ProgramEnd, runProgram } from '../../../base/process/run-program.j
 import { Supervisor } from '../../../base/process/supervisor.js';
 import { isAbort } from '../../../base/system/interruption.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
+import { formatCount } from '../../../base/text/count.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import type { EphemeralRequest } from '../../../cluster/api/clusters.js';
 import { environmentOf } from '../../../cluster/api/environment.js';
 import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
+import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
 import { shardingFlags } from '../../../cluster/api/sharding.js';
 import type { NodeLogLine } from '../../../cluster/api/watch.js';
 import type { ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import { findKind } from '../../../contracts/faults/catalogue.js';
 import { faultLineOf } from '../../../contracts/faults/fault-words.js';
+import { strikesIn } from '../../../contracts/faults/journal.js';
+import { repeatsIn } from '../../../contracts/faults/repeats.js';
 import type { TrafficCounts } from '../../../contracts/recording/recording.js';
 import type { CommandContext } from '../command-context.js';
-import { formatStep } from '../faults/fault-text.js';
+import { formatStep, repeatsText } from '../faults/fault-text.js';
 import { narrateSchedule } from '../faults/run-schedule-command.js';
 import { DataLosses } from './data-losses.js';
 import { Encounters } from './encounters.js';
@@ -44,6 +48,8 @@ export interface Trial extends ProgramEnd {
   readonly timeline: string;
   /** The data that faults took on purpose, as sentences. */
   readonly losses: readonly string[];
+  /** What the faults for single commands among `--fault` have struck, as sentences. Empty under a schedule. */
+  readonly strikes: readonly string[];
   /** How many commands applications sent, and how many steps were faults that met one. Both are 0 without a schedule. */
   readonly commands: number;
   readonly faultsMet: number;
@@ -79,11 +85,12 @@ async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: P
   const { command, context, stdio } = setup;
   return context.clusters.withEphemeral('run', async (start) => {
     const losses = new DataLosses();
+    const begun: ClusterFault[] = [];
     const [backend, steps, recorder] = await context.interruptible(async (signal) => {
       const started = await start(setup.cluster, signal);
       const recording = plan === undefined ? null : await controlOf(started).record('none', setup);
-      for (const words of setup.faults)
-        losses.note(started, await beginFault(started, words, setup.timeoutMs));
+      for (const words of setup.faults) begun.push(await beginFault(started, words, setup.timeoutMs));
+      for (const fault of begun) losses.note(started, fault);
       const planned = (await plan?.(started)) ?? [];
       await supervisor.ready;
       signal.throwIfAborted();
@@ -93,8 +100,19 @@ async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: P
     const counts = (): TrafficCounts => recorder?.counts() ?? { commands: 0, connections: 0 };
     const trial = await runUnder(backend, steps, { command, environment, stdio }, supervisor, losses, counts);
     const needsLogs = plan !== undefined && trial.exitCode !== 0;
-    return { ...trial, logs: needsLogs ? await backend.watch.readLogs(null, {}) : [] };
+    const aimed = plan === undefined ? begun.filter(({ text }) => /^command /i.test(text)) : [];
+    const strikes = await Promise.all(aimed.map((fault) => strikesText(backend, fault)));
+    return { ...trial, strikes, logs: needsLogs ? await backend.watch.readLogs(null, {}) : [] };
   });
+}
+
+async function strikesText(backend: Backend, fault: ClusterFault): Promise<string> {
+  const journal = await controlOf(backend).faults.journal(fault);
+  const count = strikesIn(journal).length;
+  if (count === 0) return `Warning: The fault never struck: ${fault.text}`;
+  const repeats = repeatsIn(journal);
+  const repeated = repeats.sent === 0 ? '' : `\n${repeatsText(repeats)}`;
+  return `The fault struck ${formatCount(count, 'command')}: ${fault.text}${repeated}`;
 }
 
 async function runUnder(
@@ -104,7 +122,7 @@ async function runUnder(
   supervisor: Supervisor,
   losses: DataLosses,
   counts: () => TrafficCounts,
-): Promise<Omit<Trial, 'logs'>> {
+): Promise<Omit<Trial, 'logs' | 'strikes'>> {
   const encounters = new Encounters(counts);
   const over = new AbortController();
   const lines: string[] = [];
