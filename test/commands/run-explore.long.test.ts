@@ -52,8 +52,17 @@ test('it finds the bug of the example, and its line repeats that', async () => {
   expect(stdout.split('\n').filter((line) => line.length > 80 && !line.includes('/'))).toEqual([]);
   const totals = '15000 cents taken, 15250 recorded\n';
   expect(readFileSync(/Output: (.*)/.exec(stdout)?.[1] ?? '', 'utf8')).toBe(totals);
-  expect(await repeat(/Repeat: (.*)/.exec(stdout)?.[1] ?? '')).toMatchObject({ code: 1, stdout: totals });
+  expect(await repeat(/Repeat: (.*)/.exec(stdout)?.[1] ?? '')).toMatchObject({
+    code: 1,
+    stdout: totals,
+    stderr: expect.stringMatching(/^The fault struck 1 command: .*\n.* 1 applied twice/),
+  });
   expect(conclave.pids()).toEqual([]);
+});
+
+test('a repeat whose fault misses says so', async () => {
+  const { code, stderr } = await repeat("conclave run --nodes 1 --fault 'command SET lose-reply' -- true");
+  expect([code, stderr]).toEqual([0, 'Warning: The fault never struck: command SET lose-reply\n']);
 });
 
 test('it clears the fixed example', async () => {
@@ -83,6 +92,37 @@ test('it strikes scripts, transactions, pops and random keys, and tells a retry 
     'BRPOP none, lose-reply: passed, no',
   ]);
   expect([found.code, found.runs[4]?.title]).toEqual([1, 'Count a sale']);
+});
+
+test('a pipeline that is sent again applies its earlier writes twice, unless it begins afresh', async () => {
+  const program = `const { Redis } = require(${JSON.stringify(pathOf('node_modules/ioredis'))});
+    async function send(...commands) {
+      const redis = new Redis(process.env.REDIS_URL, { retryStrategy: null });
+      const replies = await redis.pipeline(commands).exec();
+      redis.disconnect();
+      if (replies.some(([error]) => error)) await send(...commands);
+    }
+    send(['incr', 'sales'], ['set', 'last', 1]).then(() => send(['del', 'top'], ['rpush', 'top', 'a']));`;
+  const flags = '--nodes 1 --effects lose-reply,lose-request --commands SET,RPUSH';
+  const found = await explore(flags, [process.execPath, '-e', program]);
+  expect(rowsOf(found)).toEqual([
+    'SET last, lose-reply: passed, yes',
+    'SET last, lose-request: passed, yes',
+    'RPUSH top, lose-reply: passed, no',
+    'RPUSH top, lose-request: passed, no',
+  ]);
+  expect(found.runs[0]?.note).toContain('applied INCR sales twice');
+});
+
+test('notes tell of a flaky failure, a lost element and a retry with other arguments', async () => {
+  const script = `redis set a 1 || ! mkdir once || exit 1
+    redis rpush jobs 1 2; redis lpop jobs; redis hset stock n 1 || redis hset stock n 2`;
+  const found = await explore('--nodes 1 --effects lose-reply --commands SET,LPOP,HSET', shell(script));
+  expect(found.runs.map(({ note, outcome }) => `${outcome}: ${note}`)).toEqual([
+    expect.stringMatching(/^failed: .*may be flaky/),
+    expect.stringMatching(/^passed: .*element that is now gone/),
+    expect.stringMatching(/^passed: .*with other arguments/),
+  ]);
 });
 
 test.each(['--engine raft', '--engine paxos', '--engine etcd', '--shards 4'])(
@@ -149,6 +189,7 @@ test.each([
   ['--chaos', 'either --explore or --chaos'],
   ['--effects lose-all', 'lose-reply, lose-request'],
   ['--commands INCRBI', 'INCRBY'],
+  ['--output /dev/null/runs', 'Choose another --output'],
 ])('%s is refused', async (flags, message) => {
   expect(await start(flags, ['true']).outcome).toMatchObject({
     code: 2,

@@ -40,6 +40,8 @@ export type Answered = 'served' | 'empty' | 'refused';
 export interface SentRequest {
   /** By a clock that all nodes share. */
   readonly atMs: number;
+  /** Equal for the requests of one connection, and for no others in the cluster. */
+  readonly connection: string;
   /** One, or those of a transaction that differ in more than IDs. Of a transaction that writes, only the writes. */
   readonly commands: readonly NotedCommand[];
   readonly isTransaction: boolean;

@@ -91,7 +91,13 @@ export class TrafficRecorder implements Recorder {
     const number = this.attempt(() => {
       for (const one of all) this.noteScript(file, one);
       if (chosen.length === 0) return null;
-      const request = { atMs: nowMs(), commands: notedCommands(chosen), isTransaction, isWrite };
+      const request = {
+        atMs: nowMs(),
+        connection: `${process.pid}:${connection.id}`,
+        commands: notedCommands(chosen),
+        isTransaction,
+        isWrite,
+      };
       return file.add(request, () => digestOf(connection.database, all));
     });
     if (number === null) return null;

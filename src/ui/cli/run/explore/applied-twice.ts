@@ -5,10 +5,11 @@
 import type { Repeats } from '../../../../contracts/faults/repeats.js';
 import type { RecordedRequest } from '../../../../contracts/recording/recording.js';
 import type { AppliedTwice } from './exploration.js';
+import { wasCarriedOut } from './resends.js';
 
 /** `usual`: see `usualCount`, for each run without faults. Undefined if it takes a second such run to tell. */
 export function appliedTwice(
-  { applied, identical }: Repeats,
+  { applied, identical }: Pick<Repeats, 'applied' | 'identical'>,
   usual: readonly number[],
 ): AppliedTwice | undefined {
   const [first = 0, second] = usual;
@@ -26,8 +27,7 @@ export function appliedTwice(
  */
 export function usualCount(alike: readonly RecordedRequest[], struck: RecordedRequest | undefined): number {
   const counts = new Map<string, number>();
-  for (const { answer, digest } of alike)
-    if (answer !== null && answer.how !== 'refused') counts.set(digest, (counts.get(digest) ?? 0) + 1);
+  for (const { digest } of alike.filter(wasCarriedOut)) counts.set(digest, (counts.get(digest) ?? 0) + 1);
   const count = counts.get(struck?.digest ?? '') ?? Math.max(0, ...counts.values());
   return count > 1 && alike.some(({ isLastNoted }) => isLastNoted) ? Number.POSITIVE_INFINITY : count;
 }

@@ -109,7 +109,7 @@ function styleOf(run: Attempt): Style {
 }
 
 function findingLines(run: Attempt, paint: Paint): readonly string[] {
-  const twice = run.appliedTwice === 'yes' ? ' The write was applied twice.' : '';
+  const twice = run.appliedTwice === 'yes' ? ' A write was applied twice.' : '';
   return [
     ...wrapped(`${run.request}: ${run.effect}`).map((line) => paint(styleOf(run), line)),
     ...wrapped(`The command ${endOf(run)}.${twice}${run.note === null ? '' : ` ${run.note}`}`, '  '),

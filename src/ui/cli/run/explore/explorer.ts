@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { UserError } from '../../../../base/errors/user-error.js';
 import { ProgramError } from '../../../../base/process/run-program.js';
 import { isAbort } from '../../../../base/system/interruption.js';
-import { formatCount } from '../../../../base/text/count.js';
+import { formatCount, listed } from '../../../../base/text/count.js';
 import { shellWord } from '../../../../base/text/shell-word.js';
 import type { CommandMatch } from '../../../../contracts/faults/command-rule.js';
 import {
@@ -24,6 +24,7 @@ import {
 import { describeRequest, firstRunLine, progressLine, titleOf } from './exploration-text.js';
 import { type Effect, type ExplorePlan, TIME_LIMIT } from './explore-flags.js';
 import { KeyShaper } from './key-shaper.js';
+import { type Resends, resendsIn, wasCarriedOut } from './resends.js';
 import type { ReusedCluster, Run } from './reused-cluster.js';
 import { faultWords, struckIn, type Target, targetsOf } from './targets.js';
 
@@ -36,6 +37,7 @@ interface Step {
 interface Tried extends Step, Pick<Run, 'repeats'> {
   readonly attempt: Omit<Attempt, 'appliedTwice'>;
   readonly struck: RecordedRequest | undefined;
+  readonly resends: Resends;
 }
 
 type SavedRun = Run & { readonly summary: RunSummary };
@@ -88,7 +90,7 @@ export class Explorer {
         budget !== null &&
         ('runs' in budget ? this.tried.length >= budget.runs : performance.now() - startedMs >= budget.ms);
       if (isSpent) break;
-      const tried = await this.attempt(step);
+      const tried = await this.confirmed(await this.attempt(step));
       this.tried.push(tried);
       const all = Math.min(
         this.tried.length + this.stepsLeft().length,
@@ -119,6 +121,20 @@ export class Explorer {
     });
   }
 
+  /** A flaky command fails whatever the fault, so a failure gets a second run. One that hung would take too long. */
+  private async confirmed(tried: Tried): Promise<Tried> {
+    if (tried.attempt.outcome !== 'failed' || !tried.attempt.struck) return tried;
+    try {
+      const [again] = await this.strike(tried);
+      if (again.attempt.exitCode !== 0) return tried;
+      return { ...tried, attempt: { ...tried.attempt, note: joined(tried.attempt.note, FLAKY) } };
+    } catch (error) {
+      // The failure is still reported.
+      this.tried.push(tried);
+      throw error;
+    }
+  }
+
   /** A fault that misses gets a second run, aimed by what the first has shown. */
   private async attempt(step: Step): Promise<Tried> {
     const [tried, requests] = await this.strike(step);
@@ -146,32 +162,63 @@ export class Explorer {
     );
     const { exitCode, hasStruck, recording, repeats, summary } = run;
     const struck = hasStruck ? struckIn(recording.requests, target, effect) : undefined;
-    const note = hasStruck
-      ? this.missOf(struck, target)
+    const miss = hasStruck
+      ? this.missOf(struck, target, recording.requests)
       : exitCode === 0
-        ? null
+        ? 'The command did not send it in this run.'
         : 'No fault struck, so the cause is another.';
-    const passed = hasStruck && note === null ? 'passed' : 'never struck';
+    const passed = hasStruck && miss === null ? 'passed' : 'never struck';
     const attempt = {
       ...this.subjectOf({ effect, target }),
       outcome: exitCode === null ? 'hung' : exitCode === 0 ? passed : 'failed',
       struck: hasStruck,
-      note,
+      note: miss ?? (effect.words[0] === 'lose-reply' ? this.hintAt(struck, recording.requests) : null),
       ...summary,
       fault: fault.join(' '),
       repeat: repeatingCommand(this.setup, `--fault ${shellWord(fault.join(' '))}`),
     } as const;
     this.overheadsMs.push(performance.now() - startedMs - run.durationMs);
-    return [{ effect, target, attempt, repeats, struck }, recording.requests];
+    const resends = resendsIn(recording.requests, struck);
+    return [{ effect, target, attempt, repeats, struck, resends }, recording.requests];
   }
 
   /** Null if the fault struck what it was meant for. */
-  private missOf(struck: RecordedRequest | undefined, target: Target): string | null {
+  private missOf(
+    struck: RecordedRequest | undefined,
+    target: Target,
+    requests: readonly RecordedRequest[],
+  ): string | null {
     if (struck === undefined) return null;
-    if (kindOfRequest(struck, this.shaper.shape) !== target.kind)
+    // If each of the two occurs in only one run, they differ in an ID that does not look like one.
+    const isRenamed =
+      this.alike(struck, this.first?.recording.requests ?? []).length === 0 &&
+      this.alike(target, requests).length === 0;
+    if (kindOfRequest(struck, this.shaper.shape) !== target.kind && !isRenamed)
       return `The fault struck ${describeRequest(struck, this.shaper.shape)} instead.`;
     const isInVain = struck.answer?.how === 'empty' && target.chosen.answer?.how === 'served';
     return isInVain ? 'The fault struck when there was nothing to take.' : null;
+  }
+
+  /** What a lost reply may have done, besides a write that was applied twice. */
+  private hintAt(struck: RecordedRequest | undefined, requests: readonly RecordedRequest[]): string | null {
+    if (struck?.answer?.how !== 'served') return null;
+    if (!struck.isTransaction && TAKES.test(struck.commands[0]?.name ?? '')) return TAKEN;
+    const [usual = [], now = []] = [this.first?.recording.requests ?? [], requests].map((all) =>
+      this.alike(struck, all).filter(wasCarriedOut),
+    );
+    const next = now[now.indexOf(struck) + 1];
+    const isRetry = next !== undefined && now.length === usual.length + 1;
+    return isRetry && now.every((other) => other === struck || other.digest !== struck.digest)
+      ? REWRITTEN
+      : null;
+  }
+
+  private alike(
+    request: Target | RecordedRequest,
+    all: readonly RecordedRequest[],
+  ): readonly RecordedRequest[] {
+    const kind = kindOfRequest(request, this.shaper.shape);
+    return all.filter((other) => kindOfRequest(other, this.shaper.shape) === kind);
   }
 
   private async run(fault: readonly string[] | null, timeLimitMs: number | null): Promise<SavedRun> {
@@ -190,21 +237,47 @@ export class Explorer {
     return this.plan.timeLimitMs ?? Math.round(factor * (this.first?.durationMs ?? 0) + extraMs);
   }
 
-  private twice({ repeats, struck, target }: Tried): ReturnType<typeof appliedTwice> {
-    if (repeats.applied === 0) return 'no';
-    const kind = kindOfRequest(struck ?? target, this.shaper.shape);
-    const usual = [this.first, this.control].flatMap((run) => {
-      const alike = run?.recording.requests.filter(
-        (request) => kindOfRequest(request, this.shaper.shape) === kind,
-      );
-      return alike === undefined ? [] : usualCount(alike, struck);
-    });
-    return appliedTwice(repeats, usual);
+  /** Undefined if it takes another run without faults to tell. */
+  private twice(tried: Tried): ReturnType<typeof appliedTwice> {
+    const { attempt, repeats, resends, struck, target } = tried;
+    // What the fault struck instead has a row of its own.
+    if (attempt.outcome === 'never struck') return 'no';
+    const own =
+      repeats.applied === 0 || resends.isAfresh
+        ? 'no'
+        : appliedTwice(repeats, this.usual(struck ?? target, struck));
+    const verdicts = [own, ...this.earlierTwice(tried).values()];
+    if (verdicts.includes('yes')) return 'yes';
+    return verdicts.includes(undefined) ? undefined : own;
+  }
+
+  /** By the description of each write that came again with the struck one. The first of a kind stands for all. */
+  private earlierTwice({ resends }: Tried): ReadonlyMap<string, ReturnType<typeof appliedTwice>> {
+    const verdicts = new Map<string, ReturnType<typeof appliedTwice>>();
+    for (const { identical, request } of resends.earlier) {
+      const name = describeRequest(request, this.shaper.shape);
+      if (!verdicts.has(name))
+        verdicts.set(name, appliedTwice({ applied: 1, identical }, this.usual(request, request)));
+    }
+    return verdicts;
+  }
+
+  private usual(like: Target | RecordedRequest, request: RecordedRequest | undefined): readonly number[] {
+    return [this.first, this.control].flatMap((run) =>
+      run === null ? [] : usualCount(this.alike(like, run.recording.requests), request),
+    );
   }
 
   private judged(tried: Tried): Attempt {
+    const verdict = this.twice(tried) ?? 'unclear';
+    const earlier = [...this.earlierTwice(tried)].flatMap(([name, twice]) => (twice === 'yes' ? name : []));
+    const pipeline =
+      verdict === 'yes' && earlier.length > 0
+        ? `The client also sent earlier writes again, which applied ${listed(earlier)} twice.`
+        : null;
+    const note = joined(tried.attempt.note, pipeline);
     // The shapes of keys may have changed since.
-    return { ...tried.attempt, ...this.subjectOf(tried), appliedTwice: this.twice(tried) ?? 'unclear' };
+    return { ...tried.attempt, ...this.subjectOf(tried), note, appliedTwice: verdict };
   }
 
   private subjectOf({ effect, target }: Step): Subject {
@@ -275,6 +348,17 @@ export class Explorer {
         : `${seen} fits --commands`;
     return [`${reason}, so nothing was tested.`];
   }
+}
+
+/** They remove what they answer with, and keep it nowhere else. */
+const TAKES = /^(?:B?[LR]POP|B?[LZ]MPOP|B?ZPOPM..|SPOP)$/;
+const TAKEN = 'The lost reply had an element that is now gone.';
+const REWRITTEN =
+  'One more such write followed than without faults, with other arguments. If that was a retry, both took effect.';
+const FLAKY = 'It passed in a second run with this fault, so the command may be flaky.';
+
+function joined(...notes: readonly (string | null)[]): string | null {
+  return notes.filter((note) => note !== null).join(' ') || null;
 }
 
 const NO_CLIENT =

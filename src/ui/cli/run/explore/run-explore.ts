@@ -1,7 +1,7 @@
 /** Carries out `run --explore`: progress goes to standard error, the report to standard output, and that of the command into files. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { withFileErrors } from '../../../../base/errors/user-error.js';
+import { systemErrorCode, usageError, withFileErrors } from '../../../../base/errors/user-error.js';
 import { Supervisor } from '../../../../base/process/supervisor.js';
 import { visible } from '../../../../base/text/printable.js';
 import { makeDatedFolder, type TrialSetup } from '../trial.js';
@@ -17,8 +17,7 @@ const TAIL_LINES = 10;
 /** Resolves with the exit code. */
 export async function runExplore(setup: TrialSetup, plan: ExplorePlan, asJson: boolean): Promise<number> {
   const { context } = setup;
-  const parent = resolve(plan.parent ?? join(context.clusters.files.folder, 'explorations'));
-  const folder = withFileErrors(parent, () => makeDatedFolder(parent));
+  const folder = makeOutputFolder(plan.parent, context.clusters.files.folder);
   const supervisor = new Supervisor();
   const exploration = await context.interruptible(async (signal) => {
     const detail = plan.reads || plan.commands !== null ? 'all' : 'writes';
@@ -41,6 +40,19 @@ export async function runExplore(setup: TrialSetup, plan: ExplorePlan, asJson: b
   });
   const hasPassed = exploration.verdict === 'passed' || exploration.verdict === 'empty';
   return context.interruption?.exitCode || (hasPassed ? 0 : 1);
+}
+
+/** `chosen`: the value of --output. */
+function makeOutputFolder(chosen: string | null, home: string): string {
+  const parent = resolve(chosen ?? join(home, 'explorations'));
+  if (chosen === null) return withFileErrors(parent, () => makeDatedFolder(parent));
+  try {
+    return makeDatedFolder(parent);
+  } catch (error) {
+    const code = systemErrorCode(error);
+    if (code === null) throw error;
+    throw usageError('USAGE', `Cannot make a folder in ${parent} (${code}).`, 'Choose another --output.');
+  }
 }
 
 /** The last lines of a run that failed without faults. */

@@ -11,6 +11,7 @@ import {
 } from '../../../../contracts/recording/recording.js';
 import type { Effect } from './explore-flags.js';
 import type { Shaper } from './key-shaper.js';
+import { wasCarriedOut } from './resends.js';
 
 /** What a fault matches. */
 interface Aim {
@@ -104,9 +105,7 @@ function skipOf({ aim, chosen, matched }: Target, effect: Effect): number {
 function counted(matched: readonly RecordedRequest[], aim: Aim, effect: Effect): readonly RecordedRequest[] {
   const isMatch = matcherOf(aim);
   const inOrder = effect.strikesReply
-    ? matched
-        .filter(({ answer }) => answer !== null && answer.how !== 'refused')
-        .sort((one, other) => (one.answer?.atMs ?? 0) - (other.answer?.atMs ?? 0))
+    ? matched.filter(wasCarriedOut).sort((one, other) => (one.answer?.atMs ?? 0) - (other.answer?.atMs ?? 0))
     : matched;
   return inOrder.flatMap((request) =>
     request.commands.filter(isMatch).flatMap(({ count }) => Array<RecordedRequest>(count).fill(request)),

@@ -14,7 +14,13 @@ test('a recording has a limit for each kind of request and for the kinds, says s
   });
   const add = (name: string, key: string): unknown =>
     file.add(
-      { atMs: 0, commands: [{ name, keys: [key], count: 1 }], isTransaction: false, isWrite: true },
+      {
+        atMs: 0,
+        connection: '',
+        commands: [{ name, keys: [key], count: 1 }],
+        isTransaction: false,
+        isWrite: true,
+      },
       () => '',
     );
   for (let number = 0; number < 1100; number += 1) add('SET', `order:${number}`);

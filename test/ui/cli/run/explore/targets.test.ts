@@ -14,7 +14,16 @@ const LOSE_REQUEST = { ...LOSE_REPLY, words: ['lose-request'], strikesReply: fal
 function sent(name: string, key: string, how: Answered = 'served'): RecordedRequest {
   const commands = [{ name, keys: [key], count: 1 }];
   const answer = { atMs: 0, how };
-  return { atMs: 0, commands, isTransaction: false, isWrite: true, digest: key, answer, isLastNoted: false };
+  return {
+    atMs: 0,
+    connection: '',
+    commands,
+    isTransaction: false,
+    isWrite: true,
+    digest: key,
+    answer,
+    isLastNoted: false,
+  };
 }
 
 function sets(...keys: readonly string[]): readonly RecordedRequest[] {
@@ -74,6 +83,13 @@ test('a word is an ID if it has many variants, or is another in the next run', (
   expect(faultsFor(first, LOSE_REPLY, shaper)).toEqual(['--key cart:total', '--key cart:* --skip 1']);
 });
 
+test('several words of a key are IDs if all are others in the next run', () => {
+  const first = sets('cart:total:sum', 'cart:anna:apple');
+  const shaper = new KeyShaper(first);
+  shaper.learn(sets('cart:total:sum', 'cart:bert:melon'));
+  expect(faultsFor(first, LOSE_REPLY, shaper)).toEqual(['--key cart:total:sum', '--key cart:*:* --skip 1']);
+});
+
 test.each([
   ['a write that is sent once', 2, [1], 'yes'],
   ['five by design', 5, [5], 'no'],
@@ -82,7 +98,7 @@ test.each([
   ['as many as there is time for', 6, [5, 7], 'unclear'],
   ['too many to count', 6, [Number.POSITIVE_INFINITY], 'unclear'],
 ] as const)('applied twice: %s', (_, identical, usual, verdict) => {
-  expect(appliedTwice({ sent: 1, applied: 1, identical }, usual)).toBe(verdict);
+  expect(appliedTwice({ applied: 1, identical }, usual)).toBe(verdict);
 });
 
 test('the usual count is that of the struck request, or of the most frequent one like it', () => {
