@@ -1,7 +1,7 @@
 /** What a client has sent again after a strike. Nodes watch only the struck write, but a client may repeat its whole pipeline. */
 import type { NotedCommand, RecordedRequest } from '../../../../contracts/recording/recording.js';
 
-export interface Resent {
+interface Resent {
   readonly request: RecordedRequest;
   /** How often the run has carried it out. */
   readonly identical: number;
