@@ -89,3 +89,13 @@ test('a wrong schedule is reported before anything is saved', async () => {
   expect(failure).toMatchObject({ exit: 2, message: 'Line 2: there is no node "n9".' });
   expect(existsSync(join(conclave.home.folder, 'runs'))).toBe(false);
 });
+
+test.each([
+  ['evict --all', 'deletes acknowledged data on purpose'],
+  ['command @write lose-write', 'is shown only to applications'],
+])('a schedule with %s is refused with the reason', async (step, reason) => {
+  const schedule = join(conclave.home.folder, 'schedule.txt');
+  writeFileSync(schedule, `0s ${step}\n`);
+  const failure = await conclave.failure('torture', '--nodes', '3', '--time', '1s', '--schedule', schedule);
+  expect(failure).toMatchObject({ exit: 2, message: expect.stringContaining(reason) });
+});

@@ -33,9 +33,14 @@ export interface CheckedStep extends ScheduledStep {
 }
 
 /** For a running cluster. See `readSchedule`. */
-export async function parseSchedule(text: string, backend: Backend): Promise<readonly ScheduledStep[]> {
+export async function parseSchedule(
+  text: string,
+  backend: Backend,
+  check?: (plan: StepPlan) => void,
+): Promise<readonly ScheduledStep[]> {
   const steps = await readSchedule(text, faultCluster(backend, 0), backend.traits.hasLeader, (plan) => {
     if ('action' in plan) realExecutorOf(plan.action);
+    check?.(plan);
   });
   return steps.map(({ atMs, words }) => ({ atMs, words }));
 }

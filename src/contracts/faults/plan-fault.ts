@@ -15,6 +15,7 @@ import type {
   Rules,
 } from './fault-kind.js';
 import { faultLineOf } from './fault-words.js';
+import { isOfFirstFormat } from './node-fault.js';
 
 const FOR_OPTION = 'for';
 const FOR: FaultOption = {
@@ -141,4 +142,12 @@ function checkRequiredOptions(kind: FaultKind, given: ReadonlyMap<string, string
 
 function example({ examples }: FaultKind): string {
   return `For example: ${examples[0]}`;
+}
+
+/** Whether the step strikes commands or imitates Redis, instead of disturbing the cluster itself. */
+export function isForApplicationsOnly(plan: StepPlan): boolean {
+  return (
+    'parts' in plan &&
+    (plan.eviction !== undefined || ![...plan.parts.values()].flat().every(isOfFirstFormat))
+  );
 }

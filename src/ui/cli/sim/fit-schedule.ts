@@ -6,8 +6,7 @@ import { splitList } from '../../../base/text/list.js';
 import { NODES_MAX } from '../../../cluster/api/clusters.js';
 import { normalSelector, resolveSelector } from '../../../cluster/api/selectors.js';
 import { type CheckedStep, readSchedule } from '../../../cluster/schedule/schedule.js';
-import { isOfFirstFormat } from '../../../contracts/faults/node-fault.js';
-import type { StepPlan } from '../../../contracts/faults/plan-fault.js';
+import { isForApplicationsOnly, type StepPlan } from '../../../contracts/faults/plan-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { reasonAgainstName, SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
 import { shardIds } from '../../../contracts/shards/slots.js';
@@ -66,8 +65,7 @@ async function ownNames(text: string): Promise<readonly string[]> {
 
 /** Simulated clients do not speak the protocol of Redis. */
 function requireSimulated(plan: StepPlan): void {
-  if (!('parts' in plan)) return;
-  if (plan.eviction === undefined && [...plan.parts.values()].flat().every(isOfFirstFormat)) return;
+  if (!isForApplicationsOnly(plan)) return;
   throw usageError(
     'UNKNOWN_FAULT',
     `Only real nodes can have the fault "${plan.kind.name}".`,

@@ -1,5 +1,6 @@
 /** Runs `conclave torture`: a cluster for each run, the checks, and the report. */
 
+import { usageError } from '../../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import type { Backend } from '../../../cluster/api/backend.js';
@@ -7,6 +8,7 @@ import type { Clusters } from '../../../cluster/api/clusters.js';
 import { parseCondition } from '../../../cluster/api/condition.js';
 import { drawSchedule } from '../../../cluster/schedule/draw-schedule.js';
 import { parseSchedule, type ScheduledStep } from '../../../cluster/schedule/schedule.js';
+import { isForApplicationsOnly, type StepPlan } from '../../../contracts/faults/plan-fault.js';
 import { withKeysOf } from '../../../verify/torture/cluster/own-keys.js';
 import { RunFolder } from '../../../verify/torture/folder/run-folder.js';
 import type { TorturePlan } from '../../../verify/torture/plan.js';
@@ -109,7 +111,7 @@ async function scheduleOf(
   { durationMs, faults, schedule, seed }: TorturePlan,
   backend: Backend,
 ): Promise<readonly ScheduledStep[]> {
-  if (schedule !== null) return parseSchedule(schedule, backend);
+  if (schedule !== null) return parseSchedule(schedule, backend, requireOfCluster);
   const nodes = backend.nodes.map(({ id }) => id);
   const { engine, sharding } = backend;
   return drawSchedule({
@@ -121,4 +123,17 @@ async function scheduleOf(
     engine,
     shards: sharding?.shards,
   });
+}
+
+function requireOfCluster(plan: StepPlan): void {
+  if (!isForApplicationsOnly(plan)) return;
+  const reason =
+    'eviction' in plan
+      ? 'deletes acknowledged data on purpose, so the checks of torture would fail'
+      : 'is shown only to applications, so the checks of torture would learn nothing from it';
+  throw usageError(
+    'UNKNOWN_FAULT',
+    `The fault "${plan.kind.name}" ${reason}.`,
+    'Remove the line, or test an application: conclave run --schedule FILE -- COMMAND',
+  );
 }
