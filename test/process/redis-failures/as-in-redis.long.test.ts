@@ -1,5 +1,6 @@
 /** The failures of Redis on real clusters, next to those of a real `redis-server`. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Redis, Cluster as RedisCluster } from 'ioredis';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { beginFault } from '../../../src/cluster/api/faults/begin-fault.js';
 import { HOST, startServer } from '../../cluster/transfer/redis/redis-servers.js';
 import { Cluster, hasProgram } from '../cluster.js';
@@ -85,7 +86,7 @@ for (const { features, flags, name, nodes } of SETUPS) {
       await client.ask('SELECT 15', 'RPUSH cache:list 1', 'EXPIRE cache:list 1000', 'SELECT 0');
       await begin('loading 1m');
       expect(await cluster.command('fault', 'evict', '--key', 'cache:*')).toBe(
-        'evict --key cache:*: deleted 251 keys\n',
+        "evict --key 'cache:*': deleted 251 keys\n",
       );
       await cluster.backend.control!.faults.heal({ ids: null, nodes: null });
       expect(await client.ask('KEYS cache:*', 'EXISTS lock')).toEqual([['cache:kept'], 1]);
@@ -116,6 +117,22 @@ for (const { features, flags, name, nodes } of SETUPS) {
         ]);
       expect(await errorsOf(ofNode)).toEqual(await errorsOf(ofRedis));
       await cluster.backend.control!.faults.heal({ ids: null, nodes: null });
+    });
+
+    // Last of the failovers, because the nodes remember that such clients have come.
+    it('clients of Redis Cluster and of Sentinel write again after a failover', async () => {
+      const seeds = [{ host: HOST, port: ports().at(-1)! }];
+      const clients = [
+        ...(name === 'Raft' ? [new Redis({ sentinels: seeds, name: 'default' })] : []),
+        new RedisCluster(seeds, { lazyConnect: true }),
+      ];
+      for (const client of clients) {
+        client.on('error', () => undefined);
+        onTestFinished(() => client.disconnect());
+        await client.set('found', 1);
+        await begin('failover');
+        expect(await client.incr('found')).toBe(2);
+      }
     });
 
     it.runIf(name === 'Raft')('all of that leaves the replicas equal', async () => {

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import { type ProcessIdentity, signalProcess, stateOf } from '../../../base/process/process-identity.js';
+import { COMMON_COMMANDS_VERSION } from '../../../base/resp/catalog/description.js';
 import { pollUntil } from '../../../base/system/poll.js';
 import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../contracts/configuration/configuration.js';
 import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
@@ -31,7 +32,7 @@ import {
 import type { Home } from '../registry/home.js';
 import { withOperationLock } from '../registry/operation-lock.js';
 import { ifPresent } from '../registry/presence.js';
-import { observeLocalNodes } from '../state/status.js';
+import { observeLocalNodes, reportsOf } from '../state/status.js';
 
 /** Changing the faults takes a moment, so the wait for another command is short as well. */
 const LOCK_MS_MAX = 10_000;
@@ -157,10 +158,17 @@ function requireOwnData({ engine, name }: ClusterRecord): void {
   );
 }
 
-/** Releases up to 0.2.0 cannot read a fault of a later format. One that is paused ignores it. */
+/**
+ * Releases up to 0.2.0 cannot read a fault of a later format, nor any other while its file is there. A paused node does not tell
+ * its release, but an old one holds back the cluster version of the others.
+ */
 async function requireUpgraded(home: Home, record: ClusterRecord): Promise<void> {
-  const old = (await observeLocalNodes(home, record))
-    .filter(({ report }) => /^0\.[012]\./.test(report?.conclaveVersion ?? ''))
+  const nodes = await observeLocalNodes(home, record);
+  const isHeldBack = reportsOf(nodes).some(({ clusterVersion }) => clusterVersion < COMMON_COMMANDS_VERSION);
+  const old = nodes
+    .filter(({ process, report }) =>
+      report === null ? process === 'paused' && isHeldBack : /^0\.[012]\./.test(report.conclaveVersion),
+    )
     .map(({ member }) => member.id);
   if (old.length === 0) return;
   throw new UserError(

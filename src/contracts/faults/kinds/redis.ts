@@ -63,7 +63,8 @@ export const IMITATED_SYSTEMS = ['redis'] as const;
 export const like: FaultKind<Rules> = {
   name: 'like',
   summary: 'Show an unknown outcome as Redis does, by a closed connection.',
-  details: 'Otherwise a write whose outcome is unknown gets the error UNKNOWNOUTCOME.',
+  details:
+    'Otherwise a write whose outcome is unknown gets UNKNOWNOUTCOME, and a request that the cluster cannot serve gets CLUSTERDOWN or TRYAGAIN.',
   examples: ['like redis'],
   arguments: [
     { name: 'system', description: 'What to imitate.', isRequired: true, choices: IMITATED_SYSTEMS },

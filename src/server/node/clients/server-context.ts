@@ -32,6 +32,7 @@ import type { ClientPause } from './connections/client-pause.js';
 import type { FollowedFeeds } from './connections/followed-feeds.js';
 import type { HeldCopy } from './connections/held-copy.js';
 import type { KeyspaceNotifications } from './pubsub/keyspace-notifications.js';
+import type { SharedNotes } from './pubsub/shared-notes.js';
 import type { Subscriptions } from './pubsub/subscriptions.js';
 import type { ReplyMode } from './replies/reply-mode.js';
 import type { TurnShare } from './requests/turn-share.js';
@@ -117,6 +118,7 @@ export interface ServerContext {
   readonly subscriptions: Subscriptions;
   readonly notifications: KeyspaceNotifications;
   readonly tracking: Tracking;
+  readonly notes: SharedNotes;
   readonly sentinelClients: SentinelClients;
   /** The connections that have sent MONITOR. */
   readonly monitors: Set<Client>;

@@ -1,5 +1,5 @@
 /** The failures of Redis, as a client sees them. `test/process/redis-failures` compares them with a real one. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import { planFault } from '../../../../src/contracts/faults/plan-fault.js';
 import { TOOL_NAME } from '../../../../src/contracts/faults/tool-commands.js';
@@ -48,9 +48,30 @@ it.each(['failover', 'failover --close', 'loading 1m --close'])(
     const application = await accepted(host);
     await begin(host, text);
     expect([await tool.call('INCR n'), await sentinel.call('PING')]).toEqual([1, 'PONG']);
-    expect(await application.call('INCR n')).toBe(text === 'failover' ? READ_ONLY : undefined);
+    expect(await application.call('INCR n')).toBe(undefined);
   },
 );
+
+it.each(['SENTINEL GET-MASTER-ADDR-BY-NAME test', 'CLUSTER SLOTS'])(
+  'after %s, a failover closes the connections to the node, but not those of the endpoint',
+  async (discovery) => {
+    const host = await startHost();
+    await accepted(host, discovery);
+    const [direct, relayed] = [await accepted(host), await accepted(host, 'ENDPOINT CLUSTER 7000')];
+    await begin(host, 'command INCR failover --times 1');
+    expect([await direct.call('INCR n'), await relayed.call('INCR n')]).toEqual([undefined, READ_ONLY]);
+    expect(await (await accepted(host)).call('INCR n')).toBe(1);
+  },
+);
+
+it('beside nodes of an earlier release, a failover closes the connection, and marks no script', async () => {
+  const host = await startHost({ clusterVersion: () => 3 });
+  const client = await accepted(host);
+  const write = vi.spyOn(host.engine, 'write');
+  await begin(host, 'command EVAL failover --times 1');
+  expect(await client.ask('EVAL return 0')).toEqual([]);
+  expect(write).not.toHaveBeenCalled();
+});
 
 it('a failover unblocks a command that had not begun to wait yet', async () => {
   const engine = new LocalEngine('manually');
@@ -98,19 +119,30 @@ it('loading shows in INFO with the time that is left, and ends by itself', async
   expect(await client.call('INFO persistence')).toContain('\nloading:0');
 });
 
-it('like Redis, an unknown outcome closes the connection before any later reply', async () => {
+it.each([
+  'UNKNOWNOUTCOME the leader was lost',
+  'CLUSTERDOWN no leader was found',
+  'TRYAGAIN the leader changed before the write was replicated; nothing was done',
+])('like Redis, the connection closes before any later reply in place of %s', async (error) => {
   const host = await startHost();
   const client = await accepted(host);
   const { engine } = host;
   const write = engine.write.bind(engine);
   engine.write = (command, answer) =>
     command.kind === 'single' && command.arguments[1] === 'lost'
-      ? void setImmediate(() => answer(new ErrorReply('UNKNOWNOUTCOME the leader was lost')))
+      ? void setImmediate(() => answer(new ErrorReply(error, 'received')))
       : write(command, answer);
-  expect(await client.call('INCR lost')).toBe('-UNKNOWNOUTCOME the leader was lost');
+  expect(await client.call('INCR lost')).toBe(`-${error}`);
   await begin(host, 'like redis');
   expect(await client.call('INCR n')).toBe(1);
   expect(await client.ask('INCR lost', 'INCR n', 'PING')).toEqual([]);
+});
+
+it.each(['CLUSTERDOWN', 'TRYAGAIN'])('like Redis, a fault that asks for %s still gives it', async (name) => {
+  const host = await startHost();
+  await begin(host, 'like redis');
+  await begin(host, `command INCR error ${name}`);
+  expect(await (await accepted(host)).call('INCR n')).toMatch(`-${name} `);
 });
 
 it.each([

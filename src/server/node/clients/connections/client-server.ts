@@ -56,6 +56,7 @@ export type ClientServerOptions = Omit<
   | 'subscriptions'
   | 'notifications'
   | 'tracking'
+  | 'notes'
   | 'sentinelClients'
   | 'monitors'
   | 'commandStatistics'
@@ -118,6 +119,7 @@ export class ClientServer {
         subscriptions,
         notes,
       ),
+      notes,
       sentinelClients: new SentinelClients(notes, subscriptions),
       monitors: new Set(),
       commandStatistics: new CommandStatistics(),

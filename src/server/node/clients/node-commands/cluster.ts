@@ -26,6 +26,9 @@ const OLD_REPLICA = new ErrorReply(
   'NOTSUPPORTED a node of this shard is too old for CLUSTER GETKEYSINSLOT. Run: conclave upgrade',
 );
 
+/** How clients of Redis Cluster find their masters. */
+const DISCOVERY: ReadonlySet<string> = new Set(['SLOTS', 'SHARDS', 'NODES']);
+
 /** Slots never migrate, so no client is sent here by ASK. */
 export const asking: NodeBehaviour = { inTransaction: true, run: immediately(() => OK) };
 
@@ -34,6 +37,9 @@ export const clusterCommand: NodeBehaviour = {
   waitsForEarlier: true,
   run: (client, [, subcommand = '', argument = '', limit = ''], answer) => {
     const name = upperCase(subcommand);
+    const { notes } = client.server;
+    if (DISCOVERY.has(name) && !client.isTool && !notes.has('cluster-in-use'))
+      notes.write('cluster-in-use', 'yes');
     if (name === 'COUNTKEYSINSLOT') countKeysInSlot(client, argument, answer);
     else if (name === 'GETKEYSINSLOT') getKeysInSlot(client, argument, limit, answer);
     else answer(describe(client, name, argument));

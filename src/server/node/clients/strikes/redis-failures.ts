@@ -1,4 +1,5 @@
 /** What the imitated failures of Redis do to one connection. Replicas never learn of them. */
+import { COMMON_COMMANDS_VERSION } from '../../../../base/resp/catalog/description.js';
 import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
@@ -42,8 +43,11 @@ export class RedisFailures implements ShownFailures {
 
   loseServer({ atMs, closes }: ServerLoss): void {
     if (this.openedMs > atMs || this.isSpared) return;
-    if (closes) this.client.destroy();
-    else if (!this.hadFailover) {
+    if (closes || !this.mayStayWithReplica) {
+      // The request that has caused the failover is still being taken, and must not write.
+      this.hadFailover = true;
+      this.client.destroy();
+    } else if (!this.hadFailover) {
       this.hadFailover = true;
       this.mustUnblock = true;
       this.unblock();
@@ -60,7 +64,9 @@ export class RedisFailures implements ShownFailures {
     const served = commands.filter(
       ({ description: { name } }) => !isToolCommand(name) && name !== 'SENTINEL',
     );
-    if (this.isOnReplica && served.some(({ flags }) => flags.includes('write'))) return READ_ONLY_REPLICA;
+    const isRefused = ({ description, flags }: CommandSpecification): boolean =>
+      flags.includes('write') || (description.name.startsWith('EVAL') && !this.canMarkScripts);
+    if (this.isOnReplica && served.some(isRefused)) return READ_ONLY_REPLICA;
     return this.loading !== null && served.some(({ flags }) => !flags.includes('loading')) ? LOADING : null;
   }
 
@@ -86,11 +92,26 @@ export class RedisFailures implements ShownFailures {
       client.closeWhenAnswered();
       return DEMOTED;
     }
-    if (!client.server.redisFaults.closesUnknown || error.code !== 'UNKNOWNOUTCOME' || this.isSpared)
-      return error;
+    if (!client.server.redisFaults.closesUnknown || !isOutage(error) || this.isSpared) return error;
     // At once, or the reply to a later request would be taken for this one.
     client.destroy();
     return NO_REPLY;
+  }
+
+  /**
+   * Clients of Sentinel and of Redis Cluster connect to the nodes, and rely on being sent away from a former master. No address
+   * changes here, so only a closed connection can do that.
+   */
+  private get mayStayWithReplica(): boolean {
+    const { endpoint, server } = this.client;
+    if (endpoint === null && (server.notes.has('sentinel-in-use') || server.notes.has('cluster-in-use')))
+      return false;
+    return this.canMarkScripts;
+  }
+
+  /** A node of an earlier release would take the mark of a script for a part of its database number. */
+  private get canMarkScripts(): boolean {
+    return this.client.server.information.clusterVersion() >= COMMON_COMMANDS_VERSION;
   }
 
   /** A sentinel is another server than the one that fails. */
@@ -102,4 +123,13 @@ export class RedisFailures implements ShownFailures {
   private unblock(): void {
     if (this.mustUnblock && !/SUBSCRIBE$/i.test(this.client.lastCommand)) this.client.blocked?.('ERROR');
   }
+}
+
+/** Whether conclave says that it could not serve a request. A script may return a TRYAGAIN of its own. */
+function isOutage({ code, detail }: ErrorReply): boolean {
+  return (
+    code === 'UNKNOWNOUTCOME' ||
+    code === 'CLUSTERDOWN' ||
+    (code === 'TRYAGAIN' && /nothing was done/i.test(detail))
+  );
 }
