@@ -3,11 +3,14 @@
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { SYNTAX_ERROR } from '../../errors.js';
 import type { KeyRecord } from '../../keyspace/key-record.js';
+import type { LongTask } from '../../long-task.js';
 import { integerArgument } from '../arguments.js';
 import { wordArgument } from '../elements/pop-arguments.js';
 import type { Execution } from '../execution.js';
 
 const BAD_BIT = new ErrorReply('ERR The bit argument must be 1 or 0.');
+/** Examined between two pauses. */
+const SLICE_BYTES = 64 * 1024;
 const ONES_IN_BYTE = Uint8Array.from(
   { length: 256 },
   (_, byte) => byte.toString(2).replaceAll('0', '').length,
@@ -19,7 +22,10 @@ interface BitRange {
   readonly end: number;
 }
 
-export function bitcount(execution: Execution, [, key = '', ...options]: readonly BinaryString[]): Reply {
+export function* bitcount(
+  execution: Execution,
+  [, key = '', ...options]: readonly BinaryString[],
+): LongTask<Reply> {
   const record = execution.findString(key);
   if (record === null) return 0;
   if (options.length === 1 || options.length > 3) return SYNTAX_ERROR;
@@ -29,11 +35,23 @@ export function bitcount(execution: Execution, [, key = '', ...options]: readonl
   if (last < first && first < 0) return 0;
   const bytes = bytesOf(record, bitRange(record, first, last, bitsOfUnit(unit)), 0);
   let count = 0;
-  for (let at = 0; at < bytes.length; at += 1) count += ONES_IN_BYTE[bytes[at] as number] as number;
+  for (let start = 0; start < bytes.length; start += SLICE_BYTES) {
+    if (start > 0) yield;
+    count += countOnes(bytes, start, Math.min(start + SLICE_BYTES, bytes.length));
+  }
   return count;
 }
 
-export function bitpos(execution: Execution, [, key = '', text, ...options]: readonly BinaryString[]): Reply {
+function countOnes(bytes: Uint8Array, start: number, end: number): number {
+  let count = 0;
+  for (let at = start; at < end; at += 1) count += ONES_IN_BYTE[bytes[at] as number] as number;
+  return count;
+}
+
+export function* bitpos(
+  execution: Execution,
+  [, key = '', text, ...options]: readonly BinaryString[],
+): LongTask<Reply> {
   const bit = integerArgument(text);
   if (bit !== 0 && bit !== 1) return BAD_BIT;
   const record = execution.findString(key);
@@ -45,12 +63,18 @@ export function bitpos(execution: Execution, [, key = '', text, ...options]: rea
   const range = bitRange(record, first, integerArgument(to ?? '-1'), unitBits);
   const unwanted = bit === 1 ? 0 : 255;
   const bytes = bytesOf(record, range, unwanted);
-  for (let at = 0; at < bytes.length; at += 1) {
-    const found = (bytes[at] as number) ^ unwanted;
-    if (found !== 0) return 8 * ((range.start >> 3) + at) + Math.clz32(found) - 24;
+  for (let start = 0; start < bytes.length; start += SLICE_BYTES) {
+    if (start > 0) yield;
+    const at = findOtherByte(bytes, start, Math.min(start + SLICE_BYTES, bytes.length), unwanted);
+    if (at >= 0) return 8 * ((range.start >> 3) + at) + Math.clz32((bytes[at] as number) ^ unwanted) - 24;
   }
   // Without an end, the value continues with zeros.
   return bit === 0 && to === undefined && bytes.length > 0 ? range.end : -1;
+}
+
+function findOtherByte(bytes: Uint8Array, start: number, end: number, unwanted: number): number {
+  for (let at = start; at < end; at += 1) if (bytes[at] !== unwanted) return at;
+  return -1;
 }
 
 function bitsOfUnit(unit: BinaryString = 'BYTE'): number {
@@ -64,7 +88,7 @@ function bitRange({ valueLength }: KeyRecord, first: number, last: number, unitB
   return { start: position(first) * unitBits, end: Math.min(position(last) + 1, length) * unitBits };
 }
 
-/** The bytes that contain a range. Their bits outside it are those of `filler`. */
+/** A copy of the bytes that contain a range. Their bits outside it are those of `filler`. */
 function bytesOf(record: KeyRecord, { start, end }: BitRange, filler: number): Uint8Array {
   if (start >= end) return new Uint8Array(0);
   const bytes = Buffer.from(record.part(start >> 3, Math.ceil(end / 8)), 'latin1');

@@ -5,6 +5,7 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp
 import { Encoding } from '../../keyspace/key-record.js';
 import type { Execution, Handlers } from '../execution.js';
 import { parseInteger } from '../integers.js';
+import { atOnce } from '../long-handlers.js';
 import { overwrite } from '../ranges.js';
 import { byteAt, checkWritable, offsetArgument } from './bit-offset.js';
 import { bitcount, bitpos } from './bit-ranges.js';
@@ -12,11 +13,11 @@ import { bitfield } from './bitfield.js';
 import { bitop } from './bitop.js';
 
 export const bitHandlers: Handlers<typeof bitCommands> = {
-  BITCOUNT: bitcount,
+  BITCOUNT: atOnce(bitcount),
   BITFIELD: bitfield,
   BITFIELD_RO: bitfield,
   BITOP: bitop,
-  BITPOS: bitpos,
+  BITPOS: atOnce(bitpos),
   GETBIT: getbit,
   SETBIT: setbit,
 };

@@ -1,4 +1,4 @@
-/** Hashing a long value takes a while, and must not stop a node. */
+/** Hashing or searching a long value takes a while, and must not stop a node. */
 import { expect, test } from 'vitest';
 import { finish, type LongTask } from '../../../../src/server/store/long-task.js';
 import { Machine, START_MS } from '../machine.js';
@@ -28,4 +28,16 @@ test('a long value is hashed once, and again after a change', () => {
   expect(startDigest(machine).next()).toEqual({ done: true, value: DIGEST });
   machine.run('SETRANGE k 0 y');
   expect(machine.run('DIGEST k')).toBe(CHANGED_DIGEST);
+});
+
+test.each([
+  ['BITCOUNT k', 3],
+  ['BITPOS k 1 1', 8 * 65_537],
+])('%s pauses in a long value, and does not see what changes meanwhile', (text, expected) => {
+  const machine = new Machine();
+  for (const byte of [0, 65_537, 200_000]) machine.run(`SETBIT k ${8 * byte} 1`);
+  const task = machine.store.readLong({ kind: 'single', database: 0, arguments: text.split(' ') }, START_MS);
+  expect(task.next().done).toBe(false);
+  machine.run(`SETBIT k ${8 * 65_537} 0`);
+  expect(finish(task)).toBe(expected);
 });
