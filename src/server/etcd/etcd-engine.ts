@@ -7,8 +7,6 @@ import { ErrorReply, OK, type Reply } from '../../base/resp/reply.js';
 import { METHODS } from '../../contracts/etcd/messages.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { EtcdStatus } from '../../contracts/report/etcd-report.js';
-import type { SnapshotReport } from '../../contracts/report/snapshot-report.js';
-import type { MemberChange } from '../../protocols/consensus/member-change.js';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
 import type { Answer, EtcdNodeEngine } from '../replica/engine.js';
 import { asReadReply, stopping } from '../replica/error-replies.js';
@@ -58,6 +56,10 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly kind = 'etcd';
   /** Writes of a key always keep their order. */
   readonly orderedTerm = 0;
+  readonly shards = null;
+  readonly memory = null;
+  readonly changeMembers = null;
+  readonly takeSnapshot = null;
   readonly changes: ChangeWatch;
   readonly history: EtcdHistory;
   readonly messages: WatchedMessages;
@@ -241,20 +243,8 @@ export class EtcdEngine implements EtcdNodeEngine {
     });
   }
 
-  changeMembers(_change: MemberChange, answer: Answer): void {
-    answer(
-      notSupported(
-        'the nodes of this cluster are gateways. Change the members of etcd with "etcdctl member"',
-      ),
-    );
-  }
-
   copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
     void EtcdCopy.open(this.copyParts).then(answer);
-  }
-
-  takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
-    answer(notSupported('etcd takes its snapshots itself. "etcdctl snapshot save" copies one to a file'));
   }
 
   stopTakingWork(): void {

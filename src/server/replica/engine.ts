@@ -1,6 +1,6 @@
 /**
- * The interface between the client server and the replication engines: what all engines do, and what only one
- * does.
+ * The interface between the client server and the replication engines. Every engine has every member of `ReplicatedMachine`, and
+ * what it cannot do is null. `kind` only selects the commands and the report that belong to one engine.
  */
 
 import type { BinaryString, ErrorReply, Reply } from '../../base/resp/reply.js';
@@ -50,42 +50,9 @@ interface ReplicatedMachine {
    */
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
-  /** The error for a kind of write that the engine does not support, or null. Left out if it supports all. */
-  refusalOf?(command: SingleCommand | TransactionCommand): ErrorReply | null;
   /**
-   * The committed changes of all keys, through whichever node; with shards, those that this node has appended as a leader.
-   * Null under Paxos, where no node learns of every change.
-   */
-  readonly changes: ChangeFeed | null;
-  /** The changes by revision, for watchers. Left out by an engine that has no feed of changes. */
-  readonly history?: ChangeHistory;
-  /** Left out by an engine without data of its own. */
-  readonly memory?: DataMemory;
-  /** Left out by an engine that cannot order messages. */
-  readonly messages?: MessageSource;
-  readonly locks: Locks;
-  /** The members in force. */
-  readonly configuration: Configuration;
-  /**
-   * Changes the members, and answers `OK` once the change is complete. Otherwise the error says why nothing changed, or
-   * `UNKNOWNOUTCOME`.
-   */
-  changeMembers(change: MemberChange, answer: Answer): void;
-  /** Opens a copy of all keys, for a backup. It contains every write that was answered before. */
-  copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void;
-  /** Writes a snapshot of this node's data now, and deletes the log that it covers. */
-  takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void;
-  /** Accepts no new work; requests in progress are still answered. */
-  stopTakingWork(): void;
-  /** Number of client writes that this node has yet to answer. */
-  readonly unansweredWrites: number;
-}
-
-/** What engines do whose reads can follow writes without waiting for their answers. */
-interface OrderedReads {
-  /**
-   * While this term lasts, writes take effect in the order in which they were submitted. Null if there is
-   * no such order, because this node is not the leader or has writes waiting to be sent.
+   * While this term lasts, writes take effect in the order in which they were submitted. Null if there is no such order, as when
+   * this node is not the leader or has writes waiting to be sent.
    */
   readonly orderedTerm: Term | null;
   /**
@@ -94,15 +61,45 @@ interface OrderedReads {
    * and only while `orderedTerm` is the term in which all these writes were submitted. If that term ends too early, the
    * answer is an error.
    */
-  readInOrder(command: ReadCommand, answer: Answer): void;
+  readonly readInOrder: ((command: ReadCommand, answer: Answer) => void) | null;
+  /** With shards, commands without a key cover all of them; the status and the log are those of the metadata group. */
+  readonly shards: Shards | null;
+  /** The error for a kind of write that the engine does not support, or null. Null itself if it supports all. */
+  readonly refusalOf: ((command: SingleCommand | TransactionCommand) => ErrorReply | null) | null;
+  /**
+   * The committed changes of all keys, through whichever node; with shards, those that this node has appended as a leader.
+   * Null under Paxos, where no node learns of every change.
+   */
+  readonly changes: ChangeFeed | null;
+  /** The changes by revision, for watchers. Null without a feed of changes, and with shards, which each have their own. */
+  readonly history: ChangeHistory | null;
+  /** Null for an engine without data of its own. */
+  readonly memory: DataMemory | null;
+  /** Null for an engine that cannot order messages. */
+  readonly messages: MessageSource | null;
+  readonly locks: Locks;
+  /** The members in force. */
+  readonly configuration: Configuration;
+  /**
+   * Changes the members, and answers `OK` once the change is complete. Otherwise the error says why nothing changed, or
+   * `UNKNOWNOUTCOME`.
+   */
+  readonly changeMembers: ((change: MemberChange, answer: Answer) => void) | null;
+  /** Opens a copy of all keys, for a backup. It contains every write that was answered before. Each shard has its own. */
+  readonly copyKeys: ((answer: (copy: KeyCopy | ErrorReply) => void) => void) | null;
+  /** Writes a snapshot of this node's data now, and deletes the log that it covers. */
+  readonly takeSnapshot: ((answer: (taken: SnapshotReport | ErrorReply) => void) => void) | null;
+  /** Accepts no new work; requests in progress are still answered. */
+  stopTakingWork(): void;
+  /** Number of client writes that this node has yet to answer. */
+  readonly unansweredWrites: number;
 }
 
-export interface RaftNodeEngine extends ReplicatedMachine, OrderedReads {
+export interface RaftNodeEngine extends ReplicatedMachine {
   readonly kind: 'raft';
-  /** Present in a cluster with shards. Commands without a key then cover all shards; the status and the log are those of the group of all nodes. */
-  readonly shards?: Shards;
+  readonly changeMembers: NonNullable<ReplicatedMachine['changeMembers']>;
   /** The index of the entry whose write is being answered, right after `changes` has reported it; null at any other time. */
-  readonly answeringIndex?: LogIndex | null;
+  readonly answeringIndex: LogIndex | null;
   status(): RaftStatus;
   /**
    * Answers with a fingerprint of the machine and the status at that moment. All replicas have the same
@@ -185,7 +182,7 @@ export interface InspectedRegister {
   readonly isChosen: boolean;
 }
 
-export interface EtcdNodeEngine extends ReplicatedMachine, OrderedReads {
+export interface EtcdNodeEngine extends ReplicatedMachine {
   readonly kind: 'etcd';
   /** As the members reported it last, at most a second or so ago. */
   status(): EtcdStatus;

@@ -49,7 +49,7 @@ export class FrontEnd {
   /** Keeps a client subscribed to all messages. `begin` is called for each subscription, and returns the list for its messages. */
   subscribe(begin: () => string[]): void {
     const { messages } = this.engine;
-    if (messages === undefined) return;
+    if (messages === null) return;
     let received: string[] | null = null;
     const catchUp = (): void =>
       messages.catchUp((failure) => {

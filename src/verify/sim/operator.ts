@@ -103,7 +103,7 @@ export class Operator {
     const command = commandOf(change);
     for (const each of this.named(change.add.map(({ id }) => id))) each.deploy();
     observer.invoked(NAME, node.id, command);
-    engine.changeMembers(change, (reply) => {
+    engine.changeMembers?.(change, (reply) => {
       observer.completed(NAME, command, reply);
       if (reply === OK) this.confirmed(change, engine.configuration, goal);
       done();

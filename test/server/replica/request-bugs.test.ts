@@ -66,7 +66,7 @@ describe('in the log of Raft', () => {
       [1, NOTHING_DONE, NOTHING_DONE, 2],
     ]);
     const reply = await cluster.call('n1', (engine, done) =>
-      (engine as RaftNodeEngine).readInOrder(single('STRLEN k'), done),
+      (engine as RaftNodeEngine).readInOrder?.(single('STRLEN k'), done),
     );
     expect(plain(reply)).toEqual(NOTHING_DONE);
     await cluster.restart();

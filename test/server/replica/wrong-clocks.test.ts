@@ -68,7 +68,7 @@ it('a log that is ahead is set back only once all nodes support that, and keys e
   cluster.clusterVersion = 1;
   await writeWithWrongClock(await cluster.restart(), HOUR_MS);
   for (const { id } of cluster.nodes)
-    await cluster.call<unknown>(id, (engine, done) => engine.takeSnapshot(done));
+    await cluster.call<unknown>(id, (engine, done) => engine.takeSnapshot?.(done));
   await cluster.restart();
   await cluster.ask('n1', 'SET k v PX 500');
   const [atMs] = await cluster.ask('n1', 'PEXPIRETIME k');

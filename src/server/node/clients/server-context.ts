@@ -11,8 +11,7 @@ import type { BlockedClients } from '../../replica/blocking/blocked-clients.js';
 import type { Answer, Engine, Shard } from '../../replica/engine.js';
 import type { StepFeed } from '../../replica/step-feed.js';
 import type { Tracking } from '../../replica/tracking/tracking.js';
-import type { ShardWatchers } from '../../replica/watch/shard-watchers.js';
-import type { Watchers } from '../../replica/watch/watchers.js';
+import type { NodeWatchers } from '../../replica/watch/open-watchers.js';
 import type { SingleCommand } from '../../store/command.js';
 import type { Interpreter } from '../../store/commands/scripts/interpreter.js';
 import type { SyncCount } from '../../wal/files/counted-syncs.js';
@@ -111,7 +110,7 @@ export interface ServerContext {
   readonly pause: ClientPause;
   readonly blockedClients: BlockedClients;
   /** Null if the engine has no history of changes. */
-  readonly watchers: Watchers | ShardWatchers | null;
+  readonly watchers: NodeWatchers | null;
   /** The memory that all connections hold together. */
   readonly memory: ClientMemory;
   readonly turnShare: TurnShare;

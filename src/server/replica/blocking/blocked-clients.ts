@@ -5,7 +5,7 @@
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { shardOfKey } from '../../../contracts/shards/slots.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
-import type { Engine, Shards } from '../engine.js';
+import type { Engine } from '../engine.js';
 import { slotOfCommand } from '../shards/command-shard.js';
 import type { BlockingHost } from './rounds.js';
 import { shardEngine } from './shard-engine.js';
@@ -23,7 +23,7 @@ const NO_FEED = new ErrorReply(
   'NOTSUPPORTED under Paxos a node does not learn of all changes, so it cannot wake a blocked client. Use the form that does not block',
 );
 
-type NodeEngine = Pick<Engine, 'changes' | 'kind' | 'read' | 'write'> & { readonly shards?: Shards };
+type NodeEngine = Pick<Engine, 'changes' | 'kind' | 'read' | 'shards' | 'write'>;
 
 export class BlockedClients {
   /** By shard. */
@@ -100,7 +100,7 @@ export class BlockedClients {
 
   private refusalOf({ command, keys }: Wait): ErrorReply | null {
     if (this.engine.changes === null) return NO_FEED;
-    const slot = this.engine.shards === undefined ? null : slotOfCommand(command);
+    const slot = this.engine.shards === null ? null : slotOfCommand(command);
     if (slot instanceof ErrorReply) return slot;
     const newKeys = keys.filter((key) => !this.isAwaited(command.database, key)).length;
     const keyCount = this.rooms.reduce((count, room) => count + room.keyCount, newKeys);

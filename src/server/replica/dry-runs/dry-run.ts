@@ -145,7 +145,7 @@ function attempt(
       });
     }
     const reply = isScripted ? interpreter.withinTime(SCRIPT_MS_MAX, run) : run();
-    if (overlay.hasMessages && engine.messages === undefined) return withoutChange(NO_MESSAGES);
+    if (overlay.hasMessages && engine.messages === null) return withoutChange(NO_MESSAGES);
     return { reply, ...changesIn(overlay, sample, nowMs) };
   } catch (thrown) {
     if (thrown instanceof ScriptAborted || thrown instanceof Refusal) return withoutChange(thrown.reply);
@@ -192,5 +192,5 @@ function isSame(one: KeyRecord | null, other: KeyRecord | null): boolean {
 }
 
 function isOutOfMemory({ memory }: Engine): boolean {
-  return memory !== undefined && memory.dataBytes > memory.dataBytesMax;
+  return memory !== null && memory.dataBytes > memory.dataBytesMax;
 }

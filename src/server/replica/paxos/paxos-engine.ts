@@ -71,7 +71,12 @@ interface PendingRequest extends PendingChange {
 
 export class PaxosEngine implements PaxosNodeEngine {
   readonly kind = 'paxos';
+  readonly orderedTerm = null;
+  readonly readInOrder = null;
+  readonly shards = null;
   readonly changes = null;
+  readonly history = null;
+  readonly messages = null;
   readonly locks: Locks;
   private readonly lockRegisters: PaxosLocks;
   private readonly core: PaxosCore<Reply>;

@@ -61,6 +61,8 @@ interface PendingTransfer {
 
 export class RaftEngine implements RaftNodeEngine {
   readonly kind = 'raft';
+  readonly refusalOf = null;
+  readonly shards = null;
   readonly changes: ChangeFeed;
   readonly history: AppliedHistory;
   readonly writes: WriteRouting;

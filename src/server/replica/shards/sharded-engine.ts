@@ -9,7 +9,6 @@ import type { Configuration, LogEntry, LogIndex, NodeId } from '../../../protoco
 import type { ChangeFeed } from '../../store/changes/change.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
 import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine, Shards } from '../engine.js';
-import type { KeyCopy } from '../key-copy.js';
 import type { Locks } from '../locks/locks.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import type { CommandRouter } from './command-router.js';
@@ -38,6 +37,11 @@ export class ShardedEngine implements RaftNodeEngine {
   readonly changes: ChangeFeed;
   /** Writes to different shards have no order. */
   readonly orderedTerm = null;
+  readonly readInOrder = null;
+  readonly answeringIndex = null;
+  readonly refusalOf = null;
+  readonly history = null;
+  readonly copyKeys = null;
   readonly messages: MessageSource;
   readonly locks: Locks;
   readonly replicaCounts: RaftNodeEngine['replicaCounts'];
@@ -67,10 +71,6 @@ export class ShardedEngine implements RaftNodeEngine {
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     this.parts.router.read(command, consistency, this.parts.routes, answer);
-  }
-
-  readInOrder(command: ReadCommand, answer: Answer): void {
-    this.read(command, 'linearizable', answer);
   }
 
   get memory(): DataMemory {
@@ -106,12 +106,6 @@ export class ShardedEngine implements RaftNodeEngine {
 
   transferLeadership(target: NodeId, answer: Answer): void {
     this.cluster.transferLeadership(target, answer);
-  }
-
-  copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
-    answer(
-      new ErrorReply('NOTSUPPORTED each shard is copied by itself. Send SHARD SELECT with its id first'),
-    );
   }
 
   takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {

@@ -14,8 +14,7 @@ import { KEYS_REQUEST, type KeyItem } from '../shards/streams/sources.js';
 /** How often `tick` must be called. */
 export const TICK_MS = 250;
 
-export interface TrackedEngine extends Pick<Engine, 'changes' | 'kind' | 'read'> {
-  readonly shards?: Shards;
+export interface TrackedEngine extends Pick<Engine, 'changes' | 'kind' | 'read' | 'shards'> {
   /** See `RaftNodeEngine`. */
   readonly answeringIndex?: number | null;
 }
@@ -57,7 +56,7 @@ export class KeyFeeds {
 
   open(): void {
     const { shards } = this.engine;
-    if (shards === undefined) this.followEngine();
+    if (shards === null) this.followEngine();
     else for (const shard of shards.all) this.followShard(shards, shard);
   }
 

@@ -156,7 +156,7 @@ export class Tracking {
   /** Whether this node evaluates the request on the keys whose changes it reports, in the moment in which it answers. */
   private isReadAtOnce({ command, isBlocking }: TrackedRequest): boolean {
     const { kind, shards } = this.engine;
-    if (kind !== 'raft' || shards !== undefined || isBlocking || command.kind !== 'single') return false;
+    if (kind !== 'raft' || shards !== null || isBlocking || command.kind !== 'single') return false;
     return isRead(command) && !isLongRead(command);
   }
 
@@ -250,7 +250,7 @@ export class Tracking {
   private missed(feed: number): void {
     this.moment += 1;
     this.missedMoments[feed] = this.moment;
-    if (this.engine.shards === undefined) this.table.clear(this.trackers.keys());
+    if (this.engine.shards === null) this.table.clear(this.trackers.keys());
     for (const [tracker, own] of this.trackers) {
       own.giveUpAll();
       if (tracker.isBroadcast || tracker.feeds.has(feed)) this.invalidateAll(tracker);

@@ -12,18 +12,16 @@ import type { Host } from '../host.js';
 import { watchWords } from '../shards/streams/sources.js';
 import type { Stream, StreamReader } from '../shards/streams/stream.js';
 import type { WatchRequest } from './watch-request.js';
-import { type Watcher, type WatchOutput, watchPush } from './watcher.js';
+import { type WatchHandle, type WatchOutput, watchPush } from './watcher.js';
 import { OTHER_HISTORY, TOO_MANY_WATCHERS, WATCHERS_MAX } from './watchers.js';
 
 const KEYS_LOST = new ErrorReply('TRYAGAIN the replica that sent the initial keys was lost; watch again');
 
 type WatchHost = Pick<Host, 'after' | 'nowMs'>;
-type WatchHandle = Pick<Watcher, 'end' | 'isEnded'>;
 
 export class ShardWatchers {
   private count = 0;
 
-  /** `clusterId` must change whenever revisions may be used again. */
   constructor(
     private readonly shards: Shards,
     private readonly host: WatchHost,
@@ -31,8 +29,7 @@ export class ShardWatchers {
     private readonly requestMs: number,
   ) {}
 
-  /** Answers `OK` before the first push, or an error. Null if it is refused at once. `selected` matters for a prefix. */
-  add(request: WatchRequest, selected: ShardScope, output: WatchOutput, answer: Answer): WatchHandle | null {
+  add(request: WatchRequest, output: WatchOutput, answer: Answer, selected: ShardScope): WatchHandle | null {
     const { host, requestMs } = this;
     const refuse = (error: ErrorReply): null => {
       answer(error);

@@ -54,3 +54,5 @@ export function changeReply({ key, type, value }: WatchedChange): Reply {
 export function compacted(reason: string): ErrorReply {
   return new ErrorReply(`COMPACTED ${reason}`);
 }
+
+export type WatchHandle = Pick<Watcher, 'end' | 'isEnded'>;

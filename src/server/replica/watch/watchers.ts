@@ -9,7 +9,7 @@ import type { Host } from '../host.js';
 import type { ChangeHistory, Present, ScopeCopy } from './history.js';
 import { SharedReadings } from './shared-readings.js';
 import type { WatchRequest } from './watch-request.js';
-import { changeReply, compacted, Watcher, type WatchOutput, watchPush } from './watcher.js';
+import { changeReply, compacted, Watcher, type WatchHandle, type WatchOutput, watchPush } from './watcher.js';
 
 export const WATCHERS_MAX = 3000;
 /** Each visits a whole database, and keeps what is replaced meanwhile. */
@@ -45,7 +45,7 @@ export class Watchers {
   }
 
   /** Answers `OK` before the first push, or an error. */
-  add(request: WatchRequest, output: WatchOutput, answer: Answer): Pick<Watcher, 'end' | 'isEnded'> {
+  add(request: WatchRequest, output: WatchOutput, answer: Answer): WatchHandle {
     const watcher: Watcher = new Watcher(request.scope, output, () => {
       this.all.delete(watcher);
       this.copying.delete(watcher);

@@ -7,13 +7,11 @@ import type { ChangesRequest } from '../../../cluster/api/changes.js';
 import { WatchPosition } from '../../../cluster/api/watch-position.js';
 import { shardOfKey } from '../../../contracts/shards/slots.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { Answer, Engine } from '../../../server/replica/engine.js';
+import type { Engine } from '../../../server/replica/engine.js';
 import type { Host } from '../../../server/replica/host.js';
-import { ShardWatchers } from '../../../server/replica/watch/shard-watchers.js';
-import type { WatchRequest } from '../../../server/replica/watch/watch-request.js';
+import { type NodeWatchers, openWatchers } from '../../../server/replica/watch/open-watchers.js';
 import { parseWatchRequest } from '../../../server/replica/watch/watch-request.js';
-import type { Watcher, WatchOutput } from '../../../server/replica/watch/watcher.js';
-import { Watchers } from '../../../server/replica/watch/watchers.js';
+import type { WatchHandle } from '../../../server/replica/watch/watcher.js';
 import type { ChangeFeed } from '../../../server/store/changes/change.js';
 import type { Sabotage, SimulatedReplica } from '../engines/open-replica.js';
 import type { EventQueue } from '../event-queue.js';
@@ -38,8 +36,6 @@ interface WatchPorts {
   violated(error: ViolationError): void;
 }
 
-type AddWatcher = (request: WatchRequest, output: WatchOutput, answer: Answer) => Pick<Watcher, 'end'> | null;
-
 /** The keys that have one order of revisions: those of a shard, or all. */
 interface Keys {
   readonly prefix: string;
@@ -59,7 +55,7 @@ export class WatchClients {
   changeCount = 0;
   private readonly keys: readonly Keys[];
   private readonly followed = new WeakSet<ChangeFeed>();
-  private readonly watchers = new Map<NodeId, AddWatcher>();
+  private readonly watchers = new Map<NodeId, NodeWatchers>();
   private isStopped = false;
 
   constructor(
@@ -76,14 +72,9 @@ export class WatchClients {
 
   /** Call it when a process is ready for clients. */
   opened(node: NodeId, engine: Engine, host: Host): void {
-    const { history } = engine;
-    if (engine.kind === 'raft' && engine.shards !== undefined) {
-      const watchers = new ShardWatchers(engine.shards, host, '', this.plan.requestTimeoutMs);
-      this.watchers.set(node, (request, output, answer) => watchers.add(request, 'ALL', output, answer));
-    } else if (history !== undefined) {
-      const watchers = new Watchers(this.ports.sabotage.wrapHistory?.(history) ?? history, host, '');
-      this.watchers.set(node, (request, output, answer) => watchers.add(request, output, answer));
-    }
+    const history = engine.history && (this.ports.sabotage.wrapHistory?.(engine.history) ?? engine.history);
+    const watchers = openWatchers({ history, shards: engine.shards }, host, '', this.plan.requestTimeoutMs);
+    if (watchers !== null) this.watchers.set(node, watchers);
   }
 
   /** Call it after each step of a node, which may have a new replica. */
@@ -125,7 +116,7 @@ export class WatchClients {
     const request = parseWatchRequest(0, watch.position.resume());
     if (request instanceof ErrorReply) throw new Error(request.message);
     let isOpen = true;
-    let watcher: ReturnType<AddWatcher> | undefined;
+    let watcher: WatchHandle | null | undefined;
     const leave = (): void => {
       if (!isOpen) return;
       isOpen = false;
@@ -139,7 +130,7 @@ export class WatchClients {
     const fullShare = random.pick([0, 0, 0.3, 0.95]);
     const output = { push, isFull: () => random.chance(fullShare) };
     node.plan(LATENCY_MS, () => {
-      if (isOpen) watcher = this.watchers.get(node.id)?.(request, output, push);
+      if (isOpen) watcher = this.watchers.get(node.id)?.add(request, output, push, 'ALL');
     });
     queue.after(random.between(0, STAY_MS_MAX), leave);
   }

@@ -33,6 +33,11 @@ import { REAL_TIME } from '../../etcd/real-time.js';
 
 export class LocalEngine implements RaftNodeEngine {
   readonly kind = 'raft';
+  readonly refusalOf = null;
+  readonly shards = null;
+  readonly history = null;
+  readonly memory = null;
+  readonly answeringIndex = null;
   /** The commands received from the session, in order: `write SET k v`, `read GET k`, `stale GET k`. */
   readonly asked: string[] = [];
   /** The highest number of requests that were open at the same time. */

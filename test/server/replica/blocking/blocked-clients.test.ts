@@ -70,7 +70,9 @@ class Waiting {
         else answer(failure);
       },
     };
-    this.clients = new BlockedClients(watched, cluster.hosts.get(id) as Host, { requestTimeoutMs: 3000 });
+    this.clients = new BlockedClients({ ...watched, shards: null }, cluster.hosts.get(id) as Host, {
+      requestTimeoutMs: 3000,
+    });
   }
 
   call(text: string): Call {

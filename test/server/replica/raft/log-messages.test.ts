@@ -45,7 +45,7 @@ it('reports a gap when a snapshot replaces its machine', async () => {
   const received = await subscribe(cluster, 'n3');
   cluster.cutOff = 'n3';
   await cluster.ask('n1', ...Array(300).fill(`PUBLISH a ${'x'.repeat(5000)}`));
-  await cluster.call<unknown>('n1', (engine, done) => engine.takeSnapshot(done));
+  await cluster.call<unknown>('n1', (engine, done) => engine.takeSnapshot?.(done));
   cluster.cutOff = null;
   await cluster.pass(1000);
   expect(received).toEqual(['gap']);

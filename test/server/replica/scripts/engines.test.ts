@@ -19,7 +19,7 @@ describe.each(['raft', 'paxos'] as const)('under %s', (engine) => {
       await cluster.send('n2', first);
       expect(await cluster.send('n3', `EVALSHA ${NAME.toUpperCase()} 1 k`)).toEqual([1]);
       for (const { id } of cluster.nodes)
-        await cluster.call(id, (node, done) => node.takeSnapshot(() => done(null)));
+        await cluster.call(id, (node, done) => node.takeSnapshot?.(() => done(null)));
       await cluster.restart();
       await cluster.lead('n3');
       expect(await cluster.send('n1', `EVALSHA ${NAME} 1 k`, `SCRIPT EXISTS ${NAME} x`)).toEqual([2, [1, 0]]);

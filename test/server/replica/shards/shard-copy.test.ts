@@ -10,7 +10,7 @@ async function copyOn(nodes: ShardedNodes, id: string): Promise<KeyCopy | ErrorR
   nodes
     .node(id)
     .engine.shards.replicaOf(0)
-    ?.copyKeys((copy) => copies.push(copy));
+    ?.copyKeys?.((copy) => copies.push(copy));
   await nodes.until(() => copies.length > 0);
   return copies[0]!;
 }

@@ -52,7 +52,7 @@ async function start() {
     const output = { isFull: () => false, push: ({ items }: PushReply) => void pushes.push([...items]) };
     const watchers = new ShardWatchers(nodes.node(id).engine.shards, nodes.timers, 'cluster', 3 * REQUEST_MS);
     const request = parseWatchRequest(0, `CHANGES FOLLOW ${text}`.split(' ')) as WatchRequest;
-    const replies = started((answer) => watchers.add(request, selected, output, answer));
+    const replies = started((answer) => watchers.add(request, output, answer, selected));
     const of = (kind: string) => pushes.filter(([name]) => name === kind);
     const values = () =>
       of('changes').flatMap(([, , changes]) => (changes as Reply[][]).map((one) => one[2]));

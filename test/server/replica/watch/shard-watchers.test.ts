@@ -18,7 +18,7 @@ it('a watch that is about to time out waits long enough for the clock to advance
     isInitial: false,
   };
   const output = { push: () => {}, isFull: () => false };
-  new ShardWatchers(shards, { nowMs: () => nowMs, after }, '', 100).add(request, 'ALL', output, () => {});
+  new ShardWatchers(shards, { nowMs: () => nowMs, after }, '', 100).add(request, output, () => {}, 'ALL');
   nowMs = 100 - 1e-13;
   timers[0]?.[1]();
   expect(timers.map(([delayMs]) => delayMs)).toEqual([100, 1]);

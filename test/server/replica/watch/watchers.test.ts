@@ -114,7 +114,7 @@ it('a quiet watcher keeps up with the history, and an older one is compacted aft
   const quiet = new Client({ key: 'a' }).follow(watchersOn(cluster, 'n1'));
   await cluster.pass(50);
   await cluster.ask('n1', 'SET b 1', 'SET b 2');
-  await cluster.call<unknown>('n1', (engine, done) => engine.takeSnapshot(done));
+  await cluster.call<unknown>('n1', (engine, done) => engine.takeSnapshot?.(done));
   await cluster.pass(1100);
   await cluster.restart();
   const watchers = watchersOn(cluster, 'n1');

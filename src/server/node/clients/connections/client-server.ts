@@ -7,8 +7,7 @@ import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
 import { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
 import { DEFAULT_KEYS_MAX } from '../../../replica/tracking/tracked-keys.js';
 import { Tracking } from '../../../replica/tracking/tracking.js';
-import { ShardWatchers } from '../../../replica/watch/shard-watchers.js';
-import { Watchers } from '../../../replica/watch/watchers.js';
+import { openWatchers } from '../../../replica/watch/open-watchers.js';
 import { CommandStatistics } from '../activity/command-statistics.js';
 import { TrafficRecorder } from '../activity/traffic-recorder.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
@@ -68,11 +67,8 @@ export type ClientServerOptions = Omit<
 /** The gateways of an attached etcd have different cluster ids, and the same revisions. */
 function watchersOf({ configuration, engine }: ClientServerOptions): ServerContext['watchers'] {
   const { clusterId, limits } = configuration;
-  const shards = shardsOf(engine);
-  if (shards !== null) return new ShardWatchers(shards, TIMERS, clusterId, limits.requestTimeoutMs);
   const isAttached = engine.kind === 'etcd' && !configuration.etcdProgram;
-  if (engine.history === undefined) return null;
-  return new Watchers(engine.history, TIMERS, isAttached ? '' : clusterId);
+  return openWatchers(engine, TIMERS, isAttached ? '' : clusterId, limits.requestTimeoutMs);
 }
 
 export class ClientServer {

@@ -15,6 +15,10 @@ import { scopedEngine } from '../shards/shard-scope.js';
 
 const NOT_BEGUN = new ErrorReply('ERR BACKUP NEXT without BACKUP BEGIN on this connection');
 
+const NO_SHARD_SELECTED = new ErrorReply(
+  'NOTSUPPORTED each shard is copied by itself. Send SHARD SELECT with its id first',
+);
+
 export const backup: NodeBehaviour = {
   // A piece is read only after the one before it.
   waitsForEarlier: true,
@@ -35,8 +39,8 @@ export const backup: NodeBehaviour = {
 
 function begin(client: Client, answer: Answer): void {
   const engine = scopedEngine(client);
-  if (engine instanceof ErrorReply) {
-    answer(engine);
+  if (engine instanceof ErrorReply || engine.copyKeys === null) {
+    answer(engine instanceof ErrorReply ? engine : NO_SHARD_SELECTED);
     return;
   }
   engine.copyKeys((copy) => {

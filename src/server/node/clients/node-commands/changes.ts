@@ -1,6 +1,5 @@
 /** CHANGES FOLLOW: pushes the changes of a key or a prefix until the connection ends or is reset. */
 import { ErrorReply } from '../../../../base/resp/reply.js';
-import { ShardWatchers } from '../../../replica/watch/shard-watchers.js';
 import { parseWatchRequest } from '../../../replica/watch/watch-request.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 
@@ -19,11 +18,7 @@ export const changes: NodeBehaviour = {
     else if (feeds.watcher?.isEnded === false) answer(ALREADY);
     else {
       const output = { push: client.push.bind(client), isFull: () => client.output.isUnread };
-      const { watchers } = server;
-      feeds.watcher =
-        watchers instanceof ShardWatchers
-          ? watchers.add(request, client.shardScope, output, answer)
-          : watchers.add(request, output, answer);
+      feeds.watcher = server.watchers.add(request, output, answer, client.shardScope);
     }
   },
 };

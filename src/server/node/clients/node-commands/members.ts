@@ -16,6 +16,10 @@ import type { Configuration, MemberAddress } from '../../../../protocols/consens
 import type { Answer, Engine } from '../../../replica/engine.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
 
+const GATEWAYS = new ErrorReply(
+  'NOTSUPPORTED the nodes of this cluster are gateways. Change the members of etcd with "etcdctl member"',
+);
+
 /** For `RAFT HELP`, `PAXOS HELP` and `ETCD HELP`. */
 export const MEMBER_HELP: Readonly<Record<EngineName, readonly string[]>> = {
   raft: [
@@ -51,6 +55,7 @@ export function answerAboutMembers(
   const change = parseChange(subcommand, names, engine.configuration);
   if (change === undefined) return false;
   if (change instanceof ErrorReply) answer(change);
+  else if (engine.changeMembers === null) answer(GATEWAYS);
   else engine.changeMembers(change, answer);
   return true;
 }

@@ -5,9 +5,16 @@ import { writeFields } from '../../../../contracts/report/fields.js';
 import { SNAPSHOT_FIELDS } from '../../../../contracts/report/snapshot-report.js';
 import type { NodeBehaviour } from '../catalog/node-command.js';
 
+const NO_SNAPSHOTS = new ErrorReply(
+  'NOTSUPPORTED etcd takes its snapshots itself. "etcdctl snapshot save" copies one to a file',
+);
+
 export const snapshot: NodeBehaviour = {
-  run: ({ server }, _commandArguments, answer) =>
-    server.engine.takeSnapshot((taken) =>
-      answer(taken instanceof ErrorReply ? taken : writeFields(SNAPSHOT_FIELDS, taken)),
-    ),
+  run: ({ server: { engine } }, _commandArguments, answer) => {
+    if (engine.takeSnapshot === null) answer(NO_SNAPSHOTS);
+    else
+      engine.takeSnapshot((taken) =>
+        answer(taken instanceof ErrorReply ? taken : writeFields(SNAPSHOT_FIELDS, taken)),
+      );
+  },
 };

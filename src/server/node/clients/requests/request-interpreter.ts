@@ -236,8 +236,7 @@ export class RequestInterpreter {
     if (!authenticated && command?.beforeAuthentication !== true) return NO_AUTHENTICATION;
     if (!ENGINES[server.engine.kind].hasTransactions && isAboutTransactions(name))
       return noTransactions(name);
-    if (specification.description.group === 'pubsub' && server.engine.messages === undefined)
-      return NO_MESSAGES;
+    if (specification.description.group === 'pubsub' && server.engine.messages === null) return NO_MESSAGES;
     return (
       checkSubscriberMode(this.client, specification, raw) ??
       checkVersion(specification, raw, server.information.clusterVersion()) ??

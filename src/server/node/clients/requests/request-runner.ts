@@ -175,7 +175,7 @@ export class RequestRunner {
     const { engine } = this.client.server;
     if (request.type === 'write') this.write(request.command, answer);
     else if (request.type !== 'read') request.run(answer);
-    else if (followsWrites && 'readInOrder' in engine) engine.readInOrder(request.command, answer);
+    else if (followsWrites && engine.readInOrder !== null) engine.readInOrder(request.command, answer);
     else engine.read(request.command, request.consistency, answer);
   }
 

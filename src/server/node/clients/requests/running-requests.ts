@@ -77,18 +77,14 @@ export class RunningRequests {
 
   private mayFollowWrites(request: ReadRequest): boolean {
     if (this.type !== 'write' || !request.mayBeLogged || this.count >= FOLLOWED_MAX) return false;
-    return this.orderedTerm !== null && this.orderedTerm === this.currentTerm;
+    return this.orderedTerm !== null && this.orderedTerm === this.engine.orderedTerm;
   }
 
   /**
    * Writes that were forwarded, or proposed in another term, may be ordered after what is proposed here now.
    */
   private noteOrder(): void {
-    if (this.count === 0) this.orderedTerm = this.currentTerm;
-    else if (this.orderedTerm !== this.currentTerm) this.orderedTerm = null;
-  }
-
-  private get currentTerm(): Term | null {
-    return 'orderedTerm' in this.engine ? this.engine.orderedTerm : null;
+    if (this.count === 0) this.orderedTerm = this.engine.orderedTerm;
+    else if (this.orderedTerm !== this.engine.orderedTerm) this.orderedTerm = null;
   }
 }

@@ -8,7 +8,7 @@ import { Topology } from './topology.js';
 
 /** Null in a cluster without shards. */
 export function shardsOf(engine: Engine): Shards | null {
-  return engine.kind === 'raft' ? (engine.shards ?? null) : null;
+  return engine.shards;
 }
 
 /** Null unless the cluster has shards and the connection has selected one. */

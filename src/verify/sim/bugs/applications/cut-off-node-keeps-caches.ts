@@ -14,7 +14,7 @@ export const cutOffNodeKeepsCaches: PlantedBug = {
   wrapTracked: (engine) => ({
     kind: engine.kind,
     changes: engine.changes,
-    ...(engine.shards && { shards: engine.shards }),
+    shards: engine.shards,
     read: (command, _consistency, answer) => engine.read(command, 'stale', answer),
   }),
 };
