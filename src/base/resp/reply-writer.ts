@@ -23,6 +23,7 @@ import {
 
 export type ProtocolVersion = 2 | 3;
 
+const NOTHING = Buffer.alloc(0);
 const SLAB_BYTES = 64 * 1024;
 /** Up to this length, writing characters one by one beats the call into the runtime. */
 const SHORT_TEXT_LENGTH_MAX = 24;
@@ -104,7 +105,7 @@ export class ReplyWriter {
   }
 
   private takeSlab(): Buffer {
-    const taken = this.slab.subarray(this.start, this.end);
+    const taken = this.start === this.end ? NOTHING : this.slab.subarray(this.start, this.end);
     this.start = this.end;
     if (this.slab.length > SLAB_BYTES) {
       this.slab = Buffer.alloc(0);

@@ -26,6 +26,8 @@ const ARGUMENTS_MAX = 2 ** 31 - 1;
 const ARGUMENT_BYTES_MIN = 6;
 /** The approximate memory of an argument besides its bytes. */
 const ARGUMENT_OVERHEAD_BYTES = 16;
+/** A longer name is not kept for the next request. */
+const KEPT_NAME_BYTES_MAX = 32;
 const UNAUTHENTICATED_ARGUMENTS_MAX = 10;
 const UNAUTHENTICATED_BULK_BYTES_MAX = 16_384;
 
@@ -60,6 +62,7 @@ export class RequestDecoder {
   private failed = false;
   private givenRefusal: ErrorReply | null = null;
   private given = 0;
+  private lastName: BinaryString = '';
 
   constructor(
     private readonly limits: RequestLimits,
@@ -165,7 +168,8 @@ export class RequestDecoder {
       const end = input.start + this.bulkLength;
       // The two bytes after an argument are skipped without a check, as in Redis.
       if (end + 2 > input.end) return null;
-      this.arguments.push(input.bytes.toString('latin1', input.start, end));
+      const isName = this.arguments.length === 0;
+      this.arguments.push(isName ? this.readName(end) : input.bytes.toString('latin1', input.start, end));
       this.requestBytes += this.bulkLength + 2;
       this.bulkLength = -1;
       this.argumentsLeft -= 1;
@@ -178,6 +182,19 @@ export class RequestDecoder {
     this.givenRefusal = this.refusal;
     this.refusal = null;
     return request;
+  }
+
+  /** Clients often repeat a command. Its name then needs no new string, and no new hash when it is looked up. */
+  private readName(end: number): BinaryString {
+    const { bytes, start } = this.input;
+    const { lastName } = this;
+    let isSame = lastName.length === end - start;
+    for (let at = 0; isSame && at < lastName.length; at += 1)
+      isSame = bytes[start + at] === lastName.charCodeAt(at);
+    if (isSame) return lastName;
+    const name = bytes.toString('latin1', start, end);
+    if (name.length <= KEPT_NAME_BYTES_MAX) this.lastName = name;
+    return name;
   }
 
   /** Skips the received part of an argument that is too long. False: more bytes are needed. */

@@ -1,49 +1,49 @@
 /** What stands between the clients and the engine in one process of a node, without sockets and the Redis protocol. */
-import { describedCommand } from '../../base/resp/catalog/catalog.js';
-import { ErrorReply } from '../../base/resp/reply.js';
+import { COMMON_COMMANDS_VERSION } from '../../base/resp/catalog/description.js';
 import { BlockedClients } from '../../server/replica/blocking/blocked-clients.js';
-import { waitOf } from '../../server/replica/blocking/parse-wait.js';
 import type { BlockingSettings } from '../../server/replica/blocking/waiting-room.js';
+import { Dispatcher, routeOf, runLockCommand } from '../../server/replica/dispatch.js';
 import type { Answer, Engine } from '../../server/replica/engine.js';
 import type { Host } from '../../server/replica/host.js';
-import { parseLockRequest } from '../../server/replica/locks/lock-request.js';
 import type { Locks } from '../../server/replica/locks/locks.js';
-import type { SingleCommand } from '../../server/store/command.js';
-import { FENCE_CHECK } from '../../server/store/locks/handlers.js';
-import type { CommandWords, HistoryCommand } from '../check/history.js';
+import type { HistoryCommand } from '../check/history.js';
 
 const SUBSCRIBE_AGAIN_MS = 100;
+/** An XADD with the mark of `revised-commands.ts` stores other bytes, which would change the run of every known seed with streams. */
+const UNMARKED = { clusterVersion: (): number => COMMON_COMMANDS_VERSION - 1 };
 
 export class FrontEnd {
   private blocked: BlockedClients | null = null;
+  private readonly dispatcher: Dispatcher;
 
   constructor(
     private readonly engine: Engine,
     private readonly host: Host,
     private readonly settings: BlockingSettings,
     private readonly locks: Locks | undefined = engine.locks,
-  ) {}
+  ) {
+    this.dispatcher = new Dispatcher(engine, UNMARKED);
+  }
 
-  run(request: HistoryCommand, answer: Answer): void {
-    const { engine } = this;
-    if (request.kind === 'transaction') {
-      engine.write({ kind: 'transaction', watched: [], commands: request.commands.map(commandOf) }, answer);
+  run(sent: HistoryCommand, answer: Answer): void {
+    const { dispatcher, engine, locks } = this;
+    if (sent.kind === 'transaction') {
+      engine.write(dispatcher.transactionOf(0, sent.commands, []), answer);
       return;
     }
-    if (request.words[0] === 'LOCK' || request.words[0] === 'FENCE') {
-      const parsed = parseLockRequest(request.words);
-      if (parsed instanceof ErrorReply) answer(parsed);
-      else this.locks?.run(parsed, answer);
+    const route = routeOf(sent.words[0] ?? '');
+    if (route === null) {
+      // Of a node's own commands, simulated clients send only LOCK and FENCE.
+      if (locks !== undefined) runLockCommand(locks, sent.words, answer);
       return;
     }
-    const command = commandOf(request.words);
-    const wait = waitOf(command);
-    if (wait !== null) {
+    const request = dispatcher.requestFor(route, dispatcher.commandOf(0, sent.words), 'linearizable');
+    if (request.type === 'write') engine.write(request.command, answer);
+    else if (request.type === 'read') engine.read(request.command, request.consistency, answer);
+    else {
       this.blocked ??= new BlockedClients(engine, this.host, this.settings);
-      this.blocked.add(wait, { answer });
-    } else if (describedCommand(request.words[0] ?? '')?.kind === 'read')
-      engine.read(command, 'linearizable', answer);
-    else engine.write(command, answer);
+      this.blocked.add(request.wait, { answer });
+    }
   }
 
   /** Keeps a client subscribed to all messages. `begin` is called for each subscription, and returns the list for its messages. */
@@ -65,13 +65,4 @@ export class FrontEnd {
     });
     catchUp();
   }
-}
-
-/** Clients put a fence first in its transaction. */
-function commandOf(words: CommandWords): SingleCommand {
-  return {
-    kind: 'single',
-    database: 0,
-    arguments: words[0] === 'FENCE' ? words.with(0, FENCE_CHECK) : words,
-  };
 }

@@ -47,6 +47,10 @@ const PARSERS = new Map<string, (command: SingleCommand) => Wait | null>([
   ['XREADGROUP', groupWait],
 ]);
 
+export function mayBlock(name: BinaryString): boolean {
+  return PARSERS.has(name);
+}
+
 /** Null if the command runs like any other, because it does not block or because its handler will reject its arguments. */
 export function waitOf(command: SingleCommand): Wait | null {
   try {

@@ -24,11 +24,11 @@ export const monitor: NodeBehaviour = {
 
 /** Shows a command of `client`, as it was sent, to all other connections that monitor. */
 export function showToMonitors(client: Client, words: readonly BinaryString[]): void {
-  const { information, monitors } = client.server;
+  const { monitors } = client.server;
   if (monitors.size === 0) return;
   const name = upperCase(words[0] ?? '');
   if (HIDDEN.has(name)) return;
-  const time = String(wallMicroseconds(information)).replace(/\d{6}$/, '.$&');
+  const time = String(wallMicroseconds(client.server.information)).replace(/\d{6}$/, '.$&');
   const line = new SimpleString(
     `${time} [${client.database} ${client.address}] ${quoted(redacted(name, words))}`,
   );

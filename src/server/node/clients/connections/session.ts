@@ -11,7 +11,7 @@ import { requestFailed } from '../../../store/request-bugs.js';
 import { ClientOutput } from '../replies/client-output.js';
 import type { ReplyMode } from '../replies/reply-mode.js';
 import { ClientInput } from '../requests/client-input.js';
-import type { Request } from '../requests/request.js';
+import { isQuick, type Request } from '../requests/request.js';
 import { RequestInterpreter } from '../requests/request-interpreter.js';
 import { nameIn, RequestRunner } from '../requests/request-runner.js';
 import type { Client, ServerContext } from '../server-context.js';
@@ -23,6 +23,13 @@ import { HeldCopy } from './held-copy.js';
 
 /** If a request has to wait and more than this many bytes follow it, reading stops. */
 const WAITING_BYTES_PAUSE = 64 * 1024;
+
+/**
+ * How many quick requests are taken for one look at the time that is left in the turn. Batches begin small and double, so a slow engine is
+ * noticed early.
+ */
+const QUICK_BATCH_MIN = 2;
+const QUICK_BATCH_MAX = 16;
 
 /** No command has a longer name. */
 const NAME_LENGTH_MAX = 64;
@@ -233,17 +240,25 @@ export class Session implements Client, InputHolder {
     if (this.isPumping || this.isClosed) return;
     this.isPumping = true;
     this.awaitsTurn = false;
+    let batchSize = QUICK_BATCH_MIN;
+    let batchLeft = 0;
     while (!this.closing && !this.isFull && !this.runner.isBlocked) {
-      this.awaitsTurn = !this.server.turnShare.allows(this);
-      if (this.awaitsTurn) break;
+      if (batchLeft === 0) {
+        this.awaitsTurn = !this.server.turnShare.allows(this);
+        if (this.awaitsTurn) break;
+        batchLeft = batchSize;
+        batchSize = Math.min(2 * batchSize, QUICK_BATCH_MAX);
+      }
       const request = this.held ?? this.nextRequest();
       this.held = null;
       if (request === null) break;
-      if (this.runner.mayStart(request)) this.runner.start(request, this.input.givenBytes);
-      else {
+      if (!this.runner.mayStart(request)) {
         this.held = request;
         break;
       }
+      const { givenBytes } = this.input;
+      batchLeft = isQuick(request, givenBytes) ? batchLeft - 1 : 0;
+      this.runner.start(request, givenBytes, this.server.turnShare.checkedMs);
     }
     this.isPumping = false;
     if (!this.closing) this.regulateInput();
@@ -305,6 +320,7 @@ export class Session implements Client, InputHolder {
    * Continues with requests that waited for room, and ends the connection once there is nothing left to do.
    */
   private afterFlush(): void {
+    this.runner.flushed();
     if (this.isHolding || !this.input.needsMore) this.pump();
     const hasAllInput = this.closing || (this.inputEnded && this.input.needsMore && !this.isHolding);
     if (hasAllInput && this.output.isDone) {

@@ -13,9 +13,10 @@ export function isInSubscriberMode(client: Client): boolean {
 export function checkSubscriberMode(
   client: Client,
   { name, subcommands }: CommandSpecification,
-  [, subcommand]: readonly BinaryString[],
+  words: readonly BinaryString[],
 ): ErrorReply | null {
   if (!isInSubscriberMode(client) || ALLOWED.test(name)) return null;
+  const subcommand = words[1];
   const shown = subcommands === null || subcommand === undefined ? name : `${name}|${subcommand}`;
   return new ErrorReply(
     `ERR Can't execute '${shown.toLowerCase()}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,

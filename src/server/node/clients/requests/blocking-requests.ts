@@ -1,13 +1,14 @@
 /** The blocking commands of one connection, and its reads that follow a push to which other clients have a claim. */
 import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
+import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { isNothing, type Wait } from '../../../replica/blocking/wait.js';
 import type { EndWait } from '../../../replica/blocking/waiting-room.js';
+import type { ReadRequest } from '../../../replica/dispatch.js';
 import type { Answer } from '../../../replica/engine.js';
 import { WITHDRAWN } from '../../../replica/error-replies.js';
-import { commandTable } from '../../../store/commands/command-table.js';
 import type { Client } from '../server-context.js';
-import { NO_REPLY, type ReadRequest, type Request } from './request.js';
+import { NO_REPLY, type Request } from './request.js';
 
 const PUSHED_KEYS_MAX = 16;
 
@@ -44,12 +45,11 @@ export class BlockingRequests {
   }
 
   /** Call it for each command of the machine, also for one that MULTI queues. */
-  note(commandArguments: readonly BinaryString[]): void {
+  note({ description }: CommandSpecification, commandArguments: readonly BinaryString[]): void {
     const { database, server } = this.client;
     if (server.blockedClients.isEmpty) return;
-    const known = commandTable.get(commandArguments[0] ?? '');
-    if (known?.kind !== 'write' || known.specification.description.group === 'string') return;
-    for (const key of keysOf(known.specification.description, commandArguments)) {
+    if (description.kind !== 'write' || description.group === 'string') return;
+    for (const key of keysOf(description, commandArguments)) {
       if (this.pushed.length === PUSHED_KEYS_MAX) return;
       if (server.blockedClients.isAwaited(database, key)) this.pushed.push([database, key]);
     }
@@ -57,8 +57,11 @@ export class BlockingRequests {
 
   /** In Redis, whoever pushes finds the element taken by a blocked client. So such a read lets those of this node go first. */
   afterWaiters(read: ReadRequest): Request {
+    return this.pushed.length === 0 || read.consistency === 'stale' ? read : this.afterServing(read);
+  }
+
+  private afterServing(read: ReadRequest): Request {
     const { pushed } = this;
-    if (pushed.length === 0 || read.consistency === 'stale') return read;
     this.pushed = [];
     const { blockedClients, engine } = this.client.server;
     const run = (answer: Answer): void =>

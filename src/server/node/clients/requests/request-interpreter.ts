@@ -13,24 +13,20 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import { isForApplications, isToolRequest } from '../../../../contracts/faults/tool-commands.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
-import { waitOf } from '../../../replica/blocking/parse-wait.js';
+import { Dispatcher, type Route } from '../../../replica/dispatch.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { WatchedKey } from '../../../store/command.js';
 import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
 import { checkSizes, checkVersion } from '../../../store/commands/command-checks.js';
-import { commandTable } from '../../../store/commands/command-table.js';
 import { EXACT_VERSION, VERSION_READ } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
-import { asReadIfPossible } from '../../../store/commands/sort/sort.js';
-import { isAboutDatabases } from '../../../store/fetched-keys.js';
-import { commandFor } from '../../../store/revised-commands.js';
 import { sentCommand } from '../../faults/command-match.js';
 import { showToMonitors } from '../activity/monitor.js';
+import { knownCommand } from '../catalog/known-commands.js';
 import type { NodeCommand } from '../catalog/node-command.js';
-import { nodeCommands, nodeSubcommand } from '../catalog/node-commands.js';
+import { nodeSubcommand } from '../catalog/node-commands.js';
 import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
 import { isStandalone } from '../endpoint/identity.js';
-import { standaloneCommands } from '../endpoint/standalone-commands.js';
 import { NO_AUTHENTICATION } from '../node-commands/auth.js';
 import { isPublishing } from '../pubsub/pubsub.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
@@ -64,6 +60,8 @@ function discarded(refusal: ErrorReply): ErrorReply {
 
 export class RequestInterpreter {
   readonly blocking: BlockingRequests;
+  private readonly dispatcher: Dispatcher;
+  private readonly hasTransactions: boolean;
   /** Null in a cluster without shards. */
   private readonly sharded: ShardRequests | null;
   private transaction: Transaction | null = null;
@@ -72,7 +70,10 @@ export class RequestInterpreter {
 
   constructor(private readonly client: Client) {
     this.blocking = new BlockingRequests(client);
-    const shards = shardsOf(client.server.engine);
+    const { engine, information } = client.server;
+    this.dispatcher = new Dispatcher(engine, information);
+    this.hasTransactions = ENGINES[engine.kind].hasTransactions;
+    const shards = shardsOf(engine);
     this.sharded = shards === null ? null : new ShardRequests(client, shards);
   }
 
@@ -115,13 +116,9 @@ export class RequestInterpreter {
    * `raw` is as the client sent it, never empty. `unfit`: the error if the decoder did not keep all of it.
    */
   interpret(raw: readonly BinaryString[], unfit: ErrorReply | null): Request {
-    const name = upperCase(raw[0] ?? '');
-    const stored = commandTable.get(name)?.specification;
-    const command =
-      (isStandalone(this.client) ? standaloneCommands : nodeCommands).get(name) ??
-      nodeSubcommand(stored, raw);
-    const specification = command?.specification ?? stored ?? transactionCommands.get(name);
     const { client } = this;
+    const known = knownCommand(raw[0] ?? '', isStandalone(client));
+    const name = known?.specification.name ?? upperCase(raw[0] ?? '');
     client.lastTally = null;
     const isRecorded =
       client.server.recorder.isActive &&
@@ -129,24 +126,26 @@ export class RequestInterpreter {
       client.name !== PROBE_NAME &&
       isForApplications(name);
     if (isRecorded) client.server.recorder.count(client);
-    if (specification === undefined) {
+    if (known === undefined) {
       return answered(this.refuse(name, client.authenticated ? unknownCommand(raw) : NO_AUTHENTICATION));
     }
+    const { route, specification } = known;
+    const command = known.command ?? nodeSubcommand(specification, raw);
     if (specification.subcommands !== null) client.lastCommand = calledIn(specification, raw).name;
     const tally = client.server.commandStatistics.tallyOf(specification, raw);
-    const commandArguments = name === raw[0] ? raw : [name, ...raw.slice(1)];
+    const commandArguments = name === raw[0] ? raw : raw.with(0, name);
     const refusal =
       this.refusalOf(specification, raw, command) ??
       unfit ??
       (client.failures.isActive ? this.failureOf(calledIn(specification, raw)) : null) ??
-      this.sharded?.refusalOf(commandArguments, this.transaction !== null) ??
+      this.sharded?.refusalOf(route, commandArguments, this.transaction !== null) ??
       null;
     if (refusal !== null) {
       tally.rejected += 1;
       return answered(this.refuse(name, refusal));
     }
-    this.blocking.note(commandArguments);
-    const valid = { specification, command, arguments: commandArguments, raw, tally };
+    this.blocking.note(specification, commandArguments);
+    const valid = { specification, command, route, arguments: commandArguments, raw, tally };
     const mayBeStruck =
       client.server.commandFaults.isActive && !client.isTool && !isToolRequest(commandArguments);
     const { transaction } = this;
@@ -198,7 +197,7 @@ export class RequestInterpreter {
 
   private requestFor(
     name: string,
-    { arguments: commandArguments, command, raw, tally }: QueuedCommand,
+    { arguments: commandArguments, command, raw, route, tally }: QueuedCommand,
   ): Request {
     const { client } = this;
     if (client.name !== PROBE_NAME) {
@@ -207,8 +206,8 @@ export class RequestInterpreter {
     }
     if (name === 'EXEC') return this.execute(raw);
     if (command !== null) return this.nodeRequest(command, commandArguments);
-    if (transactionCommands.has(name)) return this.transactionRequest(name, commandArguments);
-    return this.machineRequest(commandArguments);
+    if (route === null) return this.transactionRequest(name, commandArguments);
+    return this.machineRequest(route, commandArguments);
   }
 
   /**
@@ -216,7 +215,7 @@ export class RequestInterpreter {
    * ends at once.
    */
   private refuse(name: string, refusal: ErrorReply): ErrorReply {
-    if (name === 'EXEC' && ENGINES[this.client.server.engine.kind].hasTransactions) {
+    if (name === 'EXEC' && this.hasTransactions) {
       this.discardTransaction();
       return discarded(refusal);
     }
@@ -234,8 +233,7 @@ export class RequestInterpreter {
     const refusal = checkArity(specification, raw);
     if (refusal !== null) return refusal;
     if (!authenticated && command?.beforeAuthentication !== true) return NO_AUTHENTICATION;
-    if (!ENGINES[server.engine.kind].hasTransactions && isAboutTransactions(name))
-      return noTransactions(name);
+    if (!this.hasTransactions && isAboutTransactions(name)) return noTransactions(name);
     if (specification.description.group === 'pubsub' && server.engine.messages === null) return NO_MESSAGES;
     return (
       checkSubscriberMode(this.client, specification, raw) ??
@@ -259,28 +257,17 @@ export class RequestInterpreter {
     };
   }
 
-  private machineRequest(commandArguments: readonly BinaryString[]): Request {
-    const { cache, database, failures, server } = this.client;
-    // The change that a stale read misses may have been reported already, so the client would cache the old value for good.
-    const stale = this.client.stale && cache.options === null;
-    // Without a leader, a read costs as much as a write.
-    const words = ENGINES[server.engine.kind].hasLeader
-      ? asReadIfPossible(commandArguments)
-      : commandArguments;
-    const plain = commandFor(database, words, server.information.clusterVersion());
+  private machineRequest(route: Route, commandArguments: readonly BinaryString[]): Request {
+    const { cache, database, failures, stale } = this.client;
+    const plain = this.dispatcher.commandOf(database, commandArguments);
     const command = failures.isActive ? failures.forEngine(plain) : plain;
-    const scoped = this.sharded?.scopedRequest(command) ?? null;
+    const scoped = this.sharded?.scopedRequest(route, command) ?? null;
     if (scoped !== null) return scoped;
-    const known = commandTable.get(words[0] ?? '');
-    const wait = waitOf(command);
-    if (wait !== null) return this.blocking.request(wait);
-    if (known?.kind === 'write') return { type: 'write', command };
-    const isFast = known?.specification.flags.includes('fast') === true;
-    // A gateway lists the keys of a database only on request, so such a read cannot take its place between writes.
-    const hasKeys = ENGINES[this.client.server.engine.kind].hasOwnData || !isAboutDatabases(command);
-    const mayBeLogged = !stale && isFast && hasKeys;
-    const consistency = stale ? 'stale' : 'linearizable';
-    return this.blocking.afterWaiters({ type: 'read', command, consistency, mayBeLogged });
+    // The change that a stale read misses may have been reported already, so the client would cache the old value for good.
+    const consistency = stale && cache.options === null ? 'stale' : 'linearizable';
+    const request = this.dispatcher.requestFor(route, command, consistency);
+    if (request.type === 'blocking') return this.blocking.request(request.wait);
+    return request.type === 'read' ? this.blocking.afterWaiters(request) : request;
   }
 
   private transactionRequest(name: string, commandArguments: readonly BinaryString[]): Request {
@@ -316,7 +303,7 @@ export class RequestInterpreter {
       return answered(new ErrorReply('EXECABORT Transaction discarded because of previous errors.'));
     }
     if (transaction.isLong) client.server.expectLongWork();
-    const command = transaction.toCommand(client, watched);
+    const command = transaction.toCommand(this.dispatcher, client, watched);
     const refusal = this.sharded?.refusalOfTransaction(command, transaction.writes) ?? null;
     if (refusal !== null) return answered(refusal);
     const run = (

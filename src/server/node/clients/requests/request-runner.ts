@@ -10,7 +10,7 @@ import { ReplyMode } from '../replies/reply-mode.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
 import { WithheldReplies } from '../replies/withheld-replies.js';
 import type { Client } from '../server-context.js';
-import { type Interception, NO_REPLY, type Request } from './request.js';
+import { type Interception, isQuick, NO_REPLY, type Request } from './request.js';
 import { RunningRequests } from './running-requests.js';
 
 /** Requests that are not answered at once. */
@@ -28,6 +28,8 @@ export class RequestRunner {
   private readonly withheld: WithheldReplies;
   private isClosed = false;
   private isIntercepting = false;
+  /** When the last reply was timed; 0 once it has left. */
+  private answeredMs = 0;
   /** SUBSCRIBE answers with messages, so they wait for the decision about its reply. */
   private undecidedPushes: (readonly [PushOrder, Reply])[] | null = null;
 
@@ -51,7 +53,8 @@ export class RequestRunner {
     return this.running.mayStart(request);
   }
 
-  start(request: Request, requestBytes: number): void {
+  /** `startedMs` is a recent reading of `performance.now()`. */
+  start(request: Request, requestBytes: number, startedMs: number): void {
     const { server } = this.client;
     server.statistics.commandsProcessed += 1;
     this.replyMode.next();
@@ -65,17 +68,16 @@ export class RequestRunner {
     slot.isAboutKeys = request.type !== 'free';
     this.runningBytes += requestBytes;
     const followsWrites = this.running.start(request);
-    const command = 'command' in request ? request.command.arguments : this.tracedName;
-    this.runningArguments += command.length;
-    let answer = this.answerTo(request.type, requestBytes, command.length, slot);
+    const argumentCount = 'command' in request ? request.command.arguments.length : 1;
+    this.runningArguments += argumentCount;
+    let answer = this.answerTo(request, requestBytes, argumentCount, slot, startedMs);
     if (request.intercept !== undefined) answer = this.intercepted(request.intercept, slot, answer);
     if (request.observe !== undefined) answer = observed(request.observe, answer);
     // A transaction, which runs alone, may turn tracking on.
     if (server.tracking.isActive || request.type === 'alone')
       answer = this.client.cache.follow(request, answer);
-    server.steps.request(this.client.address, command, answer, (recordedAnswer) =>
-      this.carryOut(request, recordedAnswer, followsWrites),
-    );
+    if (server.steps.isFollowed) this.carryOutTraced(request, answer, followsWrites);
+    else this.carryOut(request, answer, followsWrites);
     slot.isSilent = this.replyMode.isSilent;
   }
 
@@ -96,6 +98,11 @@ export class RequestRunner {
     this.output.push(order, reply, protocol, withhold);
   }
 
+  /** Call this when the replies that were ready have left. */
+  flushed(): void {
+    this.answeredMs = 0;
+  }
+
   /** Call this when the injected faults of clients have changed. */
   faultsChanged(): void {
     this.withheld.update();
@@ -111,15 +118,19 @@ export class RequestRunner {
    * in memory until the cluster has decided it.
    */
   private answerTo(
-    type: RunningRequest['type'],
+    request: RunningRequest,
     requestBytes: number,
     argumentCount: number,
     slot: ReplySlot,
+    startedMs: number,
   ): Answer {
     const { lastCommand, lastTally } = this.client;
-    const startedMs = performance.now();
+    const { type } = request;
+    const sharesClock = isQuick(request, requestBytes);
     return (reply) => {
-      this.client.server.commandStatistics.answered(lastTally, reply, performance.now() - startedMs);
+      // Quick replies that leave together are timed together.
+      if (!sharesClock || this.answeredMs <= startedMs || this.isClosed) this.answeredMs = performance.now();
+      this.client.server.commandStatistics.answered(lastTally, reply, this.answeredMs - startedMs);
       this.running.end(type);
       this.runningBytes -= requestBytes;
       this.runningArguments -= argumentCount;
@@ -171,6 +182,12 @@ export class RequestRunner {
     this.output.replies.fill(slot, reply, protocol, mayRefuse);
   }
 
+  private carryOutTraced(request: RunningRequest, answer: Answer, followsWrites: boolean): void {
+    const { address, server } = this.client;
+    const words = 'command' in request ? request.command.arguments : this.tracedName;
+    server.steps.request(address, words, answer, (traced) => this.carryOut(request, traced, followsWrites));
+  }
+
   private carryOut(request: RunningRequest, answer: Answer, followsWrites: boolean): void {
     const { engine } = this.client.server;
     if (request.type === 'write') this.write(request.command, answer);
@@ -180,10 +197,12 @@ export class RequestRunner {
   }
 
   private write(command: SingleCommand, answer: Answer): void {
-    const { engine, subscriptions } = this.client.server;
-    const words = command.arguments;
-    if (!isPublishing(words[0] ?? '')) engine.write(command, answer);
-    else engine.write(command, (reply) => answer(withReceivers(subscriptions, words, reply)));
+    const isMessage = isPublishing(command.arguments[0] ?? '');
+    this.client.server.engine.write(command, isMessage ? this.countingReceivers(command, answer) : answer);
+  }
+
+  private countingReceivers(command: SingleCommand, answer: Answer): Answer {
+    return (reply) => answer(withReceivers(this.client.server.subscriptions, command.arguments, reply));
   }
 
   /** The name of the last command as the client sent it, without the subcommand that `CLIENT LIST` adds. */

@@ -1,34 +1,19 @@
 /** The kinds of requests. The kind determines what may run at the same time on one connection. */
 
 import { type Reply, SimpleString } from '../../../../base/resp/reply.js';
-import type { Consistency } from '../../../../contracts/report/engines.js';
+import type { ReadRequest, WriteRequest } from '../../../replica/dispatch.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { SingleCommand, TransactionCommand } from '../../../store/command.js';
 
 /** The answer to a request that has sent all it has to say as out-of-band data. */
 export const NO_REPLY: Reply = new SimpleString('');
 
+const QUICK_BYTES_MAX = 4096;
+
 /** The answer is already known. */
 interface AnsweredRequest {
   readonly type: 'answered';
   readonly reply: Reply;
-}
-
-/** For the replicated machine. Reads run in parallel with other reads. */
-export interface ReadRequest {
-  readonly type: 'read';
-  readonly command: SingleCommand;
-  readonly consistency: Consistency;
-  /**
-   * Whether it is fast and deterministic, so it may go through the log, after the writes that are running.
-   */
-  readonly mayBeLogged: boolean;
-}
-
-/** For the replicated machine. Writes run in parallel with other writes. */
-interface WriteRequest {
-  readonly type: 'write';
-  readonly command: SingleCommand;
 }
 
 /** Runs at any time, in parallel with anything. */
@@ -58,12 +43,19 @@ export interface LoneTask {
  */
 export type Interception = (reply: Reply, hold: () => () => void) => Reply;
 
+/** Reads run in parallel with other reads, and writes with other writes. */
 export type Request =
   | AnsweredRequest
   | ((ReadRequest | WriteRequest | FreeTask | LoneTask) & {
       readonly intercept?: Interception /** Gets the reply before any fault does. */;
       readonly observe?: Answer;
     });
+
+/** Whether the engine does only a small, fixed amount of work for it at once. Such requests share readings of the clock. */
+export function isQuick(request: Request, requestBytes: number): boolean {
+  if (requestBytes > QUICK_BYTES_MAX) return false;
+  return request.type === 'write' ? !request.isScript : request.type === 'read' && request.mayBeLogged;
+}
 
 export function answered(reply: Reply): Request {
   return { type: 'answered', reply };

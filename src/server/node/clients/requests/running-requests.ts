@@ -7,11 +7,11 @@
  */
 
 import type { Term } from '../../../../protocols/consensus/types.js';
+import type { ReadRequest } from '../../../replica/dispatch.js';
 import type { Engine } from '../../../replica/engine.js';
-import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
 import { isPublishing } from '../pubsub/pubsub.js';
 import { shardsOf } from '../shards/shard-scope.js';
-import type { ReadRequest, Request } from './request.js';
+import type { Request } from './request.js';
 
 /**
  * With this many running, a read waits for the writes after all. In a longer batch, each read would wait for
@@ -70,8 +70,7 @@ export class RunningRequests {
     // With shards, messages have a log of their own. One that announces a write must not arrive before it.
     if (this.hasShards && request.type === 'write' && isPublishing(request.command.arguments[0] ?? ''))
       return 'message';
-    const isUnordered =
-      request.type === 'write' && this.engine.kind !== 'raft' && hasScripts(request.command);
+    const isUnordered = request.type === 'write' && request.isScript && this.engine.kind !== 'raft';
     return isUnordered ? 'alone' : request.type;
   }
 

@@ -4,14 +4,11 @@ import type { CommandSpecification } from '../../../../base/resp/catalog/specifi
 import { REPLY_BYTES_MAX, TRANSACTION_COMMANDS_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, QUEUED, type Reply } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
+import type { Dispatcher, Route } from '../../../replica/dispatch.js';
 import type { Answer } from '../../../replica/engine.js';
 import { parseLockRequest } from '../../../replica/locks/lock-request.js';
-import type { SingleCommand, TransactionCommand, WatchedKey } from '../../../store/command.js';
-import { commandTable } from '../../../store/commands/command-table.js';
-import { databaseNumberOf } from '../../../store/commands/databases.js';
+import type { TransactionCommand, WatchedKey } from '../../../store/command.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
-import { FENCE_CHECK } from '../../../store/locks/handlers.js';
-import { commandFor } from '../../../store/revised-commands.js';
 import { type SentCommand, sentCommand } from '../../faults/command-match.js';
 import type { Tally } from '../activity/command-statistics.js';
 import { showToMonitors } from '../activity/monitor.js';
@@ -32,10 +29,11 @@ const SLICE_MS = 10;
 const COMMAND_BYTES = 128;
 const ARGUMENT_BYTES = 16;
 
-/** `command` is null for commands of the replicated machine, which are identified by their name. */
+/** For `command` and `route`, see `KnownCommand`. */
 export interface QueuedCommand {
   readonly specification: CommandSpecification;
   readonly command: NodeCommand | null;
+  readonly route: Route | null;
   readonly arguments: readonly BinaryString[];
   /** As the client sent it. */
   readonly raw: readonly BinaryString[];
@@ -44,8 +42,8 @@ export interface QueuedCommand {
 
 export class Transaction {
   private readonly queued: QueuedCommand[] = [];
-  /** The checks for FENCE, which come before all other commands. */
-  private readonly fences: SingleCommand[] = [];
+  /** The replies of the machine begin with one for each FENCE. */
+  private fenceCount = 0;
   private takenBytes = 0;
   /** A command was rejected while it was queued, so EXEC will do nothing. */
   isAborted = false;
@@ -73,7 +71,7 @@ export class Transaction {
 
   /** Whether any of the queued commands changes a key. */
   get writes(): boolean {
-    return this.has((name) => commandTable.get(name)?.kind === 'write');
+    return this.queued.some(({ route }) => route?.isWrite === true);
   }
 
   get commands(): readonly SentCommand[] {
@@ -95,26 +93,24 @@ export class Transaction {
     }
     if (this.isAborted) return QUEUED;
     this.queued.push(queued);
-    if (queued.arguments[0] === 'FENCE')
-      this.fences.push({ kind: 'single', database: 0, arguments: queued.arguments.with(0, FENCE_CHECK) });
+    if (queued.arguments[0] === 'FENCE') this.fenceCount += 1;
     return QUEUED;
   }
 
-  /** The commands for the replicated machine, each with the database that the last SELECT before it chose. */
-  toCommand(client: Client, watched: readonly WatchedKey[]): TransactionCommand {
-    const commands = [...this.fences];
-    const clusterVersion = client.server.information.clusterVersion();
-    let database = client.database;
-    for (const { command, arguments: commandArguments } of this.queued) {
-      if (command === null) commands.push(commandFor(database, commandArguments, clusterVersion));
-      else if (command.specification.name === 'SELECT') database = chosen(commandArguments[1], database);
-    }
-    const { failures } = client;
-    return {
-      kind: 'transaction',
-      watched,
-      commands: failures.isActive ? commands.map((each) => failures.forEngine(each)) : commands,
-    };
+  /** What the replicated machine runs. */
+  toCommand(
+    dispatcher: Dispatcher,
+    { database, failures }: Pick<Client, 'database' | 'failures'>,
+    watched: readonly WatchedKey[],
+  ): TransactionCommand {
+    const queued = this.queued
+      .filter(
+        ({ command, specification: { name } }) => command === null || name === 'FENCE' || name === 'SELECT',
+      )
+      .map((each) => each.arguments);
+    const plain = dispatcher.transactionOf(database, queued, watched);
+    if (!failures.isActive) return plain;
+    return { ...plain, commands: plain.commands.map((each) => failures.forEngine(each)) };
   }
 
   /**
@@ -127,7 +123,7 @@ export class Transaction {
     answer: Answer,
     subscribing: SubscribingTransaction | null,
   ): void {
-    const left = machineReplies.slice(this.fences.length).values();
+    const left = machineReplies.slice(this.fenceCount).values();
     const replies: Reply[] = [];
     let bytesLeft = REPLY_BYTES_MAX;
     client.isExecuting = true;
@@ -181,10 +177,4 @@ export class Transaction {
     if (this.takenBytes <= this.bytesMax) return null;
     return new ErrorReply(`ERR a transaction may have at most ${this.bytesMax} bytes`);
   }
-}
-
-/** An invalid SELECT answers its error later, with the other replies. The database then stays the same. */
-function chosen(argument: BinaryString | undefined, current: number): number {
-  const database = databaseNumberOf(argument ?? '');
-  return typeof database === 'number' ? database : current;
 }

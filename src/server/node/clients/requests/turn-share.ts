@@ -15,6 +15,8 @@ export interface RequestTaker {
 
 export class TurnShare {
   private readonly waiting = new Set<RequestTaker>();
+  /** The last reading of the clock, which `allows` takes. */
+  checkedMs = 0;
   private sinceMs: number | null = null;
 
   /** `defer` runs an action after other pending events are handled, like `setImmediate`. */
@@ -23,7 +25,7 @@ export class TurnShare {
     private readonly nowMs: () => number = () => performance.now(),
   ) {}
 
-  /** Whether `taker` may take one more request now; if not, it is resumed in a later turn. */
+  /** Whether `taker` may take more requests now; if not, it is resumed in a later turn. */
   allows(taker: RequestTaker): boolean {
     if (!this.isSpent) return true;
     this.waiting.add(taker);
@@ -31,12 +33,13 @@ export class TurnShare {
   }
 
   private get isSpent(): boolean {
+    this.checkedMs = this.nowMs();
     if (this.sinceMs === null) {
-      this.sinceMs = this.nowMs();
+      this.sinceMs = this.checkedMs;
       this.defer(this.nextTurn);
       return false;
     }
-    return this.nowMs() - this.sinceMs >= SHARE_MS;
+    return this.checkedMs - this.sinceMs >= SHARE_MS;
   }
 
   private readonly nextTurn = (): void => {

@@ -2,10 +2,10 @@
 
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { shardOfSlot } from '../../../../contracts/shards/slots.js';
+import type { Route } from '../../../replica/dispatch.js';
 import type { Answer, Shard, Shards } from '../../../replica/engine.js';
 import { refusalInTransaction, slotOfCommand, slotOfKeys } from '../../../replica/shards/command-shard.js';
 import type { SingleCommand, TransactionCommand, WriteCommand } from '../../../store/command.js';
-import { commandTable } from '../../../store/commands/command-table.js';
 import { checkPatternSlots } from '../../../store/commands/sort/patterns.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
 import type { Request } from '../requests/request.js';
@@ -20,14 +20,12 @@ export class ShardRequests {
   ) {}
 
   /** Null if this node takes the command, whose name is in upper case. */
-  refusalOf(words: readonly BinaryString[], isQueued: boolean): ErrorReply | null {
-    const [name = ''] = words;
-    if (name === 'WATCH') return this.admit(slotOfKeys(words.slice(1)), false);
-    const kind = commandTable.get(name)?.kind;
-    if (kind === undefined) return null;
+  refusalOf(route: Route | null, words: readonly BinaryString[], isQueued: boolean): ErrorReply | null {
+    if (words[0] === 'WATCH') return this.admit(slotOfKeys(words.slice(1)), false);
+    if (route === null) return null;
     const command = { kind: 'single', database: 0, arguments: words } as const;
     const refusal = isQueued ? refusalInTransaction(command, this.shards.all.length) : null;
-    return refusal ?? checkPatternSlots(words) ?? this.admit(slotOfCommand(command), kind === 'write');
+    return refusal ?? checkPatternSlots(words) ?? this.admit(slotOfCommand(command), route.isWrite);
   }
 
   /** Each queued command was admitted by itself, but they may not fit together, and the leader may have changed since. */
@@ -36,12 +34,15 @@ export class ShardRequests {
   }
 
   /** Null unless the scope of the connection decides where the command runs. */
-  scopedRequest(command: SingleCommand): Request | null {
+  scopedRequest(route: Route, command: SingleCommand): Request | null {
+    const isAboutScripts = route.specification.description.group === 'scripting';
+    const isScoped = isAboutScripts ? slotOfCommand(command) === null : route.coversDatabases;
+    return isScoped ? this.requestInScope(route, command) : null;
+  }
+
+  private requestInScope(route: Route, command: SingleCommand): Request {
     const { client, shards } = this;
-    const known = commandTable.get(command.arguments[0] ?? '');
-    const isScript = known?.specification.description.group === 'scripting';
-    if (isScript ? slotOfCommand(command) !== null : !isAboutDatabases(command)) return null;
-    if (known?.kind === 'write')
+    if (route.isWrite)
       return { type: 'alone', subject: command, run: (answer) => this.write(command, answer) };
     const consistency = client.stale ? 'stale' : 'linearizable';
     return {

@@ -1,0 +1,42 @@
+/** Finds, with one lookup, everything that a session needs to know about the command of a request. */
+import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
+import type { BinaryString } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { type Route, routeOf } from '../../../replica/dispatch.js';
+import { commandTable } from '../../../store/commands/command-table.js';
+import { standaloneCommands } from '../endpoint/standalone-commands.js';
+import type { NodeCommand } from './node-command.js';
+import { nodeCommands } from './node-commands.js';
+import { transactionCommands } from './transaction-commands.js';
+
+/** A command with neither `command` nor `route` controls transactions. */
+export interface KnownCommand {
+  readonly specification: CommandSpecification;
+  /** Null unless the node answers it itself. */
+  readonly command: NodeCommand | null;
+  /** Null unless it is a command of the replicated machine. */
+  readonly route: Route | null;
+}
+
+const OF_NODE = bySpelling(nodeCommands);
+const OF_STANDALONE = bySpelling(standaloneCommands);
+
+/** The case of `name` does not matter. */
+export function knownCommand(name: BinaryString, isStandalone: boolean): KnownCommand | undefined {
+  const table = isStandalone ? OF_STANDALONE : OF_NODE;
+  return table.get(name) ?? table.get(upperCase(name));
+}
+
+/** Client libraries send names in upper or in lower case, so both are found without converting them. */
+function bySpelling(own: ReadonlyMap<string, NodeCommand>): ReadonlyMap<BinaryString, KnownCommand> {
+  const table = new Map<BinaryString, KnownCommand>();
+  const add = (specification: CommandSpecification, command: NodeCommand | null): void => {
+    const { name } = specification;
+    const known = { specification, command, route: routeOf(name) };
+    table.set(name, known).set(name.toLowerCase(), known);
+  };
+  for (const specification of transactionCommands.values()) add(specification, null);
+  for (const { specification } of commandTable.values()) add(specification, null);
+  for (const command of own.values()) add(command.specification, command);
+  return table;
+}
