@@ -80,19 +80,22 @@ function forbidden(path, targets, packages) {
   return [
     ...targets.map((target) => [
       target,
-      name === moduleOf(target) ? objectionWithin(name, path, target) : objection(name, moduleOf(target)),
+      name === moduleOf(target) ? objectionWithin(path, target) : objection(name, moduleOf(target)),
     ]),
     ...unlisted.map((one) => [one, `lint/layers.js does not list it for ${name}`]),
   ].flatMap(([target, reason]) => (reason === null ? [] : `${path} imports ${target}, but ${reason}`));
 }
 
 /** Why a file may not import another one of its module, or null if it may. */
-function objectionWithin(module, importer, imported) {
-  const folders = FOUNDATIONS[module] ?? [];
-  const placeOf = (path) => folders.findIndex((folder) => isWithin(path, `src/${module}/${folder}`));
+function objectionWithin(importer, imported) {
+  const hasBoth = (folder) => [importer, imported].every((path) => isWithin(path, `src/${folder}`));
+  const parent = Object.keys(FOUNDATIONS).find(hasBoth);
+  if (parent === undefined) return null;
+  const folders = FOUNDATIONS[parent];
+  const placeOf = (path) => folders.findIndex((folder) => isWithin(path, `src/${parent}/${folder}`));
   const [own, other] = [placeOf(importer), placeOf(imported)];
   if (own < 0 || (other >= 0 && other <= own)) return null;
-  return `within ${module}, ${folders[own]} may import only ${folders.slice(0, own + 1).join(', ')}`;
+  return `within ${parent}, ${folders[own]} may import only ${folders.slice(0, own + 1).join(', ')}`;
 }
 
 /** Why one module may not import another, or null if it may. */

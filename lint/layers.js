@@ -119,5 +119,28 @@ export const BARRIERS = [
   { from: ['commands'], to: ['verify/sim'], reason: 'a command only parses flags and prints' },
 ];
 
-/** The lowest folders of a module, from the bottom up. Within the module, each imports only itself and those before it. */
-export const FOUNDATIONS = { 'cluster/local': ['registry', 'processes', 'state'] };
+/**
+ * The lowest folders within a folder of one module, from the bottom up. Within that folder, each imports only itself and those
+ * before it.
+ */
+export const FOUNDATIONS = {
+  'cluster/local': ['registry', 'processes', 'state'],
+  'server/node/clients': [
+    'limits',
+    'replies',
+    'pubsub',
+    'context',
+    'cluster',
+    'shards',
+    'endpoint',
+    'dry-runs',
+    'strikes',
+    'sentinel',
+    'descriptions',
+    'node-commands',
+    'activity',
+    'catalog',
+    'requests',
+    'connections',
+  ],
+};

@@ -170,13 +170,14 @@ describe('pure modules', () => {
   }
 });
 
-test('in cluster/local, registry, processes and state import only downward', () => {
-  const folders = ['registry', 'processes', 'state', 'nodes'];
+test.each([
+  ['cluster/local', ['registry', 'processes', 'state', 'nodes']],
+  ['server/node/clients', ['replies', 'context', 'node-commands', 'requests', 'connections']],
+])('in %s, the folders %j import only downward', (parent, folders) => {
   const importable = (from: string): string[] =>
     folders.filter(
       (to) =>
-        problemsBetween(`cluster/local/${from}`, `cluster/local/${to}`, (path) => `import '${path}';`)
-          .length === 0,
+        problemsBetween(`${parent}/${from}`, `${parent}/${to}`, (path) => `import '${path}';`).length === 0,
     );
   expect(folders.map(importable)).toEqual(folders.map((_, place) => folders.slice(0, place + 1)));
 });

@@ -76,7 +76,7 @@ export class ClusterNode {
   private readonly transport: PeerTransport;
   private readonly clusterVersion: ClusterVersion;
   private readonly faults: NodeFaults;
-  private readonly clientFaults = new ClientFaults();
+  private readonly clientFaults: ClientFaults = new ClientFaults(() => this.parts?.clients.faultsChanged());
   private readonly commandFaults: CommandFaults;
   private readonly redisFaults: RedisFaults;
   private readonly clock = new ClockFaults();
@@ -117,7 +117,7 @@ export class ClusterNode {
     this.transport = this.createTransport();
     const journalsFolder = join(folder, '..', JOURNALS_FOLDER);
     this.commandFaults = new CommandFaults({ node: configuration.nodeId, journalsFolder, log });
-    this.redisFaults = new RedisFaults(journalsFolder, log);
+    this.redisFaults = new RedisFaults(journalsFolder, log, (loss) => this.parts?.clients.loseServer(loss));
     this.faults = new NodeFaults({
       node: configuration.nodeId,
       folder: join(folder, FAULTS_FOLDER),

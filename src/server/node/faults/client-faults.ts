@@ -12,13 +12,14 @@ export interface ClientFault {
 }
 
 export class ClientFaults {
-  /** Called when the faults have changed. */
-  changed: () => void = () => {};
   private faults: readonly ClientFault[] = [];
   private delayMs = 0;
   private halfOpenSinceMs = Number.NEGATIVE_INFINITY;
   /** Replies are never lost. Their number and size are limited like those of other unread replies. */
   private readonly late = new LateMessages(Number.POSITIVE_INFINITY, () => {});
+
+  /** `changed` is called when the faults have changed. */
+  constructor(private readonly changed: () => void) {}
 
   /** Replaces all faults. If the delay becomes shorter, delayed replies are sent at once. */
   set(faults: readonly ClientFault[]): void {

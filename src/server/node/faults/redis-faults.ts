@@ -17,7 +17,6 @@ export interface ServerLoss {
 }
 
 export class RedisFaults {
-  lost: (loss: ServerLoss) => void = () => {};
   /** Without faults, this is the only check for each request. */
   isActive = false;
   /** In milliseconds since the epoch; null unless clients get LOADING. */
@@ -28,10 +27,11 @@ export class RedisFaults {
   private readonly failovers = new Map<string, Failovers>();
   private timer: NodeJS.Timeout | null = null;
 
-  /** `journalsFolder`: see `JOURNALS_FOLDER`. */
+  /** `journalsFolder`: see `JOURNALS_FOLDER`. `lost` is called when the open connections are to lose their server. */
   constructor(
     private readonly journalsFolder: string,
     private readonly log: NodeLog,
+    private readonly lost: (loss: ServerLoss) => void,
   ) {}
 
   /** Replaces all faults. It ignores those that are no failure of Redis. */

@@ -23,7 +23,7 @@ import {
 import { JOURNALS_FOLDER } from '../../../../src/contracts/faults/journal.js';
 import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { ClientServer } from '../../../../src/server/node/clients/connections/client-server.js';
-import type { NodeInformation } from '../../../../src/server/node/clients/server-context.js';
+import type { NodeInformation } from '../../../../src/server/node/clients/context/server-context.js';
 import { EventFeed } from '../../../../src/server/node/event-feed.js';
 import { ClientFaults } from '../../../../src/server/node/faults/client-faults.js';
 import { CommandFaults } from '../../../../src/server/node/faults/command-faults.js';
@@ -119,11 +119,12 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
   const messages = new MessageFeed(options.id ?? 'n1', Date.now);
   const lines: string[] = [];
   const log = pino({ level: 'warn' }, { write: (line: string) => void lines.push(line) });
-  const clientFaults = new ClientFaults();
+  let started: ClientServer | null = null;
+  const clientFaults = new ClientFaults(() => started?.faultsChanged());
   const faultsFolder = options.faultsFolder ?? join(temporaryFolder(), FAULTS_FOLDER);
   const journalsFolder = join(faultsFolder, '..', JOURNALS_FOLDER);
   const commandFaults = new CommandFaults({ node: options.id ?? 'n1', journalsFolder, log });
-  const redisFaults = new RedisFaults(journalsFolder, log);
+  const redisFaults = new RedisFaults(journalsFolder, log, (loss) => started?.loseServer(loss));
   const faults = new NodeFaults({
     node: options.id ?? 'n1',
     folder: faultsFolder,
@@ -167,6 +168,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
       ...options.information,
     },
   });
+  started = server;
   await server.listen('127.0.0.1', port);
   const host = new Host(server, engine, events, steps, messages, faults, port, lines);
   onTestFinished(async () => {

@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import { MapReply, type Reply, VerbatimReply } from '../../../../src/base/resp/reply.js';
 import type { PaxosStatus } from '../../../../src/contracts/report/paxos-report.js';
 import type { RaftStatus } from '../../../../src/contracts/report/raft-report.js';
+import type { Client } from '../../../../src/server/node/clients/context/server-context.js';
 import { info } from '../../../../src/server/node/clients/node-commands/info.js';
 import { paxos } from '../../../../src/server/node/clients/node-commands/paxos.js';
 import { raft } from '../../../../src/server/node/clients/node-commands/raft.js';
-import type { Client } from '../../../../src/server/node/clients/server-context.js';
 import type { Engine } from '../../../../src/server/replica/engine.js';
 
 const RAFT: RaftStatus = {

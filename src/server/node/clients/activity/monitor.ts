@@ -4,9 +4,9 @@ import { type BinaryString, OK, SimpleString } from '../../../../base/resp/reply
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { quoteBytes } from '../../../../base/text/printable.js';
 import { TOOL_COMMANDS } from '../../../../contracts/faults/tool-commands.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
 import { wallMicroseconds } from '../node-commands/time.js';
-import type { Client } from '../server-context.js';
 
 /** Of the arguments in one line. Quoting a request of many megabytes would take long, and clients limit lines. */
 const SHOWN_BYTES_MAX = 8 * 1024;

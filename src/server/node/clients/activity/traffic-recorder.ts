@@ -17,8 +17,8 @@ import { isNothing } from '../../../replica/blocking/wait.js';
 import { sha1Of } from '../../../scripting/libraries/redis.js';
 import { runsScript, type SentCommand, shaOf } from '../../faults/command-match.js';
 import type { NodeLog } from '../../node-log.js';
-import { NO_REPLY } from '../requests/request.js';
-import type { Client, Recorder } from '../server-context.js';
+import { NO_REPLY } from '../context/request.js';
+import type { Client, Recorder } from '../context/server-context.js';
 import { wasCarriedOut } from '../strikes/strikes.js';
 import { RecordingFile } from './recording-file.js';
 

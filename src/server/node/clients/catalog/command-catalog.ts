@@ -2,7 +2,7 @@
 import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { commandTable } from '../../../store/commands/command-table.js';
-import type { CommandCatalog } from '../server-context.js';
+import type { CommandCatalog } from '../context/server-context.js';
 import { nodeCommands } from './node-commands.js';
 import { transactionCommands } from './transaction-commands.js';
 

@@ -4,9 +4,9 @@ import type { BinaryString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { type Route, routeOf } from '../../../replica/dispatch.js';
 import { commandTable } from '../../../store/commands/command-table.js';
-import { standaloneCommands } from '../endpoint/standalone-commands.js';
-import type { NodeCommand } from './node-command.js';
+import type { NodeCommand } from '../context/node-command.js';
 import { nodeCommands } from './node-commands.js';
+import { standaloneCommands } from './standalone-commands.js';
 import { transactionCommands } from './transaction-commands.js';
 
 /** A command with neither `command` nor `route` controls transactions. */

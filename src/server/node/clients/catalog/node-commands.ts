@@ -9,6 +9,13 @@ import { type CommandSpecification, calledIn, specify } from '../../../../base/r
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { selfTest } from '../../../store/commands/hyperloglog/self-test.js';
 import { monitor } from '../activity/monitor.js';
+import {
+  immediately,
+  type NodeBehaviour,
+  type NodeCommand,
+  withGuard,
+  withHelp,
+} from '../context/node-command.js';
 import { endpointCommand } from '../endpoint/endpoint-command.js';
 import { acl } from '../node-commands/acl.js';
 import { authenticate } from '../node-commands/auth.js';
@@ -29,6 +36,7 @@ import { fence, lock } from '../node-commands/lock.js';
 import { memoryStatistics } from '../node-commands/memory.js';
 import { paxos } from '../node-commands/paxos.js';
 import { ping } from '../node-commands/ping.js';
+import { pubsub } from '../node-commands/pubsub.js';
 import { quit } from '../node-commands/quit.js';
 import { raft } from '../node-commands/raft.js';
 import { readOnly, readWrite } from '../node-commands/readonly.js';
@@ -36,17 +44,15 @@ import { reset } from '../node-commands/reset.js';
 import { role } from '../node-commands/role.js';
 import { save, shutdown } from '../node-commands/save.js';
 import { select } from '../node-commands/select.js';
+import { shardCommand } from '../node-commands/shard.js';
 import { slowlog } from '../node-commands/slowlog.js';
 import { snapshot } from '../node-commands/snapshot.js';
+import { subscribe, unsubscribe } from '../node-commands/subscribe.js';
 import { time } from '../node-commands/time.js';
 import { trace } from '../node-commands/trace.js';
 import { unwatch } from '../node-commands/unwatch.js';
 import { wait } from '../node-commands/wait.js';
-import { pubsub } from '../pubsub/pubsub.js';
-import { subscribe, unsubscribe } from '../pubsub/subscribe.js';
 import { sentinel } from '../sentinel/sentinel.js';
-import { shardCommand } from '../shards/shard-command.js';
-import { immediately, type NodeBehaviour, type NodeCommand, withGuard, withHelp } from './node-command.js';
 
 const DESCRIPTIONS = [...connectionCommands, ...lockCommands, ...serverCommands, ...subscriptionCommands];
 

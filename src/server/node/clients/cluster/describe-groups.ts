@@ -3,7 +3,7 @@ import { SLOT_COUNT } from '../../../../base/resp/key-slot.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
 import { echoed } from '../../../store/commands/arity.js';
-import type { Client } from '../server-context.js';
+import type { Client } from '../context/server-context.js';
 import { isReachable, nodeHash } from './masters.js';
 import type { SlotGroup } from './slot-group.js';
 

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import { isQuorum, isVoter, majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
-import { connectedMembers } from '../connected-members.js';
-import type { Client } from '../server-context.js';
+import type { Client } from '../context/server-context.js';
+import { connectedMembers } from './connected-members.js';
 
 const ID_DIGITS = 40;
 

@@ -8,21 +8,22 @@ import { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
 import { DEFAULT_KEYS_MAX } from '../../../replica/tracking/tracked-keys.js';
 import { Tracking } from '../../../replica/tracking/tracking.js';
 import { openWatchers } from '../../../replica/watch/open-watchers.js';
-import { CommandStatistics } from '../activity/command-statistics.js';
+import type { ServerLoss } from '../../faults/redis-faults.js';
 import { TrafficRecorder } from '../activity/traffic-recorder.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
+import { clientId } from '../context/client-ids.js';
+import { CommandStatistics } from '../context/command-statistics.js';
+import type { ServerContext, ServerStatistics } from '../context/server-context.js';
+import { ClientMemory } from '../limits/client-memory.js';
+import { ClientPause } from '../limits/client-pause.js';
+import { TurnShare } from '../limits/turn-share.js';
 import { resetStatistics } from '../node-commands/config.js';
 import { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
+import { SentinelClients } from '../pubsub/sentinel-clients.js';
 import { SharedNotes } from '../pubsub/shared-notes.js';
 import { Subscriptions } from '../pubsub/subscriptions.js';
-import { TurnShare } from '../requests/turn-share.js';
 import { announceFailovers } from '../sentinel/failover-news.js';
-import { SentinelClients } from '../sentinel/sentinel-clients.js';
-import type { ServerContext, ServerStatistics } from '../server-context.js';
 import { shardsOf } from '../shards/shard-scope.js';
-import { clientId } from './client-ids.js';
-import { ClientMemory } from './client-memory.js';
-import { ClientPause } from './client-pause.js';
 import { ClientPort } from './client-port.js';
 import { Session } from './session.js';
 
@@ -124,10 +125,6 @@ export class ClientServer {
     };
     options.engine.messages?.listen(notes.before(subscriptions));
     announceFailovers(this.context);
-    options.clientFaults.changed = () => this.faultsChanged();
-    options.redisFaults.lost = (loss) => {
-      for (const session of this.sessions) session.failures.loseServer(loss);
-    };
   }
 
   /**
@@ -180,7 +177,13 @@ export class ClientServer {
     notifications.share(() => undefined);
   }
 
-  private faultsChanged(): void {
+  /** Call this when an imitated failure of Redis strikes. */
+  loseServer(loss: ServerLoss): void {
+    for (const session of this.sessions) session.failures.loseServer(loss);
+  }
+
+  /** Call this when the injected faults of clients have changed. */
+  faultsChanged(): void {
     if (this.context.clientFaults.refuses) this.port?.close();
     else this.port?.reopen();
     for (const session of this.sessions) session.faultsChanged();

@@ -8,18 +8,18 @@ import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../../.
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
 import { isForApplications, isToolCommand } from '../../../../contracts/faults/tool-commands.js';
 import { requestFailed } from '../../../store/request-bugs.js';
+import { ClientCache } from '../context/client-cache.js';
+import { FollowedFeeds } from '../context/followed-feeds.js';
+import { HeldCopy } from '../context/held-copy.js';
+import { isQuick, type Request } from '../context/request.js';
+import type { Client, ServerContext } from '../context/server-context.js';
+import type { InputHolder } from '../limits/client-memory.js';
 import { ClientOutput } from '../replies/client-output.js';
 import type { ReplyMode } from '../replies/reply-mode.js';
 import { ClientInput } from '../requests/client-input.js';
-import { isQuick, type Request } from '../requests/request.js';
 import { RequestInterpreter } from '../requests/request-interpreter.js';
 import { nameIn, RequestRunner } from '../requests/request-runner.js';
-import type { Client, ServerContext } from '../server-context.js';
 import { RedisFailures } from '../strikes/redis-failures.js';
-import { ClientCache } from './client-cache.js';
-import type { InputHolder } from './client-memory.js';
-import { FollowedFeeds } from './followed-feeds.js';
-import { HeldCopy } from './held-copy.js';
 
 /** If a request has to wait and more than this many bytes follow it, reading stops. */
 const WAITING_BYTES_PAUSE = 64 * 1024;

@@ -8,9 +8,9 @@ import { slotOfCommand } from '../../../replica/shards/command-shard.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import type { ScriptShard } from '../../../store/commands/scripts/script-slots.js';
 import { requestFailed } from '../../../store/request-bugs.js';
-import { withReceivers } from '../pubsub/pubsub.js';
-import type { LoneTask, Request } from '../requests/request.js';
-import type { Client } from '../server-context.js';
+import type { LoneTask, Request } from '../context/request.js';
+import type { Client } from '../context/server-context.js';
+import { withReceivers } from '../pubsub/publishing.js';
 import { coveredShards, shardsOf } from '../shards/shard-scope.js';
 
 /** What a request has the engine write; null for a read, a transaction of reads, or a command of the node. */

@@ -5,7 +5,7 @@
 import { OK } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 
 export const endpointCommand: NodeBehaviour = {
   beforeAuthentication: true,

@@ -1,5 +1,5 @@
 /** What a node says that it is. That depends on the way by which a connection has come. */
-import type { Client } from '../server-context.js';
+import type { Client } from '../context/server-context.js';
 import { shardsOf } from '../shards/shard-scope.js';
 
 /** Whether the client is to see one Redis without cluster support. */

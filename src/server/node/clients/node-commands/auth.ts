@@ -1,8 +1,8 @@
 /** AUTH [username] password. The only user is `default`. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { type BinaryString, ErrorReply, OK } from '../../../../base/resp/reply.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
-import type { Client } from '../server-context.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
 
 export const NO_AUTHENTICATION = new ErrorReply('NOAUTH Authentication required.');
 const WRONG_PASSWORD = new ErrorReply('WRONGPASS invalid username-password pair or user is disabled.');

@@ -9,8 +9,8 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import { BACKUP_FIELDS } from '../../../../contracts/report/backup-report.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
 import type { Answer, Engine } from '../../../replica/engine.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
-import type { Client } from '../server-context.js';
+import type { NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
 import { scopedEngine } from '../shards/shard-scope.js';
 
 const NOT_BEGUN = new ErrorReply('ERR BACKUP NEXT without BACKUP BEGIN on this connection');

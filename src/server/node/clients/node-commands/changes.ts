@@ -1,7 +1,7 @@
 /** CHANGES FOLLOW: pushes the changes of a key or a prefix until the connection ends or is reset. */
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { parseWatchRequest } from '../../../replica/watch/watch-request.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
+import type { NodeBehaviour } from '../context/node-command.js';
 
 const NO_ORDER = new ErrorReply(
   'NOTSUPPORTED under Paxos each key is replicated separately, so changes have no common order and no node learns of all. Use a cluster with the engine raft or etcd',

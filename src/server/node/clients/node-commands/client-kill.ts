@@ -2,7 +2,7 @@
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
-import type { Client } from '../server-context.js';
+import type { Client } from '../context/server-context.js';
 import { clientType, typeOf } from './client-list.js';
 
 interface Filter {

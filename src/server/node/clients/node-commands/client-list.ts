@@ -3,8 +3,8 @@ import { type BinaryString, ErrorReply, type Reply, VerbatimReply } from '../../
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
-import { describeClient } from '../connections/describe-client.js';
-import type { Client } from '../server-context.js';
+import type { Client } from '../context/server-context.js';
+import { describeClient } from './describe-client.js';
 
 /** Types that Redis knows. Clients here are normal, or have subscriptions. */
 const CLIENT_TYPES: ReadonlySet<string> = new Set(['normal', 'master', 'replica', 'slave', 'pubsub']);

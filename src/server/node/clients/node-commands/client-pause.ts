@@ -2,7 +2,7 @@
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { subcommandSyntaxError } from '../../../store/commands/arity.js';
-import type { Client } from '../server-context.js';
+import type { Client } from '../context/server-context.js';
 import { timeoutOf } from './timeout-argument.js';
 
 const BAD_MODE = new ErrorReply('ERR CLIENT PAUSE mode must be WRITE or ALL');

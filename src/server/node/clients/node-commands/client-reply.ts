@@ -2,7 +2,7 @@
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
-import type { Client } from '../server-context.js';
+import type { Client } from '../context/server-context.js';
 
 /** EXEC answers with one array, which cannot leave out elements. */
 const NOT_IN_EXEC = new ErrorReply('ERR CLIENT REPLY OFF and SKIP are not allowed inside a transaction');

@@ -11,9 +11,9 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Answer } from '../../../replica/engine.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
-import type { CacheOptions } from '../connections/client-cache.js';
-import { portInClientId } from '../connections/client-ids.js';
-import type { Client } from '../server-context.js';
+import type { CacheOptions } from '../context/client-cache.js';
+import { portInClientId } from '../context/client-ids.js';
+import type { Client } from '../context/server-context.js';
 
 /** Each change of a key is compared with every prefix. */
 const PREFIXES_MAX = 256;

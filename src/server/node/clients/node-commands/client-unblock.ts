@@ -4,7 +4,7 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import { subcommandSyntaxError } from '../../../store/commands/arity.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
-import type { Client } from '../server-context.js';
+import type { Client } from '../context/server-context.js';
 
 const BAD_REASON = new ErrorReply('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
 

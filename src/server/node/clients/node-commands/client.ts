@@ -5,8 +5,8 @@ import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { TOOL_NAME } from '../../../../contracts/faults/tool-commands.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
-import type { Client } from '../server-context.js';
+import type { NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
 import { kill } from './client-kill.js';
 import { clientInformation, clientList } from './client-list.js';
 import { pause, unpause } from './client-pause.js';

@@ -6,7 +6,6 @@ import type { Answer } from '../../../replica/engine.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { COUNT_KEYS_IN_SLOT_READ } from '../../../store/commands/long-handlers.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import {
   describeNodes,
   describeReplicas,
@@ -16,7 +15,8 @@ import {
 } from '../cluster/describe-groups.js';
 import { canServe, epochOf, masterFirst, nodeHash } from '../cluster/masters.js';
 import type { SlotGroup } from '../cluster/slot-group.js';
-import type { Client } from '../server-context.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
 import { shardsOf } from '../shards/shard-scope.js';
 import { Topology } from '../shards/topology.js';
 

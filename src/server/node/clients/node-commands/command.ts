@@ -7,11 +7,11 @@ import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../..
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { checkArity } from '../../../store/commands/arity.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
-import { categoriesOf } from '../catalog/command-categories.js';
-import { commandInfo, flagSet } from '../catalog/command-info.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
-import { documentedArguments } from '../catalog/syntax-arguments.js';
-import type { CommandCatalog } from '../server-context.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { CommandCatalog } from '../context/server-context.js';
+import { categoriesOf } from '../descriptions/command-categories.js';
+import { commandInfo, flagSet } from '../descriptions/command-info.js';
+import { documentedArguments } from '../descriptions/syntax-arguments.js';
 
 export const commandCommand: NodeBehaviour = {
   inTransaction: true,

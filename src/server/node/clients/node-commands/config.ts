@@ -14,10 +14,10 @@ import { LISTED_BYTES_MAX, SMALL_SIZE_MAX } from '../../../store/commands/elemen
 import { SPARSE_BYTES_MAX } from '../../../store/commands/hyperloglog/counter.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
+import type { NodeBehaviour } from '../context/node-command.js';
+import type { Client, ServerContext } from '../context/server-context.js';
 import { isStandalone, portOf } from '../endpoint/identity.js';
 import { NOTIFICATIONS } from '../pubsub/keyspace-notifications.js';
-import type { Client, ServerContext } from '../server-context.js';
 
 const IMMUTABLE = "can't set immutable config";
 /** Redis rejects these before it checks the other arguments. */

@@ -1,5 +1,5 @@
 /** ECHO message. */
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 
 export const echo: NodeBehaviour = {
   inTransaction: true,

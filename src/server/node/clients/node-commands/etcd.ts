@@ -4,7 +4,7 @@ import { ErrorReply, MapReply, SimpleString } from '../../../../base/resp/reply.
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { ETCD_FIELDS } from '../../../../contracts/report/etcd-report.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
+import type { NodeBehaviour } from '../context/node-command.js';
 import { answerAboutMembers, MEMBER_HELP } from './members.js';
 import { processReport } from './process-report.js';
 

@@ -5,8 +5,8 @@
 
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
-import type { Client } from '../server-context.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
 import { selectedShard } from '../shards/shard-scope.js';
 
 const DEFAULT_COUNT = 100;

@@ -8,9 +8,9 @@ import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../..
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { upToZero } from '../../../store/errors.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
 import { isMaster, modeOf } from '../endpoint/identity.js';
-import type { Client } from '../server-context.js';
 import { checkPassword } from './auth.js';
 import { setName } from './client.js';
 

@@ -5,7 +5,7 @@ import type { Engine } from '../../../replica/engine.js';
 import type { SingleCommand } from '../../../store/command.js';
 import { KEYSPACE_READ } from '../../../store/commands/internal-reads.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
-import type { Client } from '../server-context.js';
+import type { Client } from '../context/server-context.js';
 import { coveredShards, shardsOf } from '../shards/shard-scope.js';
 import { Topology } from '../shards/topology.js';
 

@@ -11,7 +11,7 @@ import {
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { upToZero } from '../../../store/errors.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 
 const ADVICE =
   'Latency is not monitored here. Run "conclave trace -- COMMAND" to see where a command spends its time.\n';

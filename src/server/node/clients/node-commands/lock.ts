@@ -1,7 +1,7 @@
 /** LOCK and FENCE. The node checks their arguments, and the engine does the rest. */
 import { OK } from '../../../../base/resp/reply.js';
 import { runLockCommand } from '../../../replica/dispatch.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
+import type { NodeBehaviour } from '../context/node-command.js';
 
 export const lock: NodeBehaviour = {
   waitsForEarlier: true,

@@ -1,8 +1,8 @@
 /** The memory of this node: the section `# Memory` of INFO, and MEMORY STATS. Figures that only Redis's allocator has are left out. */
 import { totalmem } from 'node:os';
 import { DoubleReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
-import type { Client, ServerContext } from '../server-context.js';
+import type { NodeBehaviour } from '../context/node-command.js';
+import type { Client, ServerContext } from '../context/server-context.js';
 import { shardsOf } from '../shards/shard-scope.js';
 import { countKeys } from './info-keyspace.js';
 

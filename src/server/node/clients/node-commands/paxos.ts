@@ -8,7 +8,7 @@ import { ballotText } from '../../../../protocols/paxos/ballot.js';
 import type { Acceptance } from '../../../../protocols/paxos/register.js';
 import type { InspectedAcceptor } from '../../../replica/engine.js';
 import { shownContent } from '../../../store/single-key.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
+import type { NodeBehaviour } from '../context/node-command.js';
 import { answerAboutMembers, MEMBER_HELP } from './members.js';
 import { processReport } from './process-report.js';
 

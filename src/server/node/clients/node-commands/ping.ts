@@ -2,7 +2,7 @@
 
 import { SimpleString } from '../../../../base/resp/reply.js';
 import { wrongArity } from '../../../store/commands/arity.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import { isInSubscriberMode } from '../pubsub/subscriber-mode.js';
 
 const PONG = new SimpleString('PONG');

@@ -1,6 +1,6 @@
 /** The part of a node's status that is the same for every engine. */
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
-import type { Client } from '../server-context.js';
+import type { Client } from '../context/server-context.js';
 
 export function processReport({ server }: Client): ProcessReport {
   const { configuration, information, faults } = server;

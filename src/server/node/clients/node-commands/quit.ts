@@ -1,6 +1,6 @@
 /** QUIT: answers OK and ends the connection. */
 import { OK } from '../../../../base/resp/reply.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 
 export const quit: NodeBehaviour = {
   beforeAuthentication: true,

@@ -14,8 +14,8 @@ import { EntryKind, type LogEntry } from '../../../../protocols/consensus/types.
 import type { Answer, RaftNodeEngine } from '../../../replica/engine.js';
 import { decodeCommand } from '../../../store/codec/command-codec.js';
 import type { WriteCommand } from '../../../store/command.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
-import type { Client } from '../server-context.js';
+import type { NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
 import { scopedEngine } from '../shards/shard-scope.js';
 import { answerAboutMembers, MEMBER_HELP } from './members.js';
 import { processReport } from './process-report.js';

@@ -1,6 +1,6 @@
 /** READONLY and READWRITE: whether this node may answer reads from its own state, without the leader. */
 import { OK } from '../../../../base/resp/reply.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 
 export const readOnly: NodeBehaviour = {
   inTransaction: true,

@@ -1,6 +1,6 @@
 /** RESET: returns the connection to its initial state. */
 import { SimpleString } from '../../../../base/resp/reply.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 
 const RESET = new SimpleString('RESET');
 

@@ -7,10 +7,10 @@ import type { Reply } from '../../../../base/resp/reply.js';
 import type { EtcdStatus } from '../../../../contracts/report/etcd-report.js';
 import type { RaftStatus } from '../../../../contracts/report/raft-report.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
-import { connectedMembers } from '../connected-members.js';
+import { connectedMembers } from '../cluster/connected-members.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
 import { isMaster, isSoleMaster, portOf } from '../endpoint/identity.js';
-import type { Client } from '../server-context.js';
 
 export const role: NodeBehaviour = { inTransaction: true, run: immediately(roleOf) };
 

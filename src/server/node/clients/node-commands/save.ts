@@ -4,7 +4,7 @@
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 
 const NOTHING_TO_SAVE = new ErrorReply(
   'NOTSUPPORTED SAVE is not needed: every acknowledged write is already on the disks of a majority',

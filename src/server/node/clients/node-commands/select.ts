@@ -1,7 +1,7 @@
 /** SELECT index: one of 16 databases. */
 import { OK } from '../../../../base/resp/reply.js';
 import { databaseNumberOf } from '../../../store/commands/databases.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 
 export const select: NodeBehaviour = {
   inTransaction: true,

@@ -6,7 +6,7 @@ import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { subcommandSyntaxError } from '../../../store/commands/arity.js';
 import { parseInteger } from '../../../store/commands/integers.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 
 const BAD_COUNT = new ErrorReply('ERR count should be greater than or equal to -1');
 

@@ -3,7 +3,7 @@
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
 import { SNAPSHOT_FIELDS } from '../../../../contracts/report/snapshot-report.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
+import type { NodeBehaviour } from '../context/node-command.js';
 
 const NO_SNAPSHOTS = new ErrorReply(
   'NOTSUPPORTED etcd takes its snapshots itself. "etcdctl snapshot save" copies one to a file',

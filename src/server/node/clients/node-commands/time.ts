@@ -1,6 +1,6 @@
 /** TIME: seconds and microseconds of this node's own clock. Log entries carry the leader's time instead. */
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
-import type { NodeInformation } from '../server-context.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { NodeInformation } from '../context/server-context.js';
 
 export const time: NodeBehaviour = {
   inTransaction: true,

@@ -2,7 +2,7 @@
 
 import { OK } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import { selectedShard } from '../shards/shard-scope.js';
 
 export const trace: NodeBehaviour = {

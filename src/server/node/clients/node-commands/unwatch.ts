@@ -3,7 +3,7 @@
  * them.
  */
 import { OK } from '../../../../base/resp/reply.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 
 export const unwatch: NodeBehaviour = {
   inTransaction: true,

@@ -8,8 +8,8 @@ import type { Answer, RaftNodeEngine, ReplicaCount } from '../../../replica/engi
 import { leastCounts } from '../../../replica/shards/keyless/least-counts.js';
 import { type Integer, parseInteger } from '../../../store/commands/integers.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
-import type { Client } from '../server-context.js';
+import type { NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
 import { shardsOf } from '../shards/shard-scope.js';
 import { timeoutOf } from './timeout-argument.js';
 

@@ -6,8 +6,9 @@
 import type { Socket } from 'node:net';
 import type { Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
-import type { OutputHolder } from '../connections/client-memory.js';
-import type { ServerContext } from '../server-context.js';
+import type { NodeConfiguration } from '../../../../contracts/configuration/configuration.js';
+import type { BugLog } from '../../../store/request-bugs.js';
+import type { ClientMemory, OutputHolder } from '../limits/client-memory.js';
 import { ReplyQueue, type Withhold } from './reply-queue.js';
 
 /** Above this many unread bytes, no more requests are taken from the client and no more replies encoded. */
@@ -21,6 +22,14 @@ const LINGER_MS = 1000;
 
 /** Which replies a message may overtake: see `ReplyQueue`. */
 export type PushOrder = 'pushInOrder' | 'pushBehindReplies';
+
+/** What the outputs of all connections share. */
+interface OutputContext {
+  readonly configuration: Pick<NodeConfiguration, 'limits'>;
+  readonly log: BugLog;
+  readonly memory: ClientMemory;
+  readonly statistics: { bytesSent: number; writes: number };
+}
 
 export class ClientOutput implements OutputHolder {
   readonly replies: ReplyQueue;
@@ -43,7 +52,7 @@ export class ClientOutput implements OutputHolder {
    */
   constructor(
     private readonly socket: Socket,
-    private readonly server: ServerContext,
+    private readonly server: OutputContext,
     private readonly flushed: () => void,
     private readonly dropped: (reason: string) => void,
   ) {

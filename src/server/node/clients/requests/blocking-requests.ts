@@ -7,8 +7,13 @@ import type { EndWait } from '../../../replica/blocking/waiting-room.js';
 import type { ReadRequest } from '../../../replica/dispatch.js';
 import type { Answer } from '../../../replica/engine.js';
 import { WITHDRAWN } from '../../../replica/error-replies.js';
-import type { Client } from '../server-context.js';
-import { NO_REPLY, type Request } from './request.js';
+import { NO_REPLY, type Request } from '../context/request.js';
+import type { ClientWith } from '../context/server-context.js';
+
+type BlockingClient = ClientWith<
+  'blocked' | 'closeWhenAnswered' | 'database' | 'failures' | 'resume',
+  'blockedClients' | 'engine'
+>;
 
 const PUSHED_KEYS_MAX = 16;
 
@@ -19,7 +24,7 @@ export class BlockingRequests {
   /** Keys with blocked clients that the connection has written since its last read. */
   private pushed: (readonly [database: number, key: BinaryString])[] = [];
 
-  constructor(private readonly client: Client) {}
+  constructor(private readonly client: BlockingClient) {}
 
   /** Whether a blocking command has found nothing and waits. */
   get isWaiting(): boolean {

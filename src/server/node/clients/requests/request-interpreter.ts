@@ -23,20 +23,20 @@ import { NO_MESSAGES } from '../../../store/commands/publish.js';
 import { sentCommand } from '../../faults/command-match.js';
 import { showToMonitors } from '../activity/monitor.js';
 import { knownCommand } from '../catalog/known-commands.js';
-import type { NodeCommand } from '../catalog/node-command.js';
 import { nodeSubcommand } from '../catalog/node-commands.js';
 import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
+import type { NodeCommand } from '../context/node-command.js';
+import { answered, type Request, type TransactionWrite } from '../context/request.js';
+import type { Client } from '../context/server-context.js';
 import { isStandalone } from '../endpoint/identity.js';
 import { NO_AUTHENTICATION } from '../node-commands/auth.js';
-import { isPublishing } from '../pubsub/pubsub.js';
+import { isPublishing } from '../pubsub/publishing.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
-import { changesSubscriptions, SubscribingTransaction } from '../pubsub/subscribing-transaction.js';
-import type { Client } from '../server-context.js';
 import { ShardRequests } from '../shards/shard-requests.js';
 import { shardsOf } from '../shards/shard-scope.js';
 import { strikeQueued, strikeRequest } from '../strikes/strikes.js';
 import { BlockingRequests } from './blocking-requests.js';
-import { answered, type Request, type TransactionWrite } from './request.js';
+import { changesSubscriptions, SubscribingTransaction } from './subscribing-transaction.js';
 import { type QueuedCommand, Transaction } from './transaction.js';
 
 /** Limited, because all watched keys are written to the log with the transaction. */

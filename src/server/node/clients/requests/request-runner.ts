@@ -4,17 +4,22 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp
 import { isForApplications } from '../../../../contracts/faults/tool-commands.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { SingleCommand } from '../../../store/command.js';
-import { isPublishing, withReceivers } from '../pubsub/pubsub.js';
+import { type Interception, isQuick, NO_REPLY, type Request } from '../context/request.js';
+import type { ClientWith } from '../context/server-context.js';
+import { isPublishing, withReceivers } from '../pubsub/publishing.js';
 import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import { ReplyMode } from '../replies/reply-mode.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
 import { WithheldReplies } from '../replies/withheld-replies.js';
-import type { Client } from '../server-context.js';
-import { type Interception, isQuick, NO_REPLY, type Request } from './request.js';
 import { RunningRequests } from './running-requests.js';
 
 /** Requests that are not answered at once. */
 type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
+
+type RunnerClient = ClientWith<
+  'address' | 'cache' | 'failures' | 'isClosing' | 'lastCommand' | 'lastTally' | 'protocol',
+  'clientFaults' | 'commandStatistics' | 'engine' | 'statistics' | 'steps' | 'subscriptions' | 'tracking'
+>;
 
 /** The work of a command grows with its arguments. A pipeline with more would wait longer than the request timeout. */
 const RUNNING_ARGUMENTS_MAX = 32_768;
@@ -35,7 +40,7 @@ export class RequestRunner {
 
   /** `answeredLate` is called for each request that is answered after `close`. */
   constructor(
-    private readonly client: Client,
+    private readonly client: RunnerClient,
     private readonly output: ClientOutput,
     private readonly answeredLate: () => void,
   ) {

@@ -9,9 +9,9 @@
 import type { Term } from '../../../../protocols/consensus/types.js';
 import type { ReadRequest } from '../../../replica/dispatch.js';
 import type { Engine } from '../../../replica/engine.js';
-import { isPublishing } from '../pubsub/pubsub.js';
+import type { Request } from '../context/request.js';
+import { isPublishing } from '../pubsub/publishing.js';
 import { shardsOf } from '../shards/shard-scope.js';
-import type { Request } from './request.js';
 
 /**
  * With this many running, a read waits for the writes after all. In a longer batch, each read would wait for

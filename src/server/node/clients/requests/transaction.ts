@@ -10,12 +10,12 @@ import { parseLockRequest } from '../../../replica/locks/lock-request.js';
 import type { TransactionCommand, WatchedKey } from '../../../store/command.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import { type SentCommand, sentCommand } from '../../faults/command-match.js';
-import type { Tally } from '../activity/command-statistics.js';
 import { showToMonitors } from '../activity/monitor.js';
-import type { NodeCommand } from '../catalog/node-command.js';
-import { withReceivers } from '../pubsub/pubsub.js';
-import type { SubscribingTransaction } from '../pubsub/subscribing-transaction.js';
-import type { Client } from '../server-context.js';
+import type { Tally } from '../context/command-statistics.js';
+import type { NodeCommand } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
+import { withReceivers } from '../pubsub/publishing.js';
+import type { SubscribingTransaction } from './subscribing-transaction.js';
 
 const NOT_IN_TRANSACTION = new ErrorReply('ERR Command not allowed inside a transaction');
 const TOO_MANY_COMMANDS = new ErrorReply(

@@ -1,10 +1,10 @@
 /** The messages with which Sentinel announces a new master. Each node sends them to its own subscribers. */
 
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
-import { connectedMembers } from '../connected-members.js';
+import { connectedMembers } from '../cluster/connected-members.js';
+import type { ServerContext } from '../context/server-context.js';
 import { isStandalone } from '../endpoint/identity.js';
 import type { Receiver } from '../pubsub/subscriptions.js';
-import type { ServerContext } from '../server-context.js';
 
 /**
  * The clients of a leader that has crashed are already looking for the next one. ioredis gives up for good if the

@@ -7,9 +7,9 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import { canServe, epochOf, isReachable, masterFirst, nodeHash } from '../cluster/masters.js';
-import type { Client } from '../server-context.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
 import { shardsOf } from '../shards/shard-scope.js';
 
 const NO_LEADER = new ErrorReply(

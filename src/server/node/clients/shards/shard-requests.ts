@@ -8,8 +8,8 @@ import { refusalInTransaction, slotOfCommand, slotOfKeys } from '../../../replic
 import type { SingleCommand, TransactionCommand, WriteCommand } from '../../../store/command.js';
 import { checkPatternSlots } from '../../../store/commands/sort/patterns.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
-import type { Request } from '../requests/request.js';
-import type { Client } from '../server-context.js';
+import type { Request } from '../context/request.js';
+import type { Client } from '../context/server-context.js';
 import { coveredShards } from './shard-scope.js';
 import { Topology } from './topology.js';
 

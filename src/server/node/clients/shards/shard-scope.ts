@@ -3,7 +3,7 @@
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { Engine, Shard, Shards } from '../../../replica/engine.js';
-import type { Client } from '../server-context.js';
+import type { Client } from '../context/server-context.js';
 import { Topology } from './topology.js';
 
 /** Null in a cluster without shards. */

@@ -8,7 +8,7 @@ import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
 import type { Shard, Shards } from '../../../replica/engine.js';
 import type { SlotGroup } from '../cluster/slot-group.js';
-import type { ServerContext } from '../server-context.js';
+import type { ServerContext } from '../context/server-context.js';
 
 export class Topology {
   private readonly self: MemberAddress;

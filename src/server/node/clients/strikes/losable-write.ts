@@ -5,9 +5,9 @@ import { isNothing } from '../../../replica/blocking/wait.js';
 import { UNBLOCKED } from '../../../replica/blocking/waiting-room.js';
 import type { KeyWrite } from '../../../replica/dry-runs/dry-run.js';
 import type { Answer } from '../../../replica/engine.js';
+import type { Request } from '../context/request.js';
+import type { Client } from '../context/server-context.js';
 import { answerWith, asLoneTask, rehearse } from '../dry-runs/rehearsal.js';
-import type { Request } from '../requests/request.js';
-import type { Client } from '../server-context.js';
 
 const POLL_MS = 50;
 

@@ -10,8 +10,8 @@ import { sha1Of } from '../../../scripting/libraries/redis.js';
 import type { SingleCommand } from '../../../store/command.js';
 import { READ_ONLY_REPLICA } from '../../../store/errors.js';
 import type { ServerLoss } from '../../faults/redis-faults.js';
-import { NO_REPLY } from '../requests/request.js';
-import type { Client, ShownFailures } from '../server-context.js';
+import { NO_REPLY } from '../context/request.js';
+import type { Client, ShownFailures } from '../context/server-context.js';
 
 const LOADING = new ErrorReply(REDIS_ERRORS.LOADING, 'received');
 const DEMOTED = new ErrorReply(

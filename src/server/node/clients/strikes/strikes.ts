@@ -6,9 +6,9 @@ import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { REDIS_ERRORS, type RedisErrorName } from '../../../../contracts/faults/command-rule.js';
 import type { CommandFault } from '../../faults/command-faults.js';
 import { runsScript, type SentCommand } from '../../faults/command-match.js';
+import { answered, type Interception, NO_REPLY, type Request } from '../context/request.js';
+import type { Client } from '../context/server-context.js';
 import { writeOf } from '../dry-runs/rehearsal.js';
-import { answered, type Interception, NO_REPLY, type Request } from '../requests/request.js';
-import type { Client } from '../server-context.js';
 import { LosableWrite } from './losable-write.js';
 import { WatchedWrite } from './watched-write.js';
 

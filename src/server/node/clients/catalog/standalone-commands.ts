@@ -1,8 +1,8 @@
 /** The commands of a node as the clients of a standalone endpoint see them: those of a Redis without cluster support. */
 import { specifySubcommand } from '../../../../base/resp/catalog/specification.js';
 import { CLUSTER_COMMANDS, NO_CLUSTER } from '../../../store/commands/cluster-support.js';
-import { immediately, type NodeCommand } from '../catalog/node-command.js';
-import { nodeCommands } from '../catalog/node-commands.js';
+import { immediately, type NodeCommand } from '../context/node-command.js';
+import { nodeCommands } from './node-commands.js';
 
 /** The arities of the subcommands of CLUSTER in Redis 7.0, which checks them first. A node offers only some. */
 const CLUSTER_SUBCOMMANDS: ReadonlyMap<string, number> = new Map(

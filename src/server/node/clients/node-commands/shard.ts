@@ -7,11 +7,11 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import { slotsOf } from '../../../../contracts/shards/slots.js';
 import { votersOf } from '../../../../protocols/consensus/quorum.js';
 import type { Shard } from '../../../replica/engine.js';
-import { immediately, type NodeBehaviour } from '../catalog/node-command.js';
 import { epochOf } from '../cluster/masters.js';
-import { NO_AUTHENTICATION } from '../node-commands/auth.js';
-import type { Client } from '../server-context.js';
-import { shardsOf } from './shard-scope.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import type { Client } from '../context/server-context.js';
+import { shardsOf } from '../shards/shard-scope.js';
+import { NO_AUTHENTICATION } from './auth.js';
 
 type ListedShard = Pick<Shard, 'id' | 'leader' | 'term' | 'replicas'>;
 

@@ -5,9 +5,9 @@
  */
 import { type BinaryString, PushReply, type Reply } from '../../../../base/resp/reply.js';
 import type { Answer } from '../../../replica/engine.js';
-import type { Client } from '../server-context.js';
-import { isPublishing } from './pubsub.js';
-import type { Delivery } from './subscriptions.js';
+import type { Client } from '../context/server-context.js';
+import { isPublishing } from '../pubsub/publishing.js';
+import type { Delivery } from '../pubsub/subscriptions.js';
 
 export function changesSubscriptions(name: BinaryString): boolean {
   return name.endsWith('SUBSCRIBE');

@@ -1,6 +1,7 @@
 /** One line of CLIENT LIST, with the fields of Redis 7. */
-import { redirection } from '../node-commands/client-tracking.js';
-import type { Client } from '../server-context.js';
+
+import type { Client } from '../context/server-context.js';
+import { redirection } from './client-tracking.js';
 
 /** Without a line break. `fd` is -1, since the runtime does not expose the descriptors of sockets. */
 export function describeClient(client: Client): string {

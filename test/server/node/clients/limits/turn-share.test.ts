@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type RequestTaker, TurnShare } from '../../../../../src/server/node/clients/requests/turn-share.js';
+import { type RequestTaker, TurnShare } from '../../../../../src/server/node/clients/limits/turn-share.js';
 import type { Answer } from '../../../../../src/server/replica/engine.js';
 import type { WriteCommand } from '../../../../../src/server/store/command.js';
 import { startHost } from '../harness.js';

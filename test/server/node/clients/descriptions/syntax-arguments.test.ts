@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { COMMAND_NAMES, redisSyntax } from '../../../../../src/base/resp/catalog/catalog.js';
 import { MapReply, type Reply, SetReply, SimpleString } from '../../../../../src/base/resp/reply.js';
-import { documentedArguments } from '../../../../../src/server/node/clients/catalog/syntax-arguments.js';
+import { documentedArguments } from '../../../../../src/server/node/clients/descriptions/syntax-arguments.js';
 
 /** Converts maps to objects, sets to lists and simple strings to text, at every depth. */
 function plain(reply: Reply): unknown {

@@ -6,7 +6,7 @@ import { type BinaryString, type Reply, SimpleString } from '../../../../base/re
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Answer } from '../../../replica/engine.js';
 import { requestFailed } from '../../../store/request-bugs.js';
-import type { Client } from '../server-context.js';
+import type { Client } from './server-context.js';
 
 /** How a node answers one of its own commands. */
 export interface NodeBehaviour {

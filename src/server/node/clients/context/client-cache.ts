@@ -7,7 +7,7 @@ import type { Tracker } from '../../../replica/tracking/tracker.js';
 import type { Tracking } from '../../../replica/tracking/tracking.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
 import type { Receiver, Subscriptions } from '../pubsub/subscriptions.js';
-import type { Request } from '../requests/request.js';
+import type { Request } from './request.js';
 
 const CHANNEL = '__redis__:invalidate';
 

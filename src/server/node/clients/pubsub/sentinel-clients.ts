@@ -3,8 +3,8 @@
  * expects only its own messages.
  */
 import type { BinaryString } from '../../../../base/resp/reply.js';
-import type { SharedNotes } from '../pubsub/shared-notes.js';
-import type { Receiver, Subscriptions } from '../pubsub/subscriptions.js';
+import type { SharedNotes } from './shared-notes.js';
+import type { Receiver, Subscriptions } from './subscriptions.js';
 
 /** The channels of Sentinel, and the patterns that its clients use for them. */
 const SENTINEL_NAME =

@@ -11,12 +11,12 @@ import {
   PushReply,
   type Reply,
 } from '../../../../base/resp/reply.js';
-import type { NodeBehaviour } from '../catalog/node-command.js';
+import type { NodeBehaviour } from '../context/node-command.js';
+import { NO_REPLY } from '../context/request.js';
+import type { Client } from '../context/server-context.js';
 import { isMaster } from '../endpoint/identity.js';
-import { NO_REPLY } from '../requests/request.js';
-import { isSentinelName } from '../sentinel/sentinel-clients.js';
-import type { Client } from '../server-context.js';
-import type { SubscriptionKind } from './subscriptions.js';
+import { isSentinelName } from '../pubsub/sentinel-clients.js';
+import type { SubscriptionKind } from '../pubsub/subscriptions.js';
 
 const RETRY_MS = 50;
 const SHARDED_IN_TRANSACTION = new ErrorReply("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");

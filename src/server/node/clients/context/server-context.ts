@@ -1,41 +1,41 @@
 /** What commands can access: the node, its engine and its clients. */
 
-import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
-import type { BinaryString, ErrorReply, Reply } from '../../../base/resp/reply.js';
-import type { ProtocolVersion } from '../../../base/resp/reply-writer.js';
-import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
-import type { ProcessReport } from '../../../contracts/report/process-report.js';
-import type { ShardScope } from '../../../contracts/shards/slots.js';
-import type { MemberAddress } from '../../../protocols/consensus/types.js';
-import type { BlockedClients } from '../../replica/blocking/blocked-clients.js';
-import type { Answer, Engine, Shard } from '../../replica/engine.js';
-import type { StepFeed } from '../../replica/step-feed.js';
-import type { Tracking } from '../../replica/tracking/tracking.js';
-import type { NodeWatchers } from '../../replica/watch/open-watchers.js';
-import type { SingleCommand } from '../../store/command.js';
-import type { Interpreter } from '../../store/commands/scripts/interpreter.js';
-import type { SyncCount } from '../../wal/files/counted-syncs.js';
-import type { EventFeed } from '../event-feed.js';
-import type { ClientFaults } from '../faults/client-faults.js';
-import type { CommandFaults } from '../faults/command-faults.js';
-import type { SentCommand } from '../faults/command-match.js';
-import type { NodeFaults } from '../faults/node-faults.js';
-import type { RedisFaults } from '../faults/redis-faults.js';
-import type { MessageFeed } from '../message-feed.js';
-import type { NodeLog } from '../node-log.js';
-import type { PeerLink, PeerTraffic } from '../peers/peer-traffic.js';
-import type { CommandStatistics, Tally } from './activity/command-statistics.js';
-import type { CachingClient, ClientCache } from './connections/client-cache.js';
-import type { ClientMemory } from './connections/client-memory.js';
-import type { ClientPause } from './connections/client-pause.js';
-import type { FollowedFeeds } from './connections/followed-feeds.js';
-import type { HeldCopy } from './connections/held-copy.js';
-import type { KeyspaceNotifications } from './pubsub/keyspace-notifications.js';
-import type { SharedNotes } from './pubsub/shared-notes.js';
-import type { Subscriptions } from './pubsub/subscriptions.js';
-import type { ReplyMode } from './replies/reply-mode.js';
-import type { TurnShare } from './requests/turn-share.js';
-import type { SentinelClients } from './sentinel/sentinel-clients.js';
+import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
+import type { BinaryString, ErrorReply, Reply } from '../../../../base/resp/reply.js';
+import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
+import type { NodeConfiguration } from '../../../../contracts/configuration/configuration.js';
+import type { ProcessReport } from '../../../../contracts/report/process-report.js';
+import type { ShardScope } from '../../../../contracts/shards/slots.js';
+import type { MemberAddress } from '../../../../protocols/consensus/types.js';
+import type { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
+import type { Answer, Engine, Shard } from '../../../replica/engine.js';
+import type { StepFeed } from '../../../replica/step-feed.js';
+import type { Tracking } from '../../../replica/tracking/tracking.js';
+import type { NodeWatchers } from '../../../replica/watch/open-watchers.js';
+import type { SingleCommand } from '../../../store/command.js';
+import type { Interpreter } from '../../../store/commands/scripts/interpreter.js';
+import type { SyncCount } from '../../../wal/files/counted-syncs.js';
+import type { EventFeed } from '../../event-feed.js';
+import type { ClientFaults } from '../../faults/client-faults.js';
+import type { CommandFaults } from '../../faults/command-faults.js';
+import type { SentCommand } from '../../faults/command-match.js';
+import type { NodeFaults } from '../../faults/node-faults.js';
+import type { RedisFaults } from '../../faults/redis-faults.js';
+import type { MessageFeed } from '../../message-feed.js';
+import type { NodeLog } from '../../node-log.js';
+import type { PeerLink, PeerTraffic } from '../../peers/peer-traffic.js';
+import type { ClientMemory } from '../limits/client-memory.js';
+import type { ClientPause } from '../limits/client-pause.js';
+import type { TurnShare } from '../limits/turn-share.js';
+import type { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
+import type { SentinelClients } from '../pubsub/sentinel-clients.js';
+import type { SharedNotes } from '../pubsub/shared-notes.js';
+import type { Subscriptions } from '../pubsub/subscriptions.js';
+import type { ReplyMode } from '../replies/reply-mode.js';
+import type { CachingClient, ClientCache } from './client-cache.js';
+import type { CommandStatistics, Tally } from './command-statistics.js';
+import type { FollowedFeeds } from './followed-feeds.js';
+import type { HeldCopy } from './held-copy.js';
 
 export interface NodeInformation {
   /** Forty hexadecimal digits, new at each start. */
@@ -209,3 +209,8 @@ export interface Client extends CachingClient {
   /** Ends the connection at once. */
   destroy(): void;
 }
+
+/** For a part that needs only some members of a client and of its server. */
+export type ClientWith<Own extends keyof Client, OfServer extends keyof ServerContext> = Pick<Client, Own> & {
+  readonly server: Pick<ServerContext, OfServer>;
+};
