@@ -106,6 +106,12 @@ describe('requests', () => {
   });
 });
 
+it('tells a name from a similar one in the request before it', () => {
+  const requests = ['GET', 'GET', 'SET', 'SEt', 'SETEX', 'SET', '', 'SE\xd4'].map((name) => [name, 'k']);
+  const text = requests.map((words) => encodeRequest(words).toString('latin1')).join('');
+  expect(decodeHoweverCut(text).requests).toEqual(requests);
+});
+
 it('does not search a long line from its start for each new byte', () => {
   const decoder = new RequestDecoder({ requestBytesMax: REQUEST_BYTES_MAX }, { authenticated: true });
   const lines = [`${'x'.repeat(65_000)}\n`, `*${'0'.repeat(65_000)}`];

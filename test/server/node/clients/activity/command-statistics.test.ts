@@ -26,3 +26,9 @@ it('counts calls, rejections, failures and errors, also in transactions, until R
     'cmdstat_config|resetstat',
   ]);
 });
+
+it('counts a command under one name, however it is spelled', async () => {
+  const client = await (await startHost()).connect();
+  expect(await client.ask('SET k 1', 'set k 2', 'sEt k 3', 'Get k')).toEqual(['OK', 'OK', 'OK', '3']);
+  expect(await client.call('INFO commandstats')).toContain('cmdstat_set:calls=3,');
+});
