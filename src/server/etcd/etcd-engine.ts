@@ -12,7 +12,7 @@ import type { Answer, EtcdNodeEngine } from '../replica/engine.js';
 import { asReadReply, stopping } from '../replica/error-replies.js';
 import type { Host } from '../replica/host.js';
 import type { KeyCopy } from '../replica/key-copy.js';
-import { RequestGathering } from '../replica/request-gathering.js';
+import { RequestBatcher } from '../replica/request-batcher.js';
 import { SharedScripts } from '../replica/shared-scripts.js';
 import { Turns } from '../replica/turns.js';
 import { scanByType } from '../replica/typed-scan.js';
@@ -76,7 +76,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   private readonly listing: KeyListing;
   private readonly writes: WriteQueue;
   private readonly members: Members;
-  private readonly gathering: RequestGathering;
+  private readonly batcher: RequestBatcher;
   private readonly turns: Turns;
   private unanswered = 0;
   private isStopping = false;
@@ -101,11 +101,9 @@ export class EtcdEngine implements EtcdNodeEngine {
       leases.forget();
       this.skew.measureSoon();
     });
-    const turns = new Turns(host);
-    const { wake } = turns;
-    turns.carryOut = () => this.startDue();
-    this.turns = turns;
-    this.gathering = new RequestGathering(host, wake);
+    this.turns = new Turns(host, () => this.startDue());
+    const { wake } = this.turns;
+    this.batcher = new RequestBatcher(host, wake);
     const { client, clock, machine, names } = this;
     const cache = new KeyCache();
     const foreign = new ForeignLeases(client, host);
@@ -181,7 +179,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     }
     const nowMs = this.clock.nowMs();
     const { machine, names } = this;
-    const reply = this.gathered(answer);
+    const reply = this.counted(answer);
     const readWith = (known: States): void => {
       const trial = new Trial(
         command,
@@ -272,7 +270,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   private startDue(): void {
-    this.gathering.startDue();
+    this.batcher.startDue();
     this.writes.startDue();
     this.readers.linearizable.startDue();
     this.readers.stale.startDue();
@@ -289,7 +287,7 @@ export class EtcdEngine implements EtcdNodeEngine {
       command,
       deletes,
       isWanted,
-      answer: this.gathered(answer),
+      answer: this.counted(answer),
       startedMs: this.host.nowMs(),
       names: [],
       known: NO_KEYS,
@@ -301,15 +299,15 @@ export class EtcdEngine implements EtcdNodeEngine {
 
   /** Starts a request together with others. */
   private start(action: () => void): void {
-    this.gathering.add(action);
+    this.batcher.add(action);
     this.turns.wake();
   }
 
-  private gathered(answer: Answer): Answer {
+  private counted(answer: Answer): Answer {
     this.unanswered += 1;
     return (reply) => {
       this.unanswered -= 1;
-      this.gathering.answered();
+      this.batcher.answered();
       answer(reply);
     };
   }

@@ -7,7 +7,6 @@ import type { ReplicaEvent } from '../../contracts/trace/events.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { Interpreter } from '../store/commands/scripts/interpreter.js';
 import type { FileSystem } from '../wal/files/file-system.js';
-import type { Batches, BatchingGroup } from './batches.js';
 import type { ReplicaMessage } from './replica-message.js';
 import type { StepFeed } from './step-feed.js';
 
@@ -16,19 +15,6 @@ interface ReplicaLog {
   info(fields: object, message: string): void;
   warn(fields: object, message: string): void;
   error(fields: object, message: string): void;
-}
-
-/** What a group may take of the budgets that it shares with the other groups of its node. */
-interface NodeShares {
-  /** How long it may apply entries in this turn. */
-  applyMs(): number;
-  /** The memory that the keys of the other groups take. */
-  otherDataBytes(): number;
-  /** The other groups announce the long work of this one, too. */
-  announceLongWork(): void;
-  batchesOf<Write>(group: BatchingGroup): Batches<Write>;
-  /** Runs `action` once, at the latest at the next tick, together with those of the other groups. */
-  soon(action: () => void): void;
 }
 
 export interface Host {
@@ -63,8 +49,6 @@ export interface Host {
   readonly steps: StepFeed;
   /** Many keys were given up, so their memory can go back to the system. */
   freeMemory?(): void;
-  /** Present if other groups run on this node, too. */
-  readonly shares?: NodeShares;
   /** The replica cannot continue; its process must end. */
   failed(error: unknown): void;
 }

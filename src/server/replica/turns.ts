@@ -8,12 +8,14 @@ import type { Host } from './host.js';
 import type { ReplicaMessage } from './replica-message.js';
 
 export class Turns {
-  /** The work of a turn; set by the engine's driver. */
-  carryOut: () => void = () => {};
   private isDue = false;
   private stopped = false;
 
-  constructor(private readonly host: Pick<Host, 'defer' | 'flush' | 'send'>) {}
+  constructor(
+    private readonly host: Pick<Host, 'defer' | 'flush' | 'send'>,
+    /** The work of a turn. */
+    private readonly carryOut: () => void,
+  ) {}
 
   get isStopped(): boolean {
     return this.stopped;

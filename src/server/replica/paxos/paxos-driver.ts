@@ -26,16 +26,17 @@ export class PaxosDriver {
     private readonly engine: PaxosEngine,
     private readonly tickMs: number,
   ) {
-    const { core, host, turns } = parts;
-    this.core = core;
-    this.host = host;
-    turns.carryOut = () => {
-      do {
-        while (core.hasEffects()) this.carryOut();
-        engine.startDue();
-      } while (core.hasEffects());
-      log.takeRequested(core.durable);
-    };
+    this.core = parts.core;
+    this.host = parts.host;
+  }
+
+  turn(): void {
+    const { core } = this;
+    do {
+      while (core.hasEffects()) this.carryOut();
+      this.engine.startDue();
+    } while (core.hasEffects());
+    this.log.takeRequested(core.durable);
   }
 
   /** Ticks do not catch up after a stall: a late tick must not look like many. */

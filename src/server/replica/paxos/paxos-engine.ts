@@ -35,7 +35,7 @@ import type { Answer, DataMemory, InspectedAcceptor, PaxosNodeEngine } from '../
 import { diskIsFull, notSupported, refusalOf, replyToChange, stopping, unknownOf } from '../error-replies.js';
 import type { KeyCopy } from '../key-copy.js';
 import type { Locks } from '../locks/locks.js';
-import { RequestGathering } from '../request-gathering.js';
+import { RequestBatcher } from '../request-batcher.js';
 import { SharedScripts } from '../shared-scripts.js';
 import { scanByType } from '../typed-scan.js';
 import { ExpirySweep } from './expiry-sweep.js';
@@ -66,7 +66,7 @@ interface PendingChange {
 
 interface PendingRequest extends PendingChange {
   /** Whether a client waits for the answer. */
-  readonly isGathered: boolean;
+  readonly isBatched: boolean;
 }
 
 export class PaxosEngine implements PaxosNodeEngine {
@@ -83,7 +83,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   private readonly machine: SingleKeyMachine;
   private readonly scripts: SharedScripts;
   private readonly sweep: ExpirySweep;
-  private readonly gathering: RequestGathering;
+  private readonly batcher: RequestBatcher;
   private readonly pending = new Map<number, PendingRequest>();
   private readonly memberChanges = new Map<number, PendingChange>();
   private requests = 0;
@@ -101,7 +101,7 @@ export class PaxosEngine implements PaxosNodeEngine {
         command.kind === 'single' ? this.request(command, answer) : answer(notSupported('MULTI')),
     });
     this.sweep = new ExpirySweep(parts.registers, parts.core, parts.host.random);
-    this.gathering = new RequestGathering(parts.host, parts.turns.wake);
+    this.batcher = new RequestBatcher(parts.host, parts.turns.wake);
     this.lockRegisters = new PaxosLocks(parts, {
       read: (register, change, answer) => this.propose(register, change, answer),
       write: (register, change, answer) => {
@@ -148,7 +148,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   /** Starts the requests that are due in this turn. */
   startDue(): void {
     this.lockRegisters.lookAtAccepted();
-    this.gathering.startDue();
+    this.batcher.startDue();
   }
 
   /** Called with the outcome of a request. */
@@ -156,7 +156,7 @@ export class PaxosEngine implements PaxosNodeEngine {
     const pending = this.pending.get(request);
     if (pending === undefined) return;
     this.pending.delete(request);
-    if (pending.isGathered) this.gathering.answered();
+    if (pending.isBatched) this.batcher.answered();
     pending.answer(this.replyOf(outcome, this.parts.host.nowMs() - pending.startedMs));
   }
 
@@ -260,11 +260,11 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   private propose(register: string, change: (state: string | null) => SingleKeyResult, answer: Answer): void {
     this.requests += 1;
-    this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isGathered: true });
+    this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isBatched: true });
     const { steps } = this.parts.host;
     steps.requestStarted(steps.origin, register, this.requests);
     const request = this.requests;
-    this.gathering.add(() => {
+    this.batcher.add(() => {
       this.core.request(request, register, change);
     });
     this.parts.turns.wake();
@@ -311,7 +311,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   private expire(register: string): void {
     this.requests += 1;
     const answer = (): void => this.sweep.ended(register);
-    this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isGathered: false });
+    this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isBatched: false });
     this.core.request(this.requests, register, (state) => ({
       state: state !== null && expiryOf(state) <= this.parts.host.wallMs() ? null : state,
       reply: null,

@@ -49,7 +49,7 @@ export class PaxosReplica implements NodeReplica {
       core: this.core,
       registers: recovered.registers,
       host,
-      turns: new Turns(host),
+      turns: new Turns(host, () => this.driver.turn()),
     };
     const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
     const recovery = this.core.isRecovering ? new RegisterRecovery(parts, dataFolder) : null;

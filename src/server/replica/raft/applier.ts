@@ -20,9 +20,11 @@ export class Applier {
   private deadlineMs: number | null = null;
 
   constructor(
-    private readonly host: Pick<Host, 'nowMs' | 'shares'>,
+    private readonly host: Pick<Host, 'nowMs'>,
     /** `apply` returns false if it must be called again to continue with the same entry. */
     private readonly machine: { apply(entry: LogEntry): boolean },
+    /** How long it may apply entries in this turn. */
+    private readonly budgetMs: () => number = () => APPLY_MS,
   ) {}
 
   get isDone(): boolean {
@@ -43,7 +45,7 @@ export class Applier {
   applySlice(): readonly LogEntry[] {
     const from = this.position;
     const nowMs = this.host.nowMs();
-    const deadlineMs = this.deadlineMs ?? nowMs + (this.host.shares?.applyMs() ?? APPLY_MS);
+    const deadlineMs = this.deadlineMs ?? nowMs + this.budgetMs();
     this.deadlineMs = deadlineMs;
     if (nowMs >= deadlineMs) return [];
     let entries = 0;

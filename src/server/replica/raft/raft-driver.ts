@@ -12,6 +12,7 @@ import { Queue } from '../queue.js';
 import type { Turns } from '../turns.js';
 import { Applier } from './applier.js';
 import { DiskWatch } from './disk-watch.js';
+import type { NodeShares } from './node-shares.js';
 import type { RaftEngine } from './raft-engine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
 
@@ -22,6 +23,7 @@ export interface DriverParts {
   readonly engine: RaftEngine;
   readonly keeper: SnapshotKeeper;
   readonly host: Host;
+  readonly shares: NodeShares;
   readonly turns: Turns;
   /** The core has recovered its lost data, and that data was passed to the disk. */
   recoveryEnded(): void;
@@ -54,14 +56,13 @@ export class RaftDriver {
     private readonly parts: DriverParts,
     private readonly times: DriverTimes,
   ) {
-    const { core, engine, host, turns } = parts;
+    const { core, engine, host, shares } = parts;
     this.core = core;
     this.engine = engine;
     this.host = host;
     this.disk = new DiskWatch(times.electionTimeoutMs, times.requestTimeoutMs);
     this.tickedMs = host.nowMs();
-    this.applier = new Applier(host, engine);
-    turns.carryOut = () => this.turn();
+    this.applier = new Applier(host, engine, shares.applyMs);
   }
 
   /**
@@ -120,7 +121,8 @@ export class RaftDriver {
     this.announceCommit();
   }
 
-  private turn(): void {
+  /** The work of one turn. */
+  turn(): void {
     if (this.tickIsDue) this.tick();
     this.releaseReads();
     this.engine.beforeEffects();
@@ -139,12 +141,11 @@ export class RaftDriver {
 
   /** Groups that share a node tick rarely, and their followers should not wait that long for a commit. */
   private announceSoon(): void {
-    const { shares } = this.host;
-    if (shares === undefined || this.isAnnouncing || this.core.role !== 'leader') return;
+    if (this.isAnnouncing || this.core.role !== 'leader') return;
     this.isAnnouncing = true;
-    shares.soon(() => {
+    this.parts.shares.aheadOfTick(() => {
       this.isAnnouncing = false;
-      this.engine.writes.commitIsDue();
+      this.engine.proposer.commitIsDue();
       this.parts.turns.wake();
     });
   }

@@ -9,7 +9,6 @@ import type { RaftStatus } from '../../../contracts/report/raft-report.js';
 import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
 import type { ReadReady, ReadRefused } from '../../../protocols/consensus/effects.js';
 import type { RaftEvent } from '../../../protocols/consensus/events.js';
-import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { MemberChange } from '../../../protocols/consensus/member-change.js';
 import {
   type Configuration,
@@ -40,13 +39,21 @@ import { RaftLocks } from './raft-locks.js';
 import type { RaftParts } from './raft-parts.js';
 import { raftStatus, type StatusSettings } from './raft-status.js';
 import { countedGroup, ReplicaCounts } from './replica-counts.js';
-import { SharedMachine } from './shared-machine.js';
+import type { SharedMachine } from './shared-machine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
 import { PendingWrites } from './writes/pending-writes.js';
-import { WriteRouting } from './writes/write-routing.js';
+import { WriteProposer } from './writes/write-proposer.js';
+import { WriteRouter } from './writes/write-router.js';
 
 /** A leader applies the entries of earlier terms before its own, so few terms can have entries left. */
 const LED_TERMS_MAX = 16;
+
+export interface EngineDependencies extends RaftParts {
+  readonly machine: SharedMachine;
+  readonly snapshots: Pick<SnapshotKeeper, 'take'>;
+  /** A shard's router outlives its replicas. Null for a group that is always on this node, which makes its own. */
+  readonly router: WriteRouter | null;
+}
 
 export interface EngineSettings extends StatusSettings {
   readonly requestMs: number;
@@ -65,18 +72,17 @@ export class RaftEngine implements RaftNodeEngine {
   readonly shards = null;
   readonly changes: ChangeFeed;
   readonly history: AppliedHistory;
-  readonly writes: WriteRouting;
+  readonly router: WriteRouter;
+  readonly proposer: WriteProposer;
   readonly replicaCounts: ReplicaCounts;
   readonly messages: MessageSource;
   readonly locks: RaftLocks;
-  private readonly core: RaftCore;
+  readonly core: RaftCore;
   private readonly store: Store;
   private readonly pending: PendingWrites;
   readonly reads: LinearizableReads;
   readonly machine: SharedMachine;
   answeringIndex: LogIndex | null = null;
-  /** Set by the replica, because snapshots need the engine first. */
-  snapshots: Pick<SnapshotKeeper, 'take'> | null = null;
   private transfer: PendingTransfer | null = null;
   private readonly awaitingDigest: DigestAnswer[] = [];
   private readonly memberChanges: MemberChanges;
@@ -86,7 +92,7 @@ export class RaftEngine implements RaftNodeEngine {
   private applyingTerm: Term = 0;
 
   constructor(
-    private readonly parts: RaftParts,
+    private readonly parts: EngineDependencies,
     private readonly settings: EngineSettings,
   ) {
     const { core, host, store, turns } = parts;
@@ -94,13 +100,14 @@ export class RaftEngine implements RaftNodeEngine {
     this.store = store;
     store.log = host.log;
     this.changes = store.changes;
-    this.machine = new SharedMachine(store, host);
+    this.machine = parts.machine;
     this.history = new AppliedHistory(this, store, this.machine, host);
     this.messages = logMessages(this, store);
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
-    this.writes = new WriteRouting(parts, this.pending, settings.requestMs, settings.electionMs);
-    this.locks = new RaftLocks(parts, this, () => this.writes.announceCommit());
+    this.router = parts.router ?? this.ownRouter();
+    this.proposer = new WriteProposer(parts, this.pending, settings, (write) => this.router.forward(write));
+    this.locks = new RaftLocks(parts, this, () => this.proposer.announceCommit());
     this.replicaCounts = new ReplicaCounts(countedGroup(core), host, turns);
     this.memberChanges = new MemberChanges(core, host, settings.requestMs);
     this.reads = new LinearizableReads(
@@ -121,7 +128,7 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
-    this.writes.write(this.encode(command), answer, isWanted);
+    this.router.write(this.encode(command), answer, isWanted);
   }
 
   encode(command: WriteCommand): Uint8Array {
@@ -147,11 +154,11 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   get orderedTerm(): Term | null {
-    return this.writes.isOrdered ? this.core.term : null;
+    return this.proposer.isOrdered && !this.router.mustWait ? this.core.term : null;
   }
 
   readInOrder(command: ReadCommand, answer: Answer): void {
-    this.writes.readInOrder(encodeCommand(command, 0), answer);
+    this.proposer.readInOrder(encodeCommand(command, 0), answer);
   }
 
   get memory(): DataMemory {
@@ -221,13 +228,12 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
-    invariant(this.snapshots !== null, 'the replica has no snapshots');
-    this.snapshots.take(answer);
+    this.parts.snapshots.take(answer);
   }
 
   /** Accepts no new work; requests in progress are still answered. */
   stopTakingWork(): void {
-    this.writes.stop();
+    this.router.stop();
   }
 
   /** Number of unanswered writes that were proposed here. */
@@ -242,7 +248,7 @@ export class RaftEngine implements RaftNodeEngine {
   beforeEffects(): void {
     this.reads.requestConfirmation();
     this.locks.proposeDue();
-    this.writes.proposeDue();
+    this.proposer.proposeDue();
   }
 
   /**
@@ -274,7 +280,7 @@ export class RaftEngine implements RaftNodeEngine {
   /** The machine has applied entries up to `index`, which reads may be waiting for. */
   applied(index: LogIndex): void {
     this.reads.applied(index);
-    this.writes.applied();
+    this.proposer.applied();
     // Each entry removes only some of the keys that are due.
     if (this.store.nextExpiryMs <= this.store.timeMs) this.clockEntries.proposeDue();
   }
@@ -302,7 +308,7 @@ export class RaftEngine implements RaftNodeEngine {
   observe(event: RaftEvent): void {
     if (event.type === 'roleChanged' && event.to === 'leader')
       this.ledTerms = [event.term, ...this.ledTerms].slice(0, LED_TERMS_MAX);
-    if (event.type === 'leaderChanged') this.writes.retryWaiting();
+    if (event.type === 'leaderChanged') this.router.retryWaiting();
     if (event.type === 'configurationChanged') this.memberChanges.trace(event);
     if (event.type === 'transferEnded') this.transferEnded(event.target, event.succeeded);
   }
@@ -310,17 +316,32 @@ export class RaftEngine implements RaftNodeEngine {
   tick(): void {
     const { appliedIndex: applied, commitIndex: committed } = this.parts.core;
     this.pending.expire(this.parts.host.nowMs(), { applied, committed });
-    this.writes.tick();
+    this.proposer.tick();
+    this.router.update();
     this.reads.tick();
     this.replicaCounts.tick();
     this.memberChanges.tick();
     this.clockEntries.proposeDue();
   }
 
+  private ownRouter(): WriteRouter {
+    const { core, host, turns } = this.parts;
+    return new WriteRouter({
+      ...this.settings,
+      self: core.id,
+      host,
+      replica: () => this,
+      serving: () => this,
+      known: () => null,
+      send: (to, message) => turns.send(to, message),
+    });
+  }
+
   private termBegan(index: LogIndex, term: Term): void {
     this.pending.termBegan(index, term);
     this.memberChanges.termBegan(term);
-    this.writes.termBegan(term);
+    this.proposer.announceCommit();
+    this.router.termBegan(term, this.core);
     this.locks.termBegan(term);
   }
 

@@ -6,6 +6,7 @@ import type { GroupLog } from '../../wal/group-log.js';
 import type { Host } from '../host.js';
 import type { Turns } from '../turns.js';
 import type { LogClock } from './log-clock.js';
+import type { NodeShares } from './node-shares.js';
 
 export interface RaftParts {
   readonly core: RaftCore;
@@ -20,16 +21,8 @@ export interface RaftParts {
   readonly shard?: ScriptShard | undefined;
   readonly host: Pick<
     Host,
-    | 'after'
-    | 'clusterVersion'
-    | 'defer'
-    | 'interpreter'
-    | 'log'
-    | 'nowMs'
-    | 'random'
-    | 'shares'
-    | 'steps'
-    | 'wallMs'
+    'after' | 'clusterVersion' | 'defer' | 'interpreter' | 'log' | 'nowMs' | 'random' | 'steps' | 'wallMs'
   >;
+  readonly shares: NodeShares;
   readonly turns: Pick<Turns, 'send' | 'wake'>;
 }

@@ -24,12 +24,15 @@ import type { ReplicaMessage } from '../replica-message.js';
 import { Turns } from '../turns.js';
 import { handOverLeadership } from './hand-over.js';
 import { LogClock } from './log-clock.js';
+import { type NodeShares, soleShares } from './node-shares.js';
 import { RaftDriver } from './raft-driver.js';
 import { RaftEngine } from './raft-engine.js';
 import type { RaftReplicaSettings } from './raft-settings.js';
 import { type RecoveredMachine, recoverMachine } from './recover-machine.js';
+import { SharedMachine } from './shared-machine.js';
 import { SnapshotKeeper } from './snapshot-keeper.js';
 import { becomeSoleVoter } from './sole-voter.js';
+import type { WriteRouter } from './writes/write-router.js';
 
 /** Contexts of forwarded reads must differ between two runs of a node. */
 const INCARNATIONS = 2 ** 47;
@@ -37,10 +40,18 @@ const INCARNATIONS = 2 ** 47;
 /** Creates the core of a replica; the simulator passes one with a planted bug. */
 export type MakeRaftCore = (options: RaftOptions, recovered: RecoveredState) => RaftCore;
 
+/** What a group gets from a node that runs several. */
+export interface SharedNode {
+  readonly storage: GroupStorage;
+  readonly shares: NodeShares;
+  readonly router: WriteRouter | null;
+}
+
 export class RaftReplica implements NodeReplica {
   readonly core: RaftCore;
   readonly engine: RaftEngine;
   readonly keeper: SnapshotKeeper;
+  readonly shares: NodeShares;
   private readonly turns: Turns;
   private readonly driver: RaftDriver;
   private forgetting: Promise<void> = Promise.resolve();
@@ -50,17 +61,34 @@ export class RaftReplica implements NodeReplica {
     private readonly host: Host,
     private readonly machine: RecoveredMachine,
     makeCore: MakeRaftCore,
+    node: SharedNode | undefined,
   ) {
     const { store, wal, state } = machine;
     wal.onFailure = (error) => host.failed(error);
     this.core = makeCore(this.coreOptions(), state);
-    this.turns = new Turns(host);
-    const { core, turns } = this;
+    this.turns = new Turns(host, () => this.driver.turn());
+    this.shares = node?.shares ?? soleShares(host);
+    const sharedMachine = new SharedMachine(store, host);
+    this.keeper = this.createKeeper(sharedMachine);
+    const { core, keeper, shares, turns } = this;
     const electionTimeoutMs = settings.raft.electionTimeoutTicksMin * settings.tickMs;
     const clock = new LogClock(host, store);
     const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
     this.engine = new RaftEngine(
-      { core, store, wal, clock, dataBytesMax, shard: settings.shard, host, turns },
+      {
+        core,
+        store,
+        wal,
+        clock,
+        dataBytesMax,
+        shard: settings.shard,
+        host,
+        shares,
+        turns,
+        machine: sharedMachine,
+        snapshots: keeper,
+        router: node?.router ?? null,
+      },
       {
         tickMs: settings.tickMs,
         heartbeatMs: settings.raft.heartbeatTicks * settings.tickMs,
@@ -70,12 +98,9 @@ export class RaftReplica implements NodeReplica {
       },
     );
     const { engine } = this;
-    const keeper = this.createKeeper();
-    this.keeper = keeper;
-    engine.snapshots = keeper;
     const recoveryEnded = (): void => this.forgetLoss();
     this.driver = new RaftDriver(
-      { core, wal, engine, keeper, host, turns, recoveryEnded },
+      { core, wal, engine, keeper, host, shares, turns, recoveryEnded },
       { tickMs: settings.tickMs, electionTimeoutMs, requestTimeoutMs: settings.requestTimeoutMs },
     );
   }
@@ -87,11 +112,11 @@ export class RaftReplica implements NodeReplica {
     settings: RaftReplicaSettings,
     host: Host,
     makeCore: MakeRaftCore = (options, recovered) => new RaftCore(options, recovered),
-    storage?: GroupStorage,
+    node?: SharedNode,
   ): Promise<RaftReplica> {
     if (settings.isSoleSurvivor === true) await becomeSoleVoter(settings, host);
-    const machine = await recoverMachine(settings, host, storage);
-    const replica = new RaftReplica(settings, host, machine, makeCore);
+    const machine = await recoverMachine(settings, host, node?.storage);
+    const replica = new RaftReplica(settings, host, machine, makeCore, node);
     const { loss } = machine;
     if (loss !== null && isAlone(replica.core, loss)) throw new LostWritesError(loss.reason);
     return replica;
@@ -136,16 +161,16 @@ export class RaftReplica implements NodeReplica {
   }
 
   receive(from: NodeId, message: ReplicaMessage): void {
-    const { replicaCounts, writes } = this.engine;
+    const { proposer, replicaCounts, router } = this.engine;
     switch (message.type) {
       case 'raft':
         this.driver.step(message.message);
         return;
       case 'forward':
-        writes.writeForwarded(from, message.term, message.requestId, message.payload);
+        proposer.writeForwarded(from, message.term, message.requestId, message.payload);
         return;
       case 'forwardReply':
-        writes.forwardAnswered(from, message.requestId, message.reply);
+        router.forwardAnswered(from, message.requestId, message.reply);
         return;
       case 'progressQuestion':
         replicaCounts.asked(from, message.term, message.requestId);
@@ -163,12 +188,12 @@ export class RaftReplica implements NodeReplica {
 
   peerUp(peer: NodeId): void {
     this.host.record({ type: 'peerUp', term: this.core.term, peer });
-    this.engine.writes.peerBack(peer);
+    this.engine.router.peerBack(peer);
   }
 
   peerDown(peer: NodeId): void {
     this.host.record({ type: 'peerDown', term: this.core.term, peer });
-    this.engine.writes.peerLost(peer);
+    this.engine.router.peerLost(peer);
     this.core.peerUnreachable(peer);
     this.turns.wake();
   }
@@ -223,19 +248,19 @@ export class RaftReplica implements NodeReplica {
     };
   }
 
-  private createKeeper(): SnapshotKeeper {
-    const { core, engine, machine, settings, host } = this;
+  private createKeeper(sharedMachine: SharedMachine): SnapshotKeeper {
+    const { core, machine, settings, host } = this;
     return new SnapshotKeeper(
       {
         core,
         store: machine.store,
-        machine: engine.machine,
+        machine: sharedMachine,
         wal: machine.wal,
         files: machine.snapshots,
         host,
         restored: (metadata) => {
           this.driver.machineReplaced();
-          engine.restored(metadata);
+          this.engine.restored(metadata);
         },
         turns: this.turns,
       },

@@ -7,7 +7,8 @@ import { withRemedy } from '../../wal/errors.js';
 import { SharedLog } from '../../wal/shared/shared-log.js';
 import { logOptions } from '../data-folder.js';
 import type { Host } from '../host.js';
-import { type MakeRaftCore, RaftReplica } from '../raft/raft-replica.js';
+import { type MakeRaftCore, RaftReplica, type SharedNode } from '../raft/raft-replica.js';
+import type { WriteRouter } from '../raft/writes/write-router.js';
 import { ShardMover } from './moving/shard-mover.js';
 import {
   clusterGroupSettings,
@@ -15,7 +16,7 @@ import {
   type ShardedSettings,
   shardSettings,
 } from './sharded-settings.js';
-import { SharedTurns } from './shared-turns.js';
+import { SharedTurns, type TurnHooks } from './shared-turns.js';
 
 export class NodeGroups {
   /** By shard; each replica gets a new one. */
@@ -33,8 +34,13 @@ export class NodeGroups {
   ) {}
 
   /** Throws the errors of the `wal` module. */
-  static async open(settings: ShardedSettings, host: Host, makeCore?: MakeRaftCore): Promise<NodeGroups> {
-    const turns = new SharedTurns(host, clusterGroupSettings(settings).tickMs, settings.tickMs);
+  static async open(
+    settings: ShardedSettings,
+    host: Host,
+    hooks: TurnHooks,
+    makeCore?: MakeRaftCore,
+  ): Promise<NodeGroups> {
+    const turns = new SharedTurns(host, clusterGroupSettings(settings).tickMs, settings.tickMs, hooks);
     const founders = firstPlacement(settings);
     const own = founders.flatMap((nodes, shard) => (nodes.includes(settings.id) ? groupOf(shard) : []));
     const log = await SharedLog.open({
@@ -53,22 +59,22 @@ export class NodeGroups {
   openCluster(): Promise<RaftReplica> {
     return RaftReplica.open(
       clusterGroupSettings(this.settings),
-      this.hostOf(null),
+      this.turns.hostOf(null),
       this.makeCore,
-      this.log.storageOf(GROUP_ID),
+      this.sharedWith(null, null),
     );
   }
 
-  openShard(shard: ShardId): Promise<RaftReplica> {
+  openShard(shard: ShardId, router: WriteRouter): Promise<RaftReplica> {
     const settings = shardSettings(this.settings, shard, this.founders[shard] ?? []);
     const mover = new ShardMover(settings.raft.electionTimeoutTicksMax);
-    const host = this.hostOf(shard);
+    const host = this.turns.hostOf(shard);
     const record: Host['record'] = (event) => {
       if (event.type === 'roleChanged') mover.observe(event);
       host.record(event);
     };
     this.movers.set(shard, mover);
-    return RaftReplica.open(settings, { ...host, record }, this.makeCore, this.log.storageOf(groupOf(shard)));
+    return RaftReplica.open(settings, { ...host, record }, this.makeCore, this.sharedWith(shard, router));
   }
 
   measureData(held: ReadonlyMap<ShardId, RaftReplica>): void {
@@ -76,7 +82,9 @@ export class NodeGroups {
     this.totalDataBytes = [...this.dataBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
   }
 
-  private hostOf(shard: ShardId | null): Host {
-    return this.turns.hostOf(shard, () => this.totalDataBytes - (this.dataBytes.get(shard) ?? 0));
+  private sharedWith(shard: ShardId | null, router: WriteRouter | null): SharedNode {
+    const storage = this.log.storageOf(shard === null ? GROUP_ID : groupOf(shard));
+    const shares = this.turns.sharesOf(() => this.totalDataBytes - (this.dataBytes.get(shard) ?? 0));
+    return { storage, shares, router };
   }
 }

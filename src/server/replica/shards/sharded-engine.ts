@@ -114,9 +114,7 @@ export class ShardedEngine implements RaftNodeEngine {
 
   /** The group of all nodes still takes the messages of the last writes: `ShardedReplica.handOver` stops it. */
   stopTakingWork(): void {
-    const { held, routes } = this.parts;
-    for (const { writes } of routes) writes.stop();
-    for (const { engine } of held.values()) engine.stopTakingWork();
+    for (const { writes } of this.parts.routes) writes.stop();
   }
 
   get unansweredWrites(): number {

@@ -60,8 +60,8 @@ export class ShardedReplica implements NodeReplica {
       self: id,
       log: groups.log,
       host,
-      open: async (shard) => this.feeds.add(await groups.openShard(shard)),
-      isInUse: (shard) => this.routes[shard]?.writes.usesReplica === true,
+      open: async (shard) =>
+        this.feeds.add(await groups.openShard(shard, (this.routes[shard] as ShardRoute).writes)),
       dropped: () => this.trimmer.groupDropped(),
       hasLeft: rules.hasLeft ?? hasLeft,
     });
@@ -109,8 +109,13 @@ export class ShardedReplica implements NodeReplica {
     rules: ShardedRules = {},
   ): Promise<ShardedReplica> {
     if (settings.isSoleSurvivor === true) await becomeSoleSurvivor(settings, host);
-    const groups = await NodeGroups.open(settings, host, rules.makeCore);
-    const replica = new ShardedReplica(settings, host, groups, await groups.openCluster(), rules);
+    let replica: ShardedReplica | null = null;
+    const hooks = {
+      beforeFlush: () => replica?.announceChanges(),
+      onLongWork: () => replica?.noteActivity(settings.id),
+    };
+    const groups = await NodeGroups.open(settings, host, hooks, rules.makeCore);
+    replica = new ShardedReplica(settings, host, groups, await groups.openCluster(), rules);
     await replica.held.open();
     return replica;
   }
@@ -134,8 +139,6 @@ export class ShardedReplica implements NodeReplica {
 
   start(): void {
     const { turns } = this.groups;
-    turns.beforeFlush = () => this.announceChanges();
-    turns.onLongWork = () => this.noteActivity(this.settings.id);
     this.stopTicking = turns.onTick(() => turns.defer(() => this.tick()));
     for (const replica of this.replicas) replica.start();
   }

@@ -9,25 +9,29 @@ import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { Host } from '../host.js';
 import { APPLY_MS } from '../raft/applier.js';
+import type { NodeShares } from '../raft/node-shares.js';
 import type { GroupMessage, ReplicaMessage } from '../replica-message.js';
-import { SharedGathering } from './shared-gathering.js';
+import { SharedBatcher } from './shared-batcher.js';
 
 /** Work that is left after this waits for the next turn. */
 const TURN_MS = 25;
 /** Every group makes some progress in each turn. */
 const APPLY_MS_MIN = 0.2;
 
-export class SharedTurns {
+export interface TurnHooks {
   /** Runs in every turn, after the work of the groups. */
-  beforeFlush: () => void = () => {};
+  beforeFlush(): void;
   /** One of the groups is about to keep the node busy. */
-  onLongWork: () => void = () => {};
+  onLongWork(): void;
+}
+
+export class SharedTurns {
   private due: (() => void)[] = [];
   private readonly closing: (() => void)[] = [];
   private readonly soonDue: (() => void)[] = [];
-  private readonly gathering: SharedGathering;
+  private readonly batcher: SharedBatcher;
   /** Writes may have become due since the last turn began. */
-  private hasGathered = false;
+  private hasBatch = false;
   private isScheduled = false;
   private beganMs = 0;
   private readonly ticked = new Set<() => void>();
@@ -39,15 +43,16 @@ export class SharedTurns {
     private readonly tickMs: number,
     /** The delay of `soon`. */
     private readonly soonMs: number,
+    private readonly hooks: TurnHooks,
   ) {
-    this.gathering = new SharedGathering(host, () => {
-      this.hasGathered = true;
+    this.batcher = new SharedBatcher(host, () => {
+      this.hasBatch = true;
       this.wake();
     });
   }
 
-  /** The host of one group. `shard` is null for the group of all nodes. */
-  hostOf(shard: ShardId | null, otherDataBytes: () => number): Host {
+  /** The host of one group. `shard` is null for the metadata group. */
+  hostOf(shard: ShardId | null): Host {
     const { host } = this;
     const logAt = (level: keyof Host['log']) => (fields: object, message: string) =>
       host.log[level]({ ...fields, shard }, `shard ${shard}: ${message}`);
@@ -60,18 +65,21 @@ export class SharedTurns {
         intervalMs === this.tickMs ? this.onTick(action) : host.every(intervalMs, action),
       send: (to, message) => this.send(to, message, shard),
       flush: () => {},
-      // What is the same for all groups is reported once, by the group of all nodes.
+      // What is the same for all groups is reported once, by the metadata group.
       record: (event) => {
         if (shard === null) host.record(event);
         else if (!isAboutNode(event)) host.record({ ...event, shard });
       },
-      shares: {
-        applyMs: () => Math.max(this.beganMs + APPLY_MS - host.nowMs(), APPLY_MS_MIN),
-        otherDataBytes,
-        announceLongWork: () => this.soon(this.onLongWork),
-        batchesOf: (group) => this.gathering.batchesOf(group),
-        soon: (action) => this.soon(action),
-      },
+    };
+  }
+
+  sharesOf(otherDataBytes: () => number): NodeShares {
+    return {
+      applyMs: () => Math.max(this.beganMs + APPLY_MS - this.host.nowMs(), APPLY_MS_MIN),
+      otherDataBytes,
+      announceLongWork: () => this.soon(this.hooks.onLongWork),
+      batchesOf: (group) => this.batcher.batchesOf(group),
+      aheadOfTick: (action) => this.soon(action),
     };
   }
 
@@ -95,7 +103,7 @@ export class SharedTurns {
     });
     return () => {
       this.ticked.delete(action);
-      this.gathering.forget();
+      this.batcher.forget();
       if (this.ticked.size > 0) return;
       this.cancelTick?.();
       this.cancelTick = null;
@@ -117,7 +125,7 @@ export class SharedTurns {
 
   /** Under load it is left to the tick, because the next batch usually comes before that and does the same for free. */
   private soon(action: () => void): void {
-    if (this.soonDue.push(action) === 1 && !this.gathering.isLoaded)
+    if (this.soonDue.push(action) === 1 && !this.batcher.isLoaded)
       this.host.after(this.soonMs, () => this.runSoonDue());
   }
 
@@ -140,8 +148,8 @@ export class SharedTurns {
 
   /** What a group defers during a turn belongs to the next one. */
   private readonly run = (): void => {
-    this.hasGathered = false;
-    this.gathering.release();
+    this.hasBatch = false;
+    this.batcher.release();
     const { due, host } = this;
     this.due = [];
     this.beganMs = host.nowMs();
@@ -152,12 +160,12 @@ export class SharedTurns {
       if (host.nowMs() - this.beganMs >= TURN_MS) break;
     }
     if (done < due.length) this.due = [...due.slice(done), ...this.due];
-    this.beforeFlush();
+    this.hooks.beforeFlush();
     for (const action of this.closing.splice(0)) action();
     this.sendHeartbeats();
     this.isScheduled = false;
     host.flush();
-    if (this.hasGathered || this.due.length + this.closing.length > 0) this.wake();
+    if (this.hasBatch || this.due.length + this.closing.length > 0) this.wake();
   };
 
   private sendHeartbeats(): void {

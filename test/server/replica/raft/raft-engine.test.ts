@@ -5,7 +5,9 @@ import { EntryKind, LogEntry, type SnapshotMetadata } from '../../../../src/prot
 import { RaftCore } from '../../../../src/protocols/raft/core.js';
 import type { KeyCopy } from '../../../../src/server/replica/key-copy.js';
 import { LogClock } from '../../../../src/server/replica/raft/log-clock.js';
+import { soleShares } from '../../../../src/server/replica/raft/node-shares.js';
 import { RaftEngine } from '../../../../src/server/replica/raft/raft-engine.js';
+import { SharedMachine } from '../../../../src/server/replica/raft/shared-machine.js';
 import type {
   FollowersProgress,
   ForwardOutcome,
@@ -95,6 +97,10 @@ class Rig {
         clock: new LogClock(host, this.store),
         dataBytesMax: Number.POSITIVE_INFINITY,
         host,
+        shares: soleShares(host),
+        machine: new SharedMachine(this.store, host),
+        snapshots: { take: () => expect.unreachable() },
+        router: null,
         turns: { wake: () => undefined, send: (to, message) => this.send(to, message) },
       },
       { tickMs: 10, heartbeatMs: 50, requestMs: 1000, electionMs: 300, lossReason: null },
@@ -325,7 +331,7 @@ describe('on a leader', () => {
     rig.lead();
     rig.engine.stopTakingWork();
     rig.engine.write(command('SET', 'k', 'v'), take);
-    rig.engine.writes.writeForwarded('n2', rig.core.term, 7, encodeCommand(command('SET', 'k', 'v'), 0));
+    rig.engine.proposer.writeForwarded('n2', rig.core.term, 7, encodeCommand(command('SET', 'k', 'v'), 0));
     expect(message(replies[0])).toMatch(/^TRYAGAIN .*stopping/);
     expect(rig.outcomes).toEqual([null]);
   });
@@ -348,7 +354,7 @@ describe('on a leader', () => {
     rig.turn();
     const lastIndex = rig.core.lastLogIndex;
     rig.engine.write(command('SET', 'b', '2'), take);
-    rig.engine.writes.writeForwarded('n2', rig.core.term, 7, encodeCommand(command('SET', 'c', '3'), 0));
+    rig.engine.proposer.writeForwarded('n2', rig.core.term, 7, encodeCommand(command('SET', 'c', '3'), 0));
     rig.turn();
     expect(rig.core.lastLogIndex).toBe(lastIndex);
     rig.sync();
@@ -375,7 +381,7 @@ describe('on a leader', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.win(['n2']);
     rig.acknowledge('n2');
-    rig.engine.writes.writeForwarded('n2', rig.core.term, 7, encodeCommand(command('SET', 'k', 'v'), 0));
+    rig.engine.proposer.writeForwarded('n2', rig.core.term, 7, encodeCommand(command('SET', 'k', 'v'), 0));
     rig.acknowledge('n2');
     expect(rig.outcomes).toEqual([{ value: OK }]);
     expect(rig.announced.at(-1)).toBe(rig.core.commitIndex);
@@ -450,7 +456,7 @@ describe('on a leader', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', '1'), take);
-    rig.engine.writes.forwardAnswered('n2', 1, null);
+    rig.engine.router.forwardAnswered('n2', 1, null);
     rig.win(['n3']);
     expect(rig.engine.orderedTerm).toBeNull();
     rig.engine.tick();
@@ -499,7 +505,7 @@ describe('on a leader', () => {
     rig.engine.write(command('SET', 'a', '1'), take);
     rig.turn();
     rig.engine.write(command('SET', 'b', '2'), take);
-    rig.engine.writes.writeForwarded('n3', rig.core.term, 7, encodeCommand(command('SET', 'c', '3'), 0));
+    rig.engine.proposer.writeForwarded('n3', rig.core.term, 7, encodeCommand(command('SET', 'c', '3'), 0));
     rig.follow('n2', rig.core.term + 1);
     rig.elapse();
     rig.turn();
@@ -514,9 +520,9 @@ describe('on a follower', () => {
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', 'v'), take);
     expect(rig.forwarded).toEqual([{ leader: 'n2', request: 1 }]);
-    rig.engine.writes.forwardAnswered('n3', 1, { value: 'from another node' });
-    rig.engine.writes.forwardAnswered('n2', 1, { value: OK });
-    rig.engine.writes.forwardAnswered('n2', 1, { value: OK });
+    rig.engine.router.forwardAnswered('n3', 1, { value: 'from another node' });
+    rig.engine.router.forwardAnswered('n2', 1, { value: OK });
+    rig.engine.router.forwardAnswered('n2', 1, { value: OK });
     expect(replies).toEqual([OK]);
   });
 
@@ -524,14 +530,14 @@ describe('on a follower', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', 'v'), take);
-    rig.engine.writes.forwardAnswered('n2', 1, null);
+    rig.engine.router.forwardAnswered('n2', 1, null);
     expect(rig.forwarded).toHaveLength(1);
     rig.engine.tick();
     expect(rig.forwarded).toEqual([
       { leader: 'n2', request: 1 },
       { leader: 'n2', request: 2 },
     ]);
-    rig.engine.writes.peerLost('n2');
+    rig.engine.router.peerLost('n2');
     rig.engine.tick();
     expect(rig.forwarded).toHaveLength(2);
   });
@@ -556,7 +562,7 @@ describe('on a follower', () => {
     rig.follow('n2');
     const [first, second] = ['1', '2'].map((value) => command('SET', 'k', value));
     rig.engine.write(first!, take);
-    rig.engine.writes.forwardAnswered('n2', 1, null);
+    rig.engine.router.forwardAnswered('n2', 1, null);
     rig.engine.write(second!, take);
     rig.engine.tick();
     expect(rig.sent.map((each) => each.command)).toEqual([first, first, second]);
@@ -580,17 +586,17 @@ describe('on a follower', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'a', '1'), take);
-    rig.engine.writes.peerLost('n3');
+    rig.engine.router.peerLost('n3');
     rig.engine.write(command('SET', 'b', '2'), take);
     expect(rig.forwarded).toHaveLength(2);
-    rig.engine.writes.peerLost('n2');
+    rig.engine.router.peerLost('n2');
     rig.engine.write(command('SET', 'c', '3'), take);
     rig.engine.tick();
     expect(rig.forwarded).toHaveLength(2);
     // The answer may already have been in transit.
-    rig.engine.writes.forwardAnswered('n2', 1, { value: OK });
+    rig.engine.router.forwardAnswered('n2', 1, { value: OK });
     expect(replies).toEqual([OK]);
-    rig.engine.writes.peerBack('n2');
+    rig.engine.router.peerBack('n2');
     rig.engine.tick();
     expect(replies.map(message)).toEqual(['', expect.stringMatching(/^UNKNOWNOUTCOME /)]);
     expect(rig.forwarded).toHaveLength(3);
@@ -600,7 +606,7 @@ describe('on a follower', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', 'v'), take);
-    if (isLost) rig.engine.writes.peerLost('n2');
+    if (isLost) rig.engine.router.peerLost('n2');
     rig.nowMs += 999;
     rig.engine.tick();
     expect(replies).toEqual([]);
@@ -620,10 +626,10 @@ describe('on a follower', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', 'v'), take);
-    rig.engine.writes.peerLost('n2');
+    rig.engine.router.peerLost('n2');
     for (let tick = 0; tick < 10; tick += 1) rig.core.tick();
     expect(rig.core.leader).toBeNull();
-    rig.engine.writes.peerBack('n2');
+    rig.engine.router.peerBack('n2');
     expect(replies).toEqual([]);
   });
 
@@ -631,10 +637,10 @@ describe('on a follower', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', 'v'), take);
-    rig.engine.writes.peerLost('n2');
-    rig.engine.writes.peerBack('n3');
+    rig.engine.router.peerLost('n2');
+    rig.engine.router.peerBack('n3');
     expect(replies).toEqual([]);
-    rig.engine.writes.peerBack('n2');
+    rig.engine.router.peerBack('n2');
     expect(message(replies[0])).toMatch(/^UNKNOWNOUTCOME .*n2 was lost/);
     expect(rig.forwarded).toHaveLength(1);
   });
@@ -642,7 +648,7 @@ describe('on a follower', () => {
   it('a forwarded write is not forwarded again', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
-    rig.engine.writes.writeForwarded('n3', rig.core.term, 7, encodeCommand(command('SET', 'k', 'v'), 0));
+    rig.engine.proposer.writeForwarded('n3', rig.core.term, 7, encodeCommand(command('SET', 'k', 'v'), 0));
     expect(rig.outcomes).toEqual([null]);
     expect(rig.forwarded).toEqual([]);
   });
@@ -674,8 +680,8 @@ describe('after the leader that a follower forwarded writes to is lost', () => {
     expect(rig.sent).toHaveLength(1);
     rig.follow('n3', 2, { prevLogIndex: 1, prevLogTerm: 1, entries: [noop(2, 2)] });
     expect(rig.sent[1]).toEqual({ term: 2, command: write });
-    rig.engine.writes.forwardAnswered('n2', 1, null);
-    rig.engine.writes.forwardAnswered('n3', 2, { value: OK });
+    rig.engine.router.forwardAnswered('n2', 1, null);
+    rig.engine.router.forwardAnswered('n3', 2, { value: OK });
     expect(replies).toEqual([OK]);
     expect(rig.sent).toHaveLength(2);
   });
@@ -712,7 +718,7 @@ describe('after the leader that a follower forwarded writes to is lost', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(write, take);
-    rig.engine.writes.peerLost('n2');
+    rig.engine.router.peerLost('n2');
     rig.follow('n2', 1, { prevLogIndex: 0, prevLogTerm: 0, entries: [noop(1, 1)] });
     rig.engine.tick();
     expect([rig.sent.length, replies]).toEqual([1, []]);
@@ -721,9 +727,9 @@ describe('after the leader that a follower forwarded writes to is lost', () => {
   it('if the leader returns in a later term, the log decides the outcome of a write', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     forwardedTo(rig, write);
-    rig.engine.writes.peerLost('n2');
+    rig.engine.router.peerLost('n2');
     rig.follow('n2', 3);
-    rig.engine.writes.peerBack('n2');
+    rig.engine.router.peerBack('n2');
     expect(replies).toEqual([]);
     rig.follow('n2', 3, { prevLogIndex: 1, prevLogTerm: 1, entries: [noop(2, 3)] });
     expect(rig.sent.map(({ term }) => term)).toEqual([1, 3]);
@@ -850,7 +856,7 @@ describe('a write forwarded for one term', () => {
     const rig = new Rig(['n1']);
     rig.lead();
     const { lastLogIndex, term } = rig.core;
-    for (const other of [term - 1, term + 1]) rig.engine.writes.writeForwarded('n2', other, 7, payload);
+    for (const other of [term - 1, term + 1]) rig.engine.proposer.writeForwarded('n2', other, 7, payload);
     rig.turn();
     expect(rig.outcomes).toEqual([null, null]);
     expect(rig.core.lastLogIndex).toBe(lastLogIndex);
@@ -861,7 +867,7 @@ describe('a write forwarded for one term', () => {
     rig.win(['n3']);
     rig.acknowledge('n3');
     const { term } = rig.core;
-    rig.engine.writes.writeForwarded('n2', term, 7, payload);
+    rig.engine.proposer.writeForwarded('n2', term, 7, payload);
     // The write is still waiting when the leader is deposed and then leads again.
     rig.hear('n2', term + 1);
     rig.win(['n3']);

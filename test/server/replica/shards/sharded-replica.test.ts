@@ -4,7 +4,6 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { groupOf } from '../../../../src/contracts/shards/slots.js';
-import type { Host } from '../../../../src/server/replica/host.js';
 import { ShardedNodes } from './sharded-nodes.js';
 
 const filesOf = (nodes: ShardedNodes, id: string, part: string) =>
@@ -160,8 +159,7 @@ describe('shared costs', () => {
       .map(({ id }) => id) as [number, number];
     const patience = () => nodes.node('n2').held.all.get(other)?.core.electionTimeoutTicks as number;
     const usual = patience();
-    const { host } = nodes.node('n1').held.all.get(busy) as unknown as { host: Host };
-    host.shares?.announceLongWork();
+    nodes.node('n1').held.all.get(busy)?.shares.announceLongWork();
     await nodes.pass(60);
     expect(patience()).toBeGreaterThan(2 * usual);
   });

@@ -23,7 +23,7 @@ import {
   fingerprintIn,
   fingerprintOf,
 } from '../../../store/commands/scripts/script-entries.js';
-import type { Destination, ForwardedWrite } from './forwarded-writes.js';
+import type { ForwardedWrite } from './forwarded-writes.js';
 
 /** The part of a log to search, for example that of a `RaftCore`. */
 export interface CommittedLog {
@@ -39,7 +39,7 @@ export class CommittedWrites {
   /** `log` must have a committed entry of a later term than any of `writes`. */
   constructor(
     private readonly log: CommittedLog,
-    writes: readonly Destination[],
+    writes: readonly ForwardedWrite[],
   ) {
     const from = Math.min(...writes.map(({ afterIndex }) => afterIndex)) + 1;
     for (const entry of log.committedEntries(from)) {

@@ -20,11 +20,11 @@ export class MemoryGate {
   private reservedBytes = 0;
   private reservedIndex: LogIndex = 0;
 
-  constructor(private readonly parts: Pick<RaftParts, 'core' | 'dataBytesMax' | 'host' | 'store'>) {}
+  constructor(private readonly parts: Pick<RaftParts, 'core' | 'dataBytesMax' | 'shares' | 'store'>) {}
 
   /** Call it before each batch. */
   measure(): void {
-    const { core, host, store } = this.parts;
+    const { core, shares, store } = this.parts;
     if (core.role === 'leader' && this.term !== core.term) {
       // Nothing is known about the entries of earlier leaders.
       this.term = core.term;
@@ -32,7 +32,7 @@ export class MemoryGate {
       this.reservedBytes = Number.POSITIVE_INFINITY;
     }
     if (store.lastApplied >= this.reservedIndex) this.reservedBytes = 0;
-    this.dataBytes = store.dataBytes + (host.shares?.otherDataBytes() ?? 0);
+    this.dataBytes = store.dataBytes + shares.otherDataBytes();
   }
 
   decide(payload: Uint8Array): Decision {

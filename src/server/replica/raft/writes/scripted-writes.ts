@@ -187,8 +187,8 @@ export class ScriptedWrites {
 
   /** The whole node will be silent, so every group that it leads has to say so. */
   private announceLongWork(): void {
-    const { core, host } = this.parts;
+    const { core, shares } = this.parts;
     core.noteActivity(core.id);
-    host.shares?.announceLongWork();
+    shares.announceLongWork();
   }
 }

@@ -16,12 +16,7 @@ export interface RoutedWrite {
   readonly answer: Answer;
   /** See `Engine.write`. */
   readonly isWanted?: (() => boolean) | undefined;
-  /**
-   * Reports that this node is not the leader and did nothing. Null if the write may be sent to another
-   * leader.
-   */
-  readonly refuse: (() => void) | null;
-  /** The only term in which the write may be proposed here; null for any term. */
+  /** The only term in which the write may be proposed, and only here; null if it may go to any leader. */
   readonly onlyInTerm: Term | null;
   /** Monotonic milliseconds. */
   readonly startedMs: number;

@@ -22,8 +22,6 @@ export interface HeldReplicasParts {
   readonly host: Pick<Host, 'failed' | 'freeMemory' | 'log'>;
   /** Opens the replica of a group that the log has. */
   open(shard: ShardId): Promise<RaftReplica>;
-  /** Whether clients of this node wait for answers of its replica. */
-  isInUse(shard: ShardId): boolean;
   /** A replica was deleted. */
   dropped(): void;
   /** `hasLeft`, unless the simulator plants a bug. */
@@ -85,7 +83,7 @@ export class HeldReplicas {
       const news = newsOf(shard);
       if (replica === undefined || news === null || !this.parts.hasLeft(replica.core, news))
         this.leaving.delete(shard);
-      else if (isIdle(replica) && !this.parts.isInUse(shard)) this.change(shard, this.drop(shard, replica));
+      else if (isIdle(replica)) this.change(shard, this.drop(shard, replica));
     }
   }
 
@@ -137,5 +135,5 @@ export class HeldReplicas {
 
 /** Reads may be waiting for the rest of a long entry. */
 function isIdle({ engine }: RaftReplica): boolean {
-  return engine.unansweredWrites === 0 && engine.machine.isWhole;
+  return engine.unansweredWrites === 0 && !engine.proposer.hasWrites && engine.machine.isWhole;
 }

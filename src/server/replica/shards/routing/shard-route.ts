@@ -16,10 +16,10 @@ import { CATCH_UP_READ } from '../../raft/applied-history.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 import { type CountedGroup, leaderProgress, ReplicaCounts } from '../../raft/replica-counts.js';
+import { WriteRouter } from '../../raft/writes/write-router.js';
 import type { GroupMessage, RelayedRead } from '../../replica-message.js';
 import { RelayedReads } from './relayed-reads.js';
 import type { RouteParts } from './route-parts.js';
-import { ShardWrites } from './shard-writes.js';
 
 const SHORT_REPLY_BYTES_MAX = 4096;
 const TOO_MANY_REPLIES = new ErrorReply(
@@ -37,14 +37,18 @@ export interface RouteOptions extends Omit<RouteParts, 'local' | 'replicas'> {
 
 export class ShardRoute implements Shard {
   readonly id: ShardId;
-  readonly writes: ShardWrites;
+  readonly writes: WriteRouter;
   readonly replicaCounts: ReplicaCounts;
   private readonly reads: RelayedReads;
 
   constructor(private readonly options: RouteOptions) {
     this.id = options.shard;
     const parts: RouteParts = { ...options, local: () => this.local, replicas: () => this.replicas };
-    this.writes = new ShardWrites(parts);
+    this.writes = new WriteRouter({
+      ...options,
+      replica: () => options.replica()?.engine ?? null,
+      serving: () => this.local,
+    });
     this.reads = new RelayedReads(parts);
     const group: CountedGroup = {
       otherLeader: () => (this.leader === options.self ? null : this.leader),
@@ -91,13 +95,13 @@ export class ShardRoute implements Shard {
     const { replica, send } = this.options;
     if (message.type === 'read') this.answerRead(from, message);
     else if (message.type === 'readReply') this.reads.answered(from, message.requestId, message.reply);
+    else if (message.type === 'forwardReply')
+      this.writes.forwardAnswered(from, message.requestId, message.reply);
     else if (message.type === 'progressAnswer')
       this.replicaCounts.answered(message.term, message.requestId, message);
     else if (message.type === 'forward' && replica() === null) {
       send(from, { type: 'forwardReply', requestId: message.requestId, reply: null });
     } else replica()?.receive(from, message);
-    // The replica forwards writes, too, under numbers of its own.
-    if (message.type === 'forwardReply') this.writes.answered(from, message.requestId, message.reply);
   }
 
   peerLost(peer: NodeId): void {

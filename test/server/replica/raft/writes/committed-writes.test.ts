@@ -9,7 +9,7 @@ const payload = encodeCommand({ kind: 'single', database: 0, arguments: ['SET', 
 
 /** The same command, sent to the leader of term 1 when entries up to `afterIndex` were committed. */
 function sentAfter(afterIndex: number): ForwardedWrite {
-  const write = { payload, answer: () => {}, refuse: null, onlyInTerm: null, startedMs: 0, arrival: 1 };
+  const write = { payload, answer: () => {}, onlyInTerm: null, startedMs: 0, arrival: 1 };
   return { leader: 'n2', term: 1, afterIndex, write: { ...write, origin: null } };
 }
 

@@ -14,7 +14,6 @@ function write(arrival: number, bytes = 1, startedMs = 0): RoutedWrite {
   return {
     payload: new Uint8Array(bytes),
     answer: (reply) => void replies.push(`${arrival}: ${reply instanceof ErrorReply ? reply.message : ''}`),
-    refuse: null,
     onlyInTerm: null,
     startedMs,
     arrival,

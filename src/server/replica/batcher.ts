@@ -1,13 +1,12 @@
 /**
  * Decides when a node starts the requests of its clients, for every engine. Clients that are answered together write again
  * a moment later, one after the other. Starting each request on arrival would make many small batches, and each costs an
- * fsync and a message on every node. So the next batch is gathered while the previous one is being decided, and it starts
+ * fsync and a message on every node. So the next batch is collected while the previous one is being decided, and it starts
  * once most of the answered clients have sent another request.
  *
  * No request waits long: a slow batch stops delaying the next one, and after futile waits the node waits less and less
  * often. It never waits for a few clients, or for occasional requests.
  */
-import type { Batches, BatchingGroup } from './batches.js';
 import type { Host } from './host.js';
 
 /** With fewer clients than this, waiting costs more than it saves. */
@@ -15,14 +14,14 @@ const CLIENTS_MIN = 8;
 /** The share of a batch, or of the clients, to wait for. The others join the next batch. */
 const AWAITED_SHARE = 0.9;
 /** How long to wait for clients, in milliseconds. */
-const GATHERING_MS_MAX = 6;
+const WAIT_MS_MAX = 6;
 /** A larger batch is worth its own message and fsync immediately. */
-const GATHERED_BYTES_MAX = 64 * 1024;
+const QUEUED_BYTES_MAX = 64 * 1024;
 /** After n futile waits in a row, 2^n batches start without waiting; this is the maximum of n. */
 const FUTILE_WAITS_MAX = 6;
 const NONE: readonly never[] = [];
 
-export interface GatheringLimits {
+export interface BatchLimits {
   /** No batch can overtake the previous one, so waiting for all of that one is never futile. */
   readonly isOrdered: boolean;
   /** How long an undecided batch delays the next one. */
@@ -34,14 +33,14 @@ export interface GatheringLimits {
 }
 
 /** For entries of one log. */
-export const IN_ORDER: GatheringLimits = {
+export const IN_ORDER: BatchLimits = {
   isOrdered: true,
   decidingMsMax: 10,
   requestsPerMsMin: 2,
   sizeMax: Infinity,
 };
 /** For keys that are decided separately, which takes more work for each request. */
-const BY_KEY: GatheringLimits = { isOrdered: false, decidingMsMax: 20, requestsPerMsMin: 1, sizeMax: 400 };
+const BY_KEY: BatchLimits = { isOrdered: false, decidingMsMax: 20, requestsPerMsMin: 1, sizeMax: 400 };
 
 interface Batch {
   readonly size: number;
@@ -49,14 +48,14 @@ interface Batch {
   readonly sinceMs: number;
 }
 
-export class Gathering<Request> {
-  private gathered: Request[] = [];
+export class Batcher<Request> {
+  private queued: Request[] = [];
   private bytes = 0;
   /** The batch that delays the next one. */
   private batch: Batch | null = null;
   /** How many requests the next batch waits for. */
   private awaited = 0;
-  /** Whether the gathered requests have waited long enough. */
+  /** Whether the queued requests have waited long enough. */
   private isOverdue = false;
   private startedMs: number;
   private futileWaits = 0;
@@ -67,9 +66,13 @@ export class Gathering<Request> {
     private readonly host: Pick<Host, 'after' | 'nowMs'>,
     /** Called when a batch may have become due. */
     private readonly wake: () => void,
-    private readonly limits: GatheringLimits = BY_KEY,
+    private readonly limits: BatchLimits = BY_KEY,
   ) {
     this.startedMs = host.nowMs();
+  }
+
+  get isEmpty(): boolean {
+    return this.queued.length === 0;
   }
 
   /** Whether a batch is waiting for clients and will be due soon. */
@@ -78,25 +81,25 @@ export class Gathering<Request> {
   }
 
   add(request: Request, bytes = 0): void {
-    this.gathered.push(request);
+    this.queued.push(request);
     this.bytes += bytes;
   }
 
   /** The requests to start now, in order of arrival; usually none. `undecided`: how many earlier ones are still open. */
   takeDue(undecided: number): readonly Request[] {
-    const { batch, gathered, limits } = this;
+    const { batch, queued, limits } = this;
     if (batch !== null && undecided <= (limits.isOrdered ? 0 : batch.size - mostOf(batch.size)))
       this.decided(batch);
-    if (gathered.length === 0 || !this.isDue(undecided)) return NONE;
+    if (queued.length === 0 || !this.isDue(undecided)) return NONE;
     this.awaited = 0;
-    return gathered.length > limits.sizeMax ? gathered.splice(0, limits.sizeMax) : this.takeAll();
+    return queued.length > limits.sizeMax ? queued.splice(0, limits.sizeMax) : this.takeAll();
   }
 
   takeAll(): readonly Request[] {
-    const { gathered } = this;
-    this.gathered = [];
+    const { queued } = this;
+    this.queued = [];
     this.bytes = 0;
-    return gathered;
+    return queued;
   }
 
   /** A batch of `size` requests is now being decided. */
@@ -108,13 +111,13 @@ export class Gathering<Request> {
   }
 
   private isDue(undecided: number): boolean {
-    if (this.batch === null && this.gathered.length >= this.awaited) {
+    if (this.batch === null && this.queued.length >= this.awaited) {
       if (this.awaited > 0) this.futileWaits = 0;
       return true;
     }
-    if (this.bytes > GATHERED_BYTES_MAX) return true;
+    if (this.bytes > QUEUED_BYTES_MAX) return true;
     if (this.batch !== null && this.limits.isOrdered) return false;
-    if (this.batch !== null && undecided + this.gathered.length < CLIENTS_MIN) return true;
+    if (this.batch !== null && undecided + this.queued.length < CLIENTS_MIN) return true;
     if (this.batchesWithoutWait > 0) {
       this.batchesWithoutWait -= 1;
       return true;
@@ -130,11 +133,11 @@ export class Gathering<Request> {
     this.batch = null;
     this.cancelTimer?.();
     this.isOverdue = false;
-    const clients = size + this.gathered.length;
+    const clients = size + this.queued.length;
     const isBusy = clients >= this.limits.requestsPerMsMin * (this.host.nowMs() - sinceMs);
     if (clients < CLIENTS_MIN || !isBusy) return;
     this.awaited = mostOf(Math.min(clients, this.limits.sizeMax));
-    if (this.gathered.length < this.awaited) this.wait(GATHERING_MS_MAX);
+    if (this.queued.length < this.awaited) this.wait(WAIT_MS_MAX);
   }
 
   /** If the process was busy in the meantime, what it waits for may have arrived. So `takeDue` decides. */
@@ -148,23 +151,6 @@ export class Gathering<Request> {
       this.wake();
     });
   }
-}
-
-/** For a Raft group that is the only one of its node. */
-export function ownBatches<Write>(host: Pick<Host, 'after' | 'nowMs'>, group: BatchingGroup): Batches<Write> {
-  const gathering = new Gathering<Write>(host, group.wake, IN_ORDER);
-  return {
-    get isWaiting() {
-      return gathering.isWaiting;
-    },
-    add: (write, bytes) => {
-      gathering.add(write, bytes);
-      group.wake();
-    },
-    takeDue: () => gathering.takeDue(group.undecided()),
-    takeAll: () => gathering.takeAll(),
-    started: (size) => gathering.started(size),
-  };
 }
 
 function mostOf(count: number): number {

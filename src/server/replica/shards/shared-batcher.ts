@@ -1,11 +1,11 @@
 /**
- * The shards that a node leads gather their writes together, by the rules of `gathering.ts`. Each on its own would see too few
+ * The shards that a node leads batch their writes together, by the rules of `batcher.ts`. Each on its own would see too few
  * clients to wait for, and the node would pay a sync and a message to each peer for every write or two.
  */
 
-import type { Batches, BatchingGroup } from '../batches.js';
-import { Gathering, IN_ORDER } from '../gathering.js';
+import { Batcher, IN_ORDER } from '../batcher.js';
 import type { Host } from '../host.js';
+import type { Batches, BatchingGroup } from '../raft/node-shares.js';
 
 /** Each node gets only a part of the requests, so the machine is busy at a lower rate. */
 const LIMITS = { ...IN_ORDER, requestsPerMsMin: IN_ORDER.requestsPerMsMin / 4 };
@@ -15,9 +15,9 @@ interface Member extends BatchingGroup {
   isDue: boolean;
 }
 
-export class SharedGathering {
+export class SharedBatcher {
   /** Has a group once for each of its writes. */
-  private readonly gathering: Gathering<Member>;
+  private readonly batcher: Batcher<Member>;
   /** The groups of the newest batch. Earlier ones do not count, so a shard without a majority delays no other. */
   private deciding: readonly Member[] = [];
 
@@ -26,7 +26,7 @@ export class SharedGathering {
     host: Pick<Host, 'after' | 'nowMs'>,
     private readonly wake: () => void,
   ) {
-    this.gathering = new Gathering(host, wake, LIMITS);
+    this.batcher = new Batcher(host, wake, LIMITS);
   }
 
   /** Whether the newest batch was for several shards. */
@@ -43,18 +43,18 @@ export class SharedGathering {
   release(): void {
     let undecided = 0;
     for (const member of this.deciding) undecided += Math.max(member.undecided(), 0);
-    const due = this.gathering.takeDue(undecided);
+    const due = this.batcher.takeDue(undecided);
     if (due.length === 0) return;
     this.deciding = [...new Set(due)];
     for (const member of this.deciding) {
       member.isDue = true;
       member.wake();
     }
-    this.gathering.started(due.length);
+    this.batcher.started(due.length);
   }
 
   batchesOf<Write>(group: BatchingGroup): Batches<Write> {
-    const { gathering, wake } = this;
+    const { batcher, wake } = this;
     const member: Member = { ...group, isDue: false };
     let writes: Write[] = [];
     const takeAll = (): readonly Write[] => {
@@ -64,12 +64,15 @@ export class SharedGathering {
       return taken;
     };
     return {
+      get isEmpty() {
+        return writes.length === 0;
+      },
       get isWaiting() {
-        return writes.length > 0 && gathering.isWaiting;
+        return writes.length > 0 && batcher.isWaiting;
       },
       add: (write, bytes) => {
         writes.push(write);
-        if (!member.isDue) gathering.add(member, bytes);
+        if (!member.isDue) batcher.add(member, bytes);
         wake();
       },
       takeDue: () => (member.isDue ? takeAll() : NONE),

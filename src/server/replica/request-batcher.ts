@@ -1,8 +1,8 @@
-/** Gathers requests for engines without a commit index, which count their answers instead. */
-import { Gathering } from './gathering.js';
+/** Batches requests for engines without a commit index, which count their answers instead. */
+import { Batcher } from './batcher.js';
 
 /** Each request is the function that starts it. */
-export class RequestGathering extends Gathering<() => void> {
+export class RequestBatcher extends Batcher<() => void> {
   private unanswered = 0;
 
   /** A request that was started has its answer. */
@@ -10,7 +10,7 @@ export class RequestGathering extends Gathering<() => void> {
     this.unanswered -= 1;
   }
 
-  /** Starts the gathered requests if they are due. Call it once everything that has arrived is handled. */
+  /** Starts the queued requests if they are due. Call it once everything that has arrived is handled. */
   startDue(): void {
     const due = this.takeDue(this.unanswered);
     if (due.length === 0) return;

@@ -1,18 +1,18 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { RequestGathering } from '../../../src/server/replica/request-gathering.js';
+import { RequestBatcher } from '../../../src/server/replica/request-batcher.js';
 
 let timer: (() => void) | null;
 let wakes: number;
 let started: number;
 let nowMs: number;
-let gathering: RequestGathering;
+let batcher: RequestBatcher;
 
 beforeEach(() => {
   timer = null;
   wakes = 0;
   started = 0;
   nowMs = 0;
-  gathering = new RequestGathering(
+  batcher = new RequestBatcher(
     {
       nowMs: () => nowMs,
       after: (_delayMs, action) => {
@@ -30,20 +30,20 @@ beforeEach(() => {
 
 function add(count: number): void {
   for (let each = 0; each < count; each += 1) {
-    gathering.add(() => {
+    batcher.add(() => {
       started += 1;
     });
   }
 }
 
 function answer(count: number): void {
-  for (let each = 0; each < count; each += 1) gathering.answered();
+  for (let each = 0; each < count; each += 1) batcher.answered();
 }
 
 /** Starts the due requests; returns their number. */
 function start(): number {
   const before = started;
-  gathering.startDue();
+  batcher.startDue();
   return started - before;
 }
 

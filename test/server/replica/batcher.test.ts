@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { Gathering, IN_ORDER } from '../../../src/server/replica/gathering.js';
+import { Batcher, IN_ORDER } from '../../../src/server/replica/batcher.js';
 
 let timer: { delayMs: number; action: () => void } | null = null;
 let wakes = 0;
 let arrivals = 0;
 let nowMs = 0;
-let gathering: Gathering<number>;
+let batcher: Batcher<number>;
 let proposedIndex = 0;
 
 beforeEach(() => {
@@ -14,7 +14,7 @@ beforeEach(() => {
   arrivals = 0;
   nowMs = 0;
   proposedIndex = 0;
-  gathering = new Gathering(
+  batcher = new Batcher(
     {
       nowMs: () => nowMs,
       after: (delayMs, action) => {
@@ -35,7 +35,7 @@ beforeEach(() => {
 function add(count: number, payloadBytes = 1): void {
   for (let each = 0; each < count; each += 1) {
     arrivals += 1;
-    gathering.add(arrivals, payloadBytes);
+    batcher.add(arrivals, payloadBytes);
   }
 }
 
@@ -47,25 +47,25 @@ function timeIsUp(): void {
 
 /** Proposes the due writes as one batch that ends at `lastIndex`; returns their number. */
 function propose(lastIndex: number, commitIndex: number): number {
-  const writes = gathering.takeDue(proposedIndex - commitIndex);
+  const writes = batcher.takeDue(proposedIndex - commitIndex);
   if (writes.length === 0) return 0;
   proposedIndex = lastIndex;
-  gathering.started(writes.length);
+  batcher.started(writes.length);
   return writes.length;
 }
 
 /** After each batch, its ten clients are `late` or `back` in time. Returns a `w` for each batch that waited for them. */
 function waitsFor(...rounds: readonly ('late' | 'back')[]): string {
   const waits = rounds.map((clients) => {
-    gathering.started(10);
-    gathering.takeDue(0);
-    const { isWaiting } = gathering;
+    batcher.started(10);
+    batcher.takeDue(0);
+    const { isWaiting } = batcher;
     add(clients === 'late' ? 1 : 10);
     if (isWaiting && clients === 'late') {
-      expect(gathering.takeDue(0)).toEqual([]);
+      expect(batcher.takeDue(0)).toEqual([]);
       timeIsUp();
     }
-    expect(gathering.takeDue(0)).not.toEqual([]);
+    expect(batcher.takeDue(0)).not.toEqual([]);
     return isWaiting ? 'w' : '.';
   });
   return waits.join('');
@@ -74,9 +74,9 @@ function waitsFor(...rounds: readonly ('late' | 'back')[]): string {
 describe('collecting writes', () => {
   it('sends the first writes at once, in order', () => {
     add(3);
-    expect(gathering.takeDue(0)).toEqual([1, 2, 3]);
-    expect(gathering.takeAll()).toEqual([]);
-    expect(gathering.takeDue(0)).toEqual([]);
+    expect(batcher.takeDue(0)).toEqual([1, 2, 3]);
+    expect(batcher.takeAll()).toEqual([]);
+    expect(batcher.takeDue(0)).toEqual([]);
   });
 
   it('holds back writes that arrive while a batch is being committed', () => {
@@ -93,10 +93,10 @@ describe('collecting writes', () => {
     expect(propose(20, 20)).toBe(0);
     add(17);
     expect(propose(37, 20)).toBe(0);
-    expect(gathering.isWaiting).toBe(true);
+    expect(batcher.isWaiting).toBe(true);
     add(1);
     expect(propose(38, 20)).toBe(18);
-    expect(gathering.isWaiting).toBe(false);
+    expect(batcher.isWaiting).toBe(false);
   });
 
   it('includes clients that are already waiting', () => {
@@ -128,7 +128,7 @@ describe('collecting writes', () => {
     const before = wakes;
     timeIsUp();
     expect(wakes).toBe(before + 1);
-    expect(gathering.isWaiting).toBe(false);
+    expect(batcher.isWaiting).toBe(false);
     expect(propose(21, 20)).toBe(1);
   });
 
@@ -153,11 +153,11 @@ describe('collecting writes', () => {
   });
 
   it('does not wait for clients without a timer if a batch was taken but could not start', () => {
-    gathering.started(1);
+    batcher.started(1);
     add(20);
-    expect(gathering.takeDue(0)).toHaveLength(20);
+    expect(batcher.takeDue(0)).toHaveLength(20);
     add(1);
-    expect(gathering.takeDue(0)).toHaveLength(1);
+    expect(batcher.takeDue(0)).toHaveLength(1);
   });
 
   it('is not delayed long by a batch that takes long to commit', () => {
@@ -185,7 +185,7 @@ describe('collecting writes', () => {
     add(1);
     propose(1, 0);
     add(2);
-    expect(gathering.takeAll()).toEqual([2, 3]);
-    expect(gathering.takeAll()).toEqual([]);
+    expect(batcher.takeAll()).toEqual([2, 3]);
+    expect(batcher.takeAll()).toEqual([]);
   });
 });

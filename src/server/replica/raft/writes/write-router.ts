@@ -1,0 +1,210 @@
+/**
+ * Routes this node's writes to the leader of one group, whether the node has a replica of the group or not. It hands a write to
+ * its own replica if that leads, forwards it to another leader, or keeps it for a while if no leader is known.
+ *
+ * A write is never executed twice: it is sent again only if the previous attempt certainly did nothing and never will. Either the
+ * node that received it reports this, or the log of a later term shows it (`committed-writes.ts`). Until then, later writes wait,
+ * to preserve the order.
+ */
+
+import { invariant } from '../../../../protocols/consensus/invariant.js';
+import type { LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../../protocols/raft/core.js';
+import type { Answer } from '../../engine.js';
+import { leaderLost, stopping, WITHDRAWN } from '../../error-replies.js';
+import type { Host } from '../../host.js';
+import type { ForwardOutcome, GroupMessage } from '../../replica-message.js';
+import { type CommittedLog, CommittedWrites } from './committed-writes.js';
+import { ForwardedWrites } from './forwarded-writes.js';
+import { type RoutedWrite, WaitingWrites } from './waiting-writes.js';
+import type { WriteProposer } from './write-proposer.js';
+
+/** What this node knows of a group, from its replica or from a routing update. */
+export interface GroupView {
+  readonly leader: NodeId | null;
+  readonly term: Term;
+  readonly commitIndex: LogIndex;
+}
+
+export interface LocalReplica {
+  readonly core: GroupView & Pick<RaftCore, 'role'>;
+  readonly proposer: Pick<WriteProposer, 'add' | 'flush' | 'hasWrites' | 'stop'>;
+}
+
+export interface RouterDependencies {
+  readonly self: NodeId;
+  readonly host: Pick<Host, 'nowMs' | 'random' | 'steps'>;
+  readonly requestMs: number;
+  readonly electionMs: number;
+  /** This node's replica in any state. */
+  replica(): LocalReplica | null;
+  /** The same, unless it may be far behind its group. */
+  serving(): LocalReplica | null;
+  /** The newest routing update. */
+  known(): GroupView | null;
+  /** See `Host.send`. */
+  send(to: NodeId, message: Extract<GroupMessage, { type: 'forward' }>): boolean;
+}
+
+const NO_VIEW: GroupView = { leader: null, term: 0, commitIndex: 0 };
+
+export class WriteRouter {
+  private readonly forwarded: ForwardedWrites;
+  private readonly waiting: WaitingWrites;
+  private arrivals = 0;
+  /** Since when a later term than that of the forwarded writes is known. */
+  private supersededMs: number | null = null;
+  private isStopped = false;
+
+  constructor(private readonly group: RouterDependencies) {
+    this.forwarded = new ForwardedWrites(group.requestMs, group.host);
+    this.waiting = new WaitingWrites(group.requestMs);
+  }
+
+  /** Whether no other node has yet to answer a write. */
+  get isIdle(): boolean {
+    return this.forwarded.isEmpty;
+  }
+
+  /** Whether earlier writes are still waiting to be sent, perhaps again. */
+  get mustWait(): boolean {
+    return !this.waiting.isEmpty || this.isInDoubt;
+  }
+
+  /** Routes a write from a client of this node. */
+  write(payload: Uint8Array, answer: Answer, isWanted?: () => boolean): void {
+    if (this.isStopped) {
+      answer(stopping());
+      return;
+    }
+    const { host } = this.group;
+    this.arrivals += 1;
+    this.send({
+      payload,
+      answer,
+      isWanted,
+      onlyInTerm: null,
+      startedMs: host.nowMs(),
+      arrival: this.arrivals,
+      origin: host.steps.origin,
+    });
+  }
+
+  /** Keeps the write instead if there is no other node to send it to, or if earlier writes must be sent first. */
+  forward(write: RoutedWrite): void {
+    invariant(write.onlyInTerm === null, 'a write that is bound to this leader is forwarded');
+    const { forwarded, group } = this;
+    const { commitIndex, leader, term } = this.view;
+    if (leader === null || leader === group.self || this.mustWait || group.replica()?.proposer.hasWrites) {
+      this.waiting.add(write);
+      return;
+    }
+    const requestId = forwarded.add({ leader, term, afterIndex: commitIndex, write });
+    this.supersededMs = null;
+    group.host.steps.forwarded(write.origin, requestId);
+    if (group.send(leader, { type: 'forward', requestId, term, payload: write.payload })) return;
+    forwarded.take(leader, requestId);
+    this.waiting.add(write);
+  }
+
+  /** The leader's answer to a forwarded write. */
+  forwardAnswered(leader: NodeId, request: number, outcome: ForwardOutcome): void {
+    const write = this.forwarded.take(leader, request);
+    if (write === null) return;
+    if (outcome === null) this.waiting.add(write);
+    else write.answer(outcome.value);
+    // The node that has just refused is asked again only at the next tick.
+    if (this.forwarded.isEmpty && this.isSuperseded) this.retryWaiting();
+  }
+
+  /** Called when a new leader may be known. */
+  retryWaiting(): void {
+    if (this.waiting.isEmpty || this.isInDoubt) return;
+    for (const write of this.waiting.takeAll()) {
+      if (write.isWanted?.() === false) write.answer(WITHDRAWN);
+      else this.send(write);
+    }
+  }
+
+  /** The connection to `peer` broke. */
+  peerLost(peer: NodeId): void {
+    this.forwarded.peerLost(peer);
+  }
+
+  /** The connection to `peer` is up again. If it still leads, only the next term would show what it received, and that may be far off. */
+  peerBack(peer: NodeId): void {
+    const { leader, term } = this.view;
+    if (peer === leader && term === this.forwarded.term && this.forwarded.isLost) this.giveUp();
+  }
+
+  /** An entry of `term` is committed in `log`: writes forwarded in earlier terms are in the log before it, or never will be. */
+  termBegan(term: Term, log: CommittedLog): void {
+    if (this.forwarded.isEmpty || this.forwarded.term >= term) return;
+    const forwarded = this.forwarded.takeAll();
+    const committed = new CommittedWrites(log, forwarded);
+    for (const each of forwarded) {
+      if (committed.mayHold(each)) each.write.answer(leaderLost(each.leader));
+      else this.waiting.add(each.write);
+    }
+    this.retryWaiting();
+  }
+
+  /** Call this at every tick, and whenever the way to the group may have changed. */
+  update(): void {
+    if (this.forwarded.isEmpty && this.waiting.isEmpty) return;
+    const nowMs = this.group.host.nowMs();
+    if (this.group.serving() === null) this.giveUpSuperseded(nowMs);
+    this.forwarded.expire(nowMs);
+    this.waiting.expire(nowMs);
+    this.retryWaiting();
+  }
+
+  /** Accepts no new work. */
+  stop(): void {
+    this.group.replica()?.proposer.stop();
+    this.isStopped = true;
+    for (const write of this.waiting.takeAll()) write.answer(stopping());
+  }
+
+  /** An update that is older than the replica is ignored: the log may be past the entry that would decide a write of its term. */
+  private get view(): GroupView {
+    const { group } = this;
+    const serving = group.serving();
+    if (serving !== null) return serving.core;
+    const known = group.known() ?? NO_VIEW;
+    return known.term < (group.replica()?.core.term ?? 0) ? NO_VIEW : known;
+  }
+
+  /** Whether there is a write that the present leader may never answer. */
+  private get isInDoubt(): boolean {
+    return !this.forwarded.isEmpty && this.forwarded.hasDoubtful(this.view.term);
+  }
+
+  private get isSuperseded(): boolean {
+    return (this.group.known()?.term ?? 0) > this.forwarded.term;
+  }
+
+  private send(write: RoutedWrite): void {
+    const serving = this.group.serving();
+    if (serving?.core.role !== 'leader') {
+      // Writes that the replica has batched while it led arrived earlier.
+      this.group.replica()?.proposer.flush();
+      this.forward(write);
+    } else if (this.mustWait) this.waiting.add(write);
+    else serving.proposer.add(write);
+  }
+
+  /**
+   * A later term has committed an entry, so the writes of earlier ones have happened or never will. Without the log, only their
+   * leader can say which. One that has handed over does so in a moment.
+   */
+  private giveUpSuperseded(nowMs: number): void {
+    if (this.forwarded.isEmpty || !this.isSuperseded) return;
+    this.supersededMs ??= nowMs;
+    if (this.forwarded.isLost || nowMs - this.supersededMs >= this.group.electionMs) this.giveUp();
+  }
+
+  private giveUp(): void {
+    for (const { leader, write } of this.forwarded.takeAll()) write.answer(leaderLost(leader));
+  }
+}
