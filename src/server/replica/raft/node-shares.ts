@@ -38,26 +38,25 @@ export function soleShares(host: Pick<Host, 'after' | 'nowMs'>): NodeShares {
     applyMs: () => APPLY_MS,
     otherDataBytes: () => 0,
     announceLongWork: () => {},
-    batchesOf: (group) => ownBatches(host, group),
+    batchesOf: (group) => new OwnBatches(host, group),
     aheadOfTick: () => {},
   };
 }
 
-function ownBatches<Write>(host: Pick<Host, 'after' | 'nowMs'>, group: BatchingGroup): Batches<Write> {
-  const batcher = new Batcher<Write>(host, group.wake, IN_ORDER);
-  return {
-    get isEmpty() {
-      return batcher.isEmpty;
-    },
-    get isWaiting() {
-      return batcher.isWaiting;
-    },
-    add: (write, bytes) => {
-      batcher.add(write, bytes);
-      group.wake();
-    },
-    takeDue: () => batcher.takeDue(group.undecided()),
-    takeAll: () => batcher.takeAll(),
-    started: (size) => batcher.started(size),
-  };
+class OwnBatches<Write> extends Batcher<Write> implements Batches<Write> {
+  constructor(
+    host: Pick<Host, 'after' | 'nowMs'>,
+    private readonly group: BatchingGroup,
+  ) {
+    super(host, group.wake, IN_ORDER);
+  }
+
+  override add(write: Write, bytes: number): void {
+    super.add(write, bytes);
+    this.group.wake();
+  }
+
+  override takeDue(): readonly Write[] {
+    return super.takeDue(this.group.undecided());
+  }
 }

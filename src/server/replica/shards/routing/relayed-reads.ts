@@ -6,13 +6,17 @@ import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { encodeCommand } from '../../../store/codec/command-codec.js';
 import type { ReadCommand } from '../../../store/command.js';
-import type { Answer } from '../../engine.js';
+import type { Answer, Shard } from '../../engine.js';
 import { readUnconfirmed } from '../../error-replies.js';
-import type { ForwardOutcome } from '../../replica-message.js';
-import type { RouteParts } from './route-parts.js';
+import type { RouterDependencies } from '../../raft/writes/write-router.js';
+import type { ForwardOutcome, GroupMessage } from '../../replica-message.js';
 
 /** Leaves room to count up within the range of exact integers in a double. */
 const FIRST_REQUEST_MAX = 2 ** 52;
+
+export interface RelayDependencies extends Omit<RouterDependencies, 'replica' | 'serving'> {
+  send(to: NodeId, message: GroupMessage): boolean;
+}
 
 interface Read {
   readonly command: ReadCommand;
@@ -30,7 +34,10 @@ export class RelayedReads {
   private lastRequest: number;
 
   /** Numbers start at a random value, so that an answer from before a restart never serves a later read. */
-  constructor(private readonly parts: RouteParts) {
+  constructor(
+    private readonly parts: RelayDependencies,
+    private readonly shard: Pick<Shard, 'local' | 'replicas'>,
+  ) {
     this.lastRequest = Math.floor(parts.host.random() * FIRST_REQUEST_MAX);
   }
 
@@ -76,13 +83,12 @@ export class RelayedReads {
   /** The leader is asked first, since it needs no other node's help; then the replicas take turns. */
   private ask(requestId: number, read: Read, nowMs: number): void {
     const { parts } = this;
-    const local = parts.local();
+    const { local, replicas } = this.shard;
     if (local !== null) {
       this.reads.delete(requestId);
       local.read(read.command, read.consistency, read.answer);
       return;
     }
-    const replicas = parts.replicas();
     const to =
       (read.attempts === 0 ? parts.known()?.leader : null) ?? replicas[read.attempts % replicas.length];
     const payload = encodeCommand(read.command, 0);

@@ -18,15 +18,17 @@ import type { RaftReplica } from '../../raft/raft-replica.js';
 import { type CountedGroup, leaderProgress, ReplicaCounts } from '../../raft/replica-counts.js';
 import { WriteRouter } from '../../raft/writes/write-router.js';
 import type { GroupMessage, RelayedRead } from '../../replica-message.js';
-import { RelayedReads } from './relayed-reads.js';
-import type { RouteParts } from './route-parts.js';
+import type { KnownShard } from './directory.js';
+import { type RelayDependencies, RelayedReads } from './relayed-reads.js';
 
 const SHORT_REPLY_BYTES_MAX = 4096;
 const TOO_MANY_REPLIES = new ErrorReply(
   'TRYAGAIN too many long replies are on their way between the nodes; request less data at a time',
 );
 
-export interface RouteOptions extends Omit<RouteParts, 'local' | 'replicas'> {
+export interface RouteOptions extends RelayDependencies {
+  readonly shard: ShardId;
+  known(): KnownShard | null;
   /** This node's replica in any state. */
   replica(): RaftReplica | null;
   /** The same, if requests may use it. */
@@ -43,13 +45,12 @@ export class ShardRoute implements Shard {
 
   constructor(private readonly options: RouteOptions) {
     this.id = options.shard;
-    const parts: RouteParts = { ...options, local: () => this.local, replicas: () => this.replicas };
     this.writes = new WriteRouter({
       ...options,
       replica: () => options.replica()?.engine ?? null,
       serving: () => this.local,
     });
-    this.reads = new RelayedReads(parts);
+    this.reads = new RelayedReads(options, this);
     const group: CountedGroup = {
       otherLeader: () => (this.leader === options.self ? null : this.leader),
       term: () => this.term,
