@@ -86,6 +86,7 @@ const member = { id: 'n1', host: '127.0.0.1', clientPort: 7401, peerPort: 7501 }
 function clientOf(status: RaftStatus | PaxosStatus): Client {
   const engine = {
     kind: status.engine,
+    shards: null,
     status: () => status,
     digest: (answer: (digest: string, state: typeof status) => void) => answer('9f86d0', status),
   } as unknown as Engine;

@@ -23,7 +23,6 @@ import { SentinelClients } from '../pubsub/sentinel-clients.js';
 import { SharedNotes } from '../pubsub/shared-notes.js';
 import { Subscriptions } from '../pubsub/subscriptions.js';
 import { announceFailovers } from '../sentinel/failover-news.js';
-import { shardsOf } from '../shards/shard-scope.js';
 import { ClientPort } from './client-port.js';
 import { Session } from './session.js';
 
@@ -110,12 +109,7 @@ export class ClientServer {
       turnShare: new TurnShare(),
       subscriptions,
       tracking: new Tracking(options.engine, TIMERS, options.configuration.electionTimeoutMs),
-      notifications: new KeyspaceNotifications(
-        options.engine,
-        shardsOf(options.engine),
-        subscriptions,
-        notes,
-      ),
+      notifications: new KeyspaceNotifications(options.engine, options.engine.shards, subscriptions, notes),
       notes,
       sentinelClients: new SentinelClients(notes, subscriptions),
       monitors: new Set(),

@@ -11,7 +11,7 @@ import { requestFailed } from '../../../store/request-bugs.js';
 import type { LoneTask, Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { withReceivers } from '../pubsub/publishing.js';
-import { coveredShards, shardsOf } from '../shards/shard-scope.js';
+import { coveredShards } from '../shards/shard-scope.js';
 
 /** What a request has the engine write; null for a read, a transaction of reads, or a command of the node. */
 export function writeOf(request: Request): KeyWrite | null {
@@ -68,7 +68,7 @@ export async function rehearse(client: Client, write: KeyWrite): Promise<DryRun>
 
 function shardFor(client: Client, write: KeyWrite): ScriptShard | undefined {
   const { configuration, engine } = client.server;
-  const all = shardsOf(engine)?.all;
+  const all = engine.shards?.all;
   if (all === undefined) return undefined;
   const slot = slotOfCommand(write);
   const count = all.length;

@@ -1,6 +1,5 @@
 /** What a node says that it is. That depends on the way by which a connection has come. */
 import type { Client } from '../context/server-context.js';
-import { shardsOf } from '../shards/shard-scope.js';
 
 /** Whether the client is to see one Redis without cluster support. */
 export function isStandalone({ endpoint }: Client): boolean {
@@ -20,7 +19,7 @@ export function portOf({ endpoint, server }: Client): number {
 /** A master without replicas: under Paxos and with shards, no node is only a replica of another. */
 export function isSoleMaster(client: Client): boolean {
   const { engine } = client.server;
-  return isStandalone(client) || engine.kind === 'paxos' || shardsOf(engine) !== null;
+  return isStandalone(client) || engine.kind === 'paxos' || engine.shards !== null;
 }
 
 /** A follower accepts writes too, and the clients of the endpoint have no other address to turn to. */

@@ -17,7 +17,6 @@ import { canServe, epochOf, masterFirst, nodeHash } from '../cluster/masters.js'
 import type { SlotGroup } from '../cluster/slot-group.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
-import { shardsOf } from '../shards/shard-scope.js';
 import { Topology } from '../shards/topology.js';
 
 const INVALID_SLOT = new ErrorReply('ERR Invalid slot');
@@ -70,7 +69,7 @@ function describe(client: Client, subcommand: string, argument: BinaryString): R
 
 function groupsOf(client: Client): readonly SlotGroup[] {
   const { engine, information } = client.server;
-  const shards = shardsOf(engine);
+  const { shards } = engine;
   if (shards !== null) return new Topology(client.server, shards).groups();
   const status = engine.status();
   const [master = information.address, ...replicas] = masterFirst(client);
@@ -126,5 +125,5 @@ function readSlot(client: Client, words: readonly BinaryString[], answer: Answer
   const command = { kind: 'single', database: 0, arguments: [COUNT_KEYS_IN_SLOT_READ, ...words] } as const;
   const { engine } = client.server;
   // As in Redis, each node counts the keys that it holds. With shards, it asks the shard of the slot.
-  engine.read(command, shardsOf(engine) === null ? 'stale' : 'linearizable', answer);
+  engine.read(command, engine.shards === null ? 'stale' : 'linearizable', answer);
 }

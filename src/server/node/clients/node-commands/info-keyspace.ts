@@ -6,7 +6,7 @@ import type { SingleCommand } from '../../../store/command.js';
 import { KEYSPACE_READ } from '../../../store/commands/internal-reads.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
 import type { Client } from '../context/server-context.js';
-import { coveredShards, shardsOf } from '../shards/shard-scope.js';
+import { coveredShards } from '../shards/shard-scope.js';
 import { Topology } from '../shards/topology.js';
 
 type KeyspaceField = readonly [database: string, figures: string];
@@ -62,7 +62,7 @@ export function countKeys(
 /** Leaves out the shards that no node can count. */
 function groupsOf(client: Client): readonly Group[] {
   const { server } = client;
-  const shards = shardsOf(server.engine);
+  const { shards } = server.engine;
   if (shards === null) return [server.engine];
   const topology = new Topology(server, shards);
   return coveredShards(client).filter((shard) => topology.reachesReplicaOf(shard));

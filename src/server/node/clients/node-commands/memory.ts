@@ -3,7 +3,6 @@ import { totalmem } from 'node:os';
 import { DoubleReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Client, ServerContext } from '../context/server-context.js';
-import { shardsOf } from '../shards/shard-scope.js';
 import { countKeys } from './info-keyspace.js';
 
 const KIBIBYTE = 1024;
@@ -55,7 +54,7 @@ export const memoryStatistics: NodeBehaviour = {
   waitsForEarlier: true,
   run: (client, _words, answer) => {
     const { server } = client;
-    const groups = shardsOf(server.engine)?.all.flatMap(({ local }) => local ?? []) ?? [server.engine];
+    const groups = server.engine.shards?.all.flatMap(({ local }) => local ?? []) ?? [server.engine];
     countKeys(client, groups, (totals) =>
       answer(
         statistics(

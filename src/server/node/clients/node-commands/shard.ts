@@ -10,7 +10,6 @@ import type { Shard } from '../../../replica/engine.js';
 import { epochOf } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
-import { shardsOf } from '../shards/shard-scope.js';
 import { NO_AUTHENTICATION } from './auth.js';
 
 type ListedShard = Pick<Shard, 'id' | 'leader' | 'term' | 'replicas'>;
@@ -28,7 +27,7 @@ export const shardCommand: NodeBehaviour = {
 };
 
 function select(client: Client, argument: BinaryString): Reply {
-  const count = shardsOf(client.server.engine)?.all.length ?? 1;
+  const count = client.server.engine.shards?.all.length ?? 1;
   const word = upperCase(argument);
   if (word === 'ALL' || word === 'LED') client.shardScope = word;
   else if (/^\d{1,2}$/.test(word) && Number(word) < count) client.shardScope = Number(word);
@@ -37,7 +36,7 @@ function select(client: Client, argument: BinaryString): Reply {
 }
 
 function list(client: Client): Reply {
-  const shards: readonly ListedShard[] = shardsOf(client.server.engine)?.all ?? [soleShard(client)];
+  const shards: readonly ListedShard[] = client.server.engine.shards?.all ?? [soleShard(client)];
   return shards.map(
     ({ id, leader, replicas, term }) =>
       new MapReply([

@@ -10,7 +10,6 @@ import { type Integer, parseInteger } from '../../../store/commands/integers.js'
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
-import { shardsOf } from '../shards/shard-scope.js';
 import { timeoutOf } from './timeout-argument.js';
 
 const POLL_MS = 5;
@@ -52,7 +51,7 @@ function answerByRaft(
   // With shards, it is about those that the connection has written to.
   const written = [...client.writtenShards];
   const counts = written.length === 0 ? engine.replicaCounts : leastCounts(written);
-  const groups = written.length === 0 ? (shardsOf(engine)?.all ?? [engine.status()]) : written;
+  const groups = written.length === 0 ? (engine.shards?.all ?? [engine.status()]) : written;
   const known = counts.known();
   const canAsk = groups.some(
     ({ leader }) => leader !== null && leader !== client.server.configuration.nodeId,

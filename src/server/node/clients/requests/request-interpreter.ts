@@ -33,7 +33,6 @@ import { NO_AUTHENTICATION } from '../node-commands/auth.js';
 import { isPublishing } from '../pubsub/publishing.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
 import { ShardRequests } from '../shards/shard-requests.js';
-import { shardsOf } from '../shards/shard-scope.js';
 import { strikeQueued, strikeRequest } from '../strikes/strikes.js';
 import { BlockingRequests } from './blocking-requests.js';
 import { changesSubscriptions, SubscribingTransaction } from './subscribing-transaction.js';
@@ -73,7 +72,7 @@ export class RequestInterpreter {
     const { engine, information } = client.server;
     this.dispatcher = new Dispatcher(engine, information);
     this.hasTransactions = ENGINES[engine.kind].hasTransactions;
-    const shards = shardsOf(engine);
+    const { shards } = engine;
     this.sharded = shards === null ? null : new ShardRequests(client, shards);
   }
 

@@ -11,7 +11,6 @@ import type { ReadRequest } from '../../../replica/dispatch.js';
 import type { Engine } from '../../../replica/engine.js';
 import type { Request } from '../context/request.js';
 import { isPublishing } from '../pubsub/publishing.js';
-import { shardsOf } from '../shards/shard-scope.js';
 
 /**
  * With this many running, a read waits for the writes after all. In a longer batch, each read would wait for
@@ -34,7 +33,7 @@ export class RunningRequests {
   private readonly hasShards: boolean;
 
   constructor(private readonly engine: Engine) {
-    this.hasShards = shardsOf(engine) !== null;
+    this.hasShards = engine.shards !== null;
   }
 
   /** Nothing may start until the running request is answered. */

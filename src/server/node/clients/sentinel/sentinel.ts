@@ -10,7 +10,6 @@ import type { MemberAddress } from '../../../../protocols/consensus/types.js';
 import { canServe, epochOf, isReachable, masterFirst, nodeHash } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
-import { shardsOf } from '../shards/shard-scope.js';
 
 const NO_LEADER = new ErrorReply(
   'NOTSUPPORTED Sentinel needs a leader, and Paxos has none. Connect to any node',
@@ -30,7 +29,7 @@ export const sentinel: NodeBehaviour = {
     const { configuration, engine } = client.server;
     const subcommand = upperCase(given);
     if (!ENGINES[engine.kind].hasLeader) return NO_LEADER;
-    if (shardsOf(engine) !== null) return MANY_LEADERS;
+    if (engine.shards !== null) return MANY_LEADERS;
     if (subcommand === 'MYID') return nodeHash(client, configuration.nodeId);
     const isKnown = name === undefined || name === configuration.clusterName;
     if (isKnown && name !== undefined) client.server.sentinelClients.asked(client);

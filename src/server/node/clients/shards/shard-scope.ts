@@ -2,23 +2,18 @@
 
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
-import type { Engine, Shard, Shards } from '../../../replica/engine.js';
+import type { Engine, Shard } from '../../../replica/engine.js';
 import type { Client } from '../context/server-context.js';
 import { Topology } from './topology.js';
 
-/** Null in a cluster without shards. */
-export function shardsOf(engine: Engine): Shards | null {
-  return engine.shards;
-}
-
 /** Null unless the cluster has shards and the connection has selected one. */
 export function selectedShard({ server, shardScope }: Client): ShardId | null {
-  return shardsOf(server.engine) !== null && typeof shardScope === 'number' ? shardScope : null;
+  return server.engine.shards !== null && typeof shardScope === 'number' ? shardScope : null;
 }
 
 /** Sorted by id. Empty in a cluster without shards, and on a node that leads none unless the connection has selected some. */
 export function coveredShards({ server, shardScope }: Client): readonly Shard[] {
-  const shards = shardsOf(server.engine);
+  const { shards } = server.engine;
   if (shards === null) return [];
   if (shardScope === 'LED') return new Topology(server, shards).led();
   return shardScope === 'ALL' ? shards.all : shards.all.slice(shardScope, shardScope + 1);
@@ -29,7 +24,7 @@ export function coveredShards({ server, shardScope }: Client): readonly Shard[] 
  * `TRYAGAIN` if the node has no such replica.
  */
 export function scopedEngine({ server, shardScope }: Client): Engine | ErrorReply {
-  const shards = shardsOf(server.engine);
+  const { shards } = server.engine;
   if (shards === null || typeof shardScope !== 'number') return server.engine;
   const replica = shards.replicaOf(shardScope);
   if (replica !== null) return replica;
