@@ -67,6 +67,11 @@ const BAD_VALUES: Readonly<Record<string, readonly string[]>> = {
   PATTERN: ['(', '['],
   URLS: ['', ' ', ',', '10.0.0.1:2379', 'https://'],
   FAULT: ['', ' ', 'luck', 'delay', 'delay 1s 2s', 'drop --often'],
+  EFFECTS: ['', ' ', ',', 'luck', 'lose-reply,', 'delay', 'error LUCK'],
+  COMMANDS: ['', ' ', ',', 'LUCK', 'SET,', '@luck', 'script:xyz'],
+  'COUNT|TIME': ['', ' ', 'soon', '1.5', '-1', '10parsecs'],
+  P: [...NO_NUMBERS, '101%'],
+  GLOB: ['', 'till:['],
   // Any text is valid.
   LINE: [],
   OLD: [],
@@ -99,7 +104,7 @@ function neededFlags({ flags }: KnownCommand): string[] {
 }
 
 function badValues({ helpValue, options }: KnownFlag): readonly string[] {
-  if (options !== undefined) return ['', ' ', `${options[0]}x`, options.join(',')];
+  if (options !== undefined) return ['', ' ', `${options[0]}x`, `${options[0]},${options.at(-1)}`];
   const known = BAD_VALUES[helpValue ?? ''];
   if (known === undefined) throw new Error(`BAD_VALUES has no entry for ${helpValue}`);
   return known;

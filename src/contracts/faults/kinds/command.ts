@@ -65,11 +65,11 @@ export const command: FaultKind<Rules> = {
     },
     skip: {
       description: 'Let this many matching commands pass first.',
-      value: { name: 'N', parse: parseCount },
+      value: { name: 'COUNT', parse: parseCount },
     },
     times: {
       description: 'Strike at most this often; by default, without a limit.',
-      value: { name: 'N', parse: parseTimes },
+      value: { name: 'COUNT', parse: parseTimes },
     },
     probability: {
       description: 'Strike only this share of the matching commands, such as 0.1 or 10%.',
@@ -77,7 +77,7 @@ export const command: FaultKind<Rules> = {
     },
     seed: {
       description: `Decides which commands --probability strikes; ${DEFAULT_SEED} by default.`,
-      value: { name: 'N', parse: parseCount },
+      value: { name: 'SEED', parse: parseCount },
     },
   },
   plan: async (words, { members }) => {
