@@ -22,7 +22,7 @@ import { EXACT_VERSION, VERSION_READ } from '../../../store/commands/internal-re
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
 import { sentCommand } from '../../faults/command-match.js';
 import { showToMonitors } from '../activity/monitor.js';
-import { knownCommand } from '../catalog/known-commands.js';
+import { knownCommand } from '../catalog/command-catalog.js';
 import { nodeSubcommand } from '../catalog/node-commands.js';
 import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
 import type { NodeCommand } from '../context/node-command.js';
@@ -87,7 +87,7 @@ export class RequestInterpreter {
 
   /** The approximate size of the queued commands, in bytes. */
   get queuedBytes(): number {
-    return this.transaction?.sizeBytes ?? 0;
+    return this.transaction?.bytes ?? 0;
   }
 
   get hasLongTransaction(): boolean {

@@ -60,11 +60,6 @@ export class Transaction {
     return this.queued.length;
   }
 
-  /** The approximate size of the queued commands, in bytes. */
-  get sizeBytes(): number {
-    return this.bytes;
-  }
-
   get isLong(): boolean {
     return this.takenBytes >= LONG_BYTES_MIN;
   }
