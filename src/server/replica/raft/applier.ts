@@ -8,10 +8,6 @@ import type { Host } from '../host.js';
 
 /** How long a node applies entries in one turn. */
 export const APPLY_MS = 10;
-/** Reading the clock costs about as much as applying a small entry. */
-const ENTRIES_PER_CLOCK_CHECK = 64;
-/** A few KiB of elements for a large sorted set take milliseconds. */
-const BYTES_PER_CLOCK_CHECK = 4 * 1024;
 
 export class Applier {
   private entries: readonly LogEntry[] = [];
@@ -48,20 +44,10 @@ export class Applier {
     const deadlineMs = this.deadlineMs ?? nowMs + this.budgetMs();
     this.deadlineMs = deadlineMs;
     if (nowMs >= deadlineMs) return [];
-    let entries = 0;
-    let bytes = 0;
     for (let entry = this.entries[from]; entry !== undefined; entry = this.entries[this.position]) {
-      if (!this.machine.apply(entry)) {
-        if (this.host.nowMs() >= deadlineMs) break;
-        continue;
-      }
-      this.position += 1;
-      entries += 1;
-      bytes += entry.dataBytes;
-      if (entries < ENTRIES_PER_CLOCK_CHECK && bytes < BYTES_PER_CLOCK_CHECK) continue;
+      if (this.machine.apply(entry)) this.position += 1;
+      // The size of an entry does not tell how long it takes: a few bytes can ask for the digest of a huge value.
       if (this.host.nowMs() >= deadlineMs) break;
-      entries = 0;
-      bytes = 0;
     }
     return from === 0 && this.isDone ? this.entries : this.entries.slice(from, this.position);
   }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
-import { Applier } from '../../../../src/server/replica/raft/applier.js';
+import { APPLY_MS, Applier } from '../../../../src/server/replica/raft/applier.js';
 
 function entries(from: number, count: number): LogEntry[] {
   return Array.from(
@@ -35,10 +35,9 @@ describe('committed entries', () => {
     expect(applier.isDone).toBe(true);
   });
 
-  it('are applied one at a time if each takes long', () => {
+  it.each([10, 100_000])('are applied one at a time if each takes long and has %i bytes', (bytes) => {
     const applier = slowApplier(30);
-    const large = [1, 2].map((index) => new LogEntry(index, 1, EntryKind.Command, new Uint8Array(100_000)));
-    applier.add(large);
+    applier.add([1, 2].map((index) => new LogEntry(index, 1, EntryKind.Command, new Uint8Array(bytes))));
     expect(turn(applier)).toEqual([1]);
     expect(turn(applier)).toEqual([2]);
   });
@@ -56,11 +55,11 @@ describe('committed entries', () => {
       },
     );
     applier.add(entries(1, 150));
-    expect(turn(applier)).toHaveLength(64);
+    expect(turn(applier)).toHaveLength(APPLY_MS);
     expect(applier.isDone).toBe(false);
     applier.add(entries(151, 50));
-    const rest = [turn(applier), turn(applier), turn(applier)].flat();
-    expect(rest).toEqual(entries(65, 136).map((entry) => entry.index));
+    const rest = Array.from({ length: 200 / APPLY_MS - 1 }, () => turn(applier)).flat();
+    expect(rest).toEqual(entries(APPLY_MS + 1, 200 - APPLY_MS).map((entry) => entry.index));
     expect(applied).toEqual(entries(1, 200).map((entry) => entry.index));
     expect(applier.isDone).toBe(true);
   });
