@@ -62,6 +62,17 @@ export function commandName(payload: Uint8Array, start = 0): string | null {
   return nameAt(payload, countAt + 2, countAt + 2 + (payload[countAt + 1] ?? 0));
 }
 
+/** Whether an encoded command is a transaction with watched keys. */
+export function watchesKeys(payload: Uint8Array): boolean {
+  return payload[TIME_BYTES] === KIND_TRANSACTION && payload[TIME_BYTES + 1] !== 0;
+}
+
+/** Whether `entry` is the command in `payload` with this time. */
+export function isCommandAt(entry: Uint8Array, payload: Uint8Array, timeMs: number): boolean {
+  if (commandTime(entry) !== timeMs) return false;
+  return entry === payload || Buffer.compare(entry.subarray(TIME_BYTES), payload.subarray(TIME_BYTES)) === 0;
+}
+
 /** The time of the command that starts at `start`, in milliseconds since the epoch. */
 export function commandTime(bytes: Uint8Array, start = 0): number {
   for (let at = 0; at < TIME_BYTES; at += 1) scratchBytes[TIME_BYTES - 1 - at] = bytes[start + at] ?? 0;

@@ -1,4 +1,4 @@
-/** Changes on top of other keys, which stay as they are. Those must not change while the overlay is used. */
+/** Changes on top of other keys, which stay as they are. While the overlay is used, only those may change that it has changed, too. */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { Collection } from '../collections/collection.js';
@@ -84,6 +84,11 @@ export class Overlay implements Keys {
 
   publish(publication: Publication): void {
     this.publications.push(publication);
+  }
+
+  /** How many keys it has changed or copied. */
+  get keyCount(): number {
+    return this.layers.reduce((count, { changes, copies }) => count + changes.size + copies.size, 0);
   }
 
   get hasMessages(): boolean {

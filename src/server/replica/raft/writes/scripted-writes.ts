@@ -8,7 +8,7 @@
  */
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { EntryKind, type LogIndex } from '../../../../protocols/consensus/types.js';
-import { commandTime, encodeCommand } from '../../../store/codec/command-codec.js';
+import { encodeCommand } from '../../../store/codec/command-codec.js';
 import { type Interpreter, ScriptAborted } from '../../../store/commands/scripts/interpreter.js';
 import { encodesScripts } from '../../../store/commands/scripts/script-entries.js';
 import { Speculation } from '../../../store/commands/scripts/speculation.js';
@@ -24,7 +24,6 @@ const FIRST_ATTEMPT_MS_MAX = 100;
 const LAST_ATTEMPT_MS_MAX = 3000;
 /** With more entries that are not applied, waiting for them is cheaper than running them twice. */
 const FOLLOWED_ENTRIES_MAX = 512;
-const FOLLOWED_BYTES_MAX = 256 * 1024;
 
 interface Prepared {
   /** The effects are valid at this place in the log only. */
@@ -46,6 +45,7 @@ export class ScriptedWrites {
   /** Where the effects of the latest slow request are. Applying them may take as long as the request did. */
   private slowIndex: LogIndex = 0;
   private running: RoutedWrite | null = null;
+  private speculation: Speculation | null = null;
 
   constructor(
     private readonly parts: RaftParts,
@@ -58,6 +58,8 @@ export class ScriptedWrites {
 
   tick(): void {
     const { core, store } = this.parts;
+    if (store.lastApplied >= (this.speculation?.index ?? 0) || core.role !== 'leader')
+      this.speculation = null;
     if (core.role !== 'leader') this.slowIndex = 0;
     else if (store.lastApplied < Math.min(this.slowIndex, core.lastLogIndex)) this.announceLongWork();
   }
@@ -102,8 +104,7 @@ export class ScriptedWrites {
     }
     const awaited = Math.max(core.commitIndex, this.awaitedTerm === core.term ? this.awaitedIndex : 0);
     if (store.lastApplied < Math.max(awaited, core.lastLogIndex - FOLLOWED_ENTRIES_MAX)) return false;
-    this.turnEndMs ??= nowMs + TURN_MS;
-    if (nowMs < this.turnEndMs) return true;
+    if (this.turnEndMs === null || nowMs < this.turnEndMs) return true;
     turns.wake();
     return false;
   }
@@ -113,14 +114,17 @@ export class ScriptedWrites {
     const isSlow = this.slow !== null && this.slow.write === this.batch[from];
     const limitMs = isSlow ? this.lastAttemptMs : this.firstAttemptMs;
     const writes = this.batch.slice(from, isSlow ? from + 1 : undefined);
-    const speculation = new Speculation(store.appliedKeys, store.lastApplied, store.timeMs, host.random);
+    const speculation = this.speculation?.canContinue(core, store.lastApplied, writes)
+      ? this.speculation
+      : new Speculation(store.appliedKeys, store.lastApplied, store.timeMs, host.random);
+    this.speculation = speculation;
     const startedMs = host.nowMs();
     this.prepared.clear();
     this.slow = null;
     if (isSlow) this.slowIndex = core.lastLogIndex + 1;
     try {
       interpreter.withinTime(limitMs, () => {
-        if (this.followLog(speculation)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);
+        if (speculation.followLog(core)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);
       });
     } catch (thrown) {
       // Whatever went wrong, only the speculation has seen it.
@@ -142,19 +146,7 @@ export class ScriptedWrites {
     else this.prepared.set(write, { index: core.lastLogIndex + 1 + writes.indexOf(write), outcome: reply });
   }
 
-  /** Includes the entries that are not applied yet. Returns false if they have to be applied first. */
-  private followLog(speculation: Speculation): boolean {
-    const { core } = this.parts;
-    let bytes = 0;
-    for (const { data, kind } of core.entries(speculation.index + 1, core.lastLogIndex)) {
-      bytes += data.length;
-      if (kind !== EntryKind.Command || bytes > FOLLOWED_BYTES_MAX) return false;
-      if (!speculation.follow(data, commandTime(data))) return false;
-    }
-    return speculation.index === core.lastLogIndex;
-  }
-
-  /** It may be stopped at any point, so it changes nothing but `prepared` and `running`. */
+  /** It may be stopped at any point, so it changes nothing but `prepared`, `running` and `turnEndMs`. */
   private runAll(
     interpreter: Interpreter,
     speculation: Speculation,
@@ -170,6 +162,8 @@ export class ScriptedWrites {
       clusterVersion: host.clusterVersion(),
       keepsEvaluated: true,
     };
+    // If catching up with the log counted, a long backlog would leave time for only one script in each turn.
+    this.turnEndMs ??= host.nowMs() + TURN_MS;
     const last = writes.findLastIndex(({ payload }) => encodesScripts(payload));
     for (const write of writes.slice(0, last + 1)) {
       if (encodesScripts(write.payload)) {
@@ -179,9 +173,8 @@ export class ScriptedWrites {
         const answer: RoutedWrite['answer'] = (own) => write.answer(own instanceof ErrorReply ? own : reply);
         this.prepared.set(write, { index: speculation.index, outcome: { ...write, payload, answer } });
         this.running = null;
-      } else if (isOutOfMemory || write.payload.length > FOLLOWED_BYTES_MAX) return;
-      else if (!speculation.follow(write.payload, timeMs)) return;
-      if (speculation.bytes > TURN_BYTES || host.nowMs() >= (this.turnEndMs ?? 0)) return;
+      } else if (isOutOfMemory || !speculation.follow(write.payload, timeMs)) return;
+      if (speculation.bytes > TURN_BYTES || host.nowMs() >= this.turnEndMs) return;
     }
   }
 
