@@ -70,30 +70,35 @@ export class Branch {
     return -1;
   }
 
-  walk(start: number, end: number, base: number, visit: Visit): boolean {
+  walk(start: number, end: number, base: number, visit: Visit, only?: BinaryString): boolean {
     for (let index = 0, before = 0; before < end; index += 1) {
       const child = this.child(index);
       const from = Math.max(start - before, 0);
       const to = Math.min(end - before, child.size);
-      if (from < to && !child.walk(from, to, base + before, visit)) return false;
+      if (from < to && !child.walk(from, to, base + before, visit, only)) return false;
       before += child.size;
     }
     return true;
   }
 
-  walkBackward(start: number, end: number, base: number, visit: Visit): boolean {
+  walkBackward(start: number, end: number, base: number, visit: Visit, only?: BinaryString): boolean {
     for (let index = this.children.length - 1, before = this.size; before > start; index -= 1) {
       const child = this.child(index);
       before -= child.size;
       const from = Math.max(start - before, 0);
       const to = Math.min(end - before, child.size);
-      if (from < to && !child.walkBackward(from, to, base + before, visit)) return false;
+      if (from < to && !child.walkBackward(from, to, base + before, visit, only)) return false;
     }
     return true;
   }
 
   *pages(): Iterable<Page> {
     for (const child of this.children) yield* child.pages();
+  }
+
+  overwrite(owner: Owner, rank: number, value: BinaryString): boolean {
+    const { index, rest } = this.locate(rank);
+    return this.child(index).overwrite(owner, rest, value);
   }
 
   put(rank: number, put: Put): Branch | Branch[] {

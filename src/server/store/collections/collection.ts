@@ -66,17 +66,18 @@ export class Collection {
     return this.root.valueAt(rank);
   }
 
-  forEach(start: number, end: number, visit: Visit): void {
+  /** With `only`, it visits just the entries with that key, and makes no texts of the others. */
+  forEach(start: number, end: number, visit: Visit, only?: BinaryString): void {
     const from = Math.max(start, 0);
     const to = Math.min(end, this.size);
-    if (from < to) this.root.walk(from, to, 0, visit);
+    if (from < to) this.root.walk(from, to, 0, visit, only);
   }
 
   /** Visits the ranks from `end - 1` down to `start`. */
-  forEachBackward(start: number, end: number, visit: Visit): void {
+  forEachBackward(start: number, end: number, visit: Visit, only?: BinaryString): void {
     const from = Math.max(start, 0);
     const to = Math.min(end, this.size);
-    if (from < to) this.root.walkBackward(from, to, 0, visit);
+    if (from < to) this.root.walkBackward(from, to, 0, visit, only);
   }
 
   /** The first rank that has the key, or -1. Takes linear time, and needs no order. */
@@ -132,7 +133,8 @@ export class Collection {
   }
 
   setAt(rank: number, value: BinaryString): void {
-    this.put(rank, 1, this.keyAt(rank), value);
+    checkRank(rank, this.size);
+    if (!this.root.overwrite(this.owner, rank, value)) this.put(rank, 1, this.root.keyAt(rank), value);
   }
 
   removeRange(start: number, end: number): void {
@@ -156,7 +158,7 @@ export class Collection {
   set(key: BinaryString, value: BinaryString): boolean {
     const found = this.root.search(key);
     if (found < 0) this.put(~found, 0, key, value);
-    else this.put(found, 1, key, value);
+    else if (!this.root.overwrite(this.owner, found, value)) this.put(found, 1, key, value);
     return found < 0;
   }
 

@@ -24,6 +24,14 @@ export function writeEntry(bytes: Buffer, offset: number, key: BinaryString, val
   writeText(bytes, at + key.length, value);
 }
 
+/** Returns false, and changes nothing, unless the entry's value has the same length. */
+export function overwriteValue(bytes: Buffer, offset: number, value: BinaryString): boolean {
+  const { valueStart, end } = locate(bytes, offset);
+  if (end - valueStart !== value.length) return false;
+  writeText(bytes, valueStart, value);
+  return true;
+}
+
 /** Moves past an entry that may be damaged. All other functions trust their bytes. */
 export function checkEntry(reader: PayloadReader): void {
   const start = reader.position;

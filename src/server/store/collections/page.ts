@@ -1,6 +1,6 @@
 /** A leaf of the tree: consecutive entries in one buffer. An entry that is larger than a page has one to itself. */
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { compareKey, hasKey, readKey, readValue, skipEntries, writeEntry } from './entry.js';
+import { compareKey, hasKey, overwriteValue, readKey, readValue, skipEntries, writeEntry } from './entry.js';
 
 const OFFSET_BITS = 12;
 export const PAGE_BYTES = 1 << OFFSET_BITS;
@@ -9,6 +9,10 @@ const SPARE_BYTES = 768;
 const POOLED_SPARE_BYTES = 128;
 /** Node takes buffers of less than 4 KiB from its pool. */
 const POOLED_BYTES_MAX = 4095 - POOLED_SPARE_BYTES;
+/** To reach an entry, a search must pass all before it. Short steps pass few that it does not have to. */
+const SEARCH_STEP_MAX = 15;
+/** Up to this length, copying bytes one by one beats making a view. */
+const SHORT_COPY_BYTES_MAX = 96;
 const NO_BYTES = Buffer.alloc(0);
 
 /** Only its owner may change a node of the tree. Anyone else changes a copy. */
@@ -77,8 +81,18 @@ export class Page {
     const { bytes } = this;
     let low = 0;
     let lowOffset = 0;
-    for (let high = this.size; low < high; ) {
-      const middle = (low + high) >> 1;
+    let high = this.size;
+    if (this.bookmark !== 0) {
+      const order = compareKey(bytes, this.bookmark % PAGE_BYTES, key);
+      if (order === 0) return this.bookmark >> OFFSET_BITS;
+      if (order > 0) high = this.bookmark >> OFFSET_BITS;
+      else {
+        low = (this.bookmark >> OFFSET_BITS) + 1;
+        lowOffset = skipEntries(bytes, this.bookmark % PAGE_BYTES, 1);
+      }
+    }
+    while (low < high) {
+      const middle = low + Math.min((high - low) >> 1, SEARCH_STEP_MAX);
       const offset = skipEntries(bytes, lowOffset, middle - low);
       const order = compareKey(bytes, offset, key);
       if (order > 0) high = middle;
@@ -103,16 +117,17 @@ export class Page {
   }
 
   /** `base` is the rank of this node in the collection. Returns false if the visitor has stopped. */
-  walk(start: number, end: number, base: number, visit: Visit): boolean {
+  walk(start: number, end: number, base: number, visit: Visit, only?: BinaryString): boolean {
     const { bytes } = this;
     let offset = this.offsetOf(start);
     for (let rank = start; rank < end; rank += 1, offset = skipEntries(bytes, offset, 1)) {
+      if (only !== undefined && !hasKey(bytes, offset, only)) continue;
       if (visit(readKey(bytes, offset), readValue(bytes, offset), base + rank) === false) return false;
     }
     return true;
   }
 
-  walkBackward(start: number, end: number, base: number, visit: Visit): boolean {
+  walkBackward(start: number, end: number, base: number, visit: Visit, only?: BinaryString): boolean {
     const { bytes } = this;
     const offsets: number[] = [];
     for (let at = this.offsetOf(start); offsets.length < end - start; at = skipEntries(bytes, at, 1)) {
@@ -120,6 +135,7 @@ export class Page {
     }
     for (let rank = end - 1; rank >= start; rank -= 1) {
       const offset = offsets[rank - start] as number;
+      if (only !== undefined && !hasKey(bytes, offset, only)) continue;
       if (visit(readKey(bytes, offset), readValue(bytes, offset), base + rank) === false) return false;
     }
     return true;
@@ -127,6 +143,11 @@ export class Page {
 
   *pages(): Iterable<Page> {
     if (this.size > 0) yield this;
+  }
+
+  /** Changes a value in place. Returns false unless it has the same length, and the page belongs to `owner`. */
+  overwrite(owner: Owner, rank: number, value: BinaryString): boolean {
+    return owner === this.owner && overwriteValue(this.bytes, this.offsetOf(rank), value);
   }
 
   /** Returns what takes the place of this page. */
@@ -213,5 +234,7 @@ export class Page {
 }
 
 function copyBytes(source: Uint8Array, start: number, end: number, target: Buffer, offset: number): void {
-  if (start < end) target.set(new Uint8Array(source.buffer, source.byteOffset + start, end - start), offset);
+  if (end - start > SHORT_COPY_BYTES_MAX)
+    target.set(new Uint8Array(source.buffer, source.byteOffset + start, end - start), offset);
+  else for (let at = start; at < end; at += 1) target[offset + at - start] = source[at] as number;
 }

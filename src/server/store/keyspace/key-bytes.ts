@@ -7,6 +7,8 @@ const SHORT_KEY_LENGTH_MAX = 24;
 const SCRATCH_BYTES = 1024;
 
 const scratch = Buffer.alloc(SCRATCH_BYTES);
+/** What `scratch` holds. A command looks up its key several times. */
+let latest: { readonly text: BinaryString; readonly key: KeyBytes } | null = null;
 
 /** `length` bytes of `bytes`, from `start` on. Costs less than a view of them. */
 export interface ByteRange {
@@ -28,10 +30,15 @@ export class KeyBytes implements ByteRange {
 
   /** The key is all of `text` from `start` on. Valid only until the next call: short keys share one buffer. */
   static of(text: BinaryString, start = 0): KeyBytes {
+    if (latest !== null && latest.text === text && latest.key.start === start) return latest.key;
+    // A script may be stopped anywhere, also while `scratch` is half written.
+    latest = null;
     const { length } = text;
     const bytes = length <= SCRATCH_BYTES ? scratch : Buffer.allocUnsafeSlow(length);
     if (length > SHORT_KEY_LENGTH_MAX) bytes.write(text, 0, length, 'latin1');
     else for (let at = 0; at < length; at += 1) bytes[at] = text.charCodeAt(at);
-    return new KeyBytes(bytes, start, length - start);
+    const key = new KeyBytes(bytes, start, length - start);
+    if (bytes === scratch) latest = { text, key };
+    return key;
   }
 }

@@ -67,13 +67,12 @@ function findMatches(list: ReadonlyCollection, element: BinaryString, search: Se
   const { count, firstMatch, lengthMax } = search;
   const ranks: number[] = [];
   let skipped = Math.abs(firstMatch) - 1;
-  const visit = (each: BinaryString, _value: BinaryString, rank: number): boolean => {
-    if (each !== element) return true;
+  const visit = (_element: BinaryString, _value: BinaryString, rank: number): boolean => {
     skipped -= 1;
     return skipped >= 0 || ranks.push(rank) !== (count ?? 1);
   };
   const length = lengthMax || list.size;
-  if (firstMatch > 0) list.forEach(0, length, visit);
-  else list.forEachBackward(list.size - length, list.size, visit);
+  if (firstMatch > 0) list.forEach(0, length, visit, element);
+  else list.forEachBackward(list.size - length, list.size, visit, element);
   return ranks;
 }

@@ -10,7 +10,7 @@ import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { Collection, ReadonlyCollection } from '../../collections/collection.js';
 import { hashText } from '../../keyspace/key-hash.js';
 import { type Integer, parseInteger } from '../integers.js';
-import { packTexts, unpackTexts } from './packed-texts.js';
+import { countIn, packText, packTexts, unpackTexts } from './packed-texts.js';
 import { differencesBetween, justAfter, type StreamId } from './stream-id.js';
 
 const BATCHES = '\x04';
@@ -42,23 +42,28 @@ export function batchCount(elements: ReadonlyCollection): number {
 export function batchFrom(elements: ReadonlyCollection, id: StreamId): Batch | null {
   const rank = elements.rankOf(BATCHES + justAfter(id)) - 1;
   const key = elements.keyAt(rank);
-  if (!key.startsWith(BATCHES)) return null;
-  const [lastId = '', entries, bytes, namesHash = ''] = unpackTexts(elements.valueAt(rank));
-  return { rank, firstId: key.slice(1), lastId, entries: Number(entries), bytes: Number(bytes), namesHash };
+  if (key[0] !== BATCHES) return null;
+  const [lastId = '', entries = '', bytes = '', namesHash = ''] = unpackTexts(elements.valueAt(rank));
+  return { rank, firstId: key.slice(1), lastId, entries: countIn(entries), bytes: countIn(bytes), namesHash };
 }
 
 /** Call it before the entry is appended. `fields` are names and values in turn. */
 export function addToBatch(elements: Collection, id: StreamId, fields: readonly BinaryString[]): void {
-  const names = fields.filter((_, at) => at % 2 === 0);
-  const namesHash = `${hashText(packTexts(names))}`;
-  const namesBytes = names.reduce((sum, name) => sum + textBytes(name), integerBytes(names.length));
+  const nameCount = fields.length / 2;
+  let names = '';
+  let namesBytes = integerBytes(nameCount);
+  for (let at = 0; at < fields.length; at += 2) {
+    names += packText(fields[at] ?? '');
+    namesBytes += textBytes(fields[at] ?? '');
+  }
+  const namesHash = `${hashText(names)}`;
   const batch = batchWithRoom(elements, id, fields);
   // A node has the names of its first entry once, and any others with each entry.
   const repeatsNames = batch !== null && batch.namesHash !== namesHash;
   let bytes = (batch?.bytes ?? EMPTY_NODE_BYTES + namesBytes) + SMALL_INTEGER_BYTES;
   for (const difference of differencesBetween(id, batch?.firstId ?? id)) bytes += integerBytes(difference);
   for (let at = 1; at < fields.length; at += 2) bytes += textBytes(fields[at] ?? '');
-  bytes += repeatsNames ? namesBytes + integerBytes(fields.length + 4) : integerBytes(names.length + 3);
+  bytes += repeatsNames ? namesBytes + integerBytes(fields.length + 4) : integerBytes(nameCount + 3);
   const value = packTexts([id, `${(batch?.entries ?? 0) + 1}`, `${bytes}`, batch?.namesHash ?? namesHash]);
   if (batch === null) elements.set(BATCHES + id, value);
   else elements.setAt(batch.rank, value);

@@ -25,12 +25,13 @@ export const LAST_ID: StreamId = streamId(PART_MAX, PART_MAX);
 
 /** 0x80 plus the number of bytes, then those bytes, big-endian and without leading zeros. */
 export function orderedNumber(value: Integer): BinaryString {
-  const codes: number[] = [];
+  let bytes = '';
   if (typeof value === 'bigint')
-    for (let rest = value; rest > 0n; rest >>= 8n) codes.push(Number(rest & 255n));
-  else for (let rest = value; rest > 0; rest = Math.floor(rest / 256)) codes.push(rest & 255);
-  codes.push(LENGTH_BASE + codes.length);
-  return String.fromCharCode(...codes.reverse());
+    for (let rest = value; rest > 0n; rest >>= 8n) bytes = String.fromCharCode(Number(rest & 255n)) + bytes;
+  else
+    for (let rest = value; rest > 0; rest = Math.floor(rest / 256))
+      bytes = String.fromCharCode(rest & 255) + bytes;
+  return String.fromCharCode(LENGTH_BASE + bytes.length) + bytes;
 }
 
 export function streamId(milliseconds: Integer, sequence: Integer): StreamId {

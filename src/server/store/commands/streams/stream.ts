@@ -17,7 +17,7 @@ import { Encoding } from '../../keyspace/key-record.js';
 import type { Execution } from '../execution.js';
 import { addIntegers, type Integer, parseInteger } from '../integers.js';
 import { BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, dropBatchesThrough, dropBatchIfEmpty } from './batches.js';
-import { packText, packTexts, unpackTexts } from './packed-texts.js';
+import { countIn, packText, packTexts, unpackTexts } from './packed-texts.js';
 import { FIRST_ID, orderedNumber, type StreamId } from './stream-id.js';
 
 const HEADER = '\x00';
@@ -44,8 +44,8 @@ export class Stream<Elements extends ReadonlyCollection = ReadonlyCollection> {
     this.lastId = lastId ?? FIRST_ID;
     this.maxDeletedId = maxDeletedId ?? FIRST_ID;
     this.entriesAdded = parseInteger(added ?? '') ?? 0;
-    this.length = Number(length ?? 0);
-    this.lastNumber = Number(lastNumber ?? 0);
+    this.length = countIn(length ?? '');
+    this.lastNumber = countIn(lastNumber ?? '');
   }
 
   /** That of the oldest entry, or 0-0. */
