@@ -115,6 +115,6 @@ export interface NodeLimits {
   readonly halfRequestMs: number;
   /** How long a client waits for the cluster before it gets CLUSTERDOWN or UNKNOWNOUTCOME. */
   readonly requestTimeoutMs: number;
-  /** A new snapshot is taken after this many bytes of log. */
+  /** A new snapshot is taken after this many bytes of log, or earlier if they are slow to apply. */
   readonly snapshotLogBytes: number;
 }

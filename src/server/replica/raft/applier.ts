@@ -10,6 +10,8 @@ import type { Host } from '../host.js';
 export const APPLY_MS = 10;
 
 export class Applier {
+  /** How long all slices have taken. */
+  busyMs = 0;
   private entries: readonly LogEntry[] = [];
   private position = 0;
   /** When to stop in this turn; null if nothing was applied in it. */
@@ -40,15 +42,18 @@ export class Applier {
   /** Applies pending entries for as long as this turn may take, and returns them. */
   applySlice(): readonly LogEntry[] {
     const from = this.position;
-    const nowMs = this.host.nowMs();
-    const deadlineMs = this.deadlineMs ?? nowMs + this.budgetMs();
+    const startedMs = this.host.nowMs();
+    const deadlineMs = this.deadlineMs ?? startedMs + this.budgetMs();
     this.deadlineMs = deadlineMs;
-    if (nowMs >= deadlineMs) return [];
+    if (startedMs >= deadlineMs) return [];
+    let nowMs = startedMs;
     for (let entry = this.entries[from]; entry !== undefined; entry = this.entries[this.position]) {
       if (this.machine.apply(entry)) this.position += 1;
       // The size of an entry does not tell how long it takes: a few bytes can ask for the digest of a huge value.
-      if (this.host.nowMs() >= deadlineMs) break;
+      nowMs = this.host.nowMs();
+      if (nowMs >= deadlineMs) break;
     }
+    this.busyMs += nowMs - startedMs;
     return from === 0 && this.isDone ? this.entries : this.entries.slice(from, this.position);
   }
 

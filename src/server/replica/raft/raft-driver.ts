@@ -160,7 +160,7 @@ export class RaftDriver {
     this.core.applied(last.index);
     this.engine.applied(last.index);
     // Called after the core, because a new snapshot reads the last of these entries from it.
-    this.parts.keeper.applied(applied);
+    this.parts.keeper.applied(applied, this.applier.busyMs);
   }
 
   private readonly effectPorts: EffectPorts<RaftMessage> = {

@@ -24,6 +24,9 @@ import type { SharedMachine } from './shared-machine.js';
 const ROOM_RETRY_MS = 1000;
 /** How long a requested snapshot waits for entries to be applied, and for a snapshot that is being written. */
 const READY_MS_MAX = 2000;
+/** A restart applies the log again, so a log that is slow to apply counts like a long one: 64 MiB like two seconds. */
+const LOG_BYTES_PER_APPLY_MS = 32 * 1024;
+const APPLY_THRESHOLD_MS_MIN = 2000;
 
 export interface SnapshotKeeperParts {
   readonly core: RaftCore;
@@ -40,6 +43,8 @@ export interface SnapshotKeeperParts {
 
 export class SnapshotKeeper {
   private bytesSinceSnapshot = 0;
+  private busyMs = 0;
+  private busyMsAtSnapshot = 0;
   /** The size of the newest snapshot that was written or received. */
   lastSnapshotBytes = 0;
   private writing = false;
@@ -59,11 +64,18 @@ export class SnapshotKeeper {
     });
   }
 
-  /** Counts applied entries and starts a snapshot when one is due. */
-  applied(entries: readonly LogEntry[]): void {
+  /** Counts applied entries and starts a snapshot when one is due. `busyMs` is how long all entries so far have taken. */
+  applied(entries: readonly LogEntry[], busyMs: number): void {
+    const { thresholdBytes } = this;
     for (const entry of entries) this.bytesSinceSnapshot += entry.dataBytes;
-    if (this.bytesSinceSnapshot >= this.thresholdBytes / 2) this.compact();
-    if (this.bytesSinceSnapshot < this.thresholdBytes || !this.mayWrite) return;
+    this.busyMs = busyMs;
+    const thresholdMs = Math.max(APPLY_THRESHOLD_MS_MIN, thresholdBytes / LOG_BYTES_PER_APPLY_MS);
+    const share = Math.max(
+      this.bytesSinceSnapshot / thresholdBytes,
+      (busyMs - this.busyMsAtSnapshot) / thresholdMs,
+    );
+    if (share >= 1 / 2) this.compact();
+    if (share < 1 || !this.mayWrite) return;
     this.write().catch((error: unknown) => this.parts.host.failed(error));
   }
 
@@ -123,6 +135,7 @@ export class SnapshotKeeper {
     invariant(this.mayWrite, 'a snapshot begins during another one, or within an entry');
     this.writing = true;
     this.bytesSinceSnapshot = 0;
+    this.busyMsAtSnapshot = this.busyMs;
     const metadata = core.snapshotMetadataAt(store.lastApplied);
     let bytes = 0;
     const chunks = inSlices(store.snapshot(), host, (chunkBytes) => {
@@ -213,6 +226,7 @@ export class SnapshotKeeper {
     else wal.truncatePrefix(metadata.index);
     this.uncompacted = null;
     this.bytesSinceSnapshot = 0;
+    this.busyMsAtSnapshot = this.busyMs;
     host.log.info({ index: metadata.index }, 'caught up from a snapshot sent by the leader');
     this.parts.restored(metadata);
   }

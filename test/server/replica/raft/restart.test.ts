@@ -80,7 +80,7 @@ class SlowHost implements Host {
 }
 
 /** Opens the only founder of a cluster. */
-function open(host: Host): Promise<RaftReplica> {
+function open(host: Host, snapshotLogBytes = 1e12): Promise<RaftReplica> {
   return RaftReplica.open(
     {
       id: 'n1',
@@ -88,7 +88,7 @@ function open(host: Host): Promise<RaftReplica> {
       dataFolder: '/n1',
       tickMs: 50,
       requestTimeoutMs: 1000,
-      snapshotLogBytes: 1e9,
+      snapshotLogBytes,
       raft: {
         electionTimeoutTicksMin: 2,
         electionTimeoutTicksMax: 3,
@@ -119,6 +119,20 @@ it('a restarted node applies a long log in many turns, without waiting for ticks
   }
   expect(replica.core.appliedIndex).toBeGreaterThan(ENTRIES);
   expect(longest).toBeLessThan(ENTRIES / 10);
+  replica.stop();
+});
+
+it('a short log that is slow to apply leads to a snapshot, so that the next start need not apply it', async () => {
+  const host = new SlowHost(await diskWithLog());
+  const replica = await open(host, 64 * 1024 * 1024);
+  replica.start();
+  while (replica.core.commitIndex === 0) {
+    host.tick();
+    await host.runTurn();
+  }
+  while (replica.core.snapshotIndex === 0 && (await host.runTurn()));
+  expect(replica.core.snapshotIndex).toBeGreaterThan(1000);
+  expect(replica.core.snapshotIndex).toBeLessThan(3000);
   replica.stop();
 });
 
