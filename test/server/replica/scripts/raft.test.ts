@@ -1,8 +1,9 @@
 /** The rules that let a Raft leader run scripts ahead of its log. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
 import type { RaftNodeEngine } from '../../../../src/server/replica/engine.js';
 import type { TransactionCommand } from '../../../../src/server/store/command.js';
+import { Speculation } from '../../../../src/server/store/commands/scripts/speculation.js';
 import { TEST_SEED } from '../../../seed.js';
 import { single } from '../virtual-cluster.js';
 import { COUNT, ScriptCluster, type Sent, script, UNTIMED, words } from './script-cluster.js';
@@ -30,6 +31,24 @@ it('scripts and plain writes on one key share a batch, in order', async () => {
   cluster.cutOff = null;
   await cluster.pass(200);
   expect(replies).toEqual([1, 2, 12, 13, 14]);
+});
+
+it('a script does not run the effects of earlier batches again while they are in flight', async () => {
+  const cluster = await start();
+  await cluster.send('n1', script(COUNT, 'warm'));
+  const follow = vi.spyOn(Speculation.prototype, 'follow');
+  onTestFinished(() => follow.mockRestore());
+  cluster.cutOff = 'n1';
+  const before = engineOf(cluster, 'n1').status().lastLogIndex;
+  const replies: unknown[][] = [];
+  for (let batch = 1; batch <= 2; batch += 1) {
+    replies.push(cluster.post('n1', script(COUNT, 'k')));
+    await cluster.until(() => engineOf(cluster, 'n1').status().lastLogIndex === before + batch);
+  }
+  expect(replies.flat()).toEqual([]);
+  cluster.cutOff = null;
+  await cluster.until(() => replies.flat().length === 2);
+  expect([replies.flat(), follow.mock.calls.length]).toEqual([[1, 2], 0]);
 });
 
 it('commands answer the same in scripts as by themselves, in any mix', async () => {
