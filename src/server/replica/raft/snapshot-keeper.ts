@@ -27,6 +27,8 @@ const READY_MS_MAX = 2000;
 /** A restart applies the log again, so a log that is slow to apply counts like a long one: 64 MiB like two seconds. */
 const LOG_BYTES_PER_APPLY_MS = 32 * 1024;
 const APPLY_THRESHOLD_MS_MIN = 2000;
+/** On an overloaded machine every log is slow, and one snapshot after another would only add to the load. */
+const EARLY_FACTOR_MAX = 8;
 
 export interface SnapshotKeeperParts {
   readonly core: RaftCore;
@@ -70,10 +72,9 @@ export class SnapshotKeeper {
     for (const entry of entries) this.bytesSinceSnapshot += entry.dataBytes;
     this.busyMs = busyMs;
     const thresholdMs = Math.max(APPLY_THRESHOLD_MS_MIN, thresholdBytes / LOG_BYTES_PER_APPLY_MS);
-    const share = Math.max(
-      this.bytesSinceSnapshot / thresholdBytes,
-      (busyMs - this.busyMsAtSnapshot) / thresholdMs,
-    );
+    const byBytes = this.bytesSinceSnapshot / thresholdBytes;
+    const byTime = Math.min((busyMs - this.busyMsAtSnapshot) / thresholdMs, EARLY_FACTOR_MAX * byBytes);
+    const share = Math.max(byBytes, byTime);
     if (share >= 1 / 2) this.compact();
     if (share < 1 || !this.mayWrite) return;
     this.write().catch((error: unknown) => this.parts.host.failed(error));

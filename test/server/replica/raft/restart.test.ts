@@ -124,15 +124,16 @@ it('a restarted node applies a long log in many turns, without waiting for ticks
 
 it('a short log that is slow to apply leads to a snapshot, so that the next start need not apply it', async () => {
   const host = new SlowHost(await diskWithLog());
-  const replica = await open(host, 64 * 1024 * 1024);
+  const replica = await open(host, 1_000_000);
   replica.start();
   while (replica.core.commitIndex === 0) {
     host.tick();
     await host.runTurn();
   }
   while (replica.core.snapshotIndex === 0 && (await host.runTurn()));
-  expect(replica.core.snapshotIndex).toBeGreaterThan(1000);
-  expect(replica.core.snapshotIndex).toBeLessThan(3000);
+  // Two seconds have passed after 2,000 entries, but an eighth of the bytes takes about 6,600.
+  expect(replica.core.snapshotIndex).toBeGreaterThan(6000);
+  expect(replica.core.snapshotIndex).toBeLessThan(7000);
   replica.stop();
 });
 
