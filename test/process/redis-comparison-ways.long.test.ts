@@ -152,10 +152,10 @@ for (const { flags, name, nodes, refusal, ways } of SETUPS) {
   });
 }
 
-/** Paxos has no FLUSHALL. */
+/** Paxos has no FLUSHALL. A spoiled command may have made a key whose name is not UTF-8. */
 async function deleteEachKey(node: ServerAddress): Promise<void> {
   const client = new Redis(node);
-  await Promise.all((await client.keys('*')).map((key) => client.del(key)));
+  await Promise.all((await client.keysBuffer('*')).map((key) => client.del(key)));
   client.disconnect();
 }
 

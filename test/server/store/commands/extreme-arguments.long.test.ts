@@ -6,6 +6,7 @@
 import { expect, it } from 'vitest';
 import { OutputBuffer } from '../../../../src/base/bytes/output-buffer.js';
 import { Random } from '../../../../src/base/random/random.js';
+import { calledIn } from '../../../../src/base/resp/catalog/specification.js';
 import { ErrorReply, type Reply } from '../../../../src/base/resp/reply.js';
 import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { encodeReply } from '../../../../src/server/node/peers/frames/reply-codec.js';
@@ -123,7 +124,11 @@ function drawCommand(random: Random): SingleCommand {
     .filter((word) => word !== '')
     .map((word) => fill(random.pick(word.split('|'))));
   const command = commandFor(0, [name, ...words], VERSION);
-  return check(command.arguments) === null ? command : drawCommand(random);
+  // A node answers some subcommands itself, such as MEMORY STATS, so they never reach the store.
+  const isForStore =
+    check(command.arguments) === null &&
+    calledIn(commandTable.get(name)!.specification, command.arguments).kind !== 'node';
+  return isForStore ? command : drawCommand(random);
 }
 
 /** As a leader sends it to a follower. */
