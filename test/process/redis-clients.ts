@@ -127,7 +127,7 @@ export function testRedisClients(role: string, portOf: () => Promise<number>): v
         ['5', null],
       ]);
       await expect(client.sendCommand(['GET'])).rejects.toThrow('ERR wrong number of arguments');
-      await expect(client.pfAdd('counter', 'x')).rejects.toThrow('ERR unknown command');
+      await expect(client.dump('counter')).rejects.toThrow('ERR unknown command');
       const broken = client.multi().set('nm', 'x').addCommand(['NOSUCH']).exec();
       await expect(broken).rejects.toThrow("ERR unknown command 'NOSUCH'");
       expect(await client.get('nm')).toBe('5');
@@ -161,7 +161,7 @@ export function testRedisClients(role: string, portOf: () => Promise<number>): v
     await expect.poll(read).toEqual(Array.from({ length: 100 }, (_, count) => String(count)));
     expect(await client.multi().set('{n}1', '5').incr('{n}1').exec()).toEqual(['OK', 6]);
     await expect.poll(() => client.mGet(['{n}1', '{n}2'])).toEqual(['6', null]);
-    await expect(client.incr('nc:x').then(() => client.pfAdd('nc:x', 'y'))).rejects.toThrow('ERR unknown');
+    await expect(client.incr('nc:x').then(() => client.dump('nc:x'))).rejects.toThrow('ERR unknown');
   });
 }
 

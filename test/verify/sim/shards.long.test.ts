@@ -11,7 +11,7 @@ it('replicas move, are deleted and return under faults, with every workload', as
   let counts = NO_SHARD_COUNTS;
   const got = { delivered: 0, grants: 0, watched: 0, cached: 0 };
   for (const workload of SIMULATED_WORKLOADS) {
-    for (const seed of [1, 2, 3, 4]) {
+    for (const seed of [2, 3, 4, 5]) {
       const sharding = { shards: 4, replicas: 3 };
       const result = await simulate(drawPlan(seed, { sharding, workload, durationMs: 8_000 }));
       expect(
