@@ -50,7 +50,8 @@ export const FORMATS = {
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
   // Raise it for every new kind of entry or register state: see `server/node/peers/cluster-version.ts`.
   clusterVersion: { version: 4, title: 'cluster version', code: 'DATA_TOO_NEW' },
-  peerProtocol: { version: 3, title: 'peer protocol', code: 'PEER_TOO_NEW' },
+  /** Version 4 carries runs. Each connection uses the newest version that both ends know. */
+  peerProtocol: { version: 4, title: 'peer protocol', code: 'PEER_TOO_NEW' },
 } as const satisfies Record<string, Format>;
 
 export type FormatName = keyof typeof FORMATS;

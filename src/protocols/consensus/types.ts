@@ -34,7 +34,7 @@ export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind];
 /**
  * One entry of the replicated log. Its content never changes. Logs are long, so an entry has no buffer view
  * of its own. It refers to a range of bytes that it may share with other entries: either its data or, once it
- * is framed, the record that ends with its data.
+ * is framed, its record. A record is an item of a run: 4 bytes of length, then the data (see `base/bytes/runs.ts`).
  */
 export class LogEntry {
   /**
@@ -52,7 +52,8 @@ export class LogEntry {
   ) {}
 
   get data(): Uint8Array {
-    return this.isFramed ? this.bytes.subarray(this.end - this.dataBytes, this.end) : this.bytes;
+    const { bytes, dataBytes, end } = this;
+    return dataBytes === bytes.length ? bytes : bytes.subarray(end - dataBytes, end);
   }
 
   /** Whether the entry has a record: framed bytes, encoded once for the disk and all peers. */

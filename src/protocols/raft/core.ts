@@ -18,7 +18,7 @@ import type { RaftOptions, RecoveredState } from './options.js';
 import { beginReadRound, forwardReads, requestRead } from './reads/reads.js';
 import { leadRecovery } from './recovery.js';
 import { advanceLeaderCommit } from './replication/commit.js';
-import { type Proposed, type ProposedKind, propose } from './replication/proposals.js';
+import { type Proposed, type ProposedKind, propose, proposeRun } from './replication/proposals.js';
 import { handleUnreachable, sendToFollowers } from './replication/replication.js';
 import { handleInstalled, handleRejected } from './replication/snapshot-receiving.js';
 import { noteLeaderContact, resetElectionTimer } from './roles.js';
@@ -72,6 +72,20 @@ export class RaftCore extends CoreView {
   /** Appends an entry if this node is the leader. It appears in `committed` once it is committed. */
   propose(kind: ProposedKind, data: Uint8Array): Proposed | { readonly refused: RefusalReason } {
     return propose(this.state, kind, data);
+  }
+
+  /**
+   * Like `propose`, for all items of a run or none: from `start` to `end`, `bytes` has 4 bytes of length, little-endian, and then
+   * the data of each. Returns the position of the first entry. The entries refer to `bytes`, which must not change any more.
+   * Throws `InvariantError` if the range is empty or ends within an item.
+   */
+  proposeRun(
+    kind: ProposedKind,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): Proposed | { readonly refused: RefusalReason } {
+    return proposeRun(this.state, kind, bytes, start, end);
   }
 
   /**

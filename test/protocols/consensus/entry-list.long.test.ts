@@ -2,20 +2,19 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EntryList } from '../../../src/protocols/consensus/entry-list.js';
 import { EntryKind, LogEntry } from '../../../src/protocols/consensus/types.js';
-import { forEachPiece, frameEntry } from '../../../src/server/wal/log/record.js';
+import { frameEntry } from '../../../src/server/wal/log/entry-runs.js';
 
 /** Entries of varying kinds, terms and sizes. Some are framed, as if they had been written to disk. */
 function entryAt(index: number): LogEntry {
   const kind = index % 7 === 0 ? EntryKind.Noop : EntryKind.Command;
   const entry = new LogEntry(index, 1 + Math.floor(index / 500), kind, Buffer.alloc(index % 50, index));
-  if (index % 3 !== 0) frameEntry(1, entry);
+  if (index % 3 !== 0) frameEntry(entry);
   return entry;
 }
 
 function recordOf(entry: LogEntry): string {
-  const records: Buffer[] = [];
-  forEachPiece(1, [entry], (bytes) => records.push(Buffer.from(bytes)));
-  return Buffer.concat(records).toString('hex');
+  frameEntry(entry);
+  return Buffer.from(entry.recordsTo(entry)).toString('hex');
 }
 
 function contentOf(entry: LogEntry | null | undefined): unknown {

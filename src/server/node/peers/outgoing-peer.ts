@@ -45,6 +45,11 @@ export class OutgoingPeer {
     return this.provenAtMs !== null;
   }
 
+  /** The version of the protocol on the newest connection. */
+  get protocol(): number {
+    return this.agreed.protocol;
+  }
+
   /** Null unless it is connected. */
   get link(): PeerLink | null {
     const { provenAtMs, socket } = this;
@@ -96,7 +101,7 @@ export class OutgoingPeer {
     const { socket } = this;
     if (this.provenAtMs === null || socket === null || this.closed) return false;
     if (this.partial !== null) this.sendPart(this.partial, 1);
-    const sent = this.queue.add(frame, socket, encode);
+    const sent = this.queue.add(frame, socket, this.protocol, encode);
     if (sent === 'tooLarge') this.note(`dropped a frame of type ${frame.type} that exceeds the size limit`);
     if (sent !== 'queued') return false;
     this.traffic.messagesSent += 1;

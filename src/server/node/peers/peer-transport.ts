@@ -150,10 +150,13 @@ export class PeerTransport {
     // As in a network that loses the message: the sender is not notified.
     if (link.isCut) return true;
     if (connection?.connected !== true) return false;
-    const bytes = encodedFrame(frame);
+    const { protocol } = connection;
+    const bytes = encodedFrame(frame, protocol);
     this.carry('out', peer, { bytes: bytes.length, mayRepeat: mayRepeat(frame) }, () => {
       const partial = new PartialFrame(bytes);
       return (share) => {
+        // The peer has restarted as another release, which may not understand these bytes.
+        if (connection.protocol !== protocol) return;
         if (share < 1 || partial.hasBegun) connection.sendPart(partial, share);
         else connection.send(frame, (output) => output.writeLastingBytes(bytes));
       };

@@ -28,13 +28,13 @@ export class SendQueue {
    * Adds a frame, unless the queue and what `socket` still holds would exceed the limit. An empty queue
    * accepts any frame, so that a large one is not rejected forever.
    */
-  add(frame: ReplicaMessage, socket: Socket, encode = encodeFrame): Sent {
+  add(frame: ReplicaMessage, socket: Socket, protocol: number, encode = encodeFrame): Sent {
     const { output, limits } = this;
     const queued = output.length;
     const waiting = queued + socket.writableLength;
     if (waiting >= limits.queueBytesMax) return 'full';
     try {
-      encode(output, frame);
+      encode(output, frame, protocol);
     } catch (error) {
       output.truncate(queued);
       throw error;

@@ -24,7 +24,7 @@ import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
 import type { GroupId, HardState, LogEntry } from '../../../protocols/consensus/types.js';
 import { DamagedRecordError } from '../errors.js';
 import type { LogPosition } from './log-checks.js';
-import { decodeEntry, forEachPiece } from './record.js';
+import { decodeEntry, encodeRecords } from './record.js';
 
 const BATCH_HEADER_BYTES = 64;
 export const SALT_BYTES = 8;
@@ -78,10 +78,7 @@ export function encodeBatch(target: Buffer, batch: Batch, place: BatchPlace): nu
   writeInteger(target, batch.reset?.term ?? 0, 56);
   target.set(vote, BATCH_HEADER_BYTES);
   let end = BATCH_HEADER_BYTES + vote.length;
-  forEachPiece(place.groupId, batch.entries, (records) => {
-    target.set(records, end);
-    end += records.length;
-  });
+  end += encodeRecords(place.groupId, batch.entries).copy(target, end);
   target.writeUInt32LE(end, 8);
   target.writeUInt32LE(crc32(target.subarray(4, end)), 0);
   return end;

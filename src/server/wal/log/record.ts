@@ -19,62 +19,28 @@ import { EntryKind, type GroupId, LogEntry } from '../../../protocols/consensus/
 import { DamagedRecordError } from '../errors.js';
 
 const HEADER_BYTES = 29;
-const SLAB_BYTES = 64 * 1024;
-/** Larger records get their own memory. */
-const SHARED_BYTES_MAX = 8 * 1024;
 /** Indexed by their encoded number. */
 const KINDS: readonly EntryKind[] = Object.values(EntryKind);
 
-/** Frames `entry` unless it already is framed. Returns the length of its record in bytes. */
-export function frameEntry(groupId: GroupId, entry: LogEntry): number {
-  const length = HEADER_BYTES + entry.dataBytes;
-  if (entry.isFramed) return length;
-  const { bytes, start } = roomForRecord(length);
-  const end = start + length;
-  bytes.writeUInt32LE(length, start + 4);
-  bytes.writeUInt32LE(groupId, start + 8);
-  writeInteger(bytes, entry.index, start + 12);
-  writeInteger(bytes, entry.term, start + 20);
-  bytes.writeUInt8(entry.kind, start + 28);
-  bytes.set(entry.data, start + HEADER_BYTES);
-  bytes.writeUInt32LE(crc32(bytes.subarray(start + 4, end)), start);
-  entry.frame(bytes, start, end);
-  return length;
+export function recordsBytes(entries: readonly LogEntry[]): number {
+  return entries.reduce((sum, entry) => sum + HEADER_BYTES + entry.dataBytes, 0);
 }
 
-/** Passes on the records of `entries` in order, framing them if needed. Adjacent records form one piece. */
-export function forEachPiece(
-  groupId: GroupId,
-  entries: readonly LogEntry[],
-  take: (records: Uint8Array) => void,
-): void {
-  let first: LogEntry | null = null;
-  let last: LogEntry | null = null;
+export function encodeRecords(groupId: GroupId, entries: readonly LogEntry[]): Buffer {
+  const bytes = Buffer.allocUnsafe(recordsBytes(entries));
+  let start = 0;
   for (const entry of entries) {
-    frameEntry(groupId, entry);
-    if (first === null || last === null || !entry.liesBehind(last)) {
-      if (first !== null && last !== null) take(first.recordsTo(last));
-      first = entry;
-    }
-    last = entry;
+    const end = start + HEADER_BYTES + entry.dataBytes;
+    bytes.writeUInt32LE(end - start, start + 4);
+    bytes.writeUInt32LE(groupId, start + 8);
+    writeInteger(bytes, entry.index, start + 12);
+    writeInteger(bytes, entry.term, start + 20);
+    bytes.writeUInt8(entry.kind, start + 28);
+    bytes.set(entry.data, start + HEADER_BYTES);
+    bytes.writeUInt32LE(crc32(bytes.subarray(start + 4, end)), start);
+    start = end;
   }
-  if (first !== null && last !== null) take(first.recordsTo(last));
-}
-
-/** Records are appended to this buffer in the order they are framed. */
-let slab = Buffer.alloc(0);
-let slabEnd = 0;
-
-/** Small records share memory, so records that were framed together can be copied together. */
-function roomForRecord(length: number): { readonly bytes: Buffer; readonly start: number } {
-  if (length > SHARED_BYTES_MAX) return { bytes: Buffer.allocUnsafeSlow(length), start: 0 };
-  if (slabEnd + length > slab.length) {
-    slab = Buffer.allocUnsafeSlow(SLAB_BYTES);
-    slabEnd = 0;
-  }
-  const start = slabEnd;
-  slabEnd += length;
-  return { bytes: slab, start };
+  return bytes;
 }
 
 export interface DecodedEntry {
@@ -104,7 +70,7 @@ export function decodeEntry(bytes: Uint8Array, offset: number, isVerified = fals
     entryKind(buffer.readUInt8(offset + 28), offset),
     buffer,
     length - HEADER_BYTES,
-    offset,
+    offset + HEADER_BYTES,
     end,
   );
   return { groupId: buffer.readUInt32LE(offset + 8), entry, end };

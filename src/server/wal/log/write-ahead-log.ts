@@ -10,9 +10,10 @@ import { DiskFailureError, isOutOfRoom } from '../errors.js';
 import type { GroupLog } from '../group-log.js';
 import { AppendQueue, type MergedAppends } from './append-queue.js';
 import { batchBytes, encodeBatch } from './batch.js';
+import { frameEntry } from './entry-runs.js';
 import { type LogPosition, type LogState, stateAfter } from './log-checks.js';
 import { type OpenedLog, openLog, type RecoveredLog, type WriteAheadLogOptions } from './open-log.js';
-import { frameEntry } from './record.js';
+import { recordsBytes } from './record.js';
 import type { Segments } from './segments.js';
 
 /**
@@ -133,9 +134,8 @@ export class WriteAheadLog implements GroupLog {
     if (this.closing !== null) throw new Error('Cannot append: the log is closed.');
     if (this.failed) return;
     this.appended = stateAfter(this.appended, { reset, hardState, entries });
-    let recordsBytes = 0;
-    for (const entry of entries) recordsBytes += frameEntry(this.segments.place.groupId, entry);
-    this.queue.push({ reset, hardState, entries, recordsBytes, done });
+    for (const entry of entries) frameEntry(entry);
+    this.queue.push({ reset, hardState, entries, recordsBytes: recordsBytes(entries), done });
     this.pump();
   }
 

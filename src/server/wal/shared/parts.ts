@@ -19,8 +19,9 @@ import { asBuffer } from '../../../base/bytes/as-buffer.js';
 import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
 import type { GroupId, HardState, LogEntry } from '../../../protocols/consensus/types.js';
 import { DamagedRecordError } from '../errors.js';
+import { frameEntry } from '../log/entry-runs.js';
 import type { LogPosition } from '../log/log-checks.js';
-import { decodeEntry, forEachPiece, frameEntry } from '../log/record.js';
+import { decodeEntry, encodeRecords, recordsBytes } from '../log/record.js';
 
 /**
  * The numbers are on disk: never reorder. `create` begins an empty group, and `drop` ends one. `covered` is only in checkpoints: the
@@ -45,11 +46,11 @@ export function emptyPart(group: GroupId, action: Part['action']): Part {
   return { group, action, hardState: null, reset: null, entries: [] };
 }
 
-export function partBytes({ entries, group, hardState, reset }: Part): number {
+export function partBytes({ entries, hardState, reset }: Part): number {
   let bytes = HEADER_BYTES + (reset === null ? 0 : 2 * NUMBER_BYTES);
   if (hardState !== null) bytes += NUMBER_BYTES + Buffer.byteLength(hardState.votedFor ?? '');
-  for (const entry of entries) bytes += frameEntry(group, entry);
-  return bytes;
+  for (const entry of entries) frameEntry(entry);
+  return bytes + recordsBytes(entries);
 }
 
 /** `bytes` is the sum of their `partBytes`. */
@@ -75,10 +76,7 @@ function encodePart(
   const voteBytes = votedFor === null ? 0 : target.write(votedFor, end);
   end += voteBytes;
   if (reset !== null) [reset.index, reset.term].forEach(writeNumber);
-  forEachPiece(group, entries, (records) => {
-    target.set(records, end);
-    end += records.length;
-  });
+  end += encodeRecords(group, entries).copy(target, end);
   target.writeUInt32LE(end - start, start);
   target.writeUInt32LE(group, start + 4);
   target[start + 8] = ACTIONS.indexOf(action);

@@ -32,7 +32,7 @@ it('never overwrites bytes that a socket still holds, however slowly the peer re
     const queue = new SendQueue(LIMITS);
     let sentBytes = 0;
     for (let id = 1; id <= 1000; id += 1) {
-      expect(queue.add(frameOf(id), near)).toBe('queued');
+      expect(queue.add(frameOf(id), near, 4)).toBe('queued');
       sentBytes += queue.flush(near);
     }
     expect(near.writableLength).toBeGreaterThan(0);
@@ -67,7 +67,7 @@ it('reuses memory that the operating system has accepted at once', async () => {
       return write(bytes);
     }) as typeof near.write;
     for (let id = 1; id <= 20; id += 1) {
-      queue.add(frameOf(id), near);
+      queue.add(frameOf(id), near, 4);
       queue.flush(near);
       if (near.writableLength > 0) await once(near, 'drain');
     }

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
 import { DamagedRecordError } from '../../../../src/server/wal/errors.js';
-import { decodeEntry, forEachPiece, frameEntry } from '../../../../src/server/wal/log/record.js';
+import { decodeEntry, encodeRecords } from '../../../../src/server/wal/log/record.js';
 
 const entries = fc
   .record({
@@ -15,14 +15,7 @@ const entries = fc
   .map(({ index, term, kind, data }) => new LogEntry(index, term, kind, data));
 
 function recordOf(groupId: number, entry: LogEntry): Uint8Array {
-  frameEntry(groupId, entry);
-  return entry.recordsTo(entry);
-}
-
-function piecesOf(list: readonly LogEntry[]): Uint8Array[] {
-  const pieces: Uint8Array[] = [];
-  forEachPiece(1, list, (records) => pieces.push(records));
-  return pieces;
+  return encodeRecords(groupId, [entry]);
 }
 
 describe('a record', () => {
@@ -47,16 +40,6 @@ describe('a record', () => {
     );
   });
 
-  test('is encoded once, and not again after decoding', () => {
-    const entry = new LogEntry(3, 2, EntryKind.Command, Buffer.from('value'));
-    expect(entry.isFramed).toBe(false);
-    const record = recordOf(1, entry);
-    expect(recordOf(1, entry).byteOffset).toBe(record.byteOffset);
-    const { entry: decoded } = decodeEntry(record, 0);
-    expect(decoded.isFramed).toBe(true);
-    expect(recordOf(1, decoded).buffer).toBe(record.buffer);
-  });
-
   test('is rejected if it is truncated or changed at any byte, and the error names its start', () => {
     const record = Buffer.from(recordOf(1, new LogEntry(3, 2, EntryKind.Command, Buffer.from('some value'))));
     for (let length = 0; length < record.length; length += 1) {
@@ -68,29 +51,6 @@ describe('a record', () => {
       changed[at] = changed[at]! ^ (1 << (bit % 8));
       expect(() => decodeEntry(changed, 5)).toThrow(/The record at offset 5 is damaged/);
     }
-  });
-
-  test('follows the record framed before it, so both can be copied in one piece', () => {
-    const list = [300, 20, 9000, 20, 20].map(
-      (size, at) => new LogEntry(at + 1, 1, EntryKind.Command, Buffer.alloc(size, at)),
-    );
-    const whole = Buffer.concat(list.map((entry) => recordOf(1, entry)));
-    // The third is large and has its own memory; the memory for small records may fill up once.
-    expect([3, 4]).toContain(piecesOf(list).length);
-    expect(Buffer.compare(Buffer.concat(piecesOf(list)), whole)).toBe(0);
-    const decoded: LogEntry[] = [];
-    for (let offset = 0; offset < whole.length; ) {
-      const { entry, end } = decodeEntry(whole, offset);
-      decoded.push(entry);
-      offset = end;
-    }
-    expect(piecesOf(decoded)).toEqual([whole]);
-    expect(Buffer.concat(piecesOf([decoded[1]!, decoded[0]!])).length).toBe(378);
-    expect(piecesOf([decoded[1]!, decoded[0]!]).length).toBe(2);
-    expect(piecesOf([])).toEqual([]);
-    // The second record starts at the offset at which the first ends, but in different memory.
-    const apart = [decodeEntry(whole, 0), decodeEntry(Buffer.from(whole), 329)].map(({ entry }) => entry);
-    expect(piecesOf(apart)).toHaveLength(2);
   });
 
   test('is rejected if its kind is unknown', () => {

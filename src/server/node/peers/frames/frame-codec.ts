@@ -5,6 +5,7 @@
 
 import { OutputBuffer, UNCOPIED_BYTES_MIN } from '../../../../base/bytes/output-buffer.js';
 import { MalformedBytesError, PayloadReader } from '../../../../base/bytes/payload-reader.js';
+import { FORMATS } from '../../../../contracts/versions/formats.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type {
   ForwardReply,
@@ -51,18 +52,18 @@ const ANSWERED = 1;
 
 export const FRAME_LENGTH_BYTES = 4;
 
-/** Appends a frame. */
-export function encodeFrame(output: OutputBuffer, frame: ReplicaMessage): void {
+/** Appends a frame for a peer that reads this version of the protocol. Decoding needs no version: a new layout has a new number. */
+export function encodeFrame(output: OutputBuffer, frame: ReplicaMessage, protocol: number): void {
   const start = output.length;
   output.writeUint32(0);
-  writeContent(output, frame);
+  writeContent(output, frame, protocol);
   output.patchUint32(start, output.length - start - FRAME_LENGTH_BYTES);
 }
 
 /** One frame in a buffer of its own. */
-export function encodedFrame(frame: ReplicaMessage): Buffer {
+export function encodedFrame(frame: ReplicaMessage, protocol: number = FORMATS.peerProtocol.version): Buffer {
   const output = new OutputBuffer();
-  encodeFrame(output, frame);
+  encodeFrame(output, frame, protocol);
   return Buffer.concat(output.take());
 }
 
@@ -80,7 +81,7 @@ export function decodeAnnouncement(bytes: Buffer): Announcement | null {
   return { ready: bytes.readUInt8(1), inForce: bytes.readUInt8(2) };
 }
 
-function writeContent(output: OutputBuffer, frame: ReplicaMessage): void {
+function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: number): void {
   switch (frame.type) {
     case 'raft':
       output.writeByte(RAFT);
@@ -121,7 +122,7 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage): void {
     case 'shard':
       output.writeByte(SHARD);
       output.writeByte(frame.shard);
-      writeContent(output, frame.message);
+      writeContent(output, frame.message, protocol);
       return;
     case 'heartbeats':
       output.writeByte(HEARTBEATS);

@@ -15,8 +15,12 @@ import type {
   InstallSnapshot,
   RaftMessage,
 } from '../../../../protocols/raft/messages.js';
-import { decodeEntry, forEachPiece } from '../../../wal/log/record.js';
+import { frameEntry } from '../../../wal/log/entry-runs.js';
+import { decodeEntry, encodeRecords } from '../../../wal/log/record.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
+
+/** The first version of the peer protocol that carries runs. */
+export const RUNS_PROTOCOL = 4;
 
 /** The numbers are on the wire: never renumber. */
 const TYPES = [
@@ -65,7 +69,8 @@ function writeFields(output: OutputBuffer, message: RaftMessage): void {
       writeProcess(output, message.wholeIncarnation);
       writeFlags(output, message.announcesSilence, false);
       output.writeCount(message.entries.length);
-      forEachPiece(message.groupId, message.entries, (records) => output.writeLastingBytes(records));
+      for (const entry of message.entries) frameEntry(entry);
+      output.writeLastingBytes(encodeRecords(message.groupId, message.entries));
       return;
     case 'appendEntriesResponse':
       writeFlags(output, message.success, false);

@@ -356,7 +356,7 @@ describe('a frame', () => {
   it('does not copy a large forwarded write, neither when sending nor when receiving', () => {
     const payload = Buffer.alloc(1_000_000, 'x');
     const output = new OutputBuffer();
-    encodeFrame(output, { type: 'forward', requestId: 1, term: 1, payload });
+    encodeFrame(output, { type: 'forward', requestId: 1, term: 1, payload }, 4);
     const pieces = output.take();
     expect(pieces.at(-1)?.buffer === payload.buffer).toBe(true);
     const body = Buffer.concat(pieces).subarray(FRAME_LENGTH_BYTES);
@@ -380,7 +380,7 @@ describe('a frame', () => {
     fc.assert(
       fc.property(fc.array(frames, { maxLength: 5 }), (list) => {
         const reader = new FrameReader(1024 * 1024);
-        reader.push(Buffer.concat(list.map(encodedFrame)));
+        reader.push(Buffer.concat(list.map((frame) => encodedFrame(frame))));
         for (const frame of list) expect(decode(reader.next() ?? Buffer.alloc(0))).toEqual(frame);
         expect(reader.next()).toBeNull();
         expect(reader.isHalfway).toBe(false);
@@ -394,7 +394,7 @@ describe('a frame', () => {
     const [sent] = command.entries;
     if (sent === undefined) throw new Error('no entry');
     const [received] = frame.message.entries;
-    expect(received?.recordsTo(received)).toEqual(Buffer.from(sent.recordsTo(sent)));
+    expect(received?.data).toEqual(Buffer.from(sent.data));
   });
 
   it('keeps no views of received bytes, except for entries', () => {
