@@ -54,6 +54,10 @@ const PROBE_MS_MAX = ANSWER_MS_MAX + 50;
 
 export class EtcdEngine implements EtcdNodeEngine {
   readonly kind = 'etcd';
+  readonly hasTransactions = true;
+  readonly hasOwnLog = false;
+  readonly answeringIndex = null;
+  readonly replicaCounts = null;
   /** Writes of a key always keep their order. */
   readonly orderedTerm = 0;
   readonly shards = null;

@@ -6,7 +6,7 @@ import { coversDatabases } from '../../base/resp/catalog/command-keys.js';
 import { isScriptCommand } from '../../base/resp/catalog/scripts.js';
 import type { CommandSpecification } from '../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
-import { type Consistency, ENGINES } from '../../contracts/report/engines.js';
+import type { Consistency } from '../../contracts/report/engines.js';
 import type { SingleCommand, TransactionCommand, WatchedKey } from '../store/command.js';
 import { commandTable } from '../store/commands/command-table.js';
 import { databaseNumberOf } from '../store/commands/databases.js';
@@ -78,8 +78,8 @@ export class Dispatcher {
     engine: Engine,
     private readonly versions: { clusterVersion(): number },
   ) {
-    this.hasLeader = ENGINES[engine.kind].hasLeader;
-    this.hasOwnData = ENGINES[engine.kind].hasOwnData;
+    this.hasLeader = engine.transferLeadership !== null;
+    this.hasOwnData = engine.memory !== null;
   }
 
   commandOf(database: number, words: Words): SingleCommand {

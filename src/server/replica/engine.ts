@@ -1,6 +1,6 @@
 /**
  * The interface between the client server and the replication engines. Every engine has every member of `ReplicatedMachine`, and
- * what it cannot do is null. `kind` only selects the commands and the report that belong to one engine.
+ * what it cannot do is null or false. `kind` only selects the commands and the report that belong to one engine.
  */
 
 import type { BinaryString, ErrorReply, Reply } from '../../base/resp/reply.js';
@@ -44,6 +44,10 @@ export interface MessageSource {
 
 /** What every engine does for clients: it provides one replicated machine. */
 interface ReplicatedMachine {
+  /** Whether a write may have several keys, as with MULTI. */
+  readonly hasTransactions: boolean;
+  /** Whether a log orders the writes of different keys, and this node applies its commands to keys of its own. */
+  readonly hasOwnLog: boolean;
   /**
    * Replicates a command and answers with the machine's reply, or with `CLUSTERDOWN`, `TRYAGAIN`,
    * `UNKNOWNOUTCOME` or `NOTSUPPORTED`. A write that has had to wait, as for a leader, is dropped if `isWanted` returns false.
@@ -71,6 +75,8 @@ interface ReplicatedMachine {
    * Null under Paxos, where no node learns of every change.
    */
   readonly changes: ChangeFeed | null;
+  /** The index of the entry whose write is being answered, right after `changes` has reported it; null at any other time. */
+  readonly answeringIndex: LogIndex | null;
   /** The changes by revision, for watchers. Null without a feed of changes, and with shards, which each have their own. */
   readonly history: ChangeHistory | null;
   /** Null for an engine without data of its own. */
@@ -85,6 +91,9 @@ interface ReplicatedMachine {
    * `UNKNOWNOUTCOME`.
    */
   readonly changeMembers: ((change: MemberChange, answer: Answer) => void) | null;
+  /** Transfers leadership to `target`, then answers `OK` or an error. Null for an engine without a leader. */
+  readonly transferLeadership: ((target: NodeId, answer: Answer) => void) | null;
+  readonly replicaCounts: ReplicaCounter | null;
   /** Opens a copy of all keys, for a backup. It contains every write that was answered before. Each shard has its own. */
   readonly copyKeys: ((answer: (copy: KeyCopy | ErrorReply) => void) => void) | null;
   /** Writes a snapshot of this node's data now, and deletes the log that it covers. */
@@ -98,8 +107,6 @@ interface ReplicatedMachine {
 export interface RaftNodeEngine extends ReplicatedMachine {
   readonly kind: 'raft';
   readonly changeMembers: NonNullable<ReplicatedMachine['changeMembers']>;
-  /** The index of the entry whose write is being answered, right after `changes` has reported it; null at any other time. */
-  readonly answeringIndex: LogIndex | null;
   status(): RaftStatus;
   /**
    * Answers with a fingerprint of the machine and the status at that moment. All replicas have the same
@@ -108,15 +115,16 @@ export interface RaftNodeEngine extends ReplicatedMachine {
   digest(answer: DigestAnswer): void;
   /** At most `count` entries from `from` on, for display. Entries covered by a snapshot are left out. */
   log(from: LogIndex, count: number): readonly LogEntry[];
-  /** Transfers leadership to `target`, then answers `OK` or an error. */
   transferLeadership(target: NodeId, answer: Answer): void;
-  /** How many of the leader's followers have every write that was answered here. */
-  readonly replicaCounts: {
-    /** As far as this node knows now. */
-    known(): number;
-    /** Starts counting for the writes answered so far. */
-    follow(): ReplicaCount;
-  };
+  readonly replicaCounts: ReplicaCounter;
+}
+
+/** How many of the leader's followers have every write that was answered here. */
+export interface ReplicaCounter {
+  /** As far as this node knows now. */
+  known(): number;
+  /** Starts counting for the writes answered so far. */
+  follow(): ReplicaCount;
 }
 
 /** One shard, whether or not this node has a replica of it. Its errors name it and its nodes. */
@@ -129,7 +137,7 @@ export interface Shard {
   readonly replicas: readonly NodeId[];
   /** This node's replica while it is a voter and not recovering; otherwise null. Do not keep it: replicas move. */
   readonly local: RaftNodeEngine | null;
-  readonly replicaCounts: RaftNodeEngine['replicaCounts'];
+  readonly replicaCounts: ReplicaCounter;
   /** Like those of an engine. The writes of this node reach the shard's log in the order of the calls. */
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
@@ -188,7 +196,6 @@ export interface EtcdNodeEngine extends ReplicatedMachine {
   status(): EtcdStatus;
   /** Asks every member first. Those that do not answer soon are reported as not reachable. */
   probe(answer: (status: EtcdStatus) => void): void;
-  /** Transfers the leadership of etcd to the member named `target`, then answers `OK` or an error. */
   transferLeadership(target: NodeId, answer: Answer): void;
 }
 

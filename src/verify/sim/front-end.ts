@@ -1,5 +1,3 @@
-/** What stands between the clients and the engine in one process of a node, without sockets and the Redis protocol. */
-import { COMMON_COMMANDS_VERSION } from '../../base/resp/catalog/description.js';
 import { BlockedClients } from '../../server/replica/blocking/blocked-clients.js';
 import type { BlockingSettings } from '../../server/replica/blocking/waiting-room.js';
 import { Dispatcher, routeOf, runLockCommand } from '../../server/replica/dispatch.js';
@@ -9,8 +7,6 @@ import type { Locks } from '../../server/replica/locks/locks.js';
 import type { HistoryCommand } from '../check/history.js';
 
 const SUBSCRIBE_AGAIN_MS = 100;
-/** An XADD with the mark of `revised-commands.ts` stores other bytes, which would change the run of every known seed with streams. */
-const UNMARKED = { clusterVersion: (): number => COMMON_COMMANDS_VERSION - 1 };
 
 export class FrontEnd {
   private blocked: BlockedClients | null = null;
@@ -20,9 +16,9 @@ export class FrontEnd {
     private readonly engine: Engine,
     private readonly host: Host,
     private readonly settings: BlockingSettings,
-    private readonly locks: Locks | undefined = engine.locks,
+    private readonly locks: Locks = engine.locks,
   ) {
-    this.dispatcher = new Dispatcher(engine, UNMARKED);
+    this.dispatcher = new Dispatcher(engine, host);
   }
 
   run(sent: HistoryCommand, answer: Answer): void {
@@ -34,7 +30,7 @@ export class FrontEnd {
     const route = routeOf(sent.words[0] ?? '');
     if (route === null) {
       // Of a node's own commands, simulated clients send only LOCK and FENCE.
-      if (locks !== undefined) runLockCommand(locks, sent.words, answer);
+      runLockCommand(locks, sent.words, answer);
       return;
     }
     const request = dispatcher.requestFor(route, dispatcher.commandOf(0, sent.words), 'linearizable');

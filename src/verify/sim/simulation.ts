@@ -198,7 +198,7 @@ export class Simulation {
 
   private openFrontEnd(node: NodeId, engine: Engine, host: Host): FrontEnd {
     const wrap = this.options.sabotage?.wrapRaftLocks;
-    const locks = engine.kind === 'raft' && engine.locks ? wrap?.(engine.locks, engine) : undefined;
+    const locks = engine.kind === 'raft' ? wrap?.(engine.locks, engine) : undefined;
     const frontEnd = new FrontEnd(engine, host, this.plan, locks);
     this.watchClients?.opened(node, engine, host);
     this.cacheClients?.opened(node, engine, host);

@@ -23,7 +23,7 @@ const NO_FEED = new ErrorReply(
   'NOTSUPPORTED under Paxos a node does not learn of all changes, so it cannot wake a blocked client. Use the form that does not block',
 );
 
-type NodeEngine = Pick<Engine, 'changes' | 'kind' | 'read' | 'shards' | 'write'>;
+type NodeEngine = Pick<Engine, 'changes' | 'hasOwnLog' | 'read' | 'shards' | 'write'>;
 
 export class BlockedClients {
   /** By shard. */

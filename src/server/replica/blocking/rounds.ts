@@ -24,7 +24,7 @@ export interface KeyListener extends ChangeListener {
   touched(keys: readonly (readonly [database: number, key: BinaryString])[]): void;
 }
 
-export interface BlockingEngine extends Pick<Engine, 'kind' | 'read' | 'write'> {
+export interface BlockingEngine extends Pick<Engine, 'hasOwnLog' | 'read' | 'write'> {
   readonly changes: { readonly isLive: boolean; subscribe(listener: KeyListener): () => void } | null;
 }
 
@@ -106,7 +106,7 @@ export class Rounds {
     const arrivals = [...this.arrivals];
     const readers = this.readers.splice(0);
     // Under Raft the feed comes from the node's own keys, so they show at once what it has reported.
-    const isOwnEnough = engine.kind === 'raft' && !this.isBehind && !this.needsContact;
+    const isOwnEnough = engine.hasOwnLog && !this.isBehind && !this.needsContact;
     const isConfirmed = !isOwnEnough || arrivals.length > 0 || readers.length > 0;
     const startedMs = host.nowMs();
     const round: Round = {

@@ -28,7 +28,7 @@ export function shardEngine(
     };
   };
   return {
-    kind: 'raft',
+    hasOwnLog: true,
     changes: { isLive: true, subscribe },
     write: (command, answer, isWanted) => engine.write(command, answer, isWanted),
     // The replica that answers may be behind the one that has reported the change.

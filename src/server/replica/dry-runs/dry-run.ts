@@ -7,7 +7,6 @@
 import { isScriptCommand } from '../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
 import type { SingleCommand, TransactionCommand } from '../../store/command.js';
 import { NO_MESSAGES } from '../../store/commands/publish.js';
 import { Effects, limitOverlay } from '../../store/commands/scripts/effects.js';
@@ -158,7 +157,7 @@ function keysFor(write: KeyWrite, sample: KeySample, engine: Engine): Keys {
   const isScript = write.kind === 'single' && isScriptCommand(write.arguments[0] ?? '');
   const isScripted = hasScripts(write);
   const checkKey = (database: number, key: BinaryString): void => {
-    if (isScript && !ENGINES[engine.kind].hasTransactions && database !== INTERNAL_DATABASE)
+    if (isScript && !engine.hasTransactions && database !== INTERNAL_DATABASE)
       checkOwnKey(write, database, key);
   };
   return {
@@ -170,7 +169,7 @@ function keysFor(write: KeyWrite, sample: KeySample, engine: Engine): Keys {
     checkKey,
     put: () => undefined,
     version: () => 0,
-    ...((engine.kind === 'raft' || !isScripted) && { databases: sample.databases }),
+    ...((engine.hasOwnLog || !isScripted) && { databases: sample.databases }),
   };
 }
 

@@ -71,6 +71,11 @@ interface PendingRequest extends PendingChange {
 
 export class PaxosEngine implements PaxosNodeEngine {
   readonly kind = 'paxos';
+  readonly hasTransactions = false;
+  readonly hasOwnLog = false;
+  readonly answeringIndex = null;
+  readonly replicaCounts = null;
+  readonly transferLeadership = null;
   readonly orderedTerm = null;
   readonly readInOrder = null;
   readonly shards = null;

@@ -68,6 +68,8 @@ interface PendingTransfer {
 
 export class RaftEngine implements RaftNodeEngine {
   readonly kind = 'raft';
+  readonly hasTransactions = true;
+  readonly hasOwnLog = true;
   readonly refusalOf = null;
   readonly shards = null;
   readonly changes: ChangeFeed;

@@ -8,7 +8,15 @@ import type { MemberChange } from '../../../protocols/consensus/member-change.js
 import type { Configuration, LogEntry, LogIndex, NodeId } from '../../../protocols/consensus/types.js';
 import type { ChangeFeed } from '../../store/changes/change.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
-import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine, Shards } from '../engine.js';
+import type {
+  Answer,
+  DataMemory,
+  DigestAnswer,
+  MessageSource,
+  RaftNodeEngine,
+  ReplicaCounter,
+  Shards,
+} from '../engine.js';
 import type { Locks } from '../locks/locks.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import type { CommandRouter } from './command-router.js';
@@ -33,6 +41,8 @@ export interface ShardedEngineParts {
 
 export class ShardedEngine implements RaftNodeEngine {
   readonly kind = 'raft';
+  readonly hasTransactions = true;
+  readonly hasOwnLog = true;
   readonly shards: Shards;
   readonly changes: ChangeFeed;
   /** Writes to different shards have no order. */
@@ -44,7 +54,7 @@ export class ShardedEngine implements RaftNodeEngine {
   readonly copyKeys = null;
   readonly messages: MessageSource;
   readonly locks: Locks;
-  readonly replicaCounts: RaftNodeEngine['replicaCounts'];
+  readonly replicaCounts: ReplicaCounter;
   private readonly cluster: RaftNodeEngine;
 
   constructor(private readonly parts: ShardedEngineParts) {

@@ -14,10 +14,7 @@ import { KEYS_REQUEST, type KeyItem } from '../shards/streams/sources.js';
 /** How often `tick` must be called. */
 export const TICK_MS = 250;
 
-export interface TrackedEngine extends Pick<Engine, 'changes' | 'kind' | 'read' | 'shards'> {
-  /** See `RaftNodeEngine`. */
-  readonly answeringIndex?: number | null;
-}
+export type TrackedEngine = Pick<Engine, 'answeringIndex' | 'changes' | 'hasOwnLog' | 'read' | 'shards'>;
 
 export interface KeyNews {
   /** `isCounted`: it is one write's change of the key, so it may be matched with the writes of a client. */
@@ -71,7 +68,7 @@ export class KeyFeeds {
 
   /** Call it while a write is answered. Null unless this node knows which of the reported changes are those of the write. */
   get answeredChanges(): readonly Change[] | null {
-    const index = this.engine.answeringIndex ?? null;
+    const index = this.engine.answeringIndex;
     if (index === null) return null;
     return this.lastCommit?.revision === index ? this.lastCommit.changes : [];
   }

@@ -155,8 +155,8 @@ export class Tracking {
 
   /** Whether this node evaluates the request on the keys whose changes it reports, in the moment in which it answers. */
   private isReadAtOnce({ command, isBlocking }: TrackedRequest): boolean {
-    const { kind, shards } = this.engine;
-    if (kind !== 'raft' || shards !== null || isBlocking || command.kind !== 'single') return false;
+    const { hasOwnLog, shards } = this.engine;
+    if (!hasOwnLog || shards !== null || isBlocking || command.kind !== 'single') return false;
     return isRead(command) && !isLongRead(command);
   }
 

@@ -33,10 +33,12 @@ import { REAL_TIME } from '../../etcd/real-time.js';
 
 export class LocalEngine implements RaftNodeEngine {
   readonly kind = 'raft';
+  readonly hasTransactions = true;
+  readonly hasOwnLog = true;
   readonly refusalOf = null;
   readonly shards = null;
   readonly history = null;
-  readonly memory = null;
+  readonly memory = { dataBytes: 0, dataBytesMax: 0 };
   readonly answeringIndex = null;
   /** The commands received from the session, in order: `write SET k v`, `read GET k`, `stale GET k`. */
   readonly asked: string[] = [];

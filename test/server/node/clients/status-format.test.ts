@@ -87,6 +87,7 @@ function clientOf(status: RaftStatus | PaxosStatus): Client {
   const engine = {
     kind: status.engine,
     shards: null,
+    transferLeadership: status.engine === 'paxos' ? null : () => undefined,
     status: () => status,
     digest: (answer: (digest: string, state: typeof status) => void) => answer('9f86d0', status),
   } as unknown as Engine;

@@ -20,7 +20,7 @@ class LateEngine extends LocalEngine {
 
   constructor() {
     super();
-    Object.assign(this, { kind: 'etcd' });
+    Object.assign(this, { kind: 'etcd', hasOwnLog: false });
     this.store.changes.subscribe({
       changed: (commit) => (this.isFeedLate ? void this.commits.push(commit) : this.feed.changed(commit)),
       missed: () => undefined,

@@ -37,7 +37,7 @@ class Waiting {
     const engine = cluster.node(id).replica?.engine as Engine;
     const isLive = (): boolean => !this.isDeaf;
     const watched: BlockingEngine = {
-      kind: engine.kind,
+      hasOwnLog: engine.hasOwnLog,
       changes: engine.changes && {
         get isLive() {
           return isLive();

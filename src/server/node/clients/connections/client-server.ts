@@ -67,7 +67,7 @@ export type ClientServerOptions = Omit<
 /** The gateways of an attached etcd have different cluster ids, and the same revisions. */
 function watchersOf({ configuration, engine }: ClientServerOptions): ServerContext['watchers'] {
   const { clusterId, limits } = configuration;
-  const isAttached = engine.kind === 'etcd' && !configuration.etcdProgram;
+  const isAttached = configuration.engine === 'etcd' && !configuration.etcdProgram;
   return openWatchers(engine, TIMERS, isAttached ? '' : clusterId, limits.requestTimeoutMs);
 }
 

@@ -19,7 +19,7 @@ export function portOf({ endpoint, server }: Client): number {
 /** A master without replicas: under Paxos and with shards, no node is only a replica of another. */
 export function isSoleMaster(client: Client): boolean {
   const { engine } = client.server;
-  return isStandalone(client) || engine.kind === 'paxos' || engine.shards !== null;
+  return isStandalone(client) || engine.transferLeadership === null || engine.shards !== null;
 }
 
 /** A follower accepts writes too, and the clients of the endpoint have no other address to turn to. */

@@ -9,7 +9,6 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import { hasEffect } from '../../../../contracts/faults/link-rule.js';
 import { describeNodeFault } from '../../../../contracts/faults/node-fault.js';
 import type { SavedFault } from '../../../../contracts/faults/saved-fault.js';
-import { ENGINES } from '../../../../contracts/report/engines.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
 import type { LinkDirection } from '../../faults/link-faults.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
@@ -72,7 +71,7 @@ const NO_OWN_DATA = new ErrorReply(
 );
 
 function hasOwnData({ engine }: ServerContext): boolean {
-  return ENGINES[engine.kind].hasOwnData;
+  return engine.memory !== null;
 }
 
 function isolate(server: ServerContext, words: readonly BinaryString[]): Reply {

@@ -1,6 +1,5 @@
 /** Counts keys for the section `# Keyspace` of INFO, and for MEMORY STATS. */
 
-import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { Engine } from '../../../replica/engine.js';
 import type { SingleCommand } from '../../../store/command.js';
 import { KEYSPACE_READ } from '../../../store/commands/internal-reads.js';
@@ -54,7 +53,7 @@ export function countKeys(
   };
   if (left === 0) done([]);
   for (const group of groups) {
-    if (ENGINES[client.server.engine.kind].hasSharedLog) catchUp(group, () => count(group));
+    if (client.server.engine.changes !== null) catchUp(group, () => count(group));
     else count(group);
   }
 }

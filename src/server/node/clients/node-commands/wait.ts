@@ -4,7 +4,7 @@ import { ErrorReply } from '../../../../base/resp/reply.js';
 import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../../protocols/consensus/types.js';
 import { UNBLOCKED } from '../../../replica/blocking/waiting-room.js';
-import type { Answer, RaftNodeEngine, ReplicaCount } from '../../../replica/engine.js';
+import type { Answer, ReplicaCount, ReplicaCounter } from '../../../replica/engine.js';
 import { leastCounts } from '../../../replica/shards/keyless/least-counts.js';
 import { type Integer, parseInteger } from '../../../store/commands/integers.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
@@ -27,8 +27,8 @@ export const wait: NodeBehaviour = {
     if (client.failures.isOnReplica) answer(ON_REPLICA);
     else if (wanted === null) answer(NOT_AN_INTEGER);
     else if (timeoutMs instanceof ErrorReply) answer(timeoutMs);
-    else if (engine.kind !== 'raft') answer(otherVoters(engine.configuration));
-    else answerByRaft(client, engine, wanted, timeoutMs, answer);
+    else if (engine.replicaCounts === null) answer(otherVoters(engine.configuration));
+    else answerByRaft(client, engine.replicaCounts, wanted, timeoutMs, answer);
   },
 };
 
@@ -43,14 +43,15 @@ function otherVoters({ voters, votersOutgoing }: Configuration): number {
 
 function answerByRaft(
   client: Client,
-  engine: RaftNodeEngine,
+  ofAll: ReplicaCounter,
   wanted: Integer,
   timeoutMs: number,
   answer: Answer,
 ): void {
+  const { engine } = client.server;
   // With shards, it is about those that the connection has written to.
   const written = [...client.writtenShards];
-  const counts = written.length === 0 ? engine.replicaCounts : leastCounts(written);
+  const counts = written.length === 0 ? ofAll : leastCounts(written);
   const groups = written.length === 0 ? (engine.shards?.all ?? [engine.status()]) : written;
   const known = counts.known();
   const canAsk = groups.some(

@@ -52,7 +52,7 @@ export class KeyspaceNotifications {
   /** Why the setting cannot have this value; null if it can. */
   refusalOf(setting: BinaryString): string | null {
     if (!/^[Ag$lshzxetdnKEm]*$/.test(setting)) return "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
-    return setting === '' || this.hasCauses
+    return setting === '' || this.engine.hasOwnLog
       ? null
       : 'only under Raft does every node know the command that changed a key';
   }
@@ -76,7 +76,7 @@ export class KeyspaceNotifications {
 
   /** Gives the other nodes the setting of this one. */
   share(done: () => void): void {
-    if (this.hasCauses) this.notes.write(NOTIFICATIONS, this.setting, done);
+    if (this.engine.hasOwnLog) this.notes.write(NOTIFICATIONS, this.setting, done);
     else done();
   }
 
@@ -91,10 +91,6 @@ export class KeyspaceNotifications {
     if (allShards !== null && client.endpoint !== null && names.some((name) => mayGetEvents(kind, name)))
       allShards.join(client, subscribe);
     else subscribe();
-  }
-
-  private get hasCauses(): boolean {
-    return this.engine.kind === 'raft';
   }
 
   private get isOn(): boolean {

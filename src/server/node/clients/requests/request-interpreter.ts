@@ -11,7 +11,6 @@ import {
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { isForApplications, isToolRequest } from '../../../../contracts/faults/tool-commands.js';
-import { ENGINES } from '../../../../contracts/report/engines.js';
 import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
 import { Dispatcher, type Route } from '../../../replica/dispatch.js';
 import type { Answer } from '../../../replica/engine.js';
@@ -71,7 +70,7 @@ export class RequestInterpreter {
     this.blocking = new BlockingRequests(client);
     const { engine, information } = client.server;
     this.dispatcher = new Dispatcher(engine, information);
-    this.hasTransactions = ENGINES[engine.kind].hasTransactions;
+    this.hasTransactions = engine.hasTransactions;
     const { shards } = engine;
     this.sharded = shards === null ? null : new ShardRequests(client, shards);
   }

@@ -69,7 +69,7 @@ export class RunningRequests {
     // With shards, messages have a log of their own. One that announces a write must not arrive before it.
     if (this.hasShards && request.type === 'write' && isPublishing(request.command.arguments[0] ?? ''))
       return 'message';
-    const isUnordered = request.type === 'write' && request.isScript && this.engine.kind !== 'raft';
+    const isUnordered = request.type === 'write' && request.isScript && !this.engine.hasOwnLog;
     return isUnordered ? 'alone' : request.type;
   }
 

@@ -4,7 +4,6 @@
  */
 import { ErrorReply, MapReply, NULL_ARRAY, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { ENGINES } from '../../../../contracts/report/engines.js';
 import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
 import { canServe, epochOf, isReachable, masterFirst, nodeHash } from '../cluster/masters.js';
@@ -28,7 +27,7 @@ export const sentinel: NodeBehaviour = {
   run: immediately((client, [, given = '', name]) => {
     const { configuration, engine } = client.server;
     const subcommand = upperCase(given);
-    if (!ENGINES[engine.kind].hasLeader) return NO_LEADER;
+    if (engine.transferLeadership === null) return NO_LEADER;
     if (engine.shards !== null) return MANY_LEADERS;
     if (subcommand === 'MYID') return nodeHash(client, configuration.nodeId);
     const isKnown = name === undefined || name === configuration.clusterName;

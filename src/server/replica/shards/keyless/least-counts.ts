@@ -1,8 +1,8 @@
 /** WAIT over several shards: the count of the shard whose writes have reached the fewest followers. */
-import type { RaftNodeEngine, Shard } from '../../engine.js';
+import type { ReplicaCounter, Shard } from '../../engine.js';
 
 /** `shards` is not empty. */
-export function leastCounts(shards: readonly Shard[]): RaftNodeEngine['replicaCounts'] {
+export function leastCounts(shards: readonly Shard[]): ReplicaCounter {
   return {
     known: () => Math.min(...shards.map(({ replicaCounts }) => replicaCounts.known())),
     follow: () => {

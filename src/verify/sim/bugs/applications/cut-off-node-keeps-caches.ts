@@ -12,7 +12,8 @@ export const cutOffNodeKeepsCaches: PlantedBug = {
   workload: 'cache',
   seedsMax: 40,
   wrapTracked: (engine) => ({
-    kind: engine.kind,
+    answeringIndex: null,
+    hasOwnLog: engine.hasOwnLog,
     changes: engine.changes,
     shards: engine.shards,
     read: (command, _consistency, answer) => engine.read(command, 'stale', answer),
