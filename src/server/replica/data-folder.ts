@@ -1,5 +1,8 @@
 /** Data folder code shared by the replicas of all engines. */
+
+import type { Persist } from '../../protocols/consensus/effects.js';
 import { GROUP_ID } from '../../protocols/consensus/types.js';
+import type { GroupLog } from '../wal/group-log.js';
 import type { LogPosition } from '../wal/log/log-checks.js';
 import type { WriteAheadLogOptions } from '../wal/log/write-ahead-log.js';
 import type { Host } from './host.js';
@@ -28,9 +31,19 @@ export function logOptions(
     snapshot,
     fileSystem,
     clock: host,
+    onFailure: (error) => host.failed(error),
     log: (level, message, fields) => log[level](fields, message),
     ...(segmentBytes === undefined ? {} : { segmentBytes }),
   };
+}
+
+/** Runs work on the files of a replica that is not open. A failure of the disk rejects, instead of leaving `work` waiting. */
+export function runOffline(host: Host, work: (host: Host) => Promise<void>): Promise<void> {
+  return new Promise((resolve, failed) => void work({ ...host, failed }).then(resolve, failed));
+}
+
+export function appendDurably(wal: GroupLog, change: Omit<Persist, 'sequence'>): Promise<void> {
+  return new Promise((resolve) => wal.append({ sequence: 0, ...change }, resolve));
 }
 
 /** After a turn of other work, one slice is due per this many milliseconds of it. */

@@ -59,14 +59,12 @@ const EXPIRED_BY_CLOCK_ENTRY_MAX = 512;
 const COMMANDS_BETWEEN_PAUSES = 128;
 
 export class Store {
-  /** Gets the messages of the entries that are applied. */
-  audience: Audience | null = null;
+  private audience: Audience | null = null;
   private readonly publish = (publication: Publication): void => this.audience?.deliver(publication);
-  /** Gets each change of a lock, while its entry is applied. */
-  lockListener: LockListener | null = null;
-  private readonly lockChanged: LockListener = (name, lock) => this.lockListener?.(name, lock);
-  /** Gets the bugs of reads, which then answer with an error. Without it, they are thrown. */
-  log: BugLog | null = null;
+  private readonly lockListeners: LockListener[] = [];
+  private readonly lockChanged: LockListener = (name, lock) => {
+    for (const listener of this.lockListeners) listener(name, lock);
+  };
   private keyspace = new Keyspace();
   private stored = new StoredKeys(this.keyspace, this.publish, this.lockChanged);
   private readonly execution = new Execution(this.stored);
@@ -79,10 +77,24 @@ export class Store {
   readonly history: ChangeRing;
   private readonly recorder: ChangeRecorder;
 
-  constructor(historyBytesMax?: number) {
+  /** `log` gets the bugs of reads, which then answer with an error. Without it, they are thrown. */
+  constructor(
+    historyBytesMax?: number,
+    private readonly log: BugLog | null = null,
+  ) {
     this.history = new ChangeRing(historyBytesMax);
     this.recorder = new ChangeRecorder(this.history);
     this.keyspace.recorder = this.recorder;
+  }
+
+  /** `audience` gets the messages of the entries that are applied. There is only one. */
+  listen(audience: Audience): void {
+    this.audience = audience;
+  }
+
+  /** `listener` gets each change of a lock, while its entry is applied. */
+  onLockChange(listener: LockListener): void {
+    this.lockListeners.push(listener);
   }
 
   /** Index of the newest entry that was applied or skipped; initially 0. */

@@ -1,16 +1,10 @@
 /** What one Raft group needs of the disk. It has a log of its own, or its part of a log that the groups of a node share. */
 import type { Persist } from '../../protocols/consensus/effects.js';
 import type { LogEntry, LogIndex } from '../../protocols/consensus/types.js';
-import type { DiskFailureError } from './errors.js';
 import type { LogPosition } from './log/log-checks.js';
 import type { RecoveredLog } from './log/open-log.js';
 
 export interface GroupLog {
-  /**
-   * Called once if the disk fails; the process must then end. No `done` is called afterwards. Without a handler, the error is
-   * thrown.
-   */
-  onFailure: (error: DiskFailureError) => void;
   /**
    * Makes hard state and entries durable as one unit, then calls `done`, in the order of the appends. Entries at or below the
    * last index replace the log from there. Throws if the append would break the log's rules: this is a bug in the caller, and

@@ -38,10 +38,11 @@ function free(disk: SimulatedDisk): void {
   disk.fault = () => null;
 }
 
-async function openFull(): Promise<{ disk: SimulatedDisk; wal: WriteAheadLog; refused: () => number }> {
+async function openFull(
+  onFailure = (error: Error): void => expect.unreachable(error.message),
+): Promise<{ disk: SimulatedDisk; wal: WriteAheadLog; refused: () => number }> {
   const disk = new SimulatedDisk();
-  const { wal } = await openOn(disk, null, SEGMENT_BYTES);
-  wal.onFailure = (error) => expect.unreachable(error.message);
+  const { wal } = await openOn(disk, null, SEGMENT_BYTES, onFailure);
   await append(wal, 1);
   return { disk, wal, refused: fill(disk) };
 }
@@ -89,9 +90,8 @@ test('without room for a requested new segment, the log stays in the old one', a
 });
 
 test('a log that waits for room can be closed, with a disk failure', async () => {
-  const { disk, wal, refused } = await openFull();
   const failures: string[] = [];
-  wal.onFailure = (error) => failures.push(error.message);
+  const { disk, wal, refused } = await openFull((error) => failures.push(error.message));
   let durable = 1;
   for (let index = 2; index <= 30; index += 1) void append(wal, index).then(() => (durable = index));
   await expect.poll(refused).toBeGreaterThan(2);
@@ -120,9 +120,8 @@ test('the log is short of room if too little is left after creating the spare se
 
 test('any other failure of the spare segment stops the log', async () => {
   const disk = new SimulatedDisk();
-  const { wal } = await openOn(disk, null, SEGMENT_BYTES);
   const failures: string[] = [];
-  wal.onFailure = (error) => failures.push(error.message);
+  const { wal } = await openOn(disk, null, SEGMENT_BYTES, (error) => failures.push(error.message));
   let isFirst = true;
   disk.fault = (operation, path) => {
     if (operation === 'open' && path.endsWith('.tmp')) isFirst = false;

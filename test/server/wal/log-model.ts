@@ -1,6 +1,8 @@
 /** A model of the log after each append, and random histories of appends to check the log against it. */
+
 import fc from 'fast-check';
 import { EntryKind, type HardState, LogEntry } from '../../../src/protocols/consensus/types.js';
+import type { DiskFailureError } from '../../../src/server/wal/errors.js';
 import type { LogPosition } from '../../../src/server/wal/log/log-checks.js';
 import { WriteAheadLog } from '../../../src/server/wal/log/write-ahead-log.js';
 import type { SimulatedDisk } from './simulated-disk.js';
@@ -151,8 +153,13 @@ export class ModelRun {
   }
 }
 
-export function openOn(disk: SimulatedDisk, snapshot: LogPosition | null, segmentBytes = 2048) {
-  return WriteAheadLog.open(FOLDER, { groupId: 1, snapshot, fileSystem: disk, segmentBytes });
+export function openOn(
+  disk: SimulatedDisk,
+  snapshot: LogPosition | null,
+  segmentBytes = 2048,
+  onFailure?: (error: DiskFailureError) => void,
+) {
+  return WriteAheadLog.open(FOLDER, { groupId: 1, snapshot, fileSystem: disk, segmentBytes, onFailure });
 }
 
 /** The expected result of recovery if the log on disk is in `state` and the newest snapshot at `snapshot`. */

@@ -52,9 +52,9 @@ export class PaxosLocks {
       },
       host,
     );
-    registers.onInternalSet = (key) => {
+    registers.onInternalSet((key) => {
       if (GROUP_KEYS.includes(key)) this.accepted.add(key);
-    };
+    });
     if (registers.database(INTERNAL_DATABASE) !== null) for (const key of GROUP_KEYS) this.look(key, true);
   }
 

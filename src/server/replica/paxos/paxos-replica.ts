@@ -8,6 +8,7 @@ import { type Configuration, GROUP_ID, type NodeId } from '../../../protocols/co
 import { PaxosCore } from '../../../protocols/paxos/core.js';
 import type { PaxosOptions } from '../../../protocols/paxos/options.js';
 import type { DurableState } from '../../../protocols/paxos/records.js';
+import { runOffline } from '../data-folder.js';
 import type { Host } from '../host.js';
 import { type NodeReplica, waitUntil } from '../node-replica.js';
 import type { ReplicaMessage } from '../replica-message.js';
@@ -39,7 +40,6 @@ export class PaxosReplica implements NodeReplica {
     private readonly recovered: RecoveredRegisters,
     makeCore: MakePaxosCore,
   ) {
-    recovered.wal.onFailure = (error) => host.failed(error);
     const { configuration, dataFolder, id, paxos, requestTimeoutMs, snapshotLogBytes, tickMs } = settings;
     const { random } = host;
     const isRecovering = recovered.lossReason !== null;
@@ -70,7 +70,7 @@ export class PaxosReplica implements NodeReplica {
     host: Host,
     makeCore: MakePaxosCore = (options, recovered) => new PaxosCore<Reply>(options, recovered),
   ): Promise<PaxosReplica> {
-    if (settings.isSoleSurvivor === true) await becomeSoleVoter(settings, host);
+    if (settings.isSoleSurvivor === true) await runOffline(host, (host) => becomeSoleVoter(settings, host));
     const recovered = await recoverRegisters(settings, host);
     return new PaxosReplica(settings, host, recovered, makeCore);
   }

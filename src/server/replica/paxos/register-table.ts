@@ -42,8 +42,7 @@ export interface FrozenRegisters {
 }
 
 export class RegisterTable implements Registers {
-  /** Gets the key of each register of the internal database that is set. */
-  onInternalSet: ((key: BinaryString) => void) | null = null;
+  private readonly internalListeners: ((key: BinaryString) => void)[] = [];
   private readonly byNumber: (RegisterDatabase | undefined)[] = [];
   private readonly format = new RegisterBytes();
   private prepared = 0;
@@ -68,6 +67,11 @@ export class RegisterTable implements Registers {
   /** The databases that were ever used. */
   get databases(): readonly RegisterDatabase[] {
     return this.byNumber.filter((database) => database !== undefined);
+  }
+
+  /** `listener` gets the key of each register of the internal database that is set. */
+  onInternalSet(listener: (key: BinaryString) => void): void {
+    this.internalListeners.push(listener);
   }
 
   /** Null if it was never used. */
@@ -95,7 +99,8 @@ export class RegisterTable implements Registers {
     this.leave(database, database.table.find(key));
     this.put(database, key, this.format.encode(register), expiresAtMs);
     if (register.isChosen) this.mark(database.table, database.table.find(key), CHOSEN);
-    if (database.number === INTERNAL_DATABASE) this.onInternalSet?.(name.slice(1));
+    if (database.number === INTERNAL_DATABASE)
+      for (const listener of this.internalListeners) listener(name.slice(1));
   }
 
   promise(name: string, ballot: Ballot): void {

@@ -4,7 +4,6 @@
  * node need have the newest value of every key, so the later acceptances of other intact voters are copied first.
  */
 
-import { membersOf } from '../../../protocols/consensus/quorum.js';
 import { EntryKind, LogEntry } from '../../../protocols/consensus/types.js';
 import { isBefore } from '../../../protocols/paxos/ballot.js';
 import {
@@ -14,7 +13,9 @@ import {
   membershipIn,
 } from '../../../protocols/paxos/membership/membership.js';
 import type { DurableState, PaxosRecord } from '../../../protocols/paxos/records.js';
+import { appendDurably } from '../data-folder.js';
 import type { Host } from '../host.js';
+import { soleMembers } from '../raft/sole-voter.js';
 import type { PaxosReplicaSettings } from './paxos-settings.js';
 import { recoverRegisters } from './recover-registers.js';
 import { encodeRecords } from './register-codec.js';
@@ -26,19 +27,12 @@ const COPY_BYTES = 1024 * 1024;
 /** Call it before the replica is opened. Throws the errors of `recoverRegisters`. */
 export async function becomeSoleVoter(settings: PaxosReplicaSettings, host: Host): Promise<void> {
   const { lastIndex, snapshots, state, wal } = await recoverRegisters(settings, host);
-  let sequence = 0;
-  const append = (records: readonly PaxosRecord[]): Promise<void> =>
-    new Promise((resolve, reject) => {
-      sequence += 1;
-      const entry = new LogEntry(
-        lastIndex + sequence,
-        REGISTERS_TERM,
-        EntryKind.Registers,
-        encodeRecords(records),
-      );
-      wal.onFailure = reject;
-      wal.append({ sequence, hardState: null, entries: [entry] }, resolve);
-    });
+  let index = lastIndex;
+  const append = (records: readonly PaxosRecord[]): Promise<void> => {
+    index += 1;
+    const entry = new LogEntry(index, REGISTERS_TERM, EntryKind.Registers, encodeRecords(records));
+    return appendDurably(wal, { hardState: null, entries: [entry] });
+  };
   for (const dataFolder of settings.intactFolders ?? []) {
     const other = await recoverRegisters({ ...settings, dataFolder }, host);
     await other.wal.close();
@@ -82,18 +76,11 @@ function recordsOfSoleVoter(settings: PaxosReplicaSettings, state: DurableState)
     accepted === null ? 0 : membershipIn(accepted).version,
   );
   const counter = 1 + Math.max(state.newestCounter, state.reservedCounter, state.floor?.counter ?? 0);
-  const others = membersOf(configuration).filter((member) => member !== id);
   const membership: Membership = {
     version: version + 1,
     floor: counter,
     change: 'recovery',
-    configuration: {
-      voters: [id],
-      votersOutgoing: [],
-      learners: [],
-      removed: [...configuration.removed, ...others],
-      addresses: settings.configuration.addresses.filter((address) => address.id === id),
-    },
+    configuration: soleMembers(id, configuration, settings.configuration.addresses),
   };
   const ballot = { counter, nodeId: id };
   const value = { state: encodeMembership(membership), changes: [] };

@@ -15,19 +15,12 @@ const SLICE_MS = 2;
 const SLICE_COMMITS_MAX = 4096;
 
 export class AppliedHistory implements ChangeHistory {
-  /** Readings that have caught up. They get each entry as it is applied, so they cannot fall behind. */
-  private readonly current = new Set<() => void>();
-
   constructor(
     private readonly engine: Pick<Engine, 'read'>,
     private readonly store: Store,
     private readonly machine: Pick<SharedMachine, 'use'>,
     private readonly host: Pick<Host, 'defer' | 'nowMs'>,
-  ) {
-    store.history.advanced = () => {
-      if (this.current.size > 0) for (const step of this.current) step();
-    };
-  }
+  ) {}
 
   confirm(done: (present: Present | ErrorReply) => void): void {
     this.engine.read(CATCH_UP_READ, 'linearizable', (reply) =>
@@ -36,11 +29,12 @@ export class AppliedHistory implements ChangeHistory {
   }
 
   read(after: number, reader: HistoryReader): Reading {
-    const { current, host } = this;
+    const { host } = this;
+    let unsubscribe = (): void => undefined;
     let cursor: RingCursor | null = this.store.history.cursor(after);
     const end = (): void => {
       cursor = null;
-      current.delete(step);
+      unsubscribe();
     };
     const step = (): void => {
       if (cursor?.isCompacted === true) {
@@ -53,7 +47,8 @@ export class AppliedHistory implements ChangeHistory {
       const untilMs = host.nowMs() + SLICE_MS;
       for (let left = SLICE_COMMITS_MAX; left > 0 && isBehind() && host.nowMs() < untilMs; left -= 1) step();
       if (isBehind()) host.defer(catchUp);
-      else if (cursor !== null) current.add(step);
+      // Once it has caught up, it gets each entry as it is applied, so it cannot fall behind.
+      else if (cursor !== null) unsubscribe = this.store.history.subscribe(step);
     };
     host.defer(catchUp);
     return { isLive: true, end };

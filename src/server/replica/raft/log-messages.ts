@@ -7,9 +7,7 @@ const ANY_READ = { kind: 'single', database: 0, arguments: ['EXISTS', ''] } as c
 
 export function logMessages(engine: Pick<RaftNodeEngine, 'read'>, store: Store): MessageSource {
   return {
-    listen: (audience) => {
-      store.audience = audience;
-    },
+    listen: (audience) => store.listen(audience),
     // A read is answered once the machine has applied every write that was answered before it.
     catchUp: (done) =>
       engine.read(ANY_READ, 'linearizable', (reply) => done(reply instanceof ErrorReply ? reply : null)),

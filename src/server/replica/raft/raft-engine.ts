@@ -100,7 +100,6 @@ export class RaftEngine implements RaftNodeEngine {
     const { core, host, store, turns } = parts;
     this.core = core;
     this.store = store;
-    store.log = host.log;
     this.changes = store.changes;
     this.machine = parts.machine;
     this.history = new AppliedHistory(this, store, this.machine, host);

@@ -29,12 +29,12 @@ export class RaftLocks extends ReplicatedLocks {
     const read = (words: readonly BinaryString[], answer: Answer): void =>
       engine.read(commandOf(words), 'linearizable', answer);
     super({ read, write }, parts.host);
-    parts.store.lockListener = (name, lock) => {
+    parts.store.onLockChange((name, lock) => {
       this.leading?.timers.see(name, lock);
       if (this.leading !== null) announceCommit();
       // Clients that are answered may send more, which must not happen in the middle of an entry.
       parts.host.defer(() => this.waits.changed(name, lock, true));
-    };
+    });
   }
 
   /** The first entry of a term is applied, and so is everything that earlier leaders have committed. */

@@ -18,6 +18,7 @@ import type { RaftOptions, RecoveredState } from '../../../protocols/raft/option
 import { LostWritesError } from '../../wal/errors.js';
 import type { GroupStorage } from '../../wal/group-log.js';
 import { forgetLoss, type Loss } from '../../wal/loss.js';
+import { runOffline } from '../data-folder.js';
 import type { Host } from '../host.js';
 import { type NodeReplica, waitUntil } from '../node-replica.js';
 import type { ReplicaMessage } from '../replica-message.js';
@@ -64,7 +65,6 @@ export class RaftReplica implements NodeReplica {
     node: SharedNode | undefined,
   ) {
     const { store, wal, state } = machine;
-    wal.onFailure = (error) => host.failed(error);
     this.core = makeCore(this.coreOptions(), state);
     this.turns = new Turns(host, () => this.driver.turn());
     this.shares = node?.shares ?? soleShares(host);
@@ -114,7 +114,7 @@ export class RaftReplica implements NodeReplica {
     makeCore: MakeRaftCore = (options, recovered) => new RaftCore(options, recovered),
     node?: SharedNode,
   ): Promise<RaftReplica> {
-    if (settings.isSoleSurvivor === true) await becomeSoleVoter(settings, host);
+    if (settings.isSoleSurvivor === true) await runOffline(host, (host) => becomeSoleVoter(settings, host));
     const machine = await recoverMachine(settings, host, node?.storage);
     const replica = new RaftReplica(settings, host, machine, makeCore, node);
     const { loss } = machine;

@@ -59,7 +59,7 @@ async function recover(
   const { dataFolder, bootstrap } = settings;
   const { fileSystem, log } = host;
   const snapshots = await SnapshotFiles.open(storage.snapshotsFolder, { fileSystem });
-  const store = new Store(settings.historyBytesMax);
+  const store = new Store(settings.historyBytesMax, log);
   const snapshot = snapshots.latest();
   if (snapshot !== null) store.replace(await loadSnapshot(snapshots, dataFolder));
   const { wal, recovered } = await storage.openLog(snapshot);

@@ -7,6 +7,7 @@
 
 import { encodeConfiguration } from '../../../protocols/consensus/configuration.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
 import {
   type Configuration,
   EntryKind,
@@ -15,6 +16,7 @@ import {
 } from '../../../protocols/consensus/types.js';
 import { createRaftCore } from '../../../protocols/raft/create-core.js';
 import type { LogPosition } from '../../wal/log/log-checks.js';
+import { appendDurably } from '../data-folder.js';
 import type { Host } from '../host.js';
 import type { RaftReplicaSettings } from './raft-settings.js';
 import { recoverMachine } from './recover-machine.js';
@@ -31,14 +33,26 @@ export async function becomeSoleVoter(settings: RaftReplicaSettings, host: Host)
   const { configuration, lastLogIndex, lastLogTerm, term } = core;
   const end = { index: lastLogIndex, term: lastLogTerm };
   const change = soleVoterChange(settings, configuration, { end, hardState: { currentTerm: term } });
-  await new Promise<void>((resolve, reject) => {
-    wal.onFailure = reject;
-    wal.append({ sequence: 1, ...change }, resolve);
-  });
+  await appendDurably(wal, change);
   await wal.close();
   await snapshots.close();
   const others = membersOf(configuration).filter((member) => member !== id);
   host.log.warn({ lastLogIndex, term, others }, 'continues as the only voter of a new cluster');
+}
+
+/** The members once `id` has removed all others for good. */
+export function soleMembers(
+  id: NodeId,
+  before: Configuration,
+  addresses: Configuration['addresses'],
+): Configuration {
+  return {
+    voters: [id],
+    votersOutgoing: [],
+    learners: [],
+    removed: [...before.removed, ...membersOf(before).filter((member) => member !== id)],
+    addresses: addresses.filter((address) => address.id === id),
+  };
 }
 
 /** What to append to a log with this end, whose newest configuration is `configuration`. */
@@ -47,14 +61,7 @@ export function soleVoterChange(
   configuration: Configuration,
   { end, hardState }: { readonly end: LogPosition; readonly hardState: Pick<HardState, 'currentTerm'> },
 ): { readonly hardState: HardState; readonly entries: readonly LogEntry[] } {
-  const alone: Configuration = {
-    ...configuration,
-    voters: [id],
-    votersOutgoing: [],
-    learners: [],
-    removed: [...configuration.removed, ...membersOf(configuration).filter((member) => member !== id)],
-    addresses: bootstrap.addresses.filter((address) => address.id === id),
-  };
+  const alone = { ...configuration, ...soleMembers(id, configuration, bootstrap.addresses) };
   const term = Math.max(hardState.currentTerm, end.term) + 1;
   const entry = new LogEntry(end.index + 1, term, EntryKind.Configuration, encodeConfiguration(alone));
   return { hardState: { currentTerm: term, votedFor: id }, entries: [entry] };

@@ -49,7 +49,6 @@ export class NodeGroups {
       firstGroups: [GROUP_ID, ...own],
       logOptions: (checkpoint) => logOptions(settings, host, checkpoint),
       afterTurn: (action) => turns.afterTurn(action),
-      failed: (error) => host.failed(error),
     }).catch((error: unknown) => {
       throw withRemedy(error, damageRemedy('raft', settings.bootstrap.voters.length));
     });

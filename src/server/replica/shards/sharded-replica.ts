@@ -7,6 +7,7 @@ import { type ShardId, shardIds, shardOfGroup } from '../../../contracts/shards/
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import type { Configuration, LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
+import { runOffline } from '../data-folder.js';
 import type { Host } from '../host.js';
 import { type NodeReplica, waitUntil } from '../node-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../raft/raft-replica.js';
@@ -108,7 +109,8 @@ export class ShardedReplica implements NodeReplica {
     host: Host,
     rules: ShardedRules = {},
   ): Promise<ShardedReplica> {
-    if (settings.isSoleSurvivor === true) await becomeSoleSurvivor(settings, host);
+    if (settings.isSoleSurvivor === true)
+      await runOffline(host, (host) => becomeSoleSurvivor(settings, host));
     let replica: ShardedReplica | null = null;
     const hooks = {
       beforeFlush: () => replica?.announceChanges(),

@@ -7,7 +7,6 @@
  */
 import { groupOf, shardIds } from '../../../contracts/shards/slots.js';
 import { GROUP_ID, type GroupId, type HardState, type LogEntry } from '../../../protocols/consensus/types.js';
-import type { GroupLog } from '../../wal/group-log.js';
 import { EMPTY_LOG } from '../../wal/log/log-checks.js';
 import { forgetLoss } from '../../wal/loss.js';
 import {
@@ -19,7 +18,7 @@ import {
 import { groupFolder } from '../../wal/shared/group-folders.js';
 import { SharedLog } from '../../wal/shared/shared-log.js';
 import { SnapshotFiles } from '../../wal/snapshots/snapshot-files.js';
-import { logOptions } from '../data-folder.js';
+import { appendDurably, logOptions } from '../data-folder.js';
 import type { Host } from '../host.js';
 import { soleVoterChange } from '../raft/sole-voter.js';
 import { versionOf } from './moving/placements.js';
@@ -41,18 +40,18 @@ export async function becomeSoleSurvivor(settings: ShardedSettings, host: Host):
     );
   const own = Object.entries(copies.get(GROUP_ID)?.configuration?.placement?.weights ?? {});
   const weights = Object.fromEntries(own.filter(([node]) => node === settings.id));
-  await withLog(settings, host, async (log) => {
-    await continueAlone(log, host, GROUP_ID, copies.get(GROUP_ID), (copy) =>
-      soleVoterChange(settings, { ...(copy.configuration ?? first), placement: { version, weights } }, copy),
+  const log = await openLog(settings, host);
+  await continueAlone(log, host, GROUP_ID, copies.get(GROUP_ID), (copy) =>
+    soleVoterChange(settings, { ...(copy.configuration ?? first), placement: { version, weights } }, copy),
+  );
+  for (const shard of shardIds(settings.sharding.shards)) {
+    const ofShard = shardSettings(settings, shard, []);
+    const configuration = { ...ofShard.bootstrap, placement: { version } };
+    await continueAlone(log, host, groupOf(shard), copies.get(groupOf(shard)), (copy) =>
+      soleVoterChange(ofShard, configuration, copy),
     );
-    for (const shard of shardIds(settings.sharding.shards)) {
-      const ofShard = shardSettings(settings, shard, []);
-      const configuration = { ...ofShard.bootstrap, placement: { version } };
-      await continueAlone(log, host, groupOf(shard), copies.get(groupOf(shard)), (copy) =>
-        soleVoterChange(ofShard, configuration, copy),
-      );
-    }
-  });
+  }
+  await log.close();
   host.log.warn({ version }, 'continues as the only voter of a new cluster');
 }
 
@@ -63,22 +62,22 @@ async function takeNewerCopies(settings: ShardedSettings, host: Host, folder: st
     ([group, { end }]) => compareEnds(end, own.get(group)?.end ?? EMPTY_LOG) > 0,
   );
   if (newer.length === 0) return;
-  await withLog(settings, host, async (log) => {
-    for (const [group, { end, entries, hardState, snapshot }] of newer) {
-      if (log.groups.includes(group)) await log.drop(group);
-      await log.create([group], null);
-      const storage = log.storageOf(group);
-      if (snapshot !== null) {
-        const files = await SnapshotFiles.open(storage.snapshotsFolder, { fileSystem });
-        await files.write(snapshot, contentOfSnapshotIn(fileSystem, groupFolder(folder, group)));
-        await files.close();
-      }
-      const { wal } = await storage.openLog(snapshot);
-      const state = { currentTerm: Math.max(hardState.currentTerm, end.term), votedFor: null };
-      for (const batch of inBatches(entries)) await append(wal, state, batch);
-      host.log.info({ group, folder, end }, 'took a newer copy of a group from another node');
+  const log = await openLog(settings, host);
+  for (const [group, { end, entries, hardState, snapshot }] of newer) {
+    if (log.groups.includes(group)) await log.drop(group);
+    await log.create([group], null);
+    const storage = log.storageOf(group);
+    if (snapshot !== null) {
+      const files = await SnapshotFiles.open(storage.snapshotsFolder, { fileSystem });
+      await files.write(snapshot, contentOfSnapshotIn(fileSystem, groupFolder(folder, group)));
+      await files.close();
     }
-  });
+    const { wal } = await storage.openLog(snapshot);
+    const state = { currentTerm: Math.max(hardState.currentTerm, end.term), votedFor: null };
+    for (const batch of inBatches(entries)) await appendDurably(wal, { hardState: state, entries: batch });
+    host.log.info({ group, folder, end }, 'took a newer copy of a group from another node');
+  }
+  await log.close();
 }
 
 type KnownCopy = Pick<GroupCopy, 'configuration' | 'end' | 'hardState' | 'snapshot'>;
@@ -101,33 +100,18 @@ async function continueAlone(
   if (!log.groups.includes(group)) await log.create([group], null);
   const storage = log.storageOf(group);
   const { recovered, wal } = await storage.openLog(copy.snapshot);
-  const { entries, hardState } = changeOf(copy);
-  await append(wal, hardState, entries);
+  await appendDurably(wal, changeOf(copy));
   if (recovered.loss !== null) await forgetLoss(host.fileSystem, storage.folder);
 }
 
-/** A failure of the disk rejects, instead of leaving `work` waiting. */
-async function withLog(
-  settings: ShardedSettings,
-  host: Host,
-  work: (log: SharedLog) => Promise<void>,
-): Promise<void> {
-  await new Promise<void>((resolve, failed) => {
-    SharedLog.open({
-      dataFolder: settings.dataFolder,
-      fileSystem: host.fileSystem,
-      firstGroups: [GROUP_ID],
-      logOptions: (checkpoint) => logOptions(settings, host, checkpoint),
-      afterTurn: (action) => void Promise.resolve().then(action),
-      failed,
-    })
-      .then((log) => work(log).then(() => log.close()))
-      .then(resolve, failed);
+function openLog(settings: ShardedSettings, host: Host): Promise<SharedLog> {
+  return SharedLog.open({
+    dataFolder: settings.dataFolder,
+    fileSystem: host.fileSystem,
+    firstGroups: [GROUP_ID],
+    logOptions: (checkpoint) => logOptions(settings, host, checkpoint),
+    afterTurn: (action) => void Promise.resolve().then(action),
   });
-}
-
-function append(wal: GroupLog, hardState: HardState, entries: readonly LogEntry[]): Promise<void> {
-  return new Promise((resolve) => wal.append({ sequence: 0, hardState, entries }, resolve));
 }
 
 /** At least one batch, which may be empty. */

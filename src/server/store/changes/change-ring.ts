@@ -39,8 +39,7 @@ export class ChangeRing {
   /** The changes of all revisions after `compacted`, up to and including `revision`, are here. */
   compacted = 0;
   revision = 0;
-  /** Called whenever `revision` has changed. */
-  advanced: (() => void) | null = null;
+  private readonly listeners = new Set<() => void>();
   private first = new Block(Buffer.alloc(0));
   private last = this.first;
   private bytes = 0;
@@ -61,10 +60,16 @@ export class ChangeRing {
     writeRange(value, this.last.bytes, at + key.length);
   }
 
+  /** Calls `listener` whenever `revision` has changed, until the returned function is called. */
+  subscribe(listener: () => void): () => void {
+    this.listeners.add(listener);
+    return () => void this.listeners.delete(listener);
+  }
+
   /** All changes of the next revision have been added. */
   advance(): void {
     this.revision += 1;
-    this.advanced?.();
+    if (this.listeners.size > 0) for (const listener of this.listeners) listener();
   }
 
   /** Continues after `revision`, whose changes and all before are unknown. */
@@ -77,7 +82,7 @@ export class ChangeRing {
     this.bytes = 0;
     this.compacted = revision;
     this.revision = revision;
-    this.advanced?.();
+    if (this.listeners.size > 0) for (const listener of this.listeners) listener();
   }
 
   /** Reads the changes after `revision`. */

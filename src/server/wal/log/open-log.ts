@@ -1,9 +1,11 @@
 /** Opens a log for writing: recovers and checks everything first, and only then repairs it. */
+
 import { dirname, join } from 'node:path';
 import { EntryList } from '../../../protocols/consensus/entry-list.js';
 import type { GroupId, HardState } from '../../../protocols/consensus/types.js';
 import { BEGUN_FILE, checkLogIsNew, logHasExisted, recordLogExists } from '../begun.js';
 import { type Clock, nodeClock } from '../clock.js';
+import type { DiskFailureError } from '../errors.js';
 import { attempt } from '../files/disk-attempt.js';
 import type { FileSystem } from '../files/file-system.js';
 import { nodeFileSystem } from '../files/node-file-system.js';
@@ -29,6 +31,11 @@ export interface WriteAheadLogOptions {
   readonly log?: WalLog;
   readonly fileSystem?: FileSystem;
   readonly clock?: Clock;
+  /**
+   * Called once if the disk fails; the process must then end. No `done` is called afterwards. Without a handler, the error is
+   * thrown.
+   */
+  readonly onFailure?: ((error: DiskFailureError) => void) | undefined;
   /** Default 8 MiB. */
   readonly segmentBytes?: number;
 }

@@ -26,11 +26,11 @@ const STAGING_BYTES_MAX = MERGED_BYTES_MAX + 4096;
 
 export type { RecoveredLog, WriteAheadLogOptions } from './open-log.js';
 
-export class WriteAheadLog implements GroupLog {
-  onFailure: (error: DiskFailureError) => void = (error) => {
-    throw error;
-  };
+function rethrow(error: DiskFailureError): void {
+  throw error;
+}
 
+export class WriteAheadLog implements GroupLog {
   private readonly queue = new AppendQueue();
   /** Batches are encoded here; grows as needed, up to a limit. */
   private staging: Buffer = Buffer.alloc(0);
@@ -48,6 +48,7 @@ export class WriteAheadLog implements GroupLog {
   private constructor(
     opened: OpenedLog,
     private readonly clock: Clock,
+    private onFailure = rethrow,
   ) {
     this.segments = opened.segments;
     this.appended = opened.state;
@@ -64,7 +65,7 @@ export class WriteAheadLog implements GroupLog {
   ): Promise<{ wal: WriteAheadLog; recovered: RecoveredLog }> {
     const background: { fail: (error: unknown) => void } = { fail: () => {} };
     const opened = await openLog(folder, options, (error) => background.fail(error));
-    const wal = new WriteAheadLog(opened, options.clock ?? nodeClock);
+    const wal = new WriteAheadLog(opened, options.clock ?? nodeClock, options.onFailure);
     background.fail = (error) => wal.fail(error);
     if (opened.resetTo !== null) await wal.resetBeforeUse(opened.resetTo);
     return { wal, recovered: opened.recovered };

@@ -1,7 +1,6 @@
 /** One group's part of the shared log. */
 import type { Persist } from '../../../protocols/consensus/effects.js';
 import type { GroupId, LogEntry, LogIndex } from '../../../protocols/consensus/types.js';
-import type { DiskFailureError } from '../errors.js';
 import type { GroupLog } from '../group-log.js';
 import { type LogPosition, type LogState, stateAfter } from '../log/log-checks.js';
 import type { GroupPlaces, Place } from './group-places.js';
@@ -9,8 +8,6 @@ import type { PartWriter } from './part-writer.js';
 import { decodePart, emptyPart, type Part } from './parts.js';
 
 export class LogShare implements GroupLog {
-  /** Not called: the owner of the shared log learns of a failure, once for all groups. */
-  onFailure: (error: DiskFailureError) => void = () => {};
   /** The entries up to here are given up. */
   releasedIndex: LogIndex = 0;
   private unfinishedParts = 0;

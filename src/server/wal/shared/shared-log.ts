@@ -5,7 +5,7 @@
 import { newConfiguration } from '../../../protocols/consensus/configuration.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { GroupId, LogIndex } from '../../../protocols/consensus/types.js';
-import { DamagedLogError, type DiskFailureError, isOutOfRoom } from '../errors.js';
+import { DamagedLogError, isOutOfRoom } from '../errors.js';
 import type { FileSystem } from '../files/file-system.js';
 import type { GroupStorage, OpenedGroupLog } from '../group-log.js';
 import { EMPTY_LOG, type LogPosition } from '../log/log-checks.js';
@@ -24,11 +24,10 @@ export interface SharedLogOptions {
   readonly fileSystem: FileSystem;
   /** The groups of a log that has none yet. */
   readonly firstGroups: readonly GroupId[];
+  /** After their `onFailure`, promises that wait for the disk never settle. */
   logOptions(checkpoint: LogPosition | null): WriteAheadLogOptions;
   /** See `PartWriter`. */
   afterTurn(action: () => void): void;
-  /** The process must end. Promises that wait for the disk never settle after this. */
-  failed(error: DiskFailureError): void;
 }
 
 export class SharedLog {
@@ -56,7 +55,6 @@ export class SharedLog {
     const content = Buffer.concat(pieces);
     const parts = checkpoint === null ? content : partsOfCheckpoint(content, `${dataFolder}/snapshots`);
     const { wal, recovered } = await WriteAheadLog.open(`${dataFolder}/log`, options.logOptions(checkpoint));
-    wal.onFailure = options.failed;
     const writer = new PartWriter(
       wal,
       (checkpoint?.index ?? 0) + recovered.entries.length,

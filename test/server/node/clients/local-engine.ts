@@ -28,6 +28,7 @@ import type { ChangeFeed } from '../../../../src/server/store/changes/change.js'
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../../../src/server/store/command.js';
 import { finish } from '../../../../src/server/store/long-task.js';
+import type { Audience } from '../../../../src/server/store/publication.js';
 import { Store } from '../../../../src/server/store/store.js';
 import { REAL_TIME } from '../../etcd/real-time.js';
 
@@ -60,6 +61,7 @@ export class LocalEngine implements RaftNodeEngine {
   /** Counts that were started and not ended. */
   openCounts = 0;
 
+  audience: Audience | null = null;
   readonly messages: MessageSource;
   /** No lease ends. */
   readonly locks = new ReplicatedLocks(
@@ -82,12 +84,15 @@ export class LocalEngine implements RaftNodeEngine {
     public answers: 'at once' | 'soon' | 'manually' | number = 'soon',
     readonly store = new Store(),
   ) {
-    this.messages = logMessages(this, store);
-    const { lockListener: ofOtherNodes } = store;
-    store.lockListener = (name, lock) => {
-      ofOtherNodes?.(name, lock);
-      queueMicrotask(() => this.locks.waits.changed(name, lock, true));
+    const { catchUp, listen } = logMessages(this, store);
+    this.messages = {
+      catchUp,
+      listen: (audience) => {
+        this.audience = audience;
+        listen(audience);
+      },
     };
+    store.onLockChange((name, lock) => queueMicrotask(() => this.locks.waits.changed(name, lock, true)));
   }
 
   get changes(): ChangeFeed {

@@ -273,10 +273,9 @@ describe('a failing disk', () => {
     'during a %s is reported once, and nothing is acknowledged or retried',
     async (operation) => {
       const disk = new SimulatedDisk();
-      const { wal } = await openOn(disk, null, 65_536);
-      await append(wal, [entry(1)]);
       const failures: DiskFailureError[] = [];
-      wal.onFailure = (error) => failures.push(error);
+      const { wal } = await openOn(disk, null, 65_536, (error) => failures.push(error));
+      await append(wal, [entry(1)]);
       let attempts = 0;
       disk.fault = (now) => {
         if (now !== operation) return null;
@@ -299,11 +298,12 @@ describe('a failing disk', () => {
 
   test('that fills up during a batch is reported as full, and the earlier log is recovered', async () => {
     const disk = new SimulatedDisk();
-    const { wal } = await openOn(disk, null);
-    await append(wal, [entry(1)]);
+    let report = (_error: DiskFailureError): void => {};
     const failed = new Promise<DiskFailureError>((resolve) => {
-      wal.onFailure = resolve;
+      report = resolve;
     });
+    const { wal } = await openOn(disk, null, undefined, report);
+    await append(wal, [entry(1)]);
     disk.fault = (operation) => (operation === 'write' ? failure('ENOSPC') : null);
     wal.append({ sequence: 2, hardState: null, entries: [entry(2)] }, () => expect.unreachable());
     expect((await failed).message).toMatch(/^The disk is full: could not write to .*Free some space/);
@@ -315,9 +315,8 @@ describe('a failing disk', () => {
 
   test('may leave data only in the page cache, and the next start writes it again', async () => {
     const disk = new SimulatedDisk();
-    const { wal } = await openOn(disk, null);
+    const { wal } = await openOn(disk, null, undefined, () => {});
     await append(wal, [entry(1)]);
-    wal.onFailure = () => {};
     disk.fault = (operation) => (operation === 'sync' ? failure('EIO') : null);
     wal.append({ sequence: 2, hardState: null, entries: [entry(2)] }, () => expect.unreachable());
     await wal.close();
@@ -334,7 +333,7 @@ describe('a failing disk', () => {
   test('is reported by an exception if there is no listener', async () => {
     const { wal } = await openOn(new SimulatedDisk(), null);
     const error = new Error('rethrown');
-    expect(() => wal.onFailure(error as DiskFailureError)).toThrow(error);
+    expect(() => Reflect.get(wal, 'onFailure')(error)).toThrow(error);
   });
 });
 

@@ -20,9 +20,14 @@ function openLog(fileSystem: SimulatedDisk) {
     dataFolder: '/data',
     fileSystem,
     firstGroups: [1, 2],
-    logOptions: (snapshot) => ({ groupId: 1, snapshot, fileSystem, segmentBytes: 4096 }),
+    logOptions: (snapshot) => ({
+      groupId: 1,
+      snapshot,
+      fileSystem,
+      segmentBytes: 4096,
+      onFailure: (error) => expect.unreachable(error.message),
+    }),
     afterTurn: queueMicrotask,
-    failed: (error) => expect.unreachable(error.message),
   });
 }
 

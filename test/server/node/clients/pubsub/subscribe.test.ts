@@ -135,7 +135,7 @@ describe('on a node that lags behind', () => {
   it('disconnects subscribers, and only them, if it skips messages', async () => {
     const { host, publisher, subscriber } = await pair();
     await subscriber.call('SUBSCRIBE a');
-    host.engine.store.audience?.missed();
+    host.engine.audience?.missed();
     await until(() => subscriber.ended || subscriber.closed);
     expect(await publisher.call('PUBLISH a 1')).toBe(0);
   });
@@ -196,7 +196,7 @@ describe('a transaction that subscribes', () => {
     await until(() => host.engine.open === 1);
     host.engine.release(1);
     await until(() => host.engine.open === 1);
-    host.engine.store.audience?.deliver(MESSAGE);
+    host.engine.audience?.deliver(MESSAGE);
     return { engine: host.engine, subscriber };
   }
 
@@ -220,7 +220,7 @@ describe('a transaction that subscribes', () => {
     subscriber.send('EXEC');
     await until(() => engine.open === 1);
     engine.release(1);
-    engine.store.audience?.deliver(MESSAGE);
+    engine.audience?.deliver(MESSAGE);
     engine.refusal = new ErrorReply('TRYAGAIN the leader has changed');
     engine.release();
     expect(await subscriber.next(1)).toEqual(['-TRYAGAIN the leader has changed']);
@@ -230,7 +230,7 @@ describe('a transaction that subscribes', () => {
 
   it('is closed if its node misses messages meanwhile', async () => {
     const { engine, subscriber } = await interrupted([], ['GET k', 'SUBSCRIBE a']);
-    engine.store.audience?.missed();
+    engine.audience?.missed();
     engine.release();
     expect(await subscriber.next(1)).toEqual([]);
   });
