@@ -4,12 +4,12 @@
  * them.
  */
 
+import { copyBytes } from './copy-bytes.js';
+
 const SLAB_BYTES = 64 * 1024;
 /** Pieces of at least this size are not copied: all peers are sent the same memory. */
 export const UNCOPIED_BYTES_MIN = 64 * 1024;
 const EMPTY = Buffer.alloc(0);
-/** Up to this length, copying bytes one by one beats the call into the runtime. */
-const SHORT_RANGE_BYTES_MAX = 128;
 const FLOAT64_BYTES = 8;
 const UINT32_BYTES = 4;
 
@@ -70,9 +70,7 @@ export class OutputBuffer {
   /** The bytes from `start` up to but not including `end`. */
   writeRange(bytes: Uint8Array, start: number, end: number): void {
     this.reserve(end - start);
-    const { slab } = this;
-    if (end - start > SHORT_RANGE_BYTES_MAX) slab.set(bytes.subarray(start, end), this.end);
-    else for (let at = start; at < end; at += 1) slab[this.end + at - start] = bytes[at] as number;
+    copyBytes(bytes, start, end, this.slab, this.end);
     this.end += end - start;
   }
 

@@ -13,18 +13,19 @@ export class PayloadReader {
   constructor(
     readonly bytes: Uint8Array,
     public position = 0,
+    private readonly end: number = bytes.length,
   ) {}
 
   readByte(): number {
     const byte = this.bytes[this.position];
-    if (byte === undefined) throw new TruncatedBytesError(this.position);
+    if (byte === undefined || this.position >= this.end) throw new TruncatedBytesError(this.position);
     this.position += 1;
     return byte;
   }
 
   readFloat64(): number {
     const { bytes, position } = this;
-    if (position + FLOAT64_BYTES > bytes.length) throw new TruncatedBytesError(position);
+    if (position + FLOAT64_BYTES > this.end) throw new TruncatedBytesError(position);
     for (let at = 0; at < FLOAT64_BYTES; at += 1) {
       scratchBytes[FLOAT64_BYTES - 1 - at] = bytes[position + at] ?? 0;
     }
@@ -56,14 +57,14 @@ export class PayloadReader {
 
   /** Moves past `length` bytes and returns where they start. */
   pass(length: number): number {
-    const { bytes, position } = this;
-    if (position + length > bytes.length) throw new TruncatedBytesError(position);
+    const { position } = this;
+    if (position + length > this.end) throw new TruncatedBytesError(position);
     this.position = position + length;
     return position;
   }
 
   expectEnd(): void {
-    if (this.position !== this.bytes.length) this.fail('unexpected bytes after the end');
+    if (this.position !== this.end) this.fail('unexpected bytes after the end');
   }
 
   fail(reason: string): never {

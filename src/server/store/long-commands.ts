@@ -1,11 +1,16 @@
 /** Which commands a node runs with pauses, because they may take long although they are short. */
 
-import { commandName } from './codec/command-codec.js';
+import { commandName, setsClock } from './codec/command-codec.js';
+import { isPlainSet } from './codec/plain-set.js';
 import type { ReadCommand, SingleCommand } from './command.js';
 import { commandTable, longHandlerOf } from './commands/command-table.js';
 import { readsByPattern } from './commands/sort/patterns.js';
 import { COMBINING_COMMANDS } from './growth.js';
 import { DATABASE_COUNT } from './keyspace/keyspace.js';
+
+/** Smaller entries never take long, unless they set the clock back or change many elements of a collection. */
+const LONG_ENTRY_BYTES_MIN = 16 * 1024;
+const QUICK_ENTRY_BYTES_MAX = 1024;
 
 /** Their work depends on the data, not on their arguments. */
 const LONG_WRITES: ReadonlySet<string> = new Set([
@@ -14,8 +19,15 @@ const LONG_WRITES: ReadonlySet<string> = new Set([
   ...['PFMERGE', 'XAUTOCLAIM', 'XGROUP', 'XREADGROUP'],
 ]);
 
-/** Whether the encoded command at `start` is one of these, or may contain one. */
-export function mayWriteLong(bytes: Uint8Array, start: number): boolean {
+/** Whether the encoded command from `start` to `end` takes microseconds, whatever the store holds. */
+export function isQuickWrite(bytes: Uint8Array, start: number, end: number): boolean {
+  return end - start <= QUICK_ENTRY_BYTES_MAX && isPlainSet(bytes, start);
+}
+
+/** Whether the encoded command from `start` to `end` must be applied with pauses. */
+export function mayWriteLong(bytes: Uint8Array, start: number, end: number): boolean {
+  if (isQuickWrite(bytes, start, end)) return false;
+  if (end - start >= LONG_ENTRY_BYTES_MIN || setsClock(bytes, start)) return true;
   const name = commandName(bytes, start);
   return name === null || LONG_WRITES.has(name);
 }

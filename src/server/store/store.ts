@@ -12,7 +12,7 @@ import { REPLY_BYTES_MAX } from '../../base/resp/limits.js';
 import { type BinaryString, type ErrorReply, NULL_ARRAY, OK, type Reply } from '../../base/resp/reply.js';
 import { replyBytesMax } from '../../base/resp/reply-size.js';
 import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
-import { invariant } from '../../protocols/consensus/invariant.js';
+import { InvariantError, invariant } from '../../protocols/consensus/invariant.js';
 import type { LogIndex } from '../../protocols/consensus/types.js';
 import type { ChangeFeed } from './changes/change.js';
 import { ChangeListeners } from './changes/change-listeners.js';
@@ -139,8 +139,7 @@ export class Store {
     if (setsClock(payload, start)) return finish(this.applyLong(index, payload.subarray(start, end)));
     // The short way of a plain SET makes no texts, which listeners need.
     const set = this.startRecording() ? null : plainSetIn(payload, start, end);
-    const reply =
-      set === null ? this.run(this.begin(index, payload.subarray(start, end))) : this.applySet(set, index);
+    const reply = set === null ? this.run(this.begin(index, payload, start, end)) : this.applySet(set, index);
     this.advance(index);
     return reply;
   }
@@ -152,17 +151,15 @@ export class Store {
   *applyLong(index: LogIndex, payload: Uint8Array): LongTask<Reply> {
     this.startRecording();
     if (setsClock(payload, 0)) yield* this.setClockBack(-commandTime(payload));
-    const reply = yield* this.runLong(this.begin(index, payload));
+    const reply = yield* this.runLong(this.begin(index, payload, 0, payload.length));
     this.advance(index);
     return reply;
   }
 
   /** Moves past the entry at `index`, which must follow `lastApplied`. Enough for an entry without a command. */
   advance(index: LogIndex): void {
-    invariant(
-      index === this.appliedIndex + 1,
-      () => `entry ${index} cannot follow entry ${this.appliedIndex}`,
-    );
+    if (index !== this.appliedIndex + 1)
+      throw new InvariantError(`entry ${index} cannot follow entry ${this.appliedIndex}`);
     this.appliedIndex = index;
     const changes = this.recorder.take();
     this.history.advance();
@@ -257,7 +254,7 @@ export class Store {
   /** Removes keys that are due by now. Returns true if there are so many that some may be left for later entries. */
   private passTime(timeMs: number, expiredMax: number): boolean {
     if (timeMs > this.clockMs) this.clockMs = Math.floor(timeMs);
-    if (this.keyspace.nextExpiryMs > this.clockMs) return false;
+    if (!this.keyspace.hasExpired(this.clockMs)) return false;
     return this.keyspace.expire(this.clockMs, expiredMax) === expiredMax;
   }
 
@@ -276,8 +273,8 @@ export class Store {
   }
 
   /** Prepares the execution of an entry. */
-  private begin(index: LogIndex, payload: Uint8Array): StoredCommand {
-    const { command, timeMs } = openCommand(payload);
+  private begin(index: LogIndex, payload: Uint8Array, start: number, end: number): StoredCommand {
+    const { command, timeMs } = openCommand(payload, start, end);
     this.passTime(timeMs, command.kind === 'clock' ? EXPIRED_BY_CLOCK_ENTRY_MAX : EXPIRED_BY_ENTRY_MAX);
     const { execution } = this;
     execution.nowMs = this.clockMs;

@@ -4,10 +4,13 @@
  * leader.
  */
 import type { LogEntry } from '../../../protocols/consensus/types.js';
+import { isQuickWrite } from '../../store/long-commands.js';
 import type { Host } from '../host.js';
 
 /** How long a node applies entries in one turn. */
 export const APPLY_MS = 10;
+/** Reading the clock is not free, so up to this many quick entries share one reading. */
+const QUICK_ENTRIES_MAX = 16;
 
 export class Applier {
   /** How long all slices have taken. */
@@ -46,14 +49,14 @@ export class Applier {
     const deadlineMs = this.deadlineMs ?? startedMs + this.budgetMs();
     this.deadlineMs = deadlineMs;
     if (startedMs >= deadlineMs) return [];
-    let nowMs = startedMs;
     for (let entry = this.entries[from]; entry !== undefined; entry = this.entries[this.position]) {
-      if (this.machine.apply(entry)) this.position += 1;
+      const isApplied = this.machine.apply(entry);
+      if (isApplied) this.position += 1;
       // The size of an entry does not tell how long it takes: a few bytes can ask for the digest of a huge value.
-      nowMs = this.host.nowMs();
-      if (nowMs >= deadlineMs) break;
+      const wasQuick = isApplied && isQuickWrite(entry.bytes, entry.end - entry.dataBytes, entry.end);
+      if ((!wasQuick || this.position % QUICK_ENTRIES_MAX === 0) && this.host.nowMs() >= deadlineMs) break;
     }
-    this.busyMs += nowMs - startedMs;
+    this.busyMs += this.host.nowMs() - startedMs;
     return from === 0 && this.isDone ? this.entries : this.entries.slice(from, this.position);
   }
 

@@ -7,15 +7,11 @@
 import type { Reply } from '../../../base/resp/reply.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { LogEntry } from '../../../protocols/consensus/types.js';
-import { setsClock } from '../../store/codec/command-codec.js';
 import { mayWriteLong } from '../../store/long-commands.js';
 import type { LongTask } from '../../store/long-task.js';
 import type { Store } from '../../store/store.js';
 import type { Host } from '../host.js';
 import { LongTasks } from '../long-tasks.js';
-
-/** Smaller entries never take long, unless they set the clock back or change many elements of a collection. */
-const LONG_ENTRY_BYTES_MIN = 16 * 1024;
 
 interface ExclusiveRead {
   readonly begin: () => LongTask<Reply>;
@@ -53,8 +49,7 @@ export class SharedMachine {
     const { bytes, dataBytes, end, index } = entry;
     invariant(this.isWhole || index === this.unfinishedIndex, 'an entry interrupts a partly applied one');
     const start = end - dataBytes;
-    const isShort = dataBytes < LONG_ENTRY_BYTES_MIN && !setsClock(bytes, start);
-    if (isShort && !mayWriteLong(bytes, start)) return this.store.apply(index, bytes, start, end);
+    if (!mayWriteLong(bytes, start, end)) return this.store.apply(index, bytes, start, end);
     this.unfinishedIndex = index;
     this.unfinished ??= this.store.applyLong(index, entry.data);
     const step = this.unfinished.next();

@@ -4,7 +4,7 @@
  */
 import { CHANGE_TYPES, type ChangeType } from '../../../base/resp/changes.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import type { ByteRange } from '../keyspace/key-bytes.js';
+import { type ByteRange, copyRange } from '../keyspace/key-bytes.js';
 import type { WatchedChange, WatchedCommit } from './change.js';
 
 export const HISTORY_BYTES_MAX = 32 * 1024 * 1024;
@@ -56,8 +56,8 @@ export class ChangeRing {
   /** Like `add`, without making texts. */
   addPut(database: number, key: ByteRange, value: ByteRange): void {
     const at = this.begin(PUT, database, key.length, value.length);
-    writeRange(key, this.last.bytes, at);
-    writeRange(value, this.last.bytes, at + key.length);
+    copyRange(key, this.last.bytes, at);
+    copyRange(value, this.last.bytes, at + key.length);
   }
 
   /** Calls `listener` whenever `revision` has changed, until the returned function is called. */
@@ -201,10 +201,4 @@ class StoredChange implements WatchedChange {
 function writeText(text: BinaryString, target: Buffer, to: number): void {
   if (text.length > SHORT_BYTES_MAX) target.write(text, to, 'latin1');
   else for (let at = 0; at < text.length; at += 1) target[to + at] = text.charCodeAt(at);
-}
-
-function writeRange({ bytes, length, start }: ByteRange, target: Buffer, to: number): void {
-  if (length > SHORT_BYTES_MAX)
-    target.set(new Uint8Array(bytes.buffer, bytes.byteOffset + start, length), to);
-  else for (let at = 0; at < length; at += 1) target[to + at] = bytes[start + at] as number;
 }

@@ -123,8 +123,12 @@ export function decodeCommand(payload: Uint8Array): { command: WriteCommand; tim
 }
 
 /** Like `decodeCommand`, but errors in a transaction are thrown when the visit reaches them. */
-export function openCommand(payload: Uint8Array): { command: StoredCommand; timeMs: number } {
-  const reader = new PayloadReader(payload);
+export function openCommand(
+  payload: Uint8Array,
+  start = 0,
+  end: number = payload.length,
+): { command: StoredCommand; timeMs: number } {
+  const reader = new PayloadReader(payload, start, end);
   const timeMs = reader.readFloat64();
   const command = readCommand(reader);
   if (command.kind !== 'transaction') reader.expectEnd();

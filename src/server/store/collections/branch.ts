@@ -1,9 +1,9 @@
 /**
- * An inner node of the tree. It counts the entries below it and holds no keys: a search compares with the first entry
- * of each child. Its methods mean the same as those of a page.
+ * An inner node of the tree. It counts the entries below it and holds no whole keys: a search compares with the first
+ * entry of each child. Its methods mean the same as those of a page.
  */
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { compareKey } from './entry.js';
+import { compareKey, prefixOf, readPrefix } from './entry.js';
 import { type Owner, PAGE_BYTES, Page, type Put, type Visit } from './page.js';
 
 const CHILDREN_MAX = 32;
@@ -13,20 +13,28 @@ const JOINED_FILL_MAX = 0.75;
 export type TreeNode = Page | Branch;
 
 export class Branch {
-  size = 0;
-  byteLength = 0;
+  size: number;
+  byteLength: number;
   first: Page;
+  /**
+   * The size of each child, and the prefix of its first key. The children are rarely in the processor's caches, and with
+   * these a search visits few of them.
+   */
+  private readonly sizes: number[];
+  private readonly prefixes: number[];
 
   /** The children have the same height, and none is empty. */
   constructor(
     private readonly owner: Owner,
     readonly children: TreeNode[],
+    /** A branch with the same children, which then need not be visited. */
+    original?: Branch,
   ) {
-    this.first = this.child(0).first;
-    for (const child of children) {
-      this.size += child.size;
-      this.byteLength += child.byteLength;
-    }
+    this.first = original?.first ?? this.child(0).first;
+    this.sizes = original?.sizes.slice() ?? children.map(({ size }) => size);
+    this.prefixes = original?.prefixes.slice() ?? children.map(firstPrefix);
+    this.size = original?.size ?? sumOf(this.sizes);
+    this.byteLength = original?.byteLength ?? sumOf(children.map(({ byteLength }) => byteLength));
   }
 
   get fill(): number {
@@ -47,16 +55,20 @@ export class Branch {
     return this.child(index).valueAt(rest);
   }
 
-  search(key: BinaryString): number {
+  search(key: BinaryString, prefix: number = prefixOf(key)): number {
+    const { prefixes, sizes } = this;
     let low = 0;
-    for (let high = this.children.length - 1; low < high; ) {
+    for (let high = sizes.length - 1; low < high; ) {
       const middle = (low + high + 1) >> 1;
-      if (compareKey(this.child(middle).first.bytes, 0, key) <= 0) low = middle;
+      const known = prefixes[middle] as number;
+      if (known === prefix ? compareKey(this.child(middle).first.bytes, 0, key) <= 0 : known < prefix)
+        low = middle;
       else high = middle - 1;
     }
     let before = 0;
-    for (let index = 0; index < low; index += 1) before += this.child(index).size;
-    const found = this.child(low).search(key);
+    for (let index = 0; index < low; index += 1) before += sizes[index] as number;
+    const child = this.child(low);
+    const found = child instanceof Page ? child.search(key) : child.search(key, prefix);
     return found < 0 ? found - before : found + before;
   }
 
@@ -112,7 +124,15 @@ export class Branch {
       }
     }
     const branch = this.ownedBy(put.owner);
-    return branch.attach(index, branch.detach(index).put(rest, put)).splitIfFull();
+    const replacement = branch.detach(index).put(rest, put);
+    if (Array.isArray(replacement) || put.replaced === 1)
+      return branch.attach(index, replacement).splitIfFull();
+    // The usual case: the child has grown, so it need not be joined to a neighbor.
+    branch.children[index] = replacement;
+    branch.count(index);
+    if (rest === 0) branch.prefixes[index] = firstPrefix(replacement);
+    if (index === 0) branch.first = replacement.first;
+    return branch;
   }
 
   append(owner: Owner, page: Page): Branch | Branch[] {
@@ -141,16 +161,18 @@ export class Branch {
 
   /** The child that has a rank, and the rank within it. The end belongs to the last child. */
   private locate(rank: number): { index: number; rest: number } {
-    let index = this.children.length - 1;
-    let rest = rank - (this.size - this.child(index).size);
+    const { sizes } = this;
+    let index = sizes.length - 1;
+    let rest = rank - (this.size - (sizes[index] as number));
     if (rest < 0) {
-      for (index = 0, rest = rank; rest >= this.child(index).size; index += 1) rest -= this.child(index).size;
+      for (index = 0, rest = rank; rest >= (sizes[index] as number); index += 1)
+        rest -= sizes[index] as number;
     }
     return { index, rest };
   }
 
   private ownedBy(owner: Owner): Branch {
-    return owner === this.owner ? this : new Branch(owner, this.children.slice());
+    return owner === this.owner ? this : new Branch(owner, this.children.slice(), this);
   }
 
   /** Leaves a child out of the totals until `attach` replaces it. */
@@ -163,14 +185,28 @@ export class Branch {
 
   private attach(index: number, replacement: TreeNode | TreeNode[]): this {
     const end = index + (Array.isArray(replacement) ? replacement.length : 1);
-    if (Array.isArray(replacement)) this.children.splice(index, 1, ...replacement);
-    else this.children[index] = replacement;
-    for (let at = index; at < end; at += 1) {
-      this.size += this.child(at).size;
-      this.byteLength += this.child(at).byteLength;
+    if (Array.isArray(replacement)) this.replaceChildren(index, 1, replacement);
+    else {
+      this.children[index] = replacement;
+      this.prefixes[index] = firstPrefix(replacement);
     }
+    for (let at = index; at < end; at += 1) this.count(at);
     this.joinSparse(index, end);
     return this;
+  }
+
+  /** Adds a child to the totals. */
+  private count(index: number): void {
+    const { byteLength, size } = this.child(index);
+    this.size += size;
+    this.byteLength += byteLength;
+    this.sizes[index] = size;
+  }
+
+  private replaceChildren(index: number, count: number, nodes: readonly TreeNode[]): void {
+    this.children.splice(index, count, ...nodes);
+    this.sizes.splice(index, count, ...nodes.map(({ size }) => size));
+    this.prefixes.splice(index, count, ...nodes.map(firstPrefix));
   }
 
   /** Joins each child from `low` through `high` to the one before it, if the two are sparse. */
@@ -182,7 +218,7 @@ export class Branch {
       if (left.fill + right.fill > JOINED_FILL_MAX) continue;
       const joined =
         left instanceof Page ? left.join(owner, right as Page) : left.join(owner, right as Branch);
-      children.splice(index - 1, 2, joined);
+      this.replaceChildren(index - 1, 2, [joined]);
     }
     this.first = this.child(0).first;
   }
@@ -193,4 +229,12 @@ export class Branch {
     const middle = children.length >> 1;
     return [new Branch(owner, children.slice(0, middle)), new Branch(owner, children.slice(middle))];
   }
+}
+
+function firstPrefix(node: TreeNode): number {
+  return readPrefix(node.first.bytes, 0);
+}
+
+function sumOf(numbers: readonly number[]): number {
+  return numbers.reduce((sum, each) => sum + each, 0);
 }

@@ -8,6 +8,8 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 /** Up to these lengths, handling characters one by one beats the call into the runtime. */
 const SHORT_WRITE_LENGTH_MAX = 24;
 const SHORT_READ_LENGTH_MAX = 6;
+/** So many bytes are exact in a double. */
+const PREFIX_BYTES = 6;
 
 /** The parts of the entry that was located last. Sharing them saves an object for each entry. */
 const located = { keyStart: 0, valueStart: 0, end: 0 };
@@ -81,6 +83,23 @@ export function compareKey(bytes: Buffer, offset: number, key: BinaryString): nu
     if (difference !== 0) return difference;
   }
   return length - key.length;
+}
+
+/** The first bytes of a key as a number. Keys with different prefixes compare as these do. */
+export function prefixOf(key: BinaryString): number {
+  let prefix = 0;
+  for (let at = 0; at < PREFIX_BYTES; at += 1)
+    prefix = prefix * 256 + (at < key.length ? key.charCodeAt(at) : 0);
+  return prefix;
+}
+
+/** The same for the key of an entry. */
+export function readPrefix(bytes: Buffer, offset: number): number {
+  const { keyStart, valueStart } = locate(bytes, offset);
+  let prefix = 0;
+  for (let at = keyStart; at < keyStart + PREFIX_BYTES; at += 1)
+    prefix = prefix * 256 + (at < valueStart ? (bytes[at] as number) : 0);
+  return prefix;
 }
 
 /** Compares from the end, because names tend to begin alike. */

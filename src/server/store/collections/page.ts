@@ -1,4 +1,5 @@
 /** A leaf of the tree: consecutive entries in one buffer. An entry that is larger than a page has one to itself. */
+import { copyBytes } from '../../../base/bytes/copy-bytes.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { compareKey, hasKey, overwriteValue, readKey, readValue, skipEntries, writeEntry } from './entry.js';
 
@@ -11,8 +12,6 @@ const POOLED_SPARE_BYTES = 128;
 const POOLED_BYTES_MAX = 4095 - POOLED_SPARE_BYTES;
 /** To reach an entry, a search must pass all before it. Short steps pass few that it does not have to. */
 const SEARCH_STEP_MAX = 15;
-/** Up to this length, copying bytes one by one beats making a view. */
-const SHORT_COPY_BYTES_MAX = 96;
 const NO_BYTES = Buffer.alloc(0);
 
 /** Only its owner may change a node of the tree. Anyone else changes a copy. */
@@ -36,6 +35,8 @@ export class Page {
   byteLength = 0;
   /** The rank and offset of the entry found last. As one number, they agree even if a script is terminated. */
   private bookmark = 0;
+  /** Ascending marks of the same form, which searches have left, so that later ones need not pass the entries before. */
+  private landmarks: number[] | null = null;
 
   /**
    * Most collections are unpacked for one command, so their first page uses Node's pool of buffers. Other pages live
@@ -91,9 +92,45 @@ export class Page {
         lowOffset = skipEntries(bytes, this.bookmark % PAGE_BYTES, 1);
       }
     }
-    while (low < high) {
-      const middle = low + Math.min((high - low) >> 1, SEARCH_STEP_MAX);
-      const offset = skipEntries(bytes, lowOffset, middle - low);
+    let next = 0;
+    for (let end = this.landmarks?.length ?? 0; next < end; ) {
+      const middle = (next + end) >> 1;
+      const landmark = this.landmarks?.[middle] as number;
+      const rank = landmark >> OFFSET_BITS;
+      if (rank >= high || (rank >= low && compareKey(bytes, landmark % PAGE_BYTES, key) > 0)) {
+        end = middle;
+        high = Math.min(high, rank);
+      } else {
+        next = middle + 1;
+        if (rank <= low) continue;
+        low = rank;
+        lowOffset = landmark % PAGE_BYTES;
+        this.bookmark = landmark;
+      }
+    }
+    return this.searchBetween(key, low, lowOffset, high, next);
+  }
+
+  /** Searches ranks that have no landmark but at their start. New ones belong at `position` of the landmarks. */
+  private searchBetween(
+    key: BinaryString,
+    start: number,
+    startOffset: number,
+    end: number,
+    position: number,
+  ): number {
+    const { bytes } = this;
+    let low = start;
+    let lowOffset = startOffset;
+    for (let high = end, next = position; low < high; ) {
+      const step = Math.min((high - low) >> 1, SEARCH_STEP_MAX);
+      const middle = low + step;
+      const offset = skipEntries(bytes, lowOffset, step);
+      // A pooled page is usually searched only once.
+      if (step === SEARCH_STEP_MAX && !this.isPooled) {
+        this.landmarks = (this.landmarks ?? []).toSpliced(next, 0, (middle << OFFSET_BITS) | offset);
+        next += 1;
+      }
       const order = compareKey(bytes, offset, key);
       if (order > 0) high = middle;
       else {
@@ -198,6 +235,7 @@ export class Page {
   private splice(owner: Owner, from: number, to: number, gapBytes: number, size: number): Page {
     const { bytes, byteLength } = this;
     const page = owner === this.owner ? this : new Page(owner, this.isPooled);
+    if (page === this) this.moveLandmarks(from, to, size - this.size, gapBytes);
     page.size = size;
     page.byteLength = byteLength - (to - from) + gapBytes;
     page.bookmark = 0;
@@ -208,6 +246,21 @@ export class Page {
       copyBytes(bytes, to, byteLength, page.bytes, from + gapBytes);
     } else if (to < byteLength && from + gapBytes !== to) bytes.copyWithin(from + gapBytes, to, byteLength);
     return page;
+  }
+
+  /** The bytes between two offsets become a gap, and the number of entries changes by `added`. */
+  private moveLandmarks(from: number, to: number, added: number, gapBytes: number): void {
+    const { landmarks } = this;
+    if (landmarks === null) return;
+    const shift = added * PAGE_BYTES + gapBytes - (to - from);
+    let kept = 0;
+    for (const landmark of landmarks) {
+      const offset = landmark % PAGE_BYTES;
+      if (offset >= from && offset < to) continue;
+      landmarks[kept] = offset < from ? landmark : landmark + shift;
+      kept += 1;
+    }
+    if (kept < landmarks.length) landmarks.length = kept;
   }
 
   private allocate(): Buffer {
@@ -231,10 +284,4 @@ export class Page {
   private mark(rank: number, offset: number): void {
     this.bookmark = (rank << OFFSET_BITS) | offset;
   }
-}
-
-function copyBytes(source: Uint8Array, start: number, end: number, target: Buffer, offset: number): void {
-  if (end - start > SHORT_COPY_BYTES_MAX)
-    target.set(new Uint8Array(source.buffer, source.byteOffset + start, end - start), offset);
-  else for (let at = start; at < end; at += 1) target[offset + at - start] = source[at] as number;
 }

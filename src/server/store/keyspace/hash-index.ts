@@ -19,6 +19,10 @@ const SPARSE_FACTOR = 8;
  * next resize: after halving, it must lose one record for each 16 of its old buckets before it is halved again.
  */
 const MOVED_PER_CHANGE = 16;
+/** So many buckets are put in order at once. */
+const ORDERED_BUCKETS = 32;
+/** Up to this many records of a bucket are sorted by insertion. */
+const SHORT_BUCKET_MAX = 8;
 
 /** The first record of each bucket; the others are linked. */
 class Buckets {
@@ -35,6 +39,11 @@ class Buckets {
   /** The bucket for a hash. */
   of(hash: number): number {
     return hash >>> (HASH_BITS - this.bits);
+  }
+
+  /** The smallest hash of a bucket. */
+  firstHash(bucket: number): number {
+    return bucket * (1 << (HASH_BITS - this.bits));
   }
 }
 
@@ -81,37 +90,58 @@ export class HashIndex {
    * replica, regardless of the index's history. The index must not change during the iteration.
    */
   *inOrder(fromHash: number): Generator<Address, void, undefined> {
-    const { buckets, older } = this;
-    const border = older === null ? HASH_LIMIT : this.moved * 2 ** (HASH_BITS - older.bits);
-    yield* this.orderedIn(buckets, fromHash, border);
-    if (older !== null) yield* this.orderedIn(older, Math.max(fromHash, border), HASH_LIMIT);
-  }
-
-  /** The records whose hash is at least `fromHash` and less than `toHash`; the buckets beyond have none. */
-  private *orderedIn(
-    { bits, first }: Buckets,
-    fromHash: number,
-    toHash: number,
-  ): Generator<Address, void, undefined> {
-    if (fromHash >= toHash) return;
-    const shift = HASH_BITS - bits;
-    const last = (toHash - 1) >>> shift;
-    for (let bucket = fromHash >>> shift; bucket <= last; bucket += 1) {
-      const address = first[bucket] as Address;
-      if (address === NO_RECORD) continue;
-      if (this.memory.next(address) !== NO_RECORD) yield* this.sortedBucket(address, fromHash);
-      else if (this.memory.hash(address) >= fromHash) yield address;
+    for (let hash = fromHash; hash < HASH_LIMIT; ) {
+      const buckets = this.bucketsFor(hash);
+      const toHash = Math.min(buckets.firstHash(buckets.of(hash) + ORDERED_BUCKETS), this.endOf(buckets));
+      const addresses = this.orderedIn(buckets, hash, toHash);
+      for (let at = 0; at < addresses.length; at += 1) yield addresses[at] as Address;
+      hash = toHash;
     }
   }
 
-  private sortedBucket(first: Address, fromHash: number): readonly Address[] {
+  /** The hash from which on these buckets have no records. */
+  private endOf(buckets: Buckets): number {
+    const { older } = this;
+    return older === null || buckets === older ? HASH_LIMIT : older.firstHash(this.moved);
+  }
+
+  /** The records from `fromHash` up to `toHash`, where a bucket ends or the rest of it is empty. */
+  private orderedIn(buckets: Buckets, fromHash: number, toHash: number): readonly Address[] {
     const { memory } = this;
-    const addresses: Address[] = [];
-    for (let address = first; address !== NO_RECORD; address = memory.next(address)) {
-      if (memory.hash(address) >= fromHash) addresses.push(address);
+    const { first } = buckets;
+    const heads: Address[] = [];
+    const seconds: Address[] = [];
+    for (let bucket = buckets.of(fromHash), last = buckets.of(toHash - 1); bucket <= last; bucket += 1) {
+      if (first[bucket] !== NO_RECORD) heads.push(first[bucket] as Address);
     }
-    return addresses.sort((a, b) => memory.compareKeys(a, b));
+    // Records are rarely in the processor's caches. In a loop of its own, it fetches those of many buckets at once.
+    for (const head of heads) seconds.push(memory.next(head));
+    const ordered: Address[] = [];
+    for (let at = 0; at < heads.length; at += 1) {
+      const head = heads[at] as Address;
+      if (seconds[at] !== NO_RECORD) this.addBucket(ordered, head, fromHash);
+      else if (memory.hash(head) >= fromHash) ordered.push(head);
+    }
+    return ordered;
   }
+
+  /** Appends the records of a bucket in order. Keys may be chosen to collide, so a long one needs a real sort. */
+  private addBucket(ordered: Address[], head: Address, fromHash: number): void {
+    const { memory } = this;
+    const start = ordered.length;
+    for (let address = head; address !== NO_RECORD; address = memory.next(address)) {
+      if (memory.hash(address) < fromHash) continue;
+      let at = ordered.length;
+      const isShort = at - start < SHORT_BUCKET_MAX;
+      for (; isShort && at > start && this.compare(ordered[at - 1] as Address, address) > 0; at -= 1)
+        ordered[at] = ordered[at - 1] as Address;
+      ordered[at] = address;
+    }
+    if (ordered.length - start <= SHORT_BUCKET_MAX) return;
+    for (const address of ordered.splice(start).sort(this.compare)) ordered.push(address);
+  }
+
+  private readonly compare = (one: Address, other: Address): number => this.memory.compareKeys(one, other);
 
   private bucketsFor(hash: number): Buckets {
     const { older } = this;

@@ -1,4 +1,5 @@
 /** Keys and values as bytes within a larger buffer, such as a log entry. */
+import { copyBytes } from '../../../base/bytes/copy-bytes.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { hashBytes } from './key-hash.js';
 
@@ -15,6 +16,10 @@ export interface ByteRange {
   readonly bytes: Uint8Array;
   readonly start: number;
   readonly length: number;
+}
+
+export function copyRange({ bytes, length, start }: ByteRange, target: Uint8Array, to: number): void {
+  copyBytes(bytes, start, start + length, target, to);
 }
 
 export class KeyBytes implements ByteRange {

@@ -75,7 +75,8 @@ export class KeyTable {
 
   /** Whether a frozen copy has yet to read a record. Its collection must not change in place then. */
   isFrozen(address: Address): boolean {
-    return this.frozen.some((each) => each.needs(address));
+    for (const each of this.frozen) if (each.needs(address)) return true;
+    return false;
   }
 
   remove(address: Address): void {

@@ -1,6 +1,6 @@
 /** All databases and the expiry of their keys. Every change to a key is made here. */
 import { DATABASE_COUNT } from '../../../base/resp/limits.js';
-import { invariant } from '../../../protocols/consensus/invariant.js';
+import { InvariantError } from '../../../protocols/consensus/invariant.js';
 import type { Recorder } from '../changes/change.js';
 import { Database } from './database.js';
 import { KeyTable } from './key-table.js';
@@ -18,6 +18,8 @@ export class Keyspace {
     { length: INTERNAL_DATABASE + 1 },
     () => new Database(),
   );
+  /** A lower bound of `nextExpiryMs`. */
+  private noExpiryBeforeMs = Number.NEGATIVE_INFINITY;
 
   /** When the next key expires, in milliseconds since the epoch; Infinity if no key does. */
   get nextExpiryMs(): number {
@@ -26,10 +28,21 @@ export class Keyspace {
     return nextMs;
   }
 
+  /** Whether a key is due at `nowMs`. Every entry asks, so it looks at the databases only if one may be. */
+  hasExpired(nowMs: number): boolean {
+    if (this.noExpiryBeforeMs <= nowMs) this.noExpiryBeforeMs = this.nextExpiryMs;
+    return this.noExpiryBeforeMs <= nowMs;
+  }
+
+  /** Call it when a key gets an expiry time. */
+  noteExpiry(expiresAtMs: number): void {
+    this.noExpiryBeforeMs = Math.min(this.noExpiryBeforeMs, expiresAtMs);
+  }
+
   /** `number` must be at most `INTERNAL_DATABASE`. */
   database(number: number): Database {
     const database = this.databases[number];
-    invariant(database !== undefined, () => `database ${number} does not exist`);
+    if (database === undefined) throw new InvariantError(`database ${number} does not exist`);
     return database;
   }
 

@@ -16,7 +16,7 @@
 
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { Collection } from '../collections/collection.js';
-import type { ByteRange, KeyBytes } from './key-bytes.js';
+import { type ByteRange, copyRange, type KeyBytes } from './key-bytes.js';
 import { type Address, NO_RECORD, Slabs, UNIT_BYTES, WITHIN_SLAB } from './slabs.js';
 
 const HEADER_UNITS = 3;
@@ -28,8 +28,7 @@ const EXPIRES = 1 << 27;
 const RELEASED = 1 << 28;
 const LENGTH_MAX = 2 ** 31 - 1;
 /** Longer parts are copied by the runtime, shorter ones one by one. */
-const SHORT_WORDS_MAX = 128;
-const SHORT_BYTES_MAX = 128;
+const SHORT_WORDS_MAX = 48;
 
 export type RecordValue = BinaryString | ByteRange | Collection;
 
@@ -96,10 +95,10 @@ export class RecordMemory extends Slabs {
   write(address: Address, key: ByteRange, value: RecordValue): void {
     const bytes = this.bytes(address);
     const start = this.keyStart(address);
-    copyRange(bytes, start, key);
+    copyRange(key, bytes, start);
     if (value instanceof Collection) this.keepLongValue(address, value);
     else if (value.length >= LONG_VALUE_BYTES_MIN) this.keepLongValue(address, bytesOf(value));
-    else if (typeof value !== 'string') copyRange(bytes, start + key.length, value);
+    else if (typeof value !== 'string') copyRange(value, bytes, start + key.length);
     else if (value.length > 0) bytes.write(value, start + key.length, value.length, 'latin1');
   }
 
@@ -322,11 +321,6 @@ function contentUnits(keyLength: number, valueLength: number): number {
 function bytesOf(value: BinaryString | ByteRange): Buffer {
   const bytes = Buffer.allocUnsafeSlow(value.length);
   if (typeof value === 'string') bytes.write(value, 0, value.length, 'latin1');
-  else copyRange(bytes, 0, value);
+  else copyRange(value, bytes, 0);
   return bytes;
-}
-
-function copyRange(target: Buffer, to: number, { bytes, length, start }: ByteRange): void {
-  if (length > SHORT_BYTES_MAX) target.set(bytes.subarray(start, start + length), to);
-  else for (let at = 0; at < length; at += 1) target[to + at] = bytes[start + at] as number;
 }

@@ -31,6 +31,7 @@ export class StoredKeys implements Keys, Databases {
     if (record === null) target.delete(KeyBytes.of(key), this.index);
     else {
       const { content, encoding, expiresAtMs } = record;
+      if (expiresAtMs !== null) this.keyspace.noteExpiry(expiresAtMs);
       target.keys.put(KeyBytes.of(key), { value: content, encoding, expiresAtMs, version: this.index });
     }
   }

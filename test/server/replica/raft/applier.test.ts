@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
 import { APPLY_MS, Applier } from '../../../../src/server/replica/raft/applier.js';
+import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
 
 function entries(from: number, count: number): LogEntry[] {
   return Array.from(
@@ -40,6 +41,30 @@ describe('committed entries', () => {
     applier.add([1, 2].map((index) => new LogEntry(index, 1, EntryKind.Command, new Uint8Array(bytes))));
     expect(turn(applier)).toEqual([1]);
     expect(turn(applier)).toEqual([2]);
+  });
+
+  it('share a reading of the clock if they are quick, but a slow one among them ends the slice', () => {
+    let nowMs = 0;
+    let readings = 0;
+    const clock = (): number => {
+      readings += 1;
+      return nowMs;
+    };
+    const apply = ({ index }: LogEntry): boolean => {
+      nowMs += index === 100 ? 30 : 1 / 16;
+      return true;
+    };
+    const applier = new Applier({ nowMs: clock }, { apply });
+    applier.add(
+      entries(1, 1000).map(({ index }) => {
+        const words = index === 100 ? ['DEL', 'key'] : ['SET', 'key', 'value'];
+        const data = encodeCommand({ kind: 'single', database: 0, arguments: words }, 1);
+        return new LogEntry(index, 1, EntryKind.Command, data);
+      }),
+    );
+    expect(turn(applier)).toHaveLength(100);
+    expect(readings).toBeLessThan(10);
+    expect(turn(applier).length).toBeLessThan(16 * (APPLY_MS + 1));
   });
 
   it('are applied in slices if they take long, each exactly once', () => {

@@ -69,6 +69,32 @@ test('sorted keys are found with their ranks, also in a tree of three levels', (
   expect(numbers.filter((at) => (collection.get(keyOf(at)) === null) !== (at % 2 === 1))).toEqual([]);
 });
 
+test('searches find their ranks while short keys come and go, also keys that begin alike', () => {
+  const keyOf = (number: number): string =>
+    ['', '\0', 'same prefix', '\xff\xff'][number % 4] + String(number >> 2);
+  const steps = fc.array(fc.tuple(fc.nat(5999), fc.nat(19)), { minLength: 1500, maxLength: 1500 });
+  fc.assert(
+    fc.property(fc.noShrink(steps), (changes) => {
+      const model = Array.from({ length: 2000 }, (_, at) => keyOf(3 * at)).sort();
+      const collection = new Collection();
+      for (const key of model) collection.set(key, '');
+      for (const [number, action] of changes) {
+        const key = keyOf(number);
+        const rank = model.findLastIndex((each) => each < key) + 1;
+        const isKnown = model[rank] === key;
+        if (collection.find(key) !== (isKnown ? rank : ~rank)) return false;
+        if (action === 0 && number % 8 === 0) collection.fork();
+        else if (action < 3) {
+          collection.removeRange(rank, rank + 1 + 9 * action);
+          model.splice(rank, 1 + 9 * action);
+        } else if (collection.set(key, 'v'.repeat(action % 5))) model.splice(rank, 0, key);
+      }
+      return model.every((key, rank) => collection.find(key) === rank && collection.keyAt(rank) === key);
+    }),
+    { numRuns: 4 },
+  );
+});
+
 test.each(['', '\x00\x06ab', '\x00\x03\x00a', '\x00\x82\x00a'])('%j is no packed collection', (packed) => {
   expect(() => Collection.unpack(packed)).toThrow(MalformedBytesError);
 });
