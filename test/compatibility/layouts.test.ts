@@ -2,15 +2,28 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { FORMATS } from '../../src/contracts/versions/formats.js';
-import { LAYOUTS } from './layouts.js';
+import { partsOfCheckpoint } from '../../src/server/wal/shared/checkpoint.js';
+import { decodeParts, type Part } from '../../src/server/wal/shared/parts.js';
+import { LAYOUTS, PARTS } from './layouts.js';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
-const RECORDED: Readonly<Record<string, string>> = JSON.parse(read('layouts.json'));
+/** The first version of the parts is no longer written. */
+const { 'parts of the shared log, in a checkpoint': FIRST_PARTS = '', ...RECORDED }: Record<string, string> =
+  JSON.parse(read('layouts.json'));
 const ADVICE =
   'raise the version in src/contracts/versions/formats.ts, keep reading the old layout, then update layouts.json';
 
 test.each(Object.keys({ ...RECORDED, ...LAYOUTS }))('the layout of "%s" is unchanged', (name) => {
   expect(Buffer.from(LAYOUTS[name] ?? []).toString('hex'), ADVICE).toBe(RECORDED[name]);
+});
+
+test('the parts of a shared log of version 1 are still read', () => {
+  const shown = (part: Part): unknown => ({
+    ...part,
+    entries: part.entries.map(({ index, term, kind, data }) => [index, term, kind, [...data]]),
+  });
+  const parts = [...decodeParts(partsOfCheckpoint(Buffer.from(FIRST_PARTS, 'hex'), 'folder'))];
+  expect(parts.map(([part]) => shown(part))).toEqual(PARTS.map(shown));
 });
 
 test.each(Object.values(FORMATS))('UPGRADING.md lists $title with version $version', ({ title, version }) => {

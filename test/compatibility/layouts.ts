@@ -25,7 +25,7 @@ import { encodeBatch } from '../../src/server/wal/log/batch.js';
 import { DurableMarkEncoder } from '../../src/server/wal/log/durable-mark.js';
 import { encodeSegmentHeader } from '../../src/server/wal/log/segment-header.js';
 import { encodeCheckpoint } from '../../src/server/wal/shared/checkpoint.js';
-import { emptyPart } from '../../src/server/wal/shared/parts.js';
+import { emptyPart, type Part } from '../../src/server/wal/shared/parts.js';
 import {
   encodeSnapshotHeader,
   encodeSnapshotTrailer,
@@ -52,9 +52,9 @@ const value = { state: 'state', changes: [later] };
 const membership = { version: 5, floor: 6, change: 'change', configuration };
 const key = 'key';
 
-function batch(): Buffer {
+function batch(version: number): Buffer {
   const bytes = Buffer.alloc(1024);
-  const place = { groupId: 1, salt, position: 2048 };
+  const place = { version, groupId: 1, salt, position: 2048 };
   return bytes.subarray(0, encodeBatch(bytes, { sequence: 3, hardState, reset: position, entries }, place));
 }
 
@@ -231,18 +231,30 @@ const FRAMES: readonly ReplicaMessage[] = [
   },
 ];
 
+const segment = {
+  groupId: 1,
+  sequence: 2,
+  previous: position,
+  firstBatchSequence: 3,
+  sizeBytes: 4096,
+  salt,
+  hardState,
+};
+
+export const PARTS: readonly Part[] = [
+  emptyPart(2, 'create'),
+  { ...emptyPart(2, 'append'), hardState, entries: [new LogEntry(1, 7, EntryKind.Command, salt)] },
+  { ...emptyPart(2, 'reset'), reset: position },
+  { ...emptyPart(3, 'covered'), hardState: { currentTerm: 7, votedFor: null }, reset: position },
+  emptyPart(3, 'drop'),
+];
+
 export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
-  'segment header': encodeSegmentHeader({
-    groupId: 1,
-    sequence: 2,
-    previous: position,
-    firstBatchSequence: 3,
-    sizeBytes: 4096,
-    salt,
-    hardState,
-  }),
+  'segment header': encodeSegmentHeader({ ...segment, version: 1 }),
+  'segment header, version 2': encodeSegmentHeader({ ...segment, version: 2 }),
   'durable mark': new DurableMarkEncoder(salt, 'boot').encode(1024, 2048, true),
-  batch: batch(),
+  batch: batch(1),
+  'batch, version 2': batch(2),
   'snapshot header': encodeSnapshotHeader(metadata),
   'snapshot trailer': encodeSnapshotTrailer(2, 3),
   commands: Buffer.concat(machine().log),
@@ -278,19 +290,19 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
     encodeValue('conclave/0/key', new SingleRecord('\x00\x03\x01fv', Encoding.Hash, null)),
     'latin1',
   ),
-  'parts of the shared log, in a checkpoint': encodeCheckpoint([
-    emptyPart(2, 'create'),
-    { ...emptyPart(2, 'append'), hardState, entries: [new LogEntry(1, 7, EntryKind.Command, salt)] },
-    { ...emptyPart(2, 'reset'), reset: position },
-    { ...emptyPart(3, 'covered'), hardState: { currentTerm: 7, votedFor: null }, reset: position },
-    emptyPart(3, 'drop'),
-  ]),
+  'parts of the shared log, version 2': encodeCheckpoint(PARTS),
   backup: backup(),
   'collection in a backup': collectionPart(),
   ...Object.fromEntries(
     FRAMES.map((frame) => [
       `message ${('message' in frame ? frame.message : frame).type}`,
-      encodedFrame(frame),
+      encodedFrame(frame, 3),
+    ]),
+  ),
+  ...Object.fromEntries(
+    FRAMES.filter((frame) => frame.type === 'raft' && frame.message.type === 'appendEntries').map((frame) => [
+      'message appendEntries, protocol 4',
+      encodedFrame(frame, 4),
     ]),
   ),
 };

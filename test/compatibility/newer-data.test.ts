@@ -105,7 +105,7 @@ test('an intact last batch with an unknown kind of entry is not cut off as a tor
   await openOn(disk, null);
   const [, segment] = [...disk.files()].find(([path]) => path.endsWith('.wal')) ?? expect.unreachable();
   const entries = [new LogEntry(1, 1, 99 as EntryKind, Buffer.from('future'))];
-  const place = { groupId: 1, salt: segment.subarray(56, 64), position: BATCHES_START };
+  const place = { version: 2, groupId: 1, salt: segment.subarray(56, 64), position: BATCHES_START };
   encodeBatch(segment.subarray(BATCHES_START), { sequence: 1, hardState: null, reset: null, entries }, place);
   await expect(openOn(disk.afterKill(), null)).rejects.toThrow(NewerFormatError);
 });

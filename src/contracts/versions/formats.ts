@@ -15,13 +15,14 @@ interface Format {
 }
 
 export const FORMATS = {
-  log: { version: 1, title: 'log segment', code: 'DATA_TOO_NEW', magic: 'CONCLOG' },
+  /** Version 1 has a record with a checksum for each entry, and version 2 has runs. The same holds for `sharedLog`. */
+  log: { version: 2, title: 'log segment', code: 'DATA_TOO_NEW', magic: 'CONCLOG' },
   durableMark: { version: 2, title: 'durable mark', code: 'DATA_TOO_NEW', magic: 'DRB' },
   snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW', magic: 'CONCSNP' },
   /** A store that has only strings is still written as version 1. */
   store: { version: 2, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
   /** Only in a cluster with shards. */
-  sharedLog: { version: 1, title: 'log of shards', code: 'DATA_TOO_NEW', magic: 'CONCGRP' },
+  sharedLog: { version: 2, title: 'log of shards', code: 'DATA_TOO_NEW', magic: 'CONCGRP' },
   registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
   /**
    * Saved before a node starts. Version 2 keeps out releases before 0.2.0, which do not check the cluster version. Only a cluster

@@ -351,13 +351,13 @@ describe('an unacknowledged last write torn by a crash', () => {
     const length = encodeBatch(
       forged,
       { sequence: 2, hardState: null, reset: null, entries: [] },
-      { groupId: 1, salt: Buffer.alloc(8), position: BATCHES_START + 64 + 29 },
+      { version: 2, groupId: 1, salt: Buffer.alloc(8), position: BATCHES_START + 64 + 25 },
     );
     const entry = new LogEntry(1, 0, EntryKind.Command, Buffer.from(forged.subarray(0, length)));
     await new Promise<void>((done) => wal.append({ sequence: 1, hardState: null, entries: [entry] }, done));
     await wal.close();
     const torn = disk.files().get(path)!;
-    torn.fill(0, BATCHES_START + 64 + 29 + length);
+    torn.fill(0, BATCHES_START + 64 + 25 + length);
     torn.fill(0, BATCHES_START, BATCHES_START + 8);
     mark(torn, BATCHES_START);
     const { recovered } = await openOn(disk, null);
@@ -369,7 +369,7 @@ describe('an unacknowledged last write torn by a crash', () => {
 describe('an invalid log is rejected even if every checksum is right', () => {
   const entry = (index: number, term: number) =>
     new LogEntry(index, term, EntryKind.Command, Buffer.from('x'));
-  type Parts = Partial<Parameters<typeof encodeBatch>[1]> & { groupId?: number };
+  type Parts = Partial<Parameters<typeof encodeBatch>[1]> & { groupId?: number; version?: number };
 
   async function outcomeOf(
     batches: Parts[],
@@ -380,9 +380,11 @@ describe('an invalid log is rejected even if every checksum is right', () => {
     let position = BATCHES_START;
     bytes.fill(0, position);
     const salt = Buffer.from(bytes.subarray(56, 64));
+    const version = batches[0]?.version ?? 2;
+    encodeSegmentHeader({ ...(decodeSegmentHeader(bytes) as SegmentHeader), version }).copy(bytes);
     batches.forEach(({ groupId = 1, ...parts }, place) => {
       const batch = { sequence: place + 1, hardState: null, reset: null, entries: [], ...parts };
-      position += encodeBatch(bytes.subarray(position), batch, { groupId, salt, position });
+      position += encodeBatch(bytes.subarray(position), batch, { version, groupId, salt, position });
     });
     return recover(diskWith(written, path, bytes), snapshot);
   }
@@ -412,7 +414,11 @@ describe('an invalid log is rejected even if every checksum is right', () => {
       [{ hardState: { currentTerm: 5, votedFor: 'n1' } }, { hardState: { currentTerm: 5, votedFor: 'n2' } }],
     ],
     ['a batch left out', /expected batch 2, found batch 3/, [{}, { sequence: 3 }]],
-    ['an entry of another group', /belongs to group 2, not 1/, [{ groupId: 2, entries: [entry(1, 1)] }]],
+    [
+      'a record of another group',
+      /belongs to group 2, not 1/,
+      [{ version: 1, groupId: 2, entries: [entry(1, 1)] }],
+    ],
   ])('%s', async (_name, reason, batches) => {
     const outcome = await outcomeOf(batches);
     expect(outcome).toBeInstanceOf(DamagedLogError);
@@ -462,8 +468,10 @@ describe('an invalid log is rejected even if every checksum is right', () => {
     const salt = Buffer.alloc(8, 5);
     const batch = { sequence: 1, hardState: null, reset: null, entries: [] };
     const segment = Buffer.alloc(200);
-    encodeBatch(segment.subarray(100), batch, { groupId: 1, salt, position: 0 });
-    expect(frameDamage(segment, { groupId: 1, salt, position: 100 })).toMatch(/written for another offset/);
+    encodeBatch(segment.subarray(100), batch, { version: 2, groupId: 1, salt, position: 0 });
+    expect(frameDamage(segment, { version: 2, groupId: 1, salt, position: 100 })).toMatch(
+      /written for another offset/,
+    );
   });
 
   test('entries missing between the snapshot and the log', async () => {

@@ -6,7 +6,7 @@ export interface Append {
   readonly hardState: HardState | null;
   readonly reset: LogPosition | null;
   readonly entries: readonly LogEntry[];
-  readonly recordsBytes: number;
+  readonly runsBytes: number;
   readonly done: () => void;
 }
 
@@ -15,7 +15,7 @@ export interface MergedAppends {
   readonly hardState: HardState | null;
   readonly reset: LogPosition | null;
   readonly entries: readonly LogEntry[];
-  readonly recordsBytes: number;
+  readonly runsBytes: number;
   readonly appends: readonly Append[];
 }
 
@@ -37,25 +37,25 @@ export class AppendQueue {
   /** Takes at least one append, and more up to `bytesMax`. A reset always starts a new batch. */
   take(bytesMax: number): MergedAppends {
     let count = 0;
-    let recordsBytes = 0;
+    let runsBytes = 0;
     for (const append of this.waiting) {
-      const bytes = recordsBytes + append.recordsBytes;
+      const bytes = runsBytes + append.runsBytes;
       if (count > 0 && (bytes > bytesMax || append.reset !== null)) break;
-      recordsBytes = bytes;
+      runsBytes = bytes;
       count += 1;
     }
-    return merge(this.waiting.splice(0, count), recordsBytes);
+    return merge(this.waiting.splice(0, count), runsBytes);
   }
 }
 
 /**
- * `recordsBytes` may exceed the size of the entries, because entries replaced within the batch are left out.
+ * `runsBytes` may exceed the size of the runs, because runs are joined, and entries replaced within the batch are left out.
  */
-function merge(appends: readonly Append[], recordsBytes: number): MergedAppends {
+function merge(appends: readonly Append[], runsBytes: number): MergedAppends {
   const [only] = appends;
   if (only !== undefined && appends.length === 1) {
     const { hardState, reset, entries } = only;
-    return { hardState, reset, entries, recordsBytes, appends };
+    return { hardState, reset, entries, runsBytes, appends };
   }
   let hardState: HardState | null = null;
   const entries: LogEntry[] = [];
@@ -63,7 +63,7 @@ function merge(appends: readonly Append[], recordsBytes: number): MergedAppends 
     hardState = append.hardState ?? hardState;
     replaceFrom(entries, append.entries);
   }
-  return { hardState, reset: appends[0]?.reset ?? null, entries, recordsBytes, appends };
+  return { hardState, reset: appends[0]?.reset ?? null, entries, runsBytes, appends };
 }
 
 function replaceFrom(entries: LogEntry[], next: readonly LogEntry[]): void {

@@ -14,7 +14,9 @@
  * | 37     | 1     | length of the name voted for                                 |
  * | 40     | 8     | current term, if there is a hard state                       |
  * | 48     | 16    | index and term after which a reset log continues             |
- * | 64     |       | the name voted for, then the records of the entries          |
+ * | 64     |       | the name voted for, then the runs of the entries             |
+ *
+ * A segment of version 1 has records instead of runs.
  *
  * The salt is random and no client knows it, so a value that looks like a batch is never mistaken for one
  * when the rest of a torn segment is searched.
@@ -23,8 +25,9 @@ import { crc32 } from 'node:zlib';
 import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
 import type { GroupId, HardState, LogEntry } from '../../../protocols/consensus/types.js';
 import { DamagedRecordError } from '../errors.js';
+import { decodeRuns, encodeRuns } from './entry-runs.js';
 import type { LogPosition } from './log-checks.js';
-import { decodeEntry, encodeRecords } from './record.js';
+import { decodeRecords, encodeRecords } from './record.js';
 
 const BATCH_HEADER_BYTES = 64;
 export const SALT_BYTES = 8;
@@ -48,13 +51,15 @@ export interface Batch {
 
 /** The position of a batch. */
 export interface BatchPlace {
+  /** The format of the segment. */
+  readonly version: number;
   readonly groupId: GroupId;
   readonly salt: Buffer;
   readonly position: number;
 }
 
-export function batchBytes(hardState: HardState | null, recordsBytes: number): number {
-  return BATCH_HEADER_BYTES + Buffer.byteLength(hardState?.votedFor ?? '') + recordsBytes;
+export function batchBytes(hardState: HardState | null, entriesBytes: number): number {
+  return BATCH_HEADER_BYTES + Buffer.byteLength(hardState?.votedFor ?? '') + entriesBytes;
 }
 
 /** Writes the batch to the start of `target`, which must be large enough; returns its length. */
@@ -77,8 +82,11 @@ export function encodeBatch(target: Buffer, batch: Batch, place: BatchPlace): nu
   writeInteger(target, batch.reset?.index ?? 0, 48);
   writeInteger(target, batch.reset?.term ?? 0, 56);
   target.set(vote, BATCH_HEADER_BYTES);
-  let end = BATCH_HEADER_BYTES + vote.length;
-  end += encodeRecords(place.groupId, batch.entries).copy(target, end);
+  const start = BATCH_HEADER_BYTES + vote.length;
+  const end =
+    place.version === 1
+      ? start + encodeRecords(place.groupId, batch.entries).copy(target, start)
+      : encodeRuns(target, start, batch.entries);
   target.writeUInt32LE(end, 8);
   target.writeUInt32LE(crc32(target.subarray(4, end)), 0);
   return end;
@@ -100,9 +108,9 @@ export function decodeBatch(
   const view = segment.subarray(position, end);
   const bytes = isCopied ? Buffer.from(view) : view;
   const flags = bytes.readUInt8(36);
-  const recordsStart = BATCH_HEADER_BYTES + bytes.readUInt8(37);
-  const vote = (flags & HAS_VOTE) === 0 ? null : bytes.toString('utf8', BATCH_HEADER_BYTES, recordsStart);
-  const entries = decodeEntries(bytes, recordsStart, place.groupId);
+  const entriesStart = BATCH_HEADER_BYTES + bytes.readUInt8(37);
+  const vote = (flags & HAS_VOTE) === 0 ? null : bytes.toString('utf8', BATCH_HEADER_BYTES, entriesStart);
+  const entries = decodeEntries(bytes, entriesStart, place);
   if (typeof entries === 'string') return { damage: entries };
   const batch: Batch = {
     sequence: readInteger(bytes, 24),
@@ -133,20 +141,18 @@ export function frameDamage(segment: Buffer, place: BatchPlace): string | null {
   return checksum === segment.readUInt32LE(position) ? null : 'the batch has a wrong checksum';
 }
 
-function decodeEntries(bytes: Buffer, start: number, groupId: GroupId): LogEntry[] | string {
+function decodeEntries(bytes: Buffer, start: number, { groupId, version }: BatchPlace): LogEntry[] | string {
   const count = bytes.readUInt32LE(32);
-  const entries: LogEntry[] = [];
-  let offset = start;
   try {
-    while (offset < bytes.length) {
-      const decoded = decodeEntry(bytes, offset, true);
-      if (decoded.groupId !== groupId) return `an entry belongs to group ${decoded.groupId}, not ${groupId}`;
-      entries.push(decoded.entry);
-      offset = decoded.end;
-    }
+    const entries =
+      version === 1
+        ? decodeRecords(bytes, start, bytes.length, groupId, true)
+        : decodeRuns(bytes, start, bytes.length);
+    return entries.length === count
+      ? entries
+      : `the batch holds ${entries.length} entries instead of ${count}`;
   } catch (error) {
     if (error instanceof DamagedRecordError) return error.isNewer ? UNKNOWN_KIND : error.message;
     throw error;
   }
-  return entries.length === count ? entries : `the batch holds ${entries.length} entries instead of ${count}`;
 }

@@ -1,5 +1,5 @@
 /**
- * The record format of a log entry. Disk and network use the same bytes, so an entry is encoded only once.
+ * The format of an entry before runs: in segments and logs of shards of version 1, and for peers with a protocol before 4.
  *
  * | offset | bytes | field                                   |
  * |--------|-------|-----------------------------------------|
@@ -13,14 +13,12 @@
  */
 
 import { crc32 } from 'node:zlib';
-import { asBuffer } from '../../../base/bytes/as-buffer.js';
 import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
-import { EntryKind, type GroupId, LogEntry } from '../../../protocols/consensus/types.js';
+import { type GroupId, LogEntry } from '../../../protocols/consensus/types.js';
 import { DamagedRecordError } from '../errors.js';
+import { entryKind } from './entry-runs.js';
 
 const HEADER_BYTES = 29;
-/** Indexed by their encoded number. */
-const KINDS: readonly EntryKind[] = Object.values(EntryKind);
 
 export function recordsBytes(entries: readonly LogEntry[]): number {
   return entries.reduce((sum, entry) => sum + HEADER_BYTES + entry.dataBytes, 0);
@@ -43,41 +41,33 @@ export function encodeRecords(groupId: GroupId, entries: readonly LogEntry[]): B
   return bytes;
 }
 
-export interface DecodedEntry {
-  readonly groupId: GroupId;
-  readonly entry: LogEntry;
-  /** Start of the next record. */
-  readonly end: number;
-}
-
 /**
- * Decodes the entry whose record starts at `offset`, without copying it. Throws DamagedRecordError unless the
- * record is complete and its checksum matches. Pass `isVerified` if a checksum of more than the record was correct.
+ * The entries of the records that fill `bytes` from `start` to `end`. They refer to `bytes`. Throws DamagedRecordError unless each
+ * record is complete, belongs to the group and has the right checksum. Pass `isVerified` if a checksum of all of them was correct.
  */
-export function decodeEntry(bytes: Uint8Array, offset: number, isVerified = false): DecodedEntry {
-  const buffer = asBuffer(bytes);
-  const available = buffer.length - offset;
-  if (available < HEADER_BYTES) throw new DamagedRecordError(offset, 'it is truncated');
-  const length = buffer.readUInt32LE(offset + 4);
-  if (length < HEADER_BYTES) throw new DamagedRecordError(offset, `its length ${length} is too small`);
-  if (length > available) throw new DamagedRecordError(offset, `its length ${length} exceeds the data`);
-  const end = offset + length;
-  const isCorrect = isVerified || crc32(buffer.subarray(offset + 4, end)) === buffer.readUInt32LE(offset);
-  if (!isCorrect) throw new DamagedRecordError(offset, 'its checksum is wrong');
-  const entry = new LogEntry(
-    readInteger(buffer, offset + 12),
-    readInteger(buffer, offset + 20),
-    entryKind(buffer.readUInt8(offset + 28), offset),
-    buffer,
-    length - HEADER_BYTES,
-    offset + HEADER_BYTES,
-    end,
-  );
-  return { groupId: buffer.readUInt32LE(offset + 8), entry, end };
-}
-
-function entryKind(value: number, offset: number): EntryKind {
-  const kind = KINDS[value];
-  if (kind === undefined) throw new DamagedRecordError(offset, `its kind ${value} is unknown`, true);
-  return kind;
+export function decodeRecords(
+  bytes: Buffer,
+  start: number,
+  end: number,
+  groupId: GroupId,
+  isVerified: boolean,
+): LogEntry[] {
+  const entries: LogEntry[] = [];
+  for (let at = start; at < end; ) {
+    if (at + HEADER_BYTES > end) throw new DamagedRecordError(at, 'it is truncated');
+    const length = bytes.readUInt32LE(at + 4);
+    const next = at + length;
+    if (length < HEADER_BYTES) throw new DamagedRecordError(at, `its length ${length} is too small`);
+    if (next > end) throw new DamagedRecordError(at, `its length ${length} exceeds the data`);
+    const isCorrect = isVerified || crc32(bytes.subarray(at + 4, next)) === bytes.readUInt32LE(at);
+    if (!isCorrect) throw new DamagedRecordError(at, 'its checksum is wrong');
+    const group = bytes.readUInt32LE(at + 8);
+    if (group !== groupId) throw new DamagedRecordError(at, `it belongs to group ${group}, not ${groupId}`);
+    const index = readInteger(bytes, at + 12);
+    const term = readInteger(bytes, at + 20);
+    const kind = entryKind(bytes.readUInt8(at + 28), at);
+    entries.push(new LogEntry(index, term, kind, bytes, length - HEADER_BYTES, at + HEADER_BYTES, next));
+    at = next;
+  }
+  return entries;
 }

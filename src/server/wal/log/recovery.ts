@@ -126,10 +126,11 @@ function replaySegment(
   catalog: SegmentCatalog,
   isNewest: boolean,
 ): NewestSegment {
+  const { groupId, salt, version } = header;
   let lastBatchStart = BATCHES_START;
   let end = BATCHES_START;
   while (true) {
-    const place: BatchPlace = { groupId: header.groupId, salt: header.salt, position: end };
+    const place: BatchPlace = { version, groupId, salt, position: end };
     const decoded = decodeBatch(bytes, place, isNewest);
     if ('damage' in decoded) {
       if (decoded.damage === UNKNOWN_KIND) throw new NewerFormatError('log', path, UNKNOWN_KIND);

@@ -18,7 +18,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
-import { magicOf } from '../../../contracts/versions/formats.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { GroupId, HardState } from '../../../protocols/consensus/types.js';
 import { SALT_BYTES } from './batch.js';
 import type { LogPosition } from './log-checks.js';
@@ -29,9 +29,9 @@ export const SEGMENT_SUFFIX = '.wal';
 /** Suffix of unfinished segments and snapshots; those left by a crash are removed. */
 export const TEMPORARY_SUFFIX = '.tmp';
 
-const MAGIC = Buffer.from(magicOf('log'), 'latin1');
-
 export interface SegmentHeader {
+  /** All batches of the segment have this format, so a release that can read the header can read them too. */
+  readonly version: number;
   readonly groupId: GroupId;
   readonly sequence: number;
   /** The last entry of the log before the first batch of this segment. */
@@ -57,7 +57,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Buffer {
   const bytes = Buffer.alloc(SEGMENT_HEADER_BYTES);
   const { votedFor, currentTerm } = header.hardState;
   const vote = Buffer.from(votedFor ?? '');
-  bytes.set(MAGIC, 4);
+  bytes.write(`${FORMATS.log.magic}${header.version}`, 4, 'latin1');
   bytes.writeUInt32LE(header.groupId, 12);
   writeInteger(bytes, header.sequence, 16);
   writeInteger(bytes, header.previous.index, 24);
@@ -78,9 +78,13 @@ export function decodeSegmentHeader(segment: Buffer): SegmentHeader | string {
   if (segment.length < SEGMENT_HEADER_BYTES) return 'the segment is shorter than its header';
   const bytes = segment.subarray(0, SEGMENT_HEADER_BYTES);
   if (crc32(bytes.subarray(4)) !== bytes.readUInt32LE(0)) return 'the segment header has a wrong checksum';
-  if (MAGIC.compare(bytes, 4, 12) !== 0) return 'it is not a log segment of this version';
+  const version = Number(bytes.toString('latin1', 11, 12));
+  const isKnown = version >= 1 && version <= FORMATS.log.version;
+  if (bytes.toString('latin1', 4, 11) !== FORMATS.log.magic || !isKnown)
+    return 'it is not a log segment of this version';
   const vote = bytes.toString('utf8', 74, 74 + bytes.readUInt8(73));
   return {
+    version,
     groupId: bytes.readUInt32LE(12),
     sequence: readInteger(bytes, 16),
     previous: { index: readInteger(bytes, 24), term: readInteger(bytes, 32) },

@@ -35,8 +35,8 @@ export function fullSegment({
   header,
   path,
 }: Pick<FullSegment, 'end' | 'path'> & { readonly header: Omit<FullSegment, 'end' | 'path'> }): FullSegment {
-  const { groupId, salt, sequence } = header;
-  return { sequence, path, groupId, salt, end };
+  const { groupId, salt, sequence, version } = header;
+  return { version, sequence, path, groupId, salt, end };
 }
 
 export class SegmentReader {
@@ -80,8 +80,9 @@ function firstIndexOf(entries: EntryList): LogIndex {
 function entriesOf(segment: ReadableSegment): EntryList {
   const bytes = contentOf(segment);
   const kept = new WholeEntries();
+  const { groupId, salt, version } = segment;
   for (let position = BATCHES_START; position < segment.end; ) {
-    const decoded = decodeBatch(bytes, { groupId: segment.groupId, salt: segment.salt, position }, false);
+    const decoded = decodeBatch(bytes, { version, groupId, salt, position }, false);
     if ('damage' in decoded) throw new DamagedLogError(segment.path, position, decoded.damage);
     const { entries, reset } = decoded.batch;
     if (reset !== null) kept.cut(0);

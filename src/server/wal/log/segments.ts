@@ -4,6 +4,7 @@
  * segment only once its size and header are durable.
  */
 import { join } from 'node:path';
+import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { LogEntry, LogIndex } from '../../../protocols/consensus/types.js';
 import { attempt, attemptCallback } from '../files/disk-attempt.js';
 import type { DiskFile, Done } from '../files/file-system.js';
@@ -70,8 +71,8 @@ export class Segments {
 
   /** Position of the next batch. */
   get place(): BatchPlace {
-    const { groupId, salt } = this.active.header;
-    return { groupId, salt, position: this.active.end };
+    const { groupId, salt, version } = this.active.header;
+    return { version, groupId, salt, position: this.active.end };
   }
 
   /** The size of the log on disk, without the room for later batches and without released segments. */
@@ -210,6 +211,7 @@ async function beginSegment(
   const { fileSystem, clock, folder, groupId, catalog, bootId } = options;
   const { file, sizeBytes } = blank;
   const header: SegmentHeader = {
+    version: FORMATS.log.version,
     groupId,
     sequence,
     previous: state.end,

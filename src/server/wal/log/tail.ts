@@ -131,8 +131,7 @@ function laterBatch({ header, bytes, end }: NewestSegment): number | null {
   let magicAt = bytes.indexOf(BATCH_MAGIC, end + BATCH_MAGIC_OFFSET);
   while (magicAt !== -1) {
     const position = magicAt - BATCH_MAGIC_OFFSET;
-    if (frameDamage(bytes, { groupId: header.groupId, salt: header.salt, position }) === null)
-      return position;
+    if (frameDamage(bytes, { ...header, position }) === null) return position;
     magicAt = bytes.indexOf(BATCH_MAGIC, magicAt + 1);
   }
   return null;

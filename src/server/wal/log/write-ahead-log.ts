@@ -10,7 +10,7 @@ import { DiskFailureError, isOutOfRoom } from '../errors.js';
 import type { GroupLog } from '../group-log.js';
 import { AppendQueue, type MergedAppends } from './append-queue.js';
 import { batchBytes, encodeBatch } from './batch.js';
-import { frameEntry } from './entry-runs.js';
+import { frameRuns } from './entry-runs.js';
 import { type LogPosition, type LogState, stateAfter } from './log-checks.js';
 import { type OpenedLog, openLog, type RecoveredLog, type WriteAheadLogOptions } from './open-log.js';
 import { recordsBytes } from './record.js';
@@ -135,8 +135,7 @@ export class WriteAheadLog implements GroupLog {
     if (this.closing !== null) throw new Error('Cannot append: the log is closed.');
     if (this.failed) return;
     this.appended = stateAfter(this.appended, { reset, hardState, entries });
-    for (const entry of entries) frameEntry(entry);
-    this.queue.push({ reset, hardState, entries, recordsBytes: recordsBytes(entries), done });
+    this.queue.push({ reset, hardState, entries, runsBytes: frameRuns(entries), done });
     this.pump();
   }
 
@@ -145,8 +144,10 @@ export class WriteAheadLog implements GroupLog {
     if (this.inFlight !== null || this.failed || this.queue.isEmpty) return;
     const merged = this.queue.take(MERGED_BYTES_MAX);
     this.inFlight = merged;
-    const bytes = batchBytes(merged.hardState, merged.recordsBytes);
-    const mayStay = !this.segmentIsDue && this.segments.fits(bytes);
+    // A segment of version 1 is left at once. Without room for a new one it gets records, which are longer than runs.
+    const isOutdated = this.segments.place.version === 1;
+    const bytes = batchBytes(merged.hardState, isOutdated ? recordsBytes(merged.entries) : merged.runsBytes);
+    const mayStay = !this.segmentIsDue && !isOutdated && this.segments.fits(bytes);
     this.segmentIsDue = false;
     if (mayStay) this.write(merged, bytes);
     else this.roll(merged, bytes);

@@ -1,4 +1,5 @@
 /** Collects the parts that all groups append in a turn, and writes them as one entry, with one sync. */
+import { ITEM_LENGTH_BYTES, writeItemLength } from '../../../base/bytes/runs.js';
 import { EntryKind, LogEntry, type LogIndex } from '../../../protocols/consensus/types.js';
 import type { WriteAheadLog } from '../log/write-ahead-log.js';
 import type { Place } from './group-places.js';
@@ -55,7 +56,10 @@ export class PartWriter {
     this.bytes = 0;
     this.lastIndex += 1;
     this.appendedBytes += bytes;
-    const entry = new LogEntry(this.lastIndex, SHARED_TERM, EntryKind.Groups, encodeParts(parts, bytes));
+    // The entry is framed from the start, so that the log need not copy it for that.
+    const framed = encodeParts(parts, bytes, ITEM_LENGTH_BYTES);
+    writeItemLength(framed, 0, bytes);
+    const entry = new LogEntry(this.lastIndex, SHARED_TERM, EntryKind.Groups, framed, bytes);
     this.wal.append({ sequence: 0, hardState: null, entries: [entry] }, () => {
       for (const done of waiting) done();
     });

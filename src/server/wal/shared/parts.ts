@@ -11,7 +11,7 @@
  * | 11     | 8     | current term, if there is a hard state                 |
  * |        |       | the name voted for                                     |
  * |        | 16    | index and term of the position, if the action has one  |
- * |        |       | the records of the entries                             |
+ * |        |       | the runs of the entries; in version 1, their records   |
  *
  * Parts have no checksum of their own, because whatever contains them has one.
  */
@@ -19,15 +19,17 @@ import { asBuffer } from '../../../base/bytes/as-buffer.js';
 import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
 import type { GroupId, HardState, LogEntry } from '../../../protocols/consensus/types.js';
 import { DamagedRecordError } from '../errors.js';
-import { frameEntry } from '../log/entry-runs.js';
+import { decodeRuns, encodeRuns, frameRuns } from '../log/entry-runs.js';
 import type { LogPosition } from '../log/log-checks.js';
-import { decodeEntry, encodeRecords, recordsBytes } from '../log/record.js';
+import { decodeRecords } from '../log/record.js';
 
 /**
  * The numbers are on disk: never reorder. `create` begins an empty group, and `drop` ends one. `covered` is only in checkpoints: the
- * group must have a snapshot up to the position.
+ * group must have a snapshot up to the position. The first `append` has records and is only read. The second has runs: with a
+ * number of its own, earlier releases take it for newer data and not for damage.
  */
-const ACTIONS = ['append', 'reset', 'create', 'drop', 'covered'] as const;
+const ACTIONS = ['append', 'reset', 'create', 'drop', 'covered', 'append'] as const;
+const APPEND_WITH_RECORDS = 0;
 const HEADER_BYTES = 11;
 const NUMBER_BYTES = 8;
 const HAS_HARD_STATE = 1;
@@ -49,14 +51,13 @@ export function emptyPart(group: GroupId, action: Part['action']): Part {
 export function partBytes({ entries, hardState, reset }: Part): number {
   let bytes = HEADER_BYTES + (reset === null ? 0 : 2 * NUMBER_BYTES);
   if (hardState !== null) bytes += NUMBER_BYTES + Buffer.byteLength(hardState.votedFor ?? '');
-  for (const entry of entries) frameEntry(entry);
-  return bytes + recordsBytes(entries);
+  return bytes + frameRuns(entries);
 }
 
-/** `bytes` is the sum of their `partBytes`. */
-export function encodeParts(parts: readonly Part[], bytes: number): Buffer {
-  const target = Buffer.allocUnsafe(bytes);
-  let end = 0;
+/** `bytes` is the sum of their `partBytes`. The result begins with `start` bytes for the caller to fill. */
+export function encodeParts(parts: readonly Part[], bytes: number, start = 0): Buffer {
+  const target = Buffer.allocUnsafe(start + bytes);
+  let end = start;
   for (const part of parts) end = encodePart(target, end, part);
   return target;
 }
@@ -76,10 +77,10 @@ function encodePart(
   const voteBytes = votedFor === null ? 0 : target.write(votedFor, end);
   end += voteBytes;
   if (reset !== null) [reset.index, reset.term].forEach(writeNumber);
-  end += encodeRecords(group, entries).copy(target, end);
+  end = encodeRuns(target, end, entries);
   target.writeUInt32LE(end - start, start);
   target.writeUInt32LE(group, start + 4);
-  target[start + 8] = ACTIONS.indexOf(action);
+  target[start + 8] = ACTIONS.lastIndexOf(action);
   target[start + 9] = (hardState === null ? 0 : HAS_HARD_STATE) | (votedFor === null ? 0 : HAS_VOTE);
   target[start + 10] = voteBytes;
   return end;
@@ -99,7 +100,8 @@ export function decodePart(data: Uint8Array, start: number): Part {
   const length = bytes.length - start < HEADER_BYTES ? 0 : bytes.readUInt32LE(start);
   const end = start + length;
   if (length < HEADER_BYTES || end > bytes.length) throw new DamagedRecordError(start, 'it is truncated');
-  const action = ACTIONS[bytes.readUInt8(start + 8)];
+  const code = bytes.readUInt8(start + 8);
+  const action = ACTIONS[code];
   if (action === undefined) throw new DamagedRecordError(start, 'its action is unknown', true);
   const flags = bytes.readUInt8(start + 9);
   let at = start + HEADER_BYTES;
@@ -115,11 +117,8 @@ export function decodePart(data: Uint8Array, start: number): Part {
     currentTerm === null ? null : { currentTerm, votedFor: (flags & HAS_VOTE) === 0 ? null : name };
   const reset =
     action === 'reset' || action === 'covered' ? { index: readNumber(), term: readNumber() } : null;
-  const entries: LogEntry[] = [];
-  while (at < end) {
-    const decoded = decodeEntry(bytes, at, true);
-    entries.push(decoded.entry);
-    take(decoded.end - at);
-  }
-  return { group: bytes.readUInt32LE(start + 4), action, hardState, reset, entries };
+  const group = bytes.readUInt32LE(start + 4);
+  const entries =
+    code === APPEND_WITH_RECORDS ? decodeRecords(bytes, at, end, group, true) : decodeRuns(bytes, at, end);
+  return { group, action, hardState, reset, entries };
 }

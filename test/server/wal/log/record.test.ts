@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
 import { DamagedRecordError } from '../../../../src/server/wal/errors.js';
-import { decodeEntry, encodeRecords } from '../../../../src/server/wal/log/record.js';
+import { decodeRecords, encodeRecords } from '../../../../src/server/wal/log/record.js';
 
 const entries = fc
   .record({
@@ -18,43 +18,46 @@ function recordOf(groupId: number, entry: LogEntry): Uint8Array {
   return encodeRecords(groupId, [entry]);
 }
 
+function decode(bytes: Uint8Array, start: number): LogEntry[] {
+  return decodeRecords(Buffer.from(bytes), start, bytes.length, 1, false);
+}
+
 describe('a record', () => {
   test('is decoded to the same entry at any position', () => {
     fc.assert(
       fc.property(entries, fc.nat(0xffff_ffff), fc.nat(20), (entry, groupId, offset) => {
         const record = recordOf(groupId, entry);
         expect(record.length).toBe(29 + entry.data.length);
-        const around = Uint8Array.from([...Buffer.alloc(offset, 7), ...record, 1, 2, 3]);
-        const decoded = decodeEntry(around, offset);
-        expect(decoded.groupId).toBe(groupId);
-        expect(decoded.end).toBe(offset + record.length);
-        const { index, term, kind, data } = decoded.entry;
+        const around = Buffer.from([...Buffer.alloc(offset, 7), ...record, 1, 2, 3]);
+        const [decoded, ...others] = decodeRecords(around, offset, offset + record.length, groupId, false);
+        expect(others).toEqual([]);
+        const { index, term, kind, data } = decoded!;
         expect([index, term, kind, [...data]]).toEqual([
           entry.index,
           entry.term,
           entry.kind,
           [...entry.data],
         ]);
-        expect(Buffer.compare(recordOf(groupId, decoded.entry), record)).toBe(0);
+        expect(Buffer.compare(recordOf(groupId, decoded!), record)).toBe(0);
       }),
     );
   });
 
   test('is rejected if it is truncated or changed at any byte, and the error names its start', () => {
     const record = Buffer.from(recordOf(1, new LogEntry(3, 2, EntryKind.Command, Buffer.from('some value'))));
-    for (let length = 0; length < record.length; length += 1) {
-      expect(() => decodeEntry(record.subarray(0, length), 0)).toThrow(DamagedRecordError);
+    for (let length = 1; length < record.length; length += 1) {
+      expect(() => decode(record.subarray(0, length), 0)).toThrow(DamagedRecordError);
     }
     for (let bit = 0; bit < 8 * record.length; bit += 1) {
       const changed = Buffer.concat([Buffer.alloc(5), record]);
       const at = 5 + Math.floor(bit / 8);
       changed[at] = changed[at]! ^ (1 << (bit % 8));
-      expect(() => decodeEntry(changed, 5)).toThrow(/The record at offset 5 is damaged/);
+      expect(() => decode(changed, 5)).toThrow(/The record at offset 5 is damaged/);
     }
   });
 
   test('is rejected if its kind is unknown', () => {
     const odd = new LogEntry(1, 1, 9 as never, Buffer.alloc(0));
-    expect(() => decodeEntry(recordOf(1, odd), 0)).toThrow(/kind 9 is unknown/);
+    expect(() => decode(recordOf(1, odd), 0)).toThrow(/kind 9 is unknown/);
   });
 });

@@ -85,7 +85,7 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: num
   switch (frame.type) {
     case 'raft':
       output.writeByte(RAFT);
-      encodeMessage(output, frame.message);
+      encodeMessage(output, frame.message, protocol);
       return;
     case 'forward':
       output.writeByte(FORWARD);
@@ -126,7 +126,7 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: num
       return;
     case 'heartbeats':
       output.writeByte(HEARTBEATS);
-      encodeHeartbeats(output, frame.messages);
+      encodeHeartbeats(output, frame.messages, protocol);
       return;
     case 'news':
       output.writeByte(NEWS);

@@ -1,7 +1,9 @@
 /**
  * Raft messages as bytes. Sender and receiver are omitted, since the connection has proved both. Entries are
- * sent in the same format as on disk, including their checksums.
+ * sent in the same format as on disk: as runs, followed by one checksum, or as records for a peer with an earlier protocol.
  */
+import { crc32 } from 'node:zlib';
+import { asBuffer } from '../../../../base/bytes/as-buffer.js';
 import { asInteger } from '../../../../base/bytes/integers.js';
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
@@ -15,8 +17,8 @@ import type {
   InstallSnapshot,
   RaftMessage,
 } from '../../../../protocols/raft/messages.js';
-import { frameEntry } from '../../../wal/log/entry-runs.js';
-import { decodeEntry, encodeRecords } from '../../../wal/log/record.js';
+import { decodeRuns, forEachPiece } from '../../../wal/log/entry-runs.js';
+import { decodeRecords, encodeRecords } from '../../../wal/log/record.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 
 /** The first version of the peer protocol that carries runs. */
@@ -33,7 +35,11 @@ const TYPES = [
   'timeoutNow',
   'readIndex',
   'readIndexResponse',
+  'appendEntries',
 ] as const satisfies readonly RaftMessage['type'][];
+/** The second `appendEntries`. The first has records, or no entries. */
+const APPEND_RUNS = 9;
+const CHECKSUM_BYTES = 4;
 
 const REFUSALS = [
   'notLeader',
@@ -42,12 +48,30 @@ const REFUSALS = [
   'noLeader',
 ] as const satisfies readonly RefusalReason[];
 
-/** Appends a message. */
-export function encodeMessage(output: OutputBuffer, message: RaftMessage): void {
-  output.writeByte(TYPES.indexOf(message.type));
+/** Followers at the same index are sent the same array of entries, so its checksum is computed once. */
+const checksums = new WeakMap<readonly LogEntry[], number>();
+
+/** Appends a message for a peer with this version of the protocol. */
+export function encodeMessage(output: OutputBuffer, message: RaftMessage, protocol: number): void {
+  const hasEntries = message.type === 'appendEntries' && message.entries.length > 0;
+  const hasRuns = hasEntries && protocol >= RUNS_PROTOCOL;
+  output.writeByte(hasRuns ? APPEND_RUNS : TYPES.indexOf(message.type));
   output.writeCount(message.groupId);
   output.writeFloat64(message.term);
   writeFields(output, message);
+  if (hasRuns) writeRuns(output, message.entries);
+  else if (hasEntries) output.writeLastingBytes(encodeRecords(message.groupId, message.entries));
+}
+
+function writeRuns(output: OutputBuffer, entries: readonly LogEntry[]): void {
+  const known = checksums.get(entries);
+  let checksum = known ?? 0;
+  forEachPiece(entries, (piece) => {
+    if (known === undefined) checksum = crc32(piece, checksum);
+    output.writeLastingBytes(piece);
+  });
+  if (known === undefined) checksums.set(entries, checksum);
+  output.writeUint32(checksum);
 }
 
 function writeFields(output: OutputBuffer, message: RaftMessage): void {
@@ -69,8 +93,6 @@ function writeFields(output: OutputBuffer, message: RaftMessage): void {
       writeProcess(output, message.wholeIncarnation);
       writeFlags(output, message.announcesSilence, false);
       output.writeCount(message.entries.length);
-      for (const entry of message.entries) frameEntry(entry);
-      output.writeLastingBytes(encodeRecords(message.groupId, message.entries));
       return;
     case 'appendEntriesResponse':
       writeFlags(output, message.success, false);
@@ -115,10 +137,11 @@ function writeFields(output: OutputBuffer, message: RaftMessage): void {
  * MalformedBytesError or DamagedRecordError if that is not exactly one message.
  */
 export function decodeMessage(reader: PayloadReader, from: NodeId, to: NodeId): RaftMessage {
-  const type = TYPES[reader.readByte()];
+  const code = reader.readByte();
+  const type = TYPES[code];
   if (type === undefined) throw new MalformedFrameError('unknown message type');
   const addressed = { from, to, groupId: reader.readCount(), term: readInteger(reader) };
-  if (type === 'appendEntries') return decodeAppendEntries(reader, addressed);
+  if (type === 'appendEntries') return decodeAppendEntries(reader, addressed, code === APPEND_RUNS);
   if (type === 'installSnapshot') return decodeInstallSnapshot(reader, addressed);
   const message = readFields(reader, type, addressed);
   reader.expectEnd();
@@ -190,16 +213,25 @@ function readAppendEntriesResponse(reader: PayloadReader, addressed: Addressed):
   };
 }
 
-function decodeAppendEntries(reader: PayloadReader, addressed: Addressed): AppendEntries {
+function decodeAppendEntries(reader: PayloadReader, addressed: Addressed, hasRuns: boolean): AppendEntries {
   const prevLogIndex = readInteger(reader);
   const prevLogTerm = readInteger(reader);
   const leaderCommit = readInteger(reader);
   const readRound = readInteger(reader);
   const wholeIncarnation = readProcess(reader);
   const [announcesSilence] = readFlags(reader);
-  const entries = decodeEntries(reader, addressed.groupId);
-  const consecutive = entries.every((entry, position) => entry.index === prevLogIndex + 1 + position);
-  if (!consecutive) throw new MalformedFrameError('its entries are not consecutive');
+  const count = reader.readCount();
+  // Entries stay in the bytes of the frame, which contains little else.
+  const bytes = asBuffer(reader.bytes);
+  const entries = hasRuns
+    ? readRuns(bytes, reader.position)
+    : decodeRecords(bytes, reader.position, bytes.length, addressed.groupId, false);
+  if (entries.length !== count) throw new MalformedFrameError(`it does not have ${count} entries`);
+  for (let place = 0; place < count; place += 1) {
+    const { index, term } = entries[place] as LogEntry;
+    if (index !== prevLogIndex + 1 + place) throw new MalformedFrameError('its entries are not consecutive');
+    if (term > Number.MAX_SAFE_INTEGER) throw new MalformedFrameError(`${term} is not a term`);
+  }
   return {
     groupId: addressed.groupId,
     from: addressed.from,
@@ -216,21 +248,11 @@ function decodeAppendEntries(reader: PayloadReader, addressed: Addressed): Appen
   };
 }
 
-/** Entries stay views of the frame, which contains little else. */
-function decodeEntries(reader: PayloadReader, groupId: number): readonly LogEntry[] {
-  const count = reader.readCount();
-  const { bytes } = reader;
-  const entries: LogEntry[] = [];
-  let offset = reader.position;
-  while (entries.length < count) {
-    const { entry, end, groupId: entryGroupId } = decodeEntry(bytes, offset);
-    if (entryGroupId !== groupId) throw new MalformedFrameError('an entry belongs to another group');
-    if (!Number.isSafeInteger(entry.term)) throw new MalformedFrameError(`${entry.term} is not a term`);
-    entries.push(entry);
-    offset = end;
-  }
-  if (offset !== bytes.length) throw new MalformedFrameError('unexpected bytes after its entries');
-  return entries;
+function readRuns(bytes: Buffer, start: number): readonly LogEntry[] {
+  const end = bytes.length - CHECKSUM_BYTES;
+  if (end < start || crc32(bytes.subarray(start, end)) !== bytes.readUInt32LE(end))
+    throw new MalformedFrameError('the checksum of its entries is wrong');
+  return decodeRuns(bytes, start, end);
 }
 
 function decodeInstallSnapshot(reader: PayloadReader, addressed: Addressed): InstallSnapshot {

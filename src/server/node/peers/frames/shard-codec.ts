@@ -18,11 +18,15 @@ import { decodeReply, encodeReply } from './reply-codec.js';
 
 const LENGTH_BYTES = 4;
 
-export function encodeHeartbeats(output: OutputBuffer, messages: readonly RaftMessage[]): void {
+export function encodeHeartbeats(
+  output: OutputBuffer,
+  messages: readonly RaftMessage[],
+  protocol: number,
+): void {
   for (const message of messages) {
     const start = output.length;
     output.writeUint32(0);
-    encodeMessage(output, message);
+    encodeMessage(output, message, protocol);
     output.patchUint32(start, output.length - start - LENGTH_BYTES);
   }
 }

@@ -36,8 +36,8 @@ expect.addEqualityTesters([
 ]);
 
 /** A frame without its length prefix. */
-function bodyOf(frame: ReplicaMessage): Buffer {
-  return encodedFrame(frame).subarray(4);
+function bodyOf(frame: ReplicaMessage, protocol?: number): Buffer {
+  return encodedFrame(frame, protocol).subarray(4);
 }
 
 function decode(body: Buffer): ReplicaMessage {
@@ -394,7 +394,31 @@ describe('a frame', () => {
     const [sent] = command.entries;
     if (sent === undefined) throw new Error('no entry');
     const [received] = frame.message.entries;
-    expect(received?.data).toEqual(Buffer.from(sent.data));
+    expect(received?.recordsTo(received)).toEqual(Buffer.from(sent.recordsTo(sent)));
+  });
+
+  it('carries the same entries to each peer, whatever its protocol', () => {
+    fc.assert(
+      fc.property(appendEntries, (message) => {
+        const frame: ReplicaMessage = { type: 'raft', message };
+        for (const protocol of [3, 4, 4, 2]) expect(decode(bodyOf(frame, protocol))).toEqual(frame);
+      }),
+    );
+  });
+
+  it.each([3, 4])('is malformed in protocol %i if any bit of its entries changed', (protocol) => {
+    const body = bodyOf({ type: 'raft', message: command }, protocol);
+    for (let bit = 8 * 46; bit < 8 * body.length; bit += 1) {
+      const changed = Buffer.from(body);
+      changed[bit >> 3] = changed[bit >> 3]! ^ (1 << (bit % 8));
+      expect(() => decode(changed)).toThrow(MalformedFrameError);
+    }
+  });
+
+  it('is malformed if its records belong to another group', () => {
+    const body = bodyOf({ type: 'raft', message: command }, 3);
+    body.writeUInt8(2, 2);
+    expect(() => decode(body)).toThrow(/belongs to group 1, not 2/);
   });
 
   it('keeps no views of received bytes, except for entries', () => {
@@ -455,11 +479,10 @@ describe('a frame', () => {
     ['its term is negative', (body) => body.writeDoubleBE(-1, 3), /not an index/],
     ['its term is a fraction', (body) => body.writeDoubleBE(0.5, 3), /not an index/],
     ['its term is too large', (body) => body.writeDoubleBE(2 ** 53, 3), /not an index/],
-    ['its entries belong to another group', (body) => body.writeUInt8(2, 2), /another group/],
     ['its entries are not consecutive', (body) => body.writeDoubleBE(7, 11), /not consecutive/],
-    ['its message type is unknown', (body) => body.writeUInt8(9, 1), /unknown message type/],
+    ['its message type is unknown', (body) => body.writeUInt8(10, 1), /unknown message type/],
     ['its kind is unknown', (body) => body.writeUInt8(0, 0), /unknown frame kind/],
-    ['it declares more entries than it has', (body) => body.writeUInt8(127, 45), /truncated/],
+    ['it declares more entries than it has', (body) => body.writeUInt8(127, 45), /does not have 127 entries/],
   ])('is malformed if %s', (_, damage, reason) => {
     const body = Buffer.from(bodyOf({ type: 'raft', message: command }));
     damage(body);
