@@ -1,9 +1,9 @@
 /** Changes on top of other keys, which stay as they are. While the overlay is used, only those may change that it has changed, too. */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
-import type { Collection } from '../collections/collection.js';
+import { Collection } from '../collections/collection.js';
 import type { Publication } from '../publication.js';
-import { hashText } from './key-hash.js';
+import { HASH_LIMIT, hashText } from './key-hash.js';
 import { isCollection, isDue, type KeyRecord } from './key-record.js';
 import type { Databases, Keys, ListedKey } from './keys.js';
 import { LONG_VALUE_BYTES_MIN } from './record-memory.js';
@@ -11,6 +11,7 @@ import { SingleRecord } from './single-record.js';
 
 /** No watched key has this version. */
 const CHANGED = -1;
+const HASH_BYTES = 4;
 
 /** One database. */
 interface Layer {
@@ -19,6 +20,10 @@ interface Layer {
   readonly changes: Map<BinaryString, SingleRecord | null>;
   /** A stored collection may be edited in place, so commands get a copy. */
   readonly copies: Map<BinaryString, SingleRecord>;
+  /** The latest count of all keys. Changes keep it current, because a script may ask after each of them. */
+  counted: { readonly nowMs: number; count: number } | null;
+  /** The changed keys that were not deleted, each after its hash. Null until keys are listed, and then kept current. */
+  ordered: Collection | null;
 }
 
 /** A large collection that the overlay has changed before. Like a stored one, it is edited in place. */
@@ -70,9 +75,16 @@ export class Overlay implements Keys {
   }
 
   put(database: number, key: BinaryString, record: SingleRecord | null): void {
-    const { changes } = this.layer(database);
+    const layer = this.layer(database);
+    const { changes, counted, ordered } = layer;
     this.base.checkKey?.(database, key);
-    this.bytes += bytesOf(record) - bytesOf(changes.get(key) ?? null);
+    const changed = changes.get(key);
+    if (counted !== null) {
+      const old = changed === undefined ? this.findInBase(layer, key) : changed;
+      counted.count += countOf(record, counted.nowMs) - countOf(old, counted.nowMs);
+    }
+    if (ordered !== null) reorder(ordered, key, record);
+    this.bytes += bytesOf(record) - bytesOf(changed ?? null);
     changes.set(key, record);
     this.checkBytes(this.bytes);
   }
@@ -120,39 +132,64 @@ export class Overlay implements Keys {
     this.replaced.add(database);
   }
 
-  private count(databases: Databases, { changes, source }: Layer, nowMs: number): number {
-    const countOf = (record: KeyRecord | null): number =>
-      Number(record !== null && !isDue(record.expiresAtMs, nowMs));
+  private count(databases: Databases, layer: Layer, nowMs: number): number {
+    if (layer.counted?.nowMs === nowMs) return layer.counted.count;
+    const { changes, source } = layer;
     let count = source === null ? 0 : databases.count(source, nowMs);
-    for (const [key, record] of changes) {
-      count += countOf(record) - (source === null ? 0 : countOf(this.base.find(source, key)));
-    }
+    for (const [key, record] of changes)
+      count += countOf(record, nowMs) - countOf(this.findInBase(layer, key), nowMs);
+    layer.counted = { nowMs, count };
     return count;
+  }
+
+  private findInBase({ source }: Layer, key: BinaryString): KeyRecord | null {
+    return source === null ? null : this.base.find(source, key);
   }
 }
 
 function newLayer(source: number | null): Layer {
-  return { source, changes: new Map(), copies: new Map() };
+  return { source, changes: new Map(), copies: new Map(), counted: null, ordered: null };
+}
+
+function countOf(record: KeyRecord | null, nowMs: number): number {
+  return Number(record !== null && !isDue(record.expiresAtMs, nowMs));
 }
 
 /** Merges the changed keys with the others. */
-function* inOrder(databases: Databases, { changes, source }: Layer, fromHash: number): Iterable<ListedKey> {
-  const changed: ListedKey[] = [];
-  for (const [key, record] of changes) {
-    const hash = hashText(key);
-    if (record !== null && hash >= fromHash)
-      changed.push({ key, hash, encoding: record.encoding, expiresAtMs: record.expiresAtMs });
-  }
-  changed.sort((one, other) => one.hash - other.hash);
-  let at = 0;
+function* inOrder(databases: Databases, layer: Layer, fromHash: number): Iterable<ListedKey> {
+  const { changes, source } = layer;
+  const ordered = orderOf(layer);
+  const changedAt = (rank: number): ListedKey | null => {
+    if (rank === ordered.size) return null;
+    const key = ordered.keyAt(rank).slice(HASH_BYTES);
+    const { encoding, expiresAtMs } = changes.get(key) as SingleRecord;
+    return { key, hash: hashText(key), encoding, expiresAtMs };
+  };
+  let rank = fromHash < HASH_LIMIT ? ordered.rankOf(sortable(fromHash)) : ordered.size;
+  let next = changedAt(rank);
   for (const listed of source === null ? [] : databases.inOrder(source, fromHash)) {
-    for (let next = changed[at]; next !== undefined && next.hash <= listed.hash; next = changed[at]) {
-      at += 1;
-      yield next;
-    }
+    for (; next !== null && next.hash <= listed.hash; next = changedAt(++rank)) yield next;
     if (!changes.has(listed.key)) yield listed;
   }
-  yield* changed.slice(at);
+  for (; next !== null; next = changedAt(++rank)) yield next;
+}
+
+function orderOf(layer: Layer): Collection {
+  if (layer.ordered !== null) return layer.ordered;
+  const ordered = new Collection();
+  for (const [key, record] of layer.changes) if (record !== null) reorder(ordered, key, record);
+  layer.ordered = ordered;
+  return ordered;
+}
+
+function reorder(ordered: Collection, key: BinaryString, record: SingleRecord | null): void {
+  const entry = sortable(hashText(key)) + key;
+  if (record === null) ordered.delete(entry);
+  else ordered.set(entry, '');
+}
+
+function sortable(hash: number): BinaryString {
+  return String.fromCharCode(hash >>> 24, (hash >>> 16) & 255, (hash >>> 8) & 255, hash & 255);
 }
 
 function bytesOf(record: SingleRecord | null): number {
