@@ -23,6 +23,8 @@ type RunnerClient = ClientWith<
 
 /** The work of a command grows with its arguments. A pipeline with more would wait longer than the request timeout. */
 const RUNNING_ARGUMENTS_MAX = 32_768;
+/** A script runs many commands, so it counts as at least this many arguments. */
+const SCRIPT_ARGUMENTS_MIN = 128;
 
 export class RequestRunner {
   readonly replyMode = new ReplyMode();
@@ -73,7 +75,8 @@ export class RequestRunner {
     slot.isAboutKeys = request.type !== 'free';
     this.runningBytes += requestBytes;
     const followsWrites = this.running.start(request);
-    const argumentCount = 'command' in request ? request.command.arguments.length : 1;
+    const least = request.type === 'write' && request.isScript ? SCRIPT_ARGUMENTS_MIN : 1;
+    const argumentCount = Math.max(least, 'command' in request ? request.command.arguments.length : 1);
     this.runningArguments += argumentCount;
     let answer = this.answerTo(request, requestBytes, argumentCount, slot, startedMs);
     if (request.intercept !== undefined) answer = this.intercepted(request.intercept, slot, answer);

@@ -19,6 +19,18 @@ describe('order', () => {
     ]);
   });
 
+  it('keeps most of a long pipeline of scripts back, where it cannot time out', async () => {
+    const { engine, connect } = bind(await startHost({ engine: new LocalEngine('manually') }));
+    const client = await connect();
+    engine.refusal = 1;
+    client.send(...Array<string>(600).fill('EVAL return 0'));
+    for (const count of [256, 256, 88]) {
+      await until(() => engine.open >= count);
+      engine.release();
+    }
+    expect([await client.next(600), engine.openMax]).toEqual([Array(600).fill(1), 256]);
+  });
+
   it('passes consecutive writes, or reads, to the engine together, and waits before switching', async () => {
     const { engine, connect } = bind(await startHost({ engine: new LocalEngine('manually') }));
     const client = await connect();
