@@ -38,6 +38,9 @@ const UNAUTHENTICATED_BULK_BYTES_MAX = 16_384;
 const HTTP_LINE =
   /^(?:post|host:)(?:\s|$)|^(?:GET|HEAD|PUT|DELETE|OPTIONS|CONNECT|PATCH|TRACE) \S+ HTTP\/\d/i;
 
+/** Room for the characters of a short argument, by its length. Longer ones are made faster by a call into the runtime. */
+const CHARACTER_CODES = Array.from({ length: 21 }, (_, length) => Array.from({ length }, () => 0));
+
 export interface RequestLimits {
   /** One whole request including its headers, in bytes. Lines typed by hand are also limited to 64 KiB. */
   readonly requestBytesMax: number;
@@ -169,7 +172,7 @@ export class RequestDecoder {
       // The two bytes after an argument are skipped without a check, as in Redis.
       if (end + 2 > input.end) return null;
       const isName = this.arguments.length === 0;
-      this.arguments.push(isName ? this.readName(end) : input.bytes.toString('latin1', input.start, end));
+      this.arguments.push(isName ? this.readName(end) : textOf(input.bytes, input.start, end));
       this.requestBytes += this.bulkLength + 2;
       this.bulkLength = -1;
       this.argumentsLeft -= 1;
@@ -192,7 +195,7 @@ export class RequestDecoder {
     for (let at = 0; isSame && at < lastName.length; at += 1)
       isSame = bytes[start + at] === lastName.charCodeAt(at);
     if (isSame) return lastName;
-    const name = bytes.toString('latin1', start, end);
+    const name = textOf(bytes, start, end);
     if (name.length <= KEPT_NAME_BYTES_MAX) this.lastName = name;
     return name;
   }
@@ -287,4 +290,12 @@ export class RequestDecoder {
     this.close();
     throw new ProtocolError(detail);
   }
+}
+
+/** Always a string of its own. A slice of a longer one would keep all of that alive in a subscription or a tracked key. */
+function textOf(bytes: Buffer, start: number, end: number): BinaryString {
+  const codes = CHARACTER_CODES[end - start];
+  if (codes === undefined) return bytes.toString('latin1', start, end);
+  for (let at = 0; at < codes.length; at += 1) codes[at] = bytes[start + at] ?? 0;
+  return String.fromCharCode(...codes);
 }
