@@ -84,7 +84,7 @@ export class PushReply {
 /** A push for many connections, which is measured and encoded only once. */
 export class SharedPushReply extends PushReply {
   /** By protocol version. */
-  readonly encoded: (readonly Buffer[] | undefined)[] = [];
+  readonly encoded: (readonly (BinaryString | Buffer)[] | undefined)[] = [];
   bytesMax: number | null = null;
 }
 

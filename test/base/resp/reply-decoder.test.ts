@@ -14,7 +14,7 @@ import {
   VerbatimReply,
 } from '../../../src/base/resp/reply.js';
 import { ReplyDecoder } from '../../../src/base/resp/reply-decoder.js';
-import { ReplyWriter } from '../../../src/base/resp/reply-writer.js';
+import { bytesOf, ReplyWriter } from '../../../src/base/resp/reply-writer.js';
 import { binaryString, byteByByte, inPieces, latin1, pieceSizes } from './cut.js';
 
 const LIMITS = { replyBytesMax: 2 ** 30, depthMax: 32 };
@@ -121,7 +121,10 @@ describe('replies', () => {
       fc.property(fc.array(reply, { maxLength: 5 }), pieceSizes, (replies, sizes) => {
         const writer = new ReplyWriter();
         for (const one of replies) writer.write(one, 3);
-        expect(decode(inPieces(writer.take().toString('latin1'), sizes))).toEqual({ replies, error: null });
+        expect(decode(inPieces(bytesOf(writer.take()).toString('latin1'), sizes))).toEqual({
+          replies,
+          error: null,
+        });
       }),
       { numRuns: 300 },
     );

@@ -12,12 +12,12 @@ import {
   SimpleString,
   VerbatimReply,
 } from '../../../src/base/resp/reply.js';
-import { type ProtocolVersion, ReplyWriter } from '../../../src/base/resp/reply-writer.js';
+import { bytesOf, type ProtocolVersion, ReplyWriter } from '../../../src/base/resp/reply-writer.js';
 
 function encode(reply: Reply, protocol: ProtocolVersion): string {
   const writer = new ReplyWriter();
   writer.write(reply, protocol);
-  return writer.take().toString('latin1');
+  return bytesOf(writer.take()).toString('latin1');
 }
 
 describe('replies in RESP2 and RESP3', () => {
@@ -98,7 +98,7 @@ describe('replies in RESP2 and RESP3', () => {
 /** All pieces that were not taken yet. */
 function takeAll(writer: ReplyWriter): Buffer[] {
   const taken: Buffer[] = [];
-  for (let piece = writer.take(); piece.length > 0; piece = writer.take()) taken.push(piece);
+  for (let piece = writer.take(); piece.length > 0; piece = writer.take()) taken.push(bytesOf(piece));
   return taken;
 }
 
@@ -111,23 +111,21 @@ describe('memory', () => {
       writer.write(text, 2);
       writer.write(round, 2);
       expect(writer.length).toBeGreaterThan(0);
-      taken.push([writer.take(), `$${text.length}\r\n${text}\r\n:${round}\r\n`]);
+      taken.push([bytesOf(writer.take()), `$${text.length}\r\n${text}\r\n:${round}\r\n`]);
       expect(writer.length).toBe(0);
     }
     for (const [bytes, expected] of taken) expect(bytes.toString('latin1')).toBe(expected);
   });
 
-  it('many small takes share one buffer', () => {
+  it('short replies need no buffer, and as bytes they hold no more memory than their length', () => {
     const writer = new ReplyWriter();
-    const pieces = new Set<ArrayBufferLike>();
-    for (let round = 0; round < 1000; round += 1) {
-      writer.write(OK, 2);
-      pieces.add(writer.take().buffer);
-    }
-    expect(pieces.size).toBe(1);
+    for (const reply of [OK, '\xff', 7]) writer.write(reply, 2);
+    const piece = writer.take();
+    expect(piece).toBe('+OK\r\n$1\r\n\xff\r\n:7\r\n');
+    expect(bytesOf(piece).buffer.byteLength).toBe(piece.length);
   });
 
-  it('encodes a reply larger than any slab, and small ones around it', () => {
+  it('encodes a large reply, and small ones around it', () => {
     const writer = new ReplyWriter();
     const large = 'x'.repeat(3_000_000);
     writer.write('a', 2);
@@ -136,7 +134,7 @@ describe('memory', () => {
     const expected = `$1\r\na\r\n*2\r\n$3000000\r\n${large}\r\n$3000000\r\n${large}\r\n$1\r\nb\r\n`;
     expect(Buffer.concat(takeAll(writer)).toString('latin1') === expected).toBe(true);
     writer.write(OK, 2);
-    const small = writer.take();
+    const small = bytesOf(writer.take());
     expect(small.toString()).toBe('+OK\r\n');
     expect(small.buffer.byteLength).toBeLessThan(100_000);
   });
@@ -146,7 +144,7 @@ describe('memory', () => {
     const items = Array.from({ length: 100_000 }, (_, at) => `key:${at}`);
     writer.write(items, 2);
     const taken = takeAll(writer);
-    expect(Math.max(...taken.map(({ buffer }) => buffer.byteLength))).toBe(64 * 1024);
+    expect(Math.max(...taken.map(({ buffer }) => buffer.byteLength))).toBeLessThan(64 * 1024 + 16);
     const expected = items.map((item) => `$${item.length}\r\n${item}\r\n`).join('');
     expect(Buffer.concat(taken).toString() === `*100000\r\n${expected}`).toBe(true);
   });

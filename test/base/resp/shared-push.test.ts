@@ -2,13 +2,13 @@
 import { expect, it } from 'vitest';
 import { BytesReply, OK, PushReply, type Reply, SharedPushReply } from '../../../src/base/resp/reply.js';
 import { replyBytesMax } from '../../../src/base/resp/reply-size.js';
-import { type ProtocolVersion, ReplyWriter } from '../../../src/base/resp/reply-writer.js';
+import { bytesOf, type ProtocolVersion, ReplyWriter } from '../../../src/base/resp/reply-writer.js';
 
 function encoded(reply: Reply, protocol: ProtocolVersion): string {
   const writer = new ReplyWriter();
   for (const each of [OK, reply, OK] as const) writer.write(each, protocol);
   let text = '';
-  while (writer.length > 0) text += writer.take().toString('latin1');
+  while (writer.length > 0) text += bytesOf(writer.take()).toString('latin1');
   return text;
 }
 

@@ -1,7 +1,7 @@
 /** A real server in this process that uses our own RESP codec and behaves as the test defines. */
 import { createServer, type Server, type Socket } from 'node:net';
 import { ErrorReply, MapReply, OK, type Reply } from '../../../src/base/resp/reply.js';
-import { ReplyWriter } from '../../../src/base/resp/reply-writer.js';
+import { bytesOf, ReplyWriter } from '../../../src/base/resp/reply-writer.js';
 import { RequestDecoder } from '../../../src/base/resp/request-decoder.js';
 import type { NodeAddress } from '../../../src/cluster/api/backend.js';
 import { freePort } from '../local/free-ports.js';
@@ -73,7 +73,7 @@ export class ListeningNode {
 function encode(reply: Reply): Buffer {
   const writer = new ReplyWriter();
   writer.write(reply, 3);
-  return writer.take();
+  return bytesOf(writer.take());
 }
 
 /**

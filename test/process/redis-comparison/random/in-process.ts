@@ -1,7 +1,7 @@
 /** Plays a script on a store in this process, which is replaced by its own snapshot now and then. */
 import { expect } from 'vitest';
 import { ReplyDecoder } from '../../../../src/base/resp/reply-decoder.js';
-import { ReplyWriter } from '../../../../src/base/resp/reply-writer.js';
+import { bytesOf, ReplyWriter } from '../../../../src/base/resp/reply-writer.js';
 import { digestOf, Machine, replayed, restored, snapshotOf } from '../../../server/store/machine.js';
 import type { Script } from '../script.js';
 
@@ -19,7 +19,7 @@ export function playInProcess({ lines }: Script, protocol: 2 | 3): readonly stri
     writer.write(machine.call(...(decoder.next() as string[])), protocol);
     log.push(...machine.log.splice(0));
     let answer = '';
-    while (writer.length > 0) answer += writer.take().toString('latin1');
+    while (writer.length > 0) answer += bytesOf(writer.take()).toString('latin1');
     return answer;
   });
   expect(digestOf(replayed(log))).toBe(digestOf(machine.store));

@@ -5,7 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { type ProtocolVersion, ReplyWriter } from '../../../../src/base/resp/reply-writer.js';
+import { bytesOf, type ProtocolVersion, ReplyWriter } from '../../../../src/base/resp/reply-writer.js';
 import { Machine } from '../machine.js';
 
 type Step = [request: string[], resp2: string, resp3?: string];
@@ -38,7 +38,7 @@ for (const [name, group] of groups) {
 function encoded(machine: Machine, request: string[], protocol: ProtocolVersion): string {
   const writer = new ReplyWriter();
   writer.write(machine.call(...request), protocol);
-  return writer.take().toString('latin1');
+  return bytesOf(writer.take()).toString('latin1');
 }
 
 /** The order of KEYS is not defined. */

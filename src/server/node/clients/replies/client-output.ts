@@ -5,7 +5,7 @@
 
 import type { Socket } from 'node:net';
 import type { Reply } from '../../../../base/resp/reply.js';
-import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
+import { bytesOf, type Piece, type ProtocolVersion } from '../../../../base/resp/reply-writer.js';
 import type { NodeConfiguration } from '../../../../contracts/configuration/configuration.js';
 import type { BugLog } from '../../../store/request-bugs.js';
 import type { ClientMemory, OutputHolder } from '../limits/client-memory.js';
@@ -143,23 +143,26 @@ export class ClientOutput implements OutputHolder {
 
   private flush(): void {
     while (this.socket.writableLength <= UNREAD_BYTES_PAUSE) {
-      const bytes = this.nextPiece();
-      if (bytes.length === 0) break;
-      this.server.statistics.bytesSent += bytes.length;
+      const piece = this.nextPiece();
+      if (piece.length === 0) break;
+      this.server.statistics.bytesSent += piece.length;
       this.server.statistics.writes += 1;
       // From here on the client must keep reading.
-      if (!this.socket.write(bytes)) this.waitForReader();
+      if (!this.socket.write(piece, 'latin1')) this.waitForReader();
     }
     if (this.replies.hasOverflowed) this.dropped('has too many unread replies');
     else this.flushed();
   }
 
-  private nextPiece(): Buffer {
+  private nextPiece(): Piece {
     const whole = this.unsent ?? this.replies.take();
+    // Text is short, but takes much more memory than its length while it waits behind other writes.
+    if (typeof whole === 'string')
+      return whole === '' || this.socket.writableLength === 0 ? whole : bytesOf(whole);
     if (this.unsent === null) this.unsentBytes = whole.length;
     this.unsent = whole.length > PIECE_BYTES_MAX ? whole.subarray(PIECE_BYTES_MAX) : null;
     if (this.unsent === null) this.unsentBytes = 0;
-    return this.unsent === null ? whole : whole.subarray(0, PIECE_BYTES_MAX);
+    return whole.subarray(0, PIECE_BYTES_MAX);
   }
 
   /** Whether `bytes` more of replies may be encoded; if so, they are counted at once. */

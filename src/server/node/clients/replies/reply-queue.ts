@@ -5,7 +5,7 @@
 
 import { BytesReply, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
-import { type ProtocolVersion, ReplyWriter } from '../../../../base/resp/reply-writer.js';
+import { type Piece, type ProtocolVersion, ReplyWriter } from '../../../../base/resp/reply-writer.js';
 import { Queue } from '../../../replica/queue.js';
 import { type BugLog, encodingFailed } from '../../../store/request-bugs.js';
 
@@ -161,10 +161,10 @@ export class ReplyQueue {
     this.fill(slot, reply, protocol);
   }
 
-  /** The next bytes that may be sent now; then encodes waiting replies. Empty if there is nothing to send. */
-  take(): Buffer {
-    const taken = this.writer.take();
-    return taken.length > 0 || this.waiting === 0 ? taken : this.encodeAndTake();
+  /** The next piece that may be sent now; empty if there is nothing to send. */
+  take(): Piece {
+    if (this.writer.length === 0) this.encode();
+    return this.writer.take();
   }
 
   clear(): void {
@@ -172,11 +172,6 @@ export class ReplyQueue {
     this.lastMessage = null;
     this.heldBytes = 0;
     this.writer.clear();
-  }
-
-  private encodeAndTake(): Buffer {
-    this.encode();
-    return this.writer.take();
   }
 
   private encode(): void {

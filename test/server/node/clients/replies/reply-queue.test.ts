@@ -12,11 +12,11 @@ import {
   VerbatimReply,
 } from '../../../../../src/base/resp/reply.js';
 import { replyBytesMax } from '../../../../../src/base/resp/reply-size.js';
-import { ReplyWriter } from '../../../../../src/base/resp/reply-writer.js';
+import { bytesOf, ReplyWriter } from '../../../../../src/base/resp/reply-writer.js';
 import { ReplyQueue } from '../../../../../src/server/node/clients/replies/reply-queue.js';
 
 function text(queue: ReplyQueue): string {
-  return queue.take().toString('latin1');
+  return bytesOf(queue.take()).toString('latin1');
 }
 
 describe('a queue of replies', () => {
