@@ -67,8 +67,7 @@ export class Branch {
     }
     let before = 0;
     for (let index = 0; index < low; index += 1) before += sizes[index] as number;
-    const child = this.child(low);
-    const found = child instanceof Page ? child.search(key) : child.search(key, prefix);
+    const found = this.child(low).search(key, prefix);
     return found < 0 ? found - before : found + before;
   }
 

@@ -1,17 +1,28 @@
 /** A leaf of the tree: consecutive entries in one buffer. An entry that is larger than a page has one to itself. */
 import { copyBytes } from '../../../base/bytes/copy-bytes.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { compareKey, hasKey, overwriteValue, readKey, readValue, skipEntries, writeEntry } from './entry.js';
+import {
+  compareKey,
+  hasKey,
+  overwriteValue,
+  prefixOf,
+  readKey,
+  readPrefix,
+  readValue,
+  skipEntries,
+  writeEntry,
+} from './entry.js';
 
 const OFFSET_BITS = 12;
 export const PAGE_BYTES = 1 << OFFSET_BITS;
+const OFFSET_MASK = PAGE_BYTES - 1;
 /** Room to grow, so that few insertions need a new buffer. */
 const SPARE_BYTES = 768;
 const POOLED_SPARE_BYTES = 128;
 /** Node takes buffers of less than 4 KiB from its pool. */
 const POOLED_BYTES_MAX = 4095 - POOLED_SPARE_BYTES;
 /** To reach an entry, a search must pass all before it. Short steps pass few that it does not have to. */
-const SEARCH_STEP_MAX = 15;
+const SEARCH_STEP_MAX = 12;
 const NO_BYTES = Buffer.alloc(0);
 
 /** Only its owner may change a node of the tree. Anyone else changes a copy. */
@@ -35,7 +46,10 @@ export class Page {
   byteLength = 0;
   /** The rank and offset of the entry found last. As one number, they agree even if a script is terminated. */
   private bookmark = 0;
-  /** Ascending marks of the same form, which searches have left, so that later ones need not pass the entries before. */
+  /**
+   * Left by searches, so that later ones need not pass the entries before: pairs of a mark of the same form and the prefix
+   * of its key, in ascending order.
+   */
   private landmarks: number[] | null = null;
 
   /**
@@ -78,58 +92,48 @@ export class Page {
   }
 
   /** The rank of a key among sorted keys, or the complement (~) of the rank that it would have. */
-  search(key: BinaryString): number {
-    const { bytes } = this;
-    let low = 0;
-    let lowOffset = 0;
-    let high = this.size;
-    if (this.bookmark !== 0) {
-      const order = compareKey(bytes, this.bookmark % PAGE_BYTES, key);
-      if (order === 0) return this.bookmark >> OFFSET_BITS;
-      if (order > 0) high = this.bookmark >> OFFSET_BITS;
-      else {
-        low = (this.bookmark >> OFFSET_BITS) + 1;
-        lowOffset = skipEntries(bytes, this.bookmark % PAGE_BYTES, 1);
-      }
-    }
+  search(key: BinaryString, prefix?: number): number {
+    const { bytes, landmarks } = this;
+    if (landmarks === null) return this.searchBetween(key, 0, this.size, 0);
+    const wanted = prefix ?? prefixOf(key);
     let next = 0;
-    for (let end = this.landmarks?.length ?? 0; next < end; ) {
+    for (let end = landmarks.length >> 1; next < end; ) {
       const middle = (next + end) >> 1;
-      const landmark = this.landmarks?.[middle] as number;
-      const rank = landmark >> OFFSET_BITS;
-      if (rank >= high || (rank >= low && compareKey(bytes, landmark % PAGE_BYTES, key) > 0)) {
-        end = middle;
-        high = Math.min(high, rank);
-      } else {
-        next = middle + 1;
-        if (rank <= low) continue;
-        low = rank;
-        lowOffset = landmark % PAGE_BYTES;
-        this.bookmark = landmark;
-      }
+      const known = landmarks[2 * middle + 1] as number;
+      const offset = (landmarks[2 * middle] as number) & OFFSET_MASK;
+      if (known === wanted ? compareKey(bytes, offset, key) > 0 : known > wanted) end = middle;
+      else next = middle + 1;
     }
-    return this.searchBetween(key, low, lowOffset, high, next);
+    const start = next === 0 ? 0 : (landmarks[2 * next - 2] as number);
+    const end = 2 * next === landmarks.length ? this.size : (landmarks[2 * next] as number) >> OFFSET_BITS;
+    return this.searchBetween(key, start, end, 2 * next);
   }
 
-  /** Searches ranks that have no landmark but at their start. New ones belong at `position` of the landmarks. */
-  private searchBetween(
-    key: BinaryString,
-    start: number,
-    startOffset: number,
-    end: number,
-    position: number,
-  ): number {
-    const { bytes } = this;
-    let low = start;
-    let lowOffset = startOffset;
-    for (let high = end, next = position; low < high; ) {
+  /** Searches from the mark `start` up to the rank `end`. New landmarks belong at `position`. */
+  private searchBetween(key: BinaryString, start: number, end: number, position: number): number {
+    const { bookmark, bytes } = this;
+    let low = start >> OFFSET_BITS;
+    let lowOffset = start & OFFSET_MASK;
+    let high = end;
+    const marked = bookmark >> OFFSET_BITS;
+    if (marked > low && marked < high) {
+      const order = compareKey(bytes, bookmark & OFFSET_MASK, key);
+      if (order === 0) return marked;
+      if (order > 0) high = marked;
+      else {
+        low = marked + 1;
+        lowOffset = skipEntries(bytes, bookmark & OFFSET_MASK, 1);
+      }
+    } else this.mark(low, lowOffset);
+    for (let next = position; low < high; ) {
       const step = Math.min((high - low) >> 1, SEARCH_STEP_MAX);
       const middle = low + step;
       const offset = skipEntries(bytes, lowOffset, step);
       // A pooled page is usually searched only once.
       if (step === SEARCH_STEP_MAX && !this.isPooled) {
-        this.landmarks = (this.landmarks ?? []).toSpliced(next, 0, (middle << OFFSET_BITS) | offset);
-        next += 1;
+        const mark = (middle << OFFSET_BITS) | offset;
+        this.landmarks = (this.landmarks ?? []).toSpliced(next, 0, mark, readPrefix(bytes, offset));
+        next += 2;
       }
       const order = compareKey(bytes, offset, key);
       if (order > 0) high = middle;
@@ -254,11 +258,13 @@ export class Page {
     if (landmarks === null) return;
     const shift = added * PAGE_BYTES + gapBytes - (to - from);
     let kept = 0;
-    for (const landmark of landmarks) {
-      const offset = landmark % PAGE_BYTES;
+    for (let at = 0; at < landmarks.length; at += 2) {
+      const mark = landmarks[at] as number;
+      const offset = mark & OFFSET_MASK;
       if (offset >= from && offset < to) continue;
-      landmarks[kept] = offset < from ? landmark : landmark + shift;
-      kept += 1;
+      landmarks[kept] = offset < from ? mark : mark + shift;
+      landmarks[kept + 1] = landmarks[at + 1] as number;
+      kept += 2;
     }
     if (kept < landmarks.length) landmarks.length = kept;
   }
@@ -276,7 +282,7 @@ export class Page {
   private offsetOf(rank: number): number {
     if (rank === this.size) return this.byteLength;
     const known = this.bookmark >> OFFSET_BITS <= rank ? this.bookmark : 0;
-    const offset = skipEntries(this.bytes, known % PAGE_BYTES, rank - (known >> OFFSET_BITS));
+    const offset = skipEntries(this.bytes, known & OFFSET_MASK, rank - (known >> OFFSET_BITS));
     this.mark(rank, offset);
     return offset;
   }
