@@ -26,6 +26,9 @@ const ARGUMENTS_MAX = 2 ** 31 - 1;
 const ARGUMENT_BYTES_MIN = 6;
 /** The approximate memory of an argument besides its bytes. */
 const ARGUMENT_OVERHEAD_BYTES = 16;
+/** An array that grows takes room for 17 arguments at once. Beyond that, a mere announcement reserves no memory. */
+const RESERVED_ARGUMENTS_MAX = 17;
+const NO_ARGUMENTS: BinaryString[] = [];
 /** A longer name is not kept for the next request. */
 const KEPT_NAME_BYTES_MAX = 32;
 const UNAUTHENTICATED_ARGUMENTS_MAX = 10;
@@ -51,7 +54,9 @@ export class RequestDecoder {
   authenticated: boolean;
 
   private readonly input = new InputBuffer();
-  private arguments: BinaryString[] = [];
+  /** Of the current request; the first `argumentCount` are filled. */
+  private arguments = NO_ARGUMENTS;
+  private argumentCount = 0;
   private argumentsLeft = 0;
   /** -1 until the header of the next argument has been read. */
   private bulkLength = -1;
@@ -101,7 +106,7 @@ export class RequestDecoder {
 
   /** The memory of everything not yet returned, in bytes. */
   get heldBytes(): number {
-    return this.requestBytes + this.arguments.length * ARGUMENT_OVERHEAD_BYTES + this.input.capacity;
+    return this.requestBytes + this.argumentCount * ARGUMENT_OVERHEAD_BYTES + this.input.capacity;
   }
 
   /** The memory of the last request that `next` returned, in bytes. */
@@ -121,7 +126,8 @@ export class RequestDecoder {
   close(): void {
     this.failed = true;
     this.input.clear();
-    this.arguments = [];
+    this.arguments = NO_ARGUMENTS;
+    this.argumentCount = 0;
     this.argumentsLeft = 0;
     this.requestBytes = 0;
   }
@@ -155,7 +161,10 @@ export class RequestDecoder {
     this.takeRequestBytes(lineEnd + 2 - start, count * ARGUMENT_BYTES_MIN);
     this.input.start = lineEnd + 2;
     if (count <= 0) this.requestBytes = 0;
-    else this.argumentsLeft = count;
+    else {
+      this.argumentsLeft = count;
+      this.arguments = new Array(Math.min(count, RESERVED_ARGUMENTS_MAX));
+    }
     if (count > REQUEST_ARGUMENTS_MAX) this.refusal = TOO_MANY_ARGUMENTS;
     return true;
   }
@@ -164,15 +173,15 @@ export class RequestDecoder {
     const input = this.input;
     while (this.argumentsLeft > 0) {
       if (this.bulkLength < 0 && !this.readBulkHeader()) return null;
-      if (this.bulkLength > VALUE_BYTES_MAX || this.arguments.length === REQUEST_ARGUMENTS_MAX) {
+      if (this.bulkLength > VALUE_BYTES_MAX || this.argumentCount === REQUEST_ARGUMENTS_MAX) {
         if (!this.skipArgument()) return null;
         continue;
       }
       const end = input.start + this.bulkLength;
       // The two bytes after an argument are skipped without a check, as in Redis.
       if (end + 2 > input.end) return null;
-      const isName = this.arguments.length === 0;
-      this.arguments.push(isName ? this.readName(end) : textOf(input.bytes, input.start, end));
+      const isName = this.argumentCount === 0;
+      this.addArgument(isName ? this.readName(end) : textOf(input.bytes, input.start, end));
       this.requestBytes += this.bulkLength + 2;
       this.bulkLength = -1;
       this.argumentsLeft -= 1;
@@ -180,11 +189,17 @@ export class RequestDecoder {
     }
     const request = this.arguments;
     this.given = this.requestBytes + request.length * ARGUMENT_OVERHEAD_BYTES;
-    this.arguments = [];
+    this.arguments = NO_ARGUMENTS;
+    this.argumentCount = 0;
     this.requestBytes = 0;
     this.givenRefusal = this.refusal;
     this.refusal = null;
     return request;
+  }
+
+  private addArgument(text: BinaryString): void {
+    this.arguments[this.argumentCount] = text;
+    this.argumentCount += 1;
   }
 
   /** Clients often repeat a command. Its name then needs no new string, and no new hash when it is looked up. */
@@ -208,7 +223,7 @@ export class RequestDecoder {
     input.start += skipped;
     this.skippedBytes += skipped;
     if (skipped < left) return false;
-    if (this.arguments.length < REQUEST_ARGUMENTS_MAX) this.arguments.push('');
+    if (this.argumentCount < REQUEST_ARGUMENTS_MAX) this.addArgument('');
     this.argumentsLeft -= 1;
     this.bulkLength = -1;
     this.skippedBytes = 0;

@@ -348,3 +348,13 @@ describe('an argument longer than any value', () => {
     }
   });
 });
+
+it('keeps every byte of arguments of any length, in requests with any number of them', () => {
+  const decoder = new RequestDecoder({ requestBytesMax: 1 << 20 }, { authenticated: true });
+  const words = Array.from({ length: 40 }, (_, length) =>
+    String.fromCharCode(...Array.from({ length }, (_, at) => (255 + 37 * at * length) % 256)),
+  );
+  const requests = words.map((_, count) => words.slice(count));
+  decoder.push(Buffer.concat(requests.map(encodeRequest)));
+  expect(requests.map(() => decoder.next())).toStrictEqual(requests);
+});
