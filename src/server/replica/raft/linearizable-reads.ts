@@ -22,8 +22,8 @@ interface ReadBatch {
   readonly startedMs: number;
   /** When confirmation was last requested; lost requests are repeated. */
   askedMs: number;
-  /** Of all requests that may still be answered: on a slow network, answers arrive after the next request. */
-  readonly contexts: Set<number>;
+  /** Of all its requests: on a slow network, answers arrive after the next request. */
+  readonly contexts: number[];
   /** The machine must have applied this index before the reads are answered. */
   index: LogIndex;
 }
@@ -35,7 +35,7 @@ export interface ReadPorts {
   /** Expires keys that are due. Returns the index that must be applied for this, or 0. */
   expireDueKeys(): LogIndex;
   appliedIndex(): LogIndex;
-  answer(command: ReadCommand, answer: Answer): void;
+  answer(reads: readonly Read[]): void;
 }
 
 export class LinearizableReads {
@@ -62,8 +62,7 @@ export class LinearizableReads {
     if (this.gathering.length === 0) return;
     const nowMs = this.host.nowMs();
     const index = this.ports.expireDueKeys();
-    const contexts = new Set<number>();
-    const batch: ReadBatch = { reads: this.gathering, startedMs: nowMs, askedMs: nowMs, contexts, index };
+    const batch: ReadBatch = { reads: this.gathering, startedMs: nowMs, askedMs: nowMs, contexts: [], index };
     this.gathering = [];
     this.unconfirmed.add(batch);
     this.ask(batch);
@@ -83,7 +82,6 @@ export class LinearizableReads {
     const batch = this.asked.get(context);
     if (batch === undefined) return;
     this.asked.delete(context);
-    batch.contexts.delete(context);
     batch.askedMs = Number.NEGATIVE_INFINITY;
   }
 
@@ -125,7 +123,7 @@ export class LinearizableReads {
   private ask(batch: ReadBatch): void {
     this.lastContext += 1;
     this.asked.set(this.lastContext, batch);
-    batch.contexts.add(this.lastContext);
+    batch.contexts.push(this.lastContext);
     this.ports.requestRead(this.lastContext, batch.reads);
   }
 
@@ -137,7 +135,7 @@ export class LinearizableReads {
   private answerAll(batch: ReadBatch): void {
     invariant(!this.unconfirmed.has(batch), 'a read is answered without a confirmation');
     invariant(batch.index <= this.ports.appliedIndex(), 'a read is answered before its index is applied');
-    for (const read of batch.reads) this.ports.answer(read.command, read.answer);
+    this.ports.answer(batch.reads);
   }
 
   private gaveUp(batch: ReadBatch, nowMs: number): boolean {

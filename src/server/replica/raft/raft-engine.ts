@@ -31,7 +31,7 @@ import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine } 
 import type { KeyCopy } from '../key-copy.js';
 import { AppliedHistory } from './applied-history.js';
 import { ClockEntries } from './clock-entries.js';
-import { LinearizableReads } from './linearizable-reads.js';
+import { LinearizableReads, type Read } from './linearizable-reads.js';
 import { logMessages } from './log-messages.js';
 import { machineCopy } from './machine-copy.js';
 import { MemberChanges, notLeader } from './member-changes.js';
@@ -121,7 +121,7 @@ export class RaftEngine implements RaftNodeEngine {
         },
         expireDueKeys: () => this.expireDueKeys(),
         appliedIndex: () => store.lastApplied,
-        answer: (command, answer) => this.answerNow(command, answer),
+        answer: (reads) => this.answerAll(reads),
       },
       settings.requestMs,
       settings.electionMs,
@@ -142,7 +142,7 @@ export class RaftEngine implements RaftNodeEngine {
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     if (consistency === 'stale') {
-      this.answerNow(command, answer);
+      this.answerAll([{ command, answer, origin: null }]);
       return;
     }
     this.reads.add(command, answer, this.parts.host.steps.origin);
@@ -346,19 +346,26 @@ export class RaftEngine implements RaftNodeEngine {
     this.locks.termBegan(term);
   }
 
-  private answerNow(command: ReadCommand, answer: Answer): void {
-    const { machine, store } = this;
-    if (isLongRead(command)) {
-      const begin = (): LongTask<Reply> => store.readLong(command, this.shownMs);
-      const guarded = (): LongTask<Reply> => guardTask(begin, (error) => this.readFailed(command, error));
-      if (needsStoreAlone(command)) machine.runAlone(guarded, answer);
-      else machine.run(guarded, answer);
-    } else machine.use(() => answer(this.replyTo(command)));
+  /** The short reads of a batch see the same entries, so they share one reading of the clock. */
+  private answerAll(reads: readonly Read[]): void {
+    const { machine, shownMs } = this;
+    for (const read of reads) {
+      if (isLongRead(read.command)) this.answerLong(read);
+      else if (machine.isWhole) read.answer(this.replyTo(read.command, shownMs));
+      else machine.use(() => this.answerAll([read]));
+    }
   }
 
-  private replyTo(command: ReadCommand): Reply {
+  private answerLong({ answer, command }: Read): void {
+    const begin = (): LongTask<Reply> => this.store.readLong(command, this.shownMs);
+    const guarded = (): LongTask<Reply> => guardTask(begin, (error) => this.readFailed(command, error));
+    if (needsStoreAlone(command)) this.machine.runAlone(guarded, answer);
+    else this.machine.run(guarded, answer);
+  }
+
+  private replyTo(command: ReadCommand, shownMs: number): Reply {
     try {
-      return this.store.read(command, this.shownMs, this.parts.host.random);
+      return this.store.read(command, shownMs, this.parts.host.random);
     } catch (error) {
       return this.readFailed(command, error);
     }

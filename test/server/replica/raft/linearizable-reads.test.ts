@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ErrorReply, type Reply } from '../../../../src/base/resp/reply.js';
-import { LinearizableReads } from '../../../../src/server/replica/raft/linearizable-reads.js';
+import { LinearizableReads, type Read } from '../../../../src/server/replica/raft/linearizable-reads.js';
 import type { ReadCommand } from '../../../../src/server/store/command.js';
 
 const get: ReadCommand = { kind: 'single', database: 0, arguments: ['GET', 'k'] };
@@ -18,7 +18,9 @@ describe('linearizable reads', () => {
       requestRead: (context: number) => asked.push(context),
       expireDueKeys: () => expiryIndex,
       appliedIndex: () => applied,
-      answer: (_: ReadCommand, answer: (reply: Reply) => void) => answer(`at ${applied}`),
+      answer: (batch: readonly Read[]) => {
+        for (const { answer } of batch) answer(`at ${applied}`);
+      },
     };
     return new LinearizableReads({ nowMs: () => nowMs }, ports, 1000, 300);
   }

@@ -112,11 +112,6 @@ export class ReplyQueue {
     if (this.slots.first === slot) this.encode();
   }
 
-  /** Adds a reply that is known at once. */
-  add(reply: Reply, protocol: ProtocolVersion): void {
-    this.fill(this.reserve(), reply, protocol);
-  }
-
   /** Out-of-band data. It may be sent before the replies to earlier requests. */
   push(reply: Reply, protocol: ProtocolVersion): void {
     if (this.writer.length + replyBytesMax(reply) > this.bytesMax) this.overflowed = true;

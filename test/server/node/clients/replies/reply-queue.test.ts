@@ -27,7 +27,7 @@ describe('a queue of replies', () => {
     queue.fill(first, 1, 2);
     expect(text(queue)).toBe(':1\r\n');
     expect(queue.waiting).toBe(2);
-    queue.add(4, 2);
+    queue.fill(queue.reserve(), 4, 2);
     queue.fill(second, 2, 2);
     expect(text(queue)).toBe(':2\r\n:3\r\n:4\r\n');
     expect(queue.waiting).toBe(0);
@@ -68,8 +68,8 @@ describe('a queue of replies', () => {
   it('does not encode a reply until there is room', () => {
     let room = 50;
     const queue = new ReplyQueue(console, 1000, 1000, (bytes) => bytes <= room);
-    queue.add('x'.repeat(100), 2);
-    queue.add(1, 2);
+    queue.fill(queue.reserve(), 'x'.repeat(100), 2);
+    queue.fill(queue.reserve(), 1, 2);
     expect([text(queue), queue.waiting, queue.bytes]).toEqual(['', 2, 100]);
     room = 1000;
     expect(text(queue)).toBe(`$100\r\n${'x'.repeat(100)}\r\n:1\r\n`);
@@ -77,8 +77,8 @@ describe('a queue of replies', () => {
 
   it('does not count the long values in a reply, which belong to the store', () => {
     const queue = new ReplyQueue(console, 1000, 10, () => false);
-    queue.add([new BytesReply(Buffer.alloc(100_000)), 'short'], 2);
-    queue.add(new BytesReply(Buffer.alloc(100_000)), 2);
+    queue.fill(queue.reserve(), [new BytesReply(Buffer.alloc(100_000)), 'short'], 2);
+    queue.fill(queue.reserve(), new BytesReply(Buffer.alloc(100_000)), 2);
     expect(queue.bytes).toBeLessThan(200);
   });
 
