@@ -24,7 +24,7 @@ type RunnerClient = ClientWith<
 /** The work of a command grows with its arguments. A pipeline with more would wait longer than the request timeout. */
 const RUNNING_ARGUMENTS_MAX = 32_768;
 /** A script runs many commands, so it counts as at least this many arguments. */
-const SCRIPT_ARGUMENTS_MIN = 128;
+const SCRIPT_ARGUMENTS_MIN = 256;
 
 export class RequestRunner {
   readonly replyMode = new ReplyMode();

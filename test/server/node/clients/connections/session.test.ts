@@ -23,12 +23,12 @@ describe('order', () => {
     const { engine, connect } = bind(await startHost({ engine: new LocalEngine('manually') }));
     const client = await connect();
     engine.refusal = 1;
-    client.send(...Array<string>(600).fill('EVAL return 0'));
-    for (const count of [256, 256, 88]) {
+    client.send(...Array<string>(300).fill('EVAL return 0'));
+    for (const count of [128, 128, 44]) {
       await until(() => engine.open >= count);
       engine.release();
     }
-    expect([await client.next(600), engine.openMax]).toEqual([Array(600).fill(1), 256]);
+    expect([await client.next(300), engine.openMax]).toEqual([Array(300).fill(1), 128]);
   });
 
   it('passes consecutive writes, or reads, to the engine together, and waits before switching', async () => {
