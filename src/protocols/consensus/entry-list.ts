@@ -4,7 +4,8 @@
  * entry. Older entries are packed into blocks and turned back into objects when read, which is rare. Indexes
  * are consecutive.
  */
-import { type EntryKind, LogEntry, type LogIndex, type Term } from './types.js';
+import { asInteger } from '../../base/bytes/integers.js';
+import { EntryKind, LogEntry, type LogIndex, type Term } from './types.js';
 
 const BLOCK_ENTRIES = 1024;
 
@@ -39,6 +40,30 @@ export class EntryList {
       const entry = this.get(position);
       if (entry !== null) yield entry;
     }
+  }
+
+  /** The first entry of each term, and every configuration. It makes no objects for the others. */
+  *termStartsAndConfigurations(): Generator<LogEntry, void, undefined> {
+    const { blocks, dropped, packedCount, recent } = this;
+    let lastTerm = -1;
+    for (let place = dropped; place < packedCount + recent.length; place += 1) {
+      const block = blocks[Math.floor(place / BLOCK_ENTRIES)];
+      const entry = recent[Math.max(place - packedCount, 0)] as LogEntry;
+      const term = block === undefined ? entry.term : block.termAt(place % BLOCK_ENTRIES);
+      const kind = block === undefined ? entry.kind : block.kindAt(place % BLOCK_ENTRIES);
+      if (term !== lastTerm || kind === EntryKind.Configuration) yield this.get(place - dropped) as LogEntry;
+      lastTerm = term;
+    }
+  }
+
+  /** A list of the same entries. Blocks never change, so both lists share them. */
+  copy(): EntryList {
+    const copy = new EntryList();
+    for (const block of this.blocks) copy.blocks.push(block);
+    copy.recent = [...this.recent];
+    copy.dropped = this.dropped;
+    copy.bytes = this.bytes;
+    return copy;
   }
 
   /** The entries from position `from` up to but not including `to`. All of them must exist. */
@@ -98,7 +123,7 @@ export class EntryList {
     const place = position + this.dropped;
     const { packedCount } = this;
     if (place >= packedCount) return this.recent[place - packedCount]?.dataBytes ?? 0;
-    return this.blocks[Math.floor(place / BLOCK_ENTRIES)]?.dataBytes[place % BLOCK_ENTRIES] ?? 0;
+    return this.blocks[Math.floor(place / BLOCK_ENTRIES)]?.dataBytesAt(place % BLOCK_ENTRIES) ?? 0;
   }
 
   private get packedCount(): number {
@@ -106,45 +131,68 @@ export class EntryList {
   }
 }
 
+/** The numbers that a block keeps for each entry, by their place. */
+const START = 0;
+const END = 1;
+const DATA_BYTES = 2;
+const KIND = 3;
+const NUMBERS = 4;
+
 /** Consecutive entries, stored without an object for each. */
 class PackedBlock {
   private readonly firstIndex: LogIndex;
-  private readonly terms = new Float64Array(BLOCK_ENTRIES);
-  private readonly kinds = new Uint8Array(BLOCK_ENTRIES);
+  /** One number if all entries have the same term, as they nearly always do. */
+  private readonly terms: Term | Float64Array;
   /** Many entries share the same buffer. */
-  private readonly bytes: Uint8Array[] = [];
-  readonly dataBytes = new Uint32Array(BLOCK_ENTRIES);
-  private readonly starts = new Uint32Array(BLOCK_ENTRIES);
-  private readonly ends = new Uint32Array(BLOCK_ENTRIES);
+  private readonly bytes: readonly Uint8Array[];
+  private readonly numbers = new Uint32Array(NUMBERS * BLOCK_ENTRIES);
 
   /** `entries` must fill exactly one block. */
   constructor(entries: readonly LogEntry[]) {
-    this.firstIndex = entries[0]?.index ?? 0;
-    for (const [at, entry] of entries.entries()) {
-      this.terms[at] = entry.term;
-      this.kinds[at] = entry.kind;
-      this.bytes.push(entry.bytes);
-      this.dataBytes[at] = entry.dataBytes;
-      this.starts[at] = entry.start;
-      this.ends[at] = entry.end;
+    const { numbers } = this;
+    const { index, term } = entries[0] as LogEntry;
+    const bytes = new Array<Uint8Array>(BLOCK_ENTRIES);
+    let hasOneTerm = true;
+    for (let position = 0; position < BLOCK_ENTRIES; position += 1) {
+      const entry = entries[position] as LogEntry;
+      if (entry.term !== term) hasOneTerm = false;
+      bytes[position] = entry.bytes;
+      numbers[NUMBERS * position + START] = entry.start;
+      numbers[NUMBERS * position + END] = entry.end;
+      numbers[NUMBERS * position + DATA_BYTES] = entry.dataBytes;
+      numbers[NUMBERS * position + KIND] = entry.kind;
     }
+    this.firstIndex = index;
+    this.terms = hasOneTerm ? term : Float64Array.from(entries, (entry) => entry.term);
+    this.bytes = bytes;
   }
 
-  at(position: number): LogEntry | null {
-    const bytes = this.bytes[position];
-    if (bytes === undefined) return null;
+  termAt(position: number): Term {
+    const { terms } = this;
+    return typeof terms === 'number' ? terms : asInteger(terms[position] as Term);
+  }
+
+  kindAt(position: number): EntryKind {
+    return this.numbers[NUMBERS * position + KIND] as EntryKind;
+  }
+
+  dataBytesAt(position: number): number {
+    return this.numbers[NUMBERS * position + DATA_BYTES] as number;
+  }
+
+  at(position: number): LogEntry {
     return new LogEntry(
       this.firstIndex + position,
-      this.terms[position] as Term,
-      this.kinds[position] as EntryKind,
-      bytes,
-      this.dataBytes[position],
-      this.starts[position],
-      this.ends[position],
+      this.termAt(position),
+      this.kindAt(position),
+      this.bytes[position] as Uint8Array,
+      this.dataBytesAt(position),
+      this.numbers[NUMBERS * position + START],
+      this.numbers[NUMBERS * position + END],
     );
   }
 
   entries(): LogEntry[] {
-    return this.bytes.map((_, position) => this.at(position) as LogEntry);
+    return this.bytes.map((_, position) => this.at(position));
   }
 }

@@ -1,6 +1,7 @@
 /** The state of one Raft node. The rules of the protocol are small functions over it, in the other files. */
 import { decodeConfiguration } from '../consensus/configuration.js';
 import type { SnapshotPiece } from '../consensus/effects.js';
+import { EntryList } from '../consensus/entry-list.js';
 import type { RaftEvent, Role } from '../consensus/events.js';
 import { invariant } from '../consensus/invariant.js';
 import { isVoter } from '../consensus/quorum.js';
@@ -121,7 +122,7 @@ export class RaftState {
       snapshot?.configuration ?? bootstrap,
       bootstrap.addresses,
     );
-    for (const entry of entriesAfterSnapshot(recovered)) this.appendToLog(entry);
+    this.restoreLog(recovered);
     this.durability = new Durability(this.log.lastIndex);
     if (this.log.lastTerm > this.currentTerm) this.learnTermOfLog();
     this.commitIndex = base;
@@ -194,10 +195,28 @@ export class RaftState {
   appendToLog(entry: LogEntry): boolean {
     this.log.append(entry);
     if (entry.kind !== EntryKind.Configuration) return false;
+    this.noteConfiguration(entry);
+    return true;
+  }
+
+  /** A node's own log may have millions of entries. They are packed already, and begin right after the snapshot. */
+  private restoreLog(recovered: RecoveredState): void {
+    const { entries } = recovered;
+    const { log } = this;
+    if (entries instanceof EntryList) {
+      const first = entries.get(0);
+      if (first?.index === log.baseIndex + 1 && first.term >= log.lastTerm) {
+        for (const entry of log.adopt(entries)) this.noteConfiguration(entry);
+        return;
+      }
+    }
+    for (const entry of entriesAfterSnapshot(recovered)) this.appendToLog(entry);
+  }
+
+  private noteConfiguration(entry: LogEntry): void {
     const configuration = decodeConfiguration(entry.data);
     invariant(configuration !== null, () => `entry ${entry.index} holds no configuration`);
     this.configurations.append(entry.index, configuration);
-    return true;
   }
 }
 

@@ -4,8 +4,8 @@
  * proportional to the length of the log, because terms are stored as runs.
  */
 import { EntryList } from '../../consensus/entry-list.js';
-import { invariant } from '../../consensus/invariant.js';
-import type { LogEntry, LogIndex, Term, TermRun } from '../../consensus/types.js';
+import { InvariantError, invariant } from '../../consensus/invariant.js';
+import { EntryKind, type LogEntry, type LogIndex, type Term, type TermRun } from '../../consensus/types.js';
 
 interface OpenTermRun extends TermRun {
   firstIndex: LogIndex;
@@ -40,7 +40,8 @@ export class RaftLog {
   }
 
   get lastTerm(): Term {
-    return this.runs.at(-1)?.term ?? this.termAtBase;
+    const { runs } = this;
+    return runs.length === 0 ? this.termAtBase : (runs[runs.length - 1] as OpenTermRun).term;
   }
 
   /** Null if the log does not have the entry: it is past the end, or a snapshot replaced it. */
@@ -75,18 +76,26 @@ export class RaftLog {
   }
 
   append(entry: LogEntry): void {
-    invariant(
-      entry.index === this.lastIndex + 1,
-      () => `entry ${entry.index} does not follow ${this.lastIndex}`,
-    );
-    invariant(
-      entry.term >= this.lastTerm,
-      () => `term ${entry.term} at ${entry.index} is below ${this.lastTerm}`,
-    );
-    if (this.runs.length === 0 || entry.term !== this.lastTerm) {
-      this.runs.push({ term: entry.term, firstIndex: entry.index });
-    }
+    const { lastIndex } = this;
+    // Not `invariant`, whose message would cost a closure for each entry.
+    if (entry.index !== lastIndex + 1)
+      throw new InvariantError(`entry ${entry.index} does not follow ${lastIndex}`);
+    this.noteTerm(entry);
     this.kept.push(entry);
+  }
+
+  /**
+   * Fills an empty log with `entries`, which must follow its base, without an object for each. Returns those that are
+   * configurations.
+   */
+  adopt(entries: EntryList): readonly LogEntry[] {
+    const configurations: LogEntry[] = [];
+    for (const entry of entries.termStartsAndConfigurations()) {
+      this.noteTerm(entry);
+      if (entry.kind === EntryKind.Configuration) configurations.push(entry);
+    }
+    this.kept = entries.copy();
+    return configurations;
   }
 
   /** Removes the entry at `index` and everything after it. Returns how many entries were removed. */
@@ -143,6 +152,12 @@ export class RaftLog {
       end = firstIndex - 1;
     }
     return end === this.base && this.termAtBase > term ? Math.max(0, end - 1) : end;
+  }
+
+  private noteTerm({ index, term }: LogEntry): void {
+    const { lastTerm, runs } = this;
+    if (term < lastTerm) throw new InvariantError(`term ${term} at ${index} is below ${lastTerm}`);
+    if (runs.length === 0 || term !== lastTerm) runs.push({ term, firstIndex: index });
   }
 
   private release(count: number): void {
