@@ -1,10 +1,8 @@
 /** Reads what `PayloadWriter` wrote, and never past the end. */
-import { asBuffer } from './as-buffer.js';
+import { latin1Text } from './latin1-text.js';
 
 const FLOAT64_BYTES = 8;
 const COUNT_MAX = 2 ** 32 - 1;
-/** Up to this length, joining characters one by one beats the call into the runtime. */
-const SHORT_TEXT_LENGTH_MAX = 8;
 
 const scratch = new Float64Array(1);
 const scratchBytes = new Uint8Array(scratch.buffer);
@@ -48,11 +46,7 @@ export class PayloadReader {
   readString(): string {
     const length = this.readCount();
     const position = this.pass(length);
-    const { bytes, position: end } = this;
-    if (length > SHORT_TEXT_LENGTH_MAX) return asBuffer(bytes).toString('latin1', position, end);
-    let text = '';
-    for (let at = position; at < end; at += 1) text += String.fromCharCode(bytes[at] ?? 0);
-    return text;
+    return latin1Text(this.bytes, position, position + length);
   }
 
   /** Moves past `length` bytes and returns where they start. */

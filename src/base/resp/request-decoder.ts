@@ -3,7 +3,9 @@
  * server of Redis 7, including its limits and error texts. The bytes may be split anywhere; this never
  * affects the requests or the errors.
  */
+
 import { InputBuffer } from '../bytes/input-buffer.js';
+import { latin1Text } from '../bytes/latin1-text.js';
 import { decodeInteger } from './decode-integer.js';
 import { REQUEST_ARGUMENTS_MAX, STRING_TOO_LONG, TOO_MANY_ARGUMENTS, VALUE_BYTES_MAX } from './limits.js';
 import { ProtocolError } from './protocol-error.js';
@@ -40,9 +42,6 @@ const UNAUTHENTICATED_BULK_BYTES_MAX = 16_384;
  */
 const HTTP_LINE =
   /^(?:post|host:)(?:\s|$)|^(?:GET|HEAD|PUT|DELETE|OPTIONS|CONNECT|PATCH|TRACE) \S+ HTTP\/\d/i;
-
-/** Room for the characters of a short argument, by its length. Longer ones are made faster by a call into the runtime. */
-const CHARACTER_CODES = Array.from({ length: 21 }, (_, length) => Array.from({ length }, () => 0));
 
 export interface RequestLimits {
   /** One whole request including its headers, in bytes. Lines typed by hand are also limited to 64 KiB. */
@@ -181,7 +180,7 @@ export class RequestDecoder {
       // The two bytes after an argument are skipped without a check, as in Redis.
       if (end + 2 > input.end) return null;
       const isName = this.argumentCount === 0;
-      this.addArgument(isName ? this.readName(end) : textOf(input.bytes, input.start, end));
+      this.addArgument(isName ? this.readName(end) : latin1Text(input.bytes, input.start, end));
       this.requestBytes += this.bulkLength + 2;
       this.bulkLength = -1;
       this.argumentsLeft -= 1;
@@ -210,7 +209,7 @@ export class RequestDecoder {
     for (let at = 0; isSame && at < lastName.length; at += 1)
       isSame = bytes[start + at] === lastName.charCodeAt(at);
     if (isSame) return lastName;
-    const name = textOf(bytes, start, end);
+    const name = latin1Text(bytes, start, end);
     if (name.length <= KEPT_NAME_BYTES_MAX) this.lastName = name;
     return name;
   }
@@ -305,12 +304,4 @@ export class RequestDecoder {
     this.close();
     throw new ProtocolError(detail);
   }
-}
-
-/** Always a string of its own. A slice of a longer one would keep all of that alive in a subscription or a tracked key. */
-function textOf(bytes: Buffer, start: number, end: number): BinaryString {
-  const codes = CHARACTER_CODES[end - start];
-  if (codes === undefined) return bytes.toString('latin1', start, end);
-  for (let at = 0; at < codes.length; at += 1) codes[at] = bytes[start + at] ?? 0;
-  return String.fromCharCode(...codes);
 }

@@ -31,7 +31,7 @@ import { FrozenKeys } from './codec/frozen-keys.js';
 import { freeze } from './codec/frozen-machine.js';
 import { type PlainSet, plainSetIn } from './codec/plain-set.js';
 import type { RestoredMachine } from './codec/snapshot-loader.js';
-import { serialise } from './codec/snapshot-writer.js';
+import { type SliceLifetime, serialise } from './codec/snapshot-writer.js';
 import type { ReadCommand, SingleCommand, WatchedKey } from './command.js';
 import { checkArity } from './commands/arity.js';
 import { commandTable, longHandlerOf } from './commands/command-table.js';
@@ -199,8 +199,8 @@ export class Store {
    * The machine at `lastApplied`, frozen before this returns, to be read in slices while entries are applied.
    * Replaced records stay in memory until it has been read to the end or abandoned.
    */
-  snapshot(): Iterable<Uint8Array> {
-    return serialise(freeze(this.keyspace, this.clockMs, this.appliedIndex));
+  snapshot(lifetime: SliceLifetime = 'lasting'): Iterable<Uint8Array> {
+    return serialise(freeze(this.keyspace, this.clockMs, this.appliedIndex), lifetime);
   }
 
   /** The keys at `lastApplied`, frozen before this returns. The caller reads them to the end, or ends them. */

@@ -1,8 +1,10 @@
 /** The machine as a whole: log positions, digest, hash slots, and conclave's extensions to Redis. */
 
 import { expect, it } from 'vitest';
+import { MalformedBytesError } from '../../../src/base/bytes/payload-reader.js';
 import { COMMAND_NAMES, describedCommand } from '../../../src/base/resp/catalog/catalog.js';
 import { keySlot } from '../../../src/base/resp/key-slot.js';
+import type { Reply } from '../../../src/base/resp/reply.js';
 import { UnknownEntryError } from '../../../src/contracts/versions/unknown-entry.js';
 import { InvariantError } from '../../../src/protocols/consensus/invariant.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
@@ -20,6 +22,26 @@ it('applies each entry once and in order', () => {
   expect([store.lastApplied, store.timeMs]).toEqual([2, START_MS]);
   expect(() => store.advance(2)).toThrow(InvariantError);
   expect(() => store.apply(4, encodeCommand({ kind: 'clock' }, START_MS))).toThrow(InvariantError);
+});
+
+it.each(['SET', 'RPUSH'])('reads no byte of %s beyond its entry, although the buffer has more', (name) => {
+  const payload = encodeCommand({ kind: 'single', database: 0, arguments: [name, 'key', 'value'] }, START_MS);
+  const run = Buffer.concat([payload, payload, payload]);
+  const { length } = payload;
+  for (let end = length + 1; end <= 2 * length + 1; end += 1) {
+    const apply = (): Reply => new Store().apply(1, run, length, end);
+    if (end === 2 * length) expect(plain(apply())).toBe(name === 'SET' ? 'OK' : 1);
+    else expect(apply).toThrow(MalformedBytesError);
+  }
+});
+
+it('removes a key at its time, also if one that expires later was there first', () => {
+  const machine = new Machine();
+  for (const text of ['SET late 1 PX 900', 'SET other 1', 'SET early 1 PX 10', 'MOVE early 3'])
+    machine.run(text);
+  machine.nowMs += 10;
+  machine.run('SET other 2');
+  expect(machine.store.nextExpiryMs).toBe(START_MS + 900);
 });
 
 it('refuses to run a write as a read', () => {

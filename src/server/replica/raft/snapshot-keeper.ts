@@ -139,7 +139,7 @@ export class SnapshotKeeper {
     this.busyMsAtSnapshot = this.busyMs;
     const metadata = core.snapshotMetadataAt(store.lastApplied);
     let bytes = 0;
-    const chunks = inSlices(store.snapshot(), host, (chunkBytes) => {
+    const chunks = inSlices(store.snapshot('borrowed'), host, (chunkBytes) => {
       bytes += chunkBytes;
     });
     const written = await this.writeIfRoom(() => files.write(metadata, chunks));

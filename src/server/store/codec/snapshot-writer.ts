@@ -10,8 +10,17 @@ import { END_OF_DATABASES, SNAPSHOT_MARK, STRINGS_SNAPSHOT_MARK } from './snapsh
 
 const SLICE_BYTES = 64 * 1024;
 
+/**
+ * A borrowed slice is valid only until the next one is asked for. That saves as much garbage as the snapshot has bytes, and
+ * the memory that holds it until the next collection.
+ */
+export type SliceLifetime = 'lasting' | 'borrowed';
+
 /** Yields the bytes in slices of about 64 KiB. */
-export function* serialise(machine: FrozenMachine): Generator<Uint8Array, void, undefined> {
+export function* serialise(
+  machine: FrozenMachine,
+  lifetime: SliceLifetime,
+): Generator<Uint8Array, void, undefined> {
   const output = new OutputBuffer();
   output.writeString(machine.hasOnlyStrings ? STRINGS_SNAPSHOT_MARK : SNAPSHOT_MARK);
   output.writeFloat64(machine.lastApplied);
@@ -19,19 +28,20 @@ export function* serialise(machine: FrozenMachine): Generator<Uint8Array, void, 
   try {
     for (const database of machine.databases) {
       writeHeader(output, database);
-      yield* writeRecords(output, database);
+      yield* writeRecords(output, database, lifetime);
     }
   } finally {
     for (const { records } of machine.databases) records.end();
   }
   output.writeByte(END_OF_DATABASES);
-  yield* slicesOf(output);
+  yield* slicesOf(output, lifetime);
 }
 
 /** A large collection takes many slices, so it follows the other records of the slice in which it was found. */
 function* writeRecords(
   output: OutputBuffer,
   { records }: FrozenDatabase,
+  lifetime: SliceLifetime,
 ): Generator<Uint8Array, void, undefined> {
   const postponed: { beginning: Buffer; pieces: Iterable<Uint8Array> }[] = [];
   const aside = new OutputBuffer();
@@ -50,18 +60,19 @@ function* writeRecords(
       output.writeLastingBytes(beginning);
       for (const piece of pieces) {
         output.writeLastingBytes(piece);
-        if (output.length >= SLICE_BYTES) yield* slicesOf(output);
+        if (output.length >= SLICE_BYTES) yield* slicesOf(output, lifetime);
       }
     }
-    yield* slicesOf(output);
+    yield* slicesOf(output, lifetime);
   }
 }
 
 /** Long values are cut, so that no slice takes long to write. */
-function* slicesOf(output: OutputBuffer): Generator<Uint8Array, void, undefined> {
+function* slicesOf(output: OutputBuffer, lifetime: SliceLifetime): Generator<Uint8Array, void, undefined> {
   for (const piece of output.take()) {
     for (let at = 0; at < piece.length; at += SLICE_BYTES) yield piece.subarray(at, at + SLICE_BYTES);
   }
+  if (lifetime === 'borrowed') output.reuse();
 }
 
 function writeHeader(output: OutputBuffer, database: FrozenDatabase): void {

@@ -2,12 +2,12 @@
  * The stored form of an entry: a count, which is twice the length of the key, plus 1 if the value is not empty; in that
  * case the length of the value, as a second count; the key; the value. Counts are those of `PayloadReader`.
  */
+import { latin1Text } from '../../../base/bytes/latin1-text.js';
 import type { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 
-/** Up to these lengths, handling characters one by one beats the call into the runtime. */
+/** Up to this length, writing characters one by one beats the call into the runtime. */
 const SHORT_WRITE_LENGTH_MAX = 24;
-const SHORT_READ_LENGTH_MAX = 6;
 /** So many bytes are exact in a double. */
 const PREFIX_BYTES = 6;
 
@@ -65,12 +65,12 @@ export function countEntries(bytes: Buffer, start: number, end: number): number 
 
 export function readKey(bytes: Buffer, offset: number): BinaryString {
   const { keyStart, valueStart } = locate(bytes, offset);
-  return readText(bytes, keyStart, valueStart);
+  return latin1Text(bytes, keyStart, valueStart);
 }
 
 export function readValue(bytes: Buffer, offset: number): BinaryString {
   const { valueStart, end } = locate(bytes, offset);
-  return readText(bytes, valueStart, end);
+  return latin1Text(bytes, valueStart, end);
 }
 
 /** Negative if the key of the entry is less than `key`, 0 if it is equal, and positive otherwise. */
@@ -141,13 +141,6 @@ function writeCount(bytes: Buffer, offset: number, count: number): number {
   for (; rest >= 128; rest >>>= 7, at += 1) bytes[at] = (rest & 127) | 128;
   bytes[at] = rest;
   return at + 1;
-}
-
-function readText(bytes: Buffer, start: number, end: number): BinaryString {
-  if (end - start > SHORT_READ_LENGTH_MAX) return bytes.toString('latin1', start, end);
-  let text = '';
-  for (let at = start; at < end; at += 1) text += String.fromCharCode(bytes[at] as number);
-  return text;
 }
 
 function writeText(bytes: Buffer, offset: number, text: BinaryString): void {

@@ -68,6 +68,18 @@ it('comes in small slices, even if a value is large', () => {
   expect(digestOf(restored(Buffer.concat(slices)))).toBe(digestOf(machine.store));
 });
 
+it('has the same bytes in borrowed slices, which share their memory', () => {
+  const machine = new Machine();
+  for (let at = 0; at < 5000; at += 1) machine.call('SET', `key${at}`, 'v'.repeat(at % 100));
+  machine.call('SET', 'large', 'ÿ'.repeat(100_000));
+  machine.call('RPUSH', 'list', ...Array.from({ length: 9000 }, (_, at) => `element ${at}`));
+  const copies = Array.from(machine.store.snapshot('borrowed'), (slice) => Buffer.from(slice));
+  expect(Buffer.concat(copies).equals(snapshotOf(machine.store))).toBe(true);
+  machine.run('DEL large list');
+  const buffers = Array.from(machine.store.snapshot('borrowed'), ({ buffer }) => buffer);
+  expect([buffers.length > 3, new Set(buffers).size]).toEqual([true, 1]);
+});
+
 it('continues from a snapshot exactly like the original machine', () => {
   const machine = example();
   const copy = new Machine(restored(snapshotOf(machine.store)));

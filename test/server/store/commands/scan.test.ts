@@ -102,6 +102,15 @@ it('returns keys with the same hash together, because a cursor cannot split them
   expect(machine.run(`GET ${pair[1]}`)).toBe('1');
 });
 
+it('orders very many keys of one bucket by their hashes', () => {
+  const hashOf = (key: string): number => KeyBytes.of(key).hash;
+  const keys = Array.from({ length: 5000 }, (_, at) => `c${at}`).filter((key) => hashOf(key) < 2 ** 24);
+  const machine = new Machine();
+  for (const key of keys) machine.run(`SET ${key} 1`);
+  expect(keys.length).toBeGreaterThan(20);
+  expect(step(machine, '0', ' COUNT 1000')).toEqual(['0', keys.sort((a, b) => hashOf(a) - hashOf(b))]);
+});
+
 it('chooses among all keys of a small database for RANDOMKEY', () => {
   const machine = filled(10);
   const command = { kind: 'single', database: 0, arguments: ['RANDOMKEY'] } as const;
