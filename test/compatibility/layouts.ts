@@ -305,4 +305,17 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
       encodedFrame(frame, 4),
     ]),
   ),
+  'message forward, protocol 4': encodedFrame({
+    type: 'forward',
+    requestId: 1,
+    term: 2,
+    payload: Uint8Array.of(1, 0, 0, 0, 7, 0, 0, 0, 0),
+    count: 2,
+  }),
+  'message forwardReply, protocol 4': encodedFrame({
+    type: 'forwardReply',
+    requestId: 1,
+    reply: { value: 2 },
+    following: [null],
+  }),
 };

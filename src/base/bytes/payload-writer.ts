@@ -6,17 +6,27 @@ const scratchBytes = new Uint8Array(scratch.buffer);
 const SHORT_TEXT_LENGTH_MAX = 24;
 
 export class PayloadWriter {
-  private readonly buffer: Buffer;
+  readonly buffer: Buffer;
   private position = 0;
 
-  /** `bytesMax` must be enough for everything that is written. */
-  constructor(bytesMax: number) {
-    this.buffer = Buffer.allocUnsafe(bytesMax);
+  /** `room` is a buffer or its size, and must be enough for everything that is written. */
+  constructor(room: Buffer | number) {
+    this.buffer = typeof room === 'number' ? Buffer.allocUnsafe(room) : room;
   }
 
   /** Bytes written so far. */
   get length(): number {
     return this.position;
+  }
+
+  get bytesLeft(): number {
+    return this.buffer.length - this.position;
+  }
+
+  /** Leaves bytes for the caller to fill, and returns where they start. */
+  skip(count: number): number {
+    this.position += count;
+    return this.position - count;
   }
 
   writeByte(byte: number): void {

@@ -28,7 +28,7 @@ export interface BatchLimits {
   readonly decidingMsMax: number;
   /** Below this rate the CPU is not the bottleneck, and waiting for clients only adds latency. */
   readonly requestsPerMsMin: number;
-  /** More requests are spread over several batches, because each batch is handled without a pause. */
+  /** More requests are spread over several batches, because each batch is handled without a pause. Only for requests that are added singly. */
   readonly sizeMax: number;
 }
 
@@ -50,6 +50,8 @@ interface Batch {
 
 export class Batcher<Request> {
   private queued: Request[] = [];
+  /** The number of queued requests. An item of the queue may stand for several. */
+  count = 0;
   private bytes = 0;
   /** The batch that delays the next one. */
   private batch: Batch | null = null;
@@ -80,8 +82,9 @@ export class Batcher<Request> {
     return this.awaited > 0 && !this.isOverdue && this.batchesWithoutWait === 0;
   }
 
-  add(request: Request, bytes = 0): void {
+  add(request: Request, bytes = 0, count = 1): void {
     this.queued.push(request);
+    this.count += count;
     this.bytes += bytes;
   }
 
@@ -92,12 +95,15 @@ export class Batcher<Request> {
       this.decided(batch);
     if (queued.length === 0 || !this.isDue(undecided)) return NONE;
     this.awaited = 0;
-    return queued.length > limits.sizeMax ? queued.splice(0, limits.sizeMax) : this.takeAll();
+    if (queued.length <= limits.sizeMax) return this.takeAll();
+    this.count -= limits.sizeMax;
+    return queued.splice(0, limits.sizeMax);
   }
 
   takeAll(): readonly Request[] {
     const { queued } = this;
     this.queued = [];
+    this.count = 0;
     this.bytes = 0;
     return queued;
   }
@@ -111,13 +117,13 @@ export class Batcher<Request> {
   }
 
   private isDue(undecided: number): boolean {
-    if (this.batch === null && this.queued.length >= this.awaited) {
+    if (this.batch === null && this.count >= this.awaited) {
       if (this.awaited > 0) this.futileWaits = 0;
       return true;
     }
     if (this.bytes > QUEUED_BYTES_MAX) return true;
     if (this.batch !== null && this.limits.isOrdered) return false;
-    if (this.batch !== null && undecided + this.queued.length < CLIENTS_MIN) return true;
+    if (this.batch !== null && undecided + this.count < CLIENTS_MIN) return true;
     if (this.batchesWithoutWait > 0) {
       this.batchesWithoutWait -= 1;
       return true;
@@ -133,11 +139,11 @@ export class Batcher<Request> {
     this.batch = null;
     this.cancelTimer?.();
     this.isOverdue = false;
-    const clients = size + this.queued.length;
+    const clients = size + this.count;
     const isBusy = clients >= this.limits.requestsPerMsMin * (this.host.nowMs() - sinceMs);
     if (clients < CLIENTS_MIN || !isBusy) return;
     this.awaited = mostOf(Math.min(clients, this.limits.sizeMax));
-    if (this.queued.length < this.awaited) this.wait(WAIT_MS_MAX);
+    if (this.count < this.awaited) this.wait(WAIT_MS_MAX);
   }
 
   /** If the process was busy in the meantime, what it waits for may have arrived. So `takeDue` decides. */

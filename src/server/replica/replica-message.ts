@@ -1,5 +1,6 @@
 /** All messages between replicas. */
 
+import { itemsOf } from '../../base/bytes/runs.js';
 import type { Reply } from '../../base/resp/reply.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { Configuration, LogIndex, Term } from '../../protocols/consensus/types.js';
@@ -7,24 +8,27 @@ import type { PaxosMessage } from '../../protocols/paxos/messages.js';
 import type { RaftMessage } from '../../protocols/raft/messages.js';
 import type { SurveyMessage } from './paxos/survey-messages.js';
 
-/** A write that a follower forwards to the leader. */
-interface Forward {
+/** Writes that a follower forwards to the leader. */
+export interface Forward {
   readonly type: 'forward';
-  /** Chosen by the follower; the answer repeats it. */
+  /** Chosen by the follower; the answer repeats it. Further writes have the following numbers. */
   readonly requestId: number;
   /**
-   * The term in which the follower considers the receiver the leader: the write is proposed in that term or
+   * The term in which the follower considers the receiver the leader: the writes are proposed in that term or
    * not at all.
    */
   readonly term: Term;
-  /** Encoded by `encodeCommand`. */
+  /** Encoded by `encodeCommand`. With `count`, it is a run of that many commands. */
   readonly payload: Uint8Array;
+  readonly count?: number;
 }
 
 export interface ForwardReply {
   readonly type: 'forwardReply';
   readonly requestId: number;
   readonly reply: ForwardOutcome;
+  /** The outcomes of the writes with the following numbers. */
+  readonly following?: readonly ForwardOutcome[];
 }
 
 /** The answer to a forwarded write; null if the receiver is not the leader and did nothing. */
@@ -80,7 +84,7 @@ export interface RelayedRead {
   readonly payload: Uint8Array;
 }
 
-interface ReadReply {
+export interface ReadReply {
   readonly type: 'readReply';
   readonly requestId: number;
   /** Null if the receiver has no replica that could answer. */
@@ -150,4 +154,26 @@ export type ReplicaMessage = RaftReplicaMessage | PaxosReplicaMessage;
  */
 export function mayRepeat({ type }: ReplicaMessage): boolean {
   return type === 'raft' || type === 'paxos' || type === 'heartbeats' || type === 'news';
+}
+
+/** A message for each write of a forwarded batch or of its answer; any other message stays as it is. */
+export function unbatched(message: ReplicaMessage): readonly ReplicaMessage[] {
+  if (message.type === 'shard')
+    return unbatched(message.message).map((each) => ({ ...message, message: each as GroupMessage }));
+  if (message.type === 'forward' && message.count !== undefined) {
+    const { requestId, term, type } = message;
+    return itemsOf(message.payload).map((payload, at) => ({
+      type,
+      requestId: requestId + at,
+      term,
+      payload,
+    }));
+  }
+  if (message.type !== 'forwardReply') return [message];
+  const { requestId, type } = message;
+  return outcomesIn(message).map((reply, at) => ({ type, requestId: requestId + at, reply }));
+}
+
+export function outcomesIn({ following = [], reply }: ForwardReply): readonly ForwardOutcome[] {
+  return [reply, ...following];
 }

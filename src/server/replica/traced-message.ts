@@ -8,7 +8,7 @@ import type { PaxosMessage } from '../../protocols/paxos/messages.js';
 import type { RegisterBallot, RegisterValue } from '../../protocols/paxos/register.js';
 import type { AppendEntries, RaftMessage } from '../../protocols/raft/messages.js';
 import { shownContent } from '../store/single-key.js';
-import type { ReplicaMessage } from './replica-message.js';
+import { type ReplicaMessage, unbatched } from './replica-message.js';
 
 interface GroupsMessage {
   /** Null without shards, and for the group of all nodes. */
@@ -24,9 +24,9 @@ export function tracedMessages(message: ReplicaMessage): readonly GroupsMessage[
     of(shardOfGroup(each.groupId), tracedRaft(each));
   if (message.type === 'raft') return ofRaft(message.message);
   if (message.type === 'heartbeats') return message.messages.flatMap(ofRaft);
-  return message.type === 'shard'
-    ? of(message.shard, tracedMessage(message.message))
-    : of(null, tracedMessage(message));
+  return unbatched(message).flatMap((each) =>
+    each.type === 'shard' ? of(each.shard, tracedMessage(each.message)) : of(null, tracedMessage(each)),
+  );
 }
 
 /** Null for messages that no command caused. */

@@ -8,7 +8,7 @@ import { commandTable } from './commands/command-table.js';
 import { DENSE_BYTES } from './commands/hyperloglog/counter.js';
 
 /** A short key takes several times its size in the log. */
-const MEMORY_PER_LOG_BYTE = 4;
+export const MEMORY_PER_LOG_BYTE = 4;
 
 /** They make a collection out of others, of any size. */
 export const COMBINING_COMMANDS: ReadonlySet<string> = new Set([
@@ -64,6 +64,11 @@ export function estimateGrowth(payload: Uint8Array): number {
     bytes += EXPANDING.get(words[0] ?? '')?.(words) ?? 0;
   }
   return bytes;
+}
+
+/** Whether a command of this name can add much more than its own size. */
+export function isExpanding(name: string): boolean {
+  return EXPANDING.has(name);
 }
 
 function mayExpand(payload: Uint8Array): boolean {

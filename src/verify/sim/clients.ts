@@ -51,6 +51,11 @@ interface Pending {
   isOver: boolean;
 }
 
+interface SentRequest {
+  readonly command: HistoryCommand;
+  answered(reply: Reply): void;
+}
+
 export class Clients {
   /** The operations in the order in which they finished, without those that certainly had no effect. */
   readonly history: Operation[] = [];
@@ -93,12 +98,7 @@ export class Clients {
 
   /** Sends one request to `node`. Calls `answered` at most once, and never if the process crashes. */
   send(node: SimulatedNode, command: HistoryCommand, answered: (reply: Reply) => void): void {
-    node.plan(this.random.between(0, LATENCY_MS_MAX), () => {
-      node.frontEnd?.run(command, (reply) => {
-        const plain = plainReply(reply);
-        this.queue.after(this.random.between(0, LATENCY_MS_MAX), () => answered(plain));
-      });
-    });
+    this.sendTogether(node, [{ command, answered }]);
   }
 
   private pause(session: Session): void {
@@ -119,23 +119,42 @@ export class Clients {
       return;
     }
     session.isPausing = false;
-    const source = this.drawSource();
-    const command = session.isReader ? source.nextRead() : source.next();
-    const client = `${session.name}.${session.generation}`;
-    const pending: Pending = { client, source, command, invoked: this.queue.nowMs, isOver: false };
-    const end = (reply?: Reply): void => {
-      if (pending.isOver) return;
-      this.finish(pending, reply);
-      this.answered(session, reply ?? null);
-      this.pause(session);
-    };
-    this.open += 1;
-    this.observer.invoked(client, node.id, command);
-    const { connectedMs } = session;
-    const answered = (reply: Reply): void => node.faults.passReply(connectedMs, () => end(reply));
-    node.faults.passRequest(() => this.send(node, command, answered));
+    const { pipelineMax } = this.workload;
+    const count = pipelineMax === undefined || session.isReader ? 1 : this.random.integer(1, pipelineMax);
+    const { connectedMs, generation, name } = session;
+    let left = count;
+    // The operations of a pipeline overlap, so each has a client of its own in the history.
+    const requests = Array.from({ length: count }, (_, place) => {
+      const source = this.drawSource();
+      const command = session.isReader ? source.nextRead() : source.next();
+      const client = `${name}.${generation}${place === 0 ? '' : `+${place}`}`;
+      const pending: Pending = { client, source, command, invoked: this.queue.nowMs, isOver: false };
+      const end = (reply?: Reply): void => {
+        if (pending.isOver) return;
+        this.finish(pending, reply);
+        this.answered(session, reply ?? null);
+        left -= 1;
+        if (left === 0) this.pause(session);
+      };
+      this.open += 1;
+      this.observer.invoked(client, node.id, command);
+      const answered = (reply: Reply): void => node.faults.passReply(connectedMs, () => end(reply));
+      return { command, answered, end };
+    });
+    node.faults.passRequest(() => this.sendTogether(node, requests));
     const patienceMs = session.isReader ? this.workload.readerPatienceMs : this.writerPatienceMs;
-    this.queue.after(patienceMs, () => end());
+    for (const { end } of requests) this.queue.after(patienceMs, () => end());
+  }
+
+  private sendTogether(node: SimulatedNode, requests: readonly SentRequest[]): void {
+    node.plan(this.random.between(0, LATENCY_MS_MAX), () => {
+      for (const { answered, command } of requests) {
+        node.frontEnd?.run(command, (reply) => {
+          const plain = plainReply(reply);
+          this.queue.after(this.random.between(0, LATENCY_MS_MAX), () => answered(plain));
+        });
+      }
+    });
   }
 
   private drawSource(): OperationSource {

@@ -34,6 +34,8 @@ const LOCK_RUNS = 0.4;
 /** The share of the runs with all types in which clients watch keys. */
 const WATCH_RUNS = 0.5;
 const CACHES_PER_NODE = 2;
+const PIPELINE_RUNS = 0.25;
+const PIPELINE_MAX = 3;
 /** With smaller pieces, a snapshot of long elements takes longer than a node has to catch up. */
 const LONG_ELEMENTS_CHUNK_BYTES_MIN = 1_000;
 /** How long a run continues after its schedule. */
@@ -42,10 +44,16 @@ const AFTER_SCHEDULE_MS = 5_000;
 export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
   const ofRaft = drawRaftPlan(seed, choices);
   const drawn = choices.sharding === undefined ? ofRaft : withShards(ofRaft, choices.sharding);
-  const plan = withWorkload(choices.engine === 'paxos' ? asPaxosPlan(drawn) : drawn, choices);
+  const plan = withWorkload(choices.engine === 'paxos' ? asPaxosPlan(drawn) : withPipelines(drawn), choices);
   if (choices.schedule !== undefined) return withSchedule(plan, choices.schedule, choices.durationMs);
   const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);
   return lasting === undefined || plan.engine !== 'raft' ? plan : { ...plan, lasting };
+}
+
+/** Without pipelines, a node would rarely take two writes in one turn. */
+function withPipelines(plan: Plan): Plan {
+  if (!new Random(plan.seed, 'pipelines').chance(PIPELINE_RUNS)) return plan;
+  return { ...plan, workload: { ...plan.workload, pipelineMax: PIPELINE_MAX } };
 }
 
 /** Draws from streams of its own, so that the rest of the plan is the same for every workload. */

@@ -28,6 +28,8 @@ export interface Workload {
   readonly weights: Weights;
   /** Elements of collections are padded to this length. */
   readonly elementBytes?: number | undefined;
+  /** Only in the simulator: a session that writes sends up to this many operations at once, which a node takes as one batch. */
+  readonly pipelineMax?: number | undefined;
 }
 
 /** `all`: also collections, scripts, blocking pops and messages. */

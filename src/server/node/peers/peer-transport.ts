@@ -13,7 +13,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { CarriedMessage } from '../../../contracts/faults/faulty-link.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
-import { mayRepeat, type ReplicaMessage } from '../../replica/replica-message.js';
+import { mayRepeat, type ReplicaMessage, unbatched } from '../../replica/replica-message.js';
 import { type BugLog, encodingFailed } from '../../store/request-bugs.js';
 import { FatalError } from '../fatal-error.js';
 import { LateMessages } from '../faults/late-messages.js';
@@ -138,6 +138,8 @@ export class PeerTransport {
     try {
       return this.sendFrame(peer, frame);
     } catch (error) {
+      const singles = unbatched(frame);
+      if (singles.length > 1) return singles.map((each) => this.send(peer, each)).every(Boolean);
       const substitute = substituteFor(frame, error, this.options.log);
       return substitute !== null && this.sendFrame(peer, substitute);
     }

@@ -27,7 +27,7 @@ export interface Batches<Write> {
   readonly isEmpty: boolean;
   readonly isWaiting: boolean;
   /** Also schedules the turn in which the write may be due. */
-  add(write: Write, bytes: number): void;
+  add(write: Write, bytes: number, count: number): void;
   takeDue(): readonly Write[];
   takeAll(): readonly Write[];
   started(size: number): void;
@@ -51,8 +51,8 @@ class OwnBatches<Write> extends Batcher<Write> implements Batches<Write> {
     super(host, group.wake, IN_ORDER);
   }
 
-  override add(write: Write, bytes: number): void {
-    super.add(write, bytes);
+  override add(write: Write, bytes: number, count: number): void {
+    super.add(write, bytes, count);
     this.group.wake();
   }
 

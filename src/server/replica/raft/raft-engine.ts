@@ -21,7 +21,6 @@ import {
 } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { ChangeFeed } from '../../store/changes/change.js';
-import { encodeCommand } from '../../store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
 import { isLongRead, needsStoreAlone } from '../../store/long-commands.js';
 import type { LongTask } from '../../store/long-task.js';
@@ -107,7 +106,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
     this.router = parts.router ?? this.ownRouter();
-    this.proposer = new WriteProposer(parts, this.pending, settings, (write) => this.router.forward(write));
+    this.proposer = new WriteProposer(parts, this.pending, settings, this.router);
     this.locks = new RaftLocks(parts, this, () => this.proposer.announceCommit());
     this.replicaCounts = new ReplicaCounts(countedGroup(core), host, turns);
     this.memberChanges = new MemberChanges(core, host, settings.requestMs);
@@ -129,15 +128,13 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
-    this.router.write(this.encode(command), answer, isWanted);
+    this.router.write(this.renewed(command), answer, isWanted);
   }
 
-  encode(command: WriteCommand): Uint8Array {
-    const canRenew = command.kind === 'transaction' && this.machine.isWhole;
-    const renewed = canRenew
-      ? { ...command, watched: command.watched.map((key) => this.store.renew(key)) }
-      : command;
-    return encodeCommand(renewed, 0);
+  /** The same command, with the current versions of watched keys that have not changed. */
+  renewed(command: WriteCommand): WriteCommand {
+    if (command.kind !== 'transaction' || !this.machine.isWhole) return command;
+    return { ...command, watched: command.watched.map((key) => this.store.renew(key)) };
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
@@ -159,7 +156,7 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   readInOrder(command: ReadCommand, answer: Answer): void {
-    this.proposer.readInOrder(encodeCommand(command, 0), answer);
+    this.proposer.readInOrder(command, answer);
   }
 
   get memory(): DataMemory {
@@ -249,6 +246,7 @@ export class RaftEngine implements RaftNodeEngine {
   beforeEffects(): void {
     this.reads.requestConfirmation();
     this.locks.proposeDue();
+    this.router.flush();
     this.proposer.proposeDue();
   }
 
@@ -334,6 +332,7 @@ export class RaftEngine implements RaftNodeEngine {
       replica: () => this,
       serving: () => this,
       known: () => null,
+      flushSoon: () => turns.wake(),
       send: (to, message) => turns.send(to, message),
     });
   }

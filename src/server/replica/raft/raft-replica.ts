@@ -21,7 +21,7 @@ import { forgetLoss, type Loss } from '../../wal/loss.js';
 import { runOffline } from '../data-folder.js';
 import type { Host } from '../host.js';
 import { type NodeReplica, waitUntil } from '../node-replica.js';
-import type { ReplicaMessage } from '../replica-message.js';
+import { outcomesIn, type ReplicaMessage } from '../replica-message.js';
 import { Turns } from '../turns.js';
 import { handOverLeadership } from './hand-over.js';
 import { LogClock } from './log-clock.js';
@@ -167,10 +167,10 @@ export class RaftReplica implements NodeReplica {
         this.driver.step(message.message);
         return;
       case 'forward':
-        proposer.writeForwarded(from, message.term, message.requestId, message.payload);
+        proposer.writeForwarded(from, message);
         return;
       case 'forwardReply':
-        router.forwardAnswered(from, message.requestId, message.reply);
+        router.forwardAnswered(from, message.requestId, outcomesIn(message));
         return;
       case 'progressQuestion':
         replicaCounts.asked(from, message.term, message.requestId);

@@ -230,6 +230,7 @@ export class ShardedReplica implements NodeReplica {
       replica: () => held.all.get(shard) ?? null,
       serving: () => held.serving(shard),
       known: () => directory.get(shard),
+      beforeTurn: (action) => groups.turns.beforeTurn(action),
       planned: () => placements.targetOf(shard).nodes,
       send: (to, message) => groups.turns.sendAbout(shard, to, message),
     });

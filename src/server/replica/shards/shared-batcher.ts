@@ -16,7 +16,7 @@ interface Member extends BatchingGroup {
 }
 
 export class SharedBatcher {
-  /** Has a group once for each of its writes. */
+  /** Has a group once for each batch of its writes. */
   private readonly batcher: Batcher<Member>;
   /** The groups of the newest batch. Earlier ones do not count, so a shard without a majority delays no other. */
   private deciding: readonly Member[] = [];
@@ -43,6 +43,7 @@ export class SharedBatcher {
   release(): void {
     let undecided = 0;
     for (const member of this.deciding) undecided += Math.max(member.undecided(), 0);
+    const { count } = this.batcher;
     const due = this.batcher.takeDue(undecided);
     if (due.length === 0) return;
     this.deciding = [...new Set(due)];
@@ -50,7 +51,7 @@ export class SharedBatcher {
       member.isDue = true;
       member.wake();
     }
-    this.batcher.started(due.length);
+    this.batcher.started(count);
   }
 
   batchesOf<Write>(group: BatchingGroup): Batches<Write> {
@@ -70,9 +71,9 @@ export class SharedBatcher {
       get isWaiting() {
         return writes.length > 0 && batcher.isWaiting;
       },
-      add: (write, bytes) => {
+      add: (write, bytes, count) => {
         writes.push(write);
-        if (!member.isDue) batcher.add(member, bytes);
+        if (!member.isDue) batcher.add(member, bytes, count);
         wake();
       },
       takeDue: () => (member.isDue ? takeAll() : NONE),

@@ -27,6 +27,7 @@ export interface TurnHooks {
 
 export class SharedTurns {
   private due: (() => void)[] = [];
+  private readonly opening: (() => void)[] = [];
   private readonly closing: (() => void)[] = [];
   private readonly soonDue: (() => void)[] = [];
   private readonly batcher: SharedBatcher;
@@ -85,6 +86,12 @@ export class SharedTurns {
 
   defer(action: () => void): void {
     this.due.push(action);
+    this.wake();
+  }
+
+  /** Runs `action` once, before the groups take their next turn. */
+  beforeTurn(action: () => void): void {
+    this.opening.push(action);
     this.wake();
   }
 
@@ -148,6 +155,7 @@ export class SharedTurns {
 
   /** What a group defers during a turn belongs to the next one. */
   private readonly run = (): void => {
+    for (const action of this.opening.splice(0)) action();
     this.hasBatch = false;
     this.batcher.release();
     const { due, host } = this;
@@ -165,7 +173,7 @@ export class SharedTurns {
     this.sendHeartbeats();
     this.isScheduled = false;
     host.flush();
-    if (this.hasBatch || this.due.length + this.closing.length > 0) this.wake();
+    if (this.hasBatch || this.opening.length + this.due.length + this.closing.length > 0) this.wake();
   };
 
   private sendHeartbeats(): void {

@@ -30,7 +30,18 @@ const scratchBytes = new Uint8Array(scratch.buffer);
 
 /** `timeMs` is milliseconds since the epoch; 0 if the leader will set it. */
 export function encodeCommand(command: WriteCommand, timeMs: number): Uint8Array {
-  const writer = new PayloadWriter(TIME_BYTES + 1 + bodyBytesMax(command));
+  const writer = new PayloadWriter(commandBytesMax(command));
+  writeCommand(writer, command, timeMs);
+  return writer.take();
+}
+
+/** The room that `writeCommand` needs. */
+export function commandBytesMax(command: WriteCommand): number {
+  return TIME_BYTES + 1 + bodyBytesMax(command);
+}
+
+/** Like `encodeCommand`, into a buffer that has other commands too. */
+export function writeCommand(writer: PayloadWriter, command: WriteCommand, timeMs: number): void {
   writer.writeFloat64(timeMs);
   if (command.kind === 'single') {
     writer.writeByte(KIND_SINGLE);
@@ -41,13 +52,12 @@ export function encodeCommand(command: WriteCommand, timeMs: number): Uint8Array
   } else {
     writer.writeByte(KIND_CLOCK);
   }
-  return writer.take();
 }
 
-/** Sets the time of an encoded command, in place. */
-export function setCommandTime(payload: Uint8Array, timeMs: number): void {
+/** Sets the time of the encoded command that starts at `start`, in place. */
+export function setCommandTime(bytes: Uint8Array, timeMs: number, start = 0): void {
   scratch[0] = timeMs;
-  for (let at = 0; at < TIME_BYTES; at += 1) payload[at] = scratchBytes[TIME_BYTES - 1 - at] ?? 0;
+  for (let at = 0; at < TIME_BYTES; at += 1) bytes[start + at] = scratchBytes[TIME_BYTES - 1 - at] ?? 0;
 }
 
 /** Whether the time of the command that starts at `start` is negated. */

@@ -37,7 +37,7 @@ export function writePlanFile(file: string, content: PlanInFile): void {
 
 /** The earliest that can hold the plan, so that earlier releases read what they can run. */
 function versionOf({ caches, faults, lasting, locks, sharding, watchers, workload }: Plan): number {
-  if (caches !== undefined) return VERSION;
+  if ((caches ?? workload.pipelineMax) !== undefined) return VERSION;
   if (lasting !== undefined) return 5;
   if (sharding !== undefined) return 4;
   if (applicationKindsOf(workload).length > 0 || (locks ?? watchers) !== undefined) return 3;

@@ -75,6 +75,7 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
     pauseMsMax: period,
     weights: v.array(v.strictTuple([operation, number(0, COUNT_MAX)])),
     elementBytes: v.optional(whole(0, ELEMENT_BYTES_MAX)),
+    pipelineMax: v.optional(whole(1, 100)),
   }),
   locks: v.optional(
     fields({

@@ -10,6 +10,7 @@ import { changeSkippedAtSnapshot } from './applications/change-skipped-at-snapsh
 import { cutOffNodeKeepsCaches } from './applications/cut-off-node-keeps-caches.js';
 import { inheritedPopDropped } from './applications/inherited-pop-dropped.js';
 import { scriptReadsOwnClock } from './applications/script-reads-own-clock.js';
+import { batchAnsweredInPart } from './batch-answered-in-part.js';
 import { commitBeyondVerified } from './commit-beyond-verified.js';
 import { commitOldTerm } from './commit-old-term.js';
 import { cutTailVotes } from './cut-tail-votes.js';
@@ -51,6 +52,7 @@ import { wipedNodeVotes } from './wiped-node-votes.js';
 const raftBugs: readonly PlantedBug[] = [
   acknowledgeBeforeFsync,
   appendWithoutConsistencyCheck,
+  batchAnsweredInPart,
   campaignWithAppliedConfiguration,
   changeSkippedAtSnapshot,
   commitBeyondVerified,

@@ -3,7 +3,7 @@
 import { roundToThousandth } from '../../../base/text/figures.js';
 import { replyToJson } from '../../../base/text/reply-text.js';
 import { shardOfGroup } from '../../../contracts/shards/slots.js';
-import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
+import type { ForwardOutcome, ReplicaMessage } from '../../../server/replica/replica-message.js';
 import type { HistoryCommand } from '../../check/history.js';
 import type { Transmission } from '../network.js';
 import type { Step } from '../steps.js';
@@ -44,13 +44,15 @@ function transmissionToJson({ number, from, to, message }: Transmission): Record
 function messageToJson(message: ReplicaMessage): object {
   switch (message.type) {
     case 'forward':
-      return { type: message.type, requestId: message.requestId, term: message.term };
+      return { type: message.type, requestId: message.requestId, term: message.term, count: message.count };
     case 'read':
       return { type: message.type, requestId: message.requestId };
     case 'forwardReply':
     case 'readReply': {
-      const reply = message.reply === null ? null : { value: replyToJson(message.reply.value) };
-      return { type: message.type, requestId: message.requestId, reply };
+      const toJson = (outcome: ForwardOutcome): object | null =>
+        outcome && { value: replyToJson(outcome.value) };
+      const following = message.type === 'forwardReply' ? message.following?.map(toJson) : undefined;
+      return { type: message.type, requestId: message.requestId, reply: toJson(message.reply), following };
     }
     case 'stream':
       return { ...message, items: message.items.map(replyToJson) };

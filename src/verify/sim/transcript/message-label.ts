@@ -1,4 +1,5 @@
 /** The label of a message's arrow: its name as in a trace or the dashboard, then details that set it apart in a whole run. */
+import { itemsOf } from '../../../base/bytes/runs.js';
 import { type ShardId, shardOfGroup } from '../../../contracts/shards/slots.js';
 import { messageText } from '../../../contracts/trace/command/item-text.js';
 import { peerMessageLabel } from '../../../contracts/trace/peer-message.js';
@@ -8,7 +9,7 @@ import { ballotText } from '../../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../../protocols/paxos/messages.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import { peerMessage } from '../../../server/replica/peer-message.js';
-import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
+import { type ReplicaMessage, unbatched } from '../../../server/replica/replica-message.js';
 import { tracedMessage } from '../../../server/replica/traced-message.js';
 import { payloadText } from './command-text.js';
 
@@ -49,7 +50,13 @@ function plainLabel(message: ReplicaMessage, isDelivered: boolean): string {
     case 'paxos':
       return paxosLabel(message.message, name) + (isDelivered && text?.detail ? ` (${text.detail})` : '');
     case 'forward':
-      return `${name} ${payloadText(message.payload)}`;
+      return `${name} ${(message.count === undefined ? [message.payload] : itemsOf(message.payload)).map(payloadText).join('; ')}`;
+    case 'forwardReply':
+      return unbatched(message).length === 1
+        ? name
+        : unbatched(message)
+            .map((each) => plainLabel(each, isDelivered))
+            .join('; ');
     case 'read':
       return `read ${payloadText(message.payload)}`;
     case 'stream':

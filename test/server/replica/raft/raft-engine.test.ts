@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { itemsOf } from '../../../../src/base/bytes/runs.js';
 import { ErrorReply, OK, type Reply } from '../../../../src/base/resp/reply.js';
 import { encodeConfiguration } from '../../../../src/protocols/consensus/configuration.js';
 import { EntryKind, LogEntry, type SnapshotMetadata } from '../../../../src/protocols/consensus/types.js';
@@ -8,10 +9,11 @@ import { LogClock } from '../../../../src/server/replica/raft/log-clock.js';
 import { soleShares } from '../../../../src/server/replica/raft/node-shares.js';
 import { RaftEngine } from '../../../../src/server/replica/raft/raft-engine.js';
 import { SharedMachine } from '../../../../src/server/replica/raft/shared-machine.js';
-import type {
-  FollowersProgress,
-  ForwardOutcome,
-  ReplicaMessage,
+import {
+  type FollowersProgress,
+  type ForwardOutcome,
+  outcomesIn,
+  type ReplicaMessage,
 } from '../../../../src/server/replica/replica-message.js';
 import { StepFeed } from '../../../../src/server/replica/step-feed.js';
 import { decodeCommand, encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
@@ -20,6 +22,10 @@ import { Store } from '../../../../src/server/store/store.js';
 
 function command(...words: string[]): SingleCommand {
   return { kind: 'single', database: 0, arguments: words };
+}
+
+function forward(term: number, payload: Uint8Array) {
+  return { type: 'forward', requestId: 7, term, payload } as const;
 }
 
 interface Sent {
@@ -49,10 +55,14 @@ class Rig {
   readonly announced: number[] = [];
   /** How many forwarded writes the connection will reject. */
   refusals = 0;
+  /** Otherwise each write is routed at once, as if it had a turn to itself. */
+  collectsWrites = false;
+  /** The number of writes in each message with forwarded writes, and in each with their answers. */
+  readonly sizes: number[] = [];
   private readonly unsynced: number[] = [];
   private readonly timers = new Set<() => void>();
 
-  constructor(voters: readonly string[]) {
+  constructor(voters: readonly string[], dataBytesMax = Number.POSITIVE_INFINITY) {
     this.core = new RaftCore(
       {
         id: 'n1',
@@ -87,7 +97,7 @@ class Rig {
       random: () => 0,
       clusterVersion: () => 2,
       after: (_delayMs: number, action: () => void) => this.startTimer(action),
-      defer: (action: () => void) => action(),
+      defer: (action: () => void) => (this.collectsWrites ? void this.startTimer(action) : action()),
     };
     this.engine = new RaftEngine(
       {
@@ -95,16 +105,20 @@ class Rig {
         store: this.store,
         wal: this.disk,
         clock: new LogClock(host, this.store),
-        dataBytesMax: Number.POSITIVE_INFINITY,
+        dataBytesMax,
         host,
         shares: soleShares(host),
         machine: new SharedMachine(this.store, host),
         snapshots: { take: () => expect.unreachable() },
         router: null,
-        turns: { wake: () => undefined, send: (to, message) => this.send(to, message) },
+        turns: { wake: () => this.wake(), send: (to, message) => this.send(to, message) },
       },
       { tickMs: 10, heartbeatMs: 50, requestMs: 1000, electionMs: 300, lossReason: null },
     );
+  }
+
+  private wake(): void {
+    if (!this.collectsWrites) this.engine.router.flush();
   }
 
   private send(to: string, message: ReplicaMessage): boolean {
@@ -113,11 +127,15 @@ class Rig {
         this.refusals -= 1;
         return false;
       }
-      const { payload, requestId, term } = message;
+      const { count, payload, requestId, term } = message;
+      this.sizes.push(count ?? 1);
       this.forwarded.push({ leader: to, request: requestId });
-      this.sent.push({ term, command: decodeCommand(payload).command });
-    } else if (message.type === 'forwardReply') this.outcomes.push(message.reply);
-    else if (message.type === 'progressQuestion') {
+      for (const each of count === undefined ? [payload] : itemsOf(payload))
+        this.sent.push({ term, command: decodeCommand(each).command });
+    } else if (message.type === 'forwardReply') {
+      this.outcomes.push(...outcomesIn(message));
+      this.sizes.push(outcomesIn(message).length);
+    } else if (message.type === 'progressQuestion') {
       this.questions.push({ leader: to, term: message.term, question: message.requestId });
     } else if (message.type === 'progressAnswer') {
       const { commitIndex, matchIndexes } = message;
@@ -191,14 +209,14 @@ class Rig {
     expect(this.core.role).toBe('leader');
   }
 
-  /** The follower `from`, like this node, has everything on its disk. */
-  acknowledge(from: string): void {
+  /** The follower `from`, like this node, has everything on its disk, or the entries up to an index. */
+  acknowledge(from: string, upTo?: number): void {
     this.turn();
     this.sync();
     const { lastLogIndex: matchIndex, term } = this.core;
     const answer = { type: 'appendEntriesResponse', groupId: 1, from, to: 'n1', term } as const;
     const refusal = { rejectedIndex: 0, hintIndex: 0, hintTerm: 0, recovering: 0 };
-    this.core.step({ ...answer, success: true, matchIndex, readRound: 0, ...refusal });
+    this.core.step({ ...answer, success: true, matchIndex: upTo ?? matchIndex, readRound: 0, ...refusal });
     this.turn();
   }
 
@@ -331,7 +349,10 @@ describe('on a leader', () => {
     rig.lead();
     rig.engine.stopTakingWork();
     rig.engine.write(command('SET', 'k', 'v'), take);
-    rig.engine.proposer.writeForwarded('n2', rig.core.term, 7, encodeCommand(command('SET', 'k', 'v'), 0));
+    rig.engine.proposer.writeForwarded(
+      'n2',
+      forward(rig.core.term, encodeCommand(command('SET', 'k', 'v'), 0)),
+    );
     expect(message(replies[0])).toMatch(/^TRYAGAIN .*stopping/);
     expect(rig.outcomes).toEqual([null]);
   });
@@ -354,7 +375,10 @@ describe('on a leader', () => {
     rig.turn();
     const lastIndex = rig.core.lastLogIndex;
     rig.engine.write(command('SET', 'b', '2'), take);
-    rig.engine.proposer.writeForwarded('n2', rig.core.term, 7, encodeCommand(command('SET', 'c', '3'), 0));
+    rig.engine.proposer.writeForwarded(
+      'n2',
+      forward(rig.core.term, encodeCommand(command('SET', 'c', '3'), 0)),
+    );
     rig.turn();
     expect(rig.core.lastLogIndex).toBe(lastIndex);
     rig.sync();
@@ -381,7 +405,10 @@ describe('on a leader', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.win(['n2']);
     rig.acknowledge('n2');
-    rig.engine.proposer.writeForwarded('n2', rig.core.term, 7, encodeCommand(command('SET', 'k', 'v'), 0));
+    rig.engine.proposer.writeForwarded(
+      'n2',
+      forward(rig.core.term, encodeCommand(command('SET', 'k', 'v'), 0)),
+    );
     rig.acknowledge('n2');
     expect(rig.outcomes).toEqual([{ value: OK }]);
     expect(rig.announced.at(-1)).toBe(rig.core.commitIndex);
@@ -456,7 +483,7 @@ describe('on a leader', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', '1'), take);
-    rig.engine.router.forwardAnswered('n2', 1, null);
+    rig.engine.router.forwardAnswered('n2', 1, [null]);
     rig.win(['n3']);
     expect(rig.engine.orderedTerm).toBeNull();
     rig.engine.tick();
@@ -505,7 +532,10 @@ describe('on a leader', () => {
     rig.engine.write(command('SET', 'a', '1'), take);
     rig.turn();
     rig.engine.write(command('SET', 'b', '2'), take);
-    rig.engine.proposer.writeForwarded('n3', rig.core.term, 7, encodeCommand(command('SET', 'c', '3'), 0));
+    rig.engine.proposer.writeForwarded(
+      'n3',
+      forward(rig.core.term, encodeCommand(command('SET', 'c', '3'), 0)),
+    );
     rig.follow('n2', rig.core.term + 1);
     rig.elapse();
     rig.turn();
@@ -520,9 +550,9 @@ describe('on a follower', () => {
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', 'v'), take);
     expect(rig.forwarded).toEqual([{ leader: 'n2', request: 1 }]);
-    rig.engine.router.forwardAnswered('n3', 1, { value: 'from another node' });
-    rig.engine.router.forwardAnswered('n2', 1, { value: OK });
-    rig.engine.router.forwardAnswered('n2', 1, { value: OK });
+    rig.engine.router.forwardAnswered('n3', 1, [{ value: 'from another node' }]);
+    rig.engine.router.forwardAnswered('n2', 1, [{ value: OK }]);
+    rig.engine.router.forwardAnswered('n2', 1, [{ value: OK }]);
     expect(replies).toEqual([OK]);
   });
 
@@ -530,7 +560,7 @@ describe('on a follower', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
     rig.engine.write(command('SET', 'k', 'v'), take);
-    rig.engine.router.forwardAnswered('n2', 1, null);
+    rig.engine.router.forwardAnswered('n2', 1, [null]);
     expect(rig.forwarded).toHaveLength(1);
     rig.engine.tick();
     expect(rig.forwarded).toEqual([
@@ -562,7 +592,7 @@ describe('on a follower', () => {
     rig.follow('n2');
     const [first, second] = ['1', '2'].map((value) => command('SET', 'k', value));
     rig.engine.write(first!, take);
-    rig.engine.router.forwardAnswered('n2', 1, null);
+    rig.engine.router.forwardAnswered('n2', 1, [null]);
     rig.engine.write(second!, take);
     rig.engine.tick();
     expect(rig.sent.map((each) => each.command)).toEqual([first, first, second]);
@@ -594,7 +624,7 @@ describe('on a follower', () => {
     rig.engine.tick();
     expect(rig.forwarded).toHaveLength(2);
     // The answer may already have been in transit.
-    rig.engine.router.forwardAnswered('n2', 1, { value: OK });
+    rig.engine.router.forwardAnswered('n2', 1, [{ value: OK }]);
     expect(replies).toEqual([OK]);
     rig.engine.router.peerBack('n2');
     rig.engine.tick();
@@ -648,7 +678,10 @@ describe('on a follower', () => {
   it('a forwarded write is not forwarded again', () => {
     const rig = new Rig(['n1', 'n2', 'n3']);
     rig.follow('n2');
-    rig.engine.proposer.writeForwarded('n3', rig.core.term, 7, encodeCommand(command('SET', 'k', 'v'), 0));
+    rig.engine.proposer.writeForwarded(
+      'n3',
+      forward(rig.core.term, encodeCommand(command('SET', 'k', 'v'), 0)),
+    );
     expect(rig.outcomes).toEqual([null]);
     expect(rig.forwarded).toEqual([]);
   });
@@ -680,8 +713,8 @@ describe('after the leader that a follower forwarded writes to is lost', () => {
     expect(rig.sent).toHaveLength(1);
     rig.follow('n3', 2, { prevLogIndex: 1, prevLogTerm: 1, entries: [noop(2, 2)] });
     expect(rig.sent[1]).toEqual({ term: 2, command: write });
-    rig.engine.router.forwardAnswered('n2', 1, null);
-    rig.engine.router.forwardAnswered('n3', 2, { value: OK });
+    rig.engine.router.forwardAnswered('n2', 1, [null]);
+    rig.engine.router.forwardAnswered('n3', 2, [{ value: OK }]);
     expect(replies).toEqual([OK]);
     expect(rig.sent).toHaveLength(2);
   });
@@ -849,6 +882,121 @@ describe('after the leader that a follower forwarded writes to is lost', () => {
   });
 });
 
+describe('the writes of one turn', () => {
+  const increments = ['a', 'b', 'c'].map((key) => command('INCR', key));
+
+  function collecting(voters: readonly string[], dataBytesMax?: number): Rig {
+    const rig = new Rig(voters, dataBytesMax);
+    rig.collectsWrites = true;
+    return rig;
+  }
+
+  function forwardTo(rig: Rig, commands: readonly SingleCommand[]): void {
+    const items = commands.map((each) => encodeCommand(each, 0));
+    const payload = Buffer.concat(items.flatMap((item) => [Uint8Array.of(item.length, 0, 0, 0), item]));
+    rig.engine.proposer.writeForwarded('n2', { ...forward(rig.core.term, payload), count: items.length });
+  }
+
+  it('become a range of entries in one buffer, each with its own reply and revision', () => {
+    const rig = collecting(['n1']);
+    rig.lead();
+    const revisions: number[] = [];
+    rig.engine.changes.subscribe({ changed: ({ revision }) => revisions.push(revision), missed: () => {} });
+    for (const words of ['SET k 1', 'LPUSH k x', 'INCR k'])
+      rig.engine.write(command(...words.split(' ')), take);
+    rig.turn();
+    rig.sync();
+    const [first, second, third] = rig.core.entries(2, 4);
+    expect([second!.liesBehind(first!), third!.liesBehind(second!)]).toEqual([true, true]);
+    expect([replies[0], message(replies[1]), replies[2]]).toEqual([
+      OK,
+      expect.stringMatching(/^WRONGTYPE/),
+      2,
+    ]);
+    expect(revisions).toEqual([2, 4]);
+  });
+
+  it('are forwarded in one message, and may be answered in any parts', () => {
+    const rig = collecting(['n1', 'n2', 'n3']);
+    rig.follow('n2');
+    const answers: Reply[] = [];
+    for (const [at, each] of increments.entries()) rig.engine.write(each, (reply) => (answers[at] = reply));
+    rig.turn();
+    expect([rig.sizes, rig.sent.map((each) => each.command)]).toEqual([[3], increments]);
+    for (const number of [2, 2, 3, 1])
+      rig.engine.router.forwardAnswered('n2', number, [{ value: 10 * number }]);
+    expect(answers).toEqual([10, 20, 30]);
+    expect(rig.engine.router.isIdle).toBe(true);
+  });
+
+  it('are sent again only as far as the leader has refused them, and before a write that an answer causes', () => {
+    const rig = collecting(['n1', 'n2', 'n3']);
+    rig.follow('n2');
+    const later = command('INCR', 'd');
+    for (const each of increments) rig.engine.write(each, () => rig.engine.write(later, take, () => true));
+    rig.turn();
+    rig.engine.router.forwardAnswered('n2', 1, [{ value: 1 }, null, null]);
+    rig.engine.tick();
+    expect(rig.sent.slice(3).map((each) => each.command)).toEqual([...increments.slice(1), later]);
+  });
+
+  it('fare differently if the next leader has only a part of them', () => {
+    const rig = collecting(['n1', 'n2', 'n3']);
+    rig.follow('n2', 1, { prevLogIndex: 0, prevLogTerm: 0, entries: [noop(1, 1)] });
+    for (const each of increments) rig.engine.write(each, take);
+    rig.turn();
+    const entries = [holding(2, 1, increments[0]!), holding(3, 1, increments[1]!), noop(4, 2)];
+    rig.follow('n3', 2, { prevLogIndex: 1, prevLogTerm: 1, entries });
+    expect(replies.map(message)).toEqual(Array(2).fill(expect.stringMatching(/^UNKNOWNOUTCOME /)));
+    expect(rig.sent.slice(3)).toEqual([{ term: 2, command: increments[2] }]);
+  });
+
+  it('fare differently on a deposed leader, too', () => {
+    const rig = collecting(['n1']);
+    rig.lead();
+    for (const each of increments) rig.engine.write(each, take);
+    rig.turn();
+    rig.follow('n2', 2, { prevLogIndex: 2, prevLogTerm: 1, entries: [noop(3, 2)] });
+    expect(replies[0]).toBe(1);
+    expect(replies.slice(1).map(message)).toEqual(
+      Array(2).fill(expect.stringMatching(/^TRYAGAIN .*nothing was done/)),
+    );
+  });
+
+  it('are answered in one message if they were forwarded', () => {
+    const rig = collecting(['n1']);
+    rig.lead();
+    forwardTo(rig, [...increments, increments[0]!]);
+    rig.turn();
+    rig.sync();
+    expect([rig.sizes, rig.outcomes]).toEqual([[4], [1, 1, 1, 2].map((value) => ({ value }))]);
+  });
+
+  it('are answered as far as they are committed, without waiting for the rest', () => {
+    const rig = collecting(['n1', 'n2', 'n3']);
+    rig.win(['n2']);
+    rig.acknowledge('n2');
+    forwardTo(rig, increments);
+    rig.acknowledge('n2', 3);
+    rig.elapse();
+    expect(rig.outcomes).toEqual([{ value: 1 }, { value: 1 }]);
+  });
+
+  it.each([
+    ['large', command('SET', 'a', 'v'.repeat(120))],
+    ['expanding', command('SETRANGE', 'a', '5000', 'v')],
+  ])('pass the limit on memory one by one: a %s write fills it', (kind, filling) => {
+    const rig = collecting(['n1'], kind === 'large' ? 100 : 2000);
+    rig.lead();
+    for (const each of [filling, command('SET', 'b', 'v'), command('DEL', 'a')]) rig.engine.write(each, take);
+    for (const _round of [1, 2]) {
+      rig.turn();
+      rig.sync();
+    }
+    expect(replies.map(message)).toEqual(['', expect.stringMatching(/^OOM /), '']);
+  });
+});
+
 describe('a write forwarded for one term', () => {
   const payload = encodeCommand(command('SET', 'k', 'v'), 0);
 
@@ -856,7 +1004,8 @@ describe('a write forwarded for one term', () => {
     const rig = new Rig(['n1']);
     rig.lead();
     const { lastLogIndex, term } = rig.core;
-    for (const other of [term - 1, term + 1]) rig.engine.proposer.writeForwarded('n2', other, 7, payload);
+    for (const other of [term - 1, term + 1])
+      rig.engine.proposer.writeForwarded('n2', forward(other, payload));
     rig.turn();
     expect(rig.outcomes).toEqual([null, null]);
     expect(rig.core.lastLogIndex).toBe(lastLogIndex);
@@ -867,7 +1016,7 @@ describe('a write forwarded for one term', () => {
     rig.win(['n3']);
     rig.acknowledge('n3');
     const { term } = rig.core;
-    rig.engine.proposer.writeForwarded('n2', term, 7, payload);
+    rig.engine.proposer.writeForwarded('n2', forward(term, payload));
     // The write is still waiting when the leader is deposed and then leads again.
     rig.hear('n2', term + 1);
     rig.win(['n3']);

@@ -5,18 +5,23 @@
 
 import { OutputBuffer, UNCOPIED_BYTES_MIN } from '../../../../base/bytes/output-buffer.js';
 import { MalformedBytesError, PayloadReader } from '../../../../base/bytes/payload-reader.js';
+import { countItems } from '../../../../base/bytes/runs.js';
 import { FORMATS } from '../../../../contracts/versions/formats.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import type {
-  ForwardReply,
-  GroupMessage,
-  ProgressAnswer,
-  ReplicaMessage,
+import {
+  type Forward,
+  type ForwardOutcome,
+  type ForwardReply,
+  type GroupMessage,
+  type ProgressAnswer,
+  type ReadReply,
+  type ReplicaMessage,
+  unbatched,
 } from '../../../replica/replica-message.js';
 import { DamagedRecordError } from '../../../wal/errors.js';
 import type { Announcement } from '../cluster-version.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
-import { decodeMessage, encodeMessage, readInteger } from './message-codec.js';
+import { decodeMessage, encodeMessage, RUNS_PROTOCOL, readInteger } from './message-codec.js';
 import { decodePaxosMessage, encodePaxosMessage } from './paxos-message-codec.js';
 import { decodeReply, encodeReply } from './reply-codec.js';
 import {
@@ -45,6 +50,9 @@ const NEWS = 11;
 const READ = 12;
 const READ_REPLY = 13;
 const STREAM = 14;
+// From version 4 of the protocol.
+const FORWARD_BATCH = 15;
+const FORWARD_REPLIES = 16;
 const ANNOUNCEMENT_BYTES = 3;
 
 const NOT_LEADER = 0;
@@ -54,10 +62,12 @@ export const FRAME_LENGTH_BYTES = 4;
 
 /** Appends a frame for a peer that reads this version of the protocol. Decoding needs no version: a new layout has a new number. */
 export function encodeFrame(output: OutputBuffer, frame: ReplicaMessage, protocol: number): void {
-  const start = output.length;
-  output.writeUint32(0);
-  writeContent(output, frame, protocol);
-  output.patchUint32(start, output.length - start - FRAME_LENGTH_BYTES);
+  for (const each of protocol < RUNS_PROTOCOL ? unbatched(frame) : [frame]) {
+    const start = output.length;
+    output.writeUint32(0);
+    writeContent(output, each, protocol);
+    output.patchUint32(start, output.length - start - FRAME_LENGTH_BYTES);
+  }
 }
 
 /** One frame in a buffer of its own. */
@@ -88,19 +98,11 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: num
       encodeMessage(output, frame.message, protocol);
       return;
     case 'forward':
-      output.writeByte(FORWARD);
-      output.writeFloat64(frame.requestId);
-      output.writeFloat64(frame.term);
-      // A retry stamps a new time into these bytes. That is harmless, since the node that proposes them
-      // stamps them anyway.
-      output.writeLastingBytes(frame.payload);
+      writeForward(output, frame);
       return;
     case 'forwardReply':
     case 'readReply':
-      output.writeByte(frame.type === 'readReply' ? READ_REPLY : FORWARD_REPLY);
-      output.writeFloat64(frame.requestId);
-      output.writeByte(frame.reply === null ? NOT_LEADER : ANSWERED);
-      if (frame.reply !== null) encodeReply(output, frame.reply.value);
+      writeOutcomes(output, frame);
       return;
     case 'progressQuestion':
       output.writeByte(PROGRESS_QUESTION);
@@ -142,6 +144,25 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: num
       output.writeByte(frame.isStale ? 1 : 0);
       output.writeLastingBytes(frame.payload);
       return;
+  }
+}
+
+function writeForward(output: OutputBuffer, { count, payload, requestId, term }: Forward): void {
+  output.writeByte(count === undefined ? FORWARD : FORWARD_BATCH);
+  output.writeFloat64(requestId);
+  output.writeFloat64(term);
+  // A retry stamps a new time into these bytes. That is harmless, since the node that proposes them stamps them anyway.
+  output.writeLastingBytes(payload);
+}
+
+function writeOutcomes(output: OutputBuffer, frame: ForwardReply | ReadReply): void {
+  const following = frame.type === 'forwardReply' ? frame.following : undefined;
+  output.writeByte(frame.type === 'readReply' ? READ_REPLY : following ? FORWARD_REPLIES : FORWARD_REPLY);
+  output.writeFloat64(frame.requestId);
+  if (following) output.writeCount(following.length);
+  for (const outcome of [frame.reply, ...(following ?? [])]) {
+    output.writeByte(outcome === null ? NOT_LEADER : ANSWERED);
+    if (outcome !== null) encodeReply(output, outcome.value);
   }
 }
 
@@ -194,14 +215,23 @@ function readFrame(reader: PayloadReader, from: NodeId, to: NodeId): ReplicaMess
 function readGroupMessage(kind: number, reader: PayloadReader): GroupMessage {
   switch (kind) {
     case FORWARD:
-      return {
+    case FORWARD_BATCH: {
+      const forward = {
         type: 'forward',
         requestId: readRequestId(reader),
         term: readInteger(reader),
         payload: readRest(reader),
-      };
+      } as const;
+      return kind === FORWARD ? forward : { ...forward, count: countCommands(forward.payload) };
+    }
     case FORWARD_REPLY:
-      return { type: 'forwardReply', requestId: readRequestId(reader), reply: readOutcome(reader) };
+      return { type: 'forwardReply', requestId: readRequestId(reader), ...readOutcomes(reader, null) };
+    case FORWARD_REPLIES:
+      return {
+        type: 'forwardReply',
+        requestId: readRequestId(reader),
+        ...readOutcomes(reader, reader.readCount()),
+      };
     case PROGRESS_QUESTION: {
       const requestId = readRequestId(reader);
       const term = readInteger(reader);
@@ -220,7 +250,7 @@ function readGroupMessage(kind: number, reader: PayloadReader): GroupMessage {
     case STREAM:
       return decodeStream(reader);
     case READ_REPLY:
-      return { type: 'readReply', requestId: readRequestId(reader), reply: readOutcome(reader) };
+      return { type: 'readReply', requestId: readRequestId(reader), ...readOutcomes(reader, null) };
     default:
       throw new MalformedFrameError('unknown frame kind');
   }
@@ -252,10 +282,23 @@ function readProgress(reader: PayloadReader): ProgressAnswer {
   return { type: 'progressAnswer', requestId, term, commitIndex, matchIndexes };
 }
 
-function readOutcome(reader: PayloadReader): ForwardReply['reply'] {
+function countCommands(run: Uint8Array): number {
+  const count = countItems(run, 0, run.length) ?? 0;
+  if (count === 0) throw new MalformedFrameError('its writes are no run');
+  return count;
+}
+
+/** The rest of a frame. Allocates only for outcomes that are present, whatever count is declared. */
+function readOutcomes(reader: PayloadReader, more: number | null): Pick<ForwardReply, 'following' | 'reply'> {
+  const reply = readOutcome(reader);
+  const following: ForwardOutcome[] = [];
+  while (following.length < (more ?? 0)) following.push(readOutcome(reader));
+  reader.expectEnd();
+  return more === null ? { reply } : { reply, following };
+}
+
+function readOutcome(reader: PayloadReader): ForwardOutcome {
   const outcome = reader.readByte();
   if (outcome !== NOT_LEADER && outcome !== ANSWERED) throw new MalformedFrameError('unknown outcome');
-  const reply: ForwardReply['reply'] = outcome === NOT_LEADER ? null : { value: decodeReply(reader) };
-  reader.expectEnd();
-  return reply;
+  return outcome === NOT_LEADER ? null : { value: decodeReply(reader) };
 }

@@ -23,7 +23,7 @@ import {
   fingerprintIn,
   fingerprintOf,
 } from '../../../store/commands/scripts/script-entries.js';
-import type { ForwardedWrite } from './forwarded-writes.js';
+import type { ForwardedBatch } from './forwarded-writes.js';
 
 /** The part of a log to search, for example that of a `RaftCore`. */
 export interface CommittedLog {
@@ -39,19 +39,18 @@ export class CommittedWrites {
   /** `log` must have a committed entry of a later term than any of `writes`. */
   constructor(
     private readonly log: CommittedLog,
-    writes: readonly ForwardedWrite[],
+    writes: readonly ForwardedBatch[],
   ) {
-    const from = Math.min(...writes.map(({ afterIndex }) => afterIndex)) + 1;
+    const from = writes.reduce((least, { afterIndex }) => Math.min(least, afterIndex), Infinity) + 1;
     for (const entry of log.committedEntries(from)) {
       if (entry.kind !== EntryKind.Command) continue;
       this.newest.set(`${entry.term} ${fingerprintIn(entry.data) ?? commandText(entry.data)}`, entry.index);
     }
   }
 
-  /** False if the write is not committed and never will be. */
-  mayHold({ afterIndex, term, write }: ForwardedWrite): boolean {
+  /** False if this command of the batch is not committed and never will be. The log may have only the first ones of a batch. */
+  mayHold({ afterIndex, term }: ForwardedBatch, payload: Uint8Array): boolean {
     if (afterIndex + 1 < this.log.firstLogIndex) return true;
-    const { payload } = write;
     const text = encodesScripts(payload) ? fingerprintOf(payload) : commandText(payload);
     return (this.newest.get(`${term} ${text}`) ?? 0) > afterIndex;
   }

@@ -7,18 +7,18 @@ import { invariant } from '../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
 import { notCommittedInTime } from '../../error-replies.js';
 import type { Host } from '../../host.js';
-import type { RoutedWrite } from './waiting-writes.js';
+import type { WriteBatch } from './write-batch.js';
 
 /** Leaves room to count up within the range of exact integers in a double. */
 const FIRST_REQUEST_MAX = 2 ** 52;
 
-/** A write, the leader that it is sent to, and where in the log its entry can be. */
-export interface ForwardedWrite {
-  readonly write: RoutedWrite;
+/** A batch, the leader that it is sent to, and where in the log its entries can be. */
+export interface ForwardedBatch {
+  readonly batch: WriteBatch;
   readonly leader: NodeId;
-  /** The only term in which the leader may propose the write. */
+  /** The only term in which the leader may propose the batch. */
   readonly term: Term;
-  /** The entry can only come after this index: everything committed before sending is in that leader's log. */
+  /** The entries can only come after this index: everything committed before sending is in that leader's log. */
   readonly afterIndex: LogIndex;
 }
 
@@ -28,7 +28,8 @@ export class ForwardedWrites {
   /** The connection has broken since the newest write: the open ones may or may not have arrived. */
   isLost = false;
   private leader: NodeId | null = null;
-  private readonly writes = new Map<number, ForwardedWrite>();
+  /** In the order of the request numbers, of which each write has one. */
+  private batches: (ForwardedBatch & { readonly request: number })[] = [];
   private lastRequest: number;
 
   /**
@@ -43,7 +44,7 @@ export class ForwardedWrites {
   }
 
   get isEmpty(): boolean {
-    return this.writes.size === 0;
+    return this.batches.length === 0;
   }
 
   /** Whether there is a write that the leader of `term` may never answer. */
@@ -51,28 +52,39 @@ export class ForwardedWrites {
     return !this.isEmpty && (this.isLost || this.term !== term);
   }
 
-  /** Returns the number that the leader must answer with. No write may be doubtful in its term. */
-  add(forwarded: ForwardedWrite): number {
+  /** Returns the request number of the first write. No write may be doubtful in its term. */
+  add(forwarded: ForwardedBatch): number {
     invariant(!this.hasDoubtful(forwarded.term), 'a write overtakes one whose outcome is open');
     this.term = forwarded.term;
     this.leader = forwarded.leader;
     this.isLost = false;
-    this.lastRequest += 1;
-    this.writes.set(this.lastRequest, forwarded);
-    return this.lastRequest;
+    const request = this.lastRequest + 1;
+    this.lastRequest += forwarded.batch.count;
+    this.batches.push({ request, ...forwarded });
+    return request;
   }
 
-  /** The write that `leader` answers; null if it was already answered or sent to another node. */
-  take(leader: NodeId, request: number): RoutedWrite | null {
-    const forwarded = this.writes.get(request);
-    if (forwarded === undefined || forwarded.leader !== leader) return null;
-    this.writes.delete(request);
-    return forwarded.write;
+  /** The writes that `leader` answers, which may be any part of a batch; null if they were already answered or sent to another node. */
+  take(leader: NodeId, request: number, count: number): WriteBatch | null {
+    const place = this.batches.findIndex((each) => request < each.request + each.batch.count);
+    const forwarded = this.batches[place];
+    if (forwarded?.leader !== leader) return null;
+    const { batch } = forwarded;
+    const from = request - forwarded.request;
+    const to = from + count;
+    if (from < 0 || to > batch.count) return null;
+    const before = from > 0 ? [{ ...forwarded, batch: batch.slice(0, from) }] : [];
+    const after =
+      to < batch.count
+        ? [{ ...forwarded, request: request + count, batch: batch.slice(to, batch.count) }]
+        : [];
+    this.batches.splice(place, 1, ...before, ...after);
+    return batch.slice(from, to);
   }
 
-  takeAll(): readonly ForwardedWrite[] {
-    const taken = [...this.writes.values()];
-    this.writes.clear();
+  takeAll(): readonly ForwardedBatch[] {
+    const taken = this.batches;
+    this.batches = [];
     return taken;
   }
 
@@ -81,11 +93,9 @@ export class ForwardedWrites {
   }
 
   expire(nowMs: number): void {
-    for (const [request, { write }] of this.writes) {
-      const waitedMs = nowMs - write.startedMs;
-      if (waitedMs < this.timeoutMs) continue;
-      this.writes.delete(request);
-      write.answer(notCommittedInTime(waitedMs));
-    }
+    const waitedMs = ({ batch }: ForwardedBatch): number => nowMs - batch.waiters.startedMs;
+    const expired = this.batches.filter((each) => waitedMs(each) >= this.timeoutMs);
+    if (expired.length > 0) this.batches = this.batches.filter((each) => waitedMs(each) < this.timeoutMs);
+    for (const each of expired) each.batch.answerAll(notCommittedInTime(waitedMs(each)));
   }
 }

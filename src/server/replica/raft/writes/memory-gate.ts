@@ -5,8 +5,9 @@
  */
 import type { LogIndex, Term } from '../../../../protocols/consensus/types.js';
 import { openCommand } from '../../../store/codec/command-codec.js';
-import { estimateGrowth, mayGrow } from '../../../store/growth.js';
+import { estimateGrowth, MEMORY_PER_LOG_BYTE, mayGrow } from '../../../store/growth.js';
 import type { RaftParts } from '../raft-parts.js';
+import type { WriteBatch } from './write-batch.js';
 
 /** Estimates may exceed the limit by this share, so that overwrites just below it still go in batches. */
 const SLACK = 1 / 16;
@@ -42,18 +43,25 @@ export class MemoryGate {
 
   /** For a write that may add data. */
   decideGrowth(): Decision {
-    const {
-      dataBytes,
-      parts: { dataBytesMax },
-      reservedBytes,
-    } = this;
-    const fits = dataBytes <= dataBytesMax && dataBytes + reservedBytes <= dataBytesMax * (1 + SLACK);
-    if (fits) return 'admit';
-    return reservedBytes > 0 ? 'wait' : 'reject';
+    if (this.fits(0)) return 'admit';
+    return this.reservedBytes > 0 ? 'wait' : 'reject';
   }
 
-  appended(payload: Uint8Array, index: LogIndex): void {
-    this.reservedBytes += estimateGrowth(payload);
-    this.reservedIndex = index;
+  /** Whether each write of a batch would be admitted. Only a batch of one may have an expanding command, here and below. */
+  admitsAll({ end, start }: WriteBatch): boolean {
+    return this.fits(MEMORY_PER_LOG_BYTE * (end - start));
+  }
+
+  /** The batch ends the log at `lastIndex`. */
+  appended(batch: WriteBatch, lastIndex: LogIndex): void {
+    const { count, end, start } = batch;
+    this.reservedBytes += count === 1 ? estimateGrowth(batch.payload) : MEMORY_PER_LOG_BYTE * (end - start);
+    this.reservedIndex = lastIndex;
+  }
+
+  private fits(addedBytes: number): boolean {
+    const { dataBytesMax } = this.parts;
+    const estimate = this.dataBytes + this.reservedBytes + addedBytes;
+    return this.dataBytes <= dataBytesMax && estimate <= dataBytesMax * (1 + SLACK);
   }
 }

@@ -6,16 +6,16 @@
  * A script first gets a time that is too short for an election. If it needs more, the leader announces long work to its
  * followers, and then runs it again with the full limit.
  */
-import { ErrorReply } from '../../../../base/resp/reply.js';
+import type { ErrorReply } from '../../../../base/resp/reply.js';
 import { EntryKind, type LogIndex } from '../../../../protocols/consensus/types.js';
 import { encodeCommand } from '../../../store/codec/command-codec.js';
 import { type Interpreter, ScriptAborted } from '../../../store/commands/scripts/interpreter.js';
 import { encodesScripts } from '../../../store/commands/scripts/script-entries.js';
-import { Speculation } from '../../../store/commands/scripts/speculation.js';
+import { type Speculated, Speculation } from '../../../store/commands/scripts/speculation.js';
 import { NO_INTERPRETER } from '../../../store/errors.js';
 import { requestFailed } from '../../../store/request-bugs.js';
 import type { RaftParts } from '../raft-parts.js';
-import type { RoutedWrite } from './waiting-writes.js';
+import type { WriteBatch } from './write-batch.js';
 
 /** No further script starts in a turn after this time, or after this much was written. */
 const TURN_MS = 10;
@@ -28,23 +28,23 @@ const FOLLOWED_ENTRIES_MAX = 512;
 interface Prepared {
   /** The effects are valid at this place in the log only. */
   readonly index: LogIndex;
-  readonly outcome: RoutedWrite | ErrorReply;
+  readonly outcome: Speculated | ErrorReply;
 }
 
 export class ScriptedWrites {
   private readonly firstAttemptMs: number;
   private readonly lastAttemptMs: number;
-  private batch: readonly RoutedWrite[] = [];
-  private readonly prepared = new Map<RoutedWrite, Prepared>();
+  private batch: readonly WriteBatch[] = [];
+  private readonly prepared = new Map<WriteBatch, Prepared>();
   private turnEndMs: number | null = null;
   /** No script runs until this entry is applied. */
   private awaitedIndex: LogIndex = 0;
   private awaitedTerm = 0;
   /** The request that needs the full limit, and when the followers will know of that. */
-  private slow: { readonly write: RoutedWrite; readonly readyMs: number } | null = null;
+  private slow: { readonly write: WriteBatch; readonly readyMs: number } | null = null;
   /** Where the effects of the latest slow request are. Applying them may take as long as the request did. */
   private slowIndex: LogIndex = 0;
-  private running: RoutedWrite | null = null;
+  private running: WriteBatch | null = null;
   private speculation: Speculation | null = null;
 
   constructor(
@@ -64,18 +64,18 @@ export class ScriptedWrites {
     else if (store.lastApplied < Math.min(this.slowIndex, core.lastLogIndex)) this.announceLongWork();
   }
 
-  /** These writes are about to be proposed in this order. */
-  begin(batch: readonly RoutedWrite[]): void {
+  /** These are about to be proposed in this order. If one has a script, each has a single write. */
+  begin(batch: readonly WriteBatch[]): void {
     this.batch = batch;
     this.turnEndMs = null;
     if (this.prepared.size > 0) this.prepared.clear();
   }
 
   /**
-   * The write to append now in place of one of the batch; an error if it has failed without effects; null if it has to
+   * The effects to append now in place of a write; an error if it has failed without effects; null if it has to
    * wait.
    */
-  resolve(write: RoutedWrite, timeMs: number, isOutOfMemory: boolean): RoutedWrite | ErrorReply | null {
+  resolve(write: WriteBatch, timeMs: number, isOutOfMemory: boolean): Speculated | ErrorReply | null {
     const { core, host } = this.parts;
     if (host.interpreter === undefined) return NO_INTERPRETER;
     if (!this.isPrepared(write) && this.mayRun(write, timeMs))
@@ -85,11 +85,11 @@ export class ScriptedWrites {
   }
 
   /** Whether a request has run, and everything before it was appended as it assumed. */
-  isPrepared(write: RoutedWrite): boolean {
+  isPrepared(write: WriteBatch): boolean {
     return this.prepared.get(write)?.index === this.parts.core.lastLogIndex + 1;
   }
 
-  private mayRun(write: RoutedWrite, timeMs: number): boolean {
+  private mayRun(write: WriteBatch, timeMs: number): boolean {
     const { clock, core, host, store, turns } = this.parts;
     const nowMs = host.nowMs();
     if (timeMs < 0) {
@@ -137,7 +137,7 @@ export class ScriptedWrites {
     this.awaitedTerm = core.term;
   }
 
-  private aborted(reply: ErrorReply, hasAnotherAttempt: boolean, writes: readonly RoutedWrite[]): void {
+  private aborted(reply: ErrorReply, hasAnotherAttempt: boolean, writes: readonly WriteBatch[]): void {
     const { core, host } = this.parts;
     const write = this.running;
     this.running = null;
@@ -150,7 +150,7 @@ export class ScriptedWrites {
   private runAll(
     interpreter: Interpreter,
     speculation: Speculation,
-    writes: readonly RoutedWrite[],
+    writes: readonly WriteBatch[],
     timeMs: number,
     isOutOfMemory: boolean,
   ): void {
@@ -168,10 +168,8 @@ export class ScriptedWrites {
     for (const write of writes.slice(0, last + 1)) {
       if (encodesScripts(write.payload)) {
         this.running = write;
-        const { payload, reply } = speculation.run(write.payload, timeMs, conditions);
-        // An entry of effects cannot fail, so an error means that it was not committed, or not in time.
-        const answer: RoutedWrite['answer'] = (own) => write.answer(own instanceof ErrorReply ? own : reply);
-        this.prepared.set(write, { index: speculation.index, outcome: { ...write, payload, answer } });
+        const outcome = speculation.run(write.payload, timeMs, conditions);
+        this.prepared.set(write, { index: speculation.index, outcome });
         this.running = null;
       } else if (isOutOfMemory || !speculation.follow(write.payload, timeMs)) return;
       if (speculation.bytes > TURN_BYTES || host.nowMs() >= this.turnEndMs) return;

@@ -1,37 +1,51 @@
 /**
- * The leader's end of a write: collects the writes of all nodes into batches, and appends those that pass the memory gate to the
- * log. A write that this node cannot propose goes back to where it came from.
+ * The leader's end of a write: collects the batches of all nodes, and appends those that pass the memory gate to the
+ * log. A batch that this node cannot propose goes back to where it came from.
  */
 
+import { ITEM_LENGTH_BYTES, readItemLength } from '../../../../base/bytes/runs.js';
+import { isScriptCommand } from '../../../../base/resp/catalog/scripts.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
 import { EntryKind, type LogIndex, type NodeId, type Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
-import { setCommandTime } from '../../../store/codec/command-codec.js';
+import { commandName, setCommandTime } from '../../../store/codec/command-codec.js';
+import type { ReadCommand } from '../../../store/command.js';
 import { encodesScripts } from '../../../store/commands/scripts/script-entries.js';
 import { OUT_OF_MEMORY } from '../../../store/errors.js';
+import { isExpanding } from '../../../store/growth.js';
 import type { Answer } from '../../engine.js';
 import { asReadReply, diskIsFull, leaderChanged, stopping, tooManyWaiting } from '../../error-replies.js';
-import type { ForwardOutcome } from '../../replica-message.js';
+import type { Forward } from '../../replica-message.js';
 import type { Batches } from '../node-shares.js';
 import type { RaftParts } from '../raft-parts.js';
+import { ForwardReplies } from './forward-replies.js';
 import { MemoryGate } from './memory-gate.js';
 import type { PendingWrites } from './pending-writes.js';
 import { ScriptedWrites } from './scripted-writes.js';
-import type { RoutedWrite } from './waiting-writes.js';
+import { BatchWriter, type Waiters, type WriteBatch } from './write-batch.js';
 
 /** The answer to a write that is bound to a term which this node does not lead. It never reaches a client. */
 const REFUSED = new ErrorReply('TRYAGAIN this node does not lead that term; nothing was done');
 
+/** The router of this node's own writes. */
+interface Routing {
+  /** Takes back a batch that may go to any leader. */
+  forward(batch: WriteBatch): void;
+  boundBatch(command: ReadCommand, answer: Answer, term: Term): WriteBatch;
+}
+
 export class WriteProposer {
   private readonly core: RaftCore;
-  private readonly batches: Batches<RoutedWrite>;
+  private readonly batches: Batches<WriteBatch>;
   /** Where the newest batch ends. */
   private proposedIndex: LogIndex = 0;
   private readonly memory: MemoryGate;
   private readonly scripts: ScriptedWrites;
-  /** Writes that wait at the memory gate or for their scripts to run, and those behind them. */
-  private held: readonly RoutedWrite[] = [];
+  /** For what this node has not encoded itself: forwarded writes and the effects of scripts. */
+  private readonly writer = new BatchWriter();
+  /** Single writes that wait at the memory gate or for their scripts to run, and those behind them. */
+  private held: readonly WriteBatch[] = [];
   /** The followers learn of the newest commit in the next turn. */
   private isCommitDue = false;
   private isStopped = false;
@@ -41,8 +55,7 @@ export class WriteProposer {
     /** Takes over the proposed writes. */
     private readonly pending: PendingWrites,
     private readonly times: { readonly requestMs: number; readonly electionMs: number },
-    /** Takes back a write of this node that may go to any leader. */
-    private readonly redirect: (write: RoutedWrite) => void,
+    private readonly router: Routing,
   ) {
     const { core, shares, turns } = parts;
     this.core = core;
@@ -64,32 +77,38 @@ export class WriteProposer {
     return this.held.length > 0 || !this.batches.isEmpty;
   }
 
-  add(write: RoutedWrite): void {
-    this.batches.add(write, write.payload.length);
+  add(batch: WriteBatch): void {
+    this.batches.add(batch, batch.end - batch.start, batch.count);
   }
 
   /** A read in order with the writes. It is never sent elsewhere, where it might overtake them. */
-  readInOrder(payload: Uint8Array, answer: Answer): void {
-    const { host } = this.parts;
-    const startedMs = host.nowMs();
-    this.addBound(payload, this.core.term, startedMs, (reply) => {
+  readInOrder(command: ReadCommand, answer: Answer): void {
+    const answerRead: Answer = (reply) => {
       if (!(reply instanceof ErrorReply)) answer(reply);
-      else answer(reply === REFUSED ? leaderChanged() : asReadReply(reply, host.nowMs() - startedMs));
-    });
+      else if (reply === REFUSED) answer(leaderChanged());
+      else answer(asReadReply(reply, this.parts.host.nowMs() - startedMs));
+    };
+    const batch = this.router.boundBatch(command, answerRead, this.core.term);
+    const { startedMs } = batch.waiters;
+    this.add(batch);
   }
 
-  /**
-   * A write that `follower` forwards to the leader of `term`. If this node is not that leader, it rejects the
-   * write and does not forward it.
-   */
-  writeForwarded(follower: NodeId, term: Term, requestId: number, payload: Uint8Array): void {
-    const answer: Answer = (value) => {
-      const reply: ForwardOutcome = value === REFUSED ? null : { value };
-      this.parts.turns.send(follower, { type: 'forwardReply', requestId, reply });
+  /** Writes that `follower` forwards to the leader of a term. If this node is not that leader, it rejects them and does not forward them. */
+  writeForwarded(follower: NodeId, { count, payload, requestId, term }: Forward): void {
+    const { host, turns } = this.parts;
+    const replies = new ForwardReplies(requestId + (count ?? 1) - 1, host, (message) => {
+      turns.send(follower, message);
       this.announceCommit();
-    };
-    if (this.isStopped || this.core.role !== 'leader') answer(REFUSED);
-    else this.addBound(payload, term, this.parts.host.nowMs(), answer);
+    });
+    const batch = this.writer.copy(payload, count, requestId, {
+      answer: (number, value) => replies.add(number, value === REFUSED ? null : { value }),
+      onlyInTerm: term,
+      startedMs: host.nowMs(),
+      origin: host.steps.origin,
+      isWanted: undefined,
+    });
+    if (this.isStopped || this.core.role !== 'leader') batch.answerAll(REFUSED);
+    else this.add(batch);
   }
 
   /**
@@ -136,85 +155,113 @@ export class WriteProposer {
     this.isStopped = true;
     const { held } = this;
     this.held = [];
-    for (const write of held) write.answer(stopping());
+    for (const batch of held) batch.answerAll(stopping());
   }
 
-  /** Such a write never waits for another leader, so it needs no place in the order of arrival. */
-  private addBound(payload: Uint8Array, onlyInTerm: Term, startedMs: number, answer: Answer): void {
-    const { origin } = this.parts.host.steps;
-    this.add({ payload, answer, isWanted: undefined, onlyInTerm, startedMs, arrival: 0, origin });
-  }
-
-  private propose(due: readonly RoutedWrite[]): void {
+  private propose(due: readonly WriteBatch[]): void {
     const { core, held, memory } = this;
-    const writes = held.length === 0 ? due : held.concat(due);
-    if (writes.length === 0) return;
-    this.held = [];
+    if (held.length + due.length === 0) return;
     const timeMs = this.parts.clock.stamp(core.term);
     memory.measure();
-    this.scripts.begin(writes);
-    let count = 0;
-    for (const write of writes) {
-      if (!this.pass(write, timeMs)) break;
-      count += 1;
-    }
-    if (count < writes.length) this.held = writes.slice(count);
+    // Scripts run on the results of all writes before them, and take these one by one.
+    const isPlain = held.length === 0 && due.every(hasPlainCommands);
+    const batches = isPlain ? due : held.concat(due.flatMap((batch) => batch.split()));
+    this.held = [];
+    this.scripts.begin(batches);
+    const count = this.passAll(batches, timeMs);
     if (count === 0) return;
     this.proposedIndex = core.lastLogIndex;
     this.batches.started(count);
   }
 
-  /** Proposes, rejects or redirects a write. Returns false if it has to wait. */
-  private pass(write: RoutedWrite, timeMs: number): boolean {
-    const outcome = this.mayPropose(write) ? this.admit(write, timeMs) : undefined;
+  /** Returns the number of writes that have passed. The others are held. */
+  private passAll(batches: readonly WriteBatch[], timeMs: number): number {
+    let count = 0;
+    for (const [at, batch] of batches.entries()) {
+      // Near the limit on memory, each write is judged on its own.
+      if (batch.count > 1 && !this.memory.admitsAll(batch))
+        return count + this.passAll(splitFrom(batches, at), timeMs);
+      if (!this.pass(batch, timeMs)) {
+        this.held = splitFrom(batches, at);
+        break;
+      }
+      count += batch.count;
+    }
+    return count;
+  }
+
+  /** Proposes, rejects or redirects a batch. Returns false if it has to wait. */
+  private pass(batch: WriteBatch, timeMs: number): boolean {
+    const { onlyInTerm, startedMs } = batch.waiters;
+    const { role, term } = this.core;
+    const outcome =
+      role === 'leader' && (onlyInTerm ?? term) === term ? this.admit(batch, timeMs) : undefined;
     if (outcome === null) {
-      if (this.parts.host.nowMs() - write.startedMs < this.times.requestMs) return false;
-      write.answer(tooManyWaiting());
-    } else if (outcome instanceof ErrorReply) write.answer(outcome);
+      if (this.parts.host.nowMs() - startedMs < this.times.requestMs) return false;
+      batch.answerAll(tooManyWaiting());
+    } else if (outcome instanceof ErrorReply) batch.answerAll(outcome);
     else if (outcome !== undefined && this.proposeHere(outcome, timeMs)) return true;
-    else if (write.onlyInTerm === null) this.redirect(write);
-    else write.answer(REFUSED);
+    else if (onlyInTerm === null) this.router.forward(batch);
+    else batch.answerAll(REFUSED);
     return true;
   }
 
-  /** What to append for a write, or its error; null if it has to wait. */
-  private admit(write: RoutedWrite, timeMs: number): RoutedWrite | ErrorReply | null {
+  /** What to append for a batch, or its error; null if it has to wait. */
+  private admit(batch: WriteBatch, timeMs: number): WriteBatch | ErrorReply | null {
+    if (batch.count > 1) return batch;
     const { memory, scripts } = this;
-    const decision = memory.decide(write.payload);
+    const { payload } = batch;
+    const decision = memory.decide(payload);
     if (decision !== 'admit') return decision === 'wait' ? null : OUT_OF_MEMORY;
-    if (!encodesScripts(write.payload)) return write;
+    if (!encodesScripts(payload)) return batch;
     // Whether a script adds data shows only when it runs.
     const growth = memory.decideGrowth();
-    if (growth === 'wait' && !scripts.isPrepared(write)) return null;
-    return scripts.resolve(write, timeMs, growth === 'reject');
+    if (growth === 'wait' && !scripts.isPrepared(batch)) return null;
+    const result = scripts.resolve(batch, timeMs, growth === 'reject');
+    if (result === null || result instanceof ErrorReply) return result;
+    const { first, waiters } = batch;
+    // An entry of effects cannot fail, so an error means that it was not committed, or not in time.
+    const answer: Waiters['answer'] = (_, own) =>
+      waiters.answer(first, own instanceof ErrorReply ? own : result.reply);
+    return this.writer.copy(result.payload, undefined, first, { ...waiters, answer });
   }
 
-  /** Returns false if this node cannot accept the write now; nothing was done. */
-  private proposeHere(write: RoutedWrite, timeMs: number): boolean {
+  /** Returns false if this node cannot accept the batch now; nothing was done. */
+  private proposeHere(batch: WriteBatch, timeMs: number): boolean {
+    const { bytes, end, start, waiters } = batch;
     if (this.parts.wal.isShortOfRoom) {
-      write.answer(diskIsFull(this.core.id));
+      batch.answerAll(diskIsFull(this.core.id));
       return true;
     }
-    setCommandTime(write.payload, timeMs);
-    const proposed = this.core.propose(EntryKind.Command, write.payload);
+    for (let at = start; at < end; at += ITEM_LENGTH_BYTES + readItemLength(bytes, at))
+      setCommandTime(bytes, timeMs, at + ITEM_LENGTH_BYTES);
+    const proposed = this.core.proposeRun(EntryKind.Command, bytes, start, end);
     if ('index' in proposed) {
       invariant(
-        (write.onlyInTerm ?? proposed.term) === proposed.term,
+        (waiters.onlyInTerm ?? proposed.term) === proposed.term,
         'a write is proposed outside its term',
       );
       this.parts.clock.appended(timeMs, proposed.term);
-      this.memory.appended(write.payload, proposed.index);
-      this.pending.add(proposed.index, proposed.term, write.startedMs, write.answer);
-      this.parts.host.steps.proposed(write.origin, proposed);
+      this.memory.appended(batch, this.core.lastLogIndex);
+      this.pending.add(proposed.index, proposed.term, batch);
+      this.parts.host.steps.proposed(waiters.origin, proposed);
       return true;
     }
     if (proposed.refused !== 'overloaded') return false;
-    write.answer(tooManyWaiting());
+    batch.answerAll(tooManyWaiting());
     return true;
   }
+}
 
-  private mayPropose({ onlyInTerm }: RoutedWrite): boolean {
-    const { role, term } = this.core;
-    return role === 'leader' && (onlyInTerm === null || onlyInTerm === term);
+/** Whether the commands go into the log as they are, and their size tells how much memory they may take. */
+function hasPlainCommands({ bytes, end, start }: WriteBatch): boolean {
+  for (let at = start; at < end; at += ITEM_LENGTH_BYTES + readItemLength(bytes, at)) {
+    const name = commandName(bytes, at + ITEM_LENGTH_BYTES);
+    if (name === null || isScriptCommand(name) || isExpanding(name)) return false;
   }
+  return true;
+}
+
+function splitFrom(batches: readonly WriteBatch[], at: number): readonly WriteBatch[] {
+  return batches.slice(at).flatMap((batch) => batch.split());
 }

@@ -1,6 +1,7 @@
 /**
- * Routes this node's writes to the leader of one group, whether the node has a replica of the group or not. It hands a write to
- * its own replica if that leads, forwards it to another leader, or keeps it for a while if no leader is known.
+ * Routes this node's writes to the leader of one group, whether the node has a replica of the group or not. The writes of a turn form a
+ * batch. The router hands it to its own replica if that leads, forwards it to another leader, or keeps it for a while if no leader is
+ * known.
  *
  * A write is never executed twice: it is sent again only if the previous attempt certainly did nothing and never will. Either the
  * node that received it reports this, or the log of a later term shows it (`committed-writes.ts`). Until then, later writes wait,
@@ -10,13 +11,16 @@
 import { invariant } from '../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
+import { commandBytesMax } from '../../../store/codec/command-codec.js';
+import type { WriteCommand } from '../../../store/command.js';
 import type { Answer } from '../../engine.js';
 import { leaderLost, stopping, WITHDRAWN } from '../../error-replies.js';
 import type { Host } from '../../host.js';
 import type { ForwardOutcome, GroupMessage } from '../../replica-message.js';
 import { type CommittedLog, CommittedWrites } from './committed-writes.js';
 import { ForwardedWrites } from './forwarded-writes.js';
-import { type RoutedWrite, WaitingWrites } from './waiting-writes.js';
+import { WaitingWrites } from './waiting-writes.js';
+import { BatchWriter, type Waiters, type WriteBatch } from './write-batch.js';
 import type { WriteProposer } from './write-proposer.js';
 
 /** What this node knows of a group, from its replica or from a routing update. */
@@ -42,6 +46,8 @@ export interface RouterDependencies {
   serving(): LocalReplica | null;
   /** The newest routing update. */
   known(): GroupView | null;
+  /** Has `flush` called at the beginning of the next turn. */
+  flushSoon(): void;
   /** See `Host.send`. */
   send(to: NodeId, message: Extract<GroupMessage, { type: 'forward' }>): boolean;
 }
@@ -51,6 +57,9 @@ const NO_VIEW: GroupView = { leader: null, term: 0, commitIndex: 0 };
 export class WriteRouter {
   private readonly forwarded: ForwardedWrites;
   private readonly waiting: WaitingWrites;
+  private readonly writer = new BatchWriter();
+  /** Of the writes in `writer`. */
+  private answers: Answer[] = [];
   private arrivals = 0;
   /** Since when a later term than that of the forwarded writes is known. */
   private supersededMs: number | null = null;
@@ -71,48 +80,61 @@ export class WriteRouter {
     return !this.waiting.isEmpty || this.isInDoubt;
   }
 
-  /** Routes a write from a client of this node. */
-  write(payload: Uint8Array, answer: Answer, isWanted?: () => boolean): void {
+  /** Adds a write from a client of this node to the batch of this turn. */
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
     if (this.isStopped) {
       answer(stopping());
       return;
     }
-    const { host } = this.group;
-    this.arrivals += 1;
-    this.send({
-      payload,
-      answer,
-      isWanted,
-      onlyInTerm: null,
-      startedMs: host.nowMs(),
-      arrival: this.arrivals,
-      origin: host.steps.origin,
-    });
+    const { origin } = this.group.host.steps;
+    // A write that may be withdrawn, or that is traced, needs a record of its own.
+    const isAlone = isWanted !== undefined || origin !== null;
+    this.collect(command, answer, isAlone);
+    if (isAlone) this.send(this.takeBatch(null, origin, isWanted));
+    else if (this.answers.length === 1) this.group.flushSoon();
   }
 
-  /** Keeps the write instead if there is no other node to send it to, or if earlier writes must be sent first. */
-  forward(write: RoutedWrite): void {
-    invariant(write.onlyInTerm === null, 'a write that is bound to this leader is forwarded');
+  /** A batch of one command that only the leader of `term` may propose, after all earlier writes have been routed. */
+  boundBatch(command: WriteCommand, answer: Answer, term: Term): WriteBatch {
+    this.collect(command, answer, true);
+    return this.takeBatch(term, this.group.host.steps.origin, undefined);
+  }
+
+  /** Routes the writes that have arrived since the last call. */
+  flush(): void {
+    // An answer that is known at once may lead to another write.
+    while (this.answers.length > 0) this.send(this.takeBatch(null, null, undefined));
+  }
+
+  /** Keeps the batch instead if there is no other node to send it to, or if earlier writes must be sent first. */
+  forward(batch: WriteBatch): void {
+    invariant(batch.waiters.onlyInTerm === null, 'a write that is bound to this leader is forwarded');
     const { forwarded, group } = this;
     const { commitIndex, leader, term } = this.view;
     if (leader === null || leader === group.self || this.mustWait || group.replica()?.proposer.hasWrites) {
-      this.waiting.add(write);
+      this.waiting.add(batch);
       return;
     }
-    const requestId = forwarded.add({ leader, term, afterIndex: commitIndex, write });
+    const requestId = forwarded.add({ leader, term, afterIndex: commitIndex, batch });
     this.supersededMs = null;
-    group.host.steps.forwarded(write.origin, requestId);
-    if (group.send(leader, { type: 'forward', requestId, term, payload: write.payload })) return;
-    forwarded.take(leader, requestId);
-    this.waiting.add(write);
+    group.host.steps.forwarded(batch.waiters.origin, requestId);
+    const { bytes, count, end, start } = batch;
+    const content = count === 1 ? { payload: batch.payload } : { payload: bytes.subarray(start, end), count };
+    if (group.send(leader, { type: 'forward', requestId, term, ...content })) return;
+    forwarded.take(leader, requestId, count);
+    this.waiting.add(batch);
   }
 
-  /** The leader's answer to a forwarded write. */
-  forwardAnswered(leader: NodeId, request: number, outcome: ForwardOutcome): void {
-    const write = this.forwarded.take(leader, request);
-    if (write === null) return;
-    if (outcome === null) this.waiting.add(write);
-    else write.answer(outcome.value);
+  /** The leader's answers to forwarded writes, from the one with the number `request` on. */
+  forwardAnswered(leader: NodeId, request: number, outcomes: readonly ForwardOutcome[]): void {
+    const batch = this.forwarded.take(leader, request, outcomes.length);
+    if (batch === null) return;
+    // An answer may lead to another write, which must not overtake those that were refused.
+    if (outcomes.includes(null))
+      for (const [at, write] of batch.split().entries()) if (outcomes[at] === null) this.waiting.add(write);
+    outcomes.forEach((outcome, at) => {
+      if (outcome !== null) batch.waiters.answer(batch.first + at, outcome.value);
+    });
     // The node that has just refused is asked again only at the next tick.
     if (this.forwarded.isEmpty && this.isSuperseded) this.retryWaiting();
   }
@@ -120,9 +142,9 @@ export class WriteRouter {
   /** Called when a new leader may be known. */
   retryWaiting(): void {
     if (this.waiting.isEmpty || this.isInDoubt) return;
-    for (const write of this.waiting.takeAll()) {
-      if (write.isWanted?.() === false) write.answer(WITHDRAWN);
-      else this.send(write);
+    for (const batch of this.waiting.takeAll()) {
+      if (batch.waiters.isWanted?.() === false) batch.answerAll(WITHDRAWN);
+      else this.send(batch);
     }
   }
 
@@ -143,8 +165,10 @@ export class WriteRouter {
     const forwarded = this.forwarded.takeAll();
     const committed = new CommittedWrites(log, forwarded);
     for (const each of forwarded) {
-      if (committed.mayHold(each)) each.write.answer(leaderLost(each.leader));
-      else this.waiting.add(each.write);
+      for (const write of each.batch.split()) {
+        if (committed.mayHold(each, write.payload)) write.answerAll(leaderLost(each.leader));
+        else this.waiting.add(write);
+      }
     }
     this.retryWaiting();
   }
@@ -161,9 +185,10 @@ export class WriteRouter {
 
   /** Accepts no new work. */
   stop(): void {
+    this.flush();
     this.group.replica()?.proposer.stop();
     this.isStopped = true;
-    for (const write of this.waiting.takeAll()) write.answer(stopping());
+    for (const batch of this.waiting.takeAll()) batch.answerAll(stopping());
   }
 
   /** An update that is older than the replica is ignored: the log may be past the entry that would decide a write of its term. */
@@ -184,14 +209,39 @@ export class WriteRouter {
     return (this.group.known()?.term ?? 0) > this.forwarded.term;
   }
 
-  private send(write: RoutedWrite): void {
+  private collect(command: WriteCommand, answer: Answer, isAlone: boolean): void {
+    const bytes = commandBytesMax(command);
+    if (isAlone || !this.writer.hasRoom(bytes)) this.flush();
+    this.writer.add(command, bytes);
+    this.answers.push(answer);
+  }
+
+  private takeBatch(
+    onlyInTerm: Term | null,
+    origin: string | null,
+    isWanted: Waiters['isWanted'],
+  ): WriteBatch {
+    const { answers, arrivals: first } = this;
+    this.answers = [];
+    this.arrivals += answers.length;
+    const answer: Waiters['answer'] = (number, reply) => answers[number - first]?.(reply);
+    return this.writer.take(first, {
+      answer,
+      onlyInTerm,
+      startedMs: this.group.host.nowMs(),
+      origin,
+      isWanted,
+    });
+  }
+
+  private send(batch: WriteBatch): void {
     const serving = this.group.serving();
     if (serving?.core.role !== 'leader') {
       // Writes that the replica has batched while it led arrived earlier.
       this.group.replica()?.proposer.flush();
-      this.forward(write);
-    } else if (this.mustWait) this.waiting.add(write);
-    else serving.proposer.add(write);
+      this.forward(batch);
+    } else if (this.mustWait) this.waiting.add(batch);
+    else serving.proposer.add(batch);
   }
 
   /**
@@ -205,6 +255,6 @@ export class WriteRouter {
   }
 
   private giveUp(): void {
-    for (const { leader, write } of this.forwarded.takeAll()) write.answer(leaderLost(leader));
+    for (const { batch, leader } of this.forwarded.takeAll()) batch.answerAll(leaderLost(leader));
   }
 }

@@ -14,7 +14,7 @@ import type { ForwardOutcome, GroupMessage } from '../../replica-message.js';
 /** Leaves room to count up within the range of exact integers in a double. */
 const FIRST_REQUEST_MAX = 2 ** 52;
 
-export interface RelayDependencies extends Omit<RouterDependencies, 'replica' | 'serving'> {
+export interface RelayDependencies extends Omit<RouterDependencies, 'flushSoon' | 'replica' | 'serving'> {
   send(to: NodeId, message: GroupMessage): boolean;
 }
 

@@ -7,7 +7,7 @@ import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import { votersOf } from '../../../../protocols/consensus/quorum.js';
 import type { NodeId, Term } from '../../../../protocols/consensus/types.js';
-import { decodeCommand, encodeCommand } from '../../../store/codec/command-codec.js';
+import { decodeCommand } from '../../../store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../../store/command.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import type { Answer, Shard } from '../../engine.js';
@@ -17,7 +17,7 @@ import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 import { type CountedGroup, leaderProgress, ReplicaCounts } from '../../raft/replica-counts.js';
 import { WriteRouter } from '../../raft/writes/write-router.js';
-import type { GroupMessage, RelayedRead } from '../../replica-message.js';
+import { type GroupMessage, outcomesIn, type RelayedRead } from '../../replica-message.js';
 import type { KnownShard } from './directory.js';
 import { type RelayDependencies, RelayedReads } from './relayed-reads.js';
 
@@ -33,6 +33,7 @@ export interface RouteOptions extends RelayDependencies {
   replica(): RaftReplica | null;
   /** The same, if requests may use it. */
   serving(): RaftReplica | null;
+  beforeTurn(action: () => void): void;
   /** Where the ring places the shard. */
   planned(): readonly NodeId[];
 }
@@ -49,6 +50,7 @@ export class ShardRoute implements Shard {
       ...options,
       replica: () => options.replica()?.engine ?? null,
       serving: () => this.local,
+      flushSoon: () => options.beforeTurn(() => this.writes.flush()),
     });
     this.reads = new RelayedReads(options, this);
     const group: CountedGroup = {
@@ -84,8 +86,11 @@ export class ShardRoute implements Shard {
   }
 
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
-    const payload = this.local?.encode(command) ?? encodeCommand(command, 0);
-    this.writes.write(payload, (reply) => answer(this.named(reply)), isWanted);
+    this.writes.write(
+      this.local?.renewed(command) ?? command,
+      (reply) => answer(this.named(reply)),
+      isWanted,
+    );
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
@@ -97,11 +102,17 @@ export class ShardRoute implements Shard {
     if (message.type === 'read') this.answerRead(from, message);
     else if (message.type === 'readReply') this.reads.answered(from, message.requestId, message.reply);
     else if (message.type === 'forwardReply')
-      this.writes.forwardAnswered(from, message.requestId, message.reply);
+      this.writes.forwardAnswered(from, message.requestId, outcomesIn(message));
     else if (message.type === 'progressAnswer')
       this.replicaCounts.answered(message.term, message.requestId, message);
     else if (message.type === 'forward' && replica() === null) {
-      send(from, { type: 'forwardReply', requestId: message.requestId, reply: null });
+      const { count = 1, requestId } = message;
+      send(from, {
+        type: 'forwardReply',
+        requestId,
+        reply: null,
+        ...(count > 1 && { following: Array(count - 1).fill(null) }),
+      });
     } else replica()?.receive(from, message);
   }
 

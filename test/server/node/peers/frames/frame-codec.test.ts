@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OutputBuffer } from '../../../../../src/base/bytes/output-buffer.js';
+import { itemsOf } from '../../../../../src/base/bytes/runs.js';
 import {
   DoubleReply,
   ErrorReply,
@@ -24,7 +25,13 @@ import {
 import { FrameReader } from '../../../../../src/server/node/peers/frames/frame-reader.js';
 import { MalformedFrameError } from '../../../../../src/server/node/peers/frames/malformed-frame-error.js';
 import type { SurveyMessage } from '../../../../../src/server/replica/paxos/survey-messages.js';
-import { type ReplicaMessage, STREAM_STEPS } from '../../../../../src/server/replica/replica-message.js';
+import {
+  type ForwardReply,
+  outcomesIn,
+  type ReplicaMessage,
+  STREAM_STEPS,
+  unbatched,
+} from '../../../../../src/server/replica/replica-message.js';
 
 /** Entries are equal if their content is, wherever they are stored. */
 expect.addEqualityTesters([
@@ -300,7 +307,21 @@ const surveyMessages: fc.Arbitrary<SurveyMessage> = fc.oneof(
 );
 
 const messages = fc.oneof(appendEntries, installSnapshot, ...smallMessages);
+const outcomes = fc.option(replies.map((value): { readonly value: Reply } => ({ value })));
+const batches: fc.Arbitrary<ReplicaMessage> = fc.oneof(
+  fc.array(fc.uint8Array({ maxLength: 40 }), { minLength: 1, maxLength: 4 }).map((items) => {
+    const payload = Buffer.concat(items.flatMap((item) => [Uint8Array.of(item.length, 0, 0, 0), item]));
+    return { type: 'forward', requestId: 7, term: 3, payload, count: items.length } as const;
+  }),
+  fc.record({
+    type: fc.constant('forwardReply' as const),
+    requestId: fc.nat(),
+    reply: outcomes,
+    following: fc.array(outcomes, { maxLength: 3 }),
+  }),
+);
 const frames: fc.Arbitrary<ReplicaMessage> = fc.oneof(
+  batches,
   messages.map((message): ReplicaMessage => ({ type: 'raft', message })),
   paxosMessages.map((message): ReplicaMessage => ({ type: 'paxos', message })),
   surveyMessages.map((message): ReplicaMessage => ({ type: 'survey', message })),
@@ -419,6 +440,28 @@ describe('a frame', () => {
     const body = bodyOf({ type: 'raft', message: command }, 3);
     body.writeUInt8(2, 2);
     expect(() => decode(body)).toThrow(/belongs to group 1, not 2/);
+  });
+
+  it('with a forwarded batch or its answers becomes a frame for each write in protocol 3', () => {
+    fc.assert(
+      fc.property(batches, (frame) => {
+        const singles = itemsOf(encodedFrame(frame, 3)).map((body) => decode(Buffer.from(body)));
+        const count = frame.type === 'forward' ? frame.count : outcomesIn(frame as ForwardReply).length;
+        expect(singles).toHaveLength(count!);
+        expect(singles).toEqual(unbatched(frame));
+        for (const single of singles)
+          expect(Object.keys(single)).not.toEqual(
+            expect.arrayContaining([expect.stringMatching(/count|following/)]),
+          );
+      }),
+    );
+  });
+
+  it('is malformed if its forwarded batch is empty or ends within a write', () => {
+    for (const payload of [Buffer.alloc(0), Buffer.from([2, 0, 0, 0, 1])])
+      expect(() => decode(bodyOf({ type: 'forward', requestId: 1, term: 1, payload, count: 1 }))).toThrow(
+        /no run/,
+      );
   });
 
   it('keeps no views of received bytes, except for entries', () => {

@@ -2,27 +2,27 @@
 import { expect, it } from 'vitest';
 import { EntryKind, LogEntry } from '../../../../../src/protocols/consensus/types.js';
 import { CommittedWrites } from '../../../../../src/server/replica/raft/writes/committed-writes.js';
-import type { ForwardedWrite } from '../../../../../src/server/replica/raft/writes/forwarded-writes.js';
+import type { ForwardedBatch } from '../../../../../src/server/replica/raft/writes/forwarded-writes.js';
 import { encodeCommand } from '../../../../../src/server/store/codec/command-codec.js';
+import { batchOf } from './batches.js';
 
 const payload = encodeCommand({ kind: 'single', database: 0, arguments: ['SET', 'k', 'v'] }, 0);
 
 /** The same command, sent to the leader of term 1 when entries up to `afterIndex` were committed. */
-function sentAfter(afterIndex: number): ForwardedWrite {
-  const write = { payload, answer: () => {}, onlyInTerm: null, startedMs: 0, arrival: 1 };
-  return { leader: 'n2', term: 1, afterIndex, write: { ...write, origin: null } };
+function sentAfter(afterIndex: number): ForwardedBatch {
+  return { leader: 'n2', term: 1, afterIndex, batch: batchOf() };
 }
 
 /** Which of the writes may be in a log that starts with these entries at `firstLogIndex`. */
 function held(
   firstLogIndex: number,
   kinds: readonly EntryKind[],
-  ...writes: readonly ForwardedWrite[]
+  ...writes: readonly ForwardedBatch[]
 ): boolean[] {
   const entries = kinds.map((kind, place) => new LogEntry(firstLogIndex + place, 1, kind, payload));
   const committedEntries = (from: number) => entries.filter(({ index }) => index >= from);
   const committed = new CommittedWrites({ firstLogIndex, committedEntries }, writes);
-  return writes.map((write) => committed.mayHold(write));
+  return writes.map((write) => committed.mayHold(write, payload));
 }
 
 it('a write may be an entry after the commit index at which it was sent, but not an earlier one', () => {

@@ -3,28 +3,24 @@
  */
 import { expect, it } from 'vitest';
 import { ErrorReply } from '../../../../../src/base/resp/reply.js';
-import {
-  type RoutedWrite,
-  WaitingWrites,
-} from '../../../../../src/server/replica/raft/writes/waiting-writes.js';
+import { WaitingWrites } from '../../../../../src/server/replica/raft/writes/waiting-writes.js';
+import { batchOf } from './batches.js';
 
 const replies: string[] = [];
 
-function write(arrival: number, bytes = 1, startedMs = 0): RoutedWrite {
-  return {
-    payload: new Uint8Array(bytes),
-    answer: (reply) => void replies.push(`${arrival}: ${reply instanceof ErrorReply ? reply.message : ''}`),
-    onlyInTerm: null,
+function write(arrival: number, bytes = 1, startedMs = 0) {
+  return batchOf({
+    first: arrival,
+    bytes,
     startedMs,
-    arrival,
-    origin: null,
-  };
+    answer: (reply) => replies.push(`${arrival}: ${reply instanceof ErrorReply ? reply.message : ''}`),
+  });
 }
 
 it('waiting writes leave in order of arrival', () => {
   const waiting = new WaitingWrites(1000);
   for (const arrival of [2, 3, 1]) waiting.add(write(arrival));
-  expect(waiting.takeAll().map(({ arrival }) => arrival)).toEqual([1, 2, 3]);
+  expect(waiting.takeAll().map(({ first }) => first)).toEqual([1, 2, 3]);
   expect(waiting.isEmpty).toBe(true);
 });
 
@@ -35,12 +31,12 @@ it('each waiting write has its own timeout', () => {
   waiting.add(write(2, 1, 500));
   waiting.expire(1000);
   expect(replies).toEqual([expect.stringMatching(/^1: CLUSTERDOWN /)]);
-  expect(waiting.takeAll().map(({ arrival }) => arrival)).toEqual([2]);
+  expect(waiting.takeAll().map(({ first }) => first)).toEqual([2]);
 });
 
 it.each([
   ['many', 100_000, 1],
-  ['large', 65, 1024 * 1024],
+  ['large', 65, 1024 * 1024 - 4],
 ])('waiting writes are rejected if there are too %s of them, until they are sent', (_what, count, bytes) => {
   replies.length = 0;
   const waiting = new WaitingWrites(1000);

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { ErrorReply, OK } from '../../../../../src/base/resp/reply.js';
 import { EntryKind, LogEntry } from '../../../../../src/protocols/consensus/types.js';
-import type { RoutedWrite } from '../../../../../src/server/replica/raft/writes/waiting-writes.js';
+import type { WriteBatch } from '../../../../../src/server/replica/raft/writes/write-batch.js';
 import {
   type GroupView,
   type LocalReplica,
@@ -11,8 +11,8 @@ import {
 import { StepFeed } from '../../../../../src/server/replica/step-feed.js';
 import { encodeCommand } from '../../../../../src/server/store/codec/command-codec.js';
 
-function payloadOf(number: number): Uint8Array {
-  return encodeCommand({ kind: 'single', database: 0, arguments: ['INCR', String(number)] }, 0);
+function commandOf(number: number) {
+  return { kind: 'single', database: 0, arguments: ['INCR', String(number)] } as const;
 }
 
 function numberIn(payload: Uint8Array): string {
@@ -29,8 +29,8 @@ class Route {
   readonly requests: number[] = [];
   readonly errors: string[] = [];
   /** The writes that the replica has not proposed. It keeps them, as the memory gate may. */
-  readonly held: RoutedWrite[] = [];
-  readonly router = new WriteRouter({
+  readonly held: WriteBatch[] = [];
+  readonly router: WriteRouter = new WriteRouter({
     self: 'n1',
     host: { nowMs: () => this.nowMs, random: () => 0, steps: new StepFeed('n1', () => 0) },
     requestMs: 3000,
@@ -38,6 +38,7 @@ class Route {
     replica: () => this.replica,
     serving: () => (this.isServing ? this.replica : null),
     known: () => this.known,
+    flushSoon: () => this.router.flush(),
     send: (to, message) => {
       if (message.type !== 'forward') return false;
       this.sent.push(`${numberIn(message.payload)} to ${to}`);
@@ -47,7 +48,7 @@ class Route {
   });
 
   write(number: number): void {
-    this.router.write(payloadOf(number), (reply) => {
+    this.router.write(commandOf(number), (reply) => {
       if (reply instanceof ErrorReply) this.errors.push(`${number}: ${reply.code}`);
     });
   }
@@ -58,7 +59,7 @@ class Route {
   }
 
   private get replica(): LocalReplica | null {
-    const add = (write: RoutedWrite): void => {
+    const add = (write: WriteBatch): void => {
       this.sent.push(`${numberIn(write.payload)} to the replica`);
       this.held.push(write);
     };
@@ -73,7 +74,7 @@ it('a new replica gets no write until the forwarded ones are answered', () => {
   route.lead(2);
   route.write(2);
   expect(route.sent).toEqual(['1 to n2']);
-  route.router.forwardAnswered('n2', route.requests[0] as number, { value: OK });
+  route.router.forwardAnswered('n2', route.requests[0] as number, [{ value: OK }]);
   expect(route.sent).toEqual(['1 to n2', '2 to the replica']);
 });
 
@@ -86,7 +87,7 @@ it('nothing is forwarded until a leaving replica has given its writes back', () 
   route.write(2);
   route.router.update();
   expect(route.sent).toEqual(['1 to the replica']);
-  route.router.forward(route.held.pop() as RoutedWrite);
+  route.router.forward(route.held.pop() as WriteBatch);
   route.router.update();
   expect(route.sent).toEqual(['1 to the replica', '1 to n2', '2 to n2']);
 });
@@ -94,7 +95,7 @@ it('nothing is forwarded until a leaving replica has given its writes back', () 
 it('a refused write is sent again before any later one', () => {
   const route = new Route();
   route.write(1);
-  route.router.forwardAnswered('n2', route.requests[0] as number, null);
+  route.router.forwardAnswered('n2', route.requests[0] as number, [null]);
   route.write(2);
   route.router.update();
   expect(route.sent).toEqual(['1 to n2', '1 to n2', '2 to n2']);
@@ -117,7 +118,7 @@ it('the log of a new replica decides the writes that were forwarded before it ca
   route.write(1);
   route.write(2);
   route.lead(2);
-  const entries = [new LogEntry(5, 1, EntryKind.Command, payloadOf(1))];
+  const entries = [new LogEntry(5, 1, EntryKind.Command, encodeCommand(commandOf(1), 0))];
   route.router.termBegan(2, {
     firstLogIndex: 1,
     committedEntries: (from) => entries.filter(({ index }) => index >= from),
