@@ -3,6 +3,7 @@
  * B+tree that is copied on write. Entries are addressed by rank or, if the caller keeps them sorted, by key. Ranges
  * exclude their end, and are cut to the entries that exist.
  */
+import { copyBytes } from '../../../base/bytes/copy-bytes.js';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { ByteRange } from '../keyspace/key-bytes.js';
@@ -106,6 +107,14 @@ export class Collection {
     const { root } = this;
     const bytes = root instanceof Page ? root.bytes : Buffer.concat([...entriesOf(root)]);
     return String.fromCharCode(this.layout) + bytes.toString('latin1', 0, root.byteLength);
+  }
+
+  /** Like `pack`, without making a text. */
+  packInto(target: Uint8Array, offset: number): void {
+    const { root } = this;
+    target[offset] = this.layout;
+    if (root instanceof Page) copyBytes(root.bytes, 0, root.byteLength, target, offset + 1);
+    else target.set(Buffer.concat([...entriesOf(root)]), offset + 1);
   }
 
   /** The packed entries as they are now, whatever changes later. Replicas may cut them between different entries. */

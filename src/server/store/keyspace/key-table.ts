@@ -158,8 +158,7 @@ export class KeyTable {
   };
 }
 
-/** A small collection is stored packed, and a large one as a tree. Its size alone decides, so all replicas agree. */
+/** A large collection is stored as a tree, even if it is given packed. */
 function storedForm(value: RecordValue): RecordValue {
-  if (value instanceof Collection) return value.packedBytes < LONG_VALUE_BYTES_MIN ? value.pack() : value;
   return typeof value === 'string' && value.length >= LONG_VALUE_BYTES_MIN ? Collection.unpack(value) : value;
 }

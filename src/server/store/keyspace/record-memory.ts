@@ -96,8 +96,10 @@ export class RecordMemory extends Slabs {
     const bytes = this.bytes(address);
     const start = this.keyStart(address);
     copyRange(key, bytes, start);
-    if (value instanceof Collection) this.keepLongValue(address, value);
-    else if (value.length >= LONG_VALUE_BYTES_MIN) this.keepLongValue(address, bytesOf(value));
+    if (value instanceof Collection) {
+      if (isLarge(value)) this.keepLongValue(address, value);
+      else value.packInto(bytes, start + key.length);
+    } else if (value.length >= LONG_VALUE_BYTES_MIN) this.keepLongValue(address, bytesOf(value));
     else if (typeof value !== 'string') copyRange(value, bytes, start + key.length);
     else if (value.length > 0) bytes.write(value, start + key.length, value.length, 'latin1');
   }
@@ -305,7 +307,13 @@ export class RecordMemory extends Slabs {
 
 /** The `valueLength` of a record with this value. */
 export function storedLength(value: RecordValue): number {
-  return value instanceof Collection ? Math.min(value.memoryBytes, LENGTH_MAX) : value.length;
+  if (!(value instanceof Collection)) return value.length;
+  return isLarge(value) ? Math.min(value.memoryBytes, LENGTH_MAX) : value.packedBytes;
+}
+
+/** A small collection is stored packed, and a large one as a tree. Its size alone decides, so all replicas agree. */
+function isLarge({ packedBytes }: Collection): boolean {
+  return packedBytes >= LONG_VALUE_BYTES_MIN;
 }
 
 function unitsOf({ expiresAtMs, keyLength, valueLength }: RecordShape): number {
