@@ -25,7 +25,8 @@ async function diskWithLog(): Promise<SimulatedDisk> {
     snapshot: null,
     fileSystem: disk,
   });
-  const payload = encodeCommand({ kind: 'single', database: 0, arguments: ['SET', 'k', 'v'] }, 1);
+  // A plain SET is known to be quick, so the clock is not read after each.
+  const payload = encodeCommand({ kind: 'single', database: 0, arguments: ['DEL', 'k', 'v'] }, 1);
   const entries = Array.from(
     { length: ENTRIES },
     (_, at) => new LogEntry(at + 1, 1, EntryKind.Command, payload),
