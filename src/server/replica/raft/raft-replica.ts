@@ -67,7 +67,7 @@ export class RaftReplica implements NodeReplica {
     const { store, wal, state } = machine;
     this.core = makeCore(this.coreOptions(), state);
     this.turns = new Turns(host, () => this.driver.turn());
-    this.shares = node?.shares ?? soleShares(host);
+    this.shares = node?.shares ?? soleShares(host, this.turns.wake);
     const sharedMachine = new SharedMachine(store, host);
     this.keeper = this.createKeeper(sharedMachine);
     const { core, keeper, shares, turns } = this;

@@ -10,8 +10,8 @@ import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { Host } from '../host.js';
 import { APPLY_MS } from '../raft/applier.js';
 import type { NodeShares } from '../raft/node-shares.js';
+import { GroupBatcher } from '../raft/writes/group-batcher.js';
 import type { GroupMessage, ReplicaMessage } from '../replica-message.js';
-import { SharedBatcher } from './shared-batcher.js';
 
 /** Work that is left after this waits for the next turn. */
 const TURN_MS = 25;
@@ -30,7 +30,7 @@ export class SharedTurns {
   private readonly opening: (() => void)[] = [];
   private readonly closing: (() => void)[] = [];
   private readonly soonDue: (() => void)[] = [];
-  private readonly batcher: SharedBatcher;
+  private readonly batcher: GroupBatcher;
   /** Writes may have become due since the last turn began. */
   private hasBatch = false;
   private isScheduled = false;
@@ -46,10 +46,11 @@ export class SharedTurns {
     private readonly soonMs: number,
     private readonly hooks: TurnHooks,
   ) {
-    this.batcher = new SharedBatcher(host, () => {
+    const wake = (): void => {
       this.hasBatch = true;
       this.wake();
-    });
+    };
+    this.batcher = new GroupBatcher(host, wake, false);
   }
 
   /** The host of one group. `shard` is null for the metadata group. */
@@ -79,7 +80,7 @@ export class SharedTurns {
       applyMs: () => Math.max(this.beganMs + APPLY_MS - this.host.nowMs(), APPLY_MS_MIN),
       otherDataBytes,
       announceLongWork: () => this.soon(this.hooks.onLongWork),
-      batchesOf: (group) => this.batcher.batchesOf(group),
+      batcher: this.batcher,
       aheadOfTick: (action) => this.soon(action),
     };
   }

@@ -107,7 +107,7 @@ class Rig {
         clock: new LogClock(host, this.store),
         dataBytesMax,
         host,
-        shares: soleShares(host),
+        shares: soleShares(host, () => undefined),
         machine: new SharedMachine(this.store, host),
         snapshots: { take: () => expect.unreachable() },
         router: null,

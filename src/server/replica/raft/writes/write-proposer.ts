@@ -17,9 +17,9 @@ import { isExpanding } from '../../../store/growth.js';
 import type { Answer } from '../../engine.js';
 import { asReadReply, diskIsFull, leaderChanged, stopping, tooManyWaiting } from '../../error-replies.js';
 import type { Forward } from '../../replica-message.js';
-import type { Batches } from '../node-shares.js';
 import type { RaftParts } from '../raft-parts.js';
 import { ForwardReplies } from './forward-replies.js';
+import type { BatchingGroup } from './group-batcher.js';
 import { MemoryGate } from './memory-gate.js';
 import type { PendingWrites } from './pending-writes.js';
 import { ScriptedWrites } from './scripted-writes.js';
@@ -37,7 +37,9 @@ interface Routing {
 
 export class WriteProposer {
   private readonly core: RaftCore;
-  private readonly batches: Batches<WriteBatch>;
+  private readonly group: BatchingGroup;
+  /** Until the batcher marks the group as due. */
+  private readonly queued: WriteBatch[] = [];
   /** Where the newest batch ends. */
   private proposedIndex: LogIndex = 0;
   private readonly memory: MemoryGate;
@@ -57,12 +59,9 @@ export class WriteProposer {
     private readonly times: { readonly requestMs: number; readonly electionMs: number },
     private readonly router: Routing,
   ) {
-    const { core, shares, turns } = parts;
+    const { core, turns } = parts;
     this.core = core;
-    this.batches = shares.batchesOf({
-      undecided: () => this.proposedIndex - core.commitIndex,
-      wake: turns.wake,
-    });
+    this.group = { isDue: false, undecided: () => this.proposedIndex - core.commitIndex, wake: turns.wake };
     this.memory = new MemoryGate(parts);
     this.scripts = new ScriptedWrites(parts, times.electionMs);
   }
@@ -74,11 +73,12 @@ export class WriteProposer {
 
   /** Whether some writes are neither proposed nor given back yet. */
   get hasWrites(): boolean {
-    return this.held.length > 0 || !this.batches.isEmpty;
+    return this.held.length + this.queued.length > 0;
   }
 
   add(batch: WriteBatch): void {
-    this.batches.add(batch, batch.end - batch.start, batch.count);
+    this.queued.push(batch);
+    this.parts.shares.batcher.add(this.group, batch.end - batch.start, batch.count);
   }
 
   /** A read in order with the writes. It is never sent elsewhere, where it might overtake them. */
@@ -116,14 +116,16 @@ export class WriteProposer {
    * next entries, or else at the next tick: a message for each commit would cost a busy client as much as its writes.
    */
   proposeDue(): void {
-    this.propose(this.batches.takeDue());
-    this.core.expectProposals(this.batches.isWaiting || !this.isCommitDue);
+    const { batcher } = this.parts.shares;
+    if (batcher.isSole) batcher.release();
+    this.propose(this.group.isDue);
+    this.core.expectProposals(this.isWaiting || !this.isCommitDue);
     this.isCommitDue = false;
   }
 
   /** Proposes or gives back the writes of the next batch without waiting for more. */
   flush(): void {
-    if (this.hasWrites) this.propose(this.batches.takeAll());
+    if (this.hasWrites) this.propose(true);
   }
 
   /** Entries were applied, so more is known about the size of the data. */
@@ -140,7 +142,7 @@ export class WriteProposer {
    * happened to the writes that they forwarded to a lost leader, and to hand over a lock.
    */
   announceCommit(): void {
-    this.core.expectProposals(this.batches.isWaiting);
+    this.core.expectProposals(this.isWaiting);
   }
 
   tick(): void {
@@ -158,8 +160,16 @@ export class WriteProposer {
     for (const batch of held) batch.answerAll(stopping());
   }
 
-  private propose(due: readonly WriteBatch[]): void {
+  /** Whether a batch is about to follow. With shards, the one that the node waits for may have nothing for this group. */
+  private get isWaiting(): boolean {
+    const { isSole, isWaiting } = this.parts.shares.batcher;
+    return isWaiting && (isSole || this.queued.length > 0);
+  }
+
+  private propose(withQueued: boolean): void {
     const { core, held, memory } = this;
+    const due = withQueued ? this.queued.splice(0) : [];
+    this.group.isDue = false;
     if (held.length + due.length === 0) return;
     const timeMs = this.parts.clock.stamp(core.term);
     memory.measure();
@@ -168,26 +178,22 @@ export class WriteProposer {
     const batches = isPlain ? due : held.concat(due.flatMap((batch) => batch.split()));
     this.held = [];
     this.scripts.begin(batches);
-    const count = this.passAll(batches, timeMs);
-    if (count === 0) return;
-    this.proposedIndex = core.lastLogIndex;
-    this.batches.started(count);
+    const { lastLogIndex } = core;
+    this.passAll(batches, timeMs);
+    if (core.lastLogIndex > lastLogIndex) this.proposedIndex = core.lastLogIndex;
   }
 
-  /** Returns the number of writes that have passed. The others are held. */
-  private passAll(batches: readonly WriteBatch[], timeMs: number): number {
-    let count = 0;
+  /** Holds the first write that has to wait, and all behind it. */
+  private passAll(batches: readonly WriteBatch[], timeMs: number): void {
     for (const [at, batch] of batches.entries()) {
+      const isNearLimit = batch.count > 1 && !this.memory.admitsAll(batch);
+      if (!isNearLimit && this.pass(batch, timeMs)) continue;
       // Near the limit on memory, each write is judged on its own.
-      if (batch.count > 1 && !this.memory.admitsAll(batch))
-        return count + this.passAll(splitFrom(batches, at), timeMs);
-      if (!this.pass(batch, timeMs)) {
-        this.held = splitFrom(batches, at);
-        break;
-      }
-      count += batch.count;
+      const rest = batches.slice(at).flatMap((each) => each.split());
+      if (isNearLimit) this.passAll(rest, timeMs);
+      else this.held = rest;
+      return;
     }
-    return count;
   }
 
   /** Proposes, rejects or redirects a batch. Returns false if it has to wait. */
@@ -260,8 +266,4 @@ function hasPlainCommands({ bytes, end, start }: WriteBatch): boolean {
     if (name === null || isScriptCommand(name) || isExpanding(name)) return false;
   }
   return true;
-}
-
-function splitFrom(batches: readonly WriteBatch[], at: number): readonly WriteBatch[] {
-  return batches.slice(at).flatMap((batch) => batch.split());
 }
