@@ -1,5 +1,3 @@
-/** The replica of a gateway: it has no data, so it only starts and stops the engine, and reports the leaders of etcd. */
-import type { Configuration } from '../../protocols/consensus/types.js';
 import type { Host } from '../replica/host.js';
 import { type NodeReplica, waitUntil } from '../replica/node-replica.js';
 import { EtcdEngine } from './etcd-engine.js';
@@ -10,7 +8,6 @@ const MEMBERS_MS = 1000;
 
 export class EtcdReplica implements NodeReplica {
   readonly engine: EtcdEngine;
-  readonly configuration: Configuration;
   readonly formerMembers = [];
   private leader: string | null = null;
   private warnings: readonly string[] = [];
@@ -20,7 +17,6 @@ export class EtcdReplica implements NodeReplica {
     settings: EtcdSettings,
     private readonly host: Host,
   ) {
-    this.configuration = settings.configuration;
     this.engine = new EtcdEngine(settings, host);
   }
 

@@ -308,8 +308,12 @@ export class ClusterNode {
 
   private connectMembers(): void {
     if (this.parts === null || !this.hasPeers) return;
-    const { configuration, engine, formerMembers } = this.parts.replica;
-    this.transport.setMembers(configuration.addresses, formerMembers, engine.status().recovering !== null);
+    const { engine, formerMembers } = this.parts.replica;
+    this.transport.setMembers(
+      engine.configuration.addresses,
+      formerMembers,
+      engine.status().recovering !== null,
+    );
     if (formerMembers.includes(this.self.id)) this.leaveCluster();
   }
 
@@ -351,7 +355,7 @@ export class ClusterNode {
         version: packageVersion(),
         clusterVersion: () => this.versionInForce,
         address: self,
-        members: () => replica.configuration.addresses,
+        members: () => replica.engine.configuration.addresses,
         peers: () => reachedMembers(replica.engine) ?? transport.peers,
         links: () => transport.links,
         traffic: transport.traffic,

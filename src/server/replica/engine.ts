@@ -84,7 +84,7 @@ interface ReplicatedMachine {
   /** Null for an engine that cannot order messages. */
   readonly messages: MessageSource | null;
   readonly locks: Locks;
-  /** The members in force. */
+  /** The members in force. The event `configurationChanged` reports new ones. */
   readonly configuration: Configuration;
   /**
    * Changes the members, and answers `OK` once the change is complete. Otherwise the error says why nothing changed, or
@@ -138,6 +138,8 @@ export interface Shard {
   /** This node's replica while it is a voter and not recovering; otherwise null. Do not keep it: replicas move. */
   readonly local: RaftNodeEngine | null;
   readonly replicaCounts: ReplicaCounter;
+  /** Opens a stream from a replica, on whichever node. */
+  follow(reader: StreamReader): Stream;
   /** Like those of an engine. The writes of this node reach the shard's log in the order of the calls. */
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
@@ -150,8 +152,6 @@ export interface Shards {
   readonly all: readonly Shard[];
   /** This node's replica in any state, also while it catches up or is about to be dropped; null if it has none. */
   replicaOf(shard: ShardId): RaftNodeEngine | null;
-  /** Opens a stream from a replica of the shard, on whichever node. */
-  follow(shard: ShardId, reader: StreamReader): Stream;
   /** Like those of the engine, but a command without a key covers only these shards. A write needs at least one. */
   write(command: WriteCommand, covered: readonly Shard[], answer: Answer): void;
   read(command: ReadCommand, consistency: Consistency, covered: readonly Shard[], answer: Answer): void;

@@ -1,5 +1,5 @@
 /** The interface of a node's replica, for any engine, as used by a process and by the simulator. */
-import type { Configuration, NodeId, Term } from '../../protocols/consensus/types.js';
+import type { NodeId, Term } from '../../protocols/consensus/types.js';
 import type { Engine } from './engine.js';
 import type { Host } from './host.js';
 import type { ReplicaMessage } from './replica-message.js';
@@ -8,8 +8,6 @@ const POLL_MS = 5;
 
 export interface NodeReplica {
   readonly engine: Engine;
-  /** The current members. The event `configurationChanged` reports a new configuration. */
-  readonly configuration: Configuration;
   /**
    * The names of nodes that were removed from the cluster for good, which is final. `configurationChanged` or
    * `configurationCommitted` reports new ones.

@@ -5,9 +5,11 @@
  * A node trusts for a second what it has seen in the cache. For that long after SCRIPT FLUSH, other nodes may still run
  * a flushed script.
  */
+
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../base/resp/reply.js';
 import { upperCase } from '../../base/resp/upper-case.js';
 import type { SingleCommand, TransactionCommand } from '../store/command.js';
+import { singleCommand } from '../store/command.js';
 import { ScriptAborted } from '../store/commands/scripts/interpreter.js';
 import type { ScriptHost } from '../store/commands/scripts/local-scripts.js';
 import {
@@ -21,6 +23,7 @@ import {
 import { compileText, isFlush, NO_SCRIPT } from '../store/commands/scripts/scripts.js';
 import { NO_INTERPRETER } from '../store/errors.js';
 import { Refusal } from '../store/refusal.js';
+import { askAll } from './ask-all.js';
 import type { Answer } from './engine.js';
 import { asReadReply } from './error-replies.js';
 
@@ -67,8 +70,7 @@ export class SharedScripts {
         if (!(resolved instanceof ErrorReply)) commands[at] = resolved;
         done(resolved instanceof ErrorReply ? resolved : null);
       });
-    const tasks = commands.map((_, at) => (done: Answer) => resolveAt(at, done));
-    this.all(tasks, answer, () => {
+    askAll([...commands.keys()], resolveAt, answer, () => {
       const [first] = commands;
       if (request.kind === 'transaction') this.ports.run({ ...request, commands }, answer);
       else if (first === undefined || first.arguments[0]?.startsWith('EVALSHA')) answer(NO_SCRIPT);
@@ -120,17 +122,16 @@ export class SharedScripts {
     const [, subcommand = '', ...rest] = command.arguments;
     const [text = ''] = rest;
     if (isFlush(command.arguments)) {
-      const tasks = SHARE_KEYS.map((key) => (done: Answer) => this.share(key, [DROP_SCRIPTS, key], done));
-      this.all(tasks, answer, () => {
+      const drop = (key: BinaryString, done: Answer): void => this.share(key, [DROP_SCRIPTS, key], done);
+      askAll(SHARE_KEYS, drop, answer, () => {
         this.forget();
         answer(OK);
       });
     } else if (upperCase(subcommand) === 'EXISTS') {
       const names = rest.map((name) => name.toLowerCase());
-      const tasks = names.map(
-        (name) => (done: Answer) => this.share(shareKeyOf(name), [FIND_SCRIPT, name], done),
-      );
-      this.all(tasks, answer, (texts) => answer(texts.map((found) => Number(found !== null))));
+      const find = (name: string, done: Answer): void =>
+        this.share(shareKeyOf(name), [FIND_SCRIPT, name], done);
+      askAll(names, find, answer, (texts) => answer(texts.map((found) => Number(found !== null))));
     } else if (upperCase(subcommand) === 'LOAD') {
       const name = this.compile(text);
       if (name instanceof ErrorReply) answer(name);
@@ -139,27 +140,7 @@ export class SharedScripts {
   }
 
   private share(key: BinaryString, words: readonly BinaryString[], answer: Answer): void {
-    this.ports.share(key, { kind: 'single', database: 0, arguments: words }, answer);
-  }
-
-  /** Starts all tasks, and then continues with their replies, or answers with an error among them. */
-  private all(
-    tasks: readonly ((done: Answer) => void)[],
-    fail: Answer,
-    next: (replies: readonly Reply[]) => void,
-  ): void {
-    const replies: Reply[] = [];
-    let left = tasks.length;
-    for (const [at, task] of tasks.entries()) {
-      task((reply) => {
-        replies[at] = reply;
-        left -= 1;
-        if (left > 0) return;
-        const error = replies.find((each) => each instanceof ErrorReply);
-        if (error === undefined) next(replies);
-        else fail(error);
-      });
-    }
+    this.ports.share(key, singleCommand(words), answer);
   }
 
   /** The name of a valid script. */

@@ -38,3 +38,8 @@ interface ClockCommand {
 export type WriteCommand = SingleCommand | TransactionCommand | ClockCommand;
 
 export type ReadCommand = SingleCommand;
+
+/** A command that a node issues itself. */
+export function singleCommand(words: readonly BinaryString[], database = 0): SingleCommand {
+  return { kind: 'single', database, arguments: words };
+}

@@ -132,7 +132,7 @@ function acceptHarmlessLosses(nodes: readonly SimulatedNode[], shard: ShardId | 
     raft === null ? null : replicas[place] ? replicas[place].core.lost : 'disk',
   );
   const hasVote = (id: NodeId): boolean => lost[nodes.findIndex((node) => node.id === id)] === null;
-  const hasQuorum = replicas.every((each) => each === null || isQuorum(each.configuration, hasVote));
+  const hasQuorum = replicas.every((each) => each === null || isQuorum(each.engine.configuration, hasVote));
   if (hasQuorum || !lost.some((each) => each === 'tail' || each === 'disk')) return;
   nodes.forEach((node, place) => {
     if (lost[place] === 'torn' && !node.isDamaged) node.acceptLoss([shard]);

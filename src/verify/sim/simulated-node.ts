@@ -113,7 +113,7 @@ export class SimulatedNode {
 
   /** The members as this node last knew them. */
   get configuration(): Configuration {
-    return this.lastReplica?.configuration ?? this.founders;
+    return this.lastReplica?.engine.configuration ?? this.founders;
   }
 
   /** The node may have lost acknowledged data and has not recovered yet. */

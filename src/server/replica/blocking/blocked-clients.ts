@@ -2,9 +2,11 @@
  * The blocked clients of a node. Each shard has a waiting room of its own, so one without a majority neither holds up nor ends the
  * waits on the others. Without shards, there is one room.
  */
+
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { shardOfKey } from '../../../contracts/shards/slots.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
+import { askEach } from '../ask-all.js';
 import type { Engine } from '../engine.js';
 import { slotOfCommand } from '../shards/command-shard.js';
 import type { BlockingHost } from './rounds.js';
@@ -35,8 +37,7 @@ export class BlockedClients {
     host: BlockingHost,
     settings: BlockingSettings,
   ) {
-    const { shards } = engine;
-    const engines = shards?.all.map((shard) => shardEngine(engine, shards, shard, host)) ?? [engine];
+    const engines = engine.shards?.all.map((shard) => shardEngine(engine, shard, host)) ?? [engine];
     this.rooms = engines.map((each) => new WaitingRoom(each, host, settings));
   }
 
@@ -74,16 +75,11 @@ export class BlockedClients {
     done: (error: ErrorReply | null) => void,
   ): void {
     const rooms = new Set(this.rooms.length === 1 ? this.rooms : places.map(([, key]) => this.roomOf(key)));
-    let left = rooms.size;
-    let failure: ErrorReply | null = null;
-    if (left === 0) done(null);
-    for (const room of rooms) {
-      room.afterServing(places, (error) => {
-        failure ??= error;
-        left -= 1;
-        if (left === 0) done(failure);
-      });
-    }
+    askEach<WaitingRoom, ErrorReply | null>(
+      [...rooms],
+      (room, served) => room.afterServing(places, served),
+      (errors) => done(errors.find((error) => error !== null) ?? null),
+    );
   }
 
   /** Looks at all keys again. */

@@ -2,9 +2,11 @@
  * Serves the waiters of a node in rounds, one at a time. A round reads what the changed keys have, and then runs the commands of as
  * many waiters as will get something, in their order. Waiting itself writes nothing, so a failover leaves no outcome unknown.
  */
+
 import { type BinaryString, ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';
 import type { ChangeListener } from '../../store/changes/change.js';
 import { SUPPLY_READ, type Supply, supplyOf } from '../../store/commands/supply.js';
+import { askEach } from '../ask-all.js';
 import type { Engine } from '../engine.js';
 import { changesUnseen } from '../error-replies.js';
 import type { Host } from '../host.js';
@@ -123,7 +125,7 @@ export class Rounds {
     this.isBehind = false;
     this.needsContact = false;
     const reads: readonly (Line | null)[] = due.size === 0 && isConfirmed ? [null] : [...due];
-    runAll(
+    askEach<Line | null, void>(
       reads,
       (line, done) => this.read(round, line, done),
       () => this.serve(round),
@@ -167,7 +169,7 @@ export class Rounds {
       else if (verdict === 'attempt' && !isPaused(waiter.wait.command.arguments[0] ?? ''))
         chosen.push(waiter);
     }
-    runAll(
+    askEach<Waiter, void>(
       chosen,
       (waiter, done) => this.attempt(round, waiter, done),
       () => this.end(round),
@@ -248,19 +250,4 @@ export class Rounds {
 /** Whether nothing was done, and the same command may succeed later. */
 function mayPass(error: ErrorReply): boolean {
   return isError(error, 'CLUSTERDOWN') || isError(error, 'TRYAGAIN');
-}
-
-/** Starts an action for each item, and calls `done` when all have ended. */
-function runAll<Item>(
-  items: readonly Item[],
-  action: (item: Item, done: () => void) => void,
-  done: () => void,
-): void {
-  let left = items.length + 1;
-  const ended = (): void => {
-    left -= 1;
-    if (left === 0) done();
-  };
-  for (const item of items) action(item, ended);
-  ended();
 }

@@ -4,10 +4,12 @@
  *
  * Deliberately left out: an engine's limits on the size of a write, and a full disk.
  */
+
 import { isScriptCommand } from '../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import type { SingleCommand, TransactionCommand } from '../../store/command.js';
+import { singleCommand } from '../../store/command.js';
 import { NO_MESSAGES } from '../../store/commands/publish.js';
 import { Effects, limitOverlay } from '../../store/commands/scripts/effects.js';
 import { type Interpreter, ScriptAborted } from '../../store/commands/scripts/interpreter.js';
@@ -98,16 +100,11 @@ async function scriptLoadsFor(
   read: Read,
   shard: ScriptShard | undefined,
 ): Promise<readonly SingleCommand[] | ErrorReply> {
-  const internal = (...words: BinaryString[]): SingleCommand => ({
-    kind: 'single',
-    database: 0,
-    arguments: words,
-  });
   const loads: SingleCommand[] = [];
   for (const name of new Set((write.kind === 'single' ? [write] : write.commands).flatMap(scriptNamesIn))) {
-    const text = await read(internal(FIND_SCRIPT, name, String(shard?.id ?? 0)));
+    const text = await read(singleCommand([FIND_SCRIPT, name, String(shard?.id ?? 0)]));
     if (text instanceof ErrorReply) return text;
-    if (typeof text === 'string') loads.push(internal(KEEP_SCRIPT, name, Origin.Loaded, text));
+    if (typeof text === 'string') loads.push(singleCommand([KEEP_SCRIPT, name, Origin.Loaded, text]));
   }
   return loads;
 }

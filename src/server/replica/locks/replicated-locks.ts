@@ -1,11 +1,14 @@
 /** LOCK and FENCE on records that an engine replicates: how calls wait, and what they answer. */
+
 import { LOCKS_LISTED_MAX } from '../../../base/resp/lock-limits.js';
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
+import { singleCommand } from '../../store/command.js';
 import { GroupCommand, LockCommand } from '../../store/locks/handlers.js';
 import { decodeLock, isHeldWith, type Lock, tokenOf } from '../../store/locks/lock.js';
 import { GROUP_KEYS } from '../../store/locks/lock-group.js';
 import { FENCED } from '../../store/locks/rules.js';
-import type { Answer } from '../engine.js';
+import { askAll } from '../ask-all.js';
+import type { Answer, Engine } from '../engine.js';
 import type { Host } from '../host.js';
 import { infoReply } from './lock-replies.js';
 import type { AcquireRequest, LockRequest, ObserveRequest } from './lock-request.js';
@@ -30,7 +33,7 @@ export class ReplicatedLocks implements Locks {
   readonly waits = new LockWaits(this.readLock);
 
   constructor(
-    private readonly records: LockRecords,
+    readonly records: LockRecords,
     private readonly host: Pick<Host, 'after' | 'nowMs' | 'random' | 'wallMs'>,
   ) {}
 
@@ -145,13 +148,7 @@ export class ReplicatedLocks implements Locks {
 
   private list(answer: Answer): void {
     const ask = (key: BinaryString, done: Answer): void => this.records.read([GroupCommand.List, key], done);
-    askAll(GROUP_KEYS, ask, answer, (groups) =>
-      (groups as [BinaryString, BinaryString][][])
-        .flat()
-        .sort(([one], [other]) => (one < other ? -1 : 1))
-        .slice(0, LOCKS_LISTED_MAX)
-        .map(([name, text]) => this.show(name, decodeLock(text))),
-    );
+    askAll(GROUP_KEYS, ask, answer, (lists) => answer(firstLocks(lists, this.show)));
   }
 
   private floor(token: number, answer: Answer): void {
@@ -159,35 +156,36 @@ export class ReplicatedLocks implements Locks {
       if (token === 0) this.records.read([GroupCommand.Floor, key], done);
       else this.records.write([GroupCommand.Floor, key, String(token)], done);
     };
-    askAll(GROUP_KEYS, ask, answer, (tokens) => Math.max(...tokens.map(Number)));
+    askAll(GROUP_KEYS, ask, answer, (tokens) => answer(Math.max(...tokens.map(Number))));
   }
 
-  show(name: BinaryString, { leases, token }: Lock): Reply {
+  readonly show = (name: BinaryString, { leases, token }: Lock): Reply => {
     const wallMs = Math.floor(this.host.wallMs());
     const [holder, ...waiters] = leases.map(({ leftMs, owner, ttlMs, value, writtenMs }) => {
       const remainingMs = Math.max(0, leftMs - Math.max(0, wallMs - writtenMs));
       return { owner, value, ttlMs, remainingMs };
     });
     return infoReply({ name, holder: holder === undefined ? null : { ...holder, token }, waiters });
-  }
+  };
 
   private newStamp(): string {
     return Math.floor(this.host.random() * Number.MAX_SAFE_INTEGER).toString(36);
   }
 }
 
-/** Answers with the first error, or with what `combine` makes of all replies. */
-export function askAll<Part>(
-  parts: readonly Part[],
-  ask: (part: Part, done: Answer) => void,
-  answer: Answer,
-  combine: (replies: readonly Reply[]) => Reply,
-): void {
-  const replies: Reply[] = [];
-  for (const part of parts) {
-    ask(part, (reply) => {
-      if (replies.push(reply) < parts.length) return;
-      answer(replies.find((each) => each instanceof ErrorReply) ?? combine(replies));
-    });
-  }
+/** The records of a Raft group. */
+export function recordsIn(group: Pick<Engine, 'read' | 'write'>): LockRecords {
+  return {
+    write: (words, answer) => group.write(singleCommand(words), answer),
+    read: (words, answer) => group.read(singleCommand(words), 'linearizable', answer),
+  };
+}
+
+/** The reply to LOCK LIST. Each of `lists` has the names and texts of some locks. */
+export function firstLocks(lists: readonly Reply[], show: ReplicatedLocks['show']): Reply {
+  return (lists as [BinaryString, BinaryString][][])
+    .flat()
+    .sort(([one], [other]) => (one < other ? -1 : 1))
+    .slice(0, LOCKS_LISTED_MAX)
+    .map(([name, text]) => show(name, decodeLock(text)));
 }

@@ -72,7 +72,7 @@ type PageReader = (
   database: number,
   fromHash: number,
   countMax: number,
-  answer: Answer,
+  answer: (error: ErrorReply) => void,
   next: (page: SurveyedPage) => void,
 ) => void;
 
@@ -93,6 +93,11 @@ export class KeySurvey {
     return COMMANDS.has(name);
   }
 
+  /** Number of keys, as far as this node's acceptor knows. */
+  get keyCount(): number {
+    return this.index.countAt(this.parts.host.wallMs());
+  }
+
   /** A stale read uses only this node's acceptor, unless that may lack keys. */
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
     const { core, host } = this.parts;
@@ -108,7 +113,11 @@ export class KeySurvey {
    * Lists the next keys that a majority of the acceptors knows, or calls `answer` with an error. Includes
    * deleted keys, because the deletion may not be complete: only a read of the key can decide that.
    */
-  list({ database, fromHash }: KeyPlace, answer: Answer, next: (page: KeyList) => void): void {
+  list(
+    { database, fromHash }: KeyPlace,
+    answer: (error: ErrorReply) => void,
+    next: (page: KeyList) => void,
+  ): void {
     this.majorityPage(database, fromHash, OWN_PAGE_KEYS_MAX, answer, ({ keyspace, nextHash, pages }) => {
       const { keys: table } = keyspace.database(database);
       const keys = Array.from(table.inOrder(0), (address) => table.memory.keyText(address));

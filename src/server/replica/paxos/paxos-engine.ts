@@ -145,7 +145,7 @@ export class PaxosEngine implements PaxosNodeEngine {
     else if (KeySurvey.answers(name)) {
       if (name !== KEYSPACE_READ) this.sweep.takeAll();
       if (!scanByType(command, (part, done) => this.read(part, consistency, done), answer))
-        this.parts.surveys.read(command, consistency, answer);
+        this.parts.surveys.keys.read(command, consistency, answer);
     } else if (consistency === 'linearizable' || !this.answerStale(command, answer))
       this.request(command, answer);
   }
@@ -181,7 +181,7 @@ export class PaxosEngine implements PaxosNodeEngine {
       ballotCounter: core.counter,
       age: core.age,
       registers: registers.size,
-      keys: surveys.keyCount,
+      keys: surveys.keys.keyCount,
       tombstones: core.tombstoneCount,
       requests: core.requestCount,
       prepared: core.preparedCount,
@@ -217,7 +217,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   }
 
   copyKeys(answer: (copy: KeyCopy) => void): void {
-    answer(new RegisterCopy(this, this.core, this.parts.surveys));
+    answer(new RegisterCopy(this, this.core, this.parts.surveys.keys));
   }
 
   takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
@@ -226,7 +226,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   }
 
   inspect(database: number, key: string, answer: (acceptors: readonly InspectedAcceptor[]) => void): void {
-    this.parts.surveys.inspect(database, key, answer);
+    this.parts.surveys.inspection.inspect(registerOf(database, key), answer);
   }
 
   tick(): void {

@@ -2,8 +2,9 @@
  * Locks under Paxos. A node watches what its own acceptor accepts. That may be outdated, or never be chosen, so it only
  * starts the timers of leases and tells waiting clients when to read. Every node ends the leases that it finds to be over.
  */
+
 import type { BinaryString } from '../../../base/resp/reply.js';
-import type { SingleCommand } from '../../store/command.js';
+import { singleCommand } from '../../store/command.js';
 import { INTERNAL_DATABASE } from '../../store/keyspace/keyspace.js';
 import { GroupCommand } from '../../store/locks/handlers.js';
 import { decodeLock, FREE, type Lock } from '../../store/locks/lock.js';
@@ -105,7 +106,6 @@ export class PaxosLocks {
   }
 
   private run(state: string | null, words: readonly BinaryString[]): SingleKeyResult {
-    const command: SingleCommand = { kind: 'single', database: 0, arguments: words };
-    return this.machine.run(state, command, this.parts.host.wallMs());
+    return this.machine.run(state, singleCommand(words), this.parts.host.wallMs());
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Reply } from '../../../base/resp/reply.js';
-import { type Configuration, GROUP_ID, type NodeId } from '../../../protocols/consensus/types.js';
+import { GROUP_ID, type NodeId } from '../../../protocols/consensus/types.js';
 import { PaxosCore } from '../../../protocols/paxos/core.js';
 import type { PaxosOptions } from '../../../protocols/paxos/options.js';
 import type { DurableState } from '../../../protocols/paxos/records.js';
@@ -75,12 +75,8 @@ export class PaxosReplica implements NodeReplica {
     return new PaxosReplica(settings, host, recovered, makeCore);
   }
 
-  get configuration(): Configuration {
-    return this.core.configuration;
-  }
-
   get formerMembers(): readonly NodeId[] {
-    return this.configuration.removed;
+    return this.core.configuration.removed;
   }
 
   start(): void {

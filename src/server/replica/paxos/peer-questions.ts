@@ -2,13 +2,13 @@
  * Requests from one replica to the others, repeated until they are answered or time out. They only read, so
  * repeating them is safe.
  */
+
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Host } from '../host.js';
+import { randomFirstNumber } from '../request-numbers.js';
 
 /** Repeat a request after this long, in case it or its answer was lost. */
 const RETRY_MS = 100;
-/** Leaves room to count up within the range of exact integers in a double. */
-const FIRST_NUMBER_MAX = 2 ** 52;
 
 export interface Question<Reply> {
   readonly nodes: readonly NodeId[];
@@ -32,12 +32,8 @@ export class PeerQuestions<Reply> {
   private readonly asked = new Map<number, Asked<Reply>>();
   private last: number;
 
-  /**
-   * Numbers start at a random value, so an answer to an earlier run of this node is not mistaken for a
-   * current one.
-   */
   constructor(private readonly host: Pick<Host, 'nowMs' | 'random'>) {
-    this.last = Math.floor(host.random() * FIRST_NUMBER_MAX);
+    this.last = randomFirstNumber(host);
   }
 
   ask(question: Question<Reply>): void {

@@ -7,20 +7,21 @@
  * one of the acceptors that answered would have listed it.
  */
 
-import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import type { BinaryString, ErrorReply, Reply } from '../../../base/resp/reply.js';
 import type { ArchivedPiece } from '../../../contracts/archive/record.js';
 import { isSameBallot } from '../../../protocols/paxos/ballot.js';
 import { KeyArchiver } from '../../store/codec/key-archiver.js';
+import { singleCommand } from '../../store/command.js';
 import { RECORD_READ } from '../../store/commands/internal-reads.js';
 import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
 import type { Encoding } from '../../store/keyspace/key-record.js';
 import { DATABASE_COUNT } from '../../store/keyspace/keyspace.js';
 import { SingleRecord } from '../../store/keyspace/single-record.js';
-import type { PaxosNodeEngine } from '../engine.js';
+import { askAll } from '../ask-all.js';
+import type { Answer, PaxosNodeEngine } from '../engine.js';
 import type { KeyCopy } from '../key-copy.js';
-import type { KeyList, KeyPlace } from './key-survey.js';
+import type { KeyList, KeyPlace, KeySurvey } from './key-survey.js';
 import type { PaxosParts } from './paxos-parts.js';
-import type { RegisterSurveys } from './register-surveys.js';
 import { registerOf } from './register-table.js';
 
 /** Read together. Enough to share messages and fsyncs, and few enough for a short turn. */
@@ -42,11 +43,11 @@ export class RegisterCopy implements KeyCopy {
   constructor(
     private readonly engine: Pick<PaxosNodeEngine, 'read'>,
     private readonly core: Pick<PaxosParts['core'], 'register'>,
-    private readonly surveys: Pick<RegisterSurveys, 'keyCount' | 'list'>,
+    private readonly survey: Pick<KeySurvey, 'keyCount' | 'list'>,
   ) {}
 
   get report(): KeyCopy['report'] {
-    return { index: null, term: null, keyCount: this.surveys.keyCount };
+    return { index: null, term: null, keyCount: this.survey.keyCount };
   }
 
   read(answer: PieceAnswer): void {
@@ -55,10 +56,7 @@ export class RegisterCopy implements KeyCopy {
     else if (this.keys.length > 0) this.readKeys(answer);
     else if (database === DATABASE_COUNT) answer(null);
     else {
-      const refuse = (reply: Reply): void => {
-        if (reply instanceof ErrorReply) answer(reply);
-      };
-      this.surveys.list({ database, fromHash }, refuse, ({ agreed, keys, nextHash }) => {
+      this.survey.list({ database, fromHash }, answer, ({ agreed, keys, nextHash }) => {
         const isDone = nextHash === HASH_LIMIT;
         this.next = isDone ? { database: database + 1, fromHash: 0 } : { database, fromHash: nextHash };
         this.database = database;
@@ -76,17 +74,15 @@ export class RegisterCopy implements KeyCopy {
   private readKeys(answer: PieceAnswer): void {
     const { database } = this;
     const keys = this.keys.slice(0, this.countForPiece());
-    const records: Reply[] = [];
-    let left = keys.length;
-    for (const [place, key] of keys.entries()) {
-      const command = { kind: 'single', database, arguments: [RECORD_READ, key] } as const;
-      // A stale read is answered by this node alone, if it knows that its value is chosen.
-      this.engine.read(command, this.isNewest(key) ? 'stale' : 'linearizable', (record) => {
-        records[place] = record;
-        left -= 1;
-        if (left === 0) answer(this.pieceOf(keys, records));
-      });
-    }
+    // A stale read is answered by this node alone, if it knows that its value is chosen.
+    const read = (key: BinaryString, done: Answer): void =>
+      this.engine.read(
+        singleCommand([RECORD_READ, key], database),
+        this.isNewest(key) ? 'stale' : 'linearizable',
+        done,
+      );
+    // If one read fails, the keys stay to be read.
+    askAll(keys, read, answer, (records) => answer(this.pieceOf(keys, records)));
   }
 
   /** Whether a majority lists what this node has accepted. */
@@ -107,10 +103,7 @@ export class RegisterCopy implements KeyCopy {
     return count;
   }
 
-  /** If one read failed, the keys stay to be read. */
   private pieceOf(keys: readonly BinaryString[], records: readonly Reply[]): ArchivedPiece | ErrorReply {
-    const refusal = records.find((record) => record instanceof ErrorReply);
-    if (refusal !== undefined) return refusal;
     for (const [place, key] of keys.entries()) {
       const record = records[place];
       // The key was deleted or has expired.

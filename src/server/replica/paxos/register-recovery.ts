@@ -13,7 +13,7 @@ import type { InspectedRegister } from '../engine.js';
 import type { PaxosParts } from './paxos-parts.js';
 import { PeerQuestions } from './peer-questions.js';
 import { registerOf } from './register-table.js';
-import type { KeyPage, KeysListed, ListKeys, SurveyMessage } from './survey-messages.js';
+import type { KeyPage, KeysListed, SurveyMessage } from './survey-messages.js';
 
 const PAGE_KEYS = 1_000;
 /** Kept small because values may be long. */
@@ -70,7 +70,13 @@ export class RegisterRecovery {
       this.parts.turns.wake();
     } else if (database > this.lastDatabase) this.copyFrom(later, 0, 0);
     else {
-      this.list(peer, { database, fromHash, countMax: PAGE_KEYS }, (page) => {
+      const asked = { type: 'listKeys', database, fromHash, countMax: PAGE_KEYS } as const;
+      const message = (request: number): SurveyMessage => ({
+        ...asked,
+        request,
+        version: this.core.configurationVersion,
+      });
+      this.ask(this.pages, peer, message, (page) => {
         const missing = page.keys
           .filter(({ ballot, key }) => this.isNewer(ballot, registerOf(database, key)))
           .map(({ key }) => registerOf(database, key));
@@ -90,27 +96,6 @@ export class RegisterRecovery {
   private isNewer(ballot: Ballot, key: string): boolean {
     const accepted = this.parts.registers.ballots(key)?.accepted ?? null;
     return accepted === null || isBefore(accepted, ballot);
-  }
-
-  private list(
-    peer: NodeId,
-    asked: Omit<ListKeys, 'type' | 'request' | 'version'>,
-    next: (page: KeyPage) => void,
-  ): void {
-    const { core } = this;
-    const attempt = core.recoveryNumber;
-    this.pages.ask({
-      nodes: [peer],
-      timeoutMs: Number.POSITIVE_INFINITY,
-      send: (to, request) => {
-        this.ask(to, { type: 'listKeys', request, version: core.configurationVersion, ...asked });
-      },
-      isEnough: (pages) => pages.size > 0,
-      done: (pages) => {
-        if (core.recoveryNumber !== attempt) return;
-        for (const page of pages.values()) next(page);
-      },
-    });
   }
 
   /** Copies a peer's registers in groups; calls `next` once the core has all of them. */
@@ -134,20 +119,11 @@ export class RegisterRecovery {
   }
 
   private inspect(peer: NodeId, key: string, next: () => void): void {
-    const attempt = this.core.recoveryNumber;
-    this.registers.ask({
-      nodes: [peer],
-      timeoutMs: Number.POSITIVE_INFINITY,
-      send: (to, request) => this.ask(to, { type: 'inspectRegister', request, key }),
-      isEnough: (answers) => answers.size > 0,
-      done: (answers) => {
-        if (this.core.recoveryNumber !== attempt) return;
-        for (const register of answers.values()) {
-          if (register !== null && register.accepted !== null) this.core.copy(key, register.accepted);
-        }
-        this.parts.turns.wake();
-        next();
-      },
+    const message = (request: number): SurveyMessage => ({ type: 'inspectRegister', request, key });
+    this.ask(this.registers, peer, message, (register) => {
+      if (register !== null && register.accepted !== null) this.core.copy(key, register.accepted);
+      this.parts.turns.wake();
+      next();
     });
   }
 
@@ -163,7 +139,22 @@ export class RegisterRecovery {
       .catch((error: unknown) => host.failed(error));
   }
 
-  private ask(peer: NodeId, message: SurveyMessage): void {
-    this.parts.turns.send(peer, { type: 'survey', message });
+  /** Asks until the peer answers. `next` is not called if the recovery has begun again by then. */
+  private ask<Result>(
+    questions: PeerQuestions<Result>,
+    peer: NodeId,
+    message: (request: number) => SurveyMessage,
+    next: (result: Result) => void,
+  ): void {
+    const attempt = this.core.recoveryNumber;
+    questions.ask({
+      nodes: [peer],
+      timeoutMs: Number.POSITIVE_INFINITY,
+      send: (to, request) => this.parts.turns.send(to, { type: 'survey', message: message(request) }),
+      isEnough: (answers) => answers.size > 0,
+      done: (answers) => {
+        if (this.core.recoveryNumber === attempt) for (const result of answers.values()) next(result);
+      },
+    });
   }
 }

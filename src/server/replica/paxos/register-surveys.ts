@@ -2,22 +2,18 @@
  * Everything about keys beyond single commands: a Paxos replica's key index, and its requests to other nodes.
  */
 
-import type { Consistency } from '../../../contracts/report/engines.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { ReadCommand } from '../../store/command.js';
-import type { Answer, InspectedAcceptor } from '../engine.js';
-import { type KeyList, type KeyPlace, KeySurvey } from './key-survey.js';
+import { KeySurvey } from './key-survey.js';
 import type { PaxosParts } from './paxos-parts.js';
 import { RegisterIndex } from './register-index.js';
 import { RegisterInspection } from './register-inspection.js';
 import type { RegisterRecovery } from './register-recovery.js';
-import { registerOf } from './register-table.js';
 import type { SurveyMessage } from './survey-messages.js';
 
 export class RegisterSurveys {
   private readonly index: RegisterIndex;
-  private readonly keys: KeySurvey;
-  private readonly inspection: RegisterInspection;
+  readonly keys: KeySurvey;
+  readonly inspection: RegisterInspection;
 
   /** `timeoutMs` is how long a command waits for a majority. */
   constructor(
@@ -30,26 +26,6 @@ export class RegisterSurveys {
     this.index = new RegisterIndex(parts.registers);
     this.keys = new KeySurvey(this.index, parts, timeoutMs);
     this.inspection = new RegisterInspection(parts, messageDelayMs);
-  }
-
-  /** Number of keys, as far as this node's acceptor knows. */
-  get keyCount(): number {
-    return this.index.countAt(this.parts.host.wallMs());
-  }
-
-  /** Answers a command that scans a database. */
-  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
-    this.keys.read(command, consistency, answer);
-  }
-
-  /** See `KeySurvey.list`. */
-  list(from: KeyPlace, answer: Answer, next: (page: KeyList) => void): void {
-    this.keys.list(from, answer, next);
-  }
-
-  /** Calls `answer` once, with all nodes in order. */
-  inspect(database: number, key: string, answer: (acceptors: readonly InspectedAcceptor[]) => void): void {
-    this.inspection.inspect(registerOf(database, key), answer);
   }
 
   /** Receives a message from an authenticated peer. */

@@ -2,16 +2,16 @@
  * Locks under Raft. Every node learns of a hand-over when it applies its entry. Only the leader measures leases, so time
  * without a leader counts against no one.
  */
-import type { BinaryString } from '../../../base/resp/reply.js';
+
 import { EntryKind, type Term } from '../../../protocols/consensus/types.js';
 import { encodeCommand } from '../../store/codec/command-codec.js';
-import type { SingleCommand } from '../../store/command.js';
+import { singleCommand } from '../../store/command.js';
 import { Execution } from '../../store/commands/execution.js';
 import { decodeLock } from '../../store/locks/lock.js';
 import { GROUP_KEYS, LockGroup } from '../../store/locks/lock-group.js';
-import type { Answer, RaftNodeEngine } from '../engine.js';
+import type { RaftNodeEngine } from '../engine.js';
 import { LeaseTimers } from '../locks/lease-timers.js';
-import { ReplicatedLocks } from '../locks/replicated-locks.js';
+import { ReplicatedLocks, recordsIn } from '../locks/replicated-locks.js';
 import type { RaftParts } from './raft-parts.js';
 
 export class RaftLocks extends ReplicatedLocks {
@@ -24,11 +24,7 @@ export class RaftLocks extends ReplicatedLocks {
     engine: Pick<RaftNodeEngine, 'read' | 'write'>,
     announceCommit: () => void,
   ) {
-    const write = (words: readonly BinaryString[], answer: Answer): void =>
-      engine.write(commandOf(words), answer);
-    const read = (words: readonly BinaryString[], answer: Answer): void =>
-      engine.read(commandOf(words), 'linearizable', answer);
-    super({ read, write }, parts.host);
+    super(recordsIn(engine), parts.host);
     parts.store.onLockChange((name, lock) => {
       this.leading?.timers.see(name, lock);
       if (this.leading !== null) announceCommit();
@@ -59,12 +55,8 @@ export class RaftLocks extends ReplicatedLocks {
     if (this.leading === null || wal.isShortOfRoom) return;
     for (const words of leading.timers.takeDue()) {
       const stamp = clock.stamp(core.term);
-      const proposed = core.propose(EntryKind.Command, encodeCommand(commandOf(words), stamp));
+      const proposed = core.propose(EntryKind.Command, encodeCommand(singleCommand(words), stamp));
       if ('index' in proposed) clock.appended(stamp, proposed.term);
     }
   }
-}
-
-function commandOf(words: readonly BinaryString[]): SingleCommand {
-  return { kind: 'single', database: 0, arguments: words };
 }

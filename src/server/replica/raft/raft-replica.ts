@@ -6,13 +6,7 @@
  */
 
 import { isQuorum, votersOf } from '../../../protocols/consensus/quorum.js';
-import {
-  type Configuration,
-  GROUP_ID,
-  type GroupId,
-  type NodeId,
-  type Term,
-} from '../../../protocols/consensus/types.js';
+import { GROUP_ID, type GroupId, type NodeId, type Term } from '../../../protocols/consensus/types.js';
 import { RaftCore } from '../../../protocols/raft/core.js';
 import type { RaftOptions, RecoveredState } from '../../../protocols/raft/options.js';
 import { LostWritesError } from '../../wal/errors.js';
@@ -124,10 +118,6 @@ export class RaftReplica implements NodeReplica {
 
   get groupId(): GroupId {
     return this.settings.groupId ?? GROUP_ID;
-  }
-
-  get configuration(): Configuration {
-    return this.core.configuration;
   }
 
   get formerMembers(): readonly NodeId[] {

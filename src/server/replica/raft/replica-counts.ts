@@ -3,14 +3,13 @@
  * nodes ask the leader when a client starts to wait, unless a request is open, and then once per tick. A lost
  * request or answer is replaced by the next one.
  */
+
 import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { ReplicaCount } from '../engine.js';
 import type { Host } from '../host.js';
 import type { FollowersProgress, GroupMessage } from '../replica-message.js';
-
-/** Leaves room to count up within the range of exact integers in a double. */
-const FIRST_QUESTION_MAX = 2 ** 52;
+import { randomFirstNumber } from '../request-numbers.js';
 
 interface Followed {
   /** Earlier requests may have been answered before the last write. */
@@ -114,12 +113,8 @@ export class ReplicaCounts {
     });
   }
 
-  /**
-   * Numbers start at a random value, so an answer to an earlier run of this node is not mistaken for a
-   * current one.
-   */
   private questionsAsked(): number {
-    this.lastQuestion ??= Math.floor(this.host.random() * FIRST_QUESTION_MAX);
+    this.lastQuestion ??= randomFirstNumber(this.host);
     return this.lastQuestion;
   }
 

@@ -1,35 +1,48 @@
-/** Sends each command to the groups that it is about. No key ever reaches the group of all nodes. */
+/** Sends each command to the groups that it is about. No key ever reaches the metadata group. */
+
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
-import { shardOfSlot } from '../../../contracts/shards/slots.js';
+import { type ShardId, type Sharding, shardOfSlot } from '../../../contracts/shards/slots.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
 import { FIND_SCRIPT } from '../../store/commands/scripts/script-cache.js';
 import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import { isAboutDatabases } from '../../store/fetched-keys.js';
-import type { Answer, RaftNodeEngine, Shard } from '../engine.js';
+import type { Answer, RaftNodeEngine, Shard, Shards } from '../engine.js';
 import type { Host } from '../host.js';
+import type { RaftReplica } from '../raft/raft-replica.js';
 import { refusalInTransaction, slotOfCommand } from './command-shard.js';
 import { DatabaseRead } from './keyless/database-reads.js';
 import { writeDatabases } from './keyless/database-writes.js';
 import { ShardScripts } from './keyless/shard-scripts.js';
+import type { ShardRoute } from './routing/shard-route.js';
 
-export interface RouterParts {
+export interface ShardDependencies {
   readonly self: NodeId;
-  /** The group of all nodes. */
-  readonly cluster: Pick<RaftNodeEngine, 'read' | 'write'>;
+  readonly sharding: Sharding;
+  /** The metadata group. */
+  readonly cluster: RaftReplica;
+  readonly held: ReadonlyMap<ShardId, RaftReplica>;
   /** By id. */
-  readonly all: readonly Shard[];
-  readonly host: Pick<Host, 'after' | 'interpreter' | 'random'>;
+  readonly all: readonly ShardRoute[];
+  readonly host: Host;
   readonly electionMs: number;
 }
 
-export class CommandRouter {
+export class CommandRouter implements Shards {
+  readonly sharding: Sharding;
+  readonly all: readonly Shard[];
   private readonly scripts: ShardScripts;
 
-  constructor(private readonly parts: RouterParts) {
-    this.scripts = new ShardScripts(parts.all, parts.host, 2 * parts.electionMs);
+  constructor(private readonly dependencies: ShardDependencies) {
+    this.sharding = dependencies.sharding;
+    this.all = dependencies.all;
+    this.scripts = new ShardScripts(this.all, dependencies.host, 2 * dependencies.electionMs);
+  }
+
+  replicaOf(shard: ShardId): RaftNodeEngine | null {
+    return this.dependencies.held.get(shard)?.engine ?? null;
   }
 
   /** `covered`: the shards that the command is about if it names no key; not empty. */
@@ -37,36 +50,36 @@ export class CommandRouter {
     const shard = this.refusalOf(command) ?? this.shardOf(command);
     if (shard instanceof ErrorReply) answer(shard);
     else if (command.kind !== 'clock' && hasScripts(command))
-      this.scripts.write(shard ?? nearestOf(covered, this.parts.self), command, answer);
+      this.scripts.write(shard ?? nearestOf(covered, this.dependencies.self), command, answer);
     else if (shard !== null) shard.write(command, answer, isWanted);
     else if (command.kind === 'single' && isAboutDatabases(command)) writeDatabases(command, covered, answer);
-    else if (isOnlyMessages(command)) this.parts.cluster.write(command, answer, isWanted);
-    else nearestOf(covered, this.parts.self).write(command, answer, isWanted);
+    else if (isOnlyMessages(command)) this.dependencies.cluster.engine.write(command, answer, isWanted);
+    else nearestOf(covered, this.dependencies.self).write(command, answer, isWanted);
   }
 
   /** `covered` may be empty here. */
   read(command: ReadCommand, consistency: Consistency, covered: readonly Shard[], answer: Answer): void {
-    const { all, host } = this.parts;
+    const { all, host } = this.dependencies;
     const shard = this.shardOf(command);
     if (shard instanceof ErrorReply) answer(shard);
     else if (shard !== null) shard.read(command, consistency, answer);
     else if (command.arguments[0] === FIND_SCRIPT) this.scripts.find(command, consistency, answer);
     else if (isAboutDatabases(command))
       new DatabaseRead(command, consistency, covered, answer).run(all, host.random);
-    else nearestOf(all, this.parts.self).read(command, consistency, answer);
+    else nearestOf(all, this.dependencies.self).read(command, consistency, answer);
   }
 
   private refusalOf(command: WriteCommand): ErrorReply | null {
     if (command.kind !== 'transaction') return null;
     for (const each of command.commands) {
-      const refusal = refusalInTransaction(each, this.parts.all.length);
+      const refusal = refusalInTransaction(each, this.all.length);
       if (refusal !== null) return refusal;
     }
     return null;
   }
 
   private shardOf(command: WriteCommand): Shard | ErrorReply | null {
-    const { all } = this.parts;
+    const { all } = this;
     const slot = slotOfCommand(command);
     return typeof slot === 'number' ? (all[shardOfSlot(slot, all.length)] ?? null) : slot;
   }

@@ -1,12 +1,10 @@
-/** The engine of a node with shards. Commands go to the shards, and questions about the cluster to the group of all nodes. */
+/** The engine of a node with shards. Commands go to the shards, and questions about the cluster to the metadata group. */
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { RaftStatus } from '../../../contracts/report/raft-report.js';
 import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
-import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
 import type { MemberChange } from '../../../protocols/consensus/member-change.js';
 import type { Configuration, LogEntry, LogIndex, NodeId } from '../../../protocols/consensus/types.js';
-import type { ChangeFeed } from '../../store/changes/change.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
 import type {
   Answer,
@@ -15,36 +13,31 @@ import type {
   MessageSource,
   RaftNodeEngine,
   ReplicaCounter,
-  Shards,
 } from '../engine.js';
 import type { Locks } from '../locks/locks.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
-import type { CommandRouter } from './command-router.js';
+import { CommandRouter, type ShardDependencies } from './command-router.js';
 import { leastCounts } from './keyless/least-counts.js';
 import type { LogTrimmer } from './log-trimmer.js';
 import type { Placements } from './moving/placements.js';
-import type { ShardRoute } from './routing/shard-route.js';
 import { shardingReport } from './sharding-report.js';
-import type { ShardFeeds } from './waits/shard-feeds.js';
+import { MessageRelay } from './waits/message-relay.js';
+import { OwnChanges } from './waits/own-changes.js';
+import { ShardedLocks } from './waits/sharded-locks.js';
 
-export interface ShardedEngineParts {
-  readonly sharding: Sharding;
-  /** The group of all nodes. */
-  readonly cluster: RaftReplica;
-  readonly held: ReadonlyMap<ShardId, RaftReplica>;
-  readonly routes: readonly ShardRoute[];
-  readonly router: CommandRouter;
+export interface ShardedEngineDependencies extends ShardDependencies {
+  readonly requestMs: number;
   readonly placements: Placements;
   readonly trimmer: LogTrimmer;
-  readonly feeds: ShardFeeds;
 }
 
 export class ShardedEngine implements RaftNodeEngine {
   readonly kind = 'raft';
   readonly hasTransactions = true;
   readonly hasOwnLog = true;
-  readonly shards: Shards;
-  readonly changes: ChangeFeed;
+  readonly shards: CommandRouter;
+  readonly changes: OwnChanges;
+  readonly relay: MessageRelay;
   /** Writes to different shards have no order. */
   readonly orderedTerm = null;
   readonly readInOrder = null;
@@ -57,34 +50,41 @@ export class ShardedEngine implements RaftNodeEngine {
   readonly replicaCounts: ReplicaCounter;
   private readonly cluster: RaftNodeEngine;
 
-  constructor(private readonly parts: ShardedEngineParts) {
-    const { cluster, held, routes, sharding } = parts;
+  constructor(private readonly dependencies: ShardedEngineDependencies) {
+    const { all, cluster, held, host, requestMs } = dependencies;
     this.cluster = cluster.engine;
-    this.shards = {
-      sharding,
-      all: routes,
-      replicaOf: (shard) => held.get(shard)?.engine ?? null,
-      follow: (shard, reader) => parts.feeds.follow(shard, reader),
-      write: (command, covered, answer) => parts.router.write(command, covered, answer),
-      read: (command, consistency, covered, answer) =>
-        parts.router.read(command, consistency, covered, answer),
-    };
+    this.shards = new CommandRouter(dependencies);
     this.messages = cluster.engine.messages;
-    this.locks = parts.feeds.locks;
-    this.changes = parts.feeds.changes;
-    this.replicaCounts = leastCounts(routes);
+    this.locks = new ShardedLocks(all, host);
+    this.changes = new OwnChanges(held);
+    this.relay = new MessageRelay(cluster.engine, host, requestMs);
+    this.replicaCounts = leastCounts(all);
+  }
+
+  /** Call it for each replica of a shard, before that starts. */
+  add(replica: RaftReplica): RaftReplica {
+    const { engine } = replica;
+    this.changes.add(engine);
+    // Every replica applies the entry, also after a restart, but only one process has appended it.
+    engine.messages.listen({
+      deliver: (publication) => {
+        if (engine.isApplyingOwnEntry) this.relay.add(publication);
+      },
+      missed: () => undefined,
+    });
+    return replica;
   }
 
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
-    this.parts.router.write(command, this.parts.routes, answer, isWanted);
+    this.shards.write(command, this.shards.all, answer, isWanted);
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
-    this.parts.router.read(command, consistency, this.parts.routes, answer);
+    this.shards.read(command, consistency, this.shards.all, answer);
   }
 
   get memory(): DataMemory {
-    const { cluster, held } = this.parts;
+    const { cluster, held } = this.dependencies;
     const { dataBytes, dataBytesMax } = cluster.engine.memory;
     return {
       dataBytes: [...held.values()].reduce((bytes, { engine }) => bytes + engine.memory.dataBytes, dataBytes),
@@ -97,7 +97,7 @@ export class ShardedEngine implements RaftNodeEngine {
   }
 
   changeMembers(change: MemberChange, answer: Answer): void {
-    const completed = this.parts.placements.complete(change);
+    const completed = this.dependencies.placements.complete(change);
     if (completed instanceof ErrorReply) answer(completed);
     else this.cluster.changeMembers(completed, answer);
   }
@@ -119,23 +119,23 @@ export class ShardedEngine implements RaftNodeEngine {
   }
 
   takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
-    this.parts.trimmer.take(answer);
+    this.dependencies.trimmer.take(answer);
   }
 
-  /** The group of all nodes still takes the messages of the last writes: `ShardedReplica.handOver` stops it. */
+  /** The metadata group still takes the messages of the last writes: `ShardedReplica.handOver` stops it. */
   stopTakingWork(): void {
-    for (const { writes } of this.parts.routes) writes.stop();
+    for (const { writes } of this.dependencies.all) writes.stop();
   }
 
   get unansweredWrites(): number {
-    return [...this.parts.held.values()].reduce(
+    return [...this.dependencies.held.values()].reduce(
       (count, { engine }) => count + engine.unansweredWrites,
       this.cluster.unansweredWrites,
     );
   }
 
   private withShards(status: RaftStatus): RaftStatus {
-    const { cluster, held, sharding } = this.parts;
+    const { cluster, held, sharding } = this.dependencies;
     return { ...status, sharding: shardingReport(sharding, cluster, held) };
   }
 }

@@ -1,18 +1,17 @@
 /**
- * A node of a cluster with shards. It is a member of the group of all nodes, which decides the placement, and has a replica of
+ * A node of a cluster with shards. It is a member of the metadata group, which decides the placement, and has a replica of
  * some shards. Each of these groups is a `RaftReplica`, as is the only group of a node without shards.
  */
 
 import { type ShardId, shardIds, shardOfGroup } from '../../../contracts/shards/slots.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
-import type { Configuration, LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
+import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import { runOffline } from '../data-folder.js';
 import type { Host } from '../host.js';
 import { type NodeReplica, waitUntil } from '../node-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../raft/raft-replica.js';
 import type { ReplicaMessage, ShardNews } from '../replica-message.js';
-import { CommandRouter } from './command-router.js';
 import { LogTrimmer } from './log-trimmer.js';
 import { HeldReplicas, hasLeft } from './moving/held-replicas.js';
 import type { nextChange } from './moving/next-step.js';
@@ -23,7 +22,7 @@ import { ShardRoute } from './routing/shard-route.js';
 import { ShardedEngine } from './sharded-engine.js';
 import type { ShardedSettings } from './sharded-settings.js';
 import { becomeSoleSurvivor } from './sole-survivor.js';
-import { ShardFeeds } from './waits/shard-feeds.js';
+import { Sources } from './streams/sources.js';
 
 /** The simulator replaces these to plant bugs. */
 export interface ShardedRules {
@@ -39,7 +38,6 @@ export class ShardedReplica implements NodeReplica {
   private readonly directory: Directory;
   private readonly placements: Placements;
   private readonly trimmer: LogTrimmer;
-  private readonly feeds: ShardFeeds;
   private readonly electionMs: number;
   /** The peers that this node can send to. */
   private readonly peers = new Set<NodeId>();
@@ -51,7 +49,7 @@ export class ShardedReplica implements NodeReplica {
     private readonly settings: ShardedSettings,
     private readonly host: Host,
     private readonly groups: NodeGroups,
-    /** The group of all nodes. */
+    /** The metadata group. */
     readonly cluster: RaftReplica,
     private readonly rules: ShardedRules,
   ) {
@@ -62,7 +60,7 @@ export class ShardedReplica implements NodeReplica {
       log: groups.log,
       host,
       open: async (shard) =>
-        this.feeds.add(await groups.openShard(shard, (this.routes[shard] as ShardRoute).writes)),
+        this.engine.add(await groups.openShard(shard, (this.routes[shard] as ShardRoute).writes)),
       dropped: () => this.trimmer.groupDropped(),
       hasLeft: rules.hasLeft ?? hasLeft,
     });
@@ -71,35 +69,20 @@ export class ShardedReplica implements NodeReplica {
       this.routes[news.shard]?.update();
     });
     this.placements = new Placements(cluster.core, sharding, this.directory);
-    this.routes = shardIds(sharding.shards).map((shard) => this.routeTo(shard));
+    const sources = new Sources(host);
+    this.routes = shardIds(sharding.shards).map((shard) => this.routeTo(shard, sources));
     this.trimmer = new LogTrimmer(groups.log, () => this.replicas, host, snapshotLogBytes);
-    const { held, placements, routes, trimmer } = this;
-    this.feeds = new ShardFeeds({
-      self: id,
-      host,
-      electionMs: this.electionMs,
-      requestMs: settings.requestTimeoutMs,
-      cluster,
-      held: held.all,
-      routes,
-      send: (shard, to, message) => groups.turns.sendAbout(shard, to, message),
-    });
-    const router = new CommandRouter({
-      self: id,
-      cluster: cluster.engine,
-      all: routes,
-      host,
-      electionMs: this.electionMs,
-    });
     this.engine = new ShardedEngine({
-      feeds: this.feeds,
-      router,
+      self: id,
+      host,
       sharding,
       cluster,
-      held: held.all,
-      routes,
-      placements,
-      trimmer,
+      held: this.held.all,
+      all: this.routes,
+      placements: this.placements,
+      trimmer: this.trimmer,
+      electionMs: this.electionMs,
+      requestMs: settings.requestTimeoutMs,
     });
   }
 
@@ -120,10 +103,6 @@ export class ShardedReplica implements NodeReplica {
     replica = new ShardedReplica(settings, host, groups, await groups.openCluster(), rules);
     await replica.held.open();
     return replica;
-  }
-
-  get configuration(): Configuration {
-    return this.cluster.configuration;
   }
 
   get formerMembers(): readonly NodeId[] {
@@ -152,8 +131,6 @@ export class ShardedReplica implements NodeReplica {
   receive(from: NodeId, message: ReplicaMessage): void {
     if (message.type === 'raft') this.step(message.message);
     else if (message.type === 'heartbeats') for (const each of message.messages) this.step(each);
-    else if (message.type === 'shard' && message.message.type === 'stream')
-      this.feeds.receive(message.shard, from, message.message);
     else if (message.type === 'shard') this.routes[message.shard]?.receive(from, message.message);
     else if (message.type === 'news') this.learn(from, message.shards);
     else this.cluster.receive(from, message);
@@ -176,7 +153,7 @@ export class ShardedReplica implements NodeReplica {
     this.directory.peerLost(peer);
     for (const replica of this.replicas) replica.peerDown(peer);
     for (const route of this.routes) route.peerLost(peer);
-    this.feeds.peerLost(peer);
+    for (const { streams } of this.routes) streams.peerLost(peer);
     for (const [shard, mover] of this.groups.movers) mover.peerLost(peer, this.placements.targetOf(shard));
   }
 
@@ -213,13 +190,13 @@ export class ShardedReplica implements NodeReplica {
 
   /** The writes that the shards are still answering may publish messages. */
   private async handOverCluster(isConnected: (peer: NodeId) => boolean, patienceMs: number): Promise<void> {
-    const { cluster, engine, feeds, host } = this;
-    await waitUntil(() => engine.unansweredWrites === 0 && feeds.relay.isIdle, patienceMs, host);
+    const { cluster, engine, host } = this;
+    await waitUntil(() => engine.unansweredWrites === 0 && engine.relay.isIdle, patienceMs, host);
     cluster.engine.stopTakingWork();
     await cluster.handOver(isConnected, patienceMs);
   }
 
-  private routeTo(shard: ShardId): ShardRoute {
+  private routeTo(shard: ShardId, sources: Sources): ShardRoute {
     const { directory, electionMs, groups, held, host, placements, settings } = this;
     return new ShardRoute({
       shard,
@@ -231,6 +208,7 @@ export class ShardedReplica implements NodeReplica {
       serving: () => held.serving(shard),
       known: () => directory.get(shard),
       beforeTurn: (action) => groups.turns.beforeTurn(action),
+      sources,
       planned: () => placements.targetOf(shard).nodes,
       send: (to, message) => groups.turns.sendAbout(shard, to, message),
     });
@@ -248,7 +226,7 @@ export class ShardedReplica implements NodeReplica {
     if (this.stopTicking === null) return;
     const { directory, groups, held, host, placements } = this;
     for (const route of this.routes) route.update();
-    this.feeds.tick();
+    for (const { streams } of this.routes) streams.tick();
     held.dropLeaving((shard) => directory.get(shard));
     if (!this.isHandingOver) {
       for (const [shard, replica] of held.all)
@@ -277,7 +255,7 @@ export class ShardedReplica implements NodeReplica {
   /** Also to guests, since this node may have missed that they are members. */
   private announce(
     shards: readonly ShardNews[],
-    to: Iterable<NodeId> = [...this.peers, ...membersOf(this.configuration)],
+    to: Iterable<NodeId> = [...this.peers, ...membersOf(this.engine.configuration)],
   ): void {
     const { id } = this.settings;
     if (shards.length === 0 || this.stopTicking === null) return;

@@ -6,7 +6,7 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/re
 import { shardOfKey } from '../../../contracts/shards/slots.js';
 import type { Change, Commit } from '../../store/changes/change.js';
 import { DATABASE_COUNT } from '../../store/keyspace/keyspace.js';
-import type { Engine, Shard, Shards } from '../engine.js';
+import type { Engine, Shard } from '../engine.js';
 import type { Host } from '../host.js';
 import { CATCH_UP_READ } from '../raft/applied-history.js';
 import { KEYS_REQUEST, type KeyItem } from '../shards/streams/sources.js';
@@ -54,7 +54,7 @@ export class KeyFeeds {
   open(): void {
     const { shards } = this.engine;
     if (shards === null) this.followEngine();
-    else for (const shard of shards.all) this.followShard(shards, shard);
+    else for (const shard of shards.all) this.followShard(shard);
   }
 
   /** Whether some feed has not begun yet, and is still expected to. */
@@ -134,7 +134,7 @@ export class KeyFeeds {
     else this.news.flushed();
   }
 
-  private followShard(shards: Shards, shard: Shard): void {
+  private followShard(shard: Shard): void {
     let isOpen = false;
     const feed = this.add(shard, () => isOpen);
     const setOpen = (value: boolean): void => {
@@ -145,7 +145,7 @@ export class KeyFeeds {
       if (keys === null) this.news.flushed();
       else for (const [, key] of keys as readonly KeyItem[]) this.news.changed(key, true);
     };
-    const stream = shards.follow(shard.id, {
+    const stream = shard.follow({
       request: () => KEYS_REQUEST,
       needsLeader: true,
       opened: () => setOpen(true),

@@ -45,7 +45,7 @@ export class ShardWatchers {
       this.count -= 1;
     };
     const watch = new ShardWatch({ shard, request, history, output, answer, host, requestMs, ended });
-    watch.begin(this.shards.follow(shard.id, watch));
+    watch.begin();
     return watch;
   }
 
@@ -88,8 +88,8 @@ class ShardWatch implements StreamReader, WatchHandle {
     this.heardMs = parts.host.nowMs();
   }
 
-  begin(stream: Stream): void {
-    this.stream = stream;
+  begin(): void {
+    this.stream = this.parts.shard.follow(this);
     this.check();
   }
 

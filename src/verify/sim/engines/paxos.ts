@@ -39,7 +39,7 @@ export const paxosEngine: SimulatedEngine = {
   hasRecovered: (nodes) =>
     nodes.every(({ replica }) => {
       if (!(replica instanceof PaxosReplica) || replica.core.requestCount > 0) return false;
-      if (isJoint(replica.configuration)) return false;
+      if (isJoint(replica.engine.configuration)) return false;
       return !replica.core.isRecovering && replica.core.durable.tombstones.size === 0;
     }),
 };

@@ -43,7 +43,7 @@ export const raftEngine: SimulatedEngine = {
 /** Whether the replicas of one group are at rest at the same entry. Throws `ViolationError` if their data differs there. */
 export function haveSameState(replicas: readonly RaftReplica[]): boolean {
   if (replicas.some(({ core }) => core.lost !== null)) return false;
-  if (replicas.some(({ configuration }) => isJoint(configuration))) return false;
+  if (replicas.some(({ engine }) => isJoint(engine.configuration))) return false;
   const states = replicas.map(({ core, engine }) => `${engine.status().lastApplied} ${core.lastLogIndex}`);
   if (new Set(states).size > 1) return false;
   const digests = new Set<string>();

@@ -21,7 +21,7 @@ import type {
   ReplicaCount,
 } from '../../../../src/server/replica/engine.js';
 import type { KeyCopy } from '../../../../src/server/replica/key-copy.js';
-import { ReplicatedLocks } from '../../../../src/server/replica/locks/replicated-locks.js';
+import { ReplicatedLocks, recordsIn } from '../../../../src/server/replica/locks/replicated-locks.js';
 import { logMessages } from '../../../../src/server/replica/raft/log-messages.js';
 import { machineCopy } from '../../../../src/server/replica/raft/machine-copy.js';
 import type { ChangeFeed } from '../../../../src/server/store/changes/change.js';
@@ -64,14 +64,7 @@ export class LocalEngine implements RaftNodeEngine {
   audience: Audience | null = null;
   readonly messages: MessageSource;
   /** No lease ends. */
-  readonly locks = new ReplicatedLocks(
-    {
-      write: (words, answer) => this.write({ kind: 'single', database: 0, arguments: words }, answer),
-      read: (words, answer) =>
-        this.read({ kind: 'single', database: 0, arguments: words }, 'linearizable', answer),
-    },
-    REAL_TIME,
-  );
+  readonly locks = new ReplicatedLocks(recordsIn(this), REAL_TIME);
 
   private readonly entries: LogEntry[] = [];
   private readonly waiting: (() => void)[] = [];

@@ -51,7 +51,7 @@ describe('members', () => {
       await cluster.stop('n1', 'n2', 'n4');
       await cluster.start('n1', 'n2', 'n4');
       for (const id of ['n1', 'n2', 'n4']) {
-        const { configuration } = cluster.replicas.get(id)!;
+        const { configuration } = cluster.replicas.get(id)!.engine;
         expect(configuration).toMatchObject({ voters: ['n1', 'n2', 'n4'], removed: ['n3'] });
       }
       cluster.events.length = 0;
@@ -64,7 +64,7 @@ describe('members', () => {
     await running();
     const changes = cluster.events.filter(({ type }) => type === 'configurationChanged');
     expect(changes[0]).toMatchObject({ term: null, index: 1, configuration: { learners: ['n4'] } });
-    expect(cluster.replicas.get('n1')!.configuration.addresses).toEqual([address('n4')]);
+    expect(cluster.replicas.get('n1')!.engine.configuration.addresses).toEqual([address('n4')]);
   });
 
   it('a member without a vote does not answer stale reads alone, because it has no data', async () => {

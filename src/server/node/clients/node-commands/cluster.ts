@@ -1,8 +1,10 @@
 /** CLUSTER and ASKING, for clients that look for the leader of a key, and for tools that inspect a Redis Cluster. */
+
 import { keySlot, SLOT_COUNT } from '../../../../base/resp/key-slot.js';
 import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Answer } from '../../../replica/engine.js';
+import { singleCommand } from '../../../store/command.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { COUNT_KEYS_IN_SLOT_READ } from '../../../store/commands/long-handlers.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
@@ -122,7 +124,7 @@ function getKeysInSlot(
 
 /** Visits the keys with a single read; `SCAN` would need many. */
 function readSlot(client: Client, words: readonly BinaryString[], answer: Answer): void {
-  const command = { kind: 'single', database: 0, arguments: [COUNT_KEYS_IN_SLOT_READ, ...words] } as const;
+  const command = singleCommand([COUNT_KEYS_IN_SLOT_READ, ...words]);
   const { engine } = client.server;
   // As in Redis, each node counts the keys that it holds. With shards, it asks the shard of the slot.
   engine.read(command, engine.shards === null ? 'stale' : 'linearizable', answer);

@@ -1,7 +1,7 @@
 /** Counts keys for the section `# Keyspace` of INFO, and for MEMORY STATS. */
 
 import type { Engine } from '../../../replica/engine.js';
-import type { SingleCommand } from '../../../store/command.js';
+import { singleCommand } from '../../../store/command.js';
 import { KEYSPACE_READ } from '../../../store/commands/internal-reads.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
 import type { Client } from '../context/server-context.js';
@@ -41,7 +41,7 @@ export function countKeys(
   let left = groups.length * DATABASE_COUNT;
   const count = (group: Group): void => {
     for (const [database, total] of totals.entries()) {
-      group.read(readOf(database), 'stale', (reply) => {
+      group.read(singleCommand([KEYSPACE_READ], database), 'stale', (reply) => {
         const [keys = 0, expires = 0, averageMs = 0] = Array.isArray(reply) ? reply.map(Number) : [];
         total.keys += keys;
         total.expires += expires;
@@ -77,11 +77,7 @@ function catchUp(group: Group, next: () => void): void {
     next();
   };
   const timer = setTimeout(finish, PATIENCE_MS);
-  group.read(readOf(0), 'linearizable', finish);
-}
-
-function readOf(database: number): SingleCommand {
-  return { kind: 'single', database, arguments: [KEYSPACE_READ] };
+  group.read(singleCommand([KEYSPACE_READ]), 'linearizable', finish);
 }
 
 function fieldsOf({ expires, keys, leftMs }: Figures, database: number): readonly KeyspaceField[] {

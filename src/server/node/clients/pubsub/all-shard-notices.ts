@@ -60,7 +60,7 @@ export class AllShardNotices {
     const { shards, unopened } = this;
     for (const shard of shards.all) unopened.add(shard);
     this.streams = shards.all.map((shard) =>
-      shards.follow(shard.id, {
+      shard.follow({
         request: () => NOTICES_REQUEST,
         opened: () => this.opened(shard),
         item: (item) => this.take(item),

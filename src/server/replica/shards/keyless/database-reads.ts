@@ -7,8 +7,8 @@ import type { ReadCommand } from '../../../store/command.js';
 import { PAGE_BYTES_MAX, parseScan } from '../../../store/commands/scan.js';
 import { REPLY_TOO_LONG, upToZero } from '../../../store/errors.js';
 import { HASH_LIMIT } from '../../../store/keyspace/key-hash.js';
+import { askAll } from '../../ask-all.js';
 import type { Answer, Shard } from '../../engine.js';
-import { askEach } from './each-shard.js';
 
 export class DatabaseRead {
   constructor(
@@ -38,15 +38,8 @@ export class DatabaseRead {
 
   private count(next: (counts: readonly number[]) => void): void {
     const command = { ...this.command, arguments: ['DBSIZE'] };
-    askEach(
-      this.covered,
-      (shard, answer) => shard.read(command, this.consistency, answer),
-      (replies) => {
-        const error = replies.find((reply) => reply instanceof ErrorReply);
-        if (error === undefined) next(replies.map(Number));
-        else this.answer(error);
-      },
-    );
+    const ask = (shard: Shard, answer: Answer): void => shard.read(command, this.consistency, answer);
+    askAll(this.covered, ask, this.answer, (counts) => next(counts.map(Number)));
   }
 
   /** Chooses a shard by its number of keys. If that has become empty meanwhile, it chooses among the others. */

@@ -1,8 +1,8 @@
 /** FLUSHALL, FLUSHDB and SWAPDB over several shards. Each shard commits on its own. */
 import { ErrorReply, isError, OK, type Reply } from '../../../../base/resp/reply.js';
 import type { SingleCommand } from '../../../store/command.js';
+import { askEach } from '../../ask-all.js';
 import type { Answer, Shard } from '../../engine.js';
-import { askEach } from './each-shard.js';
 
 /** Repeating a flush completes it, but repeating a swap would undo the part that was done. */
 const NO_SWAP = new ErrorReply('ERR SWAPDB is not allowed in cluster mode');

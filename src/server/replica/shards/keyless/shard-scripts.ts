@@ -9,9 +9,9 @@ import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { SingleCommand, TransactionCommand } from '../../../store/command.js';
 import { SCRIPT_BYTES_MAX } from '../../../store/commands/scripts/script-cache.js';
 import { isFlush } from '../../../store/commands/scripts/scripts.js';
+import { askEach } from '../../ask-all.js';
 import type { Answer, Shard } from '../../engine.js';
 import type { Host } from '../../host.js';
-import { askEach } from './each-shard.js';
 
 const TEXT_BYTES_MAX = 16 * 1024 * 1024;
 /** The approximate memory of a script besides its text. */

@@ -2,6 +2,7 @@
  * The reads of a shard that this node has no replica of. Any replica can answer one, because it confirms the read with a majority
  * itself. A read changes nothing, so it is simply asked again until an answer comes.
  */
+
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { encodeCommand } from '../../../store/codec/command-codec.js';
@@ -10,9 +11,7 @@ import type { Answer, Shard } from '../../engine.js';
 import { readUnconfirmed } from '../../error-replies.js';
 import type { RouterDependencies } from '../../raft/writes/write-router.js';
 import type { ForwardOutcome, GroupMessage } from '../../replica-message.js';
-
-/** Leaves room to count up within the range of exact integers in a double. */
-const FIRST_REQUEST_MAX = 2 ** 52;
+import { randomFirstNumber } from '../../request-numbers.js';
 
 export interface RelayDependencies extends Omit<RouterDependencies, 'flushSoon' | 'replica' | 'serving'> {
   send(to: NodeId, message: GroupMessage): boolean;
@@ -33,12 +32,11 @@ export class RelayedReads {
   private readonly reads = new Map<number, Read>();
   private lastRequest: number;
 
-  /** Numbers start at a random value, so that an answer from before a restart never serves a later read. */
   constructor(
     private readonly parts: RelayDependencies,
     private readonly shard: Pick<Shard, 'local' | 'replicas'>,
   ) {
-    this.lastRequest = Math.floor(parts.host.random() * FIRST_REQUEST_MAX);
+    this.lastRequest = randomFirstNumber(parts.host);
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {

@@ -12,12 +12,16 @@ import type { ReadCommand, WriteCommand } from '../../../store/command.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import type { Answer, Shard } from '../../engine.js';
 import { inShard, NOT_SERVING } from '../../error-replies.js';
+import type { Host } from '../../host.js';
 import { CATCH_UP_READ } from '../../raft/applied-history.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 import { type CountedGroup, leaderProgress, ReplicaCounts } from '../../raft/replica-counts.js';
 import { WriteRouter } from '../../raft/writes/write-router.js';
 import { type GroupMessage, outcomesIn, type RelayedRead } from '../../replica-message.js';
+import { ShardStreams } from '../streams/shard-streams.js';
+import type { Sources } from '../streams/sources.js';
+import { CONFIRM_MS, type Stream, type StreamReader } from '../streams/stream.js';
 import type { KnownShard } from './directory.js';
 import { type RelayDependencies, RelayedReads } from './relayed-reads.js';
 
@@ -28,6 +32,7 @@ const TOO_MANY_REPLIES = new ErrorReply(
 
 export interface RouteOptions extends RelayDependencies {
   readonly shard: ShardId;
+  readonly host: Host;
   known(): KnownShard | null;
   /** This node's replica in any state. */
   replica(): RaftReplica | null;
@@ -36,12 +41,14 @@ export interface RouteOptions extends RelayDependencies {
   beforeTurn(action: () => void): void;
   /** Where the ring places the shard. */
   planned(): readonly NodeId[];
+  readonly sources: Sources;
 }
 
 export class ShardRoute implements Shard {
   readonly id: ShardId;
   readonly writes: WriteRouter;
   readonly replicaCounts: ReplicaCounts;
+  readonly streams: ShardStreams;
   private readonly reads: RelayedReads;
 
   constructor(private readonly options: RouteOptions) {
@@ -53,6 +60,8 @@ export class ShardRoute implements Shard {
       flushSoon: () => options.beforeTurn(() => this.writes.flush()),
     });
     this.reads = new RelayedReads(options, this);
+    const silenceMs = 2 * CONFIRM_MS + 2 * options.electionMs;
+    this.streams = new ShardStreams({ ...options, route: this, silenceMs });
     const group: CountedGroup = {
       otherLeader: () => (this.leader === options.self ? null : this.leader),
       term: () => this.term,
@@ -81,7 +90,7 @@ export class ShardRoute implements Shard {
 
   get replicas(): readonly NodeId[] {
     const { known, planned, serving } = this.options;
-    const configuration = serving()?.configuration ?? known()?.configuration;
+    const configuration = serving()?.core.configuration ?? known()?.configuration;
     return configuration === undefined ? planned() : votersOf(configuration);
   }
 
@@ -97,9 +106,14 @@ export class ShardRoute implements Shard {
     (this.local ?? this.reads).read(command, consistency, (reply) => answer(this.named(reply)));
   }
 
+  follow(reader: StreamReader): Stream {
+    return this.streams.follow(reader);
+  }
+
   receive(from: NodeId, message: GroupMessage): void {
     const { replica, send } = this.options;
     if (message.type === 'read') this.answerRead(from, message);
+    else if (message.type === 'stream') this.streams.receive(from, message);
     else if (message.type === 'readReply') this.reads.answered(from, message.requestId, message.reply);
     else if (message.type === 'forwardReply')
       this.writes.forwardAnswered(from, message.requestId, outcomesIn(message));

@@ -93,7 +93,7 @@ export class FollowedStream implements Stream {
       this.openRemote(nowMs);
       return;
     }
-    this.endLocal = parts.serve(this.local, reader.request(), {
+    this.endLocal = parts.sources.serve(this.local, reader.request(), {
       item: (item) => reader.item(item),
       isFull: () => reader.isFull?.() === true,
       giveUp: () => this.leave(),
@@ -108,7 +108,7 @@ export class FollowedStream implements Stream {
       if (node === null || node === parts.self || tried.has(node) || rejected.has(node)) continue;
       if (!this.maySupply(node)) continue;
       tried.add(node);
-      const id = parts.newId();
+      const id = parts.sources.newStreamId();
       if (!parts.send(node, streamMessage('open', id, { items: this.reader.request() }))) continue;
       this.remote = {
         node,

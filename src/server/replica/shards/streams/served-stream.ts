@@ -26,7 +26,7 @@ export class ServedStream implements Sink {
 
   /** The first message tells the reader that the source has begun. */
   begin(request: readonly Reply[]): void {
-    this.endSource = this.parts.serve(this.engine, request, this);
+    this.endSource = this.parts.sources.serve(this.engine, request, this);
     this.send();
   }
 

@@ -1,4 +1,5 @@
 /** What a replica reports on a stream. Requests and items travel between nodes, so they are made of replies. */
+
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { Change } from '../../../store/changes/change.js';
 import { noticesOf } from '../../../store/changes/key-events.js';
@@ -6,6 +7,7 @@ import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
 import { encodeLock } from '../../../store/locks/lock.js';
 import type { Host } from '../../host.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
+import { randomFirstNumber } from '../../request-numbers.js';
 import type { WatchRequest } from '../../watch/watch-request.js';
 import { Watchers } from '../../watch/watchers.js';
 import type { Sink } from './stream.js';
@@ -41,8 +43,15 @@ export function watchWords({ from, isInitial, scope }: Omit<WatchRequest, 'histo
 
 export class Sources {
   private readonly watchers = new WeakMap<RaftEngine, Watchers>();
+  private lastStreamId: number | null = null;
 
-  constructor(private readonly host: Pick<Host, 'after' | 'defer'>) {}
+  constructor(private readonly host: Pick<Host, 'after' | 'defer' | 'random'>) {}
+
+  /** For a stream from a source on another node. */
+  newStreamId(): number {
+    this.lastStreamId = (this.lastStreamId ?? randomFirstNumber(this.host)) + 1;
+    return this.lastStreamId;
+  }
 
   /** The returned function ends the source. */
   serve(engine: RaftEngine, request: readonly Reply[], sink: Sink): () => void {
