@@ -14,6 +14,8 @@ import { JOURNALS_FOLDER } from '../../contracts/faults/journal.js';
 import { RECORDING_FOLDER } from '../../contracts/recording/recording.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import type { ProcessReport } from '../../contracts/report/process-report.js';
+import { describeEvent } from '../../contracts/trace/describe-event.js';
+import { isSample } from '../../contracts/trace/events.js';
 import { millisecondsOf } from '../../contracts/trace/steps.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { Engine } from '../replica/engine.js';
@@ -39,7 +41,6 @@ import { type FaultInForce, NodeFaults } from './faults/node-faults.js';
 import { RedisFaults } from './faults/redis-faults.js';
 import { watchFolder } from './folder-watch.js';
 import { Idleness } from './idleness.js';
-import { logEvents } from './log-events.js';
 import { LoopPauses } from './loop-pauses.js';
 import { MessageFeed } from './message-feed.js';
 import type { NodeLog } from './node-log.js';
@@ -112,7 +113,9 @@ export class ClusterNode {
     this.events = new EventFeed(configuration.nodeId, Date.now);
     this.steps = new StepFeed(configuration.nodeId, machineMs);
     this.messages = new MessageFeed(configuration.nodeId, Date.now);
-    logEvents(this.events, log);
+    this.events.subscribe((event) => {
+      if (!isSample(event)) log.info({ event: event.type, shard: event.shard }, describeEvent(event));
+    });
     this.clusterVersion = new ClusterVersion(configuration.dataFolder, log);
     this.transport = this.createTransport();
     const journalsFolder = join(folder, '..', JOURNALS_FOLDER);

@@ -28,11 +28,11 @@ const MEBIBYTE = 1024 * KIBIBYTE;
 
 /** Throws the errors of the `wal` module, and `WrongEngineError`. */
 export async function openReplica(configuration: NodeConfiguration, host: Host): Promise<NodeReplica> {
-  const { dataFolder, engine } = configuration;
+  const { dataFolder } = configuration;
   refuseNewerData(dataFolder);
   const note = join(dataFolder, SURVIVOR_FILE);
   const isSoleSurvivor = existsSync(note);
-  const replica = await openers[engine](configuration, isSoleSurvivor, host);
+  const replica = await openEngine(configuration, isSoleSurvivor, host);
   if (isSoleSurvivor) {
     rmSync(note);
     await nodeFileSystem.syncFolder(dataFolder);
@@ -40,32 +40,27 @@ export async function openReplica(configuration: NodeConfiguration, host: Host):
   return replica;
 }
 
-const openers = {
-  raft: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) => {
-    const { sharding } = configuration;
-    const settings = { ...raftSettings(configuration), isSoleSurvivor };
-    if (sharding === undefined) return RaftReplica.open(settings, host);
-    const folders = isSoleSurvivor ? intactFolders(configuration) : [];
-    return ShardedReplica.open({ ...settings, sharding, intactFolders: folders }, host);
-  },
-  paxos: (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) =>
-    PaxosReplica.open(
-      {
-        ...paxosSettings(configuration),
-        isSoleSurvivor,
-        intactFolders: isSoleSurvivor ? intactFolders(configuration) : [],
-      },
-      host,
-    ),
+async function openEngine(
+  configuration: NodeConfiguration,
+  isSoleSurvivor: boolean,
+  host: Host,
+): Promise<NodeReplica> {
+  const { engine, sharding } = configuration;
+  const survivor = { isSoleSurvivor, intactFolders: isSoleSurvivor ? intactFolders(configuration) : [] };
+  if (engine === 'paxos') return PaxosReplica.open({ ...paxosSettings(configuration), ...survivor }, host);
+  if (engine === 'raft') {
+    const settings = { ...raftSettings(configuration), ...survivor };
+    return sharding === undefined
+      ? RaftReplica.open(settings, host)
+      : ShardedReplica.open({ ...settings, sharding }, host);
+  }
   // Its client for gRPC is large, and no other engine needs it.
-  etcd: async (configuration: NodeConfiguration, isSoleSurvivor: boolean, host: Host) => {
-    const { EtcdReplica } = await import('../etcd/etcd-replica.js');
-    const replica = new EtcdReplica(await etcdSettings(configuration), host);
-    // etcd was started to continue alone (see `force-new-cluster`). Once it answers, it has saved that.
-    if (isSoleSurvivor) await replica.untilEtcdAnswers();
-    return replica;
-  },
-};
+  const { EtcdReplica } = await import('../etcd/etcd-replica.js');
+  const replica = new EtcdReplica(await etcdSettings(configuration), host);
+  // etcd was started to continue alone (see `force-new-cluster`). Once it answers, it has saved that.
+  if (isSoleSurvivor) await replica.untilEtcdAnswers();
+  return replica;
+}
 
 /** The note of a survivor lists the data folders of the other intact nodes, relative to its own. */
 function intactFolders({ dataFolder }: NodeConfiguration): readonly string[] {

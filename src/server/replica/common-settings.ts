@@ -5,6 +5,8 @@ export interface CommonSettings {
   readonly id: NodeId;
   /** The other voters are lost for good, and this node continues without them: see `sole-voter.ts`. */
   readonly isSoleSurvivor?: boolean;
+  /** The data folders of the other intact nodes, from which a sole survivor takes what is newer than its own. */
+  readonly intactFolders?: readonly string[];
   /** Contains the folders `log` and `snapshots`. */
   readonly dataFolder: string;
   /** Milliseconds between two ticks of the core. */

@@ -59,21 +59,6 @@ export interface FollowersProgress {
   readonly matchIndexes: readonly LogIndex[];
 }
 
-interface RaftProtocol {
-  readonly type: 'raft';
-  readonly message: RaftMessage;
-}
-
-interface PaxosProtocol {
-  readonly type: 'paxos';
-  readonly message: PaxosMessage;
-}
-
-interface Survey {
-  readonly type: 'survey';
-  readonly message: SurveyMessage;
-}
-
 /** A read that a node without a replica of the shard passes to one with a replica. */
 export interface RelayedRead {
   readonly type: 'read';
@@ -144,9 +129,14 @@ export type GroupMessage =
   | RelayedRead
   | StreamMessage
   | ReadReply;
-type RaftReplicaMessage = RaftProtocol | GroupMessage | ShardMessage | Heartbeats | News;
-type PaxosReplicaMessage = PaxosProtocol | Survey;
-export type ReplicaMessage = RaftReplicaMessage | PaxosReplicaMessage;
+export type ReplicaMessage =
+  | { readonly type: 'raft'; readonly message: RaftMessage }
+  | { readonly type: 'paxos'; readonly message: PaxosMessage }
+  | { readonly type: 'survey'; readonly message: SurveyMessage }
+  | GroupMessage
+  | ShardMessage
+  | Heartbeats
+  | News;
 
 /**
  * Whether a faulty link may deliver the message twice. Only protocol messages can be repeated: the transport

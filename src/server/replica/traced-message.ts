@@ -1,13 +1,14 @@
 /** A message between replicas as shown in the trace of a command, without its bulk data. */
 
 import { replyText } from '../../base/resp/reply-text.js';
-import { type ShardId, shardOfGroup } from '../../contracts/shards/slots.js';
+import type { ShardId } from '../../contracts/shards/slots.js';
 import { shortText, type TracedMessage, type TracedRegister } from '../../contracts/trace/steps.js';
 import { ballotText } from '../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../protocols/paxos/messages.js';
 import type { RegisterBallot, RegisterValue } from '../../protocols/paxos/register.js';
 import type { AppendEntries, RaftMessage } from '../../protocols/raft/messages.js';
 import { shownContent } from '../store/single-key.js';
+import { partsOf } from './peer-message.js';
 import { type ReplicaMessage, unbatched } from './replica-message.js';
 
 interface GroupsMessage {
@@ -18,15 +19,12 @@ interface GroupsMessage {
 
 /** The messages in a frame, each with its shard. */
 export function tracedMessages(message: ReplicaMessage): readonly GroupsMessage[] {
-  const of = (shard: ShardId | null, traced: TracedMessage | null): readonly GroupsMessage[] =>
-    traced === null ? [] : [{ shard, traced }];
-  const ofRaft = (each: RaftMessage): readonly GroupsMessage[] =>
-    of(shardOfGroup(each.groupId), tracedRaft(each));
-  if (message.type === 'raft') return ofRaft(message.message);
-  if (message.type === 'heartbeats') return message.messages.flatMap(ofRaft);
-  return unbatched(message).flatMap((each) =>
-    each.type === 'shard' ? of(each.shard, tracedMessage(each.message)) : of(null, tracedMessage(each)),
-  );
+  return unbatched(message)
+    .flatMap(partsOf)
+    .flatMap(([shard, part]) => {
+      const traced = tracedMessage(part);
+      return traced === null ? [] : [{ shard, traced }];
+    });
 }
 
 /** Null for messages that no command caused. */

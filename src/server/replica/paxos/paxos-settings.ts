@@ -6,8 +6,6 @@ import type { CommonSettings } from '../common-settings.js';
 export interface PaxosReplicaSettings extends CommonSettings {
   /** The one with which the cluster was created, and the current addresses of all members. */
   readonly configuration: Configuration;
-  /** The data folders of stopped voters, from which a sole survivor takes what is newer than its own. */
-  readonly intactFolders?: readonly string[];
   /** How long each message between nodes takes on purpose. Missing: no delay. */
   readonly messageDelayMs?: number;
   /** Timing in ticks, and limits, of the core. */

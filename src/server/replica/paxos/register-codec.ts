@@ -30,15 +30,56 @@ const TYPES = [
 ] as const satisfies readonly PaxosRecord['type'][];
 
 /** The output of the encoders; peer frames have their own writer. */
-interface ByteSink {
+export interface ByteSink {
   writeByte(byte: number): void;
   writeFloat64(value: number): void;
   writeCount(count: number): void;
   writeString(text: string): void;
 }
 
-function ballotBytesMax({ nodeId }: Ballot): number {
-  return NUMBER_BYTES + COUNT_BYTES + nodeId.length;
+/** Takes the place of a sink, to find out how much room the same calls need at most. */
+class ByteCounter implements ByteSink {
+  bytesMax = 0;
+
+  writeByte(): void {
+    this.bytesMax += 1;
+  }
+
+  writeFloat64(): void {
+    this.bytesMax += NUMBER_BYTES;
+  }
+
+  writeCount(): void {
+    this.bytesMax += COUNT_BYTES;
+  }
+
+  writeString(text: string): void {
+    this.bytesMax += COUNT_BYTES + text.length;
+  }
+}
+
+type Write<Value> = (sink: ByteSink, value: Value) => void;
+type Read<Value> = (reader: PayloadReader) => Value;
+
+export function writeOptional<Value>(sink: ByteSink, value: Value | null, write: Write<Value>): void {
+  sink.writeByte(value === null ? 0 : 1);
+  if (value !== null) write(sink, value);
+}
+
+export function readOptional<Value>(reader: PayloadReader, read: Read<Value>): Value | null {
+  return readFlag(reader) ? read(reader) : null;
+}
+
+export function writeList<Item>(sink: ByteSink, items: readonly Item[], write: Write<Item>): void {
+  sink.writeCount(items.length);
+  for (const item of items) write(sink, item);
+}
+
+/** Allocates only for items that are present, whatever count is declared. */
+export function readList<Item>(reader: PayloadReader, read: Read<Item>): Item[] {
+  const items: Item[] = [];
+  for (let left = reader.readCount(); left > 0; left -= 1) items.push(read(reader));
+  return items;
 }
 
 export function writeBallot(sink: ByteSink, { counter, nodeId }: Ballot): void {
@@ -50,25 +91,15 @@ export function readBallot(reader: PayloadReader): Ballot {
   return { counter: readWhole(reader), nodeId: reader.readString() };
 }
 
-function valueBytesMax({ state, changes }: RegisterValue): number {
-  let bytes = 1 + COUNT_BYTES + (state?.length ?? 0) + COUNT_BYTES;
-  for (const change of changes) bytes += ballotBytesMax(change);
-  return bytes;
-}
-
 export function writeValue(sink: ByteSink, { state, changes }: RegisterValue): void {
   sink.writeByte(state === null ? 0 : 1);
   if (state !== null) sink.writeString(state);
-  sink.writeCount(changes.length);
-  for (const change of changes) writeBallot(sink, change);
+  writeList(sink, changes, writeBallot);
 }
 
 export function readValue(reader: PayloadReader): RegisterValue {
   const state = readFlag(reader) ? reader.readString() : null;
-  const count = reader.readCount();
-  const changes: Ballot[] = [];
-  for (let at = 0; at < count; at += 1) changes.push(readBallot(reader));
-  return { state, changes };
+  return { state, changes: readList(reader, readBallot) };
 }
 
 export function writeAcceptance(sink: ByteSink, { ballot, value }: Acceptance): void {
@@ -100,46 +131,16 @@ export function readWhole(reader: PayloadReader): number {
 
 /** Encodes all records of a turn as the data of one log entry. */
 export function encodeRecords(records: readonly PaxosRecord[]): Uint8Array {
-  let bytes = COUNT_BYTES;
-  for (const record of records) bytes += recordBytesMax(record);
-  const writer = new PayloadWriter(bytes);
-  writer.writeCount(records.length);
-  for (const record of records) writeRecord(writer, record);
+  const counter = new ByteCounter();
+  writeList(counter, records, writeRecord);
+  const writer = new PayloadWriter(counter.bytesMax);
+  writeList(writer, records, writeRecord);
   return writer.take();
 }
 
 /** Calls `visit` with each record and leaves `reader` after the last one. */
 export function readRecords(reader: PayloadReader, visit: (record: PaxosRecord) => void): void {
-  const count = reader.readCount();
-  for (let at = 0; at < count; at += 1) visit(readRecord(reader));
-}
-
-function recordBytesMax(record: PaxosRecord): number {
-  switch (record.type) {
-    case 'promised':
-      return 1 + COUNT_BYTES + record.key.length + ballotBytesMax(record.ballot);
-    case 'accepted': {
-      const ballots = ballotBytesMax(record.ballot) + ballotBytesMax(record.promised);
-      return 1 + COUNT_BYTES + record.key.length + ballots + valueBytesMax(record.value);
-    }
-    case 'removed':
-      return 1 + COUNT_BYTES + record.key.length;
-    case 'agesRaised':
-      return record.ages.reduce(
-        (sum, { nodeId }) => sum + COUNT_BYTES + nodeId.length + NUMBER_BYTES,
-        1 + COUNT_BYTES,
-      );
-    case 'proposer':
-      return 1 + 2 * NUMBER_BYTES;
-    case 'floorRaised':
-      return 1 + ballotBytesMax(record.floor);
-    case 'copied': {
-      const acceptance = ballotBytesMax(record.ballot) + valueBytesMax(record.value);
-      return 1 + COUNT_BYTES + record.key.length + acceptance;
-    }
-    case 'configured':
-      return 1 + COUNT_BYTES + encodeMembership(record.membership).length;
-  }
+  for (const record of readList(reader, readRecord)) visit(record);
 }
 
 function writeRecord(sink: ByteSink, record: PaxosRecord): void {
@@ -210,8 +211,5 @@ export function writeAges(sink: ByteSink, ages: readonly NodeAge[]): void {
 }
 
 export function readAges(reader: PayloadReader): readonly NodeAge[] {
-  const count = reader.readCount();
-  const ages: NodeAge[] = [];
-  for (let at = 0; at < count; at += 1) ages.push({ nodeId: reader.readString(), age: readWhole(reader) });
-  return ages;
+  return readList(reader, () => ({ nodeId: reader.readString(), age: readWhole(reader) }));
 }

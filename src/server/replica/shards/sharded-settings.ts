@@ -14,8 +14,6 @@ const FIRST_PLACEMENT = { version: 1 };
 /** Limits on memory and on the size of the log are those of the whole node. */
 export interface ShardedSettings extends RaftReplicaSettings {
   readonly sharding: Sharding;
-  /** For a sole survivor: the data folders of the other nodes that it takes newer copies from. */
-  readonly intactFolders?: readonly string[];
 }
 
 export function firstPlacement({ bootstrap, sharding }: ShardedSettings): ShardPlacement {

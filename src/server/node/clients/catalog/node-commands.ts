@@ -17,40 +17,40 @@ import {
   withHelp,
 } from '../context/node-command.js';
 import { endpointCommand } from '../endpoint/endpoint-command.js';
-import { acl } from '../node-commands/acl.js';
 import { authenticate } from '../node-commands/auth.js';
 import { backup } from '../node-commands/backup.js';
-import { changes } from '../node-commands/changes.js';
 import { clientCommand } from '../node-commands/client.js';
 import { asking, clusterCommand } from '../node-commands/cluster.js';
 import { commandCommand } from '../node-commands/command.js';
 import { configCommand } from '../node-commands/config.js';
-import { echo } from '../node-commands/echo.js';
+import {
+  acl,
+  echo,
+  ping,
+  quit,
+  readOnly,
+  readWrite,
+  reset,
+  select,
+  unwatch,
+} from '../node-commands/connection.js';
 import { etcd } from '../node-commands/etcd.js';
-import { events } from '../node-commands/events.js';
 import { fault } from '../node-commands/fault.js';
+import { changes, events, trace } from '../node-commands/feeds.js';
 import { hello } from '../node-commands/hello.js';
 import { info } from '../node-commands/info.js';
-import { latency } from '../node-commands/latency.js';
+import { latency, slowlog } from '../node-commands/latency.js';
 import { fence, lock } from '../node-commands/lock.js';
 import { memoryStatistics } from '../node-commands/memory.js';
 import { paxos } from '../node-commands/paxos.js';
-import { ping } from '../node-commands/ping.js';
 import { pubsub } from '../node-commands/pubsub.js';
-import { quit } from '../node-commands/quit.js';
 import { raft } from '../node-commands/raft.js';
-import { readOnly, readWrite } from '../node-commands/readonly.js';
-import { reset } from '../node-commands/reset.js';
 import { role } from '../node-commands/role.js';
 import { save, shutdown } from '../node-commands/save.js';
-import { select } from '../node-commands/select.js';
 import { shardCommand } from '../node-commands/shard.js';
-import { slowlog } from '../node-commands/slowlog.js';
 import { snapshot } from '../node-commands/snapshot.js';
 import { subscribe, unsubscribe } from '../node-commands/subscribe.js';
 import { time } from '../node-commands/time.js';
-import { trace } from '../node-commands/trace.js';
-import { unwatch } from '../node-commands/unwatch.js';
 import { wait } from '../node-commands/wait.js';
 import { sentinel } from '../sentinel/sentinel.js';
 

@@ -1,10 +1,10 @@
 /** The nodes as clients of Redis Cluster and Sentinel see them. Without shards, the leader is the master of all slots. */
+
 import { createHash } from 'node:crypto';
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import { isQuorum, isVoter, majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
-import type { Client } from '../context/server-context.js';
-import { connectedMembers } from './connected-members.js';
+import type { Client, NodeInformation } from '../context/server-context.js';
 
 const ID_DIGITS = 40;
 
@@ -71,4 +71,10 @@ export function isReachable(client: Client, id: string): boolean {
 
 function isCut({ receiving, sending }: ProcessReport['peers'][number]): boolean {
   return sending === 'cut' || receiving === 'cut';
+}
+
+/** Which other members this node can send to. A connected node that is not a member replicates and decides nothing. */
+export function connectedMembers(information: NodeInformation): readonly MemberAddress[] {
+  const connected = information.peers().filter((peer) => peer.connected);
+  return information.members().filter(({ id }) => connected.some((peer) => peer.id === id));
 }

@@ -13,7 +13,7 @@ import { TrafficRecorder } from '../activity/traffic-recorder.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
 import { clientId } from '../context/client-ids.js';
 import { CommandStatistics } from '../context/command-statistics.js';
-import type { ServerContext, ServerStatistics } from '../context/server-context.js';
+import type { ClientServerOptions, ServerContext, ServerStatistics } from '../context/server-context.js';
 import { ClientMemory } from '../limits/client-memory.js';
 import { ClientPause } from '../limits/client-pause.js';
 import { TurnShare } from '../limits/turn-share.js';
@@ -43,26 +43,6 @@ const TIMERS = {
     return () => clearTimeout(timer);
   },
 };
-
-export type ClientServerOptions = Omit<
-  ServerContext,
-  | 'statistics'
-  | 'clients'
-  | 'catalog'
-  | 'pause'
-  | 'memory'
-  | 'turnShare'
-  | 'subscriptions'
-  | 'notifications'
-  | 'tracking'
-  | 'notes'
-  | 'sentinelClients'
-  | 'monitors'
-  | 'commandStatistics'
-  | 'blockedClients'
-  | 'watchers'
-  | 'recorder'
->;
 
 /** The gateways of an attached etcd have different cluster ids, and the same revisions. */
 function watchersOf({ configuration, engine }: ClientServerOptions): ServerContext['watchers'] {

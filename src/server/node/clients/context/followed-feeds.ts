@@ -1,6 +1,7 @@
 /** The feeds that a client follows: events of its node, steps of commands, messages to peers, changes of keys. */
 
 import type { Reply } from '../../../../base/resp/reply.js';
+import { toBinary } from '../../../../base/text/binary-text.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import { concernsShard } from '../../../../contracts/trace/events.js';
 import type { StepFeed } from '../../../replica/step-feed.js';
@@ -10,9 +11,8 @@ import type { MessageFeed } from '../../message-feed.js';
 
 export class FollowedFeeds {
   watcher: Pick<Watcher, 'end' | 'isEnded'> | null = null;
-  private leaveEvents: (() => void) | null = null;
-  private leaveSteps: (() => void) | null = null;
-  private leaveMessages: (() => void) | null = null;
+  /** By feed, what ends the subscription. */
+  private readonly endings = new Map<string, () => void>();
 
   constructor(
     private readonly server: {
@@ -24,35 +24,32 @@ export class FollowedFeeds {
     private readonly push: (items: readonly Reply[]) => void,
   ) {}
 
-  /** `shard`: null for all events. It replaces that of an earlier call. */
+  /** `shard`: null for all events. */
   followEvents(shard: ShardId | null): void {
-    this.leaveEvents?.();
-    this.leaveEvents = this.server.events.subscribe((event) => {
-      if (concernsShard(event, shard)) this.send('events', event);
-    });
+    this.follow('events', (send) =>
+      this.server.events.subscribe((event) => concernsShard(event, shard) && send(event)),
+    );
   }
 
   followSteps(): void {
-    this.leaveSteps ??= this.server.steps.subscribe((step) => this.send('steps', step));
+    this.follow('steps', (send) => this.server.steps.subscribe(send));
   }
 
-  /** `shard`: null for the group of all nodes. It replaces that of an earlier call. */
+  /** `shard`: null for the metadata group. */
   followMessages(shard: ShardId | null): void {
-    this.leaveMessages?.();
-    this.leaveMessages = this.server.messages.subscribe((message) => this.send('messages', message), shard);
+    this.follow('messages', (send) => this.server.messages.subscribe(send, shard));
   }
 
   stop(): void {
     this.watcher?.end(null);
-    this.leaveEvents?.();
-    this.leaveEvents = null;
-    this.leaveSteps?.();
-    this.leaveSteps = null;
-    this.leaveMessages?.();
-    this.leaveMessages = null;
+    for (const end of this.endings.values()) end();
+    this.endings.clear();
   }
 
-  private send(kind: string, value: object): void {
-    this.push([kind, Buffer.from(JSON.stringify(value), 'utf8').toString('latin1')]);
+  /** It replaces an earlier subscription to the same feed. */
+  private follow(feed: string, subscribe: (send: (value: object) => void) => () => void): void {
+    const send = (value: object): void => this.push([feed, toBinary(JSON.stringify(value))]);
+    this.endings.get(feed)?.();
+    this.endings.set(feed, subscribe(send));
   }
 }

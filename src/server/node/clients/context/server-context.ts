@@ -91,7 +91,8 @@ export interface CommandCatalog {
   find(name: BinaryString): CommandSpecification | undefined;
 }
 
-export interface ServerContext {
+/** What the node gives to its server of clients. */
+export interface ClientServerOptions {
   readonly configuration: NodeConfiguration;
   readonly engine: Engine;
   /** For dry runs. */
@@ -104,8 +105,13 @@ export interface ServerContext {
   readonly clientFaults: ClientFaults;
   readonly commandFaults: CommandFaults;
   readonly redisFaults: RedisFaults;
-  readonly statistics: ServerStatistics;
   readonly log: NodeLog;
+  /** Call this when a long request is arriving: the node may be busy with it for a while. */
+  expectLongWork(): void;
+}
+
+export interface ServerContext extends ClientServerOptions {
+  readonly statistics: ServerStatistics;
   readonly catalog: CommandCatalog;
   readonly pause: ClientPause;
   readonly blockedClients: BlockedClients;
@@ -124,8 +130,6 @@ export interface ServerContext {
   readonly commandStatistics: CommandStatistics;
   readonly recorder: Recorder;
   clients(): Iterable<Client>;
-  /** Call this when a long request is arriving: the node may be busy with it for a while. */
-  expectLongWork(): void;
 }
 
 /** What the imitated failures of Redis do to one connection. */

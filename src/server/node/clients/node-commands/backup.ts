@@ -59,7 +59,7 @@ function begin(client: Client, answer: Answer): void {
 }
 
 function readHighestToken({ server }: Client, { locks }: Engine, answer: Answer): void {
-  if (locks === undefined || server.information.clusterVersion() < APPLICATIONS_VERSION) answer(0);
+  if (server.information.clusterVersion() < APPLICATIONS_VERSION) answer(0);
   else locks.run({ type: 'floor', token: 0 }, answer);
 }
 

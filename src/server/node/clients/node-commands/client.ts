@@ -4,15 +4,15 @@ import type { connectionCommands } from '../../../../base/resp/catalog/connectio
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { TOOL_NAME } from '../../../../contracts/faults/tool-commands.js';
-import { SYNTAX_ERROR } from '../../../store/errors.js';
+import { subcommandSyntaxError } from '../../../store/commands/arity.js';
+import { parseInteger } from '../../../store/commands/integers.js';
+import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../../store/errors.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 import { kill } from './client-kill.js';
 import { clientInformation, clientList } from './client-list.js';
-import { pause, unpause } from './client-pause.js';
-import { setReplyMode } from './client-reply.js';
 import { caching, redirection, tracking, trackingInformation } from './client-tracking.js';
-import { unblock } from './client-unblock.js';
+import { timeoutOf } from './timeout-argument.js';
 
 type Subcommand = keyof Extract<
   (typeof connectionCommands)[number],
@@ -72,4 +72,61 @@ export function setName(client: Client, name: BinaryString): ErrorReply | null {
 /** Clients are never evicted by Redis's rules, so there is nothing to turn off. */
 function noEvict(_client: Client, [mode = '']: readonly BinaryString[]): Reply {
   return /^(on|off)$/i.test(mode) ? OK : SYNTAX_ERROR;
+}
+
+const BAD_MODE = new ErrorReply('ERR CLIENT PAUSE mode must be WRITE or ALL');
+
+/** CLIENT PAUSE milliseconds [WRITE | ALL] and CLIENT UNPAUSE, for the clients of this node. */
+function pause(
+  client: Client,
+  [time = '', mode = 'ALL', ...more]: readonly BinaryString[],
+  subcommand: BinaryString,
+): Reply {
+  if (more.length > 0) return subcommandSyntaxError('CLIENT', subcommand);
+  const name = upperCase(mode);
+  if (name !== 'WRITE' && name !== 'ALL') return BAD_MODE;
+  const timeoutMs = timeoutOf(time);
+  if (timeoutMs instanceof ErrorReply) return timeoutMs;
+  client.server.pause.begin(name, timeoutMs);
+  return OK;
+}
+
+function unpause(client: Client): Reply {
+  client.server.pause.end();
+  return OK;
+}
+
+/** EXEC answers with one array, which cannot leave out elements. */
+const NOT_IN_EXEC = new ErrorReply('ERR CLIENT REPLY OFF and SKIP are not allowed inside a transaction');
+
+/** CLIENT REPLY ON | OFF | SKIP: which requests are answered. */
+function setReplyMode(client: Client, [mode = '']: readonly BinaryString[]): Reply {
+  const name = upperCase(mode);
+  if (name === 'ON') {
+    client.replyMode.turnOn();
+    return OK;
+  }
+  if (name !== 'OFF' && name !== 'SKIP') return SYNTAX_ERROR;
+  if (client.isExecuting) return NOT_IN_EXEC;
+  if (name === 'OFF') client.replyMode.turnOff();
+  else client.replyMode.skipNext();
+  return OK;
+}
+
+const BAD_REASON = new ErrorReply('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
+
+/** CLIENT UNBLOCK id [TIMEOUT | ERROR]: ends a blocking command of another client of this node. 1 if that was blocked, otherwise 0. */
+function unblock(
+  { server }: Client,
+  [text = '', reason = 'TIMEOUT', ...more]: readonly BinaryString[],
+  subcommand: BinaryString,
+): Reply {
+  if (more.length > 0) return subcommandSyntaxError('CLIENT', subcommand);
+  const name = upperCase(reason);
+  if (name !== 'TIMEOUT' && name !== 'ERROR') return BAD_REASON;
+  const id = parseInteger(text);
+  if (id === null) return NOT_AN_INTEGER;
+  const blocked = [...server.clients()].find((each) => each.id === id)?.blocked ?? null;
+  blocked?.(name);
+  return blocked === null ? 0 : 1;
 }

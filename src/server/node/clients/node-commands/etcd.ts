@@ -1,11 +1,11 @@
 /** ETCD STATUS | LEADER | TRANSFER node | MEMBERS | HELP. */
 
-import { ErrorReply, MapReply, SimpleString } from '../../../../base/resp/reply.js';
+import { ErrorReply, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { ETCD_FIELDS } from '../../../../contracts/report/etcd-report.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
 import type { NodeBehaviour } from '../context/node-command.js';
-import { answerAboutMembers, MEMBER_HELP } from './members.js';
+import { answerAboutMembers, leaderReply, MEMBER_HELP } from './members.js';
 import { processReport } from './process-report.js';
 
 const HELP: readonly string[] = [
@@ -31,16 +31,9 @@ export const etcd: NodeBehaviour = {
       case 'STATUS':
         engine.probe((status) => answer(writeFields(ETCD_FIELDS, { ...status, ...processReport(client) })));
         return;
-      case 'LEADER': {
-        const { leader, term } = engine.status();
-        answer(
-          new MapReply([
-            ['leader', leader],
-            ['term', term],
-          ]),
-        );
+      case 'LEADER':
+        answer(leaderReply(engine.status()));
         return;
-      }
       case 'TRANSFER':
         engine.transferLeadership(rest[0] ?? '', answer);
         return;

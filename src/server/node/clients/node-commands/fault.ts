@@ -14,8 +14,7 @@ import type { LinkDirection } from '../../faults/link-faults.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { ServerContext } from '../context/server-context.js';
 import { linkRuleOf, splitDuration } from './fault-arguments.js';
-import { isolationOf, type Link, linkFaultOf, slotEndOf } from './fault-description.js';
-import { OWN_FAULTS } from './own-faults.js';
+import { isolationOf, type Link, linkFaultOf, OWN_FAULTS, slotEndOf } from './fault-description.js';
 
 const HELP: readonly string[] = [
   'FAULT ISOLATE [FOR milliseconds]: drop every message to and from the peers of this node.',
@@ -46,14 +45,15 @@ const ALL_PEERS_NAME = '*';
 
 export const fault: NodeBehaviour = {
   run: immediately(({ server }, [, subcommand = '', ...words]) => {
-    switch (upperCase(subcommand)) {
+    const name = upperCase(subcommand);
+    if (OF_OWN_DATA.has(name) && server.engine.memory === null) return NO_OWN_DATA;
+    switch (name) {
       case 'ISOLATE':
-        return hasOwnData(server) ? isolate(server, words) : NO_OWN_DATA;
+        return isolate(server, words);
       case 'LINK':
-        return hasOwnData(server) ? changeLink(server, words) : NO_OWN_DATA;
+        return changeLink(server, words);
       case 'DISK':
       case 'CLOCK':
-        return hasOwnData(server) ? disturbNode(server, subcommand, words) : NO_OWN_DATA;
       case 'CLIENT':
         return disturbNode(server, subcommand, words);
       case 'HEAL':
@@ -66,13 +66,10 @@ export const fault: NodeBehaviour = {
   }),
 };
 
+const OF_OWN_DATA: ReadonlySet<string> = new Set(['ISOLATE', 'LINK', 'DISK', 'CLOCK']);
 const NO_OWN_DATA = new ErrorReply(
   'NOTSUPPORTED this node is a gateway to etcd, which has its own links, disks and clocks. Pause the node instead',
 );
-
-function hasOwnData({ engine }: ServerContext): boolean {
-  return engine.memory !== null;
-}
 
 function isolate(server: ServerContext, words: readonly BinaryString[]): Reply {
   const timed = splitDuration(words);

@@ -8,8 +8,7 @@ import { ETCD_FIELDS } from '../../../../contracts/report/etcd-report.js';
 import { infoFields } from '../../../../contracts/report/fields.js';
 import { PAXOS_FIELDS, roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
 import { RAFT_FIELDS } from '../../../../contracts/report/raft-report.js';
-import { connectedMembers } from '../cluster/connected-members.js';
-import { clusterHash } from '../cluster/masters.js';
+import { clusterHash, connectedMembers } from '../cluster/masters.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 import { isMaster, isSoleMaster, isStandalone, modeOf, portOf } from '../endpoint/identity.js';
@@ -37,7 +36,9 @@ export const info: NodeBehaviour = {
       EVERYTHING.some((name) => wanted.has(name)) ||
       (title !== COMMANDS_TITLE && (wanted.size === 0 || wanted.has('default')));
     const sections = [...SECTIONS, engineSection(client)];
-    const text = sections.filter(({ title }) => isWanted(title)).map((section) => render(section, client));
+    const text = sections
+      .filter(({ title }) => isWanted(title))
+      .map(({ fields, title }) => renderFields(title, fields(client)));
     if (!isWanted('Keyspace')) answer(new VerbatimReply(text.join('\r\n')));
     else {
       keyspaceFields(client, (fields) => {
@@ -87,10 +88,6 @@ function engineSection({ server }: Client): Section {
         ],
       };
   }
-}
-
-function render({ title, fields }: Section, client: Client): string {
-  return renderFields(title, fields(client));
 }
 
 function renderFields(title: string, fields: readonly Field[]): string {

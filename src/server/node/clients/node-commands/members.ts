@@ -3,12 +3,14 @@
  * A change is answered once it is complete.
  */
 
-import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { EngineName } from '../../../../contracts/report/engines.js';
+import type { EtcdStatus } from '../../../../contracts/report/etcd-report.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
 import { MEMBER_FIELDS } from '../../../../contracts/report/member-report.js';
 import { reasonAgainstName } from '../../../../contracts/report/node-names.js';
+import type { RaftStatus } from '../../../../contracts/report/raft-report.js';
 import { reasonAgainstWeight } from '../../../../contracts/shards/placement.js';
 import { type MemberChange, memberRole, NO_CHANGE } from '../../../../protocols/consensus/member-change.js';
 import { membersOf } from '../../../../protocols/consensus/quorum.js';
@@ -58,6 +60,13 @@ export function answerAboutMembers(
   else if (engine.changeMembers === null) answer(GATEWAYS);
   else engine.changeMembers(change, answer);
   return true;
+}
+
+export function leaderReply({ leader, term }: RaftStatus | EtcdStatus): Reply {
+  return new MapReply([
+    ['leader', leader],
+    ['term', term],
+  ]);
 }
 
 /** Undefined if the subcommand changes no members. */

@@ -17,7 +17,7 @@ import type { WriteCommand } from '../../../store/command.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 import { scopedEngine } from '../shards/shard-scope.js';
-import { answerAboutMembers, MEMBER_HELP } from './members.js';
+import { answerAboutMembers, leaderReply, MEMBER_HELP } from './members.js';
 import { processReport } from './process-report.js';
 
 const LOG_COUNT = 10;
@@ -62,7 +62,7 @@ export const raft: NodeBehaviour = {
         status(client, engine, first, answer);
         return;
       case 'LEADER':
-        answer(leader(engine));
+        answer(leaderReply(engine.status()));
         return;
       case 'LOG':
         answer(log(engine, first, second));
@@ -75,14 +75,6 @@ export const raft: NodeBehaviour = {
     }
   },
 };
-
-function leader(engine: RaftNodeEngine): Reply {
-  const { leader: id, term } = engine.status();
-  return new MapReply([
-    ['leader', id],
-    ['term', term],
-  ]);
-}
 
 function status(
   client: Client,

@@ -7,7 +7,7 @@ import type { Reply } from '../../../../base/resp/reply.js';
 import type { EtcdStatus } from '../../../../contracts/report/etcd-report.js';
 import type { RaftStatus } from '../../../../contracts/report/raft-report.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import { connectedMembers } from '../cluster/connected-members.js';
+import { connectedMembers } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 import { isMaster, isSoleMaster, portOf } from '../endpoint/identity.js';

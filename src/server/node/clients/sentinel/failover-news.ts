@@ -1,7 +1,7 @@
 /** The messages with which Sentinel announces a new master. Each node sends them to its own subscribers. */
 
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
-import { connectedMembers } from '../cluster/connected-members.js';
+import { connectedMembers } from '../cluster/masters.js';
 import type { ServerContext } from '../context/server-context.js';
 import { isStandalone } from '../endpoint/identity.js';
 import type { Receiver } from '../pubsub/subscriptions.js';

@@ -5,7 +5,6 @@
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import type { Ballot } from '../../../../protocols/paxos/ballot.js';
 import type {
   Addressed,
   CollectionMessage,
@@ -14,19 +13,24 @@ import type {
   RecoveryMessage,
   ScanMessage,
 } from '../../../../protocols/paxos/messages.js';
-import type { Acceptance, RegisterBallot } from '../../../../protocols/paxos/register.js';
+import type { RegisterBallot } from '../../../../protocols/paxos/register.js';
 import {
+  type ByteSink,
   readAcceptance,
   readAges,
   readBallot,
   readFlag,
+  readList,
   readMembership,
+  readOptional,
   readValue,
   readWhole,
   writeAcceptance,
   writeAges,
   writeBallot,
+  writeList,
   writeMembership,
+  writeOptional,
   writeValue,
 } from '../../../replica/paxos/register-codec.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
@@ -54,6 +58,8 @@ const TYPES = [
   'scanned',
 ] as const satisfies readonly PaxosMessage['type'][];
 
+type RoundMessage = Extract<PaxosMessage, RegisterBallot>;
+
 /** Appends a message. */
 export function encodePaxosMessage(output: OutputBuffer, message: PaxosMessage): void {
   output.writeByte(TYPES.indexOf(message.type));
@@ -63,36 +69,29 @@ export function encodePaxosMessage(output: OutputBuffer, message: PaxosMessage):
   else if ('recovery' in message) writeRecovery(output, message);
   else if ('scan' in message) writeScan(output, message);
   else if ('membership' in message) writeConfigured(output, message);
-  else writeFields(output, message);
+  else if (message.type === 'chosen') writeList(output, message.registers, writeRound);
+  else writeOfRound(output, message);
 }
 
-function writeFields(
-  output: OutputBuffer,
-  message: Exclude<PaxosMessage, CollectionMessage | RecoveryMessage | ScanMessage | Configured>,
-): void {
-  if (message.type === 'chosen') {
-    writeRegisters(output, message.registers);
-    return;
-  }
-  output.writeString(message.key);
-  writeBallot(output, message.ballot);
+function writeOfRound(output: OutputBuffer, message: RoundMessage): void {
+  writeRound(output, message);
   switch (message.type) {
     case 'prepare':
       output.writeFloat64(message.age);
       return;
     case 'promise':
-      writeOptionalAcceptance(output, message.accepted);
+      writeOptional(output, message.accepted, writeAcceptance);
       return;
     case 'accept':
       output.writeFloat64(message.age);
       writeValue(output, message.value);
-      writeOptionalBallot(output, message.next);
+      writeOptional(output, message.next, writeBallot);
       return;
     case 'accepted':
       output.writeByte(message.nextPromised ? 1 : 0);
       return;
     case 'rejected':
-      writeOptionalBallot(output, message.promised);
+      writeOptional(output, message.promised, writeBallot);
       return;
   }
 }
@@ -102,7 +101,7 @@ function writeCollection(output: OutputBuffer, message: CollectionMessage): void
   switch (message.type) {
     case 'invalidate':
     case 'remove':
-      writeRegisters(output, message.registers);
+      writeList(output, message.registers, writeRound);
       return;
     case 'invalidated':
       output.writeFloat64(message.age);
@@ -127,7 +126,7 @@ function writeRecovery(output: OutputBuffer, message: RecoveryMessage): void {
       writeBallot(output, message.floor);
       return;
     case 'floorRaised':
-      writeOptionalAcceptance(output, message.members);
+      writeOptional(output, message.members, writeAcceptance);
       return;
     case 'recall':
       return;
@@ -139,17 +138,17 @@ function writeScan(output: OutputBuffer, message: ScanMessage): void {
   output.writeFloat64(message.page);
   if (message.type === 'scan') output.writeCount(message.countMax);
   else {
-    writeOptionalNumber(output, message.next);
+    writeOptional(output, message.next, writeNumber);
     output.writeFloat64(message.size);
     output.writeFloat64(message.counter);
-    writeRegisters(output, message.registers);
+    writeList(output, message.registers, writeRound);
   }
 }
 
 function writeConfigured(output: OutputBuffer, { counter, membership, progress }: Configured): void {
   writeMembership(output, membership);
   output.writeFloat64(counter);
-  writeOptionalNumber(output, progress?.scanned ?? null);
+  writeOptional(output, progress?.scanned ?? null, writeNumber);
   if (progress !== null) output.writeFloat64(progress.total);
 }
 
@@ -167,103 +166,103 @@ export function decodePaxosMessage(reader: PayloadReader, from: NodeId, to: Node
 }
 
 function readFields(reader: PayloadReader, type: PaxosMessage['type'], addressed: Addressed): PaxosMessage {
-  // The messages of rounds are frequent, and copying the fields of other objects takes long.
-  const { groupId, from, to, version } = addressed;
   switch (type) {
-    case 'prepare': {
-      const key = reader.readString();
-      const ballot = readBallot(reader);
-      return { groupId, from, to, version, type, key, ballot, age: readWhole(reader) };
+    case 'prepare':
+    case 'promise':
+    case 'accept':
+    case 'accepted':
+    case 'rejected':
+      return readOfRound(reader, type, addressed);
+    case 'chosen': {
+      const { groupId, from, to, version } = addressed;
+      return { groupId, from, to, version, type, registers: readList(reader, readRound) };
     }
-    case 'promise': {
-      const key = reader.readString();
-      const ballot = readBallot(reader);
-      const accepted = readOptionalAcceptance(reader);
-      return { groupId, from, to, version, type, key, ballot, accepted };
-    }
-    case 'accept': {
-      const key = reader.readString();
-      const ballot = readBallot(reader);
-      const age = readWhole(reader);
-      const value = readValue(reader);
-      return { groupId, from, to, version, type, key, ballot, age, value, next: readOptionalBallot(reader) };
-    }
-    case 'accepted': {
-      const key = reader.readString();
-      const ballot = readBallot(reader);
-      return { groupId, from, to, version, type, key, ballot, nextPromised: readFlag(reader) };
-    }
-    case 'rejected': {
-      const key = reader.readString();
-      const ballot = readBallot(reader);
-      return { groupId, from, to, version, type, key, ballot, promised: readOptionalBallot(reader) };
-    }
-    case 'chosen':
-      return { groupId, from, to, version, type, registers: readRegisters(reader) };
     case 'recall':
     case 'recalled':
     case 'raiseFloor':
     case 'floorRaised':
-      return readRecovery(reader, type, { ...addressed, recovery: readWhole(reader) });
-    case 'configured':
-      return {
-        ...addressed,
-        type,
-        membership: readMembership(reader),
-        counter: readWhole(reader),
-        progress: readProgress(reader),
-      };
+      return readRecovery(reader, type, addressed);
+    case 'configured': {
+      const membership = readMembership(reader);
+      return { ...addressed, type, membership, counter: readWhole(reader), progress: readProgress(reader) };
+    }
     case 'scan':
     case 'scanned':
-      return readScan(reader, type, { ...addressed, scan: readWhole(reader), page: readWhole(reader) });
+      return readScan(reader, type, addressed);
     default:
-      return readCollection(reader, type, { ...addressed, collection: readWhole(reader) });
+      return readCollection(reader, type, addressed);
   }
 }
 
-function readRecovery(
-  reader: PayloadReader,
-  type: RecoveryMessage['type'],
-  addressed: Addressed & { readonly recovery: number },
-): RecoveryMessage {
+function readOfRound(reader: PayloadReader, type: RoundMessage['type'], addressed: Addressed): RoundMessage {
+  // The messages of rounds are frequent, and copying the fields of other objects takes long.
+  const { groupId, from, to, version } = addressed;
+  const { ballot, key } = readRound(reader);
+  switch (type) {
+    case 'prepare':
+      return { groupId, from, to, version, type, key, ballot, age: readWhole(reader) };
+    case 'promise':
+      return {
+        groupId,
+        from,
+        to,
+        version,
+        type,
+        key,
+        ballot,
+        accepted: readOptional(reader, readAcceptance),
+      };
+    case 'accept': {
+      const age = readWhole(reader);
+      const value = readValue(reader);
+      const next = readOptional(reader, readBallot);
+      return { groupId, from, to, version, type, key, ballot, age, value, next };
+    }
+    case 'accepted':
+      return { groupId, from, to, version, type, key, ballot, nextPromised: readFlag(reader) };
+    case 'rejected':
+      return { groupId, from, to, version, type, key, ballot, promised: readOptional(reader, readBallot) };
+  }
+}
+
+function readRecovery(reader: PayloadReader, type: RecoveryMessage['type'], head: Addressed): PaxosMessage {
+  const addressed = { ...head, recovery: readWhole(reader) };
   switch (type) {
     case 'recalled':
       return { ...addressed, type, counter: readWhole(reader), age: readWhole(reader) };
     case 'raiseFloor':
       return { ...addressed, type, floor: readBallot(reader) };
     case 'floorRaised':
-      return { ...addressed, type, members: readOptionalAcceptance(reader) };
+      return { ...addressed, type, members: readOptional(reader, readAcceptance) };
     case 'recall':
       return { ...addressed, type };
   }
 }
 
-function readScan(
-  reader: PayloadReader,
-  type: ScanMessage['type'],
-  addressed: Addressed & { readonly scan: number; readonly page: number },
-): ScanMessage {
+function readScan(reader: PayloadReader, type: ScanMessage['type'], head: Addressed): PaxosMessage {
+  const addressed = { ...head, scan: readWhole(reader), page: readWhole(reader) };
   if (type === 'scan') return { ...addressed, type, countMax: reader.readCount() };
-  const next = readOptionalNumber(reader);
+  const next = readOptional(reader, readWhole);
   const size = readWhole(reader);
   const counter = readWhole(reader);
-  return { ...addressed, type, next, size, counter, registers: readRegisters(reader) };
+  return { ...addressed, type, next, size, counter, registers: readList(reader, readRound) };
 }
 
 function readProgress(reader: PayloadReader): Configured['progress'] {
-  const scanned = readOptionalNumber(reader);
+  const scanned = readOptional(reader, readWhole);
   return scanned === null ? null : { scanned, total: readWhole(reader) };
 }
 
 function readCollection(
   reader: PayloadReader,
   type: CollectionMessage['type'],
-  addressed: Addressed & { readonly collection: number },
-): CollectionMessage {
+  head: Addressed,
+): PaxosMessage {
+  const addressed = { ...head, collection: readWhole(reader) };
   switch (type) {
     case 'invalidate':
     case 'remove':
-      return { ...addressed, type, registers: readRegisters(reader) };
+      return { ...addressed, type, registers: readList(reader, readRound) };
     case 'invalidated':
       return { ...addressed, type, age: readWhole(reader) };
     case 'raiseAges':
@@ -274,49 +273,15 @@ function readCollection(
   }
 }
 
+function writeNumber(sink: ByteSink, value: number): void {
+  sink.writeFloat64(value);
+}
+
+function writeRound(sink: ByteSink, { ballot, key }: RegisterBallot): void {
+  sink.writeString(key);
+  writeBallot(sink, ballot);
+}
+
 function readRound(reader: PayloadReader): RegisterBallot {
   return { key: reader.readString(), ballot: readBallot(reader) };
-}
-
-function writeOptionalBallot(output: OutputBuffer, ballot: Ballot | null): void {
-  output.writeByte(ballot === null ? 0 : 1);
-  if (ballot !== null) writeBallot(output, ballot);
-}
-
-function readOptionalBallot(reader: PayloadReader): Ballot | null {
-  return readFlag(reader) ? readBallot(reader) : null;
-}
-
-function writeRegisters(output: OutputBuffer, registers: readonly RegisterBallot[]): void {
-  output.writeCount(registers.length);
-  for (const { key, ballot } of registers) {
-    output.writeString(key);
-    writeBallot(output, ballot);
-  }
-}
-
-function writeOptionalAcceptance(output: OutputBuffer, acceptance: Acceptance | null): void {
-  output.writeByte(acceptance === null ? 0 : 1);
-  if (acceptance !== null) writeAcceptance(output, acceptance);
-}
-
-function readOptionalAcceptance(reader: PayloadReader): Acceptance | null {
-  return readFlag(reader) ? readAcceptance(reader) : null;
-}
-
-function writeOptionalNumber(output: OutputBuffer, value: number | null): void {
-  output.writeByte(value === null ? 0 : 1);
-  if (value !== null) output.writeFloat64(value);
-}
-
-function readOptionalNumber(reader: PayloadReader): number | null {
-  return readFlag(reader) ? readWhole(reader) : null;
-}
-
-/** Allocates only for registers that are present, whatever count is declared. */
-function readRegisters(reader: PayloadReader): readonly RegisterBallot[] {
-  const count = reader.readCount();
-  const registers: RegisterBallot[] = [];
-  while (registers.length < count) registers.push(readRound(reader));
-  return registers;
 }

@@ -2,6 +2,7 @@
  * Replies as bytes between nodes. The Redis protocol is not suitable: neither version distinguishes all kinds
  * of replies, and a follower answers each client in the version that the client chose.
  */
+
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import {
@@ -19,6 +20,7 @@ import {
   VerbatimReply,
 } from '../../../../base/resp/reply.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
+import { readList } from '../../../replica/paxos/register-codec.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 
 /** How deeply replies may be nested. */
@@ -155,12 +157,8 @@ function readBigInteger(reader: PayloadReader): bigint {
   return BigInt(digits);
 }
 
-/** Allocates only for items that are present, whatever count is declared. */
 function readItems(reader: PayloadReader, depth: number): Reply[] {
-  const count = reader.readCount();
-  const items: Reply[] = [];
-  while (items.length < count) items.push(decodeReply(reader, depth + 1));
-  return items;
+  return readList(reader, () => decodeReply(reader, depth + 1));
 }
 
 function readPairs(reader: PayloadReader, depth: number): (readonly [Reply, Reply])[] {

@@ -1,10 +1,11 @@
 /** The frames that only nodes with shards send. */
+
 import { asBuffer } from '../../../../base/bytes/as-buffer.js';
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import { PayloadReader } from '../../../../base/bytes/payload-reader.js';
-import type { Reply } from '../../../../base/resp/reply.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
+import { readList } from '../../../replica/paxos/register-codec.js';
 import { type ShardNews, STREAM_STEPS, type StreamMessage } from '../../../replica/replica-message.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 import {
@@ -76,8 +77,7 @@ export function decodeStream(reader: PayloadReader): StreamMessage {
   const step = STREAM_STEPS[reader.readByte()];
   if (step === undefined) throw new MalformedFrameError('unknown step of a stream');
   const head = { streamId: readInteger(reader), sequence: readInteger(reader), bytes: readInteger(reader) };
-  const items: Reply[] = [];
-  for (let left = reader.readCount(); left > 0; left -= 1) items.push(decodeReply(reader));
+  const items = readList(reader, decodeReply);
   reader.expectEnd();
   return { type: 'stream', step, ...head, items };
 }

@@ -1,16 +1,22 @@
 /** Requests and answers between Paxos replicas about their keys, as bytes. */
+
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import { compareBallots } from '../../../../protocols/paxos/ballot.js';
 import type { InspectedRegister } from '../../../replica/engine.js';
 import {
+  type ByteSink,
   readAcceptance,
   readBallot,
   readFlag,
+  readList,
+  readOptional,
   writeAcceptance,
   writeBallot,
+  writeList,
+  writeOptional,
 } from '../../../replica/paxos/register-codec.js';
-import type { KeyPage, ListedKey, SurveyMessage } from '../../../replica/paxos/survey-messages.js';
+import type { ListedKey, SurveyMessage } from '../../../replica/paxos/survey-messages.js';
 import { HASH_LIMIT } from '../../../store/keyspace/key-hash.js';
 import { INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
@@ -36,14 +42,14 @@ export function encodeSurveyMessage(output: OutputBuffer, message: SurveyMessage
       return;
     case 'keysListed':
       output.writeByte(message.isRecovering ? 1 : 0);
-      writePage(output, message);
+      output.writeCount(message.nextHash);
+      writeList(output, message.keys, writeKey);
       return;
     case 'inspectRegister':
       output.writeString(message.key);
       return;
     case 'registerInspected':
-      output.writeByte(message.register === null ? 0 : 1);
-      if (message.register !== null) writeRegister(output, message.register);
+      writeOptional(output, message.register, writeRegister);
       return;
   }
 }
@@ -74,37 +80,30 @@ function readFields(reader: PayloadReader, type: SurveyMessage['type'], request:
       return { type, request, version, database, fromHash, countMax };
     }
     case 'keysListed':
-      return { type, request, isRecovering: readFlag(reader), ...readPage(reader) };
+      return {
+        type,
+        request,
+        isRecovering: readFlag(reader),
+        nextHash: readHash(reader),
+        keys: readList(reader, readKey),
+      };
     case 'inspectRegister':
       return { type, request, key: reader.readString() };
     case 'registerInspected':
-      return { type, request, register: readFlag(reader) ? readRegister(reader) : null };
+      return { type, request, register: readOptional(reader, readRegister) };
   }
 }
 
-function writePage(output: OutputBuffer, { keys, nextHash }: KeyPage): void {
-  output.writeCount(nextHash);
-  output.writeCount(keys.length);
-  for (const { ballot, expiresAtMs, key } of keys) {
-    output.writeString(key);
-    writeBallot(output, ballot);
-    output.writeFloat64(expiresAtMs);
-  }
+function writeKey(output: ByteSink, { ballot, expiresAtMs, key }: ListedKey): void {
+  output.writeString(key);
+  writeBallot(output, ballot);
+  output.writeFloat64(expiresAtMs);
 }
 
-/** Allocates only for keys that are present, whatever count is declared. */
-function readPage(reader: PayloadReader): KeyPage {
-  const nextHash = readHash(reader);
-  const count = reader.readCount();
-  const keys: ListedKey[] = [];
-  while (keys.length < count) {
-    const key = reader.readString();
-    const ballot = readBallot(reader);
-    const expiresAtMs = reader.readFloat64();
-    if (Number.isNaN(expiresAtMs)) throw new MalformedFrameError('invalid time');
-    keys.push({ key, ballot, expiresAtMs });
-  }
-  return { keys, nextHash };
+function readKey(reader: PayloadReader): ListedKey {
+  const listed = { key: reader.readString(), ballot: readBallot(reader), expiresAtMs: reader.readFloat64() };
+  if (Number.isNaN(listed.expiresAtMs)) throw new MalformedFrameError('invalid time');
+  return listed;
 }
 
 function readHash(reader: PayloadReader): number {
@@ -113,17 +112,16 @@ function readHash(reader: PayloadReader): number {
   return hash;
 }
 
-function writeRegister(output: OutputBuffer, { accepted, isChosen, promised }: InspectedRegister): void {
+function writeRegister(output: ByteSink, { accepted, isChosen, promised }: InspectedRegister): void {
   writeBallot(output, promised);
   output.writeByte(isChosen ? 1 : 0);
-  output.writeByte(accepted === null ? 0 : 1);
-  if (accepted !== null) writeAcceptance(output, accepted);
+  writeOptional(output, accepted, writeAcceptance);
 }
 
 function readRegister(reader: PayloadReader): InspectedRegister {
   const promised = readBallot(reader);
   const isChosen = readFlag(reader);
-  const accepted = readFlag(reader) ? readAcceptance(reader) : null;
+  const accepted = readOptional(reader, readAcceptance);
   if (accepted !== null && compareBallots(accepted.ballot, promised) > 0) {
     throw new MalformedFrameError('it accepted a ballot that it had not promised');
   }
