@@ -59,8 +59,8 @@ export class EtcdReplica implements NodeReplica {
   /** There is nothing on disk. */
   checkDisk(): void {}
 
-  handOver(_isConnected: (peer: string) => boolean, patienceMs: number): Promise<void> {
-    return waitUntil(() => this.engine.unansweredWrites === 0, patienceMs, this.host);
+  handOver(_isConnected: (peer: string) => boolean, timeoutMs: number): Promise<void> {
+    return waitUntil(() => this.engine.unansweredWrites === 0, timeoutMs, this.host);
   }
 
   stop(): void {

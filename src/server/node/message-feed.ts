@@ -37,7 +37,7 @@ export class MessageFeed {
     return this.listeners.size > 0;
   }
 
-  /** `shard`: null for the group of all nodes. Returns the function that ends the subscription. */
+  /** `shard`: null for the metadata group. Returns the function that ends the subscription. */
   subscribe(listener: MessageListener, shard: ShardId | null = null): () => void {
     this.listeners.set(listener, shard);
     return () => this.listeners.delete(listener);

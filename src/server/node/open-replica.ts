@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type NodeConfiguration, SURVIVOR_FILE } from '../../contracts/configuration/configuration.js';
 import { newConfiguration } from '../../protocols/consensus/configuration.js';
 import type { Configuration } from '../../protocols/consensus/types.js';
+import type { CommonSettings } from '../replica/common-settings.js';
 import type { Host } from '../replica/host.js';
 import type { NodeReplica } from '../replica/node-replica.js';
 import { PaxosReplica } from '../replica/paxos/paxos-replica.js';
@@ -71,22 +72,14 @@ function intactFolders({ dataFolder }: NodeConfiguration): readonly string[] {
     .filter(existsSync);
 }
 
-function tickMsOf(heartbeatMs: number): number {
-  return Math.max(1, Math.round(heartbeatMs / TICKS_PER_HEARTBEAT));
-}
-
 export function raftSettings(configuration: NodeConfiguration): RaftReplicaSettings {
-  const { heartbeatMs, electionTimeoutMs, limits } = configuration;
-  const tickMs = tickMsOf(heartbeatMs);
+  const { heartbeatMs, electionTimeoutMs } = configuration;
+  const tickMs = Math.max(1, Math.round(heartbeatMs / TICKS_PER_HEARTBEAT));
   const electionTimeoutTicksMin = Math.ceil(electionTimeoutMs / tickMs);
   return {
-    id: configuration.nodeId,
+    ...commonSettings(configuration),
     bootstrap: configurationAtStart(configuration),
-    dataFolder: configuration.dataFolder,
     tickMs,
-    requestTimeoutMs: limits.requestTimeoutMs,
-    snapshotLogBytes: snapshotLogBytes(configuration),
-    dataBytesMax: configuration.dataBytesMax ?? memoryShare(configuration.members.length),
     raft: {
       electionTimeoutTicksMin,
       electionTimeoutTicksMax: 2 * electionTimeoutTicksMin,
@@ -106,13 +99,18 @@ function configurationAtStart({ founders, members }: NodeConfiguration): Configu
   return newConfiguration(founders, members);
 }
 
-/**
- * All nodes write the same log, often to the same disk. If they all took snapshots at once, all of them would
- * slow down, so each node waits a little longer than the one before it.
- */
-function snapshotLogBytes({ nodeId, members, limits }: NodeConfiguration): number {
+function commonSettings(configuration: NodeConfiguration): Omit<CommonSettings, 'tickMs'> {
+  const { dataFolder, limits, members, nodeId } = configuration;
   const rank = members.findIndex((member) => member.id === nodeId);
-  return Math.round(limits.snapshotLogBytes * (1 + rank / (2 * members.length)));
+  return {
+    id: nodeId,
+    dataFolder,
+    requestTimeoutMs: limits.requestTimeoutMs,
+    // All nodes write the same log, often to the same disk. If they all took snapshots at once, all of them would
+    // slow down, so each node waits a little longer than the one before it.
+    snapshotLogBytes: Math.round(limits.snapshotLogBytes * (1 + rank / (2 * members.length))),
+    dataBytesMax: configuration.dataBytesMax ?? memoryShare(members.length),
+  };
 }
 
 /** Short, so that a proposer that lost does not wait long. An idle tick costs almost nothing. */
@@ -122,14 +120,10 @@ export function paxosSettings(configuration: NodeConfiguration): PaxosReplicaSet
   const { limits } = configuration;
   const ticksOf = (ms: number): number => Math.max(1, Math.ceil(ms / PAXOS_TICK_MS));
   return {
-    id: configuration.nodeId,
+    ...commonSettings(configuration),
     configuration: configurationAtStart(configuration),
-    dataFolder: configuration.dataFolder,
     tickMs: PAXOS_TICK_MS,
     messageDelayMs: configuration.messageDelayMs ?? 0,
-    requestTimeoutMs: limits.requestTimeoutMs,
-    snapshotLogBytes: snapshotLogBytes(configuration),
-    dataBytesMax: configuration.dataBytesMax ?? memoryShare(configuration.members.length),
     paxos: {
       requestTicks: ticksOf(limits.requestTimeoutMs),
       resendTicks: ticksOf(RESEND_MS),

@@ -16,8 +16,8 @@ import { commandFor } from '../store/revised-commands.js';
 import { mayBlock, waitOf } from './blocking/parse-wait.js';
 import type { Wait } from './blocking/wait.js';
 import type { Answer, Engine } from './engine.js';
+import type { Locks } from './locks/lock-request.js';
 import { parseLockRequest } from './locks/lock-request.js';
-import type { Locks } from './locks/locks.js';
 
 type Words = readonly BinaryString[];
 

@@ -18,7 +18,7 @@ import type { ChangeFeed } from '../store/changes/change.js';
 import type { ReadCommand, SingleCommand, TransactionCommand, WriteCommand } from '../store/command.js';
 import type { Audience } from '../store/publication.js';
 import type { KeyCopy } from './key-copy.js';
-import type { Locks } from './locks/locks.js';
+import type { Locks } from './locks/lock-request.js';
 import type { Stream, StreamReader } from './shards/streams/stream.js';
 import type { ChangeHistory } from './watch/history.js';
 

@@ -34,22 +34,22 @@ export interface NodeReplica {
   checkDisk(): void;
   /**
    * Waits until requests in progress are answered, then transfers leadership if this node leads. Each step
-   * gives up after `patienceMs`, so a node that should stop always does.
+   * gives up after `timeoutMs`, so a node that should stop always does.
    */
-  handOver(isConnected: (peer: NodeId) => boolean, patienceMs: number): Promise<void>;
+  handOver(isConnected: (peer: NodeId) => boolean, timeoutMs: number): Promise<void>;
   /** The replica does nothing after this. */
   stop(): void;
   /** Resolves once all pending writes are durable and the files are closed. */
   close(): Promise<void>;
 }
 
-/** Resolves once `condition` holds, or after `patienceMs`. */
+/** Resolves once `condition` holds, or after `timeoutMs`. */
 export function waitUntil(
   condition: () => boolean,
-  patienceMs: number,
+  timeoutMs: number,
   host: Pick<Host, 'every' | 'nowMs'>,
 ): Promise<void> {
-  const deadlineMs = host.nowMs() + patienceMs;
+  const deadlineMs = host.nowMs() + timeoutMs;
   return new Promise((resolve) => {
     if (condition()) {
       resolve();

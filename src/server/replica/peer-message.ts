@@ -25,7 +25,7 @@ export function peerMessage(message: ReplicaMessage): PeerMessage | null {
   }
 }
 
-/** The messages in a frame, each with its shard; null for the group of all nodes. */
+/** The messages in a frame, each with its shard; null for the metadata group. */
 export function partsOf(frame: ReplicaMessage): readonly (readonly [ShardId | null, ReplicaMessage])[] {
   switch (frame.type) {
     case 'heartbeats':

@@ -107,7 +107,7 @@ interface Heartbeats {
 }
 
 /** What the leader of a shard tells all nodes, once it has committed an entry of its term. */
-export interface ShardNews {
+export interface RoutingUpdate {
   readonly shard: ShardId;
   readonly term: Term;
   readonly commitIndex: LogIndex;
@@ -118,7 +118,7 @@ export interface ShardNews {
 /** About the shards that the sender leads. */
 interface News {
   readonly type: 'news';
-  readonly shards: readonly ShardNews[];
+  readonly shards: readonly RoutingUpdate[];
 }
 
 export type GroupMessage =

@@ -12,7 +12,7 @@ import { partsOf } from './peer-message.js';
 import { type ReplicaMessage, unbatched } from './replica-message.js';
 
 interface GroupsMessage {
-  /** Null without shards, and for the group of all nodes. */
+  /** Null without shards, and for the metadata group. */
   readonly shard: ShardId | null;
   readonly traced: TracedMessage;
 }

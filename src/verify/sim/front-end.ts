@@ -3,7 +3,7 @@ import type { BlockingSettings } from '../../server/replica/blocking/waiting-roo
 import { Dispatcher, routeOf, runLockCommand } from '../../server/replica/dispatch.js';
 import type { Answer, Engine } from '../../server/replica/engine.js';
 import type { Host } from '../../server/replica/host.js';
-import type { Locks } from '../../server/replica/locks/locks.js';
+import type { Locks } from '../../server/replica/locks/lock-request.js';
 import type { HistoryCommand } from '../check/history.js';
 
 const SUBSCRIBE_AGAIN_MS = 100;

@@ -2,8 +2,7 @@
 import { LOCKS_LISTED_MAX } from '../../../base/resp/lock-limits.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import type { Answer } from '../../replica/engine.js';
-import type { LockRequest } from '../../replica/locks/lock-request.js';
-import type { Locks } from '../../replica/locks/locks.js';
+import type { LockRequest, Locks } from '../../replica/locks/lock-request.js';
 import { ReplicatedLocks } from '../../replica/locks/replicated-locks.js';
 import type { ChangeFeed, Commit } from '../../store/changes/change.js';
 import { LockCommand } from '../../store/locks/handlers.js';

@@ -1,20 +1,15 @@
 /** Waits for a port that the previous process of a node may still be closing. */
+
 import { createServer } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { pollUntil } from '../../../base/system/poll.js';
 import { FatalError } from '../fatal-error.js';
 
 const CLOSING_MS_MAX = 2000;
-const POLL_MS = 20;
 
 /** Throws `PORT_TAKEN` if another program keeps listening there. */
 export async function awaitFreePort(port: number): Promise<void> {
-  const deadline = performance.now() + CLOSING_MS_MAX;
-  while (!(await isFree(port))) {
-    if (performance.now() >= deadline) {
-      throw new FatalError('PORT_TAKEN', `Port ${port} is in use by another process.`);
-    }
-    await sleep(POLL_MS);
-  }
+  if (await pollUntil({ timeoutMs: CLOSING_MS_MAX }, () => isFree(port))) return;
+  throw new FatalError('PORT_TAKEN', `Port ${port} is in use by another process.`);
 }
 
 function isFree(port: number): Promise<boolean> {

@@ -1,14 +1,14 @@
 /** Traffic between this node and its peers since it started, without handshakes. */
 import type { NodeId } from '../../../protocols/consensus/types.js';
 
-export interface PeerTraffic {
-  messagesSent: number;
-  messagesReceived: number;
+export class PeerTraffic {
+  messagesSent = 0;
+  messagesReceived = 0;
   /** As sent on the wire, including length prefixes. */
-  bytesSent: number;
-  bytesReceived: number;
+  bytesSent = 0;
+  bytesReceived = 0;
   /** Writes to sockets: usually one for all messages of a turn to the same peer. */
-  writes: number;
+  writes = 0;
 }
 
 /** A proven connection to a peer, or from one. */
@@ -18,8 +18,4 @@ export interface PeerLink {
   /** In milliseconds since the epoch. */
   readonly createdAtMs: number;
   readonly unsentBytes: number;
-}
-
-export function newTraffic(): PeerTraffic {
-  return { messagesSent: 0, messagesReceived: 0, bytesSent: 0, bytesReceived: 0, writes: 0 };
 }

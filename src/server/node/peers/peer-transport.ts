@@ -26,7 +26,7 @@ import { HandshakeError, REFUSALS } from './handshake/handshake.js';
 import { refusalOf } from './handshake/offer.js';
 import { type IncomingHandlers, IncomingPeer } from './incoming-peer.js';
 import { OutgoingPeers } from './outgoing-peers.js';
-import { newTraffic, type PeerLink } from './peer-traffic.js';
+import { type PeerLink, PeerTraffic } from './peer-traffic.js';
 import type { TransportOptions } from './transport-options.js';
 
 /** How often the receiver sees that a long message is arriving on a throttled link; less than an election timeout. */
@@ -38,7 +38,7 @@ type Delivery = (share: number) => void;
 export class PeerTransport {
   /** Injected faults. */
   readonly faults: LinkFaults;
-  readonly traffic = newTraffic();
+  readonly traffic = new PeerTraffic();
   private readonly server: Server;
   /** The other members, at the addresses of their configuration. */
   private members: ReadonlyMap<NodeId, MemberAddress> = new Map();

@@ -2,15 +2,12 @@
  * Frames waiting to be written to one peer. Bounded: frames that do not fit are dropped whole, and Raft sends
  * them again.
  */
+
 import type { Socket } from 'node:net';
 import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
 import type { ReplicaMessage } from '../../replica/replica-message.js';
 import { encodeFrame, FRAME_LENGTH_BYTES } from './frames/frame-codec.js';
-
-export interface SendLimits {
-  readonly frameBytesMax: number;
-  readonly queueBytesMax: number;
-}
+import type { TransportLimits } from './transport-options.js';
 
 /** `tooLarge`: the peer would always reject it. */
 export type Sent = 'queued' | 'full' | 'tooLarge';
@@ -18,7 +15,7 @@ export type Sent = 'queued' | 'full' | 'tooLarge';
 export class SendQueue {
   private readonly output = new OutputBuffer();
 
-  constructor(private readonly limits: SendLimits) {}
+  constructor(private readonly limits: Pick<TransportLimits, 'frameBytesMax' | 'queueBytesMax'>) {}
 
   get bytes(): number {
     return this.output.length;

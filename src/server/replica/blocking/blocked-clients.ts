@@ -2,15 +2,16 @@
  * The blocked clients of a node. Each shard has a waiting room of its own, so one without a majority neither holds up nor ends the
  * waits on the others. Without shards, there is one room.
  */
-
+import type { Reply } from '../../../base/resp/reply.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { shardOfKey } from '../../../contracts/shards/slots.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import { askEach } from '../ask-all.js';
-import type { Engine } from '../engine.js';
+import type { Engine, Shard } from '../engine.js';
 import { slotOfCommand } from '../shards/command-shard.js';
-import type { BlockingHost } from './rounds.js';
-import { shardEngine } from './shard-engine.js';
+import { LingeringStream } from '../shards/streams/lingering-stream.js';
+import { KEYS_REQUEST, type KeyItem } from '../shards/streams/sources.js';
+import type { BlockingEngine, BlockingHost, KeyListener } from './rounds.js';
 import type { Wait } from './wait.js';
 import type { WaitingClient } from './waiting-lines.js';
 import { type BlockingSettings, type EndWait, WaitingRoom } from './waiting-room.js';
@@ -102,4 +103,32 @@ export class BlockedClients {
     const keyCount = this.rooms.reduce((count, room) => count + room.keyCount, newKeys);
     return keys.length > KEYS_MAX || keyCount > KEYS_MAX ? TOO_MANY_KEYS : null;
   }
+}
+
+/** One shard as the clients that are blocked on its keys see it, whether or not this node has a replica. */
+function shardEngine(engine: Pick<Engine, 'write'>, shard: Shard, host: BlockingHost): BlockingEngine {
+  let listener: KeyListener | null = null;
+  const item = (keys: Reply): void => {
+    if (keys === null) listener?.missed();
+    else listener?.touched(keys as readonly KeyItem[]);
+  };
+  const stream = new LingeringStream(host, () =>
+    shard.follow({ request: () => KEYS_REQUEST, opened: () => listener?.missed(), item }),
+  );
+  const subscribe = (subscriber: KeyListener): (() => void) => {
+    const release = stream.use();
+    listener = subscriber;
+    return () => {
+      listener = null;
+      release();
+    };
+  };
+  return {
+    hasOwnLog: true,
+    changes: { isLive: true, subscribe },
+    write: (command, answer, isWanted) => engine.write(command, answer, isWanted),
+    // The replica that answers may be behind the one that has reported the change.
+    read: (command, consistency, answer) =>
+      shard.read(command, shard.local === null ? 'linearizable' : consistency, answer),
+  };
 }

@@ -1,4 +1,5 @@
 /** Parses and checks the arguments of LOCK and FENCE, for every engine. */
+
 import {
   LOCK_NAME_BYTES_MAX,
   LOCK_TTL_MS_MAX,
@@ -7,6 +8,7 @@ import {
   LOCK_WAIT_MS_MAX,
   TOKEN_FLOOR_MAX,
 } from '../../../base/resp/lock-limits.js';
+import type { Reply } from '../../../base/resp/reply.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { parseInteger } from '../../store/commands/integers.js';
@@ -128,4 +130,10 @@ function integerIn(
   const integer = parseInteger(word ?? '');
   if (integer !== null && integer >= minimum && integer <= maximum) return Number(integer);
   return refuse(new ErrorReply(`ERR ${subject} must be an integer from ${minimum} to ${maximum}`));
+}
+
+/** What an engine does for LOCK and FENCE. */
+export interface Locks {
+  /** Calls `answer` exactly once. The returned function ends a wait as if its time were up. */
+  run(request: LockRequest, answer: (reply: Reply) => void): () => void;
 }

@@ -11,9 +11,8 @@ import { askAll } from '../ask-all.js';
 import type { Answer, Engine } from '../engine.js';
 import type { Host } from '../host.js';
 import { infoReply } from './lock-replies.js';
-import type { AcquireRequest, LockRequest, ObserveRequest } from './lock-request.js';
+import type { AcquireRequest, LockRequest, Locks, ObserveRequest } from './lock-request.js';
 import { type LockWait, LockWaits, type ReadLock } from './lock-waits.js';
-import type { Locks } from './locks.js';
 
 /** Runs the commands of `store/locks/handlers.ts`, all of them linearizably. */
 export interface LockRecords {

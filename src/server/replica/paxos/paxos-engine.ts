@@ -34,7 +34,7 @@ import type { WriteAheadLog } from '../../wal/log/write-ahead-log.js';
 import type { Answer, DataMemory, InspectedAcceptor, PaxosNodeEngine } from '../engine.js';
 import { diskIsFull, notSupported, refusalOf, replyToChange, stopping, unknownOf } from '../error-replies.js';
 import type { KeyCopy } from '../key-copy.js';
-import type { Locks } from '../locks/locks.js';
+import type { Locks } from '../locks/lock-request.js';
 import { RequestBatcher } from '../request-batcher.js';
 import { SharedScripts } from '../shared-scripts.js';
 import { scanByType } from '../typed-scan.js';

@@ -120,8 +120,8 @@ export class PaxosReplica implements NodeReplica {
   }
 
   /** There is no leadership to transfer, so this only waits for answers. */
-  handOver(_isConnected: (peer: NodeId) => boolean, patienceMs: number): Promise<void> {
-    return waitUntil(() => this.engine.unansweredWrites === 0, patienceMs, this.host);
+  handOver(_isConnected: (peer: NodeId) => boolean, timeoutMs: number): Promise<void> {
+    return waitUntil(() => this.engine.unansweredWrites === 0, timeoutMs, this.host);
   }
 
   stop(): void {

@@ -7,7 +7,7 @@ import { waitUntil } from '../node-replica.js';
 import type { RaftEngine } from './raft-engine.js';
 
 /**
- * Transfers leadership to the best follower, or gives up after `patienceMs`. If all nodes stop at once, no
+ * Transfers leadership to the best follower, or gives up after `timeoutMs`. If all nodes stop at once, no
  * follower stays connected, so this returns without waiting.
  */
 export async function handOverLeadership(
@@ -15,7 +15,7 @@ export async function handOverLeadership(
   engine: Pick<RaftEngine, 'transferLeadership'>,
   host: Host,
   isConnected: (peer: NodeId) => boolean,
-  patienceMs: number,
+  timeoutMs: number,
 ): Promise<void> {
   const successor = bestSuccessor(core, isConnected);
   if (successor === null) return;
@@ -23,7 +23,7 @@ export async function handOverLeadership(
   engine.transferLeadership(successor, () => {
     ended = true;
   });
-  await waitUntil(() => ended || !isConnected(successor), patienceMs, host);
+  await waitUntil(() => ended || !isConnected(successor), timeoutMs, host);
 }
 
 /**

@@ -11,7 +11,7 @@ import type { Host } from '../host.js';
 import { Queue } from '../queue.js';
 import type { Turns } from '../turns.js';
 import { Applier } from './applier.js';
-import { DiskWatch } from './disk-watch.js';
+import { DiskWatchdog } from './disk-watchdog.js';
 import type { NodeShares } from './node-shares.js';
 import type { RaftEngine } from './raft-engine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
@@ -44,7 +44,7 @@ export class RaftDriver {
   private readonly engine: RaftEngine;
   private readonly host: Host;
   private readonly applier: Applier;
-  private readonly disk: DiskWatch;
+  private readonly disk: DiskWatchdog;
   private diskHangs = false;
   /** Requests for a read index that wait until the entry which expires due keys is committed. */
   private readonly heldReads = new Queue<{ index: LogIndex; term: Term; message: RaftMessage }>();
@@ -60,7 +60,7 @@ export class RaftDriver {
     this.core = core;
     this.engine = engine;
     this.host = host;
-    this.disk = new DiskWatch(times.electionTimeoutMs, times.requestTimeoutMs);
+    this.disk = new DiskWatchdog(times.electionTimeoutMs, times.requestTimeoutMs);
     this.tickedMs = host.nowMs();
     this.applier = new Applier(host, engine, shares.applyMs);
   }

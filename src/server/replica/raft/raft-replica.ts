@@ -192,10 +192,10 @@ export class RaftReplica implements NodeReplica {
     this.machine.wal.checkDisk();
   }
 
-  async handOver(isConnected: (peer: NodeId) => boolean, patienceMs: number): Promise<void> {
+  async handOver(isConnected: (peer: NodeId) => boolean, timeoutMs: number): Promise<void> {
     const { core, engine, host } = this;
-    await waitUntil(() => engine.unansweredWrites === 0, patienceMs, host);
-    await handOverLeadership(core, engine, host, isConnected, patienceMs);
+    await waitUntil(() => engine.unansweredWrites === 0, timeoutMs, host);
+    await handOverLeadership(core, engine, host, isConnected, timeoutMs);
   }
 
   stop(): void {

@@ -24,7 +24,7 @@ export interface RaftReplicaSettings extends CommonSettings {
    */
   readonly bootstrap: Configuration;
   readonly raft: RaftTuning;
-  /** Default: the group of all nodes. */
+  /** Default: the metadata group. */
   readonly groupId?: GroupId;
   /** Present if the group is a shard. */
   readonly shard?: ScriptShard;

@@ -13,8 +13,7 @@ import type { Answer, RaftNodeEngine, Shard, Shards } from '../engine.js';
 import type { Host } from '../host.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import { refusalInTransaction, slotOfCommand } from './command-shard.js';
-import { DatabaseRead } from './keyless/database-reads.js';
-import { writeDatabases } from './keyless/database-writes.js';
+import { DatabaseRead, writeDatabases } from './keyless/databases.js';
 import { ShardScripts } from './keyless/shard-scripts.js';
 import type { ShardRoute } from './routing/shard-route.js';
 

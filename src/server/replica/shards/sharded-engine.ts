@@ -1,8 +1,12 @@
 /** The engine of a node with shards. Commands go to the shards, and questions about the cluster to the metadata group. */
+
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { RaftStatus } from '../../../contracts/report/raft-report.js';
+import type { ReplicaReport, ShardingReport } from '../../../contracts/report/shard-report.js';
 import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
+import { holdersOf } from '../../../contracts/shards/placement.js';
+import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
 import type { MemberChange } from '../../../protocols/consensus/member-change.js';
 import type { Configuration, LogEntry, LogIndex, NodeId } from '../../../protocols/consensus/types.js';
 import type { ReadCommand, WriteCommand } from '../../store/command.js';
@@ -14,13 +18,13 @@ import type {
   RaftNodeEngine,
   ReplicaCounter,
 } from '../engine.js';
-import type { Locks } from '../locks/locks.js';
+import type { Locks } from '../locks/lock-request.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import { CommandRouter, type ShardDependencies } from './command-router.js';
 import { leastCounts } from './keyless/least-counts.js';
 import type { LogTrimmer } from './log-trimmer.js';
 import type { Placements } from './moving/placements.js';
-import { shardingReport } from './sharding-report.js';
+import { versionOf } from './moving/placements.js';
 import { MessageRelay } from './waits/message-relay.js';
 import { OwnChanges } from './waits/own-changes.js';
 import { ShardedLocks } from './waits/sharded-locks.js';
@@ -138,4 +142,44 @@ export class ShardedEngine implements RaftNodeEngine {
     const { cluster, held, sharding } = this.dependencies;
     return { ...status, sharding: shardingReport(sharding, cluster, held) };
   }
+}
+
+/** The part of a node's status that is about shards. */
+function shardingReport(
+  sharding: Sharding,
+  cluster: RaftReplica,
+  held: ReadonlyMap<ShardId, RaftReplica>,
+): ShardingReport {
+  const { committedConfiguration } = cluster.core;
+  return {
+    ...sharding,
+    placementVersion: versionOf(committedConfiguration),
+    holders: holdersOf(committedConfiguration),
+    held: [...held]
+      .map(([shard, replica]) => replicaReport(shard, replica))
+      .sort((one, other) => one.shard - other.shard),
+  };
+}
+
+function replicaReport(shard: ShardId, { core, engine }: RaftReplica): ReplicaReport {
+  const { commitIndex, configuration, lastLogIndex, lastLogTerm, leader, role, term } = core;
+  const { learners, voters, votersOutgoing } = configuration;
+  return {
+    shard,
+    role,
+    term,
+    leader,
+    commitIndex,
+    lastApplied: core.appliedIndex,
+    lastLogIndex,
+    lastLogTerm,
+    voters,
+    learners,
+    votersOutgoing,
+    isRecovering: core.lost !== null,
+    isCommitted: configuration === core.committedConfiguration,
+    placementVersion: versionOf(configuration),
+    dataBytes: engine.memory.dataBytes,
+    snapshotBytesSent: core.snapshotsSent().reduce((bytes, { sentBytes }) => bytes + sentBytes, 0) || null,
+  };
 }

@@ -11,13 +11,13 @@ import { runOffline } from '../data-folder.js';
 import type { Host } from '../host.js';
 import { type NodeReplica, waitUntil } from '../node-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../raft/raft-replica.js';
-import type { ReplicaMessage, ShardNews } from '../replica-message.js';
+import type { ReplicaMessage, RoutingUpdate } from '../replica-message.js';
 import { LogTrimmer } from './log-trimmer.js';
 import { HeldReplicas, hasLeft } from './moving/held-replicas.js';
 import type { nextChange } from './moving/next-step.js';
 import { Placements } from './moving/placements.js';
 import { NodeGroups } from './node-groups.js';
-import { Directory, newsOf } from './routing/directory.js';
+import { Directory, routingUpdateOf } from './routing/directory.js';
 import { ShardRoute } from './routing/shard-route.js';
 import { ShardedEngine } from './sharded-engine.js';
 import type { ShardedSettings } from './sharded-settings.js';
@@ -64,9 +64,9 @@ export class ShardedReplica implements NodeReplica {
       dropped: () => this.trimmer.groupDropped(),
       hasLeft: rules.hasLeft ?? hasLeft,
     });
-    this.directory = new Directory((news) => {
-      this.held.follow(news);
-      this.routes[news.shard]?.update();
+    this.directory = new Directory((update) => {
+      this.held.follow(update);
+      this.routes[update.shard]?.update();
     });
     this.placements = new Placements(cluster.core, sharding, this.directory);
     const sources = new Sources(host);
@@ -144,7 +144,7 @@ export class ShardedReplica implements NodeReplica {
     this.peers.add(peer);
     for (const replica of this.replicas) replica.peerUp(peer);
     for (const { writes } of this.routes) writes.peerBack(peer);
-    this.announce(this.news(), [peer]);
+    this.announce(this.routingUpdates(), [peer]);
     this.groups.turns.wake();
   }
 
@@ -161,12 +161,12 @@ export class ShardedReplica implements NodeReplica {
     this.groups.log.checkDisk();
   }
 
-  async handOver(isConnected: (peer: NodeId) => boolean, patienceMs: number): Promise<void> {
+  async handOver(isConnected: (peer: NodeId) => boolean, timeoutMs: number): Promise<void> {
     this.isHandingOver = true;
     await Promise.all([
-      ...[...this.held.all.values()].map((replica) => replica.handOver(isConnected, patienceMs)),
-      this.handOverCluster(isConnected, patienceMs),
-      waitUntil(() => this.routes.every(({ writes }) => writes.isIdle), patienceMs, this.host),
+      ...[...this.held.all.values()].map((replica) => replica.handOver(isConnected, timeoutMs)),
+      this.handOverCluster(isConnected, timeoutMs),
+      waitUntil(() => this.routes.every(({ writes }) => writes.isIdle), timeoutMs, this.host),
     ]);
   }
 
@@ -189,11 +189,11 @@ export class ShardedReplica implements NodeReplica {
   }
 
   /** The writes that the shards are still answering may publish messages. */
-  private async handOverCluster(isConnected: (peer: NodeId) => boolean, patienceMs: number): Promise<void> {
+  private async handOverCluster(isConnected: (peer: NodeId) => boolean, timeoutMs: number): Promise<void> {
     const { cluster, engine, host } = this;
-    await waitUntil(() => engine.unansweredWrites === 0 && engine.relay.isIdle, patienceMs, host);
+    await waitUntil(() => engine.unansweredWrites === 0 && engine.relay.isIdle, timeoutMs, host);
     cluster.engine.stopTakingWork();
-    await cluster.handOver(isConnected, patienceMs);
+    await cluster.handOver(isConnected, timeoutMs);
   }
 
   private routeTo(shard: ShardId, sources: Sources): ShardRoute {
@@ -234,27 +234,27 @@ export class ShardedReplica implements NodeReplica {
     }
     groups.measureData(held.all);
     this.trimmer.tick();
-    // News may get lost, so it is repeated.
+    // Routing updates may get lost, so they are repeated.
     if (host.nowMs() - this.announcedMs < 2 * this.electionMs) return;
     this.announcedMs = host.nowMs();
-    this.announce(this.news());
+    this.announce(this.routingUpdates());
   }
 
   private announceChanges(): void {
     for (const [shard, { core }] of this.held.all) {
-      const news =
-        core.role === 'leader' && this.directory.isBehind(shard, core) ? newsOf(shard, core) : null;
-      if (news !== null) this.announce([news]);
+      const update =
+        core.role === 'leader' && this.directory.isBehind(shard, core) ? routingUpdateOf(shard, core) : null;
+      if (update !== null) this.announce([update]);
     }
   }
 
-  private news(): readonly ShardNews[] {
-    return [...this.held.all].flatMap(([shard, { core }]) => newsOf(shard, core) ?? []);
+  private routingUpdates(): readonly RoutingUpdate[] {
+    return [...this.held.all].flatMap(([shard, { core }]) => routingUpdateOf(shard, core) ?? []);
   }
 
   /** Also to guests, since this node may have missed that they are members. */
   private announce(
-    shards: readonly ShardNews[],
+    shards: readonly RoutingUpdate[],
     to: Iterable<NodeId> = [...this.peers, ...membersOf(this.engine.configuration)],
   ): void {
     const { id } = this.settings;
@@ -263,7 +263,7 @@ export class ShardedReplica implements NodeReplica {
     this.learn(id, shards);
   }
 
-  private learn(leader: NodeId, shards: readonly ShardNews[]): void {
-    for (const news of shards) if (news.shard < this.routes.length) this.directory.learn(leader, news);
+  private learn(leader: NodeId, shards: readonly RoutingUpdate[]): void {
+    for (const update of shards) if (update.shard < this.routes.length) this.directory.learn(leader, update);
   }
 }

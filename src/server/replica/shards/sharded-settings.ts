@@ -21,7 +21,7 @@ export function firstPlacement({ bootstrap, sharding }: ShardedSettings): ShardP
 }
 
 /**
- * For the group of all nodes. All groups tick together, once for each heartbeat: an idle node then wakes up less often than
+ * For the metadata group. All groups tick together, once for each heartbeat: an idle node then wakes up less often than
  * without shards, and has all its heartbeats for a peer in the same turn.
  */
 export function clusterGroupSettings(settings: ShardedSettings): RaftReplicaSettings {

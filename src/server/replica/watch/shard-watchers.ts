@@ -62,7 +62,7 @@ function spansShards(count: number): ErrorReply {
   );
 }
 
-interface WatchParts {
+interface WatchDependencies {
   readonly shard: Shard;
   readonly request: WatchRequest;
   readonly history: string;
@@ -84,17 +84,17 @@ class ShardWatch implements StreamReader, WatchHandle {
   private heardMs: number;
   private cancelCheck: () => void = () => undefined;
 
-  constructor(private readonly parts: WatchParts) {
-    this.heardMs = parts.host.nowMs();
+  constructor(private readonly dependencies: WatchDependencies) {
+    this.heardMs = dependencies.host.nowMs();
   }
 
   begin(): void {
-    this.stream = this.parts.shard.follow(this);
+    this.stream = this.dependencies.shard.follow(this);
     this.check();
   }
 
   request(): readonly Reply[] {
-    const { request } = this.parts;
+    const { request } = this.dependencies;
     const { revision } = this;
     return watchWords(revision === null ? request : { ...request, from: revision + 1, isInitial: false });
   }
@@ -120,18 +120,18 @@ class ShardWatch implements StreamReader, WatchHandle {
       this.send(push);
     } else if (this.revision === null) {
       this.revision = revision;
-      this.send(watchPush('following', revision, this.parts.history));
+      this.send(watchPush('following', revision, this.dependencies.history));
     }
   }
 
   isFull(): boolean {
-    return this.parts.output.isFull();
+    return this.dependencies.output.isFull();
   }
 
   /** Without a reason, the client is not told. */
   end(reason: ErrorReply | null): void {
     if (this.isEnded) return;
-    const { answer, ended, output, shard } = this.parts;
+    const { answer, ended, output, shard } = this.dependencies;
     this.isEnded = true;
     this.cancelCheck();
     this.stream?.close();
@@ -142,7 +142,7 @@ class ShardWatch implements StreamReader, WatchHandle {
   }
 
   private send(push: PushReply): void {
-    const { answer, host, output } = this.parts;
+    const { answer, host, output } = this.dependencies;
     this.heardMs = host.nowMs();
     if (!this.isAnswered) {
       this.isAnswered = true;
@@ -160,7 +160,7 @@ class ShardWatch implements StreamReader, WatchHandle {
 
   /** A replica that is in touch with a majority reports progress, unless the client holds it up. */
   private check(): void {
-    const { host, requestMs } = this.parts;
+    const { host, requestMs } = this.dependencies;
     if (this.isFull()) this.heardMs = host.nowMs();
     const waitedMs = host.nowMs() - this.heardMs;
     const leftMs = requestMs + (this.isAnswered ? 2 * WATCH_PROGRESS_MS : 0) - waitedMs;

@@ -2,7 +2,7 @@
 
 import type { RaftNodeEngine } from '../../../server/replica/engine.js';
 import type { Host } from '../../../server/replica/host.js';
-import type { Locks } from '../../../server/replica/locks/locks.js';
+import type { Locks } from '../../../server/replica/locks/lock-request.js';
 import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/paxos/paxos-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../../../server/replica/raft/raft-replica.js';
 import type { ShardedReplica, ShardedRules } from '../../../server/replica/shards/sharded-replica.js';

@@ -4,8 +4,8 @@ import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../..
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
 import { echoed } from '../../../store/commands/arity.js';
 import type { Client } from '../context/server-context.js';
+import type { SlotGroup } from './masters.js';
 import { isReachable, nodeHash } from './masters.js';
-import type { SlotGroup } from './slot-group.js';
 
 export function describeSlots(client: Client, groups: readonly SlotGroup[]): Reply {
   return groups.map(({ master, replicas, slots }) => [

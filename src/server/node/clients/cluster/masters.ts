@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
+import type { SlotRange } from '../../../../contracts/shards/slots.js';
 import { isQuorum, isVoter, majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
 import type { Client, NodeInformation } from '../context/server-context.js';
@@ -77,4 +78,18 @@ function isCut({ receiving, sending }: ProcessReport['peers'][number]): boolean 
 export function connectedMembers(information: NodeInformation): readonly MemberAddress[] {
   const connected = information.peers().filter((peer) => peer.connected);
   return information.members().filter(({ id }) => connected.some((peer) => peer.id === id));
+}
+
+/** A range of slots and its nodes, which is what Redis Cluster calls a shard. */
+export interface SlotGroup {
+  readonly slots: SlotRange;
+  readonly master: MemberAddress;
+  /** None of them is the master of any group. */
+  readonly replicas: readonly MemberAddress[];
+  /** The term. */
+  readonly epoch: number;
+  /** The commit index; 0 if this node does not know it. */
+  readonly offset: number;
+  /** Whether this node expects its commands to succeed. */
+  readonly isUp: boolean;
 }

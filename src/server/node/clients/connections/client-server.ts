@@ -13,7 +13,7 @@ import { TrafficRecorder } from '../activity/traffic-recorder.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
 import { clientId } from '../context/client-ids.js';
 import { CommandStatistics } from '../context/command-statistics.js';
-import type { ClientServerOptions, ServerContext, ServerStatistics } from '../context/server-context.js';
+import { type ClientServerOptions, type ServerContext, ServerStatistics } from '../context/server-context.js';
 import { ClientMemory } from '../limits/client-memory.js';
 import { ClientPause } from '../limits/client-pause.js';
 import { TurnShare } from '../limits/turn-share.js';
@@ -61,20 +61,12 @@ export class ClientServer {
   readonly recorder: TrafficRecorder;
 
   constructor(options: ClientServerOptions) {
-    const statistics: ServerStatistics = {
-      connectionsReceived: 0,
-      connectionsRejected: 0,
-      commandsProcessed: 0,
-      bytesReceived: 0,
-      bytesSent: 0,
-      writes: 0,
-    };
     const subscriptions = new Subscriptions(options.log);
     const notes = new SharedNotes(options);
     this.recorder = new TrafficRecorder(options.log, () => this.forgetApplications());
     this.context = {
       ...options,
-      statistics,
+      statistics: new ServerStatistics(),
       catalog: commandCatalog,
       pause: new ClientPause(() => {
         for (const session of this.sessions) session.resume();
@@ -89,7 +81,7 @@ export class ClientServer {
       turnShare: new TurnShare(),
       subscriptions,
       tracking: new Tracking(options.engine, TIMERS, options.configuration.electionTimeoutMs),
-      notifications: new KeyspaceNotifications(options.engine, options.engine.shards, subscriptions, notes),
+      notifications: new KeyspaceNotifications(options.engine, subscriptions, notes),
       notes,
       sentinelClients: new SentinelClients(notes, subscriptions),
       monitors: new Set(),

@@ -62,15 +62,15 @@ export interface NodeInformation {
   longestPauseMs(): number;
 }
 
-export interface ServerStatistics {
-  connectionsReceived: number;
-  connectionsRejected: number;
-  commandsProcessed: number;
+export class ServerStatistics {
+  connectionsReceived = 0;
+  connectionsRejected = 0;
+  commandsProcessed = 0;
   /** Client traffic, in bytes. */
-  bytesReceived: number;
-  bytesSent: number;
+  bytesReceived = 0;
+  bytesSent = 0;
   /** Writes to the sockets of clients. */
-  writes: number;
+  writes = 0;
 }
 
 /** See `activity/traffic-recorder.ts`. */

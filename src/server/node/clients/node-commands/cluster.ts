@@ -15,8 +15,8 @@ import {
   describeSlots,
   describeState,
 } from '../cluster/describe-groups.js';
+import type { SlotGroup } from '../cluster/masters.js';
 import { canServe, epochOf, masterFirst, nodeHash } from '../cluster/masters.js';
-import type { SlotGroup } from '../cluster/slot-group.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 import { Topology } from '../shards/topology.js';

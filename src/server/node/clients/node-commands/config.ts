@@ -15,7 +15,7 @@ import { SPARSE_BYTES_MAX } from '../../../store/commands/hyperloglog/counter.js
 import { parseInteger } from '../../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import type { NodeBehaviour } from '../context/node-command.js';
-import type { Client, ServerContext } from '../context/server-context.js';
+import { type Client, type ServerContext, ServerStatistics } from '../context/server-context.js';
 import { isStandalone, portOf } from '../endpoint/identity.js';
 import { NOTIFICATIONS } from '../pubsub/keyspace-notifications.js';
 
@@ -174,10 +174,5 @@ function refused(name: string, reason: string): ErrorReply {
 
 export function resetStatistics({ commandStatistics, statistics }: ServerContext): void {
   commandStatistics.reset();
-  statistics.commandsProcessed = 0;
-  statistics.connectionsReceived = 0;
-  statistics.connectionsRejected = 0;
-  statistics.bytesReceived = 0;
-  statistics.bytesSent = 0;
-  statistics.writes = 0;
+  Object.assign(statistics, new ServerStatistics());
 }

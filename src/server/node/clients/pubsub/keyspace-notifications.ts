@@ -5,7 +5,7 @@
  */
 import { CHANNEL_BYTES_MAX } from '../../../../base/resp/limits.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
-import type { Engine, Shards } from '../../../replica/engine.js';
+import type { Engine } from '../../../replica/engine.js';
 import { type KeyNotice, noticesOf } from '../../../store/changes/key-events.js';
 import { AllShardNotices } from './all-shard-notices.js';
 import type { SharedNotes } from './shared-notes.js';
@@ -30,13 +30,12 @@ export class KeyspaceNotifications {
 
   constructor(
     private readonly engine: Engine,
-    shards: Shards | null,
     private readonly subscriptions: Subscriptions,
     private readonly notes: SharedNotes,
   ) {
     this.allShards =
-      shards &&
-      new AllShardNotices(shards, subscriptions, {
+      engine.shards &&
+      new AllShardNotices(engine.shards, subscriptions, {
         notice: (notice) => this.announce(notice, (receiver) => this.followsAllShards(receiver)),
         missed: () => this.closeFollowers(),
       });

@@ -6,7 +6,7 @@ import { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
 import { readList } from '../../../replica/paxos/register-codec.js';
-import { type ShardNews, STREAM_STEPS, type StreamMessage } from '../../../replica/replica-message.js';
+import { type RoutingUpdate, STREAM_STEPS, type StreamMessage } from '../../../replica/replica-message.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 import {
   decodeMessage,
@@ -42,7 +42,7 @@ export function decodeHeartbeats(reader: PayloadReader, from: NodeId, to: NodeId
   return messages;
 }
 
-export function encodeNews(output: OutputBuffer, shards: readonly ShardNews[]): void {
+export function encodeNews(output: OutputBuffer, shards: readonly RoutingUpdate[]): void {
   for (const { commitIndex, configuration, shard, term } of shards) {
     output.writeByte(shard);
     output.writeFloat64(term);
@@ -51,8 +51,8 @@ export function encodeNews(output: OutputBuffer, shards: readonly ShardNews[]): 
   }
 }
 
-export function decodeNews(reader: PayloadReader): readonly ShardNews[] {
-  const shards: ShardNews[] = [];
+export function decodeNews(reader: PayloadReader): readonly RoutingUpdate[] {
+  const shards: RoutingUpdate[] = [];
   while (reader.position < reader.bytes.length) {
     shards.push({
       shard: reader.readByte(),

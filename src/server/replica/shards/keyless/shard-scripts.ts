@@ -36,11 +36,11 @@ export class ShardScripts {
   private readonly seen = new Map<string, SeenScript>();
   private seenBytes = 0;
 
-  /** `patienceMs`: how long SCRIPT waits for the other shards once one has answered. */
+  /** `timeoutMs`: how long SCRIPT waits for the other shards once one has answered. */
   constructor(
     private readonly all: readonly Shard[],
     private readonly host: Pick<Host, 'after' | 'interpreter'>,
-    private readonly patienceMs: number,
+    private readonly timeoutMs: number,
   ) {}
 
   /** Handles a request with scripts. Unless it is about the caches of all shards, it goes to `shard`. */
@@ -106,7 +106,7 @@ export class ShardScripts {
         this.settle(shard, name, reply);
         if (!isAnswered && !(reply instanceof ErrorReply && UNAVAILABLE.has(reply.code ?? ''))) {
           replies.set(shard, reply);
-          cancel ??= this.host.after(this.patienceMs, () => finish(null));
+          cancel ??= this.host.after(this.timeoutMs, () => finish(null));
         }
         done(reply);
       });

@@ -14,7 +14,7 @@ import { NEW_REPLICA } from '../../../wal/shared/group-folders.js';
 import type { SharedLog } from '../../../wal/shared/shared-log.js';
 import type { Host } from '../../host.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
-import type { ShardNews } from '../../replica-message.js';
+import type { RoutingUpdate } from '../../replica-message.js';
 
 export interface HeldReplicasParts {
   readonly self: NodeId;
@@ -25,16 +25,16 @@ export interface HeldReplicasParts {
   /** A replica was deleted. */
   dropped(): void;
   /** `hasLeft`, unless the simulator plants a bug. */
-  hasLeft(core: RaftCore, news: ShardNews): boolean;
+  hasLeft(core: RaftCore, update: RoutingUpdate): boolean;
 }
 
 /**
- * Whether `news` shows that a replica is no member any more. News may be old, and the node may have been added again since. The entry
- * that did so is later than the news, and is in its log before the node can count for anything.
+ * Whether `update` shows that a replica is no member any more. An update may be old, and the node may have been added again since. The entry
+ * that did so is later than the update, and is in its log before the node can count for anything.
  */
 export function hasLeft(
   { id, lastLogIndex, lastLogTerm }: RaftCore,
-  { commitIndex, configuration, term }: ShardNews,
+  { commitIndex, configuration, term }: RoutingUpdate,
 ): boolean {
   const isAhead = lastLogTerm >= term && lastLogIndex > commitIndex;
   return !isAhead && !membersOf(configuration).includes(id);
@@ -65,23 +65,23 @@ export class HeldReplicas {
     return role === 'leader' || (lost === null && isVoter(configuration, id)) ? replica : null;
   }
 
-  /** Call this with the newest news of a shard. */
-  follow(news: ShardNews): void {
-    const { shard } = news;
+  /** Call this with the newest routing update of a shard. */
+  follow(update: RoutingUpdate): void {
+    const { shard } = update;
     if (this.isStopped || this.changing.has(shard)) return;
     const replica = this.all.get(shard);
     if (replica === undefined) {
-      if (membersOf(news.configuration).includes(this.parts.self)) this.change(shard, this.create(shard));
-    } else if (this.parts.hasLeft(replica.core, news)) this.leaving.add(shard);
+      if (membersOf(update.configuration).includes(this.parts.self)) this.change(shard, this.create(shard));
+    } else if (this.parts.hasLeft(replica.core, update)) this.leaving.add(shard);
     else this.leaving.delete(shard);
   }
 
-  /** `newsOf`: the newest news of a shard, which is judged again because the replica may have got entries since. */
-  dropLeaving(newsOf: (shard: ShardId) => ShardNews | null): void {
+  /** `routingUpdateOf`: the newest routing update of a shard, which is judged again because the replica may have got entries since. */
+  dropLeaving(routingUpdateOf: (shard: ShardId) => RoutingUpdate | null): void {
     for (const shard of this.leaving) {
       const replica = this.all.get(shard);
-      const news = newsOf(shard);
-      if (replica === undefined || news === null || !this.parts.hasLeft(replica.core, news))
+      const update = routingUpdateOf(shard);
+      if (replica === undefined || update === null || !this.parts.hasLeft(replica.core, update))
         this.leaving.delete(shard);
       else if (isIdle(replica)) this.change(shard, this.drop(shard, replica));
     }
@@ -105,7 +105,7 @@ export class HeldReplicas {
     this.changing.set(shard, ended);
   }
 
-  /** On a full disk, later news tries again. */
+  /** On a full disk, a later update tries again. */
   private async create(shard: ShardId): Promise<void> {
     const { host, log, open } = this.parts;
     try {

@@ -1,5 +1,5 @@
 /**
- * The placement of the shards follows from the committed members of the group of all nodes: its voters hold the replicas. So
+ * The placement of the shards follows from the committed members of the metadata group: its voters hold the replicas. So
  * promoting a node moves replicas to it, and demoting it moves them away.
  */
 import { ErrorReply } from '../../../../base/resp/reply.js';
@@ -15,7 +15,7 @@ import type { Target } from './next-step.js';
 export class Placements {
   private cached: { readonly version: number; readonly placement: ShardPlacement } | null = null;
 
-  /** `core`: of the group of all nodes. */
+  /** `core`: of the metadata group. */
   constructor(
     private readonly core: RaftCore,
     private readonly sharding: Sharding,

@@ -1,5 +1,5 @@
 /**
- * Publishes in the group of all nodes what scripts and transactions have published in a shard. One batch is under way at a time,
+ * Publishes in the metadata group what scripts and transactions have published in a shard. One batch is under way at a time,
  * which keeps the order. It is sent again only if it certainly did nothing, so a message may be lost but is never repeated.
  */
 import { ErrorReply, isError, type Reply } from '../../../../base/resp/reply.js';

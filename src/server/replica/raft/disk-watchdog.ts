@@ -12,7 +12,7 @@ const BYTES_PER_MS_MIN = 2048;
 /** A write may take this many times as long as recent ones. */
 const SAFETY_FACTOR = 3;
 
-export class DiskWatch {
+export class DiskWatchdog {
   /** Bytes of each unfinished write, oldest first. */
   private readonly pending = new Queue<number>();
   private bytes = 0;

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { DiskWatch } from '../../../../src/server/replica/raft/disk-watch.js';
+import { DiskWatchdog } from '../../../../src/server/replica/raft/disk-watchdog.js';
 
 const GRACE_MS = 300;
 const USUAL_MS_MAX = 3000;
 const MEBIBYTE = 1024 * 1024;
 
 it('a disk hangs if a small write takes long', () => {
-  const watch = new DiskWatch(GRACE_MS, USUAL_MS_MAX);
+  const watch = new DiskWatchdog(GRACE_MS, USUAL_MS_MAX);
   expect(watch.hangs(1_000_000)).toBe(false);
   watch.began(100, 1000);
   expect(watch.hangs(1000 + GRACE_MS)).toBe(false);
@@ -16,21 +16,21 @@ it('a disk hangs if a small write takes long', () => {
 });
 
 it('a large write may take as long as on a slow disk', () => {
-  const watch = new DiskWatch(GRACE_MS, USUAL_MS_MAX);
+  const watch = new DiskWatchdog(GRACE_MS, USUAL_MS_MAX);
   watch.began(16 * MEBIBYTE, 0);
   expect(watch.hangs(8000)).toBe(false);
   expect(watch.hangs(9000)).toBe(true);
 });
 
 it('later writes do not extend the time limit of a disk that makes no progress', () => {
-  const watch = new DiskWatch(GRACE_MS, USUAL_MS_MAX);
+  const watch = new DiskWatchdog(GRACE_MS, USUAL_MS_MAX);
   watch.began(100, 0);
   watch.began(16 * MEBIBYTE, 10);
   expect(watch.hangs(400)).toBe(true);
 });
 
 it('the time limit of a queued write starts when the previous write is done', () => {
-  const watch = new DiskWatch(GRACE_MS, USUAL_MS_MAX);
+  const watch = new DiskWatchdog(GRACE_MS, USUAL_MS_MAX);
   watch.began(16 * MEBIBYTE, 0);
   watch.began(100, 10);
   watch.ended(7000);
@@ -39,7 +39,7 @@ it('the time limit of a queued write starts when the previous write is done', ()
 });
 
 it('a disk that is always slow does not hang, but one that was slow long ago does', () => {
-  const watch = new DiskWatch(GRACE_MS, USUAL_MS_MAX);
+  const watch = new DiskWatchdog(GRACE_MS, USUAL_MS_MAX);
   watch.began(100, 0);
   watch.ended(800);
   watch.began(100, 1000);
@@ -54,7 +54,7 @@ it('a disk that is always slow does not hang, but one that was slow long ago doe
 });
 
 it('a disk that has hung once is not excused for as long the next time', () => {
-  const watch = new DiskWatch(GRACE_MS, USUAL_MS_MAX);
+  const watch = new DiskWatchdog(GRACE_MS, USUAL_MS_MAX);
   watch.began(100, 0);
   watch.ended(60_000);
   watch.began(100, 60_000);

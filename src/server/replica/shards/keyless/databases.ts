@@ -1,15 +1,17 @@
-/** DBSIZE, KEYS, RANDOMKEY and SCAN over several shards. Each shard answers for its own moment, and one error fails the read. */
+/** Commands about whole databases, which cover several shards. */
+
 import { REPLY_BYTES_MAX } from '../../../../base/resp/limits.js';
-import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, isError, OK, type Reply } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
-import type { ReadCommand } from '../../../store/command.js';
+import type { ReadCommand, SingleCommand } from '../../../store/command.js';
 import { PAGE_BYTES_MAX, parseScan } from '../../../store/commands/scan.js';
 import { REPLY_TOO_LONG, upToZero } from '../../../store/errors.js';
 import { HASH_LIMIT } from '../../../store/keyspace/key-hash.js';
-import { askAll } from '../../ask-all.js';
+import { askAll, askEach } from '../../ask-all.js';
 import type { Answer, Shard } from '../../engine.js';
 
+/** DBSIZE, KEYS, RANDOMKEY and SCAN over several shards. Each shard answers for its own moment, and one error fails the read. */
 export class DatabaseRead {
   constructor(
     private readonly command: ReadCommand,
@@ -111,4 +113,35 @@ function cursorOf({ id }: Shard, hash: number): BinaryString {
 
 function sum(counts: readonly number[]): number {
   return counts.reduce((total, count) => total + count, 0);
+}
+
+/** Repeating a flush completes it, but repeating a swap would undo the part that was done. */
+const NO_SWAP = new ErrorReply('ERR SWAPDB is not allowed in cluster mode');
+
+/** FLUSHALL, FLUSHDB and SWAPDB over several shards. Each shard commits on its own. */
+export function writeDatabases(command: SingleCommand, covered: readonly Shard[], answer: Answer): void {
+  const [name = ''] = command.arguments;
+  if (name === 'SWAPDB' && covered.length > 1) {
+    answer(NO_SWAP);
+    return;
+  }
+  askEach(
+    covered,
+    (shard, done) => shard.write(command, done),
+    (replies) => answer(outcomeOf(name, covered, replies)),
+  );
+}
+
+/** Only `UNKNOWNOUTCOME` admits that something was done. */
+function outcomeOf(name: string, covered: readonly Shard[], replies: readonly Reply[]): Reply {
+  const errors = replies.filter((reply) => reply instanceof ErrorReply);
+  const [first] = errors;
+  if (first === undefined) return OK;
+  if (errors.length === replies.length)
+    return errors.find((error) => isError(error, 'UNKNOWNOUTCOME')) ?? first;
+  const failed = covered.filter((_, at) => replies[at] instanceof ErrorReply).map(({ id }) => id);
+  const shards = `${failed.length === 1 ? 'shard' : 'shards'} ${failed.join(', ')}`;
+  return new ErrorReply(
+    `UNKNOWNOUTCOME ${name} was done in all but ${shards}; repeat it later. The first error: ${first.message}`,
+  );
 }
