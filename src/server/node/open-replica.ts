@@ -89,7 +89,8 @@ export function raftSettings(configuration: NodeConfiguration): RaftReplicaSetti
       inflightBytesMax: 8 * MEBIBYTE,
       uncommittedBytesMax: 64 * MEBIBYTE,
       snapshotChunkBytesMax: 256 * KIBIBYTE,
-      logMemoryBytesMax: 4 * MEBIBYTE,
+      // Buffers that are kept longer reach the old generation, and each 8 MiB of those cost a full garbage collection.
+      logMemoryBytesMax: MEBIBYTE,
     },
   };
 }
