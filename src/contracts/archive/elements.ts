@@ -16,6 +16,8 @@
  *
  * Packed, an element is its number of words, and each word after its length.
  */
+
+import { readList } from '../../base/bytes/composite-fields.js';
 import { PayloadReader } from '../../base/bytes/payload-reader.js';
 import type { BinaryString } from '../../base/resp/reply.js';
 
@@ -45,8 +47,7 @@ export function unpackElements(type: CollectionType, packed: BinaryString): read
   const reader = new PayloadReader(Buffer.from(packed, 'latin1'));
   const elements: Element[] = [];
   while (reader.position < packed.length) {
-    const element: BinaryString[] = [];
-    for (let left = reader.readCount(); left > 0; left -= 1) element.push(reader.readString());
+    const element = readList(reader, () => reader.readString());
     if (!isElementOf(type, element)) reader.fail(`an element of a ${type} has the wrong form`);
     elements.push(element);
   }

@@ -7,6 +7,9 @@ const TICK_MS = 50;
 const MEMBERS_MS = 1000;
 
 export class EtcdReplica implements NodeReplica {
+  /** etcd elects its leader itself. */
+  readonly startFirstElection = null;
+  readonly noteActivity = null;
   readonly engine: EtcdEngine;
   readonly formerMembers = [];
   private leader: string | null = null;
@@ -40,13 +43,8 @@ export class EtcdReplica implements NodeReplica {
     stopAsking();
   }
 
-  /** etcd elects its leader itself. */
-  startFirstElection(): void {}
-
   /** Gateways send each other nothing. */
   receive(): void {}
-
-  noteActivity(): void {}
 
   peerUp(peer: string): void {
     this.host.record({ type: 'peerUp', term: null, peer });

@@ -81,11 +81,9 @@ async function readCertificates({ caFile, certificateFile, keyFile }: EtcdAccess
 
 async function readIfNamed(file: string | null): Promise<Buffer | null> {
   if (file === null) return null;
-  try {
-    return await readFile(file);
-  } catch (error) {
+  return readFile(file).catch((error) => {
     throw unreadable(file, error);
-  }
+  });
 }
 
 /** The first line of the file that is not blank. */

@@ -42,7 +42,9 @@ export class EventFeed {
   /** The newest `count` events, oldest first, with or without samples; fewer if fewer are kept. `shard`: see `concernsShard`. */
   recent(count: number, withSamples = true, shard: ShardId | null = null): readonly ClusterEvent[] {
     if (count <= 0) return [];
-    const events = withSamples ? [...this.story, ...this.samples].sort(bySequence) : this.story;
+    const events = withSamples
+      ? [...this.story, ...this.samples].sort((a, b) => a.sequence - b.sequence)
+      : this.story;
     return events.filter((event) => concernsShard(event, shard)).slice(-Math.min(count, KEPT_EVENTS_MAX));
   }
 
@@ -73,8 +75,4 @@ export class EventFeed {
     if (kept.length > 2 * KEPT_EVENTS_MAX) kept.splice(0, KEPT_EVENTS_MAX);
     for (const listener of this.listeners) listener(placed);
   }
-}
-
-function bySequence(one: ClusterEvent, other: ClusterEvent): number {
-  return one.sequence - other.sequence;
 }

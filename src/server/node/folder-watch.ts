@@ -4,6 +4,7 @@
  */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { systemErrorCode } from '../../base/errors/user-error.js';
 import { FatalError } from './fatal-error.js';
 
 const CHECK_MS = 1000;
@@ -60,8 +61,7 @@ async function contentOf(folder: string): Promise<FolderContent> {
     const [{ dev, ino }, names] = await Promise.all([stat(folder), readdir(folder)]);
     return { identity: `${dev}:${ino}`, kept: names.filter((name) => KEPT.test(name)).sort() };
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT')
-      return { identity: null, kept: [] };
+    if (systemErrorCode(error) === 'ENOENT') return { identity: null, kept: [] };
     throw error;
   }
 }

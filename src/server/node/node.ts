@@ -93,7 +93,8 @@ export class ClusterNode {
   private stopWatching = (): void => undefined;
   private idleTimer: NodeJS.Timeout | undefined;
   private isStarted = false;
-  private wasRemoved = false;
+  /** Whether this node has learned that it is no member any more. */
+  isRemoved = false;
 
   /**
    * `folder` has the other files of the node, see `FAULTS_FOLDER` and `ETCD_FILE`. `failed` is called when the node cannot
@@ -130,11 +131,6 @@ export class ClusterNode {
     });
   }
 
-  /** Whether this node has learned that it is no member any more. */
-  get isRemoved(): boolean {
-    return this.wasRemoved;
-  }
-
   /** Reads the injected faults again, and whether to record. */
   updateFaults(): void {
     this.faults.update();
@@ -161,7 +157,7 @@ export class ClusterNode {
     replica.start();
     this.isStarted = true;
     this.startFirstElection();
-    if (this.wasRemoved) this.finished(REMOVED);
+    if (this.isRemoved) this.finished(REMOVED);
     this.watchIdleness();
   }
 
@@ -255,7 +251,7 @@ export class ClusterNode {
       limits: DEFAULT_TRANSPORT_LIMITS,
       handlers: {
         frame: (from, message) => this.receive(from, message),
-        partialFrame: (from) => this.parts?.replica.noteActivity(from),
+        partialFrame: (from) => this.parts?.replica.noteActivity?.(from),
         peerUp: (peer) => {
           this.parts?.replica.peerUp(peer);
           this.startFirstElection();
@@ -271,7 +267,7 @@ export class ClusterNode {
   private startFirstElection(): void {
     const { configuration, isStarted, parts, transport } = this;
     if (!isStarted || configuration.messageDelayMs > 0) return;
-    parts?.replica.startFirstElection((peer) => transport.isLinked(peer));
+    parts?.replica.startFirstElection?.((peer) => transport.isLinked(peer));
   }
 
   /** The member of etcd that belongs to this node; null if etcd runs elsewhere. */
@@ -325,8 +321,8 @@ export class ClusterNode {
    * still starting stops once that is done.
    */
   private leaveCluster(): void {
-    if (this.wasRemoved) return;
-    this.wasRemoved = true;
+    if (this.isRemoved) return;
+    this.isRemoved = true;
     this.log.warn({}, `${this.self.id} was removed from the cluster, so it stops`);
     // Not at once: the replica may be in the middle of a turn.
     if (this.isStarted) setImmediate(() => this.finished(REMOVED));
@@ -347,7 +343,7 @@ export class ClusterNode {
       steps,
       messages,
       log,
-      expectLongWork: () => this.parts?.replica.noteActivity(configuration.nodeId),
+      expectLongWork: () => this.parts?.replica.noteActivity?.(configuration.nodeId),
       faults,
       clientFaults,
       commandFaults: this.commandFaults,

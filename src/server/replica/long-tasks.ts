@@ -8,13 +8,9 @@ import { Queue } from './queue.js';
 
 const SLICE_MS = 5;
 
-interface Waiting {
-  /** Works until the time is over. Returns whether the task is done. */
-  run(untilMs: number): boolean;
-}
-
 export class LongTasks {
-  private readonly waiting = new Queue<Waiting>();
+  /** Each works until the time is over, and returns whether its task is done. */
+  private readonly waiting = new Queue<(untilMs: number) => boolean>();
 
   /** No task begins while `mayBegin` returns false. */
   constructor(
@@ -39,14 +35,14 @@ export class LongTasks {
         if (this.host.nowMs() >= untilMs) return false;
       }
     };
-    this.waiting.push({ run });
+    this.waiting.push(run);
     if (this.waiting.size === 1) this.runSlice();
   }
 
   private readonly runSlice = (): void => {
     const untilMs = this.host.nowMs() + SLICE_MS;
     for (let first = this.waiting.first; first !== undefined; first = this.waiting.first) {
-      if (!first.run(untilMs)) {
+      if (!first(untilMs)) {
         this.host.defer(this.runSlice);
         return;
       }

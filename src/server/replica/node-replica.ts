@@ -19,13 +19,13 @@ export interface NodeReplica {
   start(): void;
   /**
    * In a new cluster, starts the first election if this node is the one that does, and a majority can answer. An election may
-   * start at any time, so this only saves the wait for a leader that cannot exist yet.
+   * start at any time, so this only saves the wait for a leader that cannot exist yet. Null if it elects none.
    */
-  startFirstElection(isLinked: (peer: NodeId) => boolean): void;
+  readonly startFirstElection: ((isLinked: (peer: NodeId) => boolean) => void) | null;
   /** Receives a message from an authenticated peer. */
   receive(from: NodeId, message: ReplicaMessage): void;
-  /** A long message is arriving from `peer` or, if that is this node, from one of its clients. */
-  noteActivity(peer: NodeId): void;
+  /** A long message is arriving from `peer` or, if that is this node, from one of its clients. Null without failure detection. */
+  readonly noteActivity: ((peer: NodeId) => void) | null;
   /** The connection to `peer` came up. */
   peerUp(peer: NodeId): void;
   /** The connection to `peer` broke; messages in transit may be lost. */

@@ -6,7 +6,7 @@ import { shortText, type TracedMessage, type TracedRegister } from '../../contra
 import { ballotText } from '../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../protocols/paxos/messages.js';
 import type { RegisterBallot, RegisterValue } from '../../protocols/paxos/register.js';
-import type { AppendEntries, RaftMessage } from '../../protocols/raft/messages.js';
+import type { RaftMessage } from '../../protocols/raft/messages.js';
 import { shownContent } from '../store/single-key.js';
 import { partsOf } from './peer-message.js';
 import { type ReplicaMessage, unbatched } from './replica-message.js';
@@ -55,8 +55,11 @@ export function tracedMessage(message: ReplicaMessage): TracedMessage | null {
 
 function tracedRaft(message: RaftMessage): TracedMessage | null {
   switch (message.type) {
-    case 'appendEntries':
-      return tracedAppend(message);
+    case 'appendEntries': {
+      const { entries, leaderCommit, prevLogIndex, readRound, term, type } = message;
+      const indexes = { firstIndex: prevLogIndex + 1, lastIndex: prevLogIndex + entries.length };
+      return { type, term, ...indexes, commitIndex: leaderCommit, readRound };
+    }
     case 'appendEntriesResponse': {
       const { matchIndex, readRound, success, term } = message;
       return { type: 'appendEntriesResponse', term, success, matchIndex, readRound };
@@ -70,23 +73,6 @@ function tracedRaft(message: RaftMessage): TracedMessage | null {
     default:
       return null;
   }
-}
-
-function tracedAppend({
-  entries,
-  leaderCommit,
-  prevLogIndex,
-  readRound,
-  term,
-}: AppendEntries): TracedMessage {
-  return {
-    type: 'appendEntries',
-    term,
-    firstIndex: prevLogIndex + 1,
-    lastIndex: prevLogIndex + entries.length,
-    commitIndex: leaderCommit,
-    readRound,
-  };
 }
 
 /** Contexts restart when the follower's process does, so the incarnation is part of the name. */

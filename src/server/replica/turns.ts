@@ -9,17 +9,13 @@ import type { ReplicaMessage } from './replica-message.js';
 
 export class Turns {
   private isDue = false;
-  private stopped = false;
+  isStopped = false;
 
   constructor(
     private readonly host: Pick<Host, 'defer' | 'flush' | 'send'>,
     /** The work of a turn. */
     private readonly carryOut: () => void,
   ) {}
-
-  get isStopped(): boolean {
-    return this.stopped;
-  }
 
   /** Schedules a turn, because there is work to do. */
   readonly wake = (): void => {
@@ -36,12 +32,12 @@ export class Turns {
 
   /** No more turns run after this. */
   stop(): void {
-    this.stopped = true;
+    this.isStopped = true;
   }
 
   private readonly run = (): void => {
     this.isDue = false;
-    if (this.stopped) return;
+    if (this.isStopped) return;
     this.carryOut();
     this.host.flush();
   };

@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { systemErrorCode } from '../../../base/errors/user-error.js';
 import { FAULTS_ACTIVE_FILE } from '../../../contracts/configuration/configuration.js';
 import {
   decodeFault,
@@ -70,7 +71,7 @@ function unlessAbsent<Result>(access: () => Result): Result | null {
   try {
     return access();
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
+    if (systemErrorCode(error) === 'ENOENT') return null;
     throw error;
   }
 }

@@ -32,7 +32,7 @@ export class LateMessages {
     const isFull = this.waitingBytes > 0 && this.waitingBytes + bytes > this.bytesMax;
     if (isFull || this.isClosed) return false;
     this.waitingBytes += bytes;
-    const place = this.placeOf(atMs);
+    const place = this.waiting.findLastIndex((message) => message.atMs <= atMs) + 1;
     this.waiting.splice(place, 0, { atMs, bytes, deliver, isHealed });
     if (place === 0) this.awaitNext();
     return true;
@@ -52,17 +52,6 @@ export class LateMessages {
     this.isClosed = true;
     this.waiting.length = 0;
     this.awaitNext();
-  }
-
-  /** The position after all messages that are due by then. */
-  private placeOf(atMs: number): number {
-    let [low, high] = [0, this.waiting.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.waiting[middle]?.atMs ?? 0) <= atMs) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 
   private awaitNext(): void {

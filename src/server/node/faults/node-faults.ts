@@ -33,7 +33,8 @@ export class NodeFaults {
   private readonly folder: FaultFolder;
   /** Distinguishes the ids of faults that begin here from those of other nodes and of the tools. */
   private readonly prefix: string;
-  private faults: readonly SavedFault[] = [];
+  /** In the order in which they began. */
+  inForce: readonly SavedFault[] = [];
   private timer: NodeJS.Timeout | null = null;
 
   /** No fault is in force before the first `update`. */
@@ -42,14 +43,9 @@ export class NodeFaults {
     this.prefix = `${options.node}.`;
   }
 
-  /** In the order in which they began. */
-  get inForce(): readonly SavedFault[] {
-    return this.faults;
-  }
-
   /** As shown in the status of the node, each once. */
   get names(): readonly string[] {
-    return [...new Set(partsOf(this.faults).map(describeNodeFault))];
+    return [...new Set(partsOf(this.inForce).map(describeNodeFault))];
   }
 
   /** Puts the saved faults in force. If they cannot be read, the current ones continue until their time is over. */
@@ -57,10 +53,10 @@ export class NodeFaults {
     const nowMs = Date.now();
     try {
       this.use(this.folder.read(nowMs));
-      this.folder.confirm(this.faults);
+      this.folder.confirm(this.inForce);
     } catch (error) {
       this.options.log.warn({ err: error }, 'could not read or confirm the injected faults');
-      this.use(this.faults.filter(({ untilMs }) => untilMs === null || untilMs > nowMs));
+      this.use(this.inForce.filter(({ untilMs }) => untilMs === null || untilMs > nowMs));
     }
   }
 
@@ -81,7 +77,7 @@ export class NodeFaults {
 
   /** Ends the faults in force that are `chosen`. Throws the errors of the file system. */
   end(chosen: (fault: SavedFault) => boolean): void {
-    for (const { id } of this.faults.filter(chosen)) this.folder.remove(id);
+    for (const { id } of this.inForce.filter(chosen)) this.folder.remove(id);
     this.update();
   }
 
@@ -92,7 +88,7 @@ export class NodeFaults {
 
   private use(faults: readonly SavedFault[]): void {
     const before = this.names;
-    this.faults = faults;
+    this.inForce = faults;
     this.options.apply(partsOf(faults));
     const { names } = this;
     if (names.join() !== before.join()) this.options.changed(names);
@@ -101,7 +97,7 @@ export class NodeFaults {
 
   /** The number of the newest fault that a client of this node began; 0 without one. */
   private newestNumber(): number {
-    const numbers = this.faults.map(({ id }) =>
+    const numbers = this.inForce.map(({ id }) =>
       id.startsWith(this.prefix) ? id.slice(this.prefix.length) : 0,
     );
     return Math.max(0, ...numbers.map(Number));
@@ -109,7 +105,7 @@ export class NodeFaults {
 
   private awaitEnd(): void {
     this.close();
-    const untilMs = Math.min(...this.faults.map((fault) => fault.untilMs ?? Number.POSITIVE_INFINITY));
+    const untilMs = Math.min(...this.inForce.map((fault) => fault.untilMs ?? Number.POSITIVE_INFINITY));
     if (untilMs === Number.POSITIVE_INFINITY) return;
     const delayMs = Math.min(untilMs - Date.now(), CHECK_MS);
     this.timer = setTimeout(() => (Date.now() < untilMs ? this.awaitEnd() : this.update()), delayMs).unref();

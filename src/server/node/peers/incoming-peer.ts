@@ -40,7 +40,8 @@ export class IncomingPeer {
   private readonly remoteAddress: string;
   /** Runs while a frame is incomplete, and sometimes a little longer. */
   private halfFrameTimer: NodeJS.Timeout | null = null;
-  private provenPeer: MemberAddress | null = null;
+  /** The peer and where it listens, once it is proven. */
+  peer: MemberAddress | null = null;
   private ended = false;
   /** The size of the last frame that was read. */
   private frameBytes = 0;
@@ -63,11 +64,6 @@ export class IncomingPeer {
       this.clearTimers();
       handlers.closed();
     });
-  }
-
-  /** The peer and where it listens, once it is proven. */
-  get peer(): MemberAddress | null {
-    return this.provenPeer;
   }
 
   get agreed(): Offer {
@@ -94,8 +90,8 @@ export class IncomingPeer {
 
   private take(chunk: Buffer): void {
     if (this.ended) return;
-    if (this.provenPeer === null) this.takeHandshake(chunk);
-    else this.takeFrames(this.provenPeer.id, chunk);
+    if (this.peer === null) this.takeHandshake(chunk);
+    else this.takeFrames(this.peer.id, chunk);
   }
 
   private takeHandshake(chunk: Buffer): void {
@@ -103,15 +99,15 @@ export class IncomingPeer {
       const step = this.handshake.take(chunk);
       if (step === null) return;
       this.socket.write(step.reply);
-      this.provenPeer = step.proven;
+      this.peer = step.proven;
     } catch (error) {
       if (!(error instanceof HandshakeError)) throw error;
       this.refuseInHandshake(error);
       return;
     }
-    if (this.provenPeer === null) return;
+    if (this.peer === null) return;
     clearTimeout(this.deadline);
-    this.handlers.proven(this.provenPeer);
+    this.handlers.proven(this.peer);
   }
 
   /** Handling a frame may end this connection; no further frame is delivered then. */
@@ -185,6 +181,6 @@ export class IncomingPeer {
   }
 
   private report(kind: ConnectionProblem['kind'], reason: string): void {
-    this.handlers.refused({ who: this.provenPeer?.id ?? this.remoteAddress, kind, reason });
+    this.handlers.refused({ who: this.peer?.id ?? this.remoteAddress, kind, reason });
   }
 }

@@ -9,6 +9,7 @@
  * answer it. So this node connects to a guest for as long as the guest is connected.
  */
 
+import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { CarriedMessage } from '../../../contracts/faults/faulty-link.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
@@ -53,7 +54,7 @@ export class PeerTransport {
   private readonly late: LateMessages;
   private isRecovering = false;
   private closed = false;
-  private opening: Promise<void> | null = null;
+  private opening: Promise<unknown> | null = null;
 
   /** Has no peers until `setMembers`. Throws FatalError if a name is too long to be sent. */
   constructor(private readonly options: TransportOptions) {
@@ -93,7 +94,8 @@ export class PeerTransport {
 
   /** Opens the peer port and starts dialling. Rejects with the error of `listen`, such as EADDRINUSE. */
   async listen(): Promise<void> {
-    this.opening = this.open();
+    const { host, peerPort } = this.options.self;
+    this.opening = once(this.server.listen({ host, port: peerPort }), 'listening');
     await this.opening;
     // The process may be out of file descriptors for a while; peers will dial again.
     this.server.on('error', (error) => {
@@ -204,17 +206,6 @@ export class PeerTransport {
       if (refusal !== null) connection.refuse('version', refusal.reason);
     }
     this.outgoing.announce({ ready, inForce });
-  }
-
-  private open(): Promise<void> {
-    const { host, peerPort } = this.options.self;
-    return new Promise((resolve, reject) => {
-      this.server.once('error', reject);
-      this.server.listen({ host, port: peerPort }, () => {
-        this.server.off('error', reject);
-        resolve();
-      });
-    });
   }
 
   private accept(socket: Socket): void {

@@ -5,6 +5,7 @@
  * A waiter ends only between attempts, so no reply hides an element that was taken.
  */
 import { type BinaryString, ErrorReply, NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
+import { WAIT_MS_MAX } from '../../../base/text/duration.js';
 import { WITHDRAWN } from '../error-replies.js';
 import { type BlockingEngine, type BlockingHost, isOver, type KeyListener, Rounds } from './rounds.js';
 import type { Wait } from './wait.js';
@@ -12,8 +13,6 @@ import { type Waiter, type WaitingClient, WaitingLines } from './waiting-lines.j
 
 /** For how many request timeouts clients stay blocked while the node cannot reach a majority. */
 const PATIENCE_REQUESTS = 3;
-/** The longest delay of a timer. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export const UNBLOCKED = new ErrorReply('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 
@@ -109,8 +108,8 @@ export class WaitingRoom {
   };
 
   private endAfter(waiter: Waiter, leftMs: number): void {
-    waiter.cancelTimer = this.host.after(Math.min(leftMs, TIMER_MS_MAX), () => {
-      if (leftMs > TIMER_MS_MAX) this.endAfter(waiter, leftMs - TIMER_MS_MAX);
+    waiter.cancelTimer = this.host.after(Math.min(leftMs, WAIT_MS_MAX), () => {
+      if (leftMs > WAIT_MS_MAX) this.endAfter(waiter, leftMs - WAIT_MS_MAX);
       else this.end(waiter, NULL_ARRAY);
     });
   }

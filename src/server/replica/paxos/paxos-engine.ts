@@ -226,7 +226,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   }
 
   inspect(database: number, key: string, answer: (acceptors: readonly InspectedAcceptor[]) => void): void {
-    this.parts.surveys.inspection.inspect(registerOf(database, key), answer);
+    this.parts.surveys.inspect(registerOf(database, key), answer);
   }
 
   tick(): void {

@@ -28,6 +28,9 @@ export type MakePaxosCore = (options: PaxosOptions, recovered: DurableState) => 
 
 export class PaxosReplica implements NodeReplica {
   readonly term = null;
+  readonly startFirstElection = null;
+  /** Paxos has no failure detection: each round repeats its requests until a majority answers. */
+  readonly noteActivity = null;
   readonly core: PaxosCore<Reply>;
   readonly engine: PaxosEngine;
   private readonly driver: PaxosDriver;
@@ -92,18 +95,10 @@ export class PaxosReplica implements NodeReplica {
     this.driver.start();
   }
 
-  /** There is no leader to elect. */
-  startFirstElection(): void {}
-
   receive(from: NodeId, message: ReplicaMessage): void {
     if (message.type === 'paxos') this.driver.step(message.message);
     else if (message.type === 'survey') this.surveys.receive(from, message.message);
   }
-
-  /**
-   * Not needed: Paxos has no failure detection, and each round repeats its requests until a majority answers.
-   */
-  noteActivity(): void {}
 
   peerUp(peer: NodeId): void {
     this.host.record({ type: 'peerUp', term: null, peer });

@@ -1,4 +1,6 @@
 /** Opens the files of a Paxos replica and recovers its durable state. */
+
+import { readList } from '../../../base/bytes/composite-fields.js';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import { votersOf } from '../../../protocols/consensus/quorum.js';
 import { EntryKind, type LogIndex } from '../../../protocols/consensus/types.js';
@@ -11,7 +13,7 @@ import { SnapshotFiles } from '../../wal/snapshots/snapshot-files.js';
 import { logOptions, WrongEngineError } from '../data-folder.js';
 import type { Host } from '../host.js';
 import type { PaxosReplicaSettings } from './paxos-settings.js';
-import { readRecords } from './register-codec.js';
+import { readRecord } from './register-codec.js';
 import { isRegisterSnapshot, RegisterSnapshotLoader } from './register-snapshot.js';
 import { RegisterTable } from './register-table.js';
 
@@ -50,7 +52,7 @@ export async function recoverRegisters(
     for (const { kind, data } of recovered.entries) {
       if (kind !== EntryKind.Registers) throw new WrongEngineError(dataFolder, 'paxos');
       const reader = new PayloadReader(data);
-      readRecords(reader, (record) => state.apply(record));
+      for (const record of readList(reader, readRecord)) state.apply(record);
       reader.expectEnd();
     }
     const refusal = refusalOf(recovered.loss, settings, state);

@@ -11,6 +11,8 @@
  *
  * Snapshots and messages have node names instead of numbers, which are only valid in this process.
  */
+
+import { asBuffer } from '../../../base/bytes/as-buffer.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Ballot } from '../../../protocols/paxos/ballot.js';
@@ -142,9 +144,4 @@ export function hasAccepted({ bytes, start }: ByteRange): boolean {
 
 export function isTombstone({ bytes, start }: ByteRange): boolean {
   return bytes[start] === TOMBSTONE;
-}
-
-/** The memory of the store consists of buffers. */
-function asBuffer(bytes: Uint8Array): Buffer {
-  return bytes as Buffer;
 }

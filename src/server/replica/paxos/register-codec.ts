@@ -2,6 +2,8 @@
  * Encodes registers and ballots for the log, snapshots and messages between nodes. Counts are varints; texts,
  * which include node names, have one byte per character.
  */
+
+import { type ByteSink, readFlag, readList, writeList } from '../../../base/bytes/composite-fields.js';
 import type { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import { PayloadWriter } from '../../../base/bytes/payload-writer.js';
 import type { Ballot } from '../../../protocols/paxos/ballot.js';
@@ -29,14 +31,6 @@ const TYPES = [
   'configured',
 ] as const satisfies readonly PaxosRecord['type'][];
 
-/** The output of the encoders; peer frames have their own writer. */
-export interface ByteSink {
-  writeByte(byte: number): void;
-  writeFloat64(value: number): void;
-  writeCount(count: number): void;
-  writeString(text: string): void;
-}
-
 /** Takes the place of a sink, to find out how much room the same calls need at most. */
 class ByteCounter implements ByteSink {
   bytesMax = 0;
@@ -56,30 +50,6 @@ class ByteCounter implements ByteSink {
   writeString(text: string): void {
     this.bytesMax += COUNT_BYTES + text.length;
   }
-}
-
-type Write<Value> = (sink: ByteSink, value: Value) => void;
-type Read<Value> = (reader: PayloadReader) => Value;
-
-export function writeOptional<Value>(sink: ByteSink, value: Value | null, write: Write<Value>): void {
-  sink.writeByte(value === null ? 0 : 1);
-  if (value !== null) write(sink, value);
-}
-
-export function readOptional<Value>(reader: PayloadReader, read: Read<Value>): Value | null {
-  return readFlag(reader) ? read(reader) : null;
-}
-
-export function writeList<Item>(sink: ByteSink, items: readonly Item[], write: Write<Item>): void {
-  sink.writeCount(items.length);
-  for (const item of items) write(sink, item);
-}
-
-/** Allocates only for items that are present, whatever count is declared. */
-export function readList<Item>(reader: PayloadReader, read: Read<Item>): Item[] {
-  const items: Item[] = [];
-  for (let left = reader.readCount(); left > 0; left -= 1) items.push(read(reader));
-  return items;
 }
 
 export function writeBallot(sink: ByteSink, { counter, nodeId }: Ballot): void {
@@ -119,11 +89,6 @@ export function readMembership(reader: PayloadReader): Membership {
   return decodeMembership(reader.readString()) ?? reader.fail('invalid configuration');
 }
 
-export function readFlag(reader: PayloadReader): boolean {
-  const flag = reader.readByte();
-  return flag <= 1 ? flag === 1 : reader.fail('a flag is neither 0 nor 1');
-}
-
 export function readWhole(reader: PayloadReader): number {
   const value = reader.readFloat64();
   return Number.isSafeInteger(value) && value >= 0 ? value : reader.fail('a number is not a safe integer');
@@ -136,11 +101,6 @@ export function encodeRecords(records: readonly PaxosRecord[]): Uint8Array {
   const writer = new PayloadWriter(counter.bytesMax);
   writeList(writer, records, writeRecord);
   return writer.take();
-}
-
-/** Calls `visit` with each record and leaves `reader` after the last one. */
-export function readRecords(reader: PayloadReader, visit: (record: PaxosRecord) => void): void {
-  for (const record of readList(reader, readRecord)) visit(record);
 }
 
 function writeRecord(sink: ByteSink, record: PaxosRecord): void {
@@ -203,11 +163,10 @@ export function readRecord(reader: PayloadReader): PaxosRecord {
 }
 
 export function writeAges(sink: ByteSink, ages: readonly NodeAge[]): void {
-  sink.writeCount(ages.length);
-  for (const { nodeId, age } of ages) {
+  writeList(sink, ages, (_, { age, nodeId }) => {
     sink.writeString(nodeId);
     sink.writeFloat64(age);
-  }
+  });
 }
 
 export function readAges(reader: PayloadReader): readonly NodeAge[] {

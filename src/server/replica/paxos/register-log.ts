@@ -34,7 +34,8 @@ interface Snapshot {
 }
 
 export class RegisterLog {
-  private newestIndex: LogIndex;
+  /** Index of the newest entry, durable or not. */
+  lastIndex: LogIndex;
   private bytesSinceSnapshot = 0;
   private lastSnapshotBytes = 0;
   private isTaking = false;
@@ -46,12 +47,7 @@ export class RegisterLog {
     private readonly host: Host,
     private readonly snapshotLogBytes: number,
   ) {
-    this.newestIndex = recovered.lastIndex;
-  }
-
-  /** Index of the newest entry, durable or not. */
-  get lastIndex(): LogIndex {
-    return this.newestIndex;
+    this.lastIndex = recovered.lastIndex;
   }
 
   /**
@@ -59,8 +55,8 @@ export class RegisterLog {
    * appended before.
    */
   append({ records, sequence }: PersistRecords, state: DurableState, done: () => void): void {
-    this.newestIndex += 1;
-    const entry = new LogEntry(this.newestIndex, REGISTERS_TERM, EntryKind.Registers, encodeRecords(records));
+    this.lastIndex += 1;
+    const entry = new LogEntry(this.lastIndex, REGISTERS_TERM, EntryKind.Registers, encodeRecords(records));
     this.bytesSinceSnapshot += entry.dataBytes;
     const isDue = this.bytesSinceSnapshot >= Math.max(this.snapshotLogBytes, this.lastSnapshotBytes);
     const snapshot = isDue && !this.isTaking ? this.freeze(state) : null;
@@ -103,7 +99,7 @@ export class RegisterLog {
     invariant(!this.isTaking, 'a snapshot begins during another one');
     this.isTaking = true;
     this.bytesSinceSnapshot = 0;
-    return { index: this.newestIndex, state: freezeRegisters(state, this.recovered.registers) };
+    return { index: this.lastIndex, state: freezeRegisters(state, this.recovered.registers) };
   }
 
   /** Returns whether a snapshot of this index is on disk. */

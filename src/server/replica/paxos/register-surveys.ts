@@ -3,17 +3,21 @@
  */
 
 import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { InspectedAcceptor, InspectedRegister } from '../engine.js';
 import { KeySurvey } from './key-survey.js';
 import type { PaxosParts } from './paxos-parts.js';
+import { PeerQuestions } from './peer-questions.js';
 import { RegisterIndex } from './register-index.js';
-import { RegisterInspection } from './register-inspection.js';
 import type { RegisterRecovery } from './register-recovery.js';
 import type { SurveyMessage } from './survey-messages.js';
+
+/** A peer that takes this much longer than a round trip is reported as not answering. */
+const PEER_MARGIN_MS = 500;
 
 export class RegisterSurveys {
   private readonly index: RegisterIndex;
   readonly keys: KeySurvey;
-  readonly inspection: RegisterInspection;
+  private readonly inspections: PeerQuestions<{ readonly register: InspectedRegister | null }>;
 
   /** `timeoutMs` is how long a command waits for a majority. */
   constructor(
@@ -21,11 +25,27 @@ export class RegisterSurveys {
     /** Null if nothing was lost. */
     private readonly recovery: RegisterRecovery | null,
     timeoutMs: number,
-    messageDelayMs: number,
+    private readonly messageDelayMs: number,
   ) {
     this.index = new RegisterIndex(parts.registers);
     this.keys = new KeySurvey(this.index, parts, timeoutMs);
-    this.inspection = new RegisterInspection(parts, messageDelayMs);
+    this.inspections = new PeerQuestions(parts.host);
+  }
+
+  /** Reads every acceptor's state of one key, for display, without a Paxos round. Calls `answer` once, with all nodes in order. */
+  inspect(key: string, answer: (acceptors: readonly InspectedAcceptor[]) => void): void {
+    const { core } = this.parts;
+    const { nodes } = core;
+    this.inspections.ask({
+      nodes,
+      timeoutMs: 2 * this.messageDelayMs + PEER_MARGIN_MS,
+      send: (to, request) => {
+        if (to === core.id) this.inspections.answered(to, request, { register: core.register(key) });
+        else this.send(to, { type: 'inspectRegister', request, key });
+      },
+      isEnough: (answers) => answers.size === nodes.length,
+      done: (answers) => answer(nodes.map((node) => ({ node, said: answers.get(node) ?? null }))),
+    });
   }
 
   /** Receives a message from an authenticated peer. */
@@ -40,7 +60,7 @@ export class RegisterSurveys {
           return;
         }
         const { isRecovering } = core;
-        this.reply(from, { type: 'keysListed', request, isRecovering, ...this.index.page(message) });
+        this.send(from, { type: 'keysListed', request, isRecovering, ...this.index.page(message) });
         return;
       }
       case 'keysListed':
@@ -49,11 +69,11 @@ export class RegisterSurveys {
         return;
       case 'inspectRegister': {
         const register = core.register(message.key);
-        this.reply(from, { type: 'registerInspected', request: message.request, register });
+        this.send(from, { type: 'registerInspected', request: message.request, register });
         return;
       }
       case 'registerInspected':
-        this.inspection.inspected(from, message.request, message.register);
+        this.inspections.answered(from, message.request, message);
         this.recovery?.inspected(from, message.request, message.register);
         return;
     }
@@ -61,11 +81,11 @@ export class RegisterSurveys {
 
   tick(): void {
     this.keys.tick();
-    this.inspection.tick();
+    this.inspections.tick();
     this.recovery?.tick();
   }
 
-  private reply(to: NodeId, message: SurveyMessage): void {
+  private send(to: NodeId, message: SurveyMessage): void {
     this.parts.turns.send(to, { type: 'survey', message });
   }
 }

@@ -45,7 +45,7 @@ export class RegisterTable implements Registers {
   private readonly internalListeners: ((key: BinaryString) => void)[] = [];
   private readonly byNumber: (RegisterDatabase | undefined)[] = [];
   private readonly format = new RegisterBytes();
-  private prepared = 0;
+  preparedCount = 0;
   /** How often the tables were frozen: the version of all records since. */
   private version = 0;
 
@@ -58,10 +58,6 @@ export class RegisterTable implements Registers {
     let bytes = 0;
     for (const database of this.byNumber) bytes += database?.table.dataBytes ?? 0;
     return bytes;
-  }
-
-  get preparedCount(): number {
-    return this.prepared;
   }
 
   /** The databases that were ever used. */
@@ -143,7 +139,7 @@ export class RegisterTable implements Registers {
     if (!this.format.hasAcceptedBallot(register, accepted)) return;
     if (!this.format.hasPromised(register, promised)) return;
     this.mark(table, address, PREPARED);
-    this.prepared += 1;
+    this.preparedCount += 1;
   }
 
   takePrepared(name: string): boolean {
@@ -152,7 +148,7 @@ export class RegisterTable implements Registers {
     const address = table.find(keyOf(name));
     if (address === NO_RECORD || !this.isPrepared(memory, address)) return false;
     memory.setEncoding(address, memory.encoding(address) & ~PREPARED);
-    this.prepared -= 1;
+    this.preparedCount -= 1;
     return true;
   }
 
@@ -253,8 +249,8 @@ export class RegisterTable implements Registers {
     const { memory } = database.table;
     const register = memory.valueRange(address);
     if (!hasAccepted(register) || isTombstone(register)) database.withoutKey -= 1;
-    if (this.isPrepared(memory, address)) this.prepared -= 1;
-    invariant(database.withoutKey >= 0 && this.prepared >= 0, 'a register was not counted');
+    if (this.isPrepared(memory, address)) this.preparedCount -= 1;
+    invariant(database.withoutKey >= 0 && this.preparedCount >= 0, 'a register was not counted');
   }
 
   private mark({ memory }: KeyTable, address: Address, mark: number): void {

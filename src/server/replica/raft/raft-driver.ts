@@ -13,7 +13,7 @@ import type { Turns } from '../turns.js';
 import { Applier } from './applier.js';
 import { DiskWatchdog } from './disk-watchdog.js';
 import type { NodeShares } from './node-shares.js';
-import type { RaftEngine } from './raft-engine.js';
+import type { EngineSettings, RaftEngine } from './raft-engine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
 
 /** What the driver needs in addition to the core. */
@@ -27,12 +27,6 @@ export interface DriverParts {
   readonly turns: Turns;
   /** The core has recovered its lost data, and that data was passed to the disk. */
   recoveryEnded(): void;
-}
-
-export interface DriverTimes {
-  readonly tickMs: number;
-  readonly electionTimeoutMs: number;
-  readonly requestTimeoutMs: number;
 }
 
 export class RaftDriver {
@@ -54,13 +48,13 @@ export class RaftDriver {
 
   constructor(
     private readonly parts: DriverParts,
-    private readonly times: DriverTimes,
+    private readonly times: EngineSettings,
   ) {
     const { core, engine, host, shares } = parts;
     this.core = core;
     this.engine = engine;
     this.host = host;
-    this.disk = new DiskWatchdog(times.electionTimeoutMs, times.requestTimeoutMs);
+    this.disk = new DiskWatchdog(times.electionMs, times.requestMs);
     this.tickedMs = host.nowMs();
     this.applier = new Applier(host, engine, shares.applyMs);
   }

@@ -31,8 +31,6 @@ import type { KeyCopy } from '../key-copy.js';
 import { AppliedHistory } from './applied-history.js';
 import { ClockEntries } from './clock-entries.js';
 import { LinearizableReads, type Read } from './linearizable-reads.js';
-import { logMessages } from './log-messages.js';
-import { machineCopy } from './machine-copy.js';
 import { MemberChanges, notLeader } from './member-changes.js';
 import { RaftLocks } from './raft-locks.js';
 import type { RaftParts } from './raft-parts.js';
@@ -102,7 +100,11 @@ export class RaftEngine implements RaftNodeEngine {
     this.changes = store.changes;
     this.machine = parts.machine;
     this.history = new AppliedHistory(this, store, this.machine, host);
-    this.messages = logMessages(this, store);
+    // Messages are entries of the log: each node delivers them when it applies them.
+    this.messages = {
+      listen: (audience) => store.listen(audience),
+      catchUp: (done) => this.history.confirm((reply) => done(reply instanceof ErrorReply ? reply : null)),
+    };
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
     this.router = parts.router ?? this.ownRouter();
@@ -221,7 +223,11 @@ export class RaftEngine implements RaftNodeEngine {
     const { core, store } = this;
     this.history.confirm((reply) => {
       if (reply instanceof ErrorReply) answer(reply);
-      else answer(machineCopy(store.keys(), core.termAt(store.lastApplied)));
+      else {
+        const keys = store.keys();
+        const report = { index: keys.lastApplied, term: core.termAt(keys.lastApplied), keyCount: keys.size };
+        answer({ report, read: (done) => done(keys.read()), end: () => keys.end() });
+      }
     });
   }
 

@@ -21,7 +21,7 @@ import { handOverLeadership } from './hand-over.js';
 import { LogClock } from './log-clock.js';
 import { type NodeShares, soleShares } from './node-shares.js';
 import { RaftDriver } from './raft-driver.js';
-import { RaftEngine } from './raft-engine.js';
+import { type EngineSettings, RaftEngine } from './raft-engine.js';
 import type { RaftReplicaSettings } from './raft-settings.js';
 import { type RecoveredMachine, recoverMachine } from './recover-machine.js';
 import { SharedMachine } from './shared-machine.js';
@@ -65,9 +65,15 @@ export class RaftReplica implements NodeReplica {
     const sharedMachine = new SharedMachine(store, host);
     this.keeper = this.createKeeper(sharedMachine);
     const { core, keeper, shares, turns } = this;
-    const electionTimeoutMs = settings.raft.electionTimeoutTicksMin * settings.tickMs;
     const clock = new LogClock(host, store);
     const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
+    const times: EngineSettings = {
+      tickMs: settings.tickMs,
+      heartbeatMs: settings.raft.heartbeatTicks * settings.tickMs,
+      requestMs: settings.requestTimeoutMs,
+      electionMs: settings.raft.electionTimeoutTicksMin * settings.tickMs,
+      lossReason: machine.loss?.reason ?? null,
+    };
     this.engine = new RaftEngine(
       {
         core,
@@ -83,20 +89,11 @@ export class RaftReplica implements NodeReplica {
         snapshots: keeper,
         router: node?.router ?? null,
       },
-      {
-        tickMs: settings.tickMs,
-        heartbeatMs: settings.raft.heartbeatTicks * settings.tickMs,
-        requestMs: settings.requestTimeoutMs,
-        electionMs: electionTimeoutMs,
-        lossReason: machine.loss?.reason ?? null,
-      },
+      times,
     );
     const { engine } = this;
     const recoveryEnded = (): void => this.forgetLoss();
-    this.driver = new RaftDriver(
-      { core, wal, engine, keeper, host, shares, turns, recoveryEnded },
-      { tickMs: settings.tickMs, electionTimeoutMs, requestTimeoutMs: settings.requestTimeoutMs },
-    );
+    this.driver = new RaftDriver({ core, wal, engine, keeper, host, shares, turns, recoveryEnded }, times);
   }
 
   /**

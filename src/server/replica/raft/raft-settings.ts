@@ -4,26 +4,13 @@ import type { RaftOptions } from '../../../protocols/raft/options.js';
 import type { ScriptShard } from '../../store/commands/scripts/script-slots.js';
 import type { CommonSettings } from '../common-settings.js';
 
-/** Timing in ticks, and limits, of the Raft core. */
-type RaftTuning = Pick<
-  RaftOptions,
-  | 'electionTimeoutTicksMin'
-  | 'electionTimeoutTicksMax'
-  | 'heartbeatTicks'
-  | 'messageBytesMax'
-  | 'inflightMessagesMax'
-  | 'inflightBytesMax'
-  | 'uncommittedBytesMax'
-  | 'snapshotChunkBytesMax'
-  | 'logMemoryBytesMax'
->;
-
 export interface RaftReplicaSettings extends CommonSettings {
   /**
    * The configuration of a new cluster. Later, the log defines the members, and this only their addresses.
    */
   readonly bootstrap: Configuration;
-  readonly raft: RaftTuning;
+  /** Timing in ticks, and limits, of the core. */
+  readonly raft: Omit<RaftOptions, 'id' | 'groupId' | 'incarnation' | 'random' | `read${string}`>;
   /** Default: the metadata group. */
   readonly groupId?: GroupId;
   /** Present if the group is a shard. */

@@ -142,7 +142,12 @@ export class SnapshotKeeper {
     const chunks = inSlices(store.snapshot('borrowed'), host, (chunkBytes) => {
       bytes += chunkBytes;
     });
-    const written = await this.writeIfRoom(() => files.write(metadata, chunks));
+    const written = await files.write(metadata, chunks).catch((error: unknown) => {
+      if (!isOutOfRoom(error)) throw error;
+      // Only the snapshot fails; the log is kept and no data is lost.
+      host.log.warn({}, 'disk full: could not take a snapshot');
+      return false;
+    });
     this.writing = false;
     if (!written) return false;
     this.lastSnapshotBytes = bytes;
@@ -151,17 +156,6 @@ export class SnapshotKeeper {
     host.record({ type: 'snapshotTaken', term: core.term, index: metadata.index, bytes });
     host.log.info({ index: metadata.index, bytes }, 'took a snapshot');
     return true;
-  }
-
-  /** If the disk is full, only the snapshot fails; the log is kept and no data is lost. */
-  private async writeIfRoom(write: () => Promise<boolean>): Promise<boolean> {
-    try {
-      return await write();
-    } catch (error) {
-      if (!isOutOfRoom(error)) throw error;
-      this.parts.host.log.warn({}, 'disk full: could not take a snapshot');
-      return false;
-    }
   }
 
   /** The machine in memory is intact, so a new snapshot for followers is written from it. */

@@ -13,15 +13,11 @@ export class TrackedKeys {
   /** The oldest key first. Most keys have one reader, for which a set would be a waste. */
   private readonly readers = new Map<BinaryString, Tracker | Set<Tracker>>();
   private limit = DEFAULT_KEYS_MAX;
-  private items = 0;
+  itemCount = 0;
   private nameBytes = 0;
 
   get keyCount(): number {
     return this.readers.size;
-  }
-
-  get itemCount(): number {
-    return this.items;
   }
 
   /** 0 leaves only the fixed limits. */
@@ -47,7 +43,7 @@ export class TrackedKeys {
     const readers = this.readers.get(name);
     if (readers instanceof Set) readers.add(tracker);
     else this.readers.set(name, readers === undefined ? tracker : new Set([readers, tracker]));
-    this.items += 1;
+    this.itemCount += 1;
     this.nameBytes += name.length;
     this.evict();
   }
@@ -58,13 +54,13 @@ export class TrackedKeys {
     const readers = this.readers.get(key);
     if (readers instanceof Set && readers.size > 1) readers.delete(tracker);
     else this.readers.delete(key);
-    this.items -= 1;
+    this.itemCount -= 1;
     this.nameBytes -= key.length;
     return true;
   }
 
   removeAll(tracker: Tracker): void {
-    if (tracker.keys.size === this.items) this.clear([tracker]);
+    if (tracker.keys.size === this.itemCount) this.clear([tracker]);
     else for (const key of tracker.keys) this.remove(tracker, key);
   }
 
@@ -72,7 +68,7 @@ export class TrackedKeys {
   clear(trackers: Iterable<Tracker>): void {
     for (const { keys } of trackers) keys.clear();
     this.readers.clear();
-    this.items = 0;
+    this.itemCount = 0;
     this.nameBytes = 0;
   }
 
@@ -93,7 +89,7 @@ export class TrackedKeys {
     const isAbove = (count: number, max: number): boolean => count > max - Math.floor(max * share);
     return (
       isAbove(this.readers.size, this.limit || ITEMS_MAX) ||
-      isAbove(this.items, ITEMS_MAX) ||
+      isAbove(this.itemCount, ITEMS_MAX) ||
       isAbove(this.nameBytes, NAME_BYTES_MAX)
     );
   }

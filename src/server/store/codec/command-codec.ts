@@ -8,6 +8,7 @@
  * replica of Redis. It is only forwarded, and only under a fault that all nodes know.
  */
 
+import { readList } from '../../../base/bytes/composite-fields.js';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import { PayloadWriter } from '../../../base/bytes/payload-writer.js';
 import { UnknownEntryError } from '../../../contracts/versions/unknown-entry.js';
@@ -220,13 +221,11 @@ function writeTransaction(writer: PayloadWriter, command: TransactionCommand): v
 }
 
 function readTransaction(reader: PayloadReader): StoredTransaction {
-  const watched: WatchedKey[] = [];
-  const watchedCount = reader.readCount();
-  for (let at = 0; at < watchedCount; at += 1) {
-    const database = reader.readByte();
-    const version = reader.readFloat64();
-    watched.push({ database, version, key: reader.readString() });
-  }
+  const watched = readList<WatchedKey>(reader, () => ({
+    database: reader.readByte(),
+    version: reader.readFloat64(),
+    key: reader.readString(),
+  }));
   return { kind: 'transaction', watched, commands: commandsIn(reader) };
 }
 

@@ -22,8 +22,7 @@ import type {
 } from '../../../../src/server/replica/engine.js';
 import type { KeyCopy } from '../../../../src/server/replica/key-copy.js';
 import { ReplicatedLocks, recordsIn } from '../../../../src/server/replica/locks/replicated-locks.js';
-import { logMessages } from '../../../../src/server/replica/raft/log-messages.js';
-import { machineCopy } from '../../../../src/server/replica/raft/machine-copy.js';
+import { CATCH_UP_READ } from '../../../../src/server/replica/raft/applied-history.js';
 import type { ChangeFeed } from '../../../../src/server/store/changes/change.js';
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../../../src/server/store/command.js';
@@ -77,12 +76,12 @@ export class LocalEngine implements RaftNodeEngine {
     public answers: 'at once' | 'soon' | 'manually' | number = 'soon',
     readonly store = new Store(),
   ) {
-    const { catchUp, listen } = logMessages(this, store);
     this.messages = {
-      catchUp,
+      catchUp: (done) =>
+        this.read(CATCH_UP_READ, 'linearizable', (reply) => done(reply instanceof ErrorReply ? reply : null)),
       listen: (audience) => {
         this.audience = audience;
-        listen(audience);
+        store.listen(audience);
       },
     };
     store.onLockChange((name, lock) => queueMicrotask(() => this.locks.waits.changed(name, lock, true)));
@@ -166,7 +165,11 @@ export class LocalEngine implements RaftNodeEngine {
   copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
     this.schedule(() => {
       if (this.refusal instanceof ErrorReply) answer(this.refusal);
-      else answer(machineCopy(this.store.keys(), 3));
+      else {
+        const keys = this.store.keys();
+        const report = { index: keys.lastApplied, term: 3, keyCount: keys.size };
+        answer({ report, read: (done) => done(keys.read()), end: () => keys.end() });
+      }
     });
   }
 

@@ -1,7 +1,7 @@
 /** How long a node waits for the registers of its peers. */
 import { expect, test } from 'vitest';
 import type { PaxosParts } from '../../../../src/server/replica/paxos/paxos-parts.js';
-import { RegisterInspection } from '../../../../src/server/replica/paxos/register-inspection.js';
+import { RegisterSurveys } from '../../../../src/server/replica/paxos/register-surveys.js';
 
 test.each([0, 500])('with messages that take %i ms, only a silent peer has no answer', (delayMs) => {
   let [nowMs, request] = [0, 0];
@@ -14,12 +14,13 @@ test.each([0, 500])('with messages that take %i ms, only a silent peer has no an
       },
     },
   };
-  const inspection = new RegisterInspection(parts as unknown as PaxosParts, delayMs);
+  const surveys = new RegisterSurveys(parts as unknown as PaxosParts, null, 1000, delayMs);
   const answered: boolean[] = [];
-  inspection.inspect('k', (acceptors) => answered.push(...acceptors.map(({ said }) => said !== null)));
+  surveys.inspect('k', (acceptors) => answered.push(...acceptors.map(({ said }) => said !== null)));
   for (; nowMs < 2000; nowMs += 100) {
-    inspection.tick();
-    if (nowMs === 2 * delayMs + 100) inspection.inspected('n2', request, null);
+    surveys.tick();
+    if (nowMs === 2 * delayMs + 100)
+      surveys.receive('n2', { type: 'registerInspected', request, register: null });
   }
   expect(answered).toEqual([true, true, false]);
 });

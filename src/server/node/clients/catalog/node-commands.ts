@@ -23,17 +23,7 @@ import { clientCommand } from '../node-commands/client.js';
 import { asking, clusterCommand } from '../node-commands/cluster.js';
 import { commandCommand } from '../node-commands/command.js';
 import { configCommand } from '../node-commands/config.js';
-import {
-  acl,
-  echo,
-  ping,
-  quit,
-  readOnly,
-  readWrite,
-  reset,
-  select,
-  unwatch,
-} from '../node-commands/connection.js';
+import { acl, echo, ping, quit, reset, select, setStale, unwatch } from '../node-commands/connection.js';
 import { etcd } from '../node-commands/etcd.js';
 import { fault } from '../node-commands/fault.js';
 import { changes, events, trace } from '../node-commands/feeds.js';
@@ -86,8 +76,8 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   PUNSUBSCRIBE: unsubscribe('pattern'),
   QUIT: quit,
   RAFT: raft,
-  READONLY: readOnly,
-  READWRITE: readWrite,
+  READONLY: setStale(true),
+  READWRITE: setStale(false),
   RESET: reset,
   ROLE: role,
   SAVE: save,

@@ -1,14 +1,11 @@
 /** The port for clients. Injected faults may close it for a while; open connections are not affected. */
+
+import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { NodeLog } from '../../node-log.js';
 
 const BACKLOG = 1024;
 const RETRY_MS = 500;
-
-export interface PortAddress {
-  readonly host: string;
-  readonly port: number;
-}
 
 export class ClientPort {
   /** Null while the port is closed. */
@@ -20,7 +17,7 @@ export class ClientPort {
   private lastAttempt: Promise<void> = Promise.resolve();
 
   constructor(
-    private readonly address: PortAddress,
+    private readonly address: { readonly host: string; readonly port: number },
     private readonly accept: (socket: Socket) => void,
     private readonly log: NodeLog,
   ) {}
@@ -56,13 +53,7 @@ export class ClientPort {
     if (!this.isWanted || this.server !== null) return;
     // Half open: a client may send its requests, close its side and still wait for the replies.
     const server = createServer({ allowHalfOpen: true, noDelay: true }, this.accept);
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen({ ...this.address, backlog: BACKLOG }, () => {
-        server.off('error', reject);
-        resolve();
-      });
-    });
+    await once(server.listen({ ...this.address, backlog: BACKLOG }), 'listening');
     // It may have been closed in the meantime.
     if (this.isWanted) this.server = server;
     else server.close();

@@ -10,10 +10,10 @@ import { isForApplications, isToolCommand } from '../../../../contracts/faults/t
 import { requestFailed } from '../../../store/request-bugs.js';
 import { ClientCache } from '../context/client-cache.js';
 import { FollowedFeeds } from '../context/followed-feeds.js';
-import { HeldCopy } from '../context/held-copy.js';
 import { isQuick, type Request } from '../context/request.js';
 import type { Client, ServerContext } from '../context/server-context.js';
-import type { InputHolder } from '../limits/client-memory.js';
+import type { MemoryHolder } from '../limits/client-memory.js';
+import { endCopy } from '../node-commands/backup.js';
 import { ClientOutput } from '../replies/client-output.js';
 import type { ReplyMode } from '../replies/reply-mode.js';
 import { ClientInput } from '../requests/client-input.js';
@@ -37,7 +37,7 @@ const TOO_MUCH_UNFINISHED = new ErrorReply(
   'ERR unfinished requests and transactions take too much memory on this node, and this connection holds the most; send less at a time',
 );
 
-export class Session implements Client, InputHolder {
+export class Session implements Client, MemoryHolder {
   name: BinaryString = '';
   isTool = false;
   protocol: ProtocolVersion = 2;
@@ -59,7 +59,7 @@ export class Session implements Client, InputHolder {
   readonly feeds: FollowedFeeds;
   readonly cache: ClientCache = new ClientCache(this);
   readonly failures: RedisFailures = new RedisFailures(this);
-  readonly heldCopy = new HeldCopy();
+  heldCopy: Client['heldCopy'] = null;
   /** Interpreted, but waiting for the running requests. */
   private held: Request | null = null;
   private readonly runner: RequestRunner;
@@ -72,7 +72,7 @@ export class Session implements Client, InputHolder {
   private isPumping = false;
   inputEnded = false;
   /** No more requests are taken. */
-  private closing = false;
+  isClosing = false;
   isClosed = false;
 
   constructor(
@@ -91,7 +91,7 @@ export class Session implements Client, InputHolder {
       (reason) => this.drop(reason),
     );
     this.runner = new RequestRunner(this, this.output, () => this.note());
-    this.feeds = new FollowedFeeds(server, (items) => {
+    this.feeds = new FollowedFeeds((items) => {
       this.output.replies.push(new PushReply(items), this.protocol);
       this.output.flushSoon();
     });
@@ -120,10 +120,6 @@ export class Session implements Client, InputHolder {
 
   set authenticated(value: boolean) {
     this.input.authenticated = value;
-  }
-
-  get isClosing(): boolean {
-    return this.closing;
   }
 
   get replyMode(): ReplyMode {
@@ -165,7 +161,7 @@ export class Session implements Client, InputHolder {
   }
 
   get unfinishedBytes(): number {
-    if (this.closing) return 0;
+    if (this.isClosing) return 0;
     return this.input.heldBytes + this.interpreter.heldBytes;
   }
 
@@ -182,12 +178,12 @@ export class Session implements Client, InputHolder {
 
   /** Whether an incomplete request has waited since `sinceMs` or longer. */
   hasHalfRequestSince(sinceMs: number): boolean {
-    return !this.closing && this.input.hasHalfRequestSince(sinceMs);
+    return !this.isClosing && this.input.hasHalfRequestSince(sinceMs);
   }
 
   /** Answers the running requests, then sends the error and ends the connection. */
   endWith(error: ErrorReply): void {
-    if (this.closing) return;
+    if (this.isClosing) return;
     this.runner.sendError(error);
     this.closeWhenAnswered();
   }
@@ -205,7 +201,7 @@ export class Session implements Client, InputHolder {
   }
 
   closeWhenAnswered(): void {
-    this.closing = true;
+    this.isClosing = true;
     this.held = null;
     this.interpreter.blocking.leave();
     this.socket.pause();
@@ -218,7 +214,7 @@ export class Session implements Client, InputHolder {
 
   private receive(chunk: Buffer): void {
     this.server.statistics.bytesReceived += chunk.length;
-    if (this.closing) return;
+    if (this.isClosing) return;
     this.input.push(chunk);
     // The peers must hear of long work before it begins.
     if (this.input.hasLongRequest || this.interpreter.hasLongTransaction) this.server.expectLongWork();
@@ -242,7 +238,7 @@ export class Session implements Client, InputHolder {
     this.awaitsTurn = false;
     let batchSize = QUICK_BATCH_MIN;
     let batchLeft = 0;
-    while (!this.closing && !this.isFull && !this.runner.isBlocked) {
+    while (!this.isClosing && !this.isFull && !this.runner.isBlocked) {
       if (batchLeft === 0) {
         this.awaitsTurn = !this.server.turnShare.allows(this);
         if (this.awaitsTurn) break;
@@ -261,7 +257,7 @@ export class Session implements Client, InputHolder {
       this.runner.start(request, givenBytes, this.server.turnShare.checkedMs);
     }
     this.isPumping = false;
-    if (!this.closing) this.regulateInput();
+    if (!this.isClosing) this.regulateInput();
   }
 
   /**
@@ -322,12 +318,12 @@ export class Session implements Client, InputHolder {
   private afterFlush(): void {
     this.runner.flushed();
     if (this.isHolding || !this.input.needsMore) this.pump();
-    const hasAllInput = this.closing || (this.inputEnded && this.input.needsMore && !this.isHolding);
+    const hasAllInput = this.isClosing || (this.inputEnded && this.input.needsMore && !this.isHolding);
     if (hasAllInput && this.output.isDone) {
-      this.closing = true;
+      this.isClosing = true;
       this.cache.stop();
       this.output.end();
-    } else if (!this.closing && this.socket.isPaused()) this.regulateInput();
+    } else if (!this.isClosing && this.socket.isPaused()) this.regulateInput();
     this.note();
   }
 
@@ -345,7 +341,7 @@ export class Session implements Client, InputHolder {
   private cleanUp(): void {
     if (this.isClosed) return;
     this.isClosed = true;
-    this.closing = true;
+    this.isClosing = true;
     this.held = null;
     this.interpreter.blocking.leave();
     this.blocked?.('TIMEOUT');
@@ -359,7 +355,7 @@ export class Session implements Client, InputHolder {
     this.server.subscriptions.removeAll(this);
     this.server.monitors.delete(this);
     this.server.recorder.closed(this);
-    this.heldCopy.close();
+    endCopy(this);
     this.ended();
   }
 }

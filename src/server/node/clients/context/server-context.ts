@@ -9,6 +9,7 @@ import type { ShardScope } from '../../../../contracts/shards/slots.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
 import type { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
 import type { Answer, Engine, Shard } from '../../../replica/engine.js';
+import type { KeyCopy } from '../../../replica/key-copy.js';
 import type { StepFeed } from '../../../replica/step-feed.js';
 import type { Tracking } from '../../../replica/tracking/tracking.js';
 import type { NodeWatchers } from '../../../replica/watch/open-watchers.js';
@@ -35,7 +36,6 @@ import type { ReplyMode } from '../replies/reply-mode.js';
 import type { CachingClient, ClientCache } from './client-cache.js';
 import type { CommandStatistics, Tally } from './command-statistics.js';
 import type { FollowedFeeds } from './followed-feeds.js';
-import type { HeldCopy } from './held-copy.js';
 
 export interface NodeInformation {
   /** Forty hexadecimal digits, new at each start. */
@@ -152,7 +152,6 @@ export interface ShownFailures {
 
 /** One connected client, as commands see it. */
 export interface Client extends CachingClient {
-  readonly id: number;
   readonly server: ServerContext;
   /** `host:port` of the client, and of this node's end. */
   readonly address: string;
@@ -176,7 +175,8 @@ export interface Client extends CachingClient {
   readonly queuedCommands: number;
   /** The feeds that the client follows. */
   readonly feeds: FollowedFeeds;
-  readonly heldCopy: HeldCopy;
+  /** The copy of all keys that it is reading; see `BACKUP`. */
+  heldCopy: KeyCopy | null;
   readonly replyMode: ReplyMode;
   readonly cache: ClientCache;
   readonly failures: ShownFailures;
@@ -210,8 +210,6 @@ export interface Client extends CachingClient {
   discardTransaction(): void;
   /** Ends the connection once everything received so far is answered. */
   closeWhenAnswered(): void;
-  /** Ends the connection at once. */
-  destroy(): void;
 }
 
 /** For a part that needs only some members of a client and of its server. */

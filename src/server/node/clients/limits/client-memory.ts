@@ -8,8 +8,9 @@ import type { NodeLimits } from '../../../../contracts/configuration/configurati
 /** While others wait for room, a client that reads nothing for this long is disconnected. In milliseconds. */
 const UNREAD_MS_MAX = 3000;
 
-/** The memory that a connection holds for requests. */
-export interface InputHolder {
+/** The memory that a connection holds. */
+export interface MemoryHolder {
+  readonly output: OutputHolder;
   /** Incomplete requests and commands queued by MULTI: the bytes that closing would free. */
   readonly unfinishedBytes: number;
   /** Ends the connection with an error. Must set `unfinishedBytes` to 0 at once. */
@@ -28,16 +29,12 @@ export interface OutputHolder {
   flushSoon(): void;
 }
 
-/** The part of a connection that matters here. */
-interface MemoryHolder extends InputHolder {
-  readonly output: OutputHolder;
-}
-
 export class ClientMemory {
   /** Connections that were closed to make room. */
   evictions = 0;
-  private input = 0;
-  private output = 0;
+  /** Requests that are incomplete, queued by MULTI, or not answered yet. */
+  inputBytes = 0;
+  outputBytes = 0;
   private readonly waiting = new Set<OutputHolder>();
 
   constructor(
@@ -45,20 +42,11 @@ export class ClientMemory {
     private readonly holders: () => Iterable<MemoryHolder>,
   ) {}
 
-  /** Requests that are incomplete, queued by MULTI, or not answered yet. */
-  get inputBytes(): number {
-    return this.input;
-  }
-
-  get outputBytes(): number {
-    return this.output;
-  }
-
   /** Records that a connection holds `bytes` more for its requests, or less if negative. */
   changeInput(bytes: number): void {
-    this.input += bytes;
+    this.inputBytes += bytes;
     if (bytes <= 0) return;
-    while (this.input > this.limits.inputBytesTotalMax) {
+    while (this.inputBytes > this.limits.inputBytesTotalMax) {
       const largest = this.largest((holder) => holder.unfinishedBytes);
       if (largest === null) return;
       this.evictions += 1;
@@ -68,7 +56,7 @@ export class ClientMemory {
 
   /** Records that a connection holds `bytes` more for its replies, or less if negative. */
   changeOutput(bytes: number): void {
-    this.output += bytes;
+    this.outputBytes += bytes;
     if (bytes >= 0 || this.waiting.size === 0) return;
     const waiting = [...this.waiting];
     this.waiting.clear();
@@ -79,7 +67,7 @@ export class ClientMemory {
    * Whether `holder` may take `bytes` more now; if not, its `flushSoon` is called when it should try again.
    */
   hasRoom(holder: OutputHolder, bytes: number): boolean {
-    if (this.output === 0 || this.output + bytes <= this.limits.outputBytesTotalMax) return true;
+    if (this.outputBytes === 0 || this.outputBytes + bytes <= this.limits.outputBytesTotalMax) return true;
     this.waiting.add(holder);
     return false;
   }

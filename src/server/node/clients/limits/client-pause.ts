@@ -4,6 +4,7 @@
  */
 import { calledIn } from '../../../../base/resp/catalog/specification.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
+import { WAIT_MS_MAX } from '../../../../base/text/duration.js';
 import { TOOL_COMMANDS } from '../../../../contracts/faults/tool-commands.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 
@@ -20,8 +21,6 @@ const NEVER_PAUSED: ReadonlySet<string> = new Set([
   'QUIT',
   'RESET',
 ]);
-/** The longest delay of a timer, in milliseconds. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export class ClientPause {
   private mode: PauseMode | null = null;
@@ -67,6 +66,6 @@ export class ClientPause {
     const leftMs = this.untilMs - performance.now();
     const isOver = leftMs <= 0;
     if (isOver) this.end();
-    else this.timer = setTimeout(() => this.wait(), Math.min(Math.ceil(leftMs), TIMER_MS_MAX));
+    else this.timer = setTimeout(() => this.wait(), Math.min(Math.ceil(leftMs), WAIT_MS_MAX));
   }
 }

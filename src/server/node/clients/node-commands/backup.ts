@@ -31,11 +31,16 @@ export const backup: NodeBehaviour = {
         next(client, answer);
         return;
       default:
-        client.heldCopy.end();
+        endCopy(client);
         answer(OK);
     }
   },
 };
+
+export function endCopy(client: Client): void {
+  client.heldCopy?.end();
+  client.heldCopy = null;
+}
 
 function begin(client: Client, answer: Answer): void {
   const engine = scopedEngine(client);
@@ -48,10 +53,13 @@ function begin(client: Client, answer: Answer): void {
       answer(copy);
       return;
     }
-    client.heldCopy.hold(copy);
+    endCopy(client);
+    // The connection may have ended while the copy was being opened.
+    if (client.isClosed) copy.end();
+    else client.heldCopy = copy;
     readHighestToken(client, engine, (token) => {
       if (token instanceof ErrorReply) {
-        client.heldCopy.end();
+        endCopy(client);
         answer(token);
       } else answer(writeFields(BACKUP_FIELDS, { ...copy.report, highestToken: Number(token) || null }));
     });
@@ -64,14 +72,14 @@ function readHighestToken({ server }: Client, { locks }: Engine, answer: Answer)
 }
 
 /** The number of keys and their records; null after the last ones. */
-function next({ heldCopy }: Client, answer: Answer): void {
-  const { copy } = heldCopy;
+function next(client: Client, answer: Answer): void {
+  const copy = client.heldCopy;
   if (copy === null) {
     answer(NOT_BEGUN);
     return;
   }
   copy.read((piece) => {
-    if (piece === null) heldCopy.end();
+    if (piece === null) endCopy(client);
     if (piece === null || piece instanceof ErrorReply) answer(piece);
     else answer([piece.keyCount, new BytesReply(piece.bytes)]);
   });

@@ -42,8 +42,7 @@ function listed(clients: readonly Client[]): Reply {
   return new VerbatimReply(clients.map((client) => `${describeClient(client)}\n`).join(''));
 }
 
-/** Without a line break. `fd` is -1, since the runtime does not expose the descriptors of sockets. */
-/** One line of CLIENT LIST, with the fields of Redis 7. */
+/** One line of CLIENT LIST, without its break, with the fields of Redis 7. `fd` is -1, since the runtime does not expose the descriptors of sockets. */
 function describeClient(client: Client): string {
   const { inputBytes, outputBytes, queuedBytes } = client;
   const { subscriptions } = client.server;

@@ -5,6 +5,7 @@ import { wrongArity } from '../../../store/commands/arity.js';
 import { databaseNumberOf } from '../../../store/commands/databases.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import { isInSubscriberMode } from '../pubsub/subscriber-mode.js';
+import { endCopy } from './backup.js';
 
 const PONG = new SimpleString('PONG');
 
@@ -36,21 +37,15 @@ export const select: NodeBehaviour = {
 };
 
 /** READONLY and READWRITE: whether this node may answer reads from its own state, without the leader. */
-export const readOnly: NodeBehaviour = {
-  inTransaction: true,
-  run: immediately((client) => {
-    client.stale = true;
-    return OK;
-  }),
-};
-
-export const readWrite: NodeBehaviour = {
-  inTransaction: true,
-  run: immediately((client) => {
-    client.stale = false;
-    return OK;
-  }),
-};
+export function setStale(isStale: boolean): NodeBehaviour {
+  return {
+    inTransaction: true,
+    run: immediately((client) => {
+      client.stale = isStale;
+      return OK;
+    }),
+  };
+}
 
 /**
  * UNWATCH: forgets the watched keys. Inside MULTI it has no effect, as in Redis: EXEC has already checked
@@ -76,7 +71,7 @@ export const reset: NodeBehaviour = {
     client.cache.stop();
     client.server.subscriptions.removeAll(client);
     client.server.monitors.delete(client);
-    client.heldCopy.end();
+    endCopy(client);
     client.replyMode.turnOn();
     client.database = 0;
     client.name = '';

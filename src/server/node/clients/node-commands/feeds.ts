@@ -3,6 +3,7 @@
 import { ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { toBinary } from '../../../../base/text/binary-text.js';
+import { concernsShard } from '../../../../contracts/trace/events.js';
 import { parseWatchRequest } from '../../../replica/watch/watch-request.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
@@ -21,7 +22,10 @@ export const events: NodeBehaviour = {
   run: immediately((client, [, subcommand, count = '', option]) => {
     if (subcommand === undefined) return recent(client, DEFAULT_COUNT, true);
     if (upperCase(subcommand) === 'FOLLOW') {
-      client.feeds.followEvents(selectedShard(client));
+      const shard = selectedShard(client);
+      client.feeds.follow('events', (send) =>
+        client.server.events.subscribe((event) => concernsShard(event, shard) && send(event)),
+      );
       return OK;
     }
     if (option !== undefined && upperCase(option) !== 'NOCOMMITS') return new ErrorReply('ERR syntax error');
@@ -41,8 +45,10 @@ export const trace: NodeBehaviour = {
   // So that nothing but steps follows the OK.
   waitsForEarlier: true,
   run: immediately((client, [, subcommand = '']) => {
-    if (upperCase(subcommand) === 'MESSAGES') client.feeds.followMessages(selectedShard(client));
-    else client.feeds.followSteps();
+    const { feeds, server } = client;
+    if (upperCase(subcommand) === 'MESSAGES')
+      feeds.follow('messages', (send) => server.messages.subscribe(send, selectedShard(client)));
+    else feeds.follow('steps', (send) => server.steps.subscribe(send));
     return OK;
   }),
 };

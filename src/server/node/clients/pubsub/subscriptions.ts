@@ -33,6 +33,7 @@ const TOO_MANY_PATTERNS = new ErrorReply(
 export interface Receiver {
   /** Sends out-of-band data, after all that was pushed before. */
   push(reply: Reply): void;
+  /** Ends the connection at once. */
   destroy(): void;
 }
 

@@ -45,7 +45,8 @@ export class ReplyQueue {
   private readonly slots = new Queue<ReplySlot>();
   /** Of replies that are known but not encoded, without the values that they refer to. */
   private heldBytes = 0;
-  private overflowed = false;
+  /** Whether out-of-band data exceeded the limit or could not be encoded. Some of it was dropped, so the connection must end. */
+  hasOverflowed = false;
   /** The newest slot that holds a message, until it is encoded. */
   private lastMessage: ReplySlot | null = null;
 
@@ -76,11 +77,6 @@ export class ReplyQueue {
    */
   get bytes(): number {
     return this.writer.length + this.heldBytes;
-  }
-
-  /** Whether out-of-band data exceeded the limit or could not be encoded. Some of it was dropped, so the connection must end. */
-  get hasOverflowed(): boolean {
-    return this.overflowed;
   }
 
   /** Reserves the place after all others. */
@@ -114,8 +110,8 @@ export class ReplyQueue {
 
   /** Out-of-band data. It may be sent before the replies to earlier requests. */
   push(reply: Reply, protocol: ProtocolVersion): void {
-    if (this.writer.length + replyBytesMax(reply) > this.bytesMax) this.overflowed = true;
-    else if (this.write(reply, protocol, true) !== null) this.overflowed = true;
+    if (this.writer.length + replyBytesMax(reply) > this.bytesMax) this.hasOverflowed = true;
+    else if (this.write(reply, protocol, true) !== null) this.hasOverflowed = true;
   }
 
   /**
@@ -123,14 +119,14 @@ export class ReplyQueue {
    * back.
    */
   pushInOrder(reply: Reply, protocol: ProtocolVersion, withhold: Withhold | null): void {
-    if (this.overflowed) return;
+    if (this.hasOverflowed) return;
     const { first } = this.slots;
     if (withhold === null && this.lastMessage === null && first?.reply === undefined && !first?.isDelayed) {
       this.push(reply, protocol);
       return;
     }
-    this.overflowed = this.bytes + replyBytesMax(reply) > this.bytesMax;
-    if (this.overflowed) return;
+    this.hasOverflowed = this.bytes + replyBytesMax(reply) > this.bytesMax;
+    if (this.hasOverflowed) return;
     this.lastMessage = this.reserve();
     this.lastMessage.isMessage = true;
     withhold?.(this.lastMessage);
@@ -142,8 +138,8 @@ export class ReplyQueue {
    * runs after the last of these, which may block for ever.
    */
   pushBehindReplies(reply: Reply, protocol: ProtocolVersion, withhold: Withhold | null): void {
-    this.overflowed ||= this.bytes + replyBytesMax(reply) > this.bytesMax;
-    if (this.overflowed) return;
+    this.hasOverflowed ||= this.bytes + replyBytesMax(reply) > this.bytesMax;
+    if (this.hasOverflowed) return;
     let position = 0;
     for (let at = 0; at < this.slots.size; at += 1) {
       const earlier = this.slots.at(at);
@@ -182,7 +178,7 @@ export class ReplyQueue {
       this.heldBytes -= builtBytes;
       if (slot === this.lastMessage) this.lastMessage = null;
       const failure = this.write(reply, protocol, slot.isRead);
-      if (failure !== null && slot.isMessage) this.overflowed = true;
+      if (failure !== null && slot.isMessage) this.hasOverflowed = true;
       else if (failure !== null) this.writer.write(failure, protocol);
       this.slots.shift();
     }

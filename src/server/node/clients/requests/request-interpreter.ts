@@ -102,10 +102,6 @@ export class RequestInterpreter {
   /** Leaves MULTI and forgets the watched keys. */
   discardTransaction(): void {
     this.transaction = null;
-    this.unwatch();
-  }
-
-  private unwatch(): void {
     this.watched = [];
     this.watchedBytes = 0;
   }

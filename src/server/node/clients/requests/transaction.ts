@@ -44,24 +44,20 @@ export class Transaction {
   private readonly queued: QueuedCommand[] = [];
   /** The replies of the machine begin with one for each FENCE. */
   private fenceCount = 0;
-  private takenBytes = 0;
+  /** The approximate size of the queue, in bytes. */
+  bytes = 0;
   /** A command was rejected while it was queued, so EXEC will do nothing. */
   isAborted = false;
 
   /** `bytesMax` limits the whole transaction, which becomes one log entry. */
   constructor(private readonly bytesMax: number) {}
 
-  /** The approximate size of the queue, in bytes. */
-  get bytes(): number {
-    return this.takenBytes;
-  }
-
   get size(): number {
     return this.queued.length;
   }
 
   get isLong(): boolean {
-    return this.takenBytes >= LONG_BYTES_MIN;
+    return this.bytes >= LONG_BYTES_MIN;
   }
 
   /** Whether any of the queued commands changes a key. */
@@ -167,9 +163,9 @@ export class Transaction {
     const fence = commandArguments[0] === 'FENCE' ? parseLockRequest(commandArguments) : null;
     if (fence instanceof ErrorReply) return fence;
     if (this.queued.length === TRANSACTION_COMMANDS_MAX) return TOO_MANY_COMMANDS;
-    this.takenBytes += COMMAND_BYTES;
-    for (const argument of commandArguments) this.takenBytes += ARGUMENT_BYTES + argument.length;
-    if (this.takenBytes <= this.bytesMax) return null;
+    this.bytes += COMMAND_BYTES;
+    for (const argument of commandArguments) this.bytes += ARGUMENT_BYTES + argument.length;
+    if (this.bytes <= this.bytesMax) return null;
     return new ErrorReply(`ERR a transaction may have at most ${this.bytesMax} bytes`);
   }
 }

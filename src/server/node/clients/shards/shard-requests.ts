@@ -37,10 +37,7 @@ export class ShardRequests {
   scopedRequest(route: Route, command: SingleCommand): Request | null {
     const isAboutScripts = route.specification.description.group === 'scripting';
     const isScoped = isAboutScripts ? slotOfCommand(command) === null : route.coversDatabases;
-    return isScoped ? this.requestInScope(route, command) : null;
-  }
-
-  private requestInScope(route: Route, command: SingleCommand): Request {
+    if (!isScoped) return null;
     const { client, shards } = this;
     if (route.isWrite)
       return { type: 'alone', subject: command, run: (answer) => this.write(command, answer) };

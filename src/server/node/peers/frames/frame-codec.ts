@@ -3,6 +3,7 @@
  * Decoding is strict: bytes that are not exactly one frame are an error.
  */
 
+import { readList, writeList } from '../../../../base/bytes/composite-fields.js';
 import { OutputBuffer, UNCOPIED_BYTES_MIN } from '../../../../base/bytes/output-buffer.js';
 import { MalformedBytesError, PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import { countItems } from '../../../../base/bytes/runs.js';
@@ -21,7 +22,7 @@ import {
 import { DamagedRecordError } from '../../../wal/errors.js';
 import type { Announcement } from '../cluster-version.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
-import { decodeMessage, encodeMessage, RUNS_PROTOCOL, readInteger } from './message-codec.js';
+import { decodeMessage, encodeMessage, RUNS_PROTOCOL, readInteger, readRequestId } from './message-codec.js';
 import { decodePaxosMessage, encodePaxosMessage } from './paxos-message-codec.js';
 import { decodeReply, encodeReply } from './reply-codec.js';
 import {
@@ -170,8 +171,7 @@ function writeProgress(output: OutputBuffer, answer: ProgressAnswer): void {
   output.writeFloat64(answer.requestId);
   output.writeFloat64(answer.term);
   output.writeFloat64(answer.commitIndex);
-  output.writeCount(answer.matchIndexes.length);
-  for (const matchIndex of answer.matchIndexes) output.writeFloat64(matchIndex);
+  writeList(output, answer.matchIndexes, (sink, matchIndex) => sink.writeFloat64(matchIndex));
 }
 
 /**
@@ -264,20 +264,11 @@ function readRest(reader: PayloadReader): Uint8Array {
   return bytes.length < UNCOPIED_BYTES_MIN ? Buffer.from(bytes) : bytes;
 }
 
-function readRequestId(reader: PayloadReader): number {
-  const requestId = reader.readFloat64();
-  if (Number.isSafeInteger(requestId)) return requestId;
-  throw new MalformedFrameError(`${requestId} is not a request number`);
-}
-
-/** Allocates only for followers that are present, whatever count is declared. */
 function readProgress(reader: PayloadReader): ProgressAnswer {
   const requestId = readRequestId(reader);
   const term = readInteger(reader);
   const commitIndex = readInteger(reader);
-  const count = reader.readCount();
-  const matchIndexes: number[] = [];
-  while (matchIndexes.length < count) matchIndexes.push(readInteger(reader));
+  const matchIndexes = readList(reader, readInteger);
   reader.expectEnd();
   return { type: 'progressAnswer', requestId, term, commitIndex, matchIndexes };
 }

@@ -292,6 +292,12 @@ export function readInteger(reader: PayloadReader): number {
   throw new MalformedFrameError(`${value} is not an index`);
 }
 
+export function readRequestId(reader: PayloadReader): number {
+  const requestId = reader.readFloat64();
+  if (Number.isSafeInteger(requestId)) return requestId;
+  throw new MalformedFrameError(`${requestId} is not a request number`);
+}
+
 function readRefusal(reader: PayloadReader): RefusalReason | null {
   const code = reader.readByte();
   if (code === 0) return null;

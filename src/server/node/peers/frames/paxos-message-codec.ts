@@ -2,6 +2,15 @@
  * Paxos messages as bytes. Sender and receiver are omitted, since the connection has proved both. Registers
  * and ballots have the same format as on disk.
  */
+
+import {
+  type ByteSink,
+  readFlag,
+  readList,
+  readOptional,
+  writeList,
+  writeOptional,
+} from '../../../../base/bytes/composite-fields.js';
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
@@ -15,22 +24,16 @@ import type {
 } from '../../../../protocols/paxos/messages.js';
 import type { RegisterBallot } from '../../../../protocols/paxos/register.js';
 import {
-  type ByteSink,
   readAcceptance,
   readAges,
   readBallot,
-  readFlag,
-  readList,
   readMembership,
-  readOptional,
   readValue,
   readWhole,
   writeAcceptance,
   writeAges,
   writeBallot,
-  writeList,
   writeMembership,
-  writeOptional,
   writeValue,
 } from '../../../replica/paxos/register-codec.js';
 import { MalformedFrameError } from './malformed-frame-error.js';

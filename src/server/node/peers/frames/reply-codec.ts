@@ -3,6 +3,7 @@
  * of replies, and a follower answers each client in the version that the client chose.
  */
 
+import { readList } from '../../../../base/bytes/composite-fields.js';
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import {
@@ -20,7 +21,6 @@ import {
   VerbatimReply,
 } from '../../../../base/resp/reply.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
-import { readList } from '../../../replica/paxos/register-codec.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 
 /** How deeply replies may be nested. */

@@ -1,11 +1,11 @@
 /** The frames that only nodes with shards send. */
 
 import { asBuffer } from '../../../../base/bytes/as-buffer.js';
+import { readList, writeList } from '../../../../base/bytes/composite-fields.js';
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
-import { readList } from '../../../replica/paxos/register-codec.js';
 import { type RoutingUpdate, STREAM_STEPS, type StreamMessage } from '../../../replica/replica-message.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 import {
@@ -69,8 +69,7 @@ export function encodeStream(output: OutputBuffer, message: StreamMessage): void
   output.writeFloat64(message.streamId);
   output.writeFloat64(message.sequence);
   output.writeFloat64(message.bytes);
-  output.writeCount(message.items.length);
-  for (const item of message.items) encodeReply(output, item);
+  writeList(output, message.items, (_, item) => encodeReply(output, item));
 }
 
 export function decodeStream(reader: PayloadReader): StreamMessage {

@@ -1,25 +1,28 @@
 /** Requests and answers between Paxos replicas about their keys, as bytes. */
 
+import {
+  type ByteSink,
+  readFlag,
+  readList,
+  readOptional,
+  writeList,
+  writeOptional,
+} from '../../../../base/bytes/composite-fields.js';
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import { compareBallots } from '../../../../protocols/paxos/ballot.js';
 import type { InspectedRegister } from '../../../replica/engine.js';
 import {
-  type ByteSink,
   readAcceptance,
   readBallot,
-  readFlag,
-  readList,
-  readOptional,
   writeAcceptance,
   writeBallot,
-  writeList,
-  writeOptional,
 } from '../../../replica/paxos/register-codec.js';
 import type { ListedKey, SurveyMessage } from '../../../replica/paxos/survey-messages.js';
 import { HASH_LIMIT } from '../../../store/keyspace/key-hash.js';
 import { INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
+import { readRequestId } from './message-codec.js';
 
 /** The numbers are on the wire: never renumber. */
 const TYPES = [
@@ -61,9 +64,7 @@ export function encodeSurveyMessage(output: OutputBuffer, message: SurveyMessage
 export function decodeSurveyMessage(reader: PayloadReader): SurveyMessage {
   const type = TYPES[reader.readByte()];
   if (type === undefined) throw new MalformedFrameError('unknown survey message');
-  const request = reader.readFloat64();
-  if (!Number.isSafeInteger(request)) throw new MalformedFrameError(`${request} is not a request number`);
-  const message = readFields(reader, type, request);
+  const message = readFields(reader, type, readRequestId(reader));
   reader.expectEnd();
   return message;
 }

@@ -63,12 +63,6 @@ const REFUSAL_SENTENCES: Readonly<Record<RefusalCode, string>> = {
   [REFUSALS.tooManyGuests]: 'too many nodes that are not members are connected to it',
 };
 
-/** Why the other side refused. */
-function refusalSentence(code: number | undefined): string {
-  const sentence = Object.entries(REFUSAL_SENTENCES).find(([known]) => Number(known) === code)?.[1];
-  return sentence ?? 'unknown reason';
-}
-
 export function freshNonce(): Buffer {
   return randomBytes(NONCE_BYTES);
 }
@@ -124,10 +118,9 @@ export function decodeVerdict(message: Buffer): 'welcome' | 'removed' {
 }
 
 function refusedBy(message: Buffer): HandshakeError {
-  const isRefusal = message.length === 1;
-  return new HandshakeError(
-    isRefusal ? `refused the connection: ${refusalSentence(message[0])}` : 'sent a malformed answer',
-  );
+  if (message.length !== 1) return new HandshakeError('sent a malformed answer');
+  const sentence = REFUSAL_SENTENCES[message[0] as RefusalCode] ?? 'unknown reason';
+  return new HandshakeError(`refused the connection: ${sentence}`);
 }
 
 /** Identifies the program that connected by the first bytes it sent. */

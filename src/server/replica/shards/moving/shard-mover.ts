@@ -47,7 +47,7 @@ export class ShardMover {
       leading.ready.includes(preferred) &&
       this.owesLeadership &&
       this.readyTicks > this.settleTicks &&
-      this.isCurrent(leading, target);
+      leading.configuration.placement?.version === target.version;
     const successor = successorOf(leading, target) ?? (isDue ? preferred : null);
     if (successor === null || core.configuration !== core.committedConfiguration || this.isHandingOver)
       return;
@@ -56,10 +56,6 @@ export class ShardMover {
     engine.transferLeadership(successor, () => {
       this.isHandingOver = false;
     });
-  }
-
-  private isCurrent({ configuration }: Leading, { version }: Target): boolean {
-    return configuration.placement?.version === version;
   }
 
   private preferredIsAway(): void {
