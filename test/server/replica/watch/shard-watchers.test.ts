@@ -10,7 +10,7 @@ it('a watch that is about to time out waits long enough for the clock to advance
     timers.push([delayMs, action]);
     return () => {};
   };
-  const shards = { all: [{ id: 0 }], follow: () => ({}) } as unknown as Shards;
+  const shards = { all: [{ id: 0, follow: () => ({}) }] } as unknown as Shards;
   const request = {
     scope: { database: 0, text: 'k', isPrefix: false },
     from: null,
