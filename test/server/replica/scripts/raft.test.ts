@@ -2,6 +2,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
 import type { RaftNodeEngine } from '../../../../src/server/replica/engine.js';
+import type { RaftReplica } from '../../../../src/server/replica/raft/raft-replica.js';
 import type { TransactionCommand } from '../../../../src/server/store/command.js';
 import { Speculation } from '../../../../src/server/store/commands/scripts/speculation.js';
 import { TEST_SEED } from '../../../seed.js';
@@ -192,4 +193,19 @@ it('the cache is bounded, and keeps loaded scripts longer than evaluated ones', 
   await cluster.send('n1', words('SCRIPT', 'LOAD', COUNT), ...texts.map((text) => script(text)));
   const names = [COUNT, ...texts].map((text) => UNTIMED.nameOf(text));
   expect(await cluster.send('n1', words('SCRIPT', 'EXISTS', ...names))).toEqual([[1, 0, 1, 1]]);
+});
+
+it.each(['n1', 'n2'])('small entries do not keep the long scripts in memory that %s was sent', async (id) => {
+  const cluster = await start();
+  const long = script(`${COUNT} --${'x'.repeat(20_000)}`, 'k');
+  await cluster.send(id, long);
+  const { core } = cluster.node('n1').replica as RaftReplica;
+  const from = core.lastLogIndex + 1;
+  for (let round = 1; round <= 30; round += 1) {
+    expect(await cluster.send(id, 'INCR a', 'INCR b')).toEqual([round, round]);
+    expect(await cluster.send(id, long)).toEqual([round + 1]);
+  }
+  const buffers = new Set(core.entries(from, core.lastLogIndex).map(({ bytes }) => bytes.buffer));
+  expect([...buffers].reduce((sum, { byteLength }) => sum + byteLength, 0)).toBeLessThan(150_000);
+  expect((await cluster.digests()).size).toBe(1);
 });

@@ -12,7 +12,7 @@ import type { WriteCommand } from '../../../store/command.js';
 
 /** Batches share buffers, which grow from the smaller size to the larger one. So only a single command makes a larger batch. */
 const BUFFER_BYTES_MIN = 1024;
-const BUFFER_BYTES_MAX = 64 * 1024;
+export const BUFFER_BYTES_MAX = 64 * 1024;
 
 /** Who waits for a batch. Its parts share this record. */
 export interface Waiters {

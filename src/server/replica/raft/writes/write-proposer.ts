@@ -23,7 +23,7 @@ import type { BatchingGroup } from './group-batcher.js';
 import { MemoryGate } from './memory-gate.js';
 import type { PendingWrites } from './pending-writes.js';
 import { ScriptedWrites } from './scripted-writes.js';
-import { BatchWriter, type Waiters, type WriteBatch } from './write-batch.js';
+import { BatchWriter, BUFFER_BYTES_MAX, type Waiters, type WriteBatch } from './write-batch.js';
 
 /** The answer to a write that is bound to a term which this node does not lead. It never reaches a client. */
 const REFUSED = new ErrorReply('TRYAGAIN this node does not lead that term; nothing was done');
@@ -44,8 +44,10 @@ export class WriteProposer {
   private proposedIndex: LogIndex = 0;
   private readonly memory: MemoryGate;
   private readonly scripts: ScriptedWrites;
-  /** For what this node has not encoded itself: forwarded writes and the effects of scripts. */
-  private readonly writer = new BatchWriter();
+  private readonly forwardedWriter = new BatchWriter();
+  /** Has only what is about to become entries: the effects of scripts, and the copies of `compacted`. */
+  private readonly entryWriter = new BatchWriter();
+  private bytesToCopy = 0;
   /** Single writes that wait at the memory gate or for their scripts to run, and those behind them. */
   private held: readonly WriteBatch[] = [];
   /** The followers learn of the newest commit in the next turn. */
@@ -100,7 +102,7 @@ export class WriteProposer {
       turns.send(follower, message);
       this.announceCommit();
     });
-    const batch = this.writer.copy(payload, count, requestId, {
+    const batch = this.forwardedWriter.copy(payload, count, requestId, {
       answer: (number, value) => replies.add(number, value === REFUSED ? null : { value }),
       onlyInTerm: term,
       startedMs: host.nowMs(),
@@ -202,11 +204,13 @@ export class WriteProposer {
     const { role, term } = this.core;
     const outcome =
       role === 'leader' && (onlyInTerm ?? term) === term ? this.admit(batch, timeMs) : undefined;
+    if (outcome !== batch && outcome !== null) this.bytesToCopy = BUFFER_BYTES_MAX;
     if (outcome === null) {
       if (this.parts.host.nowMs() - startedMs < this.times.requestMs) return false;
       batch.answerAll(tooManyWaiting());
     } else if (outcome instanceof ErrorReply) batch.answerAll(outcome);
-    else if (outcome !== undefined && this.proposeHere(outcome, timeMs)) return true;
+    else if (outcome && this.proposeHere(outcome === batch ? this.compacted(batch) : outcome, timeMs))
+      return true;
     else if (onlyInTerm === null) this.router.forward(batch);
     else batch.answerAll(REFUSED);
     return true;
@@ -229,7 +233,15 @@ export class WriteProposer {
     // An entry of effects cannot fail, so an error means that it was not committed, or not in time.
     const answer: Waiters['answer'] = (_, own) =>
       waiters.answer(first, own instanceof ErrorReply ? own : result.reply);
-    return this.writer.copy(result.payload, undefined, first, { ...waiters, answer });
+    return this.entryWriter.copy(result.payload, undefined, first, { ...waiters, answer });
+  }
+
+  /** An entry keeps its whole buffer in memory, also the scripts and rejected writes in it. So the writes after one of those are copied. */
+  private compacted(batch: WriteBatch): WriteBatch {
+    if (this.bytesToCopy <= 0) return batch;
+    const { bytes, count, end, first, start, waiters } = batch;
+    this.bytesToCopy -= end - start;
+    return this.entryWriter.copy(bytes.subarray(start, end), count, first, waiters);
   }
 
   /** Returns false if this node cannot accept the batch now; nothing was done. */
