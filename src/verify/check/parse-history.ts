@@ -1,5 +1,5 @@
 /**
- * Parses a history from NDJSON, with one event per line. The format is described in docs/HISTORIES.md. The
+ * Parses a history from NDJSON, with one event per line. The format is described in docs/REFERENCE.md. The
  * caller provides the lines, and limits their length and nesting.
  */
 import type { Reply } from '../../base/resp/reply.js';
@@ -82,7 +82,7 @@ export class HistoryParser {
   /** Throws `HistoryError` if there were no events. */
   finish(): ParsedHistory {
     if (this.byId.size === 0) {
-      throw new HistoryError('The history is empty.', 'Write one event per line; see docs/HISTORIES.md.');
+      throw new HistoryError('The history is empty.', 'Write one event per line; see docs/REFERENCE.md.');
     }
     const recorded = [...this.byId.values()];
     const operations = recorded.flatMap(

@@ -1,5 +1,5 @@
 /**
- * Random plans find every planted bug at the seed given in docs/SIMULATOR.md, and within the bug's own limit of
+ * Random plans find every planted bug at the seed given in docs/VERIFICATION.md, and within the bug's own limit of
  * seeds. A bug that is never found would show that the simulator overlooks violations.
  */
 import { readFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
 
 const bugs = [...plantedBugs.values()];
-const page = readFileSync(new URL('../../../docs/SIMULATOR.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/VERIFICATION.md', import.meta.url), 'utf8');
 
 /** A row of the page's tables of planted bugs. */
 interface Found {
@@ -43,10 +43,10 @@ async function search(bug: PlantedBug): Promise<Found | null> {
   return null;
 }
 
-describe('a planted bug is found at the seed in docs/SIMULATOR.md:', () => {
+describe('a planted bug is found at the seed in docs/VERIFICATION.md:', () => {
   it.each(bugs.map((bug) => [bug.name, bug] as const))('%s', async (name, bug) => {
     const row = rows.find((each) => each.name === name);
-    expect(row, `a row of docs/SIMULATOR.md for ${name}`).toBeDefined();
+    expect(row, `a row of docs/VERIFICATION.md for ${name}`).toBeDefined();
     const { seed } = row as Found;
     expect(seed).toBeLessThanOrEqual(bug.seedsMax);
     const found = (await tryAt(bug, seed)) ?? (await search(bug));
@@ -61,7 +61,7 @@ describe('a planted bug is found at the seed in docs/SIMULATOR.md:', () => {
 });
 
 describe('the list of planted bugs', () => {
-  it('matches the tables in docs/SIMULATOR.md, including their order', () => {
+  it('matches the tables in docs/VERIFICATION.md, including their order', () => {
     expect(rows.map(({ name }) => name)).toEqual([...plantedBugs.keys()]);
     for (const { title } of bugs) expect(page).toContain(`| ${title} `);
   });

@@ -227,7 +227,7 @@ describe('the invariant', () => {
   });
 
   it.each(invariants)('$name is documented', ({ name, promise }) => {
-    const page = readFileSync(new URL('../../../docs/SIMULATOR.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../../docs/VERIFICATION.md', import.meta.url), 'utf8');
     const row = page.split('\n').find((line) => line.startsWith(`| ${name} `));
     expect(row, name).toContain(promise);
   });

@@ -1,4 +1,4 @@
-/** A comparison as JSON, described in docs/COMPARE.md. */
+/** A comparison as JSON, described in docs/VERIFICATION.md. */
 
 import type { EngineRun } from '../../../verify/compare/engine-run.js';
 import type { ComparePlan } from '../../../verify/compare/plan.js';
