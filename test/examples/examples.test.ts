@@ -13,8 +13,8 @@ function shownOutput(document: string, command: string): string | undefined {
 }
 
 test.each([
-  ['raft-in-60-lines.js', 'RAFT.md'],
-  ['ring.js', 'RING.md'],
+  ['raft-in-60-lines.js', 'LIBRARY.md'],
+  ['ring.js', 'LIBRARY.md'],
 ])('%s prints what docs/%s shows', (example, document) => {
   const output = execFileSync(process.execPath, [`examples/${example}`], { cwd: ROOT, encoding: 'utf8' });
   expect(output).toBe(shownOutput(document, `node examples/${example}`));

@@ -7,7 +7,7 @@ import { fixedRange, hasMovableKeys } from '../../../src/base/resp/catalog/key-s
 const COLUMNS = ['all engines', 'all; on Paxos with one key', 'Raft and etcd', 'only Raft'] as const;
 type Column = (typeof COLUMNS)[number];
 
-/** They have a table of their own. */
+/** They have a table of their own in docs/COMPATIBILITY.md. */
 const OWN_COMMANDS = [
   'BACKUP',
   'CHANGES',
@@ -22,6 +22,8 @@ const OWN_COMMANDS = [
   'SNAPSHOT',
   'TRACE',
 ];
+/** Only FLUSH is accepted, and does nothing. The page names the rest among the commands that conclave lacks. */
+const UNSUPPORTED = 'FUNCTION';
 const BEYOND_ONE_KEY = ['FLUSHALL', 'FLUSHDB', 'MOVE', 'SENTINEL'];
 
 /** As few arguments as the command accepts. Each is 1, which is also a valid number of keys. */
@@ -47,7 +49,7 @@ export function columnOf(command: CommandDescription): Column {
 
 export function engineTable(): string {
   const rows = [...COMMAND_GROUPS].map(([group, commands]) => {
-    const listed = commands.filter(({ name }) => !OWN_COMMANDS.includes(name));
+    const listed = commands.filter(({ name }) => !OWN_COMMANDS.includes(name) && name !== UNSUPPORTED);
     const names = COLUMNS.map((column) =>
       listed.filter((one) => columnOf(one) === column).map(({ name }) => name),
     );
