@@ -1,6 +1,8 @@
 /**
- * Paints the frames that Ink renders, writing only the lines that changed. docs/DASHBOARD.md explains why Ink
- * does not write to the terminal itself.
+ * Paints the frames that Ink renders, writing only the lines that changed.
+ *
+ * Ink 6.8, the newest version for Node.js 20, cannot do that itself. Its `incrementalRendering` puts lines one row too low (fixed
+ * in Ink 7), whole frames flicker without synchronized output, and it clears the scrollback when the window shrinks.
  */
 const ESCAPE = '\u001b[';
 /** Terminals with support for synchronized updates show everything between these two at once. */
