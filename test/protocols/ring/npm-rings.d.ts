@@ -25,7 +25,7 @@ declare module 'consistent-hash' {
 declare module 'node-hashring' {
   export default class HashRing {
     constructor(nodes: readonly string[], virtualNodes?: number);
-    /** Undefined for some keys: see docs/RING.md. */
+    /** Undefined for some keys: see docs/ENGINES.md. */
     findNode(key: string): string | undefined;
     addNode(node: string): void;
   }
