@@ -9,7 +9,7 @@ import { loadDashboard } from '../src/ui/dashboard/load.js';
 export default class Dash extends BaseCommand {
   static override summary = 'Watch and control a cluster live.';
   static override description =
-    `Shows the leader, the log of every node, the network between them, locks, and events as they happen. Keys kill, pause, start and stop nodes, and split the network; press ? for the full list. The cluster keeps running when you quit.
+    `Shows the leader, the log of every node, the network between them, locks, keys with their values, and events as they happen. Keys kill, pause, start and stop nodes, and split the network; press ? for the full list. The cluster keeps running when you quit.
 
 A cluster with shards opens on a grid of shards by nodes; Enter opens a shard.
 

@@ -46,12 +46,18 @@ export function fittingStart(text: string, columns: number): string {
  */
 export function wrapText(text: string, columns: number): readonly string[] {
   const pieces: string[] = [];
-  for (let rest = text; rest !== '' || pieces.length === 0; ) {
-    const piece = fittingStart(rest, columns) || (charactersOf(rest)[0] ?? '');
-    pieces.push(piece);
-    rest = rest.slice(piece.length);
+  let piece = '';
+  let used = 0;
+  for (const character of NARROW.test(text) ? text : charactersOf(text)) {
+    const width = textWidth(character);
+    if (piece !== '' && used + width > columns) {
+      pieces.push(piece);
+      [piece, used] = ['', 0];
+    }
+    piece += character;
+    used += width;
   }
-  return pieces;
+  return [...pieces, piece];
 }
 
 /** Wraps the text into lines of at most `width` columns. A longer word gets its own line. */

@@ -138,6 +138,8 @@ export interface Watch {
    * available. With `shard`, the entries are those of its replica.
    */
   inspectNode(node: string, shard?: ShardId): Promise<Inspection>;
+  /** Ten entries of a node's Raft log from an index on, or the newest ones (null). Rejects if the node does not answer. */
+  inspectLog(node: string, from: number | null, shard?: ShardId): Promise<Inspection['entries']>;
   /** The register of `key` first, unless it is empty, then some others. Rejects if no node answers. */
   inspectRegisters(key: string): Promise<readonly RegisterInspection[]>;
   /** Rejects with `ClientError` unless every node answers. The caller closes it. */

@@ -15,6 +15,8 @@ import { membership, NOON_MS } from './cluster.js';
 class HandFedSource implements DashboardSource {
   feed: (observation: Observation) => void = () => undefined;
   coordination?: CoordinationFeed;
+  readKeys?: NonNullable<DashboardSource['readKeys']>;
+  inspectLog?: NonNullable<DashboardSource['inspectLog']>;
   /** The source of the shard that was opened last. */
   opened: HandFedSource | null = null;
   isStopped = false;
@@ -90,6 +92,12 @@ class NotedActions implements DashboardActions {
     return 'wrote a key';
   }
 
+  async deleteKey(database: number, key: string): Promise<boolean> {
+    this.asked.push(`delete ${key} in ${database}`);
+    if (this.failure !== null) throw this.failure;
+    return true;
+  }
+
   setSteadyWrites(node: string | null): void {
     this.asked.push(`steady writes ${node ?? 'off'}`);
   }
@@ -130,6 +138,7 @@ interface DeskOptions {
   readonly inspection?: Inspection;
   readonly registers?: readonly RegisterInspection[];
   readonly replay?: Replay;
+  readonly readKeys?: DashboardSource['readKeys'];
 }
 
 /** A dashboard without a terminal. */
@@ -144,6 +153,7 @@ export class Desk {
   constructor(options: DeskOptions = {}) {
     const members = { ...membership(options.nodes, options.engine), shards: options.shards };
     this.source = new HandFedSource(members, options.inspection ?? null, options.registers ?? []);
+    if (options.readKeys !== undefined) this.source.readKeys = options.readKeys;
     const { replay = null } = options;
     const past = replay === null ? new History() : new Recording(replay.fromMs, replay.toMs);
     this.store = new DashboardStore(this.source, past);

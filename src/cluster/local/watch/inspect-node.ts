@@ -26,13 +26,15 @@ export async function inspectNode(
   shard?: ShardId,
 ): Promise<Inspection> {
   // Paxos nodes have no shared log.
-  const entries = record.engine === 'raft' ? await newestEntries(record, node, shard).catch(() => []) : [];
+  const entries = record.engine === 'raft' ? await inspectLog(record, node, null, shard).catch(() => []) : [];
   return { entries, lines: newestLines(home, record, node) };
 }
 
-async function newestEntries(
+/** See `Watch.inspectLog`. */
+export async function inspectLog(
   record: ClusterRecord,
   node: string,
+  from: number | null,
   shard?: ShardId,
 ): Promise<Inspection['entries']> {
   const member = record.members.find(({ id }) => id === node);
@@ -43,7 +45,10 @@ async function newestEntries(
     timeoutMs: answerTimeoutMs(record),
   });
   try {
-    const reply = await connection.call(['RAFT', 'LOG'], answerTimeoutMs(record));
+    const reply = await connection.call(
+      ['RAFT', 'LOG', ...(from === null ? [] : [String(from)])],
+      answerTimeoutMs(record),
+    );
     return Array.isArray(reply) ? reply.flatMap(parseEntry) : [];
   } finally {
     connection.close();

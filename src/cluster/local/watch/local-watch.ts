@@ -68,6 +68,11 @@ export class LocalWatch implements Watch {
     return inspectNode(this.home, this.currentRecord(), node, shard);
   }
 
+  async inspectLog(node: string, from: number | null, shard?: ShardId): Promise<Inspection['entries']> {
+    const { inspectLog } = await import('./inspect-node.js');
+    return inspectLog(this.currentRecord(), node, from, shard);
+  }
+
   async inspectRegisters(key: string): Promise<readonly RegisterInspection[]> {
     const { inspectRegisters } = await import('./inspect-node.js');
     return inspectRegisters(this.currentRecord(), key);

@@ -1,9 +1,10 @@
 /** Reads the beginning of a collection of any size, and shows it as text or JSON. */
-import { flatReply } from '../../../base/resp/flat-reply.js';
-import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+
+import type { BinaryString } from '../../../base/resp/reply.js';
 import { replyText } from '../../../base/resp/reply-text.js';
 import { toJsonField } from '../../../base/text/binary-text.js';
 import { toPrintable } from '../../../base/text/printable.js';
+import { grouped, readElements, SIZE_COMMANDS } from '../../../cluster/api/collection-pages.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import { type CollectionType, type Element, isCollectionType } from '../../../contracts/archive/elements.js';
 
@@ -15,18 +16,9 @@ export interface ShownCollection {
   readonly elements: readonly Element[];
 }
 
-const SIZES = { hash: 'HLEN', list: 'LLEN', set: 'SCARD', zset: 'ZCARD', stream: 'XLEN' } as const;
 const PAGE_SIZE = 100;
 /** Reading stops after the page that exceeds this. */
 const BYTES_MAX = 16 * 1024 * 1024;
-
-interface Page {
-  readonly elements: readonly Element[];
-  /** Where the next page begins; null after the last one. */
-  readonly next: BinaryString | null;
-}
-
-type Ask = (...words: BinaryString[]) => Promise<readonly Reply[]>;
 
 /** Up to `limit` elements. Null if the key holds no collection. Pages are read one after the other, not at one moment. */
 export async function readCollection(
@@ -36,44 +28,22 @@ export async function readCollection(
 ): Promise<ShownCollection | null> {
   const type = replyText(await keys.send(['TYPE', key]));
   if (!isCollectionType(type)) return null;
-  const size = Number(await keys.send([SIZES[type], key]));
-  const ask: Ask = async (name, ...words) =>
-    flatReply(await keys.send([name ?? '', key, ...words])) as Reply[];
+  const size = Number(await keys.send([SIZE_COMMANDS[type], key]));
   const elements: Element[] = [];
   let bytes = 0;
   for (let next: BinaryString | null = '0'; next !== null && elements.length < limit && bytes < BYTES_MAX; ) {
-    const page = await readPage(ask, type, next, Math.min(PAGE_SIZE, limit - elements.length));
+    const page = await readElements(
+      (command) => keys.send(command),
+      key,
+      type,
+      next,
+      Math.min(PAGE_SIZE, limit - elements.length),
+    );
     elements.push(...page.elements);
     bytes += page.elements.flat().reduce((sum, word) => sum + word.length, 0);
     next = page.next;
   }
   return size === 0 && type !== 'stream' ? null : { type, size, elements: elements.slice(0, limit) };
-}
-
-async function readPage(ask: Ask, type: CollectionType, start: BinaryString, count: number): Promise<Page> {
-  if (type === 'hash' || type === 'set') {
-    const [cursor, words] = await ask(type === 'hash' ? 'HSCAN' : 'SSCAN', start, 'COUNT', String(count));
-    return {
-      elements: grouped(words, type === 'hash' ? 2 : 1),
-      next: cursor === '0' ? null : String(cursor),
-    };
-  }
-  if (type === 'stream') {
-    const entries = (await ask('XRANGE', start, '+', 'COUNT', String(count))) as [string, string[]][];
-    const elements = entries.map(([id, words]) => [id, ...words]);
-    return { elements, next: entries.length < count ? null : `(${entries.at(-1)?.[0]}` };
-  }
-  const end = Number(start) + count;
-  const words = await (type === 'list'
-    ? ask('LRANGE', start, String(end - 1))
-    : ask('ZRANGE', start, String(end - 1), 'WITHSCORES'));
-  const elements = grouped(words.flat(), type === 'list' ? 1 : 2);
-  return { elements, next: elements.length < count ? null : String(end) };
-}
-
-function grouped(words: unknown, length: number): readonly Element[] {
-  const all = words as readonly BinaryString[];
-  return Array.from({ length: all.length / length }, (_, at) => all.slice(at * length, (at + 1) * length));
 }
 
 /** Its words between tabs. A word that contains a tab or a line break is quoted. */

@@ -1,10 +1,12 @@
 /** Acts on the cluster for the keys of the dashboard, and notes each action and its result in the timeline. */
 
 import { errorMessage } from '../../../base/errors/user-error.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { DashboardActions, NodeAction } from '../actions.js';
 import type { NodeState } from '../model/cluster-state.js';
+import { shortName } from '../model/keys/key-name.js';
 import type { DashboardStore } from '../store.js';
 import { selectsShards, type ViewState } from './view-state.js';
 
@@ -44,8 +46,25 @@ export class Acting {
   remove(): void {
     const node = this.selectedNode();
     if (node === undefined) return;
-    this.whenYes = () => this.act('remove', node.id);
-    this.view.change({ question: `Remove ${node.id} and its data for good?` });
+    this.ask(`Remove ${node.id} and its data for good?`, () => this.act('remove', node.id));
+  }
+
+  /** Deletes the key after a question. `onEnd` gets the result as a sentence. */
+  deleteKey(database: number, key: BinaryString, onEnd: (text: string, failed: boolean) => void): void {
+    const name = shortName(key);
+    const work = async (): Promise<string> => {
+      try {
+        const text = (await this.actions.deleteKey(database, key))
+          ? `deleted ${name}`
+          : `${name} was already gone`;
+        onEnd(text, false);
+        return text;
+      } catch (error) {
+        onEnd(`delete ${name}: ${errorMessage(error)}`, true);
+        throw error;
+      }
+    };
+    this.ask(`Delete ${name} from database ${database}?`, () => this.attempt('delete', work));
   }
 
   /** Only y means yes. */
@@ -86,6 +105,11 @@ export class Acting {
       node === null ? 'continuous writes stopped' : `continuous writes${place} started through ${node}`,
     );
     actions.setSteadyWrites(node, (text, failed) => store.logAction(text, failed), shard);
+  }
+
+  private ask(question: string, whenYes: () => void): void {
+    this.whenYes = whenYes;
+    this.view.change({ question });
   }
 
   private selectedNode(): NodeState | undefined {

@@ -3,8 +3,10 @@ import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import { ACTING_BINDINGS } from './acting-bindings.js';
 import type { Binding } from './binding.js';
 import type { Abilities, Controller } from './controller.js';
+import { keyBindings, keysHelp } from './keys/key-bindings.js';
+import { LOG_BINDINGS } from './log-bindings.js';
 import { PARTITION_BINDINGS } from './partition-bindings.js';
-import { VIEWS, viewTitle } from './view-state.js';
+import { subjectOf, VIEWS, viewTitle } from './view-state.js';
 
 const PAGE = 10;
 
@@ -235,6 +237,27 @@ export function bindings(can: Abilities): readonly Binding[] {
   return [...placed, leaveBinding(can.leaving)];
 }
 
+/** The keys of single views, for the help. */
+export function viewBindings(can: Abilities): readonly Binding[] {
+  if (can.replay) return [];
+  return [...(subjectOf(can.engine) === 'log' ? LOG_BINDINGS : []), ...keysHelp(can.act)];
+}
+
+/** The keys that work at this moment. Those of the view on the screen replace others. */
+export function activeBindings(controller: Controller): readonly Binding[] {
+  const { can, keys } = controller;
+  const { overlay, view } = controller.current();
+  const general = bindings(can);
+  if (overlay !== null || can.replay) return general;
+  if (view === 'log' && subjectOf(can.engine) === 'log') return [...LOG_BINDINGS, ...general];
+  if (view !== 'keys' || keys === null) return general;
+  // No node is in sight here, and D next to d must not remove one.
+  return [
+    ...keyBindings(keys, can.act),
+    ...general.filter(({ group, keys: [key] }) => group !== 'act' && key !== 'return'),
+  ];
+}
+
 function viewTitles(engine: EngineName): string {
   return VIEWS.map((view) => viewTitle(view, engine)).join(', ');
 }
@@ -243,7 +266,7 @@ function viewTitles(engine: EngineName): string {
 export function press(controller: Controller, key: string): void {
   if (controller.takeKey(key)) return;
   const isChoosing = controller.current().group !== null;
-  const available = isChoosing ? PARTITION_BINDINGS : bindings(controller.can);
+  const available = isChoosing ? PARTITION_BINDINGS : activeBindings(controller);
   available.find(({ keys }) => keys.includes(key))?.run(controller, key);
 }
 

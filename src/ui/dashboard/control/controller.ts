@@ -3,13 +3,14 @@
 import type { EngineName } from '../../../contracts/report/engines.js';
 import type { DashboardActions } from '../actions.js';
 import type { CommandLine } from '../command-line.js';
-import { type ClusterState, focusOf } from '../model/cluster-state.js';
+import { type ClusterState, focusOf, raftReport } from '../model/cluster-state.js';
 import { Observable } from '../observable.js';
 import { Player } from '../replay/player.js';
 import type { Replay } from '../replay/replay.js';
 import type { DashboardStore } from '../store.js';
 import { Acting } from './acting.js';
 import { Console } from './console.js';
+import { KeyBrowser } from './keys/key-browser.js';
 import { EMPTY_LINE, edit } from './line-editor.js';
 import { Partitioning } from './partitioning.js';
 import { ShardChoice, type ShardPlace } from './shard-choice.js';
@@ -57,6 +58,8 @@ export class Controller extends Observable {
   /** Plays a replay; null for a live cluster. */
   readonly player: Player | null;
   readonly shards: ShardChoice;
+  /** The view of keys; null if the source has none. */
+  readonly keys: KeyBrowser | null;
   private state: ViewState;
   private readonly stopKeepingSelection: () => void;
 
@@ -72,6 +75,10 @@ export class Controller extends Observable {
     this.partitioning =
       acting === null ? null : new Partitioning(store, view, (group) => acting.partition(group));
     this.shards = new ShardChoice(store, view);
+    this.keys =
+      store.source.readKeys === undefined
+        ? null
+        : new KeyBrowser(store.source.readKeys, acting, () => this.change({}));
     this.commands = commandLine === null ? null : new Console(commandLine, parts.leave);
     this.player = replay === null ? null : new Player(replay, view);
     this.state = {
@@ -81,6 +88,7 @@ export class Controller extends Observable {
       explainsRule: false,
       selected: store.source.membership.nodes[0]?.id ?? '',
       scroll: 0,
+      entry: null,
       frozen: null,
       playback: null,
       typedLine: null,
@@ -139,7 +147,7 @@ export class Controller extends Observable {
   }
 
   show(view: View): void {
-    this.change({ view, overlay: null, scroll: 0 });
+    this.change({ view, overlay: null, scroll: 0, entry: null });
   }
 
   showNext(step: 1 | -1): void {
@@ -163,7 +171,7 @@ export class Controller extends Observable {
     else if (explainsRule) this.toggleRule();
     else if (filter !== '') this.change({ filter: '' });
     else if (frozen !== null && this.player === null) this.change({ frozen: null });
-    else if (scroll > 0) this.change({ scroll: 0 });
+    else if (scroll > 0 || this.state.entry !== null) this.change({ scroll: 0, entry: null });
     else if (this.parts.store.current().opened !== null) this.shards.close();
     else this.show('overview');
   }
@@ -181,6 +189,18 @@ export class Controller extends Observable {
     const names = focusOf(this.parts.store.current()).nodes.map(({ id }) => id);
     const position = names.indexOf(this.state.selected) + step;
     this.change({ selected: names[(position + names.length) % names.length] ?? '' });
+  }
+
+  /** Selects an older or newer entry of the selected node's log. Beyond the end, the selection follows the newest one. */
+  selectEntry(step: number): void {
+    const node = focusOf(this.shown()).nodes.find(({ id }) => id === this.state.selected);
+    const report = node === undefined ? null : raftReport(node);
+    if (report === null) return;
+    const { firstLogIndex, lastLogIndex } = report;
+    const wanted = Math.min(this.state.entry ?? lastLogIndex, lastLogIndex) + step;
+    this.change({
+      entry: wanted > lastLogIndex ? null : Math.max(Math.min(firstLogIndex, lastLogIndex), wanted),
+    });
   }
 
   /** Positive: back in time. */
@@ -238,7 +258,7 @@ export class Controller extends Observable {
   /** Opens the input line for a filter, or for a key in views that look up keys. */
   openLine(): void {
     const { filter, key } = this.state;
-    const text = this.showsKeys ? key : filter;
+    const text = this.state.view === 'keys' ? (this.keys?.filter ?? '') : this.showsKeys ? key : filter;
     this.change({ typedLine: { text, cursor: text.length } });
   }
 
@@ -285,6 +305,10 @@ export class Controller extends Observable {
 
   /** The input takes effect with every key. */
   private typed(text: string): Partial<ViewState> {
+    if (this.state.view === 'keys') {
+      this.keys?.setFilter(text);
+      return {};
+    }
     return this.showsKeys ? { key: text, ...this.shards.ofKey(text) } : { filter: text, scroll: 0 };
   }
 

@@ -5,7 +5,7 @@ import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import type { EditedLine } from './line-editor.js';
 
-export const VIEWS = ['overview', 'log', 'links', 'timeline', 'ring', 'messages', 'locks'] as const;
+export const VIEWS = ['overview', 'log', 'links', 'timeline', 'ring', 'messages', 'locks', 'keys'] as const;
 export type View = (typeof VIEWS)[number];
 
 /** What the second view shows: depends on where an engine keeps its data. */
@@ -71,6 +71,8 @@ export interface ViewState extends Selection {
   readonly explainsRule: boolean;
   /** How many timeline entries are below the screen. */
   readonly scroll: number;
+  /** The index of the selected log entry; null: the newest one. */
+  readonly entry: number | null;
   readonly frozen: Frozen | null;
   /** Null for a live cluster, and until the replay has loaded. */
   readonly playback: Playback | null;

@@ -1,5 +1,6 @@
 /** Performs the actions of the dashboard on a running cluster. */
 
+import type { BinaryString } from '../../../base/resp/reply.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import type { CatchingUp, NodeActionResult } from '../../../cluster/api/control.js';
@@ -97,6 +98,20 @@ export class LiveActions implements DashboardActions {
     } finally {
       this.writers.delete(writer);
       writer.close();
+    }
+  }
+
+  async deleteKey(database: number, key: BinaryString): Promise<boolean> {
+    const { timeoutMs } = this;
+    const backend = this.clusters.open(this.cluster);
+    const keys = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs, database });
+    const close = (): void => keys.close();
+    this.closing.signal.addEventListener('abort', close);
+    try {
+      return (await keys.delete([key])) > 0;
+    } finally {
+      this.closing.signal.removeEventListener('abort', close);
+      close();
     }
   }
 

@@ -1,5 +1,6 @@
 /** Observes a running cluster, even if it is stopped, deleted or replaced in the meantime. */
 
+import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type {
   Inspection,
@@ -11,10 +12,12 @@ import type { Observing } from '../../../cluster/api/watch.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { DashboardSource } from '../source.js';
 import { LiveCoordination } from './live-coordination.js';
+import { LiveKeys } from './live-keys.js';
 
 export class LiveSource implements DashboardSource {
   readonly membership: Membership;
   readonly coordination: LiveCoordination;
+  private readonly keys: LiveKeys;
   private observing: Promise<Observing> | null = null;
 
   /** `reopen` finds the cluster that has the name at the moment. `shard`: see `Watch.observe`. */
@@ -24,6 +27,7 @@ export class LiveSource implements DashboardSource {
     private readonly shard?: ShardId,
   ) {
     this.coordination = new LiveCoordination(reopen);
+    this.keys = new LiveKeys(reopen);
     const { clusterId, engine, name, nodes, sharding } = backend;
     this.membership = {
       cluster: name,
@@ -43,6 +47,7 @@ export class LiveSource implements DashboardSource {
     this.observing = observing;
     return () => {
       this.coordination.close();
+      this.keys.close();
       void observing.then((one) => one.close());
     };
   }
@@ -56,6 +61,12 @@ export class LiveSource implements DashboardSource {
   }
 
   readonly inspect = (node: string): Promise<Inspection> => this.backend.watch.inspectNode(node, this.shard);
+
+  readonly inspectLog = (node: string, from: number | null): Promise<Inspection['entries']> =>
+    this.backend.watch.inspectLog(node, from, this.shard);
+
+  readonly readKeys = (database: number, command: readonly BinaryString[]): Promise<Reply> =>
+    this.keys.read(database, command);
 
   readonly inspectRegisters = (key: string): Promise<readonly RegisterInspection[]> =>
     this.backend.watch.inspectRegisters(key);

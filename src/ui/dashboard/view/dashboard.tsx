@@ -3,7 +3,7 @@
 import { Box, useInput } from 'ink';
 import { type ReactElement, useSyncExternalStore } from 'react';
 import type { Line } from '../../../base/text/span.js';
-import { bindings, press } from '../control/bindings.js';
+import { activeBindings, press } from '../control/bindings.js';
 import type { Console } from '../control/console.js';
 import type { Controller } from '../control/controller.js';
 import { keyNames } from '../control/key-names.js';
@@ -13,6 +13,7 @@ import type { Caption } from '../source.js';
 import type { DashboardStore } from '../store.js';
 import { LocksView } from './coordination/locks-view.js';
 import { Help } from './help.js';
+import { KeysView } from './keys/keys-view.js';
 import { Lines } from './lines.js';
 import { MessagesView } from './messages-view.js';
 import { Overview } from './overview.js';
@@ -83,7 +84,7 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
   const commandRows = isTyping
     ? Math.min(height, Math.max(3, Math.min(COMMAND_ROWS_MAX, Math.floor(height / 2))))
     : 0;
-  const footer = footerLine(ui, isTyping, bindings(controller.can), theme, columns);
+  const footer = footerLine(ui, isTyping, activeBindings(controller), theme, columns);
   return (
     <Box flexDirection="column" width={columns} height={rows - 1}>
       <Lines lines={top} width={columns} />
@@ -135,6 +136,7 @@ function Content({ controller, view, whole }: ContentProps): ReactElement {
   if (overlay === 'help') return <Help can={controller.can} width={view.width} height={view.height} />;
   if (overlay === 'details') return <Details {...view} />;
   if (view.ui.view === 'locks') return <LocksView {...view} {...whole} />;
+  if (view.ui.view === 'keys') return <KeysView {...view} {...whole} browser={controller.keys} />;
   if (view.ui.view === 'ring' && whole.state.shards !== null) return <ShardRingView {...view} {...whole} />;
   if (view.ui.view === 'overview' && view.state.shards !== null) return <GridView {...view} />;
   const View =

@@ -1,7 +1,7 @@
 /** The help page, in place of the view. It scrolls if it does not fit. */
 import { useInput } from 'ink';
 import { type ReactElement, useState } from 'react';
-import { bindings } from '../control/bindings.js';
+import { bindings, viewBindings } from '../control/bindings.js';
 import type { Abilities } from '../control/controller.js';
 import { keyNames } from '../control/key-names.js';
 import { Lines } from './lines.js';
@@ -15,7 +15,7 @@ interface HelpProps {
 }
 
 export function Help({ can, width, height }: HelpProps): ReactElement {
-  const lines = helpLines(bindings(can), can, useTheme());
+  const lines = helpLines([...bindings(can), ...viewBindings(can)], can, useTheme());
   const room = Math.max(1, height - 1);
   const topMax = lines.length <= height ? 0 : lines.length - room;
   const [wanted, setTop] = useState(0);

@@ -1,9 +1,11 @@
 /** All views but the overview, the details of a node, and the command line. `panels` builds their lines. */
+import { Box } from 'ink';
 import { type ReactElement, useMemo, useSyncExternalStore } from 'react';
 import { BLANK, type Line } from '../../../base/text/span.js';
 import type { Console } from '../control/console.js';
 import { liveRing, onRing } from '../model/live-ring.js';
 import { Lines } from './lines.js';
+import { LogEntries } from './log-entries.js';
 import { consoleLines } from './panels/console-lines.js';
 import { detailsLines } from './panels/details-lines.js';
 import { laneLines } from './panels/lane-lines.js';
@@ -17,10 +19,15 @@ import { useTheme } from './theme.js';
 import { usePolled } from './use-polled.js';
 import type { ViewProps } from './view-props.js';
 
+/** The legend, and the least that shows an entry. */
+const BELOW_LANES_ROWS = 7;
+
 /** The second view: the logs, with commit and applied indexes under each. */
-export function LogView({ state, ui, width, height }: ViewProps): ReactElement {
+export function LogView(view: ViewProps): ReactElement {
+  const { state, ui, width, height } = view;
   const theme = useTheme();
-  const withMarkers = height >= 2 * state.nodes.length + 1;
+  const withMarkers =
+    height >= 2 * state.nodes.length + 1 + (view.source.inspectLog === undefined ? 0 : BELOW_LANES_ROWS);
   const lanes = laneLines(state, ui.selected, theme, width, withMarkers);
   const { absent, compacted, overwritten } = theme.glyphs;
   const legend: readonly Line[] = [
@@ -38,7 +45,13 @@ export function LogView({ state, ui, width, height }: ViewProps): ReactElement {
       },
     ],
   ];
-  return <Lines lines={[...lanes, ...legend]} width={width} height={height} />;
+  const rows = Math.min(height, lanes.length + legend.length);
+  return (
+    <Box flexDirection="column">
+      <Lines lines={[...lanes, ...legend]} width={width} height={rows} />
+      <LogEntries {...view} height={height - rows} />
+    </Box>
+  );
 }
 
 /** The second view under Paxos: proposals and registers. A replay has no registers to show. */

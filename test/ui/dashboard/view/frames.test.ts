@@ -42,7 +42,7 @@ describe('the overview', () => {
       '',
       '',
       '',
-      '? help  q quit  : command  1-7 views  K kill  p pause  s start/stop  L make leader  w write',
+      '? help  q quit  : command  1-8 views  K kill  p pause  s start/stop  L make leader  w write',
     ]);
   });
 

@@ -11,6 +11,12 @@ import { editedLine } from './console-lines.js';
 const HINT_ORDER = [
   'help',
   'quit',
+  'back',
+  'value',
+  'find',
+  'database',
+  'delete',
+  'entry',
   'grid',
   'open',
   'node',

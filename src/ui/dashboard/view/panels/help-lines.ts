@@ -14,6 +14,8 @@ const GROUPS = [
   ['act', 'SELECTED NODE'],
   ['command', 'COMMANDS'],
   ['other', 'OTHER'],
+  ['log', 'IN THE LOG (2)'],
+  ['keys', 'IN THE KEYS (8)'],
 ] as const;
 const LABEL_COLUMNS = 12;
 

@@ -1,0 +1,83 @@
+/** Reads the keys of a running cluster for the view of keys. It connects with the first read. */
+import { UserError } from '../../../base/errors/user-error.js';
+import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import type { Backend } from '../../../cluster/api/backend.js';
+import type { Keys } from '../../../cluster/api/keys.js';
+
+/** How long a key of Paxos is read from one node's copy after a majority was asked for it. */
+const CONFIRMED_MS = 30_000;
+/** Finding the cluster reads files, which is too slow for each of many commands. */
+const REOPEN_MS = 500;
+
+type Cluster = Pick<Backend, 'answerTimeoutMs' | 'connectionKey' | 'keys' | 'patienceMs' | 'traits'>;
+
+export class LiveKeys {
+  private found: { readonly cluster: Cluster; readonly timeMs: number } | null = null;
+  /** The cluster and database of the clients. */
+  private scope = '';
+  /** By the node whose copy they read; null: through a majority. */
+  private readonly clients = new Map<string | null, Promise<Keys>>();
+  private readonly confirmed = new Set<BinaryString>();
+  private confirmedSinceMs = 0;
+  private isClosed = false;
+
+  /** `open` finds the cluster that has the name at the moment. It throws if there is none. */
+  constructor(private readonly open: () => Cluster) {}
+
+  async read(database: number, command: readonly BinaryString[]): Promise<Reply> {
+    const cluster = this.cluster();
+    const scope = `${database} ${cluster.connectionKey}`;
+    if (scope !== this.scope) this.disconnect();
+    this.scope = scope;
+    const keys = await this.client(cluster, database, null);
+    const [name, key] = command;
+    if (cluster.traits.hasSharedLog || name === 'SCAN' || key === undefined) return keys.send(command);
+    // A read of Paxos is a round that writes the value to disk again, and competes with the application's writes.
+    if (performance.now() - this.confirmedSinceMs > CONFIRMED_MS) {
+      this.confirmed.clear();
+      this.confirmedSinceMs = performance.now();
+    }
+    if (this.confirmed.has(key) && keys.connectedTo !== null && scope === this.scope)
+      return (await this.client(cluster, database, keys.connectedTo)).send(command);
+    const reply = await keys.send(command);
+    this.confirmed.add(key);
+    return reply;
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.disconnect();
+  }
+
+  private cluster(): Cluster {
+    if (this.found === null || performance.now() - this.found.timeMs > REOPEN_MS)
+      this.found = { cluster: this.open(), timeMs: performance.now() };
+    return this.found.cluster;
+  }
+
+  private client(cluster: Cluster, database: number, node: string | null): Promise<Keys> {
+    if (this.isClosed) throw new UserError('CLOSED', 'The dashboard is closed.');
+    const client =
+      this.clients.get(node) ??
+      cluster.keys({
+        nodes: node === null ? null : [node],
+        consistency: node === null ? 'linearizable' : 'stale',
+        // Long enough for a node to say that it has no quorum.
+        timeoutMs: cluster.patienceMs + cluster.answerTimeoutMs,
+        database,
+      });
+    this.clients.set(node, client);
+    client.catch(() => this.clients.delete(node));
+    return client;
+  }
+
+  private disconnect(): void {
+    for (const client of this.clients.values())
+      client.then(
+        (keys) => keys.close(),
+        () => undefined,
+      );
+    this.clients.clear();
+    this.confirmed.clear();
+  }
+}

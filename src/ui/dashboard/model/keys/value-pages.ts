@@ -1,0 +1,39 @@
+/** Reads the value of a key a page at a time, whatever type it has at the moment. */
+import type { BinaryString } from '../../../../base/resp/reply.js';
+import { replyText } from '../../../../base/resp/reply-text.js';
+import { readElements, type Send } from '../../../../cluster/api/collection-pages.js';
+import type { Element } from '../../../../contracts/archive/elements.js';
+import { type KeyDetails, readDetails } from './key-details.js';
+import type { PageReader } from './page.js';
+import { textPage } from './text-pages.js';
+
+const PAGE_ELEMENTS = 100;
+
+export function valuePages(send: Send, key: BinaryString, columns: () => number): PageReader {
+  let firstType: KeyDetails['type'] = 'none';
+  return async ({ cursor, number }) => {
+    const details = await readDetails(send, key);
+    const { size, type } = details;
+    if (number === 0) firstType = type;
+    // The cursor of one type means nothing to another, so reading starts over.
+    if (type === 'none' || type !== firstType) return { rows: [], next: null, count: 1, details };
+    if (type === 'string') {
+      const read = async (start: number, end: number): Promise<BinaryString> =>
+        replyText(await send(['GETRANGE', key, String(start), String(end - 1)]));
+      return { ...(await textPage(read, size, number, columns())), details };
+    }
+    if (type === 'list' || type === 'zset') {
+      const start = number * PAGE_ELEMENTS;
+      const { elements } = await readElements(send, key, type, String(start), PAGE_ELEMENTS);
+      const count = Math.max(1, Math.ceil(size / PAGE_ELEMENTS));
+      const rows = elements.map((words, at) => (type === 'list' ? [String(start + at), ...words] : words));
+      return { rows, next: number + 1 < count ? '0' : null, count, isNamed: true, details };
+    }
+    const { elements, next } = await readElements(send, key, type, cursor, PAGE_ELEMENTS);
+    return { rows: type === 'stream' ? elements : elements.toSorted(byName), next, isNamed: true, details };
+  };
+}
+
+function byName([one = '']: Element, [other = '']: Element): number {
+  return one < other ? -1 : 1;
+}
