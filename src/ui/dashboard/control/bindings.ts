@@ -254,7 +254,7 @@ export function activeBindings(controller: Controller): readonly Binding[] {
   // No node is in sight here, and D next to d must not remove one.
   return [
     ...keyBindings(keys, can.act),
-    ...general.filter(({ group, keys: [key] }) => group !== 'act' && key !== 'return'),
+    ...general.filter(({ group, keys: [key] }) => group !== 'act' && key !== 'return' && key !== '/'),
   ];
 }
 

@@ -36,7 +36,11 @@ export function LogEntries({ height, source, ui, width }: ViewProps): ReactEleme
   const position = entry === null ? entries.length - 1 : entries.findIndex(({ index }) => index === entry);
   const room = height - 2;
   const columns = width - INDEX_COLUMNS - TERM_COLUMNS;
-  const command = wrapText(plainText(entries[position]?.text ?? ''), columns - 1);
+  // A command may have a million arguments, so only what can fit is wrapped.
+  const beginning = (entries[position]?.text ?? '').slice(0, 2 * room * width);
+  const wrapped = wrapText(plainText(beginning), columns - 1);
+  const command =
+    wrapped.length <= room ? wrapped : [...wrapped.slice(0, room - 1), wrapped.slice(room - 1).join('')];
   const others = Math.max(0, room - command.length);
   const top = Math.max(0, position - others);
   const missing =
@@ -63,7 +67,10 @@ export function LogEntries({ height, source, ui, width }: ViewProps): ReactEleme
               width={INDEX_COLUMNS}
             />
             <Cell text={String(term)} bold={bold} width={TERM_COLUMNS} />
-            <Lines lines={(bold ? command : [text]).map((line) => [{ text: line, bold }])} width={columns} />
+            <Lines
+              lines={(bold ? command : [text.slice(0, 2 * width)]).map((line) => [{ text: line, bold }])}
+              width={columns}
+            />
           </Box>
         );
       })}

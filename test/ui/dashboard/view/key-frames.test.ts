@@ -165,9 +165,9 @@ test('without answers it keeps the keys and says how old they are, until it can 
   const data = new Data().fill(1);
   const { refresh, sees } = await open(data);
   await sees('▸ key:0');
-  data.failure = new Error('no quorum');
+  data.failure = new Error(`no quorum${', and so on'.repeat(8)}. Nothing was done`);
   refresh();
-  await sees(/▸ key:0.*As of [\d:.]+: no quorum/s);
+  await sees(/▸ key:0.*As of [\d:.]+: no quorum.*Nothing was done/s);
   data.failure = null;
   data.machine.run('SET new 1');
   refresh();
