@@ -8,6 +8,8 @@ export interface ItemText {
   readonly label: string;
   /** What the label leaves out; null if nothing. */
   readonly detail: string | null;
+  /** The part of the detail that a diagram shows beside the label: the value that a promise carries. */
+  readonly carried?: string;
 }
 
 export function itemText(item: TraceItem): ItemText {
@@ -88,8 +90,14 @@ export function messageText(message: Message): ItemText {
       return plain('inspect key');
     case 'registerInspected':
       return plain('key state');
-    default:
-      return { label: peerMessageLabel(message), detail: detailOf(message) };
+    default: {
+      const text = { label: peerMessageLabel(message), detail: detailOf(message) };
+      if (message.type !== 'promise' || message.accepted === null) return text;
+      return {
+        ...text,
+        carried: `accepted ${valueText(message.accepted.value)} with ${message.accepted.ballot}`,
+      };
+    }
   }
 }
 

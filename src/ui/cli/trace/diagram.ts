@@ -26,6 +26,8 @@ interface Row {
   readonly atMs: number;
   readonly label: string;
   readonly detail: string | null;
+  /** See `ItemText`. */
+  readonly carried?: string;
   readonly tone: DiagramTone;
 }
 
@@ -76,11 +78,12 @@ export function diagramOf(trace: CommandTrace): Diagram {
 }
 
 function rowOf(item: TraceItem, startMs: number): DiagramRow {
-  const { detail, label } = itemText(item);
+  const { carried, detail, label } = itemText(item);
   const shared = {
     atMs: startOf(item) - startMs,
     label: readable(label),
     detail: detail === null ? null : readable(detail),
+    ...(carried === undefined ? {} : { carried: readable(carried) }),
     tone: toneOf(item),
   };
   if (item.type === 'note') return { type: 'note', lane: item.node, ...shared };

@@ -40,11 +40,18 @@ export function formatTrace({ caption, lanes, rows }: Diagram, style: TextStyle)
     diagram.laneWidth >= LANE_WIDTH_MIN && !style.isList
       ? [
           diagram.header(' ms: sent received', titles),
-          ...rows.flatMap((row) => diagram.draw(timesOf(row), row)),
+          ...rows.flatMap((row) => [...diagram.draw(timesOf(row), row), ...carriedLines(row, diagram)]),
         ]
       : listLines(rows, style);
   const heading = caption === undefined ? [] : wrapWords(caption, style.width ?? WIDTH_WITHOUT_SCREEN);
   return [...heading, ...lines].map((line) => `${line}\n`).join('');
+}
+
+/** A value does not fit on an arrow, so it stands below. */
+function carriedLines(row: DiagramRow, diagram: SequenceDiagram): readonly string[] {
+  if (row.type === 'note' || row.carried === undefined) return [];
+  const label = `(this promise says: ${row.from} has ${row.carried})`;
+  return diagram.draw('', { type: 'divider', label, tone: 'change' });
 }
 
 function listLines(rows: readonly DiagramRow[], { isUnicode, paint, width }: TextStyle): readonly string[] {

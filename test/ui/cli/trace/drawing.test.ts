@@ -30,6 +30,13 @@ function widened(name: string, count: number): Diagram {
 const linesOf = (text: string): string[] => text.trimEnd().split('\n');
 
 describe('as lanes', () => {
+  it('a promise shows the value that it carries, with its ballot', () => {
+    expect(formatTrace(diagram('paxos-get-elsewhere'), STYLE)).toMatch(
+      /promise \d+\.n\d.*\n +\(this promise says: n\d has accepted "\w+" with \d+\.n\d\)\n/,
+    );
+    expect(formatTrace(diagram('paxos-put-again'), STYLE)).not.toContain('this promise says');
+  });
+
   it('a write under Raft', () => {
     expect(formatTrace(diagram('raft-put'), STYLE)).toMatchInlineSnapshot(`
       " ms: sent received  client        n1            n2            n3
@@ -69,6 +76,7 @@ describe('as lanes', () => {
          37.192           |             * promise on disk           |
          47.127           |             |             * promise on disk
          47.701   48.346  |             |<------------| promise 200009.n1
+                          (this promise says: n2 has accepted "hi" with 200006.n3)
          49.462   54.359  |             |------------>| accept 200009.n1
          49.545        -  |             |---- accept 200009.n1 ----x|
          58.791           |             * accept on disk            |
