@@ -12,7 +12,7 @@ import { laneLines } from './panels/lane-lines.js';
 import { linkLines } from './panels/link-lines.js';
 import { memberLines } from './panels/member-lines.js';
 import { proposalLines } from './panels/proposal-lines.js';
-import { registerLines } from './panels/register-lines.js';
+import { REGISTER_ROWS_MIN, registerLines } from './panels/register-lines.js';
 import { ringLines } from './panels/ring-lines.js';
 import { filteredEntries, timelineLines } from './panels/timeline-lines.js';
 import { useTheme } from './theme.js';
@@ -60,11 +60,12 @@ export function RegistersView({ state, ui, width, height, source }: ViewProps): 
   const registers = usePolled(source.inspectRegisters, ui.key, ui.frozen === null);
   const nodes = state.nodes.map(({ id }) => id);
   const proposals = proposalLines(state, ui.selected, theme, width);
-  const room = height - proposals.length - 1;
+  // Under a long caption there is no room for both, and the registers matter more.
+  const above = height - proposals.length > REGISTER_ROWS_MIN ? [...proposals, BLANK] : [];
   const lines =
     source.inspectRegisters === null
       ? proposals
-      : [...proposals, BLANK, ...registerLines(nodes, registers, theme, width, room)];
+      : [...above, ...registerLines(nodes, registers, theme, width, height - above.length)];
   return <Lines lines={lines} width={width} height={height} />;
 }
 

@@ -113,6 +113,19 @@ describe('the registers', () => {
     expect(shown.text).toMatch(/^gone +● 3\.n2 ▲4\.n2 +· none ▲9\.n1 +\? no answer +deleted$/m);
   });
 
+  it('show long ballots whole at 80 columns, even under a long caption, and mark those that are cut', async () => {
+    const long = { accepted: '1073841827.n2', promised: '1073841828.n2' };
+    const acceptors = ['n1', 'n2', 'n3'].map((node) => held(node, long));
+    const desk = await leaderless({ registers: [{ key: 'duel', acceptors }] });
+    const shown = await Shown.open(desk, { columns: 80, caption: Array(8).fill('text') });
+    await shown.type('2');
+    await expect
+      .poll(() => shown.text)
+      .toMatch(/^duel +(● 1073841827\.n2 +){3}hello\n( +▲1073841828\.n2){3}$/m);
+    const narrow = await Shown.open(desk, { columns: 60 });
+    await expect.poll(() => narrow.text).toMatch(/^duel +● 1073\d+… /m);
+  });
+
   it('show a note if there are no keys', async () => {
     const shown = await Shown.open(await leaderless());
     await shown.type('2');

@@ -3,15 +3,18 @@
 import { BLANK, cut, type Line, padded, plainText, type Span } from '../../../../base/text/span.js';
 import type { RegisterInspection } from '../../../../cluster/api/observation.js';
 import type { HeldRegister } from '../../../../contracts/report/paxos-report.js';
+import { isLaterBallot } from '../../../../contracts/trace/proposal.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Theme } from '../theme.js';
 
 const KEY_COLUMNS = 20;
-const CELL_COLUMNS_MAX = 18;
+const CELL_COLUMNS = 18;
 const CELL_COLUMNS_MIN = 8;
-/** Narrower cells leave out the promise. */
-const PROMISE_COLUMNS = 14;
+/** Cells grow for long ballots only while this much is left for the value. */
+const VALUE_COLUMNS_MIN = 6;
 const LEGEND_ROWS = 4;
+/** The heading, two registers and the legend. */
+export const REGISTER_ROWS_MIN = 3 + LEGEND_ROWS;
 
 /** `registers`: null before the first answer. At most `rows` lines. */
 export function registerLines(
@@ -21,16 +24,22 @@ export function registerLines(
   width: number,
   rows: number,
 ): readonly Line[] {
-  const room = Math.floor((width - KEY_COLUMNS) / Math.max(1, nodes.length));
-  const cell = Math.min(CELL_COLUMNS_MAX, Math.max(CELL_COLUMNS_MIN, room));
+  const share = (columns: number): number => Math.floor((columns - KEY_COLUMNS) / Math.max(1, nodes.length));
+  const held = (registers ?? []).flatMap(({ acceptors }) => acceptors);
+  const needed = Math.max(CELL_COLUMNS, ...held.map((acceptor) => wholeText(acceptor, glyphs).length + 2));
+  const cell =
+    needed <= share(width - VALUE_COLUMNS_MIN)
+      ? needed
+      : Math.min(CELL_COLUMNS, Math.max(CELL_COLUMNS_MIN, share(width)));
   const valueColumns = Math.max(0, width - KEY_COLUMNS - cell * nodes.length);
   const heading: Line = [
     { text: 'REGISTER'.padEnd(KEY_COLUMNS), dim: true },
     ...nodes.map((node) => ({ text: node.padEnd(cell), dim: true })),
     { text: valueColumns < 5 ? '' : 'VALUE', dim: true },
   ];
-  const shown = (registers ?? []).slice(0, Math.max(0, rows - 1 - LEGEND_ROWS));
-  const lines = shown.map((register) => registerLine(register, glyphs, cell, valueColumns));
+  const lines = (registers ?? [])
+    .flatMap((register) => linesOf(register, glyphs, cell, valueColumns))
+    .slice(0, Math.max(0, rows - 1 - LEGEND_ROWS));
   return [heading, ...noteOn(registers, glyphs), ...lines, BLANK, ...legend(glyphs)];
 }
 
@@ -39,58 +48,59 @@ function noteOn(registers: readonly RegisterInspection[] | null, glyphs: Glyphs)
   return registers.length === 0 ? [[{ text: 'no keys yet', dim: true }]] : [];
 }
 
-function registerLine(
+/** Promises that do not fit beside the accepted ballots get a line of their own. */
+function linesOf(
   { key, acceptors }: RegisterInspection,
   glyphs: Glyphs,
   cell: number,
   valueColumns: number,
-): Line {
+): readonly Line[] {
   const newest = newestOf(acceptors);
-  return [
+  const cellOf = (span: Span): Span =>
+    padded({ ...span, text: cut(span.text, cell - 1, glyphs.ellipsis) }, cell, '');
+  const isStacked = acceptors.some(
+    (acceptor) => wholeText(acceptor, glyphs).length >= cell && promiseText(acceptor, glyphs) !== '',
+  );
+  const first: Line = [
     padded({ text: `${cut(plainText(key), KEY_COLUMNS - 1, glyphs.ellipsis)} ` }, KEY_COLUMNS, ''),
-    ...acceptors.map((acceptor) =>
-      padded(heldSpan(acceptor, acceptor.accepted === newest?.accepted, glyphs, cell), cell, ''),
-    ),
+    ...acceptors.map((acceptor) => {
+      const span = acceptedSpan(acceptor, acceptor.accepted === newest?.accepted, glyphs);
+      return cellOf(isStacked ? span : { ...span, text: wholeText(acceptor, glyphs) });
+    }),
     valueSpan(newest, valueColumns, glyphs),
   ];
+  if (!isStacked) return [first];
+  const promises = acceptors.map((acceptor) => cellOf({ text: promiseText(acceptor, glyphs), dim: true }));
+  return [first, [{ text: ' '.repeat(KEY_COLUMNS) }, ...promises]];
 }
 
 /** As in `● 17.n2 ▲18.n2`: ballot 17.n2 accepted and known to be chosen, ballot 18.n2 promised. */
-function heldSpan(
-  { accepted, hasAnswered, isChosen, promised }: HeldRegister,
+function wholeText(acceptor: HeldRegister, glyphs: Glyphs): string {
+  return `${acceptedSpan(acceptor, false, glyphs).text}${promiseText(acceptor, glyphs)}`;
+}
+
+function promiseText({ accepted, hasAnswered, promised }: HeldRegister, glyphs: Glyphs): string {
+  return !hasAnswered || promised === null || promised === accepted ? '' : ` ${glyphs.pointer}${promised}`;
+}
+
+function acceptedSpan(
+  { accepted, hasAnswered, isChosen }: HeldRegister,
   isNewest: boolean,
   glyphs: Glyphs,
-  cell: number,
 ): Span {
   if (!hasAnswered) return { text: `${glyphs.unknown} no answer`, dim: true };
-  const promise =
-    promised === null || promised === accepted || cell < PROMISE_COLUMNS
-      ? ''
-      : ` ${glyphs.pointer}${promised}`;
-  if (accepted === null) return { text: `${glyphs.absent} none${promise}`, dim: true };
+  if (accepted === null) return { text: `${glyphs.absent} none`, dim: true };
   const sign = isChosen ? glyphs.running : glyphs.stopped;
   const colour = isNewest ? (isChosen ? 'green' : undefined) : 'yellow';
-  return { text: `${sign} ${accepted}${promise}`.slice(0, cell - 1), colour };
+  return { text: `${sign} ${accepted}`, colour };
 }
 
 /** The register with the highest accepted ballot; null if no acceptor has accepted anything. */
 function newestOf(acceptors: readonly HeldRegister[]): HeldRegister | null {
   return acceptors.reduce<HeldRegister | null>((newest, one) => {
     if (one.accepted === null) return newest;
-    return newest?.accepted == null || isLater(one.accepted, newest.accepted) ? one : newest;
+    return newest?.accepted == null || isLaterBallot(one.accepted, newest.accepted) ? one : newest;
   }, null);
-}
-
-/** Compares ballots such as `17.n2` by counter, then by node. */
-function isLater(one: string, other: string): boolean {
-  const [counter, node = ''] = partsOf(one);
-  const [otherCounter, otherNode = ''] = partsOf(other);
-  return Number(counter) === Number(otherCounter) ? node > otherNode : Number(counter) > Number(otherCounter);
-}
-
-function partsOf(ballot: string): readonly string[] {
-  const dot = ballot.indexOf('.');
-  return [ballot.slice(0, dot), ballot.slice(dot + 1)];
 }
 
 function valueSpan(newest: HeldRegister | null, columns: number, glyphs: Glyphs): Span {
