@@ -19,7 +19,7 @@ export default class Demo extends BaseCommand {
   static override description =
     `On a terminal, opens the dashboard on a temporary three-node cluster, with a guided tour: elect a leader, write, kill the leader, fail over and catch up. The tour follows what really happens; q quits.
 
-With --shards, the tour has five nodes: look up a key, kill its leader while other shards serve, and add a node.
+With --engine paxos, two proposers compete for one key: a lower ballot is refused, and a value is adopted. With --shards, the tour has five nodes: look up a key, kill its leader while other shards serve, and add a node.
 
 In a pipe or with --text, prints the same story with real events and measured times. The cluster is deleted afterwards.`;
   static override examples = [

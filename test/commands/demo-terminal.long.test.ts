@@ -86,23 +86,30 @@ describe('demo', () => {
   terminalTest('has a separate tour for Paxos, without an election', () =>
     withDemo(
       async (terminal) => {
-        await terminal.waitFor('1 of 6: Three nodes, no leader.');
+        await terminal.waitFor('1 of 7: Three nodes, no leader.');
         terminal.send('1w');
-        const proposer = /(n\d) proposed/.exec(await terminal.waitFor(/2 of 6: n\d proposed/))?.[1] ?? '';
+        await terminal.waitFor('2 of 7: A duel');
+        await terminal.waitFor(/(● running.*?){3}/s);
+        for (const text of ['"A" was chosen', 'Why adopt?', 'Why not "AC"?']) {
+          terminal.send('n');
+          await terminal.waitFor(text);
+        }
+        terminal.send('n');
+        const proposer = /(n\d) proposed/.exec(await terminal.waitFor(/3 of 7: n\d proposed/))?.[1] ?? '';
         for (let steps = 1; steps < Number(proposer.slice(1)); steps += 1) terminal.press('down');
         await terminal.waitFor(new RegExp(`^▸ ${proposer} `, 'm'));
         terminal.send('L');
         await terminal.waitFor('Paxos has no leader');
         terminal.send('K');
-        await terminal.waitFor(`3 of 6: ${proposer} is down.`);
+        await terminal.waitFor(`4 of 7: ${proposer} is down.`);
         terminal.send('w');
-        await terminal.waitFor(`4 of 6: Chosen without ${proposer}`);
+        await terminal.waitFor(`5 of 7: Chosen without ${proposer}`);
         terminal.send('2');
         await terminal.waitFor(/^dashboard:2 .*● \d+\.n\d/m);
         terminal.send('1s');
-        await terminal.waitFor(`5 of 6: ${proposer} is back`);
+        await terminal.waitFor(`6 of 7: ${proposer} is back`);
         terminal.send(':put a 1\r');
-        await terminal.waitFor('6 of 6: All nodes are up');
+        await terminal.waitFor('7 of 7: All nodes are up');
         expect(terminal.screen).toMatch(/^demo paxos {3}quorum 3\/3 {3}chosen \d+ {3}rounds\/op/);
         expect(terminal.everything).not.toMatch(/\bterm\b|follower/);
         terminal.press('escape');

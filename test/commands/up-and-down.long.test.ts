@@ -178,6 +178,9 @@ test('the demo uses the engine from the environment', async () => {
   for (const words of ['no leader needed', 'get greeting at n2: hello', 'ms after the kill', 'Done']) {
     expect(stdout).toContain(words);
   }
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(
+    /n2 refused ballot \d+\.n3: .* n3 adopted "A" and appended B: "AB" was chosen\. Why adopt\?.* refused ballot \d+\.n1 with "AC".* n1 adopted "AB" and appended C: "ABC" was chosen/,
+  );
   expect(stdout).not.toMatch(/became leader|leads in term/);
   expect(readdirSync(conclave.home.folder)).toEqual([]);
 });

@@ -43,6 +43,8 @@ export interface Caption {
   subscribe(listener: () => void): () => void;
   /** The text for a decisive moment at which the screen should freeze; null if there was none since the last call. */
   takeMoment?(): readonly string[] | null;
+  /** Takes a key that the dashboard has no use for. */
+  press?(key: string): void;
 }
 
 const NO_LINES: readonly string[] = [];

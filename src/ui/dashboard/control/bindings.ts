@@ -1,5 +1,7 @@
 /** Every key of the dashboard with its action, help text and hint. */
+
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
+import type { Caption } from '../source.js';
 import { ACTING_BINDINGS } from './acting-bindings.js';
 import type { Binding } from './binding.js';
 import type { Abilities, Controller } from './controller.js';
@@ -262,12 +264,14 @@ function viewTitles(engine: EngineName): string {
   return VIEWS.map((view) => viewTitle(view, engine)).join(', ');
 }
 
-/** Passes the key to the line being typed, or else runs its binding. */
-export function press(controller: Controller, key: string): void {
+/** Passes the key to the line being typed, or else runs its binding. A key without one goes to the caption. */
+export function press(controller: Controller, key: string, caption?: Caption): void {
   if (controller.takeKey(key)) return;
   const isChoosing = controller.current().group !== null;
   const available = isChoosing ? PARTITION_BINDINGS : activeBindings(controller);
-  available.find(({ keys }) => keys.includes(key))?.run(controller, key);
+  const binding = available.find(({ keys }) => keys.includes(key));
+  if (binding !== undefined) binding.run(controller, key);
+  else if (!isChoosing) caption?.press?.(key);
 }
 
 function leaveBinding(help: string): Binding {

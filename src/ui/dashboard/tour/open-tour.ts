@@ -1,6 +1,7 @@
 /** Opens the dashboard with a guided tour. */
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
+import { type Move, type PlayedMove, playMove } from '../../cli/demo/duel.js';
 import type { CommandLine } from '../command-line.js';
 import { LiveActions } from '../live/live-actions.js';
 import { LiveSource } from '../live/live-source.js';
@@ -24,12 +25,16 @@ export async function openTour(options: TourOptions): Promise<NodeJS.Signals | n
   const instructions = commandLine === null ? commandsFor(backend.name) : KEYS;
   const shardInstructions = commandLine === null ? shardCommandsFor(backend.name) : SHARD_KEYS;
   const hasShards = backend.sharding !== null;
+  // Opened for every move: the cluster may have other nodes by then.
+  const play = (move: Move): Promise<PlayedMove> => playMove(clusters.open(backend.name), move, timeoutMs);
   return openDashboard({
     source: new LiveSource(backend),
     actions: commandLine === null ? null : new LiveActions(clusters, backend.name, timeoutMs),
     commandLine,
     caption: (store) =>
-      hasShards ? shardTourOf(store, shardInstructions) : tourOf(backend.engine, store, instructions),
+      hasShards
+        ? shardTourOf(store, shardInstructions)
+        : tourOf(backend.engine, store, instructions, commandLine === null ? null : play),
     view: hasShards ? 'overview' : 'messages',
     leaving: 'quit and delete this cluster',
     signal,

@@ -7,7 +7,15 @@ import {
   type NodeState,
 } from '../model/cluster-state.js';
 
-export const PAXOS_STEPS = ['write', 'kill', 'write without it', 'start', 'write again', 'done'] as const;
+export const PAXOS_STEPS = [
+  'write',
+  'duel',
+  'kill',
+  'write without it',
+  'start',
+  'write again',
+  'done',
+] as const;
 type PaxosStep = (typeof PAXOS_STEPS)[number];
 
 export interface PaxosProgress {
@@ -20,21 +28,26 @@ export interface PaxosProgress {
 
 export const PAXOS_TOUR_START: PaxosProgress = { step: 'write', proposer: null, chosen: {} };
 
-/** The step after `state`. Steps are skipped if things happen early. */
-export function paxosProgressAfter(progress: PaxosProgress, state: ClusterState): PaxosProgress {
-  const step = stepAfter(progress, state);
+/** The step after `state`. Steps are skipped if things happen early, but never a duel that is due. */
+export function paxosProgressAfter(
+  progress: PaxosProgress,
+  state: ClusterState,
+  isDuelDue = false,
+): PaxosProgress {
+  const step = stepAfter(progress, state, isDuelDue);
   if (step === progress.step) return progress;
   const next = { step, proposer: proposerAfter(progress, state), chosen: chosenOf(state) };
-  return paxosProgressAfter(next, state);
+  return paxosProgressAfter(next, state, isDuelDue);
 }
 
-function stepAfter(progress: PaxosProgress, state: ClusterState): PaxosStep {
+function stepAfter(progress: PaxosProgress, state: ClusterState, isDuelDue: boolean): PaxosStep {
   const downNode = state.nodes.find(isDown);
   const known = state.nodes.find(({ id }) => id === progress.proposer);
   switch (progress.step) {
     case 'write':
-      if (downNode !== undefined) return 'write without it';
-      return newProposer(progress, state) === null ? 'write' : 'kill';
+      return downNode === undefined && newProposer(progress, state) === null ? 'write' : 'duel';
+    case 'duel':
+      return isDuelDue ? 'duel' : 'kill';
     case 'kill':
       return downNode === undefined ? 'kill' : 'write without it';
     case 'write without it':

@@ -4,26 +4,29 @@ import type { Instructions } from './instructions.js';
 import { majorityMissing } from './majority-missing.js';
 import { PAXOS_STEPS, type PaxosProgress } from './paxos-progress.js';
 
-/** Lines of at most 60 columns: what happened, and what to do next. */
+type Lines = readonly [string, ...string[]];
+
+/** Lines of at most 60 columns: what happened, and what to do next. `duel`: its lines; null if the tour has none. */
 export function paxosTourText(
   progress: PaxosProgress,
   state: ClusterState,
   instructions: Instructions,
+  duel: Lines | null = null,
 ): readonly string[] {
-  const [happened, ...next] = textOf(progress, instructions);
+  const [happened, ...next] = textOf(progress, instructions, duel);
   const missing = majorityMissing(state, instructions);
-  const place = PAXOS_STEPS.indexOf(progress.step) + 1;
-  return [`${place} of ${PAXOS_STEPS.length}: ${happened}`, ...(missing === null ? next : [missing])];
+  const steps = PAXOS_STEPS.filter((step) => step !== 'duel' || duel !== null);
+  const place = steps.indexOf(progress.step) + 1;
+  return [`${place} of ${steps.length}: ${happened}`, ...(missing === null ? next : [missing])];
 }
 
-function textOf(
-  { step, proposer }: PaxosProgress,
-  instructions: Instructions,
-): readonly [string, ...string[]] {
+function textOf({ step, proposer }: PaxosProgress, instructions: Instructions, duel: Lines | null): Lines {
   const node = proposer ?? '';
   switch (step) {
     case 'write':
       return ['Three nodes, no leader. Any node can propose.', instructions.write];
+    case 'duel':
+      return duel ?? [''];
     case 'kill':
       return [`${node} proposed the value, a majority accepted.`, instructions.kill(node)];
     case 'write without it':
@@ -36,6 +39,7 @@ function textOf(
       return [
         'All nodes are up. No acknowledged write was lost.',
         ...instructions.partition(node),
+        ...(duel === null ? ['A duel of two proposers: conclave demo --engine paxos --text'] : []),
         'Or press q, then: conclave demo --engine raft',
         'A broken rule: conclave sim replay 1 --bug quorum-of-others',
       ];

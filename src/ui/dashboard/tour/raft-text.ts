@@ -1,5 +1,5 @@
 /** What a guided tour of a Raft cluster says at each step. */
-import { type ClusterState, leaderOf } from '../model/cluster-state.js';
+import { type ClusterState, isDown, leaderOf } from '../model/cluster-state.js';
 import type { Instructions } from './instructions.js';
 import { majorityMissing } from './majority-missing.js';
 import { RAFT_STEPS, type RaftProgress } from './raft-progress.js';
@@ -62,6 +62,9 @@ function textOf(
     case 'start':
       return [`Committed without ${node}, which now lags behind.`, instructions.start(node)];
     case 'catch up':
+      if (state.nodes.some((one) => one.id === node && isDown(one))) {
+        return [`${node} went down again before it had caught up.`, instructions.start(node)];
+      }
       return [`${node} is back as a follower.`, 'Wait: the leader is sending it the missing entries.'];
     case 'done':
       return [

@@ -71,6 +71,8 @@ function stepAfter(progress: ShardProgress, state: ClusterState): ShardProgress 
     case 'add':
       return holdersIn(state) > progress.holders ? { ...progress, step: 'move' } : progress;
     case 'move':
+      // A node that could not be added is taken back.
+      if (holdersIn(state) <= progress.holders) return { ...progress, step: 'add' };
       return rows.every(({ isSettled }) => isSettled) ? { ...progress, step: 'done' } : progress;
     case 'done':
       return progress;

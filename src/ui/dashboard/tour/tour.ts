@@ -2,9 +2,12 @@
 import type { Caption } from '../source.js';
 import type { DashboardStore } from '../store.js';
 import type { TourScript } from './script.js';
+import { setbackLines } from './setback.js';
 
-export class Tour<Progress> implements Caption {
+export class Tour<Progress extends { readonly step: string }> implements Caption {
   private progress: Progress;
+  /** Null before the first observation. */
+  private stepBeganMs: number | null = null;
   private lines: readonly string[];
   private moment: readonly string[] | null = null;
   private readonly listeners = new Set<() => void>();
@@ -29,6 +32,10 @@ export class Tour<Progress> implements Caption {
     };
   };
 
+  press(key: string): void {
+    this.script.press?.(key, this.progress);
+  }
+
   takeMoment(): readonly string[] | null {
     const { moment } = this;
     this.moment = null;
@@ -40,7 +47,11 @@ export class Tour<Progress> implements Caption {
     const before = this.progress;
     this.progress = this.script.after(before, state);
     this.moment = this.script.moment(before, this.progress, state) ?? this.moment;
-    const lines = this.script.say(this.progress, state);
+    if (this.stepBeganMs === null || this.progress.step !== before.step) this.stepBeganMs = state.nowMs;
+    const lines = [
+      ...this.script.say(this.progress, state),
+      ...setbackLines(state, this.stepBeganMs, this.script.awaits(this.progress), this.script.remedies),
+    ];
     if (lines.join() === this.lines.join() && this.moment === null) return;
     this.lines = lines;
     for (const listener of this.listeners) listener();

@@ -67,7 +67,7 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
   const captionText = useSyncExternalStore(caption.subscribe, caption.current);
   const ui = useSyncExternalStore(controller.subscribe, controller.current);
   useInput((input, key) => {
-    for (const name of keyNames(input, key)) press(controller, name);
+    for (const name of keyNames(input, key)) press(controller, name, caption);
   });
   const cluster = controller.shown();
   const state = focusOf(cluster);

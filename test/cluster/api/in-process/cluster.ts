@@ -135,6 +135,7 @@ export class ClusterInProcess implements Backend {
   }
 
   readonly watch = {
+    steps: () => Promise.reject(new Error('These nodes exchange no messages.')),
     counters: () => ClusterCounters.open(this.nodes, null),
     recentEvents: (options: RecentEvents) => recentEvents({ ...options, ...this.membersOf(options.nodes) }),
     followEvents: async (options: FollowedEvents) =>

@@ -57,6 +57,9 @@ test('under Paxos, the proposer is killed and writes continue without an electio
   expect(text).toContain('put greeting hello at n1: acknowledged');
   expect(text).toContain('get greeting at n2: hello');
   expect(text).not.toContain('election in term');
+  // This cluster cannot hold a duel, and the story says so.
+  expect(text).toContain('That failed: These nodes exchange no messages.\n   The story goes on');
+  expect(outcome).toMatchObject({ duel: [] });
 });
 
 test('quitting early is not an error', async () => {

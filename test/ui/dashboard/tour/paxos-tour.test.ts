@@ -65,6 +65,36 @@ describe('the steps', () => {
   });
 });
 
+describe('the duel', () => {
+  it('takes a key for each move, starts again after a failure, and then lets the tour go on', async () => {
+    const desk = new Desk({ engine: 'paxos' });
+    const failures = [null, new Error('No majority answered.')];
+    const caption = tourOf('paxos', desk.store, KEYS, async (move) => {
+      const failure = failures.shift();
+      if (failure) throw failure;
+      return { ...move, refused: null, adopted: null, ballot: '7.n1', value: 'A' };
+    });
+    const shown = await Shown.open(desk, { caption, columns: 80 });
+    const expectAfter = async (key: string, text: string): Promise<void> => {
+      await shown.type(key);
+      await expect.poll(() => shown.text).toContain(text);
+    };
+    await desk.feed(...NOTHING_CHOSEN, chose('n1', 1), reported('n2', null, 'crashed'));
+    await expectAfter('n', 'That failed: The duel needs n2');
+    expect(shown.text).toContain('n2 is down. Select n2');
+    await desk.feed(chose('n2', 0));
+    await expectAfter(
+      'n',
+      '2 of 7: The duel, move 1 of 3: SET duel A at n1.\n"A" was chosen with ballot 7.n1.',
+    );
+    expect(shown.text).not.toContain('That failed');
+    await expectAfter('n', 'That failed: No majority answered.');
+    expect(shown.text).toContain('Press n: n1 runs SET duel A while n3 is cut off.');
+    for (const move of [1, 2, 3]) await expectAfter('n', `move ${move} of 3`);
+    await expectAfter('n', '3 of 7: ');
+  });
+});
+
 describe('the text', () => {
   it('fits 60 columns at every step, and never mentions an elected leader', () => {
     for (const [step] of STORY) {

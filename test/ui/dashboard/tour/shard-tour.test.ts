@@ -36,5 +36,8 @@ test('the tour follows a write, a failover and a move', () => {
   );
   expect(textAt({})).toContain('Press a');
   expect(textAt({ nodes: 6, actual: placed(5, 8) })).toMatch(/^7 of 8/);
+  // The new node was taken back, and is added again.
+  expect(textAt({})).toContain('Press a');
+  expect(textAt({ nodes: 6, actual: placed(5, 8) })).toMatch(/^7 of 8/);
   expect(textAt({ nodes: 6 })).toMatch(/^8 of 8: [1-9] of 24 replicas moved/);
 });

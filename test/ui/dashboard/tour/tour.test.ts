@@ -9,7 +9,7 @@ import {
 } from '../../../../src/ui/dashboard/tour/raft-progress.js';
 import { electionMoment, raftTourText } from '../../../../src/ui/dashboard/tour/raft-text.js';
 import { tourOf } from '../../../../src/ui/dashboard/tour/scripts.js';
-import { leaderReport, report, reported, stateAfter } from '../cluster.js';
+import { leaderReport, NOON_MS, report, reported, stateAfter } from '../cluster.js';
 import { Desk } from '../hand-fed-source.js';
 import { Shown } from '../view/shown.js';
 
@@ -153,6 +153,43 @@ describe('a decisive moment', () => {
     desk.press('w');
     await expect.poll(() => shown.text).not.toContain('FROZEN');
     stop();
+  });
+});
+
+describe('a step that fails', () => {
+  it('shows the error of its action and what to do, until the next action', async () => {
+    const desk = new Desk();
+    const shown = await Shown.open(desk, { caption: tourOf('raft', desk.store, KEYS), columns: 80 });
+    await desk.feed(...LED, reported('n3', null, 'paused'));
+    desk.actions.failure = new Error('It did not work.');
+    desk.press('K');
+    await expect
+      .poll(() => shown.text)
+      .toContain('That failed: It did not work.\nn3 is paused. Select n3, then press p');
+    desk.press('w');
+    await expect.poll(() => shown.text).not.toContain('That failed');
+  });
+
+  it('says what has not come for 20 s, and why', async () => {
+    const desk = new Desk();
+    const tour = tourOf('raft', desk.store, KEYS);
+    const stop = tour.subscribe(() => undefined);
+    const isolatedAt = (ms: number): Observation =>
+      reported('n1', report({ leader: null, faults: ['isolated'] }), 'running', NOON_MS + ms);
+    await desk.feed(...LEADERLESS);
+    await desk.feed(isolatedAt(19_000));
+    expect(tour.current()).toHaveLength(2);
+    await desk.feed(isolatedAt(21_000));
+    expect(tour.current().slice(2)).toEqual([
+      'Still no leader after 20 s.',
+      'A fault is in force. Press H to heal it.',
+    ]);
+    stop();
+  });
+
+  it('does not claim that a node is back that went down again', () => {
+    const [text] = raftTourText(progressAt('catch up'), stateAfter(...LED, ...KILLED), KEYS);
+    expect(text).toBe('7 of 8: n1 went down again before it had caught up.');
   });
 });
 
