@@ -19,10 +19,10 @@ async function faultsOf(node: string): Promise<readonly string[] | undefined> {
 
 test('a fault is in force as soon as the command ends, and until it is healed', async () => {
   const begun = await conclave.output('fault', 'partition', 'n1');
-  expect(begun).toBe('f1: partition n1 (n1, n2, n3)\n');
+  expect(begun).toBe('f1: partition n1 (n1 | n2, n3)\n');
   expect(await faultsOf('n1')).toEqual(['isolated']);
   expect(await faultsOf('n2')).toEqual(['link with n1 is cut']);
-  expect(await conclave.output('fault', 'list')).toMatch(/^f1 +partition n1 +n1, n2, n3 .* -$/m);
+  expect(await conclave.output('fault', 'list')).toMatch(/^f1 +partition n1 +n1 \| n2, n3 .* -$/m);
   expect(await conclave.output('fault', 'heal', 'n3')).toBe('f1 healed: partition n1\n');
   expect(await faultsOf('n1')).toEqual([]);
   expect(await conclave.output('fault', 'heal')).toBe('No faults to heal.\n');

@@ -12,6 +12,8 @@ export interface ClusterFault {
   readonly text: string;
   /** The nodes that carry it out. */
   readonly nodes: readonly string[];
+  /** Only for a partition: the groups of nodes that it separates. */
+  readonly sides?: readonly (readonly string[])[];
   /** Milliseconds since the epoch. */
   readonly sinceMs: number;
   /** Null: until it is healed. */

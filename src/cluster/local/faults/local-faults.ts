@@ -15,6 +15,7 @@ import {
   type NodeFault,
   needsOwnData,
 } from '../../../contracts/faults/node-fault.js';
+import { sidesOf } from '../../../contracts/faults/partition-sides.js';
 import { repeatsIn } from '../../../contracts/faults/repeats.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
@@ -69,10 +70,12 @@ export class LocalFaults implements FaultControl {
       this.remove(replaced);
       removeOldJournals(this.home, this.record.name, before);
       await this.apply([...nodes, ...replaced.map(({ node }) => node)]);
+      const sides = sidesOf(text, nodes, partsAt);
       return {
         id,
         text,
         nodes,
+        ...(sides && { sides }),
         sinceMs,
         untilMs,
         ...this.countsOf({ id, sinceMs }, all),
@@ -104,8 +107,18 @@ export class LocalFaults implements FaultControl {
     const byId = new Map(faults.map((fault) => [fault.id, fault]));
     return [...byId.values()]
       .map(({ id, parts, sinceMs, text, untilMs }) => {
-        const nodes = faults.filter((fault) => fault.id === id).map(({ node }) => node);
-        return { id, text, nodes, sinceMs, untilMs, ...this.countsOf({ id, sinceMs }, parts) };
+        const own = faults.filter((fault) => fault.id === id);
+        const nodes = own.map(({ node }) => node);
+        const sides = sidesOf(text, nodes, (node) => own.find((fault) => fault.node === node)?.parts ?? []);
+        return {
+          id,
+          text,
+          nodes,
+          ...(sides && { sides }),
+          sinceMs,
+          untilMs,
+          ...this.countsOf({ id, sinceMs }, parts),
+        };
       })
       .sort((one, other) => one.sinceMs - other.sinceMs);
   }

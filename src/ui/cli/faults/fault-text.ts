@@ -9,10 +9,24 @@ import { faultAt } from '../../../contracts/faults/fault-words.js';
 import type { Repeats } from '../../../contracts/faults/repeats.js';
 
 /** As in `f1: isolate leader (n2), for 10 s`. */
-export function formatBegun({ evicted, id, nodes, sinceMs, text, untilMs }: ClusterFault): string {
+export function formatBegun({ evicted, id, nodes, sides, sinceMs, text, untilMs }: ClusterFault): string {
   if (evicted !== undefined) return `${formatEviction(text, evicted)}\n`;
   const end = untilMs === null ? '' : `, for ${durationText(untilMs - sinceMs)}`;
-  return `${id}: ${faultAt(text, nodes)}${end}\n`;
+  return `${id}: ${faultWithNodes(text, nodes, sides)}${end}\n`;
+}
+
+/** Every node takes part in a partition, so only its sides say something: `partition leader (n2 | n1, n3)`. */
+export function faultWithNodes(
+  text: string,
+  nodes: readonly string[],
+  sides?: ClusterFault['sides'],
+): string {
+  if (sides !== undefined) return `${text} (${sidesText(sides)})`;
+  return text.startsWith('partition ') ? text : faultAt(text, nodes);
+}
+
+function sidesText(sides: readonly (readonly string[])[]): string {
+  return sides.map((side) => side.join(', ')).join(' | ');
 }
 
 export function formatEviction(text: string, keyCount: number): string {
@@ -26,10 +40,10 @@ export function formatFaults(faults: readonly ClusterFault[], nowMs: number): st
     ['ID', 'FAULT', 'NODES', 'SINCE', 'ENDS IN', ...(hasStrikes ? ['STRIKES'] : [])].map((title) => ({
       title,
     })),
-    faults.map(({ id, nodes, sinceMs, strikes, text, untilMs }) => [
+    faults.map(({ id, nodes, sides, sinceMs, strikes, text, untilMs }) => [
       id,
       text,
-      nodes.join(', '),
+      sidesText(sides ?? [nodes]),
       formatUptime(nowMs - sinceMs),
       untilMs === null ? '-' : durationText(Math.max(0, untilMs - nowMs)),
       ...(hasStrikes ? [String(strikes ?? '-')] : []),
@@ -59,5 +73,5 @@ export function formatStep(atMs: number, text: string): string {
 }
 
 export function formatPeriodEnd({ nodes, text, untilMs }: FaultPeriod): string {
-  return formatStep(untilMs, `end of ${faultAt(text, nodes)}`);
+  return formatStep(untilMs, `end of ${faultWithNodes(text, nodes)}`);
 }

@@ -3,9 +3,8 @@
 import type { Backend } from '../../../cluster/api/backend.js';
 import { runSchedule, type ScheduleRun } from '../../../cluster/schedule/run-schedule.js';
 import type { FaultPeriod, ScheduledStep } from '../../../cluster/schedule/schedule.js';
-import { faultAt } from '../../../contracts/faults/fault-words.js';
 import type { CommandContext } from '../command-context.js';
-import { formatEviction, formatPeriodEnd, formatStep } from './fault-text.js';
+import { faultWithNodes, formatEviction, formatPeriodEnd, formatStep } from './fault-text.js';
 
 export interface ScheduleOutcome {
   readonly faults: readonly FaultPeriod[];
@@ -38,7 +37,11 @@ export function narrateSchedule(run: ScheduleRun, print: (line: string) => void)
     ...run,
     began: (text, nodes, fault) => {
       run.began?.(text, nodes, fault);
-      printNow(fault?.evicted === undefined ? faultAt(text, nodes) : formatEviction(text, fault.evicted));
+      printNow(
+        fault?.evicted === undefined
+          ? faultWithNodes(text, nodes, fault?.sides)
+          : formatEviction(text, fault.evicted),
+      );
     },
     ended: (period) => {
       run.ended?.(period);

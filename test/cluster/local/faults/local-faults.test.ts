@@ -27,6 +27,7 @@ it('keeps faults for nodes that are down, one file for each', async () => {
   const home = new Home(temporaryFolder());
   const fault = await faultsIn(home).begin(await plan('partition n1 --for 1h'));
   expect(fault).toMatchObject({ id: 'f1', text: 'partition n1', nodes: members });
+  expect(fault.sides).toEqual([['n1'], members.slice(1)]);
   expect(fault.untilMs).toBe(fault.sinceMs + 3_600_000);
   expect(readdirSync(home.nodeFaultsFolder('c', 'n1'))).toEqual(['f1.json']);
   expect(faultNames(home, 'c', 'n2')).toEqual(['link with n1 is cut']);
