@@ -1,8 +1,10 @@
 /** `conclave del`. */
+
 import { string } from '@oclif/core/args';
 import { toBinary } from '../src/base/text/binary-text.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
 
 export default class Del extends KeyCommand {
@@ -22,6 +24,15 @@ export default class Del extends KeyCommand {
     const keys = args.keys.map(toBinary);
     const deleted = await withKeys(this.access(flags), (cluster) => cluster.delete(keys, flags.fence));
     this.print(`${deleted}\n`);
+    const [first = ''] = args.keys;
+    if (deleted === 0)
+      this.remark(
+        literalRemark(
+          first,
+          'key',
+          (pattern) => `To list the keys that match: conclave scan --match ${pattern}${clusterWords(flags)}`,
+        ),
+      );
     return { deleted };
   }
 }

@@ -13,6 +13,7 @@ import {
 } from '../src/cluster/api/connection-commands.js';
 import { type Access, withKeys } from '../src/ui/cli/cluster-access.js';
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
+import { replyTable } from '../src/ui/cli/keys/collection-table.js';
 import { followReplies } from '../src/ui/cli/keys/follow-replies.js';
 import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
@@ -20,7 +21,7 @@ import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
 export default class Exec extends KeyCommand {
   static override summary = 'Send any Redis command.';
   static override description =
-    'Sends everything after "--" unchanged, and prints the reply as redis-cli does. Exits with code 1 if the reply is an error.\n\nSUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE, MONITOR and CHANGES FOLLOW print what arrives until Ctrl-C. With --json, each reply is one line.';
+    'Sends everything after "--" unchanged, and prints the reply as redis-cli does. On a terminal, hashes, sorted sets with scores and streams are tables. Exits with code 1 if the reply is an error.\n\nSUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE, MONITOR and CHANGES FOLLOW print what arrives until Ctrl-C. With --json, each reply is one line.';
   static override examples = [
     '<%= config.bin %> exec -- PING',
     '<%= config.bin %> exec -- MSET a 1 b 2',
@@ -51,7 +52,8 @@ export default class Exec extends KeyCommand {
       const { explainOtherCommand } = await import('../src/ui/repl/session/unknown-command.js');
       throw explainOtherCommand(error, request);
     });
-    this.print(`${formatReply(reply)}\n`);
+    const table = this.context.showsValues ? replyTable(request, reply) : null;
+    this.print(table ?? `${formatReply(reply)}\n`);
     return { reply: replyToJson(reply) };
   }
 

@@ -6,6 +6,7 @@ import { formatNumber } from '../src/base/text/count.js';
 import { toPrintable } from '../src/base/text/printable.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { collectionTable } from '../src/ui/cli/keys/collection-table.js';
 import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { getAnyKey } from '../src/ui/cli/keys/key-operations.js';
 import { collectionToJson, elementText, type ShownCollection } from '../src/ui/cli/keys/shown-collection.js';
@@ -15,7 +16,7 @@ export default class Get extends KeyCommand {
   static override description =
     `Prints the exact bytes of the value. On a terminal, adds a line break and quotes values with control characters. With --json, a value that is not UTF-8 is in "valueBase64" instead of "value".
 
-Of a hash, list, set, sorted set or stream, prints one element per line, with tabs between its parts. With --json, they are in "elements", beside "type" and "size".
+Of a hash, list, set, sorted set or stream, prints one element per line, with tabs between its parts; on a terminal, a hash, sorted set or stream is a table. With --json, they are in "elements", beside "type" and "size".
 
 Exits with code 1 if the key does not exist.`;
   static override examples = [
@@ -50,7 +51,8 @@ Exits with code 1 if the key does not exist.`;
 
   private show(collection: ShownCollection, limit: number): Record<string, unknown> {
     const { elements, size, type } = collection;
-    this.print(elements.map((element) => `${elementText(element)}\n`).join(''));
+    const table = this.context.showsValues ? collectionTable(type, elements) : null;
+    this.print(table ?? elements.map((element) => `${elementText(element)}\n`).join(''));
     if (elements.length < size) {
       const remedy = elements.length === limit ? 'raise --limit' : 'use a Redis client';
       this.remark(

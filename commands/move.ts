@@ -7,6 +7,7 @@ import { runMove } from '../src/cluster/transfer/move/run-move.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
 import { fileFlag } from '../src/ui/cli/flags/value-flags.js';
+import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { moveSides, sideFlag } from '../src/ui/cli/move/move-sides.js';
 import { formatMoved, movedToJson } from '../src/ui/cli/move/move-text.js';
 import { confirm } from '../src/ui/terminal/confirm.js';
@@ -74,6 +75,7 @@ Either side may be a URL of Redis 7 or later, or of any node of a Redis Cluster:
     const { flags } = await this.parse(Move);
     const sides = await moveSides(flags, this.clusters, this.context);
     const { from, to } = sides;
+    this.remark(literalRemark(flags.prefix, 'prefix', () => 'Give only the text with which the keys begin.'));
     if (flags.wipe && !flags.yes) {
       const isQuiet = this.jsonEnabled() || !this.context.ownsTerminal;
       await confirm(`Replace the keys of cluster "${to.name}" by those of "${from.name}"?`, '--yes', isQuiet);

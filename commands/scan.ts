@@ -1,13 +1,17 @@
 /** `conclave scan`. */
 
 import { string } from '@oclif/core/args';
-import { boolean } from '@oclif/core/flags';
+import { boolean, custom } from '@oclif/core/flags';
+import { usageError } from '../src/base/errors/user-error.js';
 import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
 import { toPrintable } from '../src/base/text/printable.js';
 import type { Keys, ReadKey } from '../src/cluster/api/keys.js';
+import { patternBytes } from '../src/contracts/faults/command-rule.js';
+import { parseKeyPattern } from '../src/contracts/faults/kinds/command.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
-import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { reading, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import {
   collectionToJson,
   elementText,
@@ -30,6 +34,7 @@ export default class Scan extends KeyCommand {
   static override examples = [
     '<%= config.bin %> scan',
     '<%= config.bin %> scan user: --values',
+    "<%= config.bin %> scan --match 'user:*:name'",
     '<%= config.bin %> scan --limit 10 --json',
   ];
 
@@ -48,17 +53,37 @@ export default class Scan extends KeyCommand {
       description: 'Maximum number of keys; if there are more, the selection is arbitrary.',
       helpValue: 'COUNT',
     }),
+    match: custom<string>({ parse: reading(parseKeyPattern) })({
+      description: 'List only keys that match this pattern: * is any text, ? one byte, [a-c] one of these.',
+      helpValue: 'GLOB',
+    }),
     values: boolean({ description: 'Include the values.' }),
   };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Scan);
-    const prefix = toBinary(args.prefix ?? '');
+    const { prefix = '' } = args;
+    if (prefix !== '' && flags.match !== undefined)
+      throw usageError(
+        'USAGE',
+        'A prefix and --match cannot be combined.',
+        'Begin the pattern with the prefix.',
+      );
     const found = await withKeys(this.access(flags), async (cluster): Promise<readonly Item[]> => {
-      const keys = await cluster.scan(prefix, flags.limit);
+      const keys = await (flags.match === undefined
+        ? cluster.scan(toBinary(prefix), flags.limit)
+        : cluster.scanMatching(patternBytes(flags.match), flags.limit));
       return flags.values ? readItems(cluster, keys) : keys.map((key) => ({ key, value: null }));
     });
     for (const item of found) this.print(`${formatLine(item)}\n`);
+    if (found.length === 0)
+      this.remark(
+        literalRemark(
+          prefix,
+          'prefix',
+          (pattern) => `Run: conclave scan --match ${pattern}${clusterWords(flags)}`,
+        ),
+      );
     if (found.length === flags.limit)
       this.remark(
         `Stopped at --limit ${flags.limit}. If there are more keys, these are an arbitrary selection; raise --limit to see all.\n`,

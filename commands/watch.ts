@@ -9,6 +9,7 @@ import type { KeyChange, WatchState } from '../src/cluster/api/changes.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { runForChange } from '../src/ui/cli/watch/change-program.js';
 import { changeLine, changeToJson, stateLine } from '../src/ui/cli/watch/change-text.js';
 import { checkProgram, fromFlag, scopeOf, splitWords } from '../src/ui/cli/watch/watch-arguments.js';
@@ -55,6 +56,13 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
     const { args, flags } = await this.parse(Watch, own);
     const scope = scopeOf(args.key, flags.prefix);
     if (command !== null) checkProgram(command, this.context.ownsTerminal);
+    this.remark(
+      literalRemark(
+        args.key ?? flags.prefix ?? '',
+        'key' in scope ? 'key' : 'prefix',
+        (_, prefix) => `To follow more keys: conclave watch --prefix ${prefix}${clusterWords(flags)}`,
+      ),
+    );
     const { from, initial } = flags;
     let left = flags.count ?? Number.POSITIVE_INFINITY;
     let position: readonly number[] | undefined;

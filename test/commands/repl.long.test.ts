@@ -179,7 +179,7 @@ test('SELECT applies to later Redis commands', async () => {
 });
 
 test('short names work, and typos get suggestions', async () => {
-  const known = await execute('pause n1', 'resume n1', 'leader', 'help kill', 'help SETNX', 'help');
+  const known = await execute('pause n1', 'resume n1', 'leader', 'help kill', 'help SETNX', 'help settings');
   expect(known.code).toBe(0);
   for (const help of ['conclave node kill SELECTOR', 'SETNX key value', '.consistency linearizable|stale']) {
     expect(known.stdout).toContain(help);

@@ -65,6 +65,7 @@ test.each([
   [['node', 'strat', 'n1'], 'Did you mean "conclave node start"?'],
   [['kill', 'n1'], 'Did you mean "conclave node kill"?'],
   [['help', 'stauts'], 'Did you mean "conclave status"?'],
+  [['-c', 'x', 'ring', 'user:1'], 'Run: conclave ring lookup user:1 -c x'],
   [['qqqqqqqq'], 'conclave --help'],
 ])('%j is an unknown command', async (args, hint) => {
   const { code, stderr, stdout } = await conclave.run(args);
@@ -111,6 +112,11 @@ test.each([
     hint: 'This command takes no arguments.',
   };
   expect(await conclave.failure(...args)).toMatchObject(error);
+});
+
+test('global flags may stand before the command', async () => {
+  const { code, stdout } = await conclave.run(['--json', 'node', '-cother', 'kill', 'n1']);
+  expect([code, JSON.parse(stdout).error.message]).toEqual([1, expect.stringContaining('"other"')]);
 });
 
 test('an unknown flag gets a suggestion', async () => {

@@ -17,7 +17,7 @@ export function formatTable(columns: readonly Column[], rows: ReadonlyArray<read
   const titles = columns.map((column) => column.title);
   const all = [titles, ...rows];
   const widths = columns.map((_, position) =>
-    Math.max(...all.map((row) => visibleWidth(row[position] ?? ''))),
+    all.reduce((width, row) => Math.max(width, visibleWidth(row[position] ?? '')), 0),
   );
   return all.map((row) => `${formatRow(columns, widths, row)}\n`).join('');
 }
@@ -25,6 +25,7 @@ export function formatTable(columns: readonly Column[], rows: ReadonlyArray<read
 function formatRow(columns: readonly Column[], widths: readonly number[], row: readonly string[]): string {
   const cells = columns.map((column, position) => {
     const cell = row[position] ?? '';
+    if (position === columns.length - 1 && column.alignRight !== true) return cell;
     const padding = ' '.repeat((widths[position] ?? 0) - visibleWidth(cell));
     return column.alignRight === true ? padding + cell : cell + padding;
   });

@@ -95,6 +95,8 @@ export interface Keys {
    * exactly once; one that is created or deleted during the scan may be missing.
    */
   scan(prefix: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]>;
+  /** Like `scan`, for the keys that match a pattern of Redis's SCAN. */
+  scanMatching(pattern: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]>;
   /** The values of the keys, in the same order. */
   read(keys: readonly BinaryString[]): Promise<readonly ReadKey[]>;
   /** Sends a command unchanged. */

@@ -162,7 +162,11 @@ export abstract class BaseCommand extends Command {
     // Loaded only here, because successful commands do not need them.
     const { describeError, formatReport, reportToJson } = await import('./error-report.js');
     const { improveUsageError } = await import('./flags/usage-errors.js');
-    const report = describeError(improveUsageError(error, this.usage()), this.argv);
+    const { withFamiliarHint } = await import('./familiar-command.js');
+    const report = describeError(
+      withFamiliarHint(improveUsageError(error, this.usage()), this.id ?? '', this.argv),
+      this.argv,
+    );
     const interruption = report.code === 'INTERRUPTED' ? this.context.interruption : null;
     this.context.setExitCode(interruption?.exitCode ?? report.exitCode);
     if (interruption?.isSilent === true) return;

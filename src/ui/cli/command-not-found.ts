@@ -8,10 +8,13 @@ import { formatJson } from '../../base/text/printable.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import { writeOutput } from '../terminal/standard-streams.js';
 import { describeError, EXIT_USAGE, formatReport, reportToJson } from './error-report.js';
+import { familiarCommands, redisCommands, runHint } from './familiar-command.js';
+import { OTHER_REDIS_COMMANDS } from './other-redis-commands.js';
 
 const commandNotFound: Hook.CommandNotFound = async ({ id, config, context }) => {
   const typed = id.split(':');
   const known = config.commands.filter((command) => !command.hidden).map((command) => command.id);
+  if (id === 'version') return writeOutput(`${config.userAgent}\n`);
   const [topic, alias = ''] = typed;
   const kind = topic === 'fault' ? findKind(alias) : undefined;
   const implied = kind?.aliases?.[alias];
@@ -23,7 +26,7 @@ const commandNotFound: Hook.CommandNotFound = async ({ id, config, context }) =>
     // It rejects the other words itself.
     return config.runCommand(command.join(':'), wordsAfter(command));
   }
-  report(unknownCommand(typed, known), process.argv.includes('--json'));
+  report(unknownCommand(typed, known, process.argv.slice(2)), process.argv.includes('--json'));
   return context.exit(EXIT_USAGE);
 };
 
@@ -39,9 +42,6 @@ function wordsAfter(command: readonly string[]): string[] {
   while (parts.length < command.length && words.length > 0) parts.push(...(words.shift() ?? '').split(':'));
   return [...parts.slice(command.length), ...words];
 }
-
-/** Commands that go by another name elsewhere: SET is the PUT of Redis. */
-const OTHER_NAMES: Readonly<Record<string, string>> = { set: 'put' };
 
 /**
  * The words that name a command, if more words follow: oclif takes those for the name of a subcommand, unless the command has
@@ -64,7 +64,7 @@ export function suggest(typed: readonly string[], known: readonly string[]): rea
   const subcommands = pairs.map(([, subcommand = '']) => subcommand);
   const commands = known.filter((id) => !id.includes(':'));
   const named = (word: string): string[] => [
-    ...commands.filter((command) => command === word || command === OTHER_NAMES[word]),
+    ...commands.filter((command) => command === word),
     ...pairs.filter(([, subcommand]) => subcommand === word).map((pair) => pair.join(' ')),
   ];
   if (!topics.includes(first) && named(first).length > 0) return named(first);
@@ -86,17 +86,51 @@ interface UnknownCommand {
   readonly hint: string;
 }
 
-export function unknownCommand(typed: readonly string[], known: readonly string[]): UnknownCommand {
+/** `line`: all words as they were typed. A word that another tool has counts before a guess by spelling. */
+export function unknownCommand(
+  typed: readonly string[],
+  known: readonly string[],
+  line: readonly string[] = typed,
+): UnknownCommand {
+  const [first = '', second = ''] = typed;
+  const subcommands = known
+    .filter((id) => id.startsWith(`${first}:`))
+    .map((id) => id.slice(first.length + 1));
+  const shown = subcommands.length > 0 ? typed.slice(0, 2).join(' ') : first;
+  const message = first.startsWith('-')
+    ? `The flag ${first} cannot stand before the command.`
+    : `There is no command "conclave ${shown}".`;
+  // Any word after `ring` could be a key.
+  const isTypo = first === 'ring' && closest(line[1] ?? second, subcommands) !== null;
+  const familiar = isTypo ? [] : familiarCommands(line);
+  const commands = familiar.length > 0 || subcommands.length > 0 ? familiar : redisCommands(line);
+  if (commands.length > 0) return { message, hint: commandsHint(commands, known) };
+  if (OTHER_REDIS_COMMANDS.has(first.toUpperCase())) {
+    return {
+      message: `conclave does not support the Redis command "${first}".`,
+      hint: 'List the supported commands with: conclave exec -- COMMAND LIST',
+    };
+  }
+  if (first.startsWith('-'))
+    return {
+      message,
+      hint: 'Only --cluster, --timeout and --json may stand before the command. Put other flags after it.',
+    };
   const meant = suggest(typed, known);
-  const isTopic = known.some((id) => id.startsWith(`${typed[0]}:`));
-  const shown = isTopic ? typed.slice(0, 2).join(' ') : typed[0];
-  return {
-    message: `There is no command "conclave ${shown}".`,
-    hint:
-      meant.length === 0
-        ? 'List all commands: conclave --help'
-        : `Did you mean ${meant.map((command) => `"conclave ${command}"`).join(' or ')}?`,
-  };
+  return { message, hint: meant.length === 0 ? 'List all commands: conclave --help' : didYouMean(meant) };
+}
+
+/** Names the commands, and spells them out if they have arguments. */
+function commandsHint(commands: readonly (readonly string[])[], known: readonly string[]): string {
+  const names = commands.map((words) =>
+    words.slice(0, known.includes(words.slice(0, 2).join(':')) ? 2 : 1).join(' '),
+  );
+  const isComplete = commands.every((words, at) => words.join(' ') === names[at]);
+  return isComplete ? didYouMean(names) : `${didYouMean(names)}\n${runHint(commands)}`;
+}
+
+function didYouMean(names: readonly string[]): string {
+  return `Did you mean ${names.map((name) => `"conclave ${name}"`).join(' or ')}?`;
 }
 
 /** Prints the error on stderr, or on stdout with `--json`. */

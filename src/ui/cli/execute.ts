@@ -1,4 +1,5 @@
 /** Runs the command line; called by bin/run.js. */
+
 import { fileURLToPath } from 'node:url';
 import { flush } from '@oclif/core/flush';
 import { handle } from '@oclif/core/handle';
@@ -7,6 +8,7 @@ import { settings } from '@oclif/core/settings';
 import { withoutPasswords } from '../../base/text/url-passwords.js';
 import { guardStandardStreams, isReported, writeLastWords } from '../terminal/standard-streams.js';
 import { describeError, formatReport } from './error-report.js';
+import { commandFirst } from './flags/global-flags.js';
 
 /** `dir`: the URL of bin/run.js. */
 export async function execute(options: { readonly dir: string }): Promise<void> {
@@ -15,6 +17,8 @@ export async function execute(options: { readonly dir: string }): Promise<void> 
   // The commands are built already, whatever NODE_ENV says.
   settings.enableAutoTranspile = false;
   const root = fileURLToPath(new URL('..', options.dir));
+  // The help and the hook for unknown commands read the words from here, too.
+  process.argv = [...process.argv.slice(0, 2), ...commandFirst(process.argv.slice(2))];
   try {
     await run(process.argv.slice(2), { root, devPlugins: false, userPlugins: false });
     flush();

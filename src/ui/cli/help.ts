@@ -2,17 +2,20 @@
  * oclif's help, with a page of its own for `conclave --help`. An unknown subcommand is a usage error: oclif alone would
  * show the help of the topic and exit with code 0.
  */
+
 import type { Command } from '@oclif/core/command';
 import { exit } from '@oclif/core/errors';
 import { Help } from '@oclif/core/help';
 import { painterFor } from '../../base/text/paint.js';
 import { report, unknownCommand } from './command-not-found.js';
 import { EXIT_USAGE } from './error-report.js';
+import { splitGlobalFlags } from './flags/global-flags.js';
 import { formatRootHelp } from './root-help.js';
 
 export default class ConclaveHelp extends Help {
   override async showHelp(argv: string[]): Promise<void> {
-    const typed = process.argv.slice(2).filter((word) => !word.startsWith('-'));
+    const { flags, others } = splitGlobalFlags(process.argv.slice(2));
+    const typed = others.filter((word) => !word.startsWith('-'));
     const words = typed[0] === 'help' ? typed.slice(1) : typed;
     const known = this.visibleCommands.map((command) => command.id);
     const [topic = '', subcommand = ''] = words;
@@ -21,7 +24,9 @@ export default class ConclaveHelp extends Help {
       words.length > 0 &&
       (isTopic ? subcommand !== '' && !known.includes(`${topic}:${subcommand}`) : !known.includes(topic));
     if (isUnknown) {
-      report(unknownCommand(words, known), process.argv.includes('--json'));
+      // For redis-cli, -h names a host.
+      const line = others[0] === '-h' && others.includes('-p') ? others : words;
+      report(unknownCommand(line, known, [...line, ...flags.flat()]), process.argv.includes('--json'));
       exit(EXIT_USAGE);
     }
     await super.showHelp(argv);

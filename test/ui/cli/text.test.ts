@@ -109,10 +109,6 @@ test.each([
   [['kill', 'n1'], ['node kill']],
   [['klil'], ['node kill']],
   [['show'], ['leader show', 'ring show']],
-  [
-    ['set', 'a', 'b'],
-    ['put', 'config set'],
-  ],
   [['qqqqqq'], []],
 ])('for %j it suggests %j', (typed, expected) => {
   const known = ['status', 'put', 'up', 'config:set', 'leader:show', 'node:kill', 'node:start', 'ring:show'];

@@ -70,9 +70,16 @@ export class ClusterKeys implements Keys {
     return String(await this.sendForString(['INCRBY', key, by], fence));
   }
 
-  async scan(prefix: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]> {
+  scan(prefix: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]> {
+    return this.scanMatching(`${escapeGlob(prefix)}*`, limit, signal);
+  }
+
+  async scanMatching(
+    pattern: BinaryString,
+    limit: number,
+    signal?: AbortSignal,
+  ): Promise<readonly BinaryString[]> {
     const keys = new Set<BinaryString>();
-    const pattern = `${escapeGlob(prefix)}*`;
     let cursor = '0';
     do {
       const reply = await this.send(['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(KEYS_AT_ONCE)]);

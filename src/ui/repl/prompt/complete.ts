@@ -11,6 +11,7 @@ import { quote } from '../../../base/text/printable.js';
 import { SETTING_NAMES } from '../../../cluster/api/settings.js';
 import { SHARD_WORDS } from '../../../contracts/report/node-names.js';
 import type { CommandFlag } from '../../cli/command-table.js';
+import { HELP_TOPICS } from '../session/help.js';
 import { DEFINITIONS } from '../session/settings.js';
 import type { FoundVerb, Verbs } from '../session/verbs.js';
 import { nextArgument, typedVerb } from './typed-verb.js';
@@ -81,7 +82,12 @@ function firstWords(prefix: string, verbs: Verbs): readonly string[] {
 function helpWords(typed: readonly string[], verbs: Verbs): readonly string[] {
   if (typed.length > 1) return [];
   if (typed.length === 0)
-    return [...verbs.firstWords, ...COMMAND_NAMES, ...[...COMMAND_GROUPS.keys()].map((group) => `@${group}`)];
+    return [
+      ...verbs.firstWords,
+      ...HELP_TOPICS.keys(),
+      ...COMMAND_NAMES,
+      ...[...COMMAND_GROUPS.keys()].map((group) => `@${group}`),
+    ];
   return verbs.commandsOf(typed[0] ?? '').map((entry) => entry.name.split(' ')[1] ?? '');
 }
 

@@ -28,7 +28,7 @@ export function typedVerb(entry: CommandEntry, words: readonly string[]): TypedV
     else {
       const flag = flagOf(entry, word);
       if (flag !== undefined) usedFlags.add(flag.name);
-      if (flag !== undefined && flag.valueName !== null && !word.includes('=')) openFlag = flag;
+      if (flag !== undefined && flag.valueName !== null && /^(?:--[^=]+|-.)$/.test(word)) openFlag = flag;
     }
   }
   return { entry, openFlag, argumentCount, usedFlags, flagsEnded };
@@ -42,5 +42,5 @@ export function nextArgument({ entry, argumentCount }: TypedVerb): CommandArgume
 
 function flagOf(entry: CommandEntry, word: string): CommandFlag | undefined {
   const name = word.replace(/^-+/, '').replace(/=.*$/, '');
-  return entry.flags.find((flag) => (word.startsWith('--') ? flag.name === name : flag.letter === name));
+  return entry.flags.find((flag) => (word.startsWith('--') ? flag.name === name : flag.letter === name[0]));
 }

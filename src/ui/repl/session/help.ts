@@ -1,9 +1,11 @@
-/** `help`: an overview, or the help of one command, one Redis command, a group of those, or one setting. */
+/** `help`: an overview that fits a small screen, or the help of a topic, one command, one Redis command, a group of those, or one setting. */
 
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { COMMAND_GROUPS, describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { COMMAND_GROUPS as TASKS } from '../../cli/command-groups.js';
 import type { CommandTable } from '../../cli/command-table.js';
+import { familiarCommands, runHint } from '../../cli/familiar-command.js';
 import type { Run } from './run.js';
 import { DEFINITIONS, definitionOf } from './settings.js';
 import type { Verbs } from './verbs.js';
@@ -21,9 +23,11 @@ export async function describeHelp(
 
 async function textFor(about: readonly string[], verbs: Verbs, table: CommandTable): Promise<string> {
   const [first] = about;
-  if (first === undefined) return overview(verbs);
+  if (first === undefined) return OVERVIEW;
   if (first.startsWith('.')) return settingHelp(first.slice(1));
   if (first.startsWith('@')) return groupHelp(first.slice(1).toLowerCase());
+  const page = HELP_TOPICS.get(first);
+  if (page !== undefined) return page(verbs);
   const found = verbs.find(about);
   const isTopic = about.length === 1 && verbs.topics.includes(first) && found?.entry.name !== first;
   if (isTopic) return section(`Commands of ${first}`, verbs.commandsOf(first).map(verbRow));
@@ -33,7 +37,10 @@ async function textFor(about: readonly string[], verbs: Verbs, table: CommandTab
     const { group, name, summary, syntax } = command;
     return `${`${name} ${syntax}`.trimEnd()}\n${REDIS_REMARK}${summary} More of its kind: help @${group}\n`;
   }
-  const meant = closest(first, verbs.firstWords);
+  const familiar = familiarCommands(about);
+  if (familiar.length > 0)
+    throw usageError('UNKNOWN_COMMAND', `There is no command "${about.join(' ')}".`, runHint(familiar));
+  const meant = closest(first, [...verbs.firstWords, ...HELP_TOPICS.keys()]);
   throw usageError(
     'UNKNOWN_COMMAND',
     `There is no command "${about.join(' ')}".`,
@@ -57,25 +64,86 @@ function settingHelp(name: string): string {
 
 type Row = readonly [string, string];
 
-function overview(verbs: Verbs): string {
-  const short = [...verbs.shortNames].map(([name, entry]): Row => [name, entry.name]);
-  const settings = Object.entries(DEFINITIONS).map(
-    ([name, { usage, description }]): Row => [`.${name} ${usage}`, description],
+const OVERVIEW = [
+  section('Start with', [
+    ['put KEY VALUE', 'Set the value of a key.'],
+    ['get KEY', 'Print the value of a key.'],
+    ['ring lookup KEY', 'Show which nodes a key belongs to.'],
+    ['scan [PREFIX]', 'List keys.'],
+    ['del KEY', 'Delete a key.'],
+    ['status', 'Show the nodes and the leader.'],
+    ['kill leader', 'Kill a node; "start all" brings it back.'],
+    ['HSET user:1 name Ada', 'Send any Redis command.'],
+    ['quit', 'Leave; the cluster keeps running.'],
+  ]),
+  section('More help', [
+    ['help COMMAND', 'The arguments and flags of a command, such as put.'],
+    ['help data', 'Keys, locks and backups.'],
+    ['help clusters', 'Clusters, nodes and leaders.'],
+    ['help faults', 'Partitions, delays and failing disks.'],
+    ['help redis', 'Redis commands.'],
+    ['help settings', 'Settings of this session, such as .mode json.'],
+    ['help editing', 'Completion, history and repeating a command.'],
+    ['help all', 'Everything, also ring and sim.'],
+  ]),
+].join('\n');
+
+/** No command has one of these names. */
+export const HELP_TOPICS: ReadonlyMap<string, (verbs: Verbs) => string> = new Map([
+  ['data', (verbs: Verbs) => commandsPage('Keys and locks', verbs, namesBeside('put'))],
+  [
+    'clusters',
+    (verbs: Verbs) => commandsPage('Clusters', verbs, ['up', ...namesBeside('status'), 'node', 'leader']),
+  ],
+  ['faults', (verbs: Verbs) => commandsPage('Faults (to kill or pause nodes: help node)', verbs, ['fault'])],
+  ['redis', redisPage],
+  ['settings', settingsPage],
+  ['editing', () => section('Editing', EDITING)],
+  ['all', everything],
+]);
+
+/** The commands that `conclave --help` lists together with `name`. */
+function namesBeside(name: string): readonly string[] {
+  return TASKS.find(({ names }) => names.includes(name))?.names ?? [];
+}
+
+function commandsPage(title: string, verbs: Verbs, names: readonly string[]): string {
+  const entries = names.flatMap((name) => verbs.entries.filter((entry) => entry.name.split(' ')[0] === name));
+  return section(title, entries.map(verbRow));
+}
+
+function redisPage(): string {
+  const groups = [...COMMAND_GROUPS].map(
+    ([name, commands]): Row => [
+      `help @${name}`,
+      commands
+        .slice(0, 4)
+        .map((command) => command.name)
+        .join(', '),
+    ],
   );
+  return `A word in capitals, or one that is no conclave command, is sent to a node.\n${section('For one command, type "help SET". For a group', groups)}`;
+}
+
+function settingsPage(): string {
+  const settings = Object.entries(DEFINITIONS).map(
+    ([name, { usage, description }]) => `  .${name} ${usage}\n      ${description}\n`,
+  );
+  return `Settings, until you leave:\n${settings.join('')}`;
+}
+
+function everything(verbs: Verbs): string {
+  const short = [...verbs.shortNames].map(([name, entry]): Row => [name, entry.name]);
   return [
-    section(
-      'Commands, with the same names and flags as on the command line (details: help COMMAND)',
-      verbs.entries.map(verbRow),
-    ),
+    section('Commands, with the same names and flags as on the command line', verbs.entries.map(verbRow)),
     section('Short names', short),
-    section('Settings, until you leave', settings),
-    section('More', MORE),
+    redisPage(),
+    settingsPage(),
+    section('Editing', EDITING),
   ].join('\n');
 }
 
-const MORE: readonly Row[] = [
-  ['GET, SET, MULTI, …', 'anything else is sent to a node as a Redis command; capitals always are'],
-  ['help @list', 'lists a group of Redis commands; "help @" and Tab shows the groups'],
+const EDITING: readonly Row[] = [
   ['5 incr visits', 'repeats the command 5 times'],
   ['# …', 'a comment'],
   ['Tab, Up, Ctrl-R', 'complete, previous line, search the history'],

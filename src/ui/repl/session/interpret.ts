@@ -7,7 +7,10 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { toText } from '../../../base/text/binary-text.js';
 import { unknownCommand } from '../../cli/command-not-found.js';
 import { type CommandEntry, worksOnKeys } from '../../cli/command-table.js';
+import { familiarCommands } from '../../cli/familiar-command.js';
 import { FoldedArguments } from '../../cli/flags/folded-arguments.js';
+import { commandFirst, splitGlobalFlags } from '../../cli/flags/global-flags.js';
+import { OTHER_REDIS_COMMANDS } from '../../cli/other-redis-commands.js';
 import { meansRedis } from './shared-names.js';
 import type { Verbs } from './verbs.js';
 
@@ -22,22 +25,26 @@ export type Request =
 const NAME_LENGTH_MAX = 100;
 /** Flags cannot be folded, and oclif would take seconds for more. */
 const FOLDED_WORDS_MAX = 3000;
-const LEAVING = ['exit', 'quit'];
+const LEAVING = ['exit', 'quit', '.exit', '.quit', '\\q'];
 const HELP_FLAGS = ['--help', '-h'];
+const HELP_WORDS = ['help', '?', '.help', '\\?', ...HELP_FLAGS];
 
 /**
  * Conclave commands are lowercase; everything else is sent to a node unchanged. Between MULTI and EXEC, names
  * that both conclave and Redis have mean the Redis command. Throws usage errors.
  */
 export function interpret(
-  words: readonly BinaryString[],
+  typed: readonly BinaryString[],
   verbs: Verbs,
   inTransaction: boolean,
   isScript = false,
 ): Request {
+  // After any other first word, what looks like a flag may be a key of a Redis command.
+  const hasFlagsFirst = splitGlobalFlags(typed.slice(0, 1)).flags.length > 0;
+  const words = hasFlagsFirst || verbs.topics.includes(typed[0] ?? '') ? commandFirst(typed) : typed;
   const texts = words.map(toText);
   const [first = '', ...rest] = texts.map((text) => text ?? '');
-  if (words.length === 0) return { kind: 'nothing' };
+  if (words.length === 0) return hasFlagsFirst ? { kind: 'help', about: [] } : { kind: 'nothing' };
   if (first.length > NAME_LENGTH_MAX) {
     throw usageError(
       'UNKNOWN_COMMAND',
@@ -45,11 +52,19 @@ export function interpret(
       'List all commands with: help',
     );
   }
-  if (first.startsWith('.')) return { kind: 'setting', name: first.slice(1), values: rest };
   if (LEAVING.includes(first.toLowerCase()) && rest.length === 0) return { kind: 'leave' };
-  if (first === 'help' || first === '?') return { kind: 'help', about: rest };
+  if (HELP_WORDS.includes(first)) return { kind: 'help', about: rest };
+  if (first.startsWith('.')) return { kind: 'setting', name: first.slice(1), values: rest };
   const found = verbs.find([first, ...rest]);
-  if (found === null) return notAVerb(words, [first, ...rest], verbs);
+  if (found === null) {
+    const request = notAVerb(words, [first, ...rest], verbs, inTransaction);
+    if (!hasFlagsFirst || request.kind !== 'redis') return request;
+    throw usageError(
+      'USAGE',
+      `"${first}" is not a conclave command, so it takes no flags.`,
+      'For Redis commands, use the settings .cluster, .timeout and .mode.',
+    );
+  }
   const { entry, length } = found;
   if (asksForHelp([first, ...rest])) return { kind: 'help', about: [entry.name] };
   if (meansRedis(entry, rest, isScript)) return { kind: 'redis', words };
@@ -66,7 +81,12 @@ export function interpret(
   );
 }
 
-function notAVerb(words: readonly BinaryString[], texts: readonly string[], verbs: Verbs): Request {
+function notAVerb(
+  words: readonly BinaryString[],
+  texts: readonly string[],
+  verbs: Verbs,
+  inTransaction: boolean,
+): Request {
   const [first = '', second] = texts;
   if (verbs.isStandalone(first)) {
     throw usageError(
@@ -75,13 +95,21 @@ function notAVerb(words: readonly BinaryString[], texts: readonly string[], verb
       `Leave the REPL, then run: conclave ${first}`,
     );
   }
-  if (!verbs.topics.includes(first)) return { kind: 'redis', words };
-  if (second === undefined || HELP_FLAGS.includes(second)) return { kind: 'help', about: [first] };
+  const isTopic = verbs.topics.includes(first);
+  // A node must see a wrong word in a transaction, so that EXEC fails.
+  if (!isTopic && (inTransaction || !isOfOtherTool(texts))) return { kind: 'redis', words };
+  if (isTopic && (second === undefined || second.startsWith('-'))) return { kind: 'help', about: [first] };
   const known = verbs.entries.map((entry) => entry.name.replace(' ', ':'));
   const { message, hint } = unknownCommand(texts, known);
   const redis =
     redisSyntax(first) === undefined ? '' : ` For the Redis command, type ${first.toUpperCase()}.`;
   throw usageError('UNKNOWN_COMMAND', message, hint + redis);
+}
+
+function isOfOtherTool(texts: readonly string[]): boolean {
+  const [first = ''] = texts;
+  const isRedis = redisSyntax(first) !== undefined || OTHER_REDIS_COMMANDS.has(first.toUpperCase());
+  return !isRedis && first === first.toLowerCase() && familiarCommands(texts).length > 0;
 }
 
 function asksForHelp(texts: readonly string[]): boolean {

@@ -8,6 +8,7 @@ import { resolveOne } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
 import { isFollowed } from '../../../cluster/api/connection-commands.js';
 import type { Access } from '../../cli/cluster-access.js';
+import { replyTable } from '../../cli/keys/collection-table.js';
 import { followReplies } from '../../cli/keys/follow-replies.js';
 import { lookForLeader } from '../prompt/leader-watch.js';
 import { answerFileBefore } from './answer-file.js';
@@ -149,7 +150,10 @@ export class LineRunner {
         const explained = await backend.explain(error, options.nodes, performance.now() - startedMs);
         throw explainUnknownCommand(explained, words, this.verbs);
       });
-    this.show(run, reply);
+    const isForPeople = run.showsValues && this.options.settings.mode !== 'json';
+    const table = isForPeople ? replyTable(words, reply) : null;
+    if (table === null) this.show(run, reply);
+    else run.write(table);
   }
 
   private follow(run: Run, { backend, options }: Route, words: readonly BinaryString[]): Promise<void> {

@@ -5,7 +5,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { COMMAND_NAMES, describedCommand } from '../../../base/resp/catalog/catalog.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toReadable } from '../../../base/text/printable.js';
-import { OTHER_REDIS_COMMANDS } from './other-redis-commands.js';
+import { OTHER_REDIS_COMMANDS } from '../../cli/other-redis-commands.js';
 import type { Verbs } from './verbs.js';
 
 /** Like `explainUnknownCommand`, but suggests only Redis commands. */

@@ -269,8 +269,8 @@ test('help describes commands, topics, Redis commands and settings', async () =>
   const { ask } = await openTestSession();
   for (const [line, part] of [
     [
-      'help',
-      /^Commands, .*\n {2}check .*\n {2}kill +node kill\n.*\n {2}\.consistency linearizable\|stale +whether reads/s,
+      'help all',
+      /^Commands, .*\n {2}check .*\n {2}kill +node kill\n.*\n {2}\.consistency linearizable\|stale\s+whether reads/s,
     ],
     ['help kill', /^USAGE\n {2}\$ conclave node kill SELECTOR/],
     ['put --help', /^USAGE\n {2}\$ conclave put KEY VALUE/],

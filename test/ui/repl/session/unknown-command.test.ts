@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { UserError } from '../../../../src/base/errors/user-error.js';
 import { COMMAND_NAMES } from '../../../../src/base/resp/catalog/catalog.js';
-import { OTHER_REDIS_COMMANDS } from '../../../../src/ui/repl/session/other-redis-commands.js';
+import { OTHER_REDIS_COMMANDS } from '../../../../src/ui/cli/other-redis-commands.js';
 import {
   explainOtherCommand,
   explainUnknownCommand,

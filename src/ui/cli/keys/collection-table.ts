@@ -1,0 +1,75 @@
+/** Hashes, sorted sets and streams as tables, for people at a terminal. */
+import { flatReply } from '../../../base/resp/flat-reply.js';
+import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { toPrintable } from '../../../base/text/printable.js';
+import { formatTable } from '../../../base/text/table.js';
+import { grouped } from '../../../cluster/api/collection-pages.js';
+import type { CollectionType, Element } from '../../../contracts/archive/elements.js';
+
+type Entry = readonly [id: BinaryString, words: readonly BinaryString[] | null];
+
+const TITLES: Partial<Record<CollectionType, readonly string[]>> = {
+  hash: ['FIELD', 'VALUE'],
+  zset: ['MEMBER', 'SCORE'],
+  stream: ['ID', 'FIELD', 'VALUE'],
+};
+/** Every row is padded to the longest name, so a longer one would make a table unreadable. */
+const NAME_LENGTH_MAX = 200;
+/** The commands that accept WITHSCORES, each with the first position at which that is no key or bound. */
+const WITH_SCORES: Readonly<Record<string, number>> = {
+  ZRANGE: 4,
+  ZREVRANGE: 4,
+  ZRANGEBYSCORE: 4,
+  ZREVRANGEBYSCORE: 4,
+  ZRANDMEMBER: 3,
+};
+const COMBINING = ['ZUNION', 'ZINTER', 'ZDIFF'];
+
+/** Null if the elements do not make a table. */
+export function collectionTable(type: CollectionType, elements: readonly Element[]): string | null {
+  const titles = TITLES[type];
+  if (titles === undefined || elements.length === 0) return null;
+  const rows = type === 'stream' ? elements.flatMap(entryRows) : elements.map((row) => row.map(toPrintable));
+  if (rows.some((row) => row.slice(0, -1).some((cell) => cell.length > NAME_LENGTH_MAX))) return null;
+  return formatTable(
+    titles.map((title) => ({ title })),
+    rows,
+  );
+}
+
+/** The reply to `command` as a table; null if it is no part of a hash, a sorted set with scores or a stream. */
+export function replyTable(command: readonly BinaryString[], reply: Reply): string | null {
+  const name = command[0]?.toUpperCase() ?? '';
+  const items = flatReply(reply);
+  if (!Array.isArray(items) || items.length === 0) return null;
+  const has = (option: string, from: number): boolean =>
+    command.slice(from).some((word) => word.toUpperCase() === option);
+  if (name === 'HGETALL' || (name === 'HRANDFIELD' && has('WITHVALUES', 3)))
+    return collectionTable('hash', grouped(items.flat(), 2));
+  const scoresFrom = COMBINING.includes(name) ? 2 + Number(command[1]) : WITH_SCORES[name];
+  if (name === 'ZPOPMIN' || name === 'ZPOPMAX' || (scoresFrom !== undefined && has('WITHSCORES', scoresFrom)))
+    return collectionTable('zset', grouped(items.flat(), 2));
+  if (name === 'XRANGE' || name === 'XREVRANGE') return streamTable(items as Entry[]);
+  if (name !== 'XREAD' && name !== 'XREADGROUP') return null;
+  // A map arrives as one flat list, and RESP2 has a pair for each stream.
+  const streams: unknown = Array.isArray(items[0]) ? items : grouped(items, 2);
+  const tables = (streams as [BinaryString, Entry[]][]).map(([key, entries]) => {
+    const table = streamTable(entries);
+    return table === null ? null : `${toPrintable(key)}:\n${table}`;
+  });
+  return tables.includes(null) ? null : tables.join('\n');
+}
+
+function streamTable(entries: readonly Entry[]): string | null {
+  // A pending entry that was deleted has no fields.
+  if (entries.some(([, words]) => words === null)) return null;
+  return collectionTable(
+    'stream',
+    entries.map(([id, words]) => [id, ...(words ?? [])]),
+  );
+}
+
+/** One row for each field; the first has the id. */
+function entryRows([id = '', ...words]: Element): string[][] {
+  return grouped(words, 2).map((pair, at) => [at === 0 ? id : '', ...pair.map(toPrintable)]);
+}

@@ -1,0 +1,65 @@
+/** Flags before the command, and the words of other tools. */
+import { expect, test } from 'vitest';
+import { unknownCommand } from '../../../src/ui/cli/command-not-found.js';
+import { familiarCommands } from '../../../src/ui/cli/familiar-command.js';
+import { FAMILIAR_WORDS } from '../../../src/ui/cli/familiar-words.js';
+import { commandFirst } from '../../../src/ui/cli/flags/global-flags.js';
+import { configInProcess } from './commands-in-process.js';
+
+const { commands } = await configInProcess();
+const known = commands.map(({ id }) => id);
+
+test.each([
+  ['-c x status', 'status -c x'],
+  ['-cx --json --timeout 2s node kill n1', 'node kill n1 -cx --json --timeout 2s'],
+  ['node --cluster=x kill n1', 'node kill n1 --cluster=x'],
+  ['-c status status', 'status -c status'],
+  ['-c x exec -- GET --json', 'exec -c x -- GET --json'],
+  ['put -- --json -c', 'put -- --json -c'],
+  ['-c x put k v --ttl 1s', 'put k v -c x --ttl 1s'],
+  ['-c x help node kill', 'help node kill'],
+  ['-c x --version', '--version -c x'],
+])('%s is read as %s', (typed, meant) => {
+  expect(commandFirst(typed.split(' ')).join(' ')).toBe(meant);
+});
+
+test.each([
+  ['shell', 'Did you mean "conclave repl"?'],
+  ['top', 'Did you mean "conclave dash"?'],
+  ['stop -c x', 'Run: conclave down -c x\nOr:  conclave node stop NODES -c x'],
+  ['stop n2', 'Run: conclave node stop n2'],
+  ['keys user:*', "Run: conclave scan --match 'user:*'"],
+  ['fault latency 50ms --to n1', 'Run: conclave fault delay 50ms --to n1'],
+  ['ring user:1', 'Run: conclave ring lookup user:1'],
+  ['ring shwo', 'Did you mean "conclave ring show"?'],
+  ['endpoint status -w table', 'Did you mean "conclave status"?'],
+  ['delete cluster --name big', 'Run: conclave down --cluster big --wipe'],
+  ['set a 1', 'Run: conclave put a 1'],
+  ['set a 1 EX 5', 'Run: conclave exec SET a 1 EX 5'],
+  ["hset h f it's$x", "Run: conclave exec HSET h f 'it'\\''s$x'"],
+  ['lrange l 0 -1 -c x', 'Run: conclave exec -c x -- LRANGE l 0 -1'],
+])('%s leads to the right command', (line, hint) => {
+  expect(unknownCommand(line.split(' '), known).hint.slice(-hint.length)).toBe(hint);
+});
+
+test('a flag that may name another cluster is not dropped from a command that stops one', () => {
+  expect(familiarCommands(['destroy', '--context', 'big'])).toEqual([]);
+});
+
+test('every hint names a command and flags that exist, and only words that delete lead to --wipe', () => {
+  for (const [typed, ...hints] of FAMILIAR_WORDS) {
+    for (const hint of hints) {
+      // These belong to oclif and its plugins.
+      if (['--version', 'fault --help', 'autocomplete ...'].includes(hint)) continue;
+      const words = hint.split(' ');
+      const named = (id?: string) => commands.find((command) => command.id === id);
+      const command = named(words.slice(0, 2).join(':')) ?? named(words[0]);
+      expect(command, hint).toBeDefined();
+      for (const flag of words.filter((word) => word.startsWith('--')))
+        expect(command?.flags, hint).toHaveProperty(flag.slice(2));
+      expect(words).not.toContain('--yes');
+      if (words.includes('--wipe'))
+        for (const spelling of typed.split(', ')) expect(spelling).toMatch(/delete|destroy|--volumes/);
+    }
+  }
+});

@@ -1,0 +1,47 @@
+/** What users of other prompts expect of the REPL. */
+import { expect, test } from 'vitest';
+import { replyTable } from '../../../../src/ui/cli/keys/collection-table.js';
+import { openTestSession } from '../open-test-session.js';
+
+test('help fits 80x24 with its prompts, and each topic that it names exists', async () => {
+  const { ask, session } = await openTestSession();
+  const lines = (await ask('help')).trimEnd().split('\n');
+  expect(lines.length).toBeLessThanOrEqual(22);
+  expect(lines.filter((line) => line.length >= 80)).toEqual([]);
+  expect(lines.slice(1, 4).join('\n')).toMatch(/^ {2}put .*\n {2}get .*\n {2}ring lookup /);
+  for (const topic of lines.flatMap((line) => /^ {2}(help [a-z]+)/.exec(line)?.[1] ?? []))
+    expect(await session.run(topic), topic).toMatchObject({ ok: true });
+});
+
+test('flags may come first, patterns need --match, and words of other tools get a hint', async () => {
+  const { ask } = await openTestSession();
+  for (const key of ['user:1', 'user:22', 'other']) await ask(`-cdefault put ${key} 1`);
+  expect(await ask('scan --match user:?')).toBe('user:1\n');
+  expect(JSON.parse(await ask('--json scan --match *r'))).toEqual({ items: [{ key: 'other' }] });
+  for (const line of ['scan user:*', 'del user:*'])
+    expect(await ask(line)).toContain("scan --match 'user:*'");
+  expect(await ask('top')).toContain('"conclave dash"');
+  expect(await ask('down --wipe big')).toContain('Run: conclave down --cluster big --wipe');
+  expect(await ask('set --json 1')).toBe('OK\n');
+});
+
+test.each([
+  [true, 'FIELD  VALUE\nname   "a\\x1b[2J"\n', 'MEMBER  SCORE\nada     1.5\n'],
+  [false, 'name\t"a\\x1b[2J"\n', 'ada\t1.5\n'],
+])('collections are tables only on a terminal: %s', async (isShown, hash, scores) => {
+  const { ask } = await openTestSession({ isShown });
+  await ask('HSET h name "a\\x1b[2J"');
+  await ask('ZADD z 1.5 ada');
+  expect([await ask('get h'), await ask('get z')]).toEqual([hash, scores]);
+  await ask('XADD s 1-0 a 1');
+  expect((await ask('XREAD STREAMS s 0')) === 's:\nID   FIELD  VALUE\n1-0  a      1\n').toBe(isShown);
+  expect((await ask('HGETALL h')) === hash).toBe(isShown);
+  expect((await ask('ZRANGE z 0 -1 WITHSCORES')) === scores).toBe(isShown);
+});
+
+test('a stream has a row for each field, and a key named like an option makes no table', () => {
+  expect(replyTable(['xrange', 's', '-', '+'], [['1-0', ['a', '1', 'b', '2']]])).toBe(
+    'ID   FIELD  VALUE\n1-0  a      1\n     b      2\n',
+  );
+  expect(replyTable(['ZRANGE', 'withscores', '0', '-1'], ['a', 'b'])).toBeNull();
+});
