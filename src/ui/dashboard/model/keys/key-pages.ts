@@ -10,7 +10,7 @@ const PAGE_KEYS = 1000;
 const SEARCH_COUNT = 5000;
 
 /** Text with `*`, `?` or `[` is a glob; other text is a prefix. A backslash escapes, and `\xff` is a byte. */
-export function patternOf(filter: string): BinaryString {
+function patternOf(filter: string): BinaryString {
   const isGlob = /[*?[]/.test(filter.replaceAll(/\\./gs, ''));
   return isGlob ? patternBytes(filter) : `${patternBytes(filter.replace(/(?<!\\)((?:\\\\)*)\\$/, '$1'))}*`;
 }

@@ -15,7 +15,7 @@ export interface Page {
   readonly details?: KeyDetails;
 }
 
-export interface PageRequest {
+interface PageRequest {
   /** From 0. */
   readonly number: number;
   /** `next` of the page before, or '0'. */
