@@ -116,7 +116,7 @@ test.each([
 
 test('global flags may stand before the command', async () => {
   const { code, stdout } = await conclave.run(['--json', 'node', '-cother', 'kill', 'n1']);
-  expect([code, JSON.parse(stdout).error.message]).toEqual([1, expect.stringContaining('"other"')]);
+  expect([code, JSON.parse(stdout).error.message]).toEqual([2, expect.stringContaining('"other"')]);
 });
 
 test('an unknown flag gets a suggestion', async () => {
