@@ -9,10 +9,14 @@ import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
 import { shardFlags } from '../src/ui/cli/clusters/shard-flags.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
 import type { DemoPlan } from '../src/ui/cli/demo/run-demo.js';
+import type { Stage } from '../src/ui/cli/demo/stage.js';
 import type { CommandLine } from '../src/ui/dashboard/command-line.js';
+import { glyphsFor } from '../src/ui/terminal/glyphs.js';
 
 /** For each action on the cluster of the tour. */
 const TIMEOUT_MS = 10_000;
+
+const AFTER_RING = 'Your turn: conclave ring show --nodes 5 --virtual-nodes 2\n';
 
 export default class Demo extends BaseCommand {
   static override summary = 'Watch a cluster survive the loss of a node.';
@@ -21,11 +25,14 @@ export default class Demo extends BaseCommand {
 
 With --engine paxos, two proposers compete for one key: a lower ballot is refused, and a value is adopted. With --shards, the tour has five nodes: look up a key, kill its leader while other shards serve, and add a node.
 
+With --ring, the tour explains consistent hashing and needs no cluster: follow a key to its owner, even out the shares with virtual nodes, and add or remove a node.
+
 In a pipe or with --text, prints the same story with real events and measured times. The cluster is deleted afterwards.`;
   static override examples = [
     '<%= config.bin %> demo',
     '<%= config.bin %> demo --engine paxos',
     '<%= config.bin %> demo --shards 8',
+    '<%= config.bin %> demo --ring',
     '<%= config.bin %> demo --readonly',
     '<%= config.bin %> demo --text',
     '<%= config.bin %> demo --json',
@@ -38,6 +45,10 @@ In a pipe or with --text, prints the same story with real events and measured ti
       'Consensus engine: raft and etcd have to elect a new leader; paxos has no leader to lose.',
     ),
     shards: shardFlags.shards,
+    ring: boolean({
+      description: 'Tour the consistent-hash ring, without a cluster.',
+      exclusive: ['engine', 'shards', 'tempo'],
+    }),
     tempo: option({
       options: TEMPOS,
       description:
@@ -54,10 +65,12 @@ In a pipe or with --text, prints the same story with real events and measured ti
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Demo);
     const { isTerminal } = await import('../src/ui/dashboard/plain/print-dashboard.js');
+    const isGuided = !this.jsonEnabled() && !flags.text && isTerminal(process);
+    if (flags.ring) return isGuided ? this.guideRing() : this.printRingStory();
     const engine = flags.engine ?? this.clusters.settings.value('engine');
     const { shards, tempo } = flags;
     const sharding = shardingOf({ shards }, { engine });
-    if (!this.jsonEnabled() && !flags.text && isTerminal(process)) {
+    if (isGuided) {
       await this.context.interruptible((signal) =>
         this.guide({ engine, sharding, tempo: tempo ?? 'slow' }, flags.readonly, signal),
       );
@@ -88,20 +101,41 @@ In a pipe or with --text, prints the same story with real events and measured ti
     return openPanelSession({ table, clusters, timeoutMs: TIMEOUT_MS, cluster, timeout: null });
   }
 
+  private async guideRing(): Promise<void> {
+    const { openRingTour } = await import('../src/ui/dashboard/tour/ring-tour.js');
+    const endedBy = await this.context.interruptible(openRingTour);
+    if (endedBy === null) this.print(AFTER_RING);
+    else this.context.setExitCode(128 + constants.signals[endedBy]);
+  }
+
+  private async printRingStory(): Promise<unknown> {
+    const { tellRingStory } = await import('../src/ui/cli/demo/ring-story.js');
+    return this.onStage((stage) => tellRingStory(stage, glyphsFor(process.env), this.paint), AFTER_RING);
+  }
+
   private async printStory(plan: DemoPlan): Promise<unknown> {
-    const [{ runDemo }, { PlainStage, TerminalStage }] = await Promise.all([
-      import('../src/ui/cli/demo/run-demo.js'),
-      import('../src/ui/cli/demo/stage.js'),
-    ]);
+    const { runDemo } = await import('../src/ui/cli/demo/run-demo.js');
+    return this.onStage(
+      (stage, signal) => runDemo(this.clusters, plan, stage, signal),
+      'Your turn: conclave up\n',
+    );
+  }
+
+  /** `tell` resolves with null if the user left before the end. */
+  private async onStage(
+    tell: (stage: Stage, signal: AbortSignal) => Promise<unknown>,
+    closing: string,
+  ): Promise<unknown> {
+    const { PlainStage, TerminalStage } = await import('../src/ui/cli/demo/stage.js');
     const isLive = process.stdin.isTTY && process.stdout.isTTY && !this.jsonEnabled();
     const write = (text: string): void => this.print(text);
     const result = await this.context.interruptible((signal) => {
       const stage = isLive
         ? new TerminalStage(write, this.paint, signal, process.stdin)
         : new PlainStage(write, this.paint, signal);
-      return runDemo(this.clusters, plan, stage, signal);
+      return tell(stage, signal);
     });
-    if (result !== null) this.print('\nYour turn: conclave up\n');
+    if (result !== null) this.print(`\n${closing}`);
     return result ?? { left: true };
   }
 }

@@ -64,6 +64,7 @@ const LAYERS = {
   },
   ui: {
     terminal: NODE,
+    ring: NODE,
     cli: nodeWith('@oclif/core', 'valibot'),
     repl: NODE,
     dashboard: nodeWith('ink', 'react'),

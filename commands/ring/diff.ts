@@ -16,7 +16,7 @@ import { formatShardChange, type ShardChange, shardChange } from '../../src/ui/c
 export default class RingDiff extends RingCommand {
   static override summary = 'Show which keys move when the ring changes.';
   static override description =
-    `Prints the exact fraction of keys that move between each pair of nodes, and the smallest fraction that has to move. Change the ring with --add and --remove, or compare it with another one with --to.
+    `Prints the exact fraction of keys that move between each pair of nodes, the smallest fraction that has to move, and the fraction that "hash mod N" would move, a rule without weights. Change the ring with --add and --remove, or compare it with another one with --to.
 
 On a cluster with shards, --add and --remove list the replicas that "node add" and "node remove" would move.`;
   static override examples = [

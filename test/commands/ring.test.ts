@@ -37,6 +37,12 @@ describe('without a cluster', () => {
     expect(await conclave.output('ring', 'show', ...NODES)).toContain('3 nodes');
   });
 
+  test('demo --ring tells its story in a pipe', async () => {
+    const text = await conclave.output('demo', '--ring');
+    expect(text).toMatch(/^1\. Find the owner of a key\n.*hash mod N.*\n6\. Remove a node\n/s);
+    expect(Buffer.from(text, 'latin1').toString()).toMatch(/^(.{0,80}\n)+$/);
+  });
+
   test('diff warns of names with space around them in a file, and takes them as they are', async () => {
     const file = join(temporaryFolder(), 'ring.json');
     writeFileSync(

@@ -1,5 +1,5 @@
 /** Lines as plain data: pieces of text with their style. */
-import { type Colour, painter, type Style } from './paint.js';
+import { type Colour, type Paint, painter, type Style } from './paint.js';
 import { fittingStart, padText, textWidth } from './text-width.js';
 
 export interface Span {
@@ -75,6 +75,21 @@ export function fitted(line: Line, width: number, ellipsis: string): Line {
 export function spread(left: Line, right: Line, width: number): Line {
   const gap = width - widthOf(left) - widthOf(right);
   return gap < 1 ? left : [...left, { text: ' '.repeat(gap) }, ...right];
+}
+
+/** Puts `right` next to `left`, starting at column `at`. */
+export function beside(left: readonly Line[], right: readonly Line[], at: number): readonly Line[] {
+  return Array.from({ length: Math.max(left.length, right.length) }, (_, row) => {
+    const line = left[row] ?? [];
+    return [...line, { text: ' '.repeat(Math.max(1, at - widthOf(line))) }, ...(right[row] ?? [])];
+  });
+}
+
+/** The lines as the output of a command, without spaces at their ends. */
+export function printedLines(lines: readonly Line[], paint: Paint): readonly string[] {
+  const painted = (span: Span): string =>
+    stylesOf(span, true).reduce((text, style) => paint(style, text), span.text);
+  return lines.map((line) => line.map(painted).join('').trimEnd());
 }
 
 const styled = painter(true);

@@ -13,7 +13,7 @@ import { parseNames, parseNodes, parseNodesOrCount } from '../../../src/ui/cli/r
 import { changeBetween, changedRing, formatChange } from '../../../src/ui/cli/ring/ring-change.js';
 import { readRing } from '../../../src/ui/cli/ring/ring-file.js';
 import { parseKeyCount } from '../../../src/ui/cli/ring/sample-keys.js';
-import { formatRing, showRing } from '../../../src/ui/cli/ring/show-text.js';
+import { formatRing, markKey, showRing } from '../../../src/ui/cli/ring/show-text.js';
 import { formatSimulation, parseExcess, simulate } from '../../../src/ui/cli/ring/simulate.js';
 import { glyphsFor } from '../../../src/ui/terminal/glyphs.js';
 
@@ -107,28 +107,26 @@ describe('show', () => {
     expect(Ring.fromJSON(JSON.parse(JSON.stringify(shown))).toJSON()).toEqual(ring.toJSON());
   });
 
-  test('without UTF-8 and colours, prints plain ASCII with a letter for each node', () => {
+  test('without UTF-8 and colours, prints plain ASCII that fits 80 columns and 24 rows', () => {
     const text = formatRing(ring, shown, glyphsFor({ LANG: 'C' }), plain);
     expect(text).toMatch(/^[ -~\n]*$/);
-    expect(text.split('\n')[0]).toMatch(/^ +[ABC]+$/);
+    expect(text).toMatch(/^(.{0,80}\n){1,24}$/);
     expect(text).toContain('3 nodes');
-    expect(text).toMatch(/\nC {2}c +2 +300 +\d+\.\d\d % +\d\.\d\d {2}#+\n/);
+    expect(text).toMatch(/\nc +2 +300 +\d+\.\d\d % +\d\.\d\d {2}#+\n/);
   });
 
-  test('the circle shows the owner of each place', () => {
-    // With one token each, the circle has only two parts.
-    const two = Ring.of(['a', 'b'], { virtualNodes: 1 });
-    const text = formatRing(two, showRing(two), glyphsFor({}), plain);
-    const share =
-      [...(text.split('\n\n')[0] ?? '')].filter((cell) => cell === 'A').length / circleCells(text);
-    const owned = [...two.arcs()].find((arc) => arc.owner === 'a')?.length ?? 0;
-    expect(share).toBeCloseTo(owned / 2 ** 32, 1);
+  test('marks a key and names its owner', () => {
+    const text = formatRing(ring, shown, glyphsFor({}), plain, { key: 'apple' });
+    expect(text).toContain('@ apple');
+    expect(text).toMatch(new RegExp(`@>+o.*\\n.* apple +${ring.lookup('apple')} `));
+    const { hash, owner, token } = ring.locate('apple');
+    expect(markKey(ring, 'apple')).toEqual({ key: 'apple', hash, token, node: owner });
   });
 
   test('with UTF-8 and colours, prints coloured blocks', () => {
     const paint = painterFor(process.stdout, { FORCE_COLOR: '1' });
     const text = formatRing(ring, shown, glyphsFor({ LC_ALL: 'de_DE.UTF-8' }), paint);
-    expect(text).toContain('\u001b[36m█\u001b[39m');
+    expect(text).toContain('\u001b[36m███');
     const bare = painterFor(process.stdout, { FORCE_COLOR: '1', NO_COLOR: '1' });
     expect(formatRing(ring, shown, glyphsFor({ LANG: 'C' }), bare)).not.toContain('\u001b');
   });
@@ -140,12 +138,7 @@ describe('show', () => {
     );
     const text = formatRing(many, showRing(many), glyphsFor({}), plain);
     expect(text).toContain('and 30 more nodes\n');
-    expect(text.split('\n\n')[0]).toContain('.');
   });
-
-  function circleCells(text: string): number {
-    return [...(text.split('\n\n')[0] ?? '')].filter((cell) => cell === 'A' || cell === 'B').length;
-  }
 });
 
 describe('diff', () => {
@@ -161,6 +154,14 @@ describe('diff', () => {
     expect(() => changeBetween(ring, changedRing(ring, [], ['a', 'b', 'c']))).toThrow(usage('NO_NODES'));
   });
 
+  test('suggests an unused name for a node that is already there, and can change its weight', () => {
+    const six = Ring.of(parseNodesOrCount('6'));
+    expect(() => changedRing(six, parseNodes('n6:2'), [])).toThrow(
+      expect.objectContaining({ hint: expect.stringContaining('--add n7:2') }),
+    );
+    expect(changedRing(six, parseNodes('n6:2'), ['n6']).nodes.at(-1)).toEqual({ name: 'n6', weight: 2 });
+  });
+
   test('shows how much moves, and the minimum', () => {
     const change = changeBetween(ring, ring.add('d'));
     expect(change.moved).toBe(change.minimum);
@@ -170,6 +171,7 @@ describe('diff', () => {
     expect(text).toMatch(
       /^\d+\.\d{3} % of all keys move \(minimum: \d+\.\d{3} %, or 25\.000 % with fair shares\)\n/,
     );
+    expect(text).toContain('\n75.000 % would move with hash mod N\n');
     expect(text).toMatch(/\nFROM +TO +OF ALL KEYS\n/);
     expect(formatChange(changeBetween(ring, ring), plain)).toMatch(/^0\.000 % of all keys move/);
   });

@@ -1,5 +1,7 @@
 /** Computes and formats how many keys a change to the ring moves. */
 
+import { usageError } from '../../../base/errors/user-error.js';
+import { quoted } from '../../../base/errors/wrong-value.js';
 import { percent } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
@@ -11,6 +13,8 @@ import {
   movementBetween,
   type Ring,
 } from '../../../protocols/ring/index.js';
+import { movedByModulo, numberingOf } from '../../ring/modulo.js';
+import { unusedName } from '../../ring/what-if.js';
 import type { NamedNode } from './node-names.js';
 import { withRingErrors } from './ring-errors.js';
 import { formatBalance } from './show-text.js';
@@ -24,6 +28,8 @@ export interface RingChange {
   readonly minimum: number;
   /** The minimum if all shares matched the weights exactly. */
   readonly fairMinimum: number;
+  /** The fraction that would change owner under `hash mod N`, which ignores weights. */
+  readonly movedByModulo: number;
   readonly moves: ReadonlyArray<Pick<Move, 'from' | 'to' | 'fraction'>>;
   readonly before: Evenness;
   readonly after: Evenness;
@@ -31,7 +37,16 @@ export interface RingChange {
 
 /** The ring with the added and without the removed nodes. Throws a usage error. */
 export function changedRing(ring: Ring, added: readonly NamedNode[], removed: readonly string[]): Ring {
-  return withRingErrors(() => ring.remove(...removed).add(...added));
+  const rest = withRingErrors(() => ring.remove(...removed));
+  const names = new Set(rest.nodes.map(({ name }) => name));
+  const present = added.find(({ name }) => names.has(name));
+  if (present === undefined) return withRingErrors(() => rest.add(...added));
+  const unused = unusedName([...ring.nodes, ...added].map(({ name }) => name));
+  throw usageError(
+    'DUPLICATE_NODE',
+    `${quoted(present.name)} is already on the ring.`,
+    `Give a new node a new name, such as --add ${unused}${present.weight === 1 ? '' : `:${present.weight}`}. To try another weight for a node, name it in both --remove and --add.`,
+  );
 }
 
 /** Throws a usage error if the rings cannot be compared, or one of them is empty. */
@@ -42,6 +57,7 @@ export function changeBetween(before: Ring, after: Ring): RingChange {
       moved,
       minimum,
       fairMinimum,
+      movedByModulo: movedByModulo(numberingOf(before, after)),
       moves: moves.map(({ from, to, fraction }) => ({ from, to, fraction })),
       before: evenness(before),
       after: evenness(after),
@@ -68,7 +84,8 @@ export function formatChange(change: RingChange, paint: Paint): string {
   ]);
   const rest = moves.length > LISTED_MAX ? `and ${moves.length - LISTED_MAX} smaller moves\n` : '';
   return [
-    `${paint('bold', percent(moved, 3))} of all keys move (minimum: ${percent(minimum, 3)}, or ${percent(fairMinimum, 3)} with fair shares)\n\n`,
+    `${paint('bold', percent(moved, 3))} of all keys move (minimum: ${percent(minimum, 3)}, or ${percent(fairMinimum, 3)} with fair shares)\n`,
+    `${percent(change.movedByModulo, 3)} would move with hash mod N\n\n`,
     moves.length === 0 ? '' : `${formatTable(columns, rows)}${rest}\n`,
     `before: ${formatBalance(before)}\n`,
     `after:  ${formatBalance(after)}\n`,

@@ -42,7 +42,7 @@ export function shardChange(
   for (const { name, weight } of added) {
     const reason = reasonAgainstWeight(weight);
     if (reason !== null)
-      throw usageError('BAD_WEIGHT', `Cannot add ${name}: ${reason}.`, 'Example: --add n6:2');
+      throw usageError('BAD_WEIGHT', `Cannot add ${name}: ${reason}.`, `Example: --add ${name}:2`);
   }
   const ring = Ring.of(present);
   // A learner has no replicas.

@@ -1,15 +1,27 @@
 /** The output of `ring show`: a drawing, the share of each node, and the balance. */
 
+import { toBinary } from '../../../base/text/binary-text.js';
 import { factor, percent } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
+import { BLANK, beside, type Line, printedLines } from '../../../base/text/span.js';
 import { formatTable } from '../../../base/text/table.js';
+import { wrapWords } from '../../../base/text/text-width.js';
 import type { ShardStatus } from '../../../cluster/api/status.js';
-import { type Balance, balanceOf, type Ring } from '../../../protocols/ring/index.js';
+import { ringKeyOf } from '../../../contracts/shards/placement.js';
+import { shardOfKey } from '../../../contracts/shards/slots.js';
+import { type Balance, balanceOf, type Location, type Ring } from '../../../protocols/ring/index.js';
+import {
+  circleColumns,
+  circleLines,
+  colourOfNode,
+  EXAMPLE_KEY,
+  isCrowded,
+  magnifiedLines,
+  type RingDrawing,
+} from '../../ring/ring-drawing.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
-import { NodeStyles } from './node-styles.js';
 import { withRingErrors } from './ring-errors.js';
-import { drawRing } from './ring-picture.js';
 
 export interface ShownRing {
   readonly hash: string;
@@ -43,40 +55,98 @@ export function showRing(ring: Ring): ShownRing {
 const LISTED_MAX = 100;
 const BAR_COLUMNS_MAX = 30;
 
+const COLUMNS = 79;
+const RADIUS = 5;
+
+/** Where the way of a key starts and ends. With shards, it is the way of the key's shard, which is what the ring places. */
+export interface MarkedKey extends Omit<Location, 'owner'> {
+  readonly key: string;
+  /** The node that has the ring token. */
+  readonly node: string;
+  readonly shard?: number;
+}
+
+export function markKey(ring: Ring, key: string, shards?: readonly ShardStatus[]): MarkedKey {
+  const shard = shards && shardOfKey(toBinary(key), shards.length);
+  const { hash, owner, token } = ring.locate(shard === undefined ? key : ringKeyOf(shard));
+  return { key, hash, token, node: owner, ...(shard === undefined ? {} : { shard }) };
+}
+
 /** `shards`: those that the ring places, if it is the ring of a cluster with shards. */
 export function formatRing(
   ring: Ring,
   shown: ShownRing,
   glyphs: Glyphs,
   paint: Paint,
-  shards?: readonly ShardStatus[],
+  {
+    key = EXAMPLE_KEY,
+    shards,
+  }: { key?: string | undefined; shards?: readonly ShardStatus[] | undefined } = {},
 ): string {
-  const styles = new NodeStyles(ring.nodes.length, glyphs, paint);
-  const caption = [
-    paint('bold', `${shown.nodes.length} ${shown.nodes.length === 1 ? 'node' : 'nodes'}`),
-    `${shown.tokens} tokens`,
-    shown.hash,
+  const marked = markKey(ring, key, shards);
+  const label = marked.shard === undefined ? toPrintableText(key) : `shard ${marked.shard}`;
+  const names = shown.nodes.map(({ name }) => name);
+  const drawing: RingDrawing = { ring, before: null, names, mark: { label, hash: marked.hash }, glyphs };
+  const textAt = circleColumns(RADIUS) + 2;
+  const text = explanationLines(shown, marked, shards, COLUMNS - textAt);
+  const lines = [
+    ...beside(circleLines(drawing, RADIUS), text, textAt),
+    ...(isCrowded(ring) ? magnifiedLines(drawing, COLUMNS) : []),
   ];
-  if (shards !== undefined) {
-    return `${drawRing(ring, styles, caption)}\n${formatHolders(shown, shards, styles)}\n${formatSlots(shards)}`;
-  }
+  const picture = printedLines(lines, paint).join('\n');
+  const coloured: Coloured = (name, text) => paint(colourOfNode(names, name) ?? 'bold', text);
+  if (shards !== undefined)
+    return `${picture}\n\n${formatHolders(shown, shards, coloured)}\n${formatSlots(shards)}`;
   const hidden = shown.nodes.length - LISTED_MAX;
   const rest = hidden > 0 ? `and ${hidden} more nodes\n` : '';
-  return `${drawRing(ring, styles, caption)}\n${formatShares(shown, styles)}${rest}\n${formatBalance(shown)}\n`;
+  return `${picture}\n\n${formatShares(shown, glyphs, coloured)}${rest}${formatBalance(shown).replace(', ', ',\n')}\n`;
+}
+
+/** Gives a text the colour that a node has in the picture. */
+type Coloured = (name: string, text: string) => string;
+
+function explanationLines(
+  { hash, nodes, tokens }: ShownRing,
+  { key, node, shard }: MarkedKey,
+  shards: readonly ShardStatus[] | undefined,
+  width: number,
+): readonly Line[] {
+  const [subject, owner] = [toPrintableText(key), toPrintableText(node)];
+  const replicas = shards
+    ?.find(({ id }) => id === shard)
+    ?.replicas.toSorted()
+    .join(', ');
+  const way =
+    replicas === undefined
+      ? `A key goes clockwise from its hash to the next ring token. So ${subject} belongs to ${owner}.`
+      : `This ring places shards, not keys. ${subject} is in shard ${shard}. The shard goes clockwise from its hash to the first nodes that have room. Its replicas are on ${replicas}.`;
+  const paragraph = (text: string): readonly Line[] => wrapWords(text, width).map((row) => [{ text: row }]);
+  const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+  return [
+    BLANK,
+    [
+      { text: plural(nodes.length, 'node'), bold: true },
+      { text: `, ${plural(tokens, 'ring token')}, ${hash}` },
+    ],
+    BLANK,
+    ...paragraph(way),
+    BLANK,
+    [{ text: 'Mark another key with --key KEY.', dim: true }],
+    [{ text: 'A guided tour: conclave demo --ring', dim: true }],
+  ];
 }
 
 /** Loads are bounded, so a node's share of the ring says little about its data. Its replicas do. */
-function formatHolders({ nodes }: ShownRing, shards: readonly ShardStatus[], styles: NodeStyles): string {
+function formatHolders({ nodes }: ShownRing, shards: readonly ShardStatus[], coloured: Coloured): string {
   const columns = [
-    { title: '' },
     { title: 'NODE' },
     { title: 'WEIGHT', alignRight: true },
     { title: 'REPLICAS', alignRight: true },
     { title: 'SHARDS' },
   ];
-  const rows = nodes.map(({ name, weight }, rank) => {
+  const rows = nodes.map(({ name, weight }) => {
     const held = shards.filter(({ replicas }) => replicas.includes(name)).map(({ id }) => id);
-    return [styles.mark(rank), name, String(weight), String(held.length), held.join(' ')];
+    return [coloured(name, name), String(weight), String(held.length), held.join(' ')];
   });
   return formatTable(columns, rows);
 }
@@ -97,9 +167,8 @@ function formatSlots(shards: readonly ShardStatus[]): string {
   return formatTable(columns, rows);
 }
 
-function formatShares(shown: ShownRing, styles: NodeStyles): string {
+function formatShares(shown: ShownRing, glyphs: Glyphs, coloured: Coloured): string {
   const columns = [
-    { title: '' },
     { title: 'NODE' },
     { title: 'WEIGHT', alignRight: true },
     { title: 'TOKENS', alignRight: true },
@@ -110,14 +179,13 @@ function formatShares(shown: ShownRing, styles: NodeStyles): string {
   const largest = shown.nodes.reduce((most, node) => Math.max(most, node.share), 0);
   const rows = shown.nodes
     .slice(0, LISTED_MAX)
-    .map((node, rank) => [
-      styles.mark(rank),
-      toPrintableText(node.name),
+    .map((node) => [
+      coloured(node.name, toPrintableText(node.name)),
       String(node.weight),
       String(node.tokens),
       percent(node.share, 2),
       factor(node.load),
-      styles.bar(rank, Math.round((node.share / largest) * BAR_COLUMNS_MAX)),
+      coloured(node.name, glyphs.block.repeat(Math.round((node.share / largest) * BAR_COLUMNS_MAX))),
     ]);
   return formatTable(columns, rows);
 }

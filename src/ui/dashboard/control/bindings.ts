@@ -17,6 +17,25 @@ function inGrid(help: string): NonNullable<Binding['withShards']> {
   return { closed: { help }, elsewhere: { help }, fixed: { help } };
 }
 
+const RING_BINDINGS: readonly Binding[] = [
+  {
+    keys: ['v', 'V'],
+    label: 'v V',
+    hint: null,
+    group: 'ring',
+    help: 'more or fewer virtual nodes, from 1 to 150',
+    run: (controller, key) => controller.tryOnRing(key),
+  },
+  {
+    keys: ['+', '=', '-'],
+    label: '+ -',
+    hint: null,
+    group: 'ring',
+    help: 'add a node, or remove the selected one, only in the picture',
+    run: (controller, key) => controller.tryOnRing(key),
+  },
+];
+
 const BINDINGS: readonly Binding[] = [
   {
     keys: VIEWS.map((_, position) => String(position + 1)),
@@ -242,7 +261,7 @@ export function bindings(can: Abilities): readonly Binding[] {
 /** The keys of single views, for the help. */
 export function viewBindings(can: Abilities): readonly Binding[] {
   if (can.replay) return [];
-  return [...(subjectOf(can.engine) === 'log' ? LOG_BINDINGS : []), ...keysHelp(can.act)];
+  return [...(subjectOf(can.engine) === 'log' ? LOG_BINDINGS : []), ...RING_BINDINGS, ...keysHelp(can.act)];
 }
 
 /** The keys that work at this moment. Those of the view on the screen replace others. */
@@ -252,6 +271,7 @@ export function activeBindings(controller: Controller): readonly Binding[] {
   const general = bindings(can);
   if (overlay !== null || can.replay) return general;
   if (view === 'log' && subjectOf(can.engine) === 'log') return [...LOG_BINDINGS, ...general];
+  if (view === 'ring') return [...RING_BINDINGS, ...general];
   if (view !== 'keys' || keys === null) return general;
   // No node is in sight here, and D next to d must not remove one.
   return [

@@ -1,9 +1,10 @@
 /** Turns keys into changes of the view and actions on the cluster. Drawing happens elsewhere. */
 
 import type { EngineName } from '../../../contracts/report/engines.js';
+import { UNCHANGED, whatIfAfter } from '../../ring/what-if.js';
 import type { DashboardActions } from '../actions.js';
 import type { CommandLine } from '../command-line.js';
-import { type ClusterState, focusOf, raftReport } from '../model/cluster-state.js';
+import { type ClusterState, focusOf, raftReport, ringMembersOf } from '../model/cluster-state.js';
 import { Observable } from '../observable.js';
 import { Player } from '../replay/player.js';
 import type { Replay } from '../replay/replay.js';
@@ -96,6 +97,7 @@ export class Controller extends Observable {
       group: null,
       filter: '',
       key: '',
+      whatIf: null,
       writingThrough: null,
       busy: null,
     };
@@ -164,11 +166,18 @@ export class Controller extends Observable {
     this.change({ explainsRule: !this.state.explainsRule });
   }
 
+  /** Changes the what-if of the ring view, and never the cluster. */
+  tryOnRing(key: string): void {
+    const { selected, whatIf } = this.state;
+    this.change({ whatIf: whatIfAfter(whatIf ?? UNCHANGED, key, ringMembersOf(this.shown()), selected) });
+  }
+
   /** Closes what is open, one thing at a time. */
   back(): void {
     const { explainsRule, overlay, filter, frozen, scroll } = this.state;
     if (overlay !== null) this.change({ overlay: null });
     else if (explainsRule) this.toggleRule();
+    else if (this.state.view === 'ring' && this.state.whatIf !== null) this.change({ whatIf: null });
     else if (filter !== '') this.change({ filter: '' });
     else if (frozen !== null && this.player === null) this.change({ frozen: null });
     else if (scroll > 0 || this.state.entry !== null) this.change({ scroll: 0, entry: null });

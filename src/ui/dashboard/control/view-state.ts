@@ -2,6 +2,7 @@
 
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
+import type { WhatIf } from '../../ring/what-if.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import type { EditedLine } from './line-editor.js';
 
@@ -35,7 +36,11 @@ export function showsGroupOfAllNodes(
 }
 
 /** Whether the screen shows all shards, of which the user selects one: in the grid, and on the ring. */
-export function selectsShards({ opened, shards }: ClusterState, { overlay, view }: ViewState): boolean {
+export function selectsShards(
+  { opened, shards }: ClusterState,
+  { overlay, view, whatIf }: ViewState,
+): boolean {
+  if (view === 'ring' && whatIf !== null) return false;
   return shards !== null && opened === null && overlay === null && (view === 'overview' || view === 'ring');
 }
 
@@ -83,6 +88,8 @@ export interface ViewState extends Selection {
   readonly filter: string;
   /** The key to look up on the ring and in the Paxos registers; empty: no key. */
   readonly key: string;
+  /** What the user tries out on the ring; null: the view shows the ring of the cluster. */
+  readonly whatIf: WhatIf | null;
   /** The node that receives continuous writes; null: no continuous writes. */
   readonly writingThrough: string | null;
   /** The action in progress, such as `restart n1`. */

@@ -11,6 +11,7 @@ import {
 } from '../../../contracts/report/membership.js';
 import { type PaxosFigures, sumOfFigures } from '../../../contracts/report/paxos-report.js';
 import type { ShardId, SlotRange } from '../../../contracts/shards/slots.js';
+import type { RingMembers } from '../../ring/what-if.js';
 import { type DecisionHistory, NO_DECISIONS } from './decision-history.js';
 import type { NodeRun } from './node-run.js';
 import type {
@@ -260,4 +261,9 @@ export function figuresOfNode(node: NodeState): PaxosFigures | null {
 /** The totals of all nodes that have ever reported; null before the first report, and under Raft. */
 export function paxosFigures(state: ClusterState): PaxosFigures | null {
   return sumOfFigures(state.nodes.flatMap((node) => figuresOfNode(node) ?? []));
+}
+
+/** The nodes that run and answer are on the ring. */
+export function ringMembersOf({ nodes }: ClusterState): RingMembers {
+  return { all: nodes.map(({ id }) => id), running: nodes.filter(isPresent).map(({ id }) => id) };
 }

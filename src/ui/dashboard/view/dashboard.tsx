@@ -23,6 +23,7 @@ import { headerLine } from './panels/header-lines.js';
 import { partitionLines } from './panels/partition-lines.js';
 import { explanationLines } from './panels/rule-lines.js';
 import { scrubberLine } from './panels/scrubber-line.js';
+import { RingView } from './ring-view.js';
 import { GROUP_NOTE, REPLAY_NOTE } from './shards/shard-sentences.js';
 import { GridView, ShardRingView } from './shards/shard-views.js';
 import { useTheme } from './theme.js';
@@ -35,7 +36,6 @@ import {
   LogView,
   MembersView,
   RegistersView,
-  RingView,
   TimelineView,
 } from './views.js';
 
@@ -56,7 +56,6 @@ const VIEW_COMPONENTS = {
   log: LogView,
   links: LinksView,
   timeline: TimelineView,
-  ring: RingView,
   messages: MessagesView,
 } as const;
 
@@ -137,7 +136,10 @@ function Content({ controller, view, whole }: ContentProps): ReactElement {
   if (overlay === 'details') return <Details {...view} />;
   if (view.ui.view === 'locks') return <LocksView {...view} {...whole} />;
   if (view.ui.view === 'keys') return <KeysView {...view} {...whole} browser={controller.keys} />;
-  if (view.ui.view === 'ring' && whole.state.shards !== null) return <ShardRingView {...view} {...whole} />;
+  if (view.ui.view === 'ring') {
+    const Ring = whole.state.shards !== null && view.ui.whatIf === null ? ShardRingView : RingView;
+    return <Ring {...view} {...whole} />;
+  }
   if (view.ui.view === 'overview' && view.state.shards !== null) return <GridView {...view} />;
   const View =
     view.ui.view === 'log' ? SUBJECT_VIEWS[subjectOf(view.state.engine)] : VIEW_COMPONENTS[view.ui.view];

@@ -1,9 +1,8 @@
 /** All views but the overview, the details of a node, and the command line. `panels` builds their lines. */
 import { Box } from 'ink';
-import { type ReactElement, useMemo, useSyncExternalStore } from 'react';
+import { type ReactElement, useSyncExternalStore } from 'react';
 import { BLANK, type Line } from '../../../base/text/span.js';
 import type { Console } from '../control/console.js';
-import { liveRing, onRing } from '../model/live-ring.js';
 import { Lines } from './lines.js';
 import { LogEntries } from './log-entries.js';
 import { consoleLines } from './panels/console-lines.js';
@@ -13,7 +12,6 @@ import { linkLines } from './panels/link-lines.js';
 import { memberLines } from './panels/member-lines.js';
 import { proposalLines } from './panels/proposal-lines.js';
 import { REGISTER_ROWS_MIN, registerLines } from './panels/register-lines.js';
-import { ringLines } from './panels/ring-lines.js';
 import { filteredEntries, timelineLines } from './panels/timeline-lines.js';
 import { useTheme } from './theme.js';
 import { usePolled } from './use-polled.js';
@@ -87,18 +85,6 @@ export function TimelineView({ state, ui, width, height }: ViewProps): ReactElem
   const title = below === 0 ? 'TIMELINE' : `TIMELINE, ${below} newer below`;
   const rows = timelineLines(entries, theme, { width, rows: height - 1 }, ui.scroll);
   return <Lines lines={[[{ text: title, dim: true }], ...rows]} width={width} height={height} />;
-}
-
-/** The fifth view: the consistent-hash ring of the running nodes. */
-export function RingView({ state, ui, width, height }: ViewProps): ReactElement {
-  const members = state.nodes.map(({ id }) => id).join();
-  const running = onRing(state).join();
-  const ring = useMemo(
-    () => liveRing(members.split(','), running === '' ? [] : running.split(',')),
-    [members, running],
-  );
-  const lines = ringLines(ring, ui.key, useTheme(), width, height);
-  return <Lines lines={lines} width={width} height={height} />;
 }
 
 /** Details of the selected node, in place of the view. */

@@ -252,7 +252,7 @@ describe('other views', () => {
   });
 
   it('every line of the help fits 80 columns', async () => {
-    const shown = await Shown.open(await healthy(), { columns: 80, rows: 60 });
+    const shown = await Shown.open(await healthy(), { columns: 80, rows: 70 });
     await shown.type('?');
     expect(shown.text).toContain('LEGEND');
     expect(shown.lines.slice(1, -1).join('\n')).not.toContain('…');
@@ -280,15 +280,30 @@ describe('other views', () => {
     const desk = await healthy();
     const shown = await Shown.open(desk, { columns: 120 });
     await shown.type('5/user:42');
-    expect(shown.text).toMatch(/ A n1 +\d\d\.\d %$/m);
-    expect(shown.text).toMatch(/◆ user:42\n.* belongs to (n\d)$/m);
+    expect(shown.text).toMatch(/ n1 +\d\d\.\d % █+$/m);
     expect(shown.text).toMatch(/hash [\d,]+ of 2\^32\n.* next in line: n\d, n\d$/m);
-    const owner = /belongs to (n\d)/.exec(shown.text)?.[1] ?? '';
+    const [, owner = ''] = /◆ user:42 belongs to (n\d)/.exec(shown.text) ?? [];
+    const [, next = ''] = /next in line: (n\d)/.exec(shown.text) ?? [];
     await desk.feed(reported(owner, null, 'crashed'));
     expect(shown.text).toMatch(new RegExp(`${owner} +✗ off the ring`));
-    expect(shown.text).toContain('Lowercase: taken over from a down node.');
-    expect(shown.text).toMatch(new RegExp(`belongs to n\\d in place of ${owner}`));
-    expect(shown.text.match(/\+\d+\.\d % taken over/g)).toHaveLength(2);
+    expect(shown.text).toMatch(new RegExp(`belongs to ${next}.* It moves from ${owner}`));
+    expect(shown.text).not.toContain('WHAT IF');
+  });
+
+  it('a what-if on the ring is marked as one until Esc', async () => {
+    const desk = await healthy();
+    const shown = await Shown.open(desk, { columns: 80 });
+    await shown.type('v5');
+    expect(shown.text).not.toContain('WHAT IF');
+    await shown.type('v');
+    expect(shown.text).toMatch(/WHAT IF.*1 virtual node each.*spread 1 % to 75 %/s);
+    await shown.type('V+');
+    expect(shown.text).toMatch(/all keys +28\.4 % +75\.0 %/);
+    await shown.type('-j-');
+    expect(shown.text).toMatch(/n2 +✗ removed/);
+    desk.press('escape');
+    await expect.poll(() => shown.text).toContain('every node stores every key');
+    expect(shown.text).toMatch(/n2 +37\.4 %/);
   });
 
   it('the command line shows hints, output and its keys', async () => {

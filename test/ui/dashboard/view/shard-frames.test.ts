@@ -71,6 +71,8 @@ test('the grid and the ring show replicas that move or recover, and the ring loo
   ]) {
     expect(shown.text).toContain(text);
   }
+  await shown.type('+');
+  expect(shown.text).toMatch(/WHAT IF +the ring placed single keys\. The real ring places shards\./);
 });
 
 test('Enter opens a shard as a cluster of its replicas, keys act on it, and Esc stops observing it', async () => {

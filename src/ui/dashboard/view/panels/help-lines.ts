@@ -15,6 +15,7 @@ const GROUPS = [
   ['command', 'COMMANDS'],
   ['other', 'OTHER'],
   ['log', 'IN THE LOG (2)'],
+  ['ring', 'IN THE RING (5)'],
   ['keys', 'IN THE KEYS (8)'],
 ] as const;
 const LABEL_COLUMNS = 12;

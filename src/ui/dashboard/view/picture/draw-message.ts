@@ -3,8 +3,8 @@
 import type { Colour } from '../../../../base/text/paint.js';
 import type { Span } from '../../../../base/text/span.js';
 import { type PeerMessage, peerMessageLabel } from '../../../../contracts/trace/peer-message.js';
+import { type Canvas, DOTS_HIGH, DOTS_WIDE } from '../../../terminal/canvas.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
-import { type Canvas, DOTS_HIGH, DOTS_WIDE } from './canvas.js';
 import type { Flight } from './flight.js';
 import type { Point } from './places.js';
 

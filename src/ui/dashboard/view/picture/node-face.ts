@@ -5,6 +5,7 @@
 
 import { cut, type Span } from '../../../../base/text/span.js';
 import { textWidth } from '../../../../base/text/text-width.js';
+import { type Canvas, DOTS_HIGH, DOTS_WIDE } from '../../../terminal/canvas.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Selection } from '../../control/view-state.js';
 import {
@@ -21,7 +22,6 @@ import { timeoutLeft } from '../../model/election-timer.js';
 import { faultsSpan } from '../panels/node-lines.js';
 import { choiceMark } from '../panels/partition-lines.js';
 import { ROLE_COLOURS } from '../theme.js';
-import { type Canvas, DOTS_HIGH, DOTS_WIDE } from './canvas.js';
 import type { Point } from './places.js';
 
 type Look = Omit<Span, 'text'>;

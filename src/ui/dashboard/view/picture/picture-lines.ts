@@ -1,6 +1,7 @@
 /** The cluster as a picture: nodes in a circle, their election timers, and the messages between them. */
 
 import type { Line } from '../../../../base/text/span.js';
+import { Canvas } from '../../../terminal/canvas.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Selection } from '../../control/view-state.js';
 import type { ClusterState } from '../../model/cluster-state.js';
@@ -8,7 +9,6 @@ import { hasSlowTimer } from '../../model/election-timer.js';
 import { type LinkState, linkMatrix } from '../../model/links.js';
 import { signOf } from '../panels/link-lines.js';
 import type { Theme } from '../theme.js';
-import { Canvas } from './canvas.js';
 import {
   arrowOf,
   drawArrow,

@@ -1,5 +1,5 @@
 /** Where nodes are drawn: in a circle, the first one at the top, clockwise. */
-import { DOTS_HIGH, DOTS_WIDE } from './canvas.js';
+import { DOTS_HIGH, DOTS_WIDE } from '../../../terminal/canvas.js';
 
 /** In dots. */
 export interface Point {

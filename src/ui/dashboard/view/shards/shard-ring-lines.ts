@@ -1,17 +1,26 @@
 /** The ring of a cluster with shards: where each shard lies, which nodes have it, what moves, and where a key belongs. */
 import { keySlot } from '../../../../base/resp/key-slot.js';
 import { toBinary } from '../../../../base/text/binary-text.js';
-import { BLANK, cut, type Line, merged, padded, plainText, type Span } from '../../../../base/text/span.js';
+import {
+  BLANK,
+  beside,
+  cut,
+  type Line,
+  merged,
+  padded,
+  plainText,
+  type Span,
+} from '../../../../base/text/span.js';
 import { ringKeyOf } from '../../../../contracts/shards/placement.js';
 import { SHARDS_MAX, shardIds, shardOfKey } from '../../../../contracts/shards/slots.js';
 import { Ring } from '../../../../protocols/ring/index.js';
 import { RING_SIZE } from '../../../../protocols/ring/ring.js';
 import { positionOnPicture } from '../../../../protocols/ring/ring-places.js';
+import { hintsOf } from '../../../ring/scene-lines.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { ViewState } from '../../control/view-state.js';
 import type { ClusterState, NodeState } from '../../model/cluster-state.js';
 import { isMoving, isPlacedOn, isServing, type ShardRow, shardRows } from '../../model/shards/shard-rows.js';
-import { beside, radiusFor } from '../panels/ring-lines.js';
 import type { Theme } from '../theme.js';
 import { conditionIn, signOf } from './replica-signs.js';
 
@@ -19,7 +28,8 @@ const GAP = 2;
 /** Enough for a closed circle at the largest radius. */
 const DOTS = 48;
 /** The columns that the text keeps, for the shards of each node. */
-const TEXT_COLUMNS_EXTRA = 14;
+const TEXT_COLUMNS = 51;
+const [RADIUS_MIN, RADIUS_MAX] = [4, 9];
 
 /** With more shards, only the chosen one and those that move have their number. */
 const NUMBERED_SHARDS_MAX = 24;
@@ -37,7 +47,7 @@ function placeOf({ id }: ShardRow): number {
 
 export function shardRingLines(
   state: ClusterState,
-  ui: Pick<ViewState, 'key' | 'selected' | 'shard'>,
+  ui: Pick<ViewState, 'key' | 'playback' | 'selected' | 'shard'>,
   { glyphs }: Theme,
   { width, height }: { readonly width: number; readonly height: number },
 ): readonly Line[] {
@@ -51,9 +61,10 @@ export function shardRingLines(
     ...state.nodes.map((node) => nodeLine(state, node, node.id === ui.selected, glyphs)),
     BLANK,
     ...rows.filter(isMoving).map((row) => moveLine(row, glyphs)),
+    ui.playback === null ? hintsOf([['v + -', 'what if the ring placed single keys']]) : BLANK,
   ];
-  const radius = radiusFor(width - TEXT_COLUMNS_EXTRA, height);
-  return radius === null
+  const radius = Math.min(RADIUS_MAX, Math.floor((height - 1) / 2), Math.floor((width - TEXT_COLUMNS) / 4));
+  return radius < RADIUS_MIN
     ? text
     : beside(pictureLines(rows, chosen, radius, glyphs), text, 4 * radius + 1 + GAP);
 }

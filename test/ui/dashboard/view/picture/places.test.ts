@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { DOTS_HIGH, DOTS_WIDE } from '../../../../../src/ui/dashboard/view/picture/canvas.js';
 import { placesFor } from '../../../../../src/ui/dashboard/view/picture/places.js';
+import { DOTS_HIGH, DOTS_WIDE } from '../../../../../src/ui/terminal/canvas.js';
 
 it('keeps all circles on the canvas, and apart from each other', () => {
   for (let nodes = 1; nodes <= 9; nodes += 1) {

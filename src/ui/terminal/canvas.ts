@@ -3,9 +3,9 @@
  * them, as Braille characters have. Text covers dots.
  */
 
-import { type Line, merged, type Span } from '../../../../base/text/span.js';
-import { textWidth } from '../../../../base/text/text-width.js';
-import type { Glyphs } from '../../../terminal/glyphs.js';
+import { type Line, merged, type Span } from '../../base/text/span.js';
+import { textWidth } from '../../base/text/text-width.js';
+import type { Glyphs } from './glyphs.js';
 
 export const DOTS_WIDE = 2;
 export const DOTS_HIGH = 4;

@@ -1,0 +1,46 @@
+/** The steps of `demo --ring`. The texts have no figures: those are in the pictures, and come from the rings. */
+import { type RingMembers, UNCHANGED, type WhatIf } from './what-if.js';
+
+export interface LessonStep {
+  readonly title: string;
+  /** At most three lines of 80 columns. */
+  readonly text: string;
+  readonly whatIf: WhatIf;
+}
+
+/** Names decide where ring tokens fall. Those of these names lie far enough apart to be labelled on a small circle. */
+const NODES: readonly string[] = ['kv1', 'kv2', 'kv3'];
+export const LESSON_MEMBERS: RingMembers = { all: NODES, running: NODES };
+
+export const LESSON: readonly [LessonStep, ...LessonStep[]] = [
+  {
+    title: 'Find the owner of a key',
+    text: 'All hashes form a circle. Each node takes a position on it, a ring token. A key starts at its own hash and goes clockwise to the next ring token. That node owns the key. Ring tokens fall by chance, so the shares are uneven.',
+    whatIf: { ...UNCHANGED, virtualNodes: 1 },
+  },
+  {
+    title: 'Give each node more ring tokens',
+    text: 'A node can take several ring tokens, as if it were several virtual nodes. It then owns several short arcs, and a long one tends to make up for a short one.',
+    whatIf: { ...UNCHANGED, virtualNodes: 3 },
+  },
+  {
+    title: 'Even out the shares',
+    text: 'With many virtual nodes, every share comes close to the fair one. The circle is now too crowded to name each ring token, so the line below it magnifies the piece around the key.',
+    whatIf: UNCHANGED,
+  },
+  {
+    title: 'Add a node',
+    text: 'Here are few virtual nodes again, so that you can see the arcs. A new node takes over only the shaded arcs, which end at its own ring tokens. All other keys stay where they are.',
+    whatIf: { ...UNCHANGED, virtualNodes: 3, added: ['kv4'] },
+  },
+  {
+    title: 'Compare with hash mod N',
+    text: 'The simple rule divides the hash by the number of nodes, and the remainder picks the owner. One more node changes most remainders, so most keys move, even between the old nodes. The ring moves only the share of the new node.',
+    whatIf: { ...UNCHANGED, added: ['kv4'] },
+  },
+  {
+    title: 'Remove a node',
+    text: 'When a node leaves, only its own keys move. Each goes on to the next ring token, so the other nodes share the work.',
+    whatIf: { ...UNCHANGED, removed: ['kv2'] },
+  },
+];

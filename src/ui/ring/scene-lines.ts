@@ -1,0 +1,170 @@
+/** The picture of the dashboard and of the tour: the ring, the share of each node, and the keys that a change moves. */
+import { formatNumber } from '../../base/text/count.js';
+import { percent } from '../../base/text/figures.js';
+import { toPrintableText } from '../../base/text/printable.js';
+import { BLANK, beside, cut, type Line, padded, type Span } from '../../base/text/span.js';
+import { balanceOf, movementBetween, type Ring } from '../../protocols/ring/index.js';
+import type { Glyphs } from '../terminal/glyphs.js';
+import { moduloOwner, movedByModulo, numberingOf } from './modulo.js';
+import {
+  circleColumns,
+  circleLines,
+  colourOfNode,
+  EXAMPLE_KEY,
+  isCrowded,
+  magnifiedLines,
+  type RingDrawing,
+} from './ring-drawing.js';
+import type { RingScene } from './what-if.js';
+
+export interface SceneView {
+  /** Empty: an example. */
+  readonly key: string;
+  /** The node that minus would remove; empty: none is pointed at. */
+  readonly selected: string;
+  readonly glyphs: Glyphs;
+  readonly width: number;
+  readonly height: number;
+}
+
+const SAMPLES = 12;
+/** The samples are taken from these keys. */
+const CANDIDATES: readonly string[] = Array.from({ length: 500 }, (_, index) => `user:${index + 1}`);
+const [RADIUS_MIN, RADIUS_MAX] = [3, 10];
+const TEXT_COLUMNS_MIN = 42;
+const BAR_COLUMNS_MAX = 50;
+const MAGNIFIED_COLUMNS_MAX = 110;
+/** The magnified piece and the sentence about the key. */
+const WAY_ROWS = 4;
+
+export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
+  const { glyphs, height, width } = view;
+  const { before, names, ring } = scene;
+  if (ring.nodes.length === 0) return [[{ text: 'No node is on the ring.' }]];
+  const key = view.key === '' ? EXAMPLE_KEY : view.key;
+  const mark = { label: cut(toPrintableText(key), 24, glyphs.ellipsis), hash: ring.hashOf(key) };
+  const drawing: RingDrawing = { ring, before, names, mark, glyphs };
+  const radius = Math.min(
+    RADIUS_MAX,
+    Math.floor((height - WAY_ROWS - 3) / 2),
+    Math.floor((width - TEXT_COLUMNS_MIN - circleColumns(0) - 1) / 4),
+  );
+  const textAt = radius < RADIUS_MIN ? 0 : circleColumns(radius) + 1;
+  const shares = shareLines(scene, view, width - textAt);
+  const moves = before === null ? keyLines(ring, mark) : moveLines(before, ring, glyphs);
+  const magnified = isCrowded(ring) ? magnifiedLines(drawing, Math.min(width, MAGNIFIED_COLUMNS_MAX)) : [];
+  const way = [...magnified, waySentence(drawing, key)];
+  // The figures for all keys matter more than the magnified piece, and that more than the sample keys.
+  const essential = shares.length + 3;
+  const below = way.slice(-Math.max(1, height - essential));
+  const text = [...shares, BLANK, ...moves].slice(0, Math.max(1, height - below.length));
+  return [...(textAt === 0 ? text : beside(circleLines(drawing, radius), text, textAt)), ...below];
+}
+
+function waySentence({ before, glyphs, mark, names, ring }: RingDrawing, key: string): Line {
+  const owner = ring.lookup(key);
+  const former = before?.lookup(key) ?? owner;
+  return [
+    { text: `${glyphs.key} ${mark.label}`, bold: true },
+    { text: ' belongs to ' },
+    { text: owner, bold: true, colour: colourOfNode(names, owner) },
+    { text: ', which has the next ring token.' },
+    { text: former === owner ? '' : ` It moves from ${former}.`, colour: 'yellow' },
+  ];
+}
+
+function keyLines(ring: Ring, { hash, label }: RingDrawing['mark']): readonly Line[] {
+  const others = ring.preferenceListAt(hash, ring.nodes.length).slice(1);
+  return [
+    [{ text: `  ${label}`, bold: true }],
+    [{ text: `  hash ${formatNumber(hash)} of 2^32`, dim: true }],
+    [{ text: `  next in line: ${others.join(', ') || 'no node'}`, dim: true }],
+  ];
+}
+
+/** A full bar is all keys, so that bars can be compared from one picture to the next. */
+function shareLines({ down, names, ring }: RingScene, view: SceneView, width: number): readonly Line[] {
+  const { glyphs, selected } = view;
+  const shares = new Map(balanceOf(ring).nodes.map(({ name, share }) => [name, share]));
+  const nameColumns = Math.min(10, Math.max(...names.map(({ length }) => length)));
+  const barColumns = Math.max(1, Math.min(BAR_COLUMNS_MAX, width - nameColumns - 11));
+  const rows = names.map((name): Line => {
+    const [share, colour] = [shares.get(name), colourOfNode(names, name)];
+    const start: Line = [
+      { text: name === selected ? `${glyphs.selected} ` : '  ', bold: true },
+      padded({ text: name, bold: true, colour }, nameColumns, glyphs.ellipsis),
+    ];
+    if (share === undefined)
+      return [
+        ...start,
+        { text: `  ${glyphs.crashed} ${down.includes(name) ? 'off the ring' : 'removed'}`, colour: 'red' },
+      ];
+    const bar = glyphs.block.repeat(Math.round(share * barColumns));
+    return [...start, { text: `${percent(share).padStart(8)} ` }, { text: bar, colour }];
+  });
+  const [least, most] = [Math.min(...shares.values()), Math.max(...shares.values())];
+  const each = `${ring.virtualNodes} virtual ${ring.virtualNodes === 1 ? 'node' : 'nodes'} each`;
+  return [
+    [
+      { text: '  SHARE OF KEYS, ', dim: true },
+      { text: each, bold: true },
+    ],
+    ...rows,
+    [
+      { text: `  spread ${percent(least, 0)} to ${percent(most, 0)}`, bold: true },
+      { text: `; fair is ${percent(1 / shares.size, 0)}`, dim: true },
+    ],
+  ];
+}
+
+function moveLines(before: Ring, after: Ring, glyphs: Glyphs): readonly Line[] {
+  const numbering = numberingOf(before, after);
+  const { moved } = movementBetween(before, after);
+  const row = (subject: Span, onRing: Span, byModulo: Span): Line => [
+    { text: '  ' },
+    padded(subject, 12, glyphs.ellipsis),
+    padded(onRing, 14, glyphs.ellipsis),
+    byModulo,
+  ];
+  const title = (text: string): Span => ({ text, dim: true });
+  const total = (fraction: number): Span => ({ text: percent(fraction), bold: true });
+  const move = (from: string, to: string): Span =>
+    from === to
+      ? { text: 'stays', dim: true }
+      : { text: `${from} ${glyphs.arrows[0]} ${to}`, colour: 'yellow' };
+  return [
+    row(title('WHAT MOVES'), title('ring'), title('hash mod N')),
+    row({ text: 'all keys', bold: true }, total(moved), total(movedByModulo(numbering))),
+    ...sampleKeys(before, after, moved).map((key) => {
+      const hash = after.hashOf(key);
+      const byModulo = move(moduloOwner(numbering.before, hash), moduloOwner(numbering.after, hash));
+      return row({ text: key }, move(before.lookup(key), after.lookup(key)), byModulo);
+    }),
+  ];
+}
+
+/** A few keys taken by chance often mislead. However many of these fit on the screen, about the true share of them moves. */
+function sampleKeys(before: Ring, after: Ring, moved: number): readonly string[] {
+  const moving = CANDIDATES.filter((key) => before.lookup(key) !== after.lookup(key));
+  const staying = CANDIDATES.filter((key) => before.lookup(key) === after.lookup(key));
+  return Array.from({ length: SAMPLES }, (_, row) => {
+    const moves = Math.round((row + 1) * moved) > Math.round(row * moved);
+    return (moves ? moving : staying).shift() ?? [];
+  }).flat();
+}
+
+/** The keys that change the picture. */
+export const WHAT_IF_HINTS: Line = hintsOf([
+  ['v', 'virtual nodes'],
+  ['+ -', 'add or remove a node'],
+  ['/', 'key'],
+]);
+
+export function hintsOf(hints: readonly (readonly [keys: string, effect: string])[]): Line {
+  return hints.flatMap(
+    ([keys, effect]): Line => [
+      { text: keys, bold: true },
+      { text: ` ${effect}  `, dim: true },
+    ],
+  );
+}
