@@ -5,10 +5,11 @@ import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
 import type { Finding } from '../run.js';
 import { endsProcesses } from './stopping-faults.js';
 
-/** A node was down at this moment, in milliseconds since the start of the run. */
+/** A node was down at some moment between the two, in milliseconds since the start of the run. */
 interface SeenDown {
   readonly node: string;
   readonly atMs: number;
+  readonly answeredMs: number;
 }
 
 /** A fault is reported once it has taken effect, on a busy machine some time after the node is down. */
@@ -19,9 +20,10 @@ export class LostNodes {
   /** By node: since when. */
   private readonly awaited = new Map<string, number>();
 
-  see({ nodes }: ClusterStatus, atMs: number): void {
+  /** The status was requested at `atMs`. On a busy machine, it may show what a fault did seconds later. */
+  see({ nodes }: ClusterStatus, atMs: number, answeredMs: number): void {
     for (const { id, process } of nodes) {
-      if (process === 'crashed' || process === 'stopped') this.down.push({ node: id, atMs });
+      if (process === 'crashed' || process === 'stopped') this.down.push({ node: id, atMs, answeredMs });
     }
   }
 
@@ -36,9 +38,10 @@ export class LostNodes {
   /** One finding for each node that was lost. */
   judge(faults: readonly FaultPeriod[]): readonly Finding[] {
     const lost = new Map<string, number>();
-    for (const { atMs, node } of this.down) {
-      const isAwaited = atMs >= (this.awaited.get(node) ?? Number.POSITIVE_INFINITY);
-      if (!lost.has(node) && !isAwaited && !isExpected(node, atMs, faults)) lost.set(node, atMs);
+    for (const seen of this.down) {
+      const { answeredMs, atMs, node } = seen;
+      const isAwaited = answeredMs >= (this.awaited.get(node) ?? Number.POSITIVE_INFINITY);
+      if (!lost.has(node) && !isAwaited && !isExpected(seen, faults)) lost.set(node, atMs);
     }
     return [...lost].map(([node, atMs]) => ({
       type: 'node lost',
@@ -48,12 +51,12 @@ export class LostNodes {
   }
 }
 
-function isExpected(node: string, atMs: number, faults: readonly FaultPeriod[]): boolean {
+function isExpected({ answeredMs, atMs, node }: SeenDown, faults: readonly FaultPeriod[]): boolean {
   return faults.some(
     (fault) =>
       endsProcesses(fault) &&
       fault.nodes.includes(node) &&
-      atMs >= fault.fromMs - REPORTED_AFTER_MS_MAX &&
+      answeredMs >= fault.fromMs - REPORTED_AFTER_MS_MAX &&
       atMs <= fault.untilMs,
   );
 }
