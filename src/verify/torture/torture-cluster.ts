@@ -269,7 +269,8 @@ class Torture {
       const members = backend.nodes.map(({ id }) => id);
       const status = await backend.describe();
       // A node that is joining may not have started yet.
-      this.lost.see({ ...status, nodes: status.nodes.filter(({ id }) => members.includes(id)) }, atMs);
+      const nodes = status.nodes.filter(({ id }) => members.includes(id));
+      this.lost.see({ ...status, nodes }, atMs, this.nowMs());
       await folder.flush();
       onProgress({
         elapsedMs: this.nowMs(),

@@ -5,10 +5,14 @@ import type { ClusterStatus, NodeProcessState } from '../../../../src/cluster/ap
 import type { FaultPeriod } from '../../../../src/cluster/schedule/schedule.js';
 import { LostNodes } from '../../../../src/verify/torture/cluster/lost-nodes.js';
 
-function lostNodes(seen: Readonly<Record<number, NodeProcessState>>): LostNodes {
+function lostNodes(seen: Readonly<Record<number, NodeProcessState>>, takesMs = 0): LostNodes {
   const lost = new LostNodes();
   for (const [atMs, process] of Object.entries(seen)) {
-    lost.see({ nodes: [{ id: 'n1', process }] } as unknown as ClusterStatus, Number(atMs));
+    lost.see(
+      { nodes: [{ id: 'n1', process }] } as unknown as ClusterStatus,
+      Number(atMs),
+      Number(atMs) + takesMs,
+    );
   }
   return lost;
 }
@@ -18,6 +22,11 @@ const kill: FaultPeriod = { text: 'kill leader', nodes: ['n1'], fromMs: 5000, un
 it('expects a node to be down while it is killed', () => {
   // The first time is before the fault was recorded: on a busy machine, that takes a while.
   expect(lostNodes({ 4500: 'crashed', 7000: 'crashed', 8500: 'running' }).judge([kill])).toEqual([]);
+});
+
+it('expects that too in a slow status that was requested long before the fault', () => {
+  expect(lostNodes({ 500: 'crashed' }, 5000).judge([kill])).toEqual([]);
+  expect(lostNodes({ 500: 'crashed' }, 1000).judge([kill])).toHaveLength(1);
 });
 
 it('finds a node that is down after the fault, or under one that ends no process', () => {
