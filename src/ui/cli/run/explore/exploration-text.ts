@@ -69,6 +69,9 @@ export function formatExploration(exploration: Exploration, paint: Paint, output
     ...(broken
       ? [brokenLines(broken, broken === firstRun, output)]
       : findings.map((run) => findingLines(run, paint))),
+    !broken && findings.some(({ effect, struck }) => effect === 'failover' && struck)
+      ? wrapped(FAILOVER)
+      : [],
     ...untriedLines(untried),
     warnings
       .flatMap((warning) => wrapped(`Warning: ${visible(warning)}`))
@@ -82,6 +85,9 @@ export function formatExploration(exploration: Exploration, paint: Paint, output
 
 const UNCLEAR =
   'maybe twice: The same write came again and changed data again. But the command also repeats it without faults, so conclave cannot tell whether that was a retry.';
+
+const FAILOVER =
+  'failover: Writes get a READONLY error until the client reconnects. A refused write was not carried out, so reconnect and send it again. In ioredis, the option reconnectOnError does that.';
 
 /** Each request stands above its effects, so that long keys have room. */
 function table(runs: readonly Attempt[], paint: Paint): readonly string[] {
