@@ -62,12 +62,13 @@ export function formatUpResult({ outcome, started, ephemeral, status }: UpResult
   const nodes = settledNodesOf(status);
   // Without --wait, no node may answer yet.
   const { port } = status.endpoint ?? nodes.find((node) => node.reachable) ?? nodes[0] ?? {};
+  const victim = status.sharding === undefined ? (hasLeader ? 'leader' : 'random') : 'leader:key=greeting';
   const hints = [
     `conclave put greeting hello${option}`,
     `redis-cli${status.endpoint === undefined ? ' -c' : ''} -p ${port}${status.password ? ' --askpass' : ''} get greeting`,
     ...(status.sharding === undefined ? [] : [`conclave ring lookup greeting${option}`]),
-    // The kill comes last, since it may end the node that redis-cli connects to.
-    `conclave node kill ${status.sharding === undefined ? (hasLeader ? 'leader' : 'random') : 'leader:key=greeting'}${option}`,
+    // The kill comes last, since it may end the node that redis-cli connects to. With a node down already, it could end the quorum.
+    ...(nodes.every((node) => node.process === 'running') ? [`conclave node kill ${victim}${option}`] : []),
   ];
   const sentences = {
     created: `Cluster "${cluster}" is up: ${formatCount(started.length, 'new node')}.`,

@@ -99,13 +99,15 @@ describe('up', () => {
     expect(await result({ ephemeral: true })).toContain('"conclave down" will delete its data.');
   });
 
-  test('sends no one to a node that is down', async () => {
+  test('sends no one to a node that is down, and suggests no second kill', async () => {
     const cluster = await ClusterInProcess.start();
     await cluster.control.act('kill', 'n1', { timeoutMs: 1 });
     const leaderOf = async (): Promise<string | null> => (await cluster.describe()).leader;
     await eventually(async () => expect(await leaderOf()).toBe('n2'));
     const status = await cluster.describe();
-    expect(await result({ status })).toContain(`redis-cli -c -p ${status.nodes[1]?.port} get greeting\n`);
+    const text = await result({ status });
+    expect(text).toContain(`redis-cli -c -p ${status.nodes[1]?.port} get greeting\n`);
+    expect(text).not.toContain('node kill');
   });
 
   test.each([
