@@ -11,6 +11,7 @@ import type { DashboardStore } from '../store.js';
 import { selectsShards, type ViewState } from './view-state.js';
 
 const NO_LEADERSHIP = 'Paxos has no leader: any node can propose.';
+const REPLACED = 'Nothing was done: another cluster has taken the name since the question.';
 
 /** The state of the view, which shows questions and progress. */
 export interface ActingView {
@@ -108,7 +109,10 @@ export class Acting {
   }
 
   private ask(question: string, whenYes: () => void): void {
-    this.whenYes = whenYes;
+    const { identity } = this.store.current();
+    // The question was about a key or node of this cluster, not about its namesake in a later one.
+    this.whenYes = (): void =>
+      this.store.current().identity === identity ? whenYes() : this.store.logAction(REPLACED, true);
     this.view.change({ question });
   }
 

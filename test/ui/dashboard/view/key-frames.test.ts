@@ -9,6 +9,7 @@ import { shardOfKey } from '../../../../src/contracts/shards/slots.js';
 import { keyPages } from '../../../../src/ui/dashboard/model/keys/key-pages.js';
 import { valuePages } from '../../../../src/ui/dashboard/model/keys/value-pages.js';
 import { Machine } from '../../../server/store/machine.js';
+import { membership, NOON_MS } from '../cluster.js';
 import { Desk } from '../hand-fed-source.js';
 import { Shown } from './shown.js';
 
@@ -113,6 +114,13 @@ test('it lists keys with their details and shards, shows tables, and changes the
   await sees(/database 1 .*This database has no keys/s);
 });
 
+test('in an opened shard, it says that the keys are those of all shards', async () => {
+  const { desk, sees } = await open(new Data().fill(1), { shards: 4 });
+  await sees('KEYS  database 0');
+  desk.press('1', 'return', '8');
+  await sees(/Shard 0 has the slots.*KEYS of all shards/s);
+});
+
 test('of many keys it holds one page, and reads details only of those on the screen', async () => {
   const data = new Data().fill(5000);
   const { desk, sees } = await open(data);
@@ -151,6 +159,17 @@ test('it deletes the key that the question named, although the list has moved, a
   desk.press('y');
   await sees('deleted key:0');
   expect(desk.actions.asked).toEqual(['delete key:0 in 0']);
+});
+
+test('it deletes nothing in a cluster that took the name after the question', async () => {
+  const { desk, sees } = await open(new Data().fill(1));
+  await sees('▸ key:0');
+  desk.press('d');
+  await desk.feed({ type: 'membership', timeMs: NOON_MS, membership: { ...membership(), identity: 'new' } });
+  desk.press('y');
+  expect(desk.actions.asked).toEqual([]);
+  desk.press('4');
+  await sees('Nothing was done');
 });
 
 test('a read-only dashboard neither offers nor asks to delete', async () => {

@@ -7,11 +7,16 @@ import type { Pager } from '../../control/keys/pager.js';
 import { sizeOf, ttlOf } from '../../model/keys/key-details.js';
 import { shortName } from '../../model/keys/key-name.js';
 
-export function titleLine({ database, filter, list, opened }: KeyBrowser, width: number): Line {
+/** `isInShard`: the header above is that of one shard, but the list is not. */
+export function titleLine(
+  { database, filter, list, opened }: KeyBrowser,
+  isInShard: boolean,
+  width: number,
+): Line {
   if (opened === undefined) {
     const found = list.page === null ? '' : formatCount(list.page.rows.length, 'key');
     const title: Line = [
-      { text: 'KEYS  ', dim: true },
+      { text: isInShard ? 'KEYS of all shards  ' : 'KEYS  ', dim: true },
       { text: `database ${database}  `, bold: true },
       { text: filter === '' ? '' : `/${filter}  `, bold: true, colour: 'yellow' },
     ];

@@ -37,7 +37,7 @@ export function KeysView({
     .map((text) => [{ ...status, text }]);
   return (
     <Box flexDirection="column" height={height} overflow="hidden">
-      <Lines lines={[titleLine(browser, width)]} width={width} />
+      <Lines lines={[titleLine(browser, state.opened !== null, width)]} width={width} />
       <Box height={Math.max(0, rows + 2 - statusLines.length)} flexShrink={0} overflow="hidden">
         {browser.opened === undefined ? (
           <KeyTable browser={browser} state={state} width={width} rows={rows} />
