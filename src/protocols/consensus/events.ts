@@ -84,7 +84,7 @@ export type PaxosEvent =
       /** The ballot that lost. */
       readonly counter: number;
       readonly phase: 'prepare' | 'accept';
-      /** The ballot that won; null if the proposer's age was too low instead. */
+      /** Null if garbage collection outdated the round, or if some rejected it and the others were silent. */
       readonly winner: { readonly counter: number; readonly nodeId: NodeId } | null;
     }
   /** Another configuration is in force; `index` is its version. */

@@ -138,7 +138,7 @@ describe('ballot conflicts', () => {
     expect(timeline.entries.map(sentenceOf)).toEqual([
       'n1 lost rounds to higher ballots from n2 (keys a, b, c and 3 more)',
       'n2 lost rounds to higher ballots from n1 (key a)',
-      'n3 lost rounds to garbage collection (key a)',
+      'n3 lost rounds: its ballots were rejected (key a)',
     ]);
   });
 });

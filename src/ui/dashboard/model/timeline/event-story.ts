@@ -130,7 +130,7 @@ function conflict({ key, node, winner }: Extract<ClusterEvent, { type: 'ballotCo
     names: [registerText(key)],
     toText: ({ names: keys }) =>
       victor === null
-        ? `${node} lost rounds to garbage collection (${keysText(keys)})`
+        ? `${node} lost rounds: its ballots were rejected (${keysText(keys)})`
         : `${node} lost rounds to higher ballots from ${victor} (${keysText(keys)})`,
   };
 }
