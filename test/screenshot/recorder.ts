@@ -44,7 +44,8 @@ export class Recorder {
     this.filmMs += (nowMs - this.lastMs) / this.currentSpeed;
     this.lastMs = nowMs;
     const note = this.currentSpeed === 1 ? '' : `${this.currentSpeed}× speed`;
-    this.shots.push({ cells: this.terminal.cells, note, timeMs: this.filmMs });
+    const held = this.terminal.isDrawing ? this.shots.at(-1)?.cells : undefined;
+    this.shots.push({ cells: held ?? this.terminal.cells, note, timeMs: this.filmMs });
   }
 }
 

@@ -1,6 +1,7 @@
 /** Saves three pictures of the dashboard on real clusters: an animated failover, the overview, and the grid of shards. */
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import type { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 import { animationOf, durationMsOf, type Frame } from './animation.js';
 import { filmFailover } from './film-failover.js';
 import { showGrid } from './show-grid.js';
@@ -30,6 +31,11 @@ async function filmOneElection(): Promise<readonly Frame[]> {
   throw new Error(`no film of at most ${FILM_MS_MAX / 1000} s after ${TAKES_MAX} takes`);
 }
 
+async function wholeFrame(terminal: PseudoTerminal): Promise<Frame['cells']> {
+  while (terminal.isDrawing) await terminal.until(() => !terminal.isDrawing, 'the end of a frame');
+  return terminal.cells;
+}
+
 function save(name: string, svg: string): void {
   const path = fileURLToPath(new URL(`../../docs/${name}`, import.meta.url));
   writeFileSync(path, svg);
@@ -40,14 +46,14 @@ save('failover.svg', animationOf(await filmOneElection(), { title: TITLE, descri
 
 const cells = await onStage({ tempo: 'normal', columns: 112, rows: 30 }, async (terminal) => {
   await showOverview(terminal);
-  return terminal.cells;
+  return wholeFrame(terminal);
 });
 save('dashboard.svg', svgOf(cells, { title: TITLE, description: OVERVIEW }));
 
 const flags = ['--nodes', '5', '--shards', '12'];
 const grid = await onStage({ tempo: 'normal', flags, columns: 100, rows: 27 }, async (terminal) => {
   await showGrid(terminal);
-  return terminal.cells;
+  return wholeFrame(terminal);
 });
 save('shards.svg', svgOf(grid, { title: TITLE, description: GRID }));
 process.exit(0);

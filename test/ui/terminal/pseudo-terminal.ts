@@ -104,6 +104,11 @@ export class PseudoTerminal {
     return screenCells(this.view);
   }
 
+  /** Whether only a part of a frame has arrived. A real terminal would still show the frame before. */
+  get isDrawing(): boolean {
+    return this.view.modes.synchronizedOutputMode;
+  }
+
   /** Like `screen`, but includes the lines that have scrolled off. */
   get everything(): string {
     return this.lines(0, this.view.buffer.active.length);
