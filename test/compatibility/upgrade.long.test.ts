@@ -148,7 +148,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
   });
 
   it('stops no node of an unhealthy cluster, and shuts out a node that goes back', async () => {
-    const { conclave, old } = await oldCluster(SECOND);
+    // An older release cannot read a log that this one has written to, and only an idle Paxos node writes nothing.
+    const { conclave, old } = await oldCluster(SECOND, '--engine', 'paxos');
     const pids = conclave.pids();
     await conclave.output('node', 'pause', 'n2');
     expect((await conclave.failure('upgrade')).hint).toContain('conclave node resume n2');
