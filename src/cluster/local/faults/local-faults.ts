@@ -70,16 +70,7 @@ export class LocalFaults implements FaultControl {
       this.remove(replaced);
       removeOldJournals(this.home, this.record.name, before);
       await this.apply([...nodes, ...replaced.map(({ node }) => node)]);
-      const sides = sidesOf(text, nodes, partsAt);
-      return {
-        id,
-        text,
-        nodes,
-        ...(sides && { sides }),
-        sinceMs,
-        untilMs,
-        ...this.countsOf({ id, sinceMs }, all),
-      };
+      return this.describe({ id, text, nodes, sinceMs, untilMs }, all, partsAt);
     });
   }
 
@@ -109,18 +100,27 @@ export class LocalFaults implements FaultControl {
       .map(({ id, parts, sinceMs, text, untilMs }) => {
         const own = faults.filter((fault) => fault.id === id);
         const nodes = own.map(({ node }) => node);
-        const sides = sidesOf(text, nodes, (node) => own.find((fault) => fault.node === node)?.parts ?? []);
-        return {
-          id,
-          text,
-          nodes,
-          ...(sides && { sides }),
-          sinceMs,
-          untilMs,
-          ...this.countsOf({ id, sinceMs }, parts),
-        };
+        const partsAt = (node: string): readonly NodeFault[] =>
+          own.find((fault) => fault.node === node)?.parts ?? [];
+        return this.describe({ id, text, nodes, sinceMs, untilMs }, parts, partsAt);
       })
       .sort((one, other) => one.sinceMs - other.sinceMs);
+  }
+
+  private describe(
+    {
+      id,
+      nodes,
+      sinceMs,
+      text,
+      untilMs,
+    }: Pick<ClusterFault, 'id' | 'nodes' | 'sinceMs' | 'text' | 'untilMs'>,
+    parts: readonly NodeFault[],
+    partsAt: (node: string) => readonly NodeFault[],
+  ): ClusterFault {
+    const sides = sidesOf(text, nodes, partsAt);
+    const counts = this.countsOf({ id, sinceMs }, parts);
+    return { id, text, nodes, ...(sides && { sides }), sinceMs, untilMs, ...counts };
   }
 
   private countsOf(
