@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { ErrorReply } from '../../../../src/base/resp/reply.js';
+import type { Consistency } from '../../../../src/contracts/report/engines.js';
+import type { Answer } from '../../../../src/server/replica/engine.js';
+import type { ReadCommand } from '../../../../src/server/store/command.js';
 import { memberOf, startHost } from './harness.js';
+import { LocalEngine } from './local-engine.js';
 
 it('assigns all slots to the leader, with the other nodes as its replicas', async () => {
   const host = await startHost();
@@ -129,6 +134,44 @@ it('reports its shard, its state and the slots of keys', async () => {
     '-ERR value is not an integer or out of range',
     "-ERR unknown subcommand 'MEET'. Try CLUSTER HELP.",
   ]);
+});
+
+describe('the keys of a slot, on a follower that has not applied an acknowledged write', () => {
+  class LaggingEngine extends LocalEngine {
+    hasMajority = true;
+    private readonly ownCopy = new LocalEngine();
+
+    override read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+      if (consistency === 'stale') this.ownCopy.read(command, consistency, answer);
+      else if (this.hasMajority) super.read(command, consistency, answer);
+      else answer(new ErrorReply('CLUSTERDOWN no majority'));
+    }
+  }
+
+  const inspect = ['CLUSTER COUNTKEYSINSLOT 12182', 'CLUSTER GETKEYSINSLOT 12182 10'];
+
+  async function afterWrite() {
+    const engine = new LaggingEngine();
+    const client = await (await startHost({ engine })).connect();
+    await client.call('SET foo 1');
+    return { client, engine };
+  }
+
+  it('include that write', async () => {
+    const { client } = await afterWrite();
+    expect(await client.ask(...inspect)).toEqual([1, ['foo']]);
+  });
+
+  it('are those of the node after READONLY', async () => {
+    const { client } = await afterWrite();
+    expect(await client.ask('READONLY', ...inspect)).toEqual(['OK', 0, []]);
+  });
+
+  it('are those of the node without a majority', async () => {
+    const { client, engine } = await afterWrite();
+    engine.hasMajority = false;
+    expect(await client.ask(...inspect)).toEqual([0, []]);
+  });
 });
 
 describe('RAFT', () => {

@@ -1,7 +1,14 @@
 /** CLUSTER and ASKING, for clients that look for the leader of a key, and for tools that inspect a Redis Cluster. */
 
 import { keySlot, SLOT_COUNT } from '../../../../base/resp/key-slot.js';
-import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
+import {
+  type BinaryString,
+  ErrorReply,
+  isError,
+  MapReply,
+  OK,
+  type Reply,
+} from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Answer } from '../../../replica/engine.js';
 import { singleCommand } from '../../../store/command.js';
@@ -122,10 +129,16 @@ function getKeysInSlot(
   }
 }
 
-/** Visits the keys with a single read; `SCAN` would need many. */
+/**
+ * Visits the keys with a single read; `SCAN` would need many. Redis answers these commands also while its cluster is down, so a node
+ * that has all keys falls back on its own copy if it finds no majority.
+ */
 function readSlot(client: Client, words: readonly BinaryString[], answer: Answer): void {
   const command = singleCommand([COUNT_KEYS_IN_SLOT_READ, ...words]);
   const { engine } = client.server;
-  // As in Redis, each node counts the keys that it holds. With shards, it asks the shard of the slot.
-  engine.read(command, engine.shards === null ? 'stale' : 'linearizable', answer);
+  const hasAllKeys = engine.shards === null;
+  engine.read(command, hasAllKeys && client.stale ? 'stale' : 'linearizable', (reply) => {
+    if (hasAllKeys && isError(reply, 'CLUSTERDOWN')) engine.read(command, 'stale', answer);
+    else answer(reply);
+  });
 }
