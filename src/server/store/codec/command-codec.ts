@@ -146,11 +146,39 @@ export function openCommand(
   return { command, timeMs: Math.abs(timeMs) };
 }
 
+export interface CommandBeginning {
+  readonly kind: WriteCommand['kind'];
+  /** The words of the command, or of each command in a transaction. */
+  readonly commands: readonly (readonly string[])[];
+  readonly isWhole: boolean;
+}
+
+/** Decodes at most `wordsMax` words, so that it is quick for a command of any size. */
+export function commandBeginning(payload: Uint8Array, wordsMax: number): CommandBeginning {
+  const reader = new PayloadReader(payload, TIME_BYTES);
+  const kind = readKind(reader);
+  if (kind === 'transaction') readWatched(reader);
+  const count = kind === 'transaction' ? reader.readCount() : Number(kind === 'single');
+  const commands: (readonly string[])[] = [];
+  for (let left = wordsMax; left > 0 && commands.length < count; ) {
+    const words = readSingle(reader, left).arguments;
+    commands.push(words);
+    left -= words.length;
+  }
+  return { kind, commands, isWhole: reader.position === payload.length };
+}
+
 function readCommand(reader: PayloadReader): StoredCommand {
+  const kind = readKind(reader);
+  if (kind === 'single') return readSingle(reader);
+  return kind === 'clock' ? { kind } : { kind, watched: readWatched(reader), commands: commandsIn(reader) };
+}
+
+function readKind(reader: PayloadReader): WriteCommand['kind'] {
   const kind = reader.readByte();
-  if (kind === KIND_SINGLE) return readSingle(reader);
-  if (kind === KIND_TRANSACTION) return readTransaction(reader);
-  if (kind === KIND_CLOCK) return { kind: 'clock' };
+  if (kind === KIND_SINGLE) return 'single';
+  if (kind === KIND_TRANSACTION) return 'transaction';
+  if (kind === KIND_CLOCK) return 'clock';
   throw new UnknownEntryError(`unknown kind of command ${kind}`);
 }
 
@@ -177,9 +205,9 @@ function writeSingle(writer: PayloadWriter, command: SingleCommand): void {
   for (const argument of command.arguments) writer.writeString(argument);
 }
 
-function readSingle(reader: PayloadReader): SingleCommand {
+function readSingle(reader: PayloadReader, wordsMax?: number): SingleCommand {
   const database = reader.readByte();
-  const count = reader.readCount();
+  const count = wordsMax === undefined ? reader.readCount() : Math.min(reader.readCount(), wordsMax);
   const commandArguments: string[] = [];
   for (let at = 0; at < count; at += 1) {
     commandArguments.push(at === 0 ? readName(reader) : reader.readString());
@@ -220,13 +248,12 @@ function writeTransaction(writer: PayloadWriter, command: TransactionCommand): v
   for (const each of command.commands) writeSingle(writer, each);
 }
 
-function readTransaction(reader: PayloadReader): StoredTransaction {
-  const watched = readList<WatchedKey>(reader, () => ({
+function readWatched(reader: PayloadReader): readonly WatchedKey[] {
+  return readList<WatchedKey>(reader, () => ({
     database: reader.readByte(),
     version: reader.readFloat64(),
     key: reader.readString(),
   }));
-  return { kind: 'transaction', watched, commands: commandsIn(reader) };
 }
 
 function* commandsIn(reader: PayloadReader): Generator<SingleCommand, void, undefined> {

@@ -36,7 +36,7 @@ export function LogEntries({ height, source, ui, width }: ViewProps): ReactEleme
   const position = entry === null ? entries.length - 1 : entries.findIndex(({ index }) => index === entry);
   const room = height - 2;
   const columns = width - INDEX_COLUMNS - TERM_COLUMNS;
-  // A command may have a million arguments, so only what can fit is wrapped.
+  // A command may fill many screens, so only what can fit is wrapped.
   const beginning = (entries[position]?.text ?? '').slice(0, 2 * room * width);
   const wrapped = wrapText(plainText(beginning), columns - 1);
   const command =

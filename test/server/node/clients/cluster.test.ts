@@ -267,6 +267,18 @@ describe('RAFT', () => {
     expect(await shown('\x80'.repeat(200))).toBe(`SET "${'\x80'.repeat(128)}${utf8('…')} (200 bytes)" v`);
   });
 
+  it('shows only the first thousand words of an entry', async () => {
+    const client = await (await startHost()).connect();
+    await client.call('HELLO 3');
+    await client.call(`DEL${' k'.repeat(5000)}`);
+    await client.ask('MULTI', ...Array.from({ length: 600 }, () => 'DEL k'), 'EXEC');
+    const entries = (await client.call('RAFT LOG')) as { command: string }[];
+    expect(entries.map(({ command }) => Buffer.from(command, 'latin1').toString())).toEqual([
+      `DEL${' k'.repeat(999)} … (10016 bytes in all)`,
+      `MULTI${'; DEL k'.repeat(500)} … (4812 bytes in all); EXEC`,
+    ]);
+  });
+
   it('transfers leadership', async () => {
     const host = await startHost();
     expect(await (await host.connect()).call('RAFT TRANSFER n2')).toBe('OK');

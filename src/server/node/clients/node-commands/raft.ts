@@ -12,8 +12,7 @@ import { writeFields } from '../../../../contracts/report/fields.js';
 import { RAFT_FIELDS, type RaftStatus } from '../../../../contracts/report/raft-report.js';
 import { EntryKind, type LogEntry } from '../../../../protocols/consensus/types.js';
 import type { Answer, RaftNodeEngine } from '../../../replica/engine.js';
-import { decodeCommand } from '../../../store/codec/command-codec.js';
-import type { WriteCommand } from '../../../store/command.js';
+import { commandBeginning, commandTime } from '../../../store/codec/command-codec.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 import { scopedEngine } from '../shards/shard-scope.js';
@@ -23,6 +22,8 @@ import { processReport } from './process-report.js';
 const LOG_COUNT = 10;
 const LOG_COUNT_MAX = 10_000;
 const SHOWN_ARGUMENT_LENGTH_MAX = 128;
+/** The dashboard polls the log, and describing all of a few huge entries would make the node miss its heartbeats. */
+const SHOWN_WORDS_MAX = 1000;
 /**
  * The shown part of a longer argument. It ends at a UTF-8 character boundary; a character has at most three
  * continuation bytes.
@@ -117,21 +118,23 @@ const KIND_NAMES = {
 } as const;
 
 function describePayload(entry: LogEntry): { text: string; timeMs: number } {
-  if (entry.kind === EntryKind.Command) {
-    const { command, timeMs } = decodeCommand(entry.data);
-    return { text: describeCommand(command), timeMs };
-  }
+  if (entry.kind === EntryKind.Command)
+    return { text: describeCommand(entry.data), timeMs: Math.abs(commandTime(entry.data)) };
   const text = entry.kind === EntryKind.Configuration ? Buffer.from(entry.data).toString('latin1') : '';
   return { text, timeMs: 0 };
 }
 
-/** For people to read: long arguments are shortened. */
-function describeCommand(command: WriteCommand): string {
-  if (command.kind === 'clock') return 'CLOCK';
-  if (command.kind === 'transaction') {
-    return ['MULTI', ...command.commands.map(describeCommand), 'EXEC'].join('; ');
-  }
-  return command.arguments
+/** For people to read: long arguments and long commands are shortened. */
+function describeCommand(payload: Uint8Array): string {
+  const { commands, isWhole, kind } = commandBeginning(payload, SHOWN_WORDS_MAX);
+  if (kind === 'clock') return 'CLOCK';
+  const texts = commands.map(describeWords);
+  const end = isWhole ? '' : ` ${ELLIPSIS} (${payload.length} bytes in all)`;
+  return kind === 'single' ? `${texts[0]}${end}` : `${['MULTI', ...texts].join('; ')}${end}; EXEC`;
+}
+
+function describeWords(words: readonly BinaryString[]): string {
+  return words
     .map(shortened)
     .map((argument) => (/^[!#-~]+$/.test(argument) ? argument : JSON.stringify(argument)))
     .join(' ');
