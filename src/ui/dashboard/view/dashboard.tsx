@@ -66,7 +66,11 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
   const captionText = useSyncExternalStore(caption.subscribe, caption.current);
   const ui = useSyncExternalStore(controller.subscribe, controller.current);
   useInput((input, key) => {
-    for (const name of keyNames(input, key)) press(controller, name, caption);
+    for (const name of keyNames(input, key)) {
+      press(controller, name, caption);
+      // The rest of a paste must not answer a question that no one has seen.
+      if (controller.current().question !== null) break;
+    }
   });
   const cluster = controller.shown();
   const state = focusOf(cluster);

@@ -1,11 +1,12 @@
 /** The view of keys and the entries of the log view, as they are drawn, over a real store. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { flatReply } from '../../../../src/base/resp/flat-reply.js';
 import type { Reply } from '../../../../src/base/resp/reply.js';
 import { toBinary } from '../../../../src/base/text/binary-text.js';
 import { textWidth } from '../../../../src/base/text/text-width.js';
 import { shardOfKey } from '../../../../src/contracts/shards/slots.js';
+import { repeat } from '../../../../src/ui/dashboard/control/keys/repeat.js';
 import { keyPages } from '../../../../src/ui/dashboard/model/keys/key-pages.js';
 import { valuePages } from '../../../../src/ui/dashboard/model/keys/value-pages.js';
 import { Machine } from '../../../server/store/machine.js';
@@ -92,6 +93,34 @@ test('the pages of a string hold every character once, also one that spans two',
   expect(pages.map(({ next }) => next === null)).toEqual([false, true]);
 });
 
+test('large elements make short pages, which together hold all of them', async () => {
+  const data = new Data();
+  for (const at of numbers(6)) data.machine.call('RPUSH', 'files', at.repeat(600_000));
+  const read = valuePages(data.send, 'files', () => 77);
+  const pages = [];
+  for (const number of [0, 1, 2]) pages.push(await read({ ...FIRST_PAGE, number }));
+  expect(pages.map(({ rows }) => rows.map(([, item]) => item?.[0]).join(''))).toEqual(['01', '23', '45']);
+  expect(pages.at(-1)).toMatchObject({ count: 3, next: null });
+});
+
+test('one reading that waited long does not delay the next', async () => {
+  const realNow = performance.now.bind(performance);
+  const end = new AbortController();
+  let readings = 0;
+  const clock = vi
+    .spyOn(performance, 'now')
+    .mockImplementation(() => realNow() + Math.min(readings, 1) * 60_000);
+  onTestFinished(() => {
+    end.abort();
+    clock.mockRestore();
+  });
+  void repeat(async () => {
+    readings += 1;
+    return true;
+  }, end.signal);
+  await expect.poll(() => readings).toBeGreaterThan(1);
+});
+
 test('it lists keys with their details and shards, shows tables, and changes the database', async () => {
   const data = new Data();
   for (const line of ['HSET a name Ada', 'XADD b 1-1 x 1 y 2', 'ZADD c 1.5 m', 'SET d hello EX 90'])
@@ -159,6 +188,14 @@ test('it deletes the key that the question named, although the list has moved, a
   desk.press('y');
   await sees('deleted key:0');
   expect(desk.actions.asked).toEqual(['delete key:0 in 0']);
+});
+
+test('pasted text cannot answer the question that it has opened', async () => {
+  const { desk, screen, sees } = await open(new Data().fill(1));
+  await sees('▸ key:0');
+  await screen.type('dy');
+  await sees('Delete key:0 from database 0?');
+  expect(desk.actions.asked).toEqual([]);
 });
 
 test('it deletes nothing in a cluster that took the name after the question', async () => {

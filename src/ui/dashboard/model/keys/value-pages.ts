@@ -7,10 +7,13 @@ import { type KeyDetails, readDetails } from './key-details.js';
 import type { PageReader } from './page.js';
 import { textPage } from './text-pages.js';
 
-const PAGE_ELEMENTS = 100;
+const PAGE_ELEMENTS_MAX = 100;
+/** Large elements make a page shorter, so that it fits a reply and is cheap to read again. */
+const PAGE_BYTES = 1024 * 1024;
 
 export function valuePages(send: Send, key: BinaryString, columns: () => number): PageReader {
   let firstType: KeyDetails['type'] = 'none';
+  let pageElements = PAGE_ELEMENTS_MAX;
   return async ({ cursor, number }) => {
     const details = await readDetails(send, key);
     const { size, type } = details;
@@ -22,14 +25,19 @@ export function valuePages(send: Send, key: BinaryString, columns: () => number)
         replyText(await send(['GETRANGE', key, String(start), String(end - 1)]));
       return { ...(await textPage(read, size, number, columns())), details };
     }
+    // Only the first page sets the length, or later ones would shift while the user reads them.
+    if (number === 0) {
+      const fitting = (PAGE_BYTES * size) / Number(await send(['MEMORY', 'USAGE', key]));
+      pageElements = Math.min(Math.ceil(fitting) || 1, PAGE_ELEMENTS_MAX);
+    }
     if (type === 'list' || type === 'zset') {
-      const start = number * PAGE_ELEMENTS;
-      const { elements } = await readElements(send, key, type, String(start), PAGE_ELEMENTS);
-      const count = Math.max(1, Math.ceil(size / PAGE_ELEMENTS));
+      const start = number * pageElements;
+      const { elements } = await readElements(send, key, type, String(start), pageElements);
+      const count = Math.max(1, Math.ceil(size / pageElements));
       const rows = elements.map((words, at) => (type === 'list' ? [String(start + at), ...words] : words));
       return { rows, next: number + 1 < count ? '0' : null, count, isNamed: true, details };
     }
-    const { elements, next } = await readElements(send, key, type, cursor, PAGE_ELEMENTS);
+    const { elements, next } = await readElements(send, key, type, cursor, pageElements);
     return { rows: type === 'stream' ? elements : elements.toSorted(byName), next, isNamed: true, details };
   };
 }
