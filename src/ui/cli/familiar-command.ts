@@ -8,6 +8,7 @@ import { splitGlobalFlags } from './flags/global-flags.js';
 type Words = readonly string[];
 
 const REST = '...';
+const FLAGS = 'FLAGS';
 const NODE = /^(?:n\d+(?:,n\d+)*|leader|followers?|random|all|minority|majority)$/;
 const PLACEHOLDERS: ReadonlyMap<string, (word: string) => boolean> = new Map([
   ['NODE', (word: string) => NODE.test(word)],
@@ -70,7 +71,7 @@ export function runHint(commands: readonly Words[]): string {
     .join('\n');
 }
 
-/** The user's words by placeholder; null if they do not fit. Flags of the other tool may follow, and are dropped. */
+/** The user's words by placeholder; null if they do not fit. Flags may follow, which only a command with FLAGS keeps. */
 function match(pattern: Words, words: Words): ReadonlyMap<string, Words> | null {
   const given = new Map<string, Words>();
   for (const [at, part] of pattern.entries()) {
@@ -82,6 +83,8 @@ function match(pattern: Words, words: Words): ReadonlyMap<string, Words> | null 
     if (fits !== undefined) given.set(part, [word]);
   }
   const rest = words.slice(pattern.length);
+  const firstLong = rest.findIndex((word) => word.startsWith('--'));
+  given.set(FLAGS, firstLong < 0 ? [] : rest.slice(firstLong));
   // The value of a dropped flag may name another cluster than the one that the command would stop.
   const hasValue = rest.some((word) => !word.startsWith('-') || word.includes('='));
   const isStopping = /^(?:stop|shutdown|halt|destroy|wipe|teardown|delete|rm|remove|down|cluster)$/i.test(

@@ -4,8 +4,9 @@
  * What is typed, and then the commands that do it. The first row that fits counts.
  *
  * Commas separate the spellings, and `a|b` is either word. NODE, NAME, COUNT, KEY and VALUE stand for a word of the user, and
- * `...` for all further words. Other capitals in a command are for the user to fill in. No command here may destroy more than
- * the typed words ask for, and none skips a confirmation.
+ * `...` for all further words. FLAGS passes on the user's long flags, where the command would do something else without them.
+ * Other capitals in a command are for the user to fill in. No command here may destroy more than the typed words ask for, and
+ * none skips a confirmation.
  */
 export const FAMILIAR_WORDS: readonly (readonly [typed: string, ...commands: string[]])[] = [
   // Looking at clusters.
@@ -44,21 +45,30 @@ export const FAMILIAR_WORDS: readonly (readonly [typed: string, ...commands: str
   ['up|start|create|populate COUNT ..., start|create|populate -n|--nodes COUNT ...', 'up --nodes COUNT ...'],
   [
     'create|start cluster --name NAME, create|start cluster NAME, cluster create|start NAME',
-    'up --cluster NAME',
+    'up --cluster NAME FLAGS',
   ],
-  ['start|create|init|new|launch|deploy|serve|server|agent|playground|bootstrap', 'up'],
-  ['create|start cluster, cluster create|start|up, up -d|--detach', 'up'],
+  ['start|create|init|new|launch|deploy|serve|server|agent|playground|bootstrap', 'up FLAGS'],
+  ['create|start cluster, cluster create|start|up, up -d|--detach', 'up FLAGS'],
   ['up NAME ...', 'up --cluster NAME ...'],
-  ['start|create|init|new|deploy NAME', 'up --cluster NAME'],
+  ['start|create|init|new|deploy NAME', 'up --cluster NAME FLAGS'],
   ['down|stop|shutdown NODE', 'node stop NODE'],
   ['stop', 'down', 'node stop NODES'],
   ['shutdown|halt, stop cluster, cluster stop|down', 'down'],
   ['down NAME ...', 'down --cluster NAME ...'],
   ['stop|shutdown|halt NAME, cluster stop NAME', 'down --cluster NAME'],
-  ['rm|remove|delete|destroy|decommission NODE, rm|remove|delete node NODE', 'node remove NODE'],
-  ['delete|destroy cluster --name NAME, delete|destroy cluster NAME', 'down --cluster NAME --wipe'],
-  ['destroy|wipe|teardown, delete|destroy cluster, cluster delete|destroy, down -v|--volumes', 'down --wipe'],
+  ['rm|remove|delete|destroy|decommission NODE, rm|remove|delete node|member NODE', 'node remove NODE'],
+  ['rm|remove|delete node|nodes|member|members ...', 'node remove NODES'],
+  [
+    'delete|destroy|rm|remove cluster --name NAME, delete|destroy|rm|remove cluster NAME',
+    'down --cluster NAME --wipe',
+  ],
+  [
+    'destroy|wipe|teardown, delete|destroy|rm|remove cluster, cluster delete|destroy, down -v|--volumes',
+    'down --wipe',
+  ],
   ['destroy|wipe NAME, cluster delete|destroy NAME', 'down --cluster NAME --wipe'],
+  ['rm|remove|delete cluster|clusters ...', 'down --cluster NAME'],
+  ['rm|remove|delete fault|faults|toxic ...', 'fault heal ...'],
   ['clean|cleanup|prune', 'doctor', 'ls'],
   ['upgrade NAME', 'upgrade --cluster NAME'],
   ['detach NAME', 'detach --cluster NAME'],
@@ -88,7 +98,7 @@ export const FAMILIAR_WORDS: readonly (readonly [typed: string, ...commands: str
   // Keys.
   ['keys|list KEY', 'scan --match KEY'],
   ['keys, kv ls|list', 'scan'],
-  ['set|write KEY VALUE', 'put KEY VALUE'],
+  ['set|write KEY VALUE', 'put KEY VALUE FLAGS'],
   ['set|write', 'put KEY VALUE'],
   ['kv put|set ...', 'put ...'],
   ['read|cat ..., kv get ...', 'get ...'],
@@ -102,7 +112,7 @@ export const FAMILIAR_WORDS: readonly (readonly [typed: string, ...commands: str
   ['lease ...', 'put KEY VALUE --ttl TIME', 'locks'],
   ['snapshot save VALUE, save|export VALUE, --rdb VALUE', 'backup VALUE'],
   ['save|bgsave|export|dump', 'backup FILE'],
-  ['snapshot restore VALUE, import|load VALUE', 'restore VALUE'],
+  ['snapshot restore VALUE, import|load VALUE', 'restore VALUE FLAGS'],
   ['compact|compaction|defrag ...', 'snapshot'],
   ['make-mirror|mirror|migrate ...', 'move --from CLUSTER --to CLUSTER'],
   ['ring ls|list|status|info|nodes', 'ring show'],
