@@ -52,7 +52,7 @@ export default class Exec extends KeyCommand {
       const { explainOtherCommand } = await import('../src/ui/repl/session/unknown-command.js');
       throw explainOtherCommand(error, request);
     });
-    const table = this.context.showsValues ? replyTable(request, reply) : null;
+    const table = this.context.showsTables ? replyTable(request, reply) : null;
     this.print(table ?? `${formatReply(reply)}\n`);
     return { reply: replyToJson(reply) };
   }

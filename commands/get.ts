@@ -51,7 +51,7 @@ Exits with code 1 if the key does not exist.`;
 
   private show(collection: ShownCollection, limit: number): Record<string, unknown> {
     const { elements, size, type } = collection;
-    const table = this.context.showsValues ? collectionTable(type, elements) : null;
+    const table = this.context.showsTables ? collectionTable(type, elements) : null;
     this.print(table ?? elements.map((element) => `${elementText(element)}\n`).join(''));
     if (elements.length < size) {
       const remedy = elements.length === limit ? 'raise --limit' : 'use a Redis client';

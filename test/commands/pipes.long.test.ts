@@ -41,6 +41,13 @@ function shell(line: string): Promise<{ stdout: string; stderr: string }> {
   });
 }
 
+test('trace prints no table into a pipe', async () => {
+  await conclave.output('exec', 'HSET', 'traced', 'name', 'ada');
+  const { stdout } = await shell('conclave trace -- HGETALL traced; conclave del traced');
+  expect(stdout).toContain('name: ada');
+  expect(stdout).not.toContain('FIELD');
+});
+
 test.each([
   ['yes PING | conclave repl | head -1', 'PONG'],
   ['yes put key value | conclave repl | head -1', 'OK'],

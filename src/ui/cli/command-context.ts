@@ -27,6 +27,8 @@ export interface CommandContext {
   readonly paintMessage: Paint;
   /** Values are shown on a terminal, so control characters are escaped. Otherwise, bytes are written unchanged. */
   readonly showsValues: boolean;
+  /** Collections are printed as tables, since a person reads them and no script. */
+  readonly showsTables: boolean;
   /** Raw values are followed by a line break, because more output follows. */
   readonly endsValues: boolean;
   /** The command may use the terminal and standard input. */
@@ -60,6 +62,9 @@ export const processContext: CommandContext = {
     return painterFor(process.stderr, process.env);
   },
   get showsValues() {
+    return process.stdout.isTTY === true;
+  },
+  get showsTables() {
     return process.stdout.isTTY === true;
   },
   endsValues: false,

@@ -9,7 +9,10 @@ import { findKind } from '../../contracts/faults/catalogue.js';
 import { writeOutput } from '../terminal/standard-streams.js';
 import { describeError, EXIT_USAGE, formatReport, reportToJson } from './error-report.js';
 import { familiarCommands, redisCommands, runHint } from './familiar-command.js';
+import { splitGlobalFlags } from './flags/global-flags.js';
 import { OTHER_REDIS_COMMANDS } from './other-redis-commands.js';
+
+const LIST_ALL = 'List all commands: conclave --help';
 
 const commandNotFound: Hook.CommandNotFound = async ({ id, config, context }) => {
   const typed = id.split(':');
@@ -92,6 +95,8 @@ export function unknownCommand(
   known: readonly string[],
   line: readonly string[] = typed,
 ): UnknownCommand {
+  if (splitGlobalFlags(line).others.length === 0)
+    return { message: `No command follows "${line.join(' ')}".`, hint: LIST_ALL };
   const [first = '', second = ''] = typed;
   const subcommands = known
     .filter((id) => id.startsWith(`${first}:`))
@@ -117,7 +122,7 @@ export function unknownCommand(
       hint: 'Only --cluster, --timeout and --json may stand before the command. Put other flags after it.',
     };
   const meant = suggest(typed, known);
-  return { message, hint: meant.length === 0 ? 'List all commands: conclave --help' : didYouMean(meant) };
+  return { message, hint: meant.length === 0 ? LIST_ALL : didYouMean(meant) };
 }
 
 /** Names the commands, and spells them out if they have arguments. */

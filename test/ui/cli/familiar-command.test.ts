@@ -19,6 +19,7 @@ test.each([
   ['-c x put k v --ttl 1s', 'put k v -c x --ttl 1s'],
   ['-c x help node kill', 'help node kill'],
   ['-c x --version', '--version -c x'],
+  ['-c status', '-c status'],
 ])('%s is read as %s', (typed, meant) => {
   expect(commandFirst(typed.split(' ')).join(' ')).toBe(meant);
 });
@@ -35,6 +36,15 @@ test.each([
   ['endpoint status -w table', 'Did you mean "conclave status"?'],
   ['delete cluster --name big', 'Run: conclave down --cluster big --wipe'],
   ['set a 1', 'Run: conclave put a 1'],
+  ['set lock me --if-absent --ttl 30s', 'Run: conclave put lock me --if-absent --ttl 30s'],
+  ['start -d --nodes 5', 'Run: conclave up --nodes 5'],
+  ['rm cluster staging', 'Run: conclave down --cluster staging --wipe'],
+  ['rm cluster a b', 'Run: conclave down --cluster NAME'],
+  ['remove member n2', 'Run: conclave node remove n2'],
+  ['delete node 2', 'Run: conclave node remove NODES'],
+  ['remove fault f1', 'Run: conclave fault heal f1'],
+  ['rm user:1', 'Run: conclave del user:1'],
+  ['-c status', 'List all commands: conclave --help'],
   ['set a 1 EX 5', 'Run: conclave exec SET a 1 EX 5'],
   ["hset h f it's$x", "Run: conclave exec HSET h f 'it'\\''s$x'"],
   ['lrange l 0 -1 -c x', 'Run: conclave exec -c x -- LRANGE l 0 -1'],

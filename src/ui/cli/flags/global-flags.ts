@@ -39,7 +39,9 @@ export function commandFirst(words: readonly string[]): readonly string[] {
   if (flagLength(words, 0) === 0 && flagLength(words, 1) === 0) return words;
   const isFlag = (word: string): boolean => word.startsWith('-');
   const { flags, others } = splitGlobalFlags(words, isFlag);
-  if (others.length === 0 || others[0] === 'help') return others;
+  // This must fail: in `-c $UNSET status`, the flag has taken the command as its value.
+  if (others.length === 0) return words;
+  if (others[0] === 'help') return others;
   const end = others.findIndex(isFlag);
   // Another flag comes first, such as --version, so there is no command to move.
   if (end === 0)

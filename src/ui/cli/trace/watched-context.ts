@@ -18,6 +18,7 @@ export class WatchedContext implements CommandContext {
   readonly paint: CommandContext['paint'];
   readonly paintMessage: CommandContext['paintMessage'];
   readonly showsValues = true;
+  readonly showsTables: boolean;
   readonly endsValues = true;
   readonly ownsTerminal: boolean;
   readonly database: number;
@@ -27,6 +28,7 @@ export class WatchedContext implements CommandContext {
     this.clusters = outer.clusters;
     this.paint = outer.paint;
     this.paintMessage = outer.paintMessage;
+    this.showsTables = outer.showsTables;
     this.ownsTerminal = outer.ownsTerminal;
     this.database = outer.database;
   }

@@ -44,7 +44,7 @@ export function interpret(
   const words = hasFlagsFirst || verbs.topics.includes(typed[0] ?? '') ? commandFirst(typed) : typed;
   const texts = words.map(toText);
   const [first = '', ...rest] = texts.map((text) => text ?? '');
-  if (words.length === 0) return hasFlagsFirst ? { kind: 'help', about: [] } : { kind: 'nothing' };
+  if (words.length === 0) return { kind: 'nothing' };
   if (first.length > NAME_LENGTH_MAX) {
     throw usageError(
       'UNKNOWN_COMMAND',
@@ -87,7 +87,7 @@ function notAVerb(
   verbs: Verbs,
   inTransaction: boolean,
 ): Request {
-  const [first = '', second] = texts;
+  const [first = ''] = texts;
   if (verbs.isStandalone(first)) {
     throw usageError(
       'NEEDS_TERMINAL',
@@ -98,7 +98,9 @@ function notAVerb(
   const isTopic = verbs.topics.includes(first);
   // A node must see a wrong word in a transaction, so that EXEC fails.
   if (!isTopic && (inTransaction || !isOfOtherTool(texts))) return { kind: 'redis', words };
-  if (isTopic && (second === undefined || second.startsWith('-'))) return { kind: 'help', about: [first] };
+  const [, second] = splitGlobalFlags(texts).others;
+  if (isTopic && (second === undefined || HELP_FLAGS.includes(second)))
+    return { kind: 'help', about: [first] };
   const known = verbs.entries.map((entry) => entry.name.replace(' ', ':'));
   const { message, hint } = unknownCommand(texts, known);
   const redis =

@@ -85,13 +85,14 @@ export class LineRunner {
   }
 
   private begin(sink: Sink, signal: AbortSignal): Run {
-    const { clusters, settings, isColoured, isShown, progressStream } = this.options;
+    const { clusters, settings, isColoured, isScript = false, isShown, progressStream } = this.options;
     return new Run({
       clusters,
       sink: answerFileBefore(sink, settings),
       mode: settings.mode,
       isColoured: isColoured && settings.output === null,
       isShown: isShown && settings.output === null,
+      isScript,
       progressStream,
       signal,
       openKeys: this.openKeys,
@@ -150,8 +151,7 @@ export class LineRunner {
         const explained = await backend.explain(error, options.nodes, performance.now() - startedMs);
         throw explainUnknownCommand(explained, words, this.verbs);
       });
-    const isForPeople = run.showsValues && this.options.settings.mode !== 'json';
-    const table = isForPeople ? replyTable(words, reply) : null;
+    const table = run.showsTables ? replyTable(words, reply) : null;
     if (table === null) this.show(run, reply);
     else run.write(table);
   }

@@ -24,6 +24,7 @@ export interface RunContext {
   readonly isColoured: boolean;
   /** The output is shown on a terminal. */
   readonly isShown: boolean;
+  readonly isScript: boolean;
   readonly progressStream: NodeJS.WriteStream | null;
   readonly signal: AbortSignal;
   readonly openKeys: OpenKeys;
@@ -42,6 +43,7 @@ export class Run implements CommandContext {
   readonly clusters: Clusters;
   readonly paint: Paint;
   readonly showsValues: boolean;
+  readonly showsTables: boolean;
   readonly endsValues = true;
   readonly ownsTerminal = false;
   readonly progressStream: NodeJS.WriteStream | null;
@@ -51,6 +53,7 @@ export class Run implements CommandContext {
     this.clusters = scene.clusters;
     this.paint = painter(scene.isColoured);
     this.showsValues = scene.isShown && scene.mode !== 'raw';
+    this.showsTables = this.showsValues && scene.mode !== 'json' && !scene.isScript;
     this.progressStream = scene.mode === 'json' ? null : scene.progressStream;
   }
 

@@ -39,6 +39,21 @@ test.each([
   expect((await ask('ZRANGE z 0 -1 WITHSCORES')) === scores).toBe(isShown);
 });
 
+test('a script gets no tables, also on a terminal', async () => {
+  const { ask } = await openTestSession({ isShown: true, isScript: true });
+  await ask('HSET h name ada');
+  expect(await ask('get h')).toBe('name\tada\n');
+  for (const line of ['HGETALL h', 'exec HGETALL h']) expect(await ask(line)).toBe('name: ada\n');
+});
+
+test.each(['fault --for 5s isolate n1', 'node --force remove n1', '-c status', '--json'])(
+  '%s fails, so that a script does not go on without it',
+  async (line) => {
+    const { session } = await openTestSession({ isScript: true });
+    expect(await session.run(line)).toMatchObject({ ok: false });
+  },
+);
+
 test('a stream has a row for each field, and a key named like an option makes no table', () => {
   expect(replyTable(['xrange', 's', '-', '+'], [['1-0', ['a', '1', 'b', '2']]])).toBe(
     'ID   FIELD  VALUE\n1-0  a      1\n     b      2\n',
