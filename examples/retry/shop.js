@@ -10,8 +10,8 @@ import { addSale, addSaleOnce, retry } from './till.js';
 
 const PRICE = 250;
 const add = process.argv.includes('--fixed') ? addSaleOnce : addSale;
-const salesMax = process.argv.includes('--short') ? 3 : Number.POSITIVE_INFINITY;
 const closing = AbortSignal.timeout(5000);
+const isOpen = process.argv.includes('--short') ? (sales) => sales < 3 : () => !closing.aborted;
 let taken = 0;
 let recorded = 0;
 
@@ -20,7 +20,7 @@ async function sell(till) {
   const reconnectOnError = (error) => error.message.startsWith('READONLY');
   const redis = new Redis(process.env.REDIS_URL, { maxRetriesPerRequest: 0, reconnectOnError });
   redis.on('error', () => undefined);
-  for (let sales = 0; sales < salesMax && !closing.aborted; sales += 1) {
+  for (let sales = 0; isOpen(sales); sales += 1) {
     await add(redis, till, PRICE);
     taken += PRICE;
   }
