@@ -1,5 +1,5 @@
 /** The dashboard in a real terminal, on a real cluster: its display, its keys, and the terminal afterwards. */
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { ctrl, PseudoTerminal, type TerminalOptions } from '../ui/terminal/pseudo-terminal.js';
 import { terminalTest } from '../ui/terminal/terminal-test.js';
 import { Conclave } from './conclave.js';
@@ -101,26 +101,36 @@ terminalTest('pauses, resumes, stops, starts, restarts, isolates, transfers lead
   }),
 );
 
-terminalTest('shows keys, their changes and values, deletes one, and shows that entry of the log', () =>
-  withDashboard(async (terminal) => {
-    await leader(terminal);
-    terminal.send('8/seen:\r');
-    await terminal.waitFor('No key matches');
-    await conclave.output('put', 'seen:1', 'hello');
-    await terminal.waitFor(/^▸ seen:1 +string +5 bytes/m);
-    terminal.send('\r');
-    await terminal.waitFor(/^▸ hello/m);
-    terminal.send('d');
-    await terminal.waitFor('Delete seen:1 from database 0?');
-    terminal.send('y');
-    await terminal.waitFor('deleted seen:1');
-    terminal.send('2');
-    await terminal.waitFor(/^▸ \d+ +\d+ +DEL seen:1/m);
-    const index = /^▸ (\d+) +\d+ +DEL/m.exec(terminal.screen)?.[1];
-    await terminal.waitFor(new RegExp(`^▸ n1 .*ends at ${index}$`, 'm'));
-    terminal.send('b');
-    await terminal.waitFor(/^▸ \d+ +\d+ +SET seen:1 hello/m);
-  }),
+terminalTest(
+  'shows keys, their changes and values, deletes one, and shows that entry of the log',
+  async () => {
+    // An election would put its own entry between those of the test, so this cluster has the steady timing.
+    const steady = new Conclave();
+    onTestFinished(() => steady.remove());
+    await steady.output('up');
+    await withDashboard(
+      async (terminal) => {
+        await leader(terminal);
+        terminal.send('8/seen:\r');
+        await terminal.waitFor('No key matches');
+        await steady.output('put', 'seen:1', 'hello');
+        await terminal.waitFor(/^▸ seen:1 +string +5 bytes/m);
+        terminal.send('\r');
+        await terminal.waitFor(/^▸ hello/m);
+        terminal.send('d');
+        await terminal.waitFor('Delete seen:1 from database 0?');
+        terminal.send('y');
+        await terminal.waitFor('deleted seen:1');
+        terminal.send('2');
+        await terminal.waitFor(/^▸ \d+ +\d+ +DEL seen:1/m);
+        const index = /^▸ (\d+) +\d+ +DEL/m.exec(terminal.screen)?.[1];
+        await terminal.waitFor(new RegExp(`^▸ n1 .*ends at ${index}$`, 'm'));
+        terminal.send('b');
+        await terminal.waitFor(/^▸ \d+ +\d+ +SET seen:1 hello/m);
+      },
+      { env: { CONCLAVE_HOME: steady.home.folder } },
+    );
+  },
 );
 
 terminalTest('keeps running while the whole cluster is down', () =>
