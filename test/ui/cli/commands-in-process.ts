@@ -42,6 +42,7 @@ export function collectingContext(clusters: Clusters): {
     paint: (_, text) => text,
     paintMessage: (_, text) => text,
     showsValues: false,
+    showsTables: false,
     endsValues: false,
     database: 0,
     ownsTerminal: true,
