@@ -28,9 +28,11 @@ const LONG = 'test/**/*.long.test.ts';
 
 /** Long tests that repeat one trial many times, or in many set-ups. Together they would take CI past 40 minutes, so it runs them on request. */
 const CAMPAIGNS = [
+  'test/commands/move.long.test.ts',
   'test/commands/torture-shards.long.test.ts',
   'test/process/operations/every-step.long.test.ts',
   'test/process/kill-rounds*.long.test.ts',
+  'test/process/redis-suite.long.test.ts',
   'test/protocols/paxos/member-chaos.long.test.ts',
   'test/server/etcd/faults.long.test.ts',
   'test/server/etcd/topology.long.test.ts',
