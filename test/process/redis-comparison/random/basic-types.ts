@@ -130,5 +130,5 @@ export const BITS: Family = {
   ],
   dumps: ['GET <key>'],
   // Its own arithmetic overflows for the most negative value, which it then saturates to the largest one.
-  wrongInRedis: /^BITFIELD .*SET i\d+ \S+ -9223372036854775808/,
+  leftOut: /^BITFIELD .*SET i\d+ \S+ -9223372036854775808/,
 };

@@ -6,7 +6,8 @@
  *   ;          begins another command             ! …      (at the start) never spoiled
  *   +          joins a MULTI into one line        PAUSE    waits for all replies, and then a few milliseconds
  *
- * Some commands are spoiled: they lose, repeat or change an argument. All keys get the same hash tag, so that shards accept them together.
+ * Some commands are spoiled: they lose, repeat or change an argument. That may be the key, so a key named like a word of `JUNK` can
+ * hold anything. All keys get the same hash tag, so that shards accept them together.
  */
 
 import type { Random } from '../../../../src/base/random/random.js';
@@ -28,8 +29,8 @@ export interface Family {
   /** Read all of a key, which is appended as `<key>`. Each script ends with them. */
   readonly dumps: readonly string[];
   readonly differences?: readonly IntendedDifference[];
-  /** Commands for which Redis stores a wrong value, so that later replies would differ. They are left out. */
-  readonly wrongInRedis?: RegExp;
+  /** Commands whose result is wrong or undefined in Redis. They are not sent, because later replies could differ too. */
+  readonly leftOut?: RegExp;
 }
 
 export const HASH_TAG = '{t}';
@@ -78,7 +79,7 @@ export function randomScript(family: Family, random: Random, length: number): Sc
       .map((each) => expand(each.split(' '), words, random));
     if (!template.startsWith('!') && random.chance(SPOILED_SHARE)) spoil(made.at(-1)!, random);
     commands.push(
-      ...made.filter((command) => command.length > 0 && !family.wrongInRedis?.test(command.join(' '))),
+      ...made.filter((command) => command.length > 0 && !family.leftOut?.test(command.join(' '))),
     );
   }
   for (const key of family.words.key) {

@@ -64,10 +64,15 @@ export const SORTED_SETS: Family = {
     'ZRANGEBYLEX|ZREVRANGEBYLEX lex <lex> <lex> [ LIMIT <index> <index> ]',
     'ZRANGE lex <lex> <lex> BYLEX [ REV ] [ LIMIT <count> <index> ] [ [ WITHSCORES ] ]',
     '! ZRANGESTORE copy lex <lex> <lex> BYLEX [ REV ] ; ZRANGE copy 0 -1 WITHSCORES',
+    '! SET string 1 ; ZLEXCOUNT|ZRANGEBYLEX|ZREVRANGEBYLEX|ZREMRANGEBYLEX string|none <lex> <lex>',
     '! ZRANDMEMBER <key>|text 0|x|-9223372036854775808 [ WITHSCORES|x ]',
-    '! DEL few ; ZADD few <score> a <score> b ; ZSCAN few|text 0|x [ MATCH a ] [ COUNT 1|0 ] ; OBJECT ENCODING few',
+    // Only the scan of a small set has a defined order and cursor.
+    '! DEL few ; ZADD few <score> a <score> b ; ZSCAN few 0|x [ MATCH a ] [ COUNT 1|0 ] ; OBJECT ENCODING few',
+    '! SET string 1 ; ZSCAN string|none 0|x [ MATCH a ] [ COUNT 1|0 ]',
   ],
   dumps: ['ZRANGE <key> 0 -1 WITHSCORES'],
+  // A spoiled range of members may name a set whose scores differ.
+  leftOut: /^(?!\S+ (lex|string|none) |ZRANGESTORE copy lex ).*(BYLEX|ZLEXCOUNT)/s,
   differences: [
     {
       line: /^B?Z/,
