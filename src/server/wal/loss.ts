@@ -51,8 +51,7 @@ export async function readLoss(
   return decodeLoss(text) ?? damaged(path);
 }
 
-/** Resolves once the record is durable. Throws DiskFailureError. */
-export async function noteLoss(fileSystem: FileSystem, dataFolder: string, loss: Loss): Promise<void> {
+async function writeLoss(fileSystem: FileSystem, dataFolder: string, loss: Loss): Promise<void> {
   const path = join(dataFolder, LOSS_FILE);
   const temporary = path + TEMPORARY_SUFFIX;
   await attempt(temporary, 'write', async () => {
@@ -66,6 +65,18 @@ export async function noteLoss(fileSystem: FileSystem, dataFolder: string, loss:
   });
   await attempt(temporary, 'rename', () => fileSystem.rename(temporary, path));
   await attempt(dataFolder, 'sync', () => fileSystem.syncFolder(dataFolder));
+}
+
+/** Adds `loss` to the record in the folder, and returns the result once it is durable. Throws like `readLoss`. */
+export async function addLoss(fileSystem: FileSystem, dataFolder: string, loss: Loss): Promise<Loss> {
+  const known = await readLoss(fileSystem, dataFolder);
+  if (known === null || greaterLoss(known, loss) !== known) {
+    await writeLoss(fileSystem, dataFolder, loss);
+    return loss;
+  }
+  // The previous process may have ended before its rename was durable.
+  await attempt(dataFolder, 'sync', () => fileSystem.syncFolder(dataFolder));
+  return known;
 }
 
 /** Call it once the node is restored and the restored data is durable. Throws DiskFailureError. */

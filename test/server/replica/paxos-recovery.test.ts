@@ -11,7 +11,7 @@ import { INTERNAL_DATABASE } from '../../../src/server/store/keyspace/keyspace.j
 import { DamagedLogError, LostWritesError } from '../../../src/server/wal/errors.js';
 import { nodeFileSystem } from '../../../src/server/wal/files/node-file-system.js';
 import { SEGMENT_HEADER_BYTES, segmentSequence } from '../../../src/server/wal/log/segment-header.js';
-import { LOSS_FILE, noteLoss } from '../../../src/server/wal/loss.js';
+import { addLoss, LOSS_FILE } from '../../../src/server/wal/loss.js';
 import { wipeLastBatch } from '../../../src/server/wal/wipe-last-batch.js';
 import { eventually } from '../../eventually.js';
 import { PaxosCluster, TUNING } from './paxos-cluster.js';
@@ -168,7 +168,7 @@ describe('a node does not start', () => {
     await cluster.start('n1');
     await cluster.stop('n1');
     const loss = { of: 'disk', reason: 'its data folder was deleted' } as const;
-    await noteLoss(nodeFileSystem, join(cluster.folder, 'n1'), loss);
+    await addLoss(nodeFileSystem, join(cluster.folder, 'n1'), loss);
     const refusal = cluster.start('n1');
     await expect(refusal).rejects.toThrow(DamagedLogError);
     await expect(refusal).rejects.toThrow(

@@ -18,7 +18,7 @@ import {
   encodeSegmentHeader,
   type SegmentHeader,
 } from '../../../src/server/wal/log/segment-header.js';
-import { type Loss, noteLoss } from '../../../src/server/wal/loss.js';
+import { addLoss, type Loss } from '../../../src/server/wal/loss.js';
 import {
   describeLog,
   EMPTY_STATE,
@@ -313,7 +313,7 @@ describe('an unacknowledged last write torn by a crash', () => {
     const disk = new SimulatedDisk();
     disk.put('/data/log-begun', Buffer.alloc(0));
     disk.put(path, bytes.fill(0, DURABLE_MARK_POSITION, BATCHES_START).fill(0, start));
-    await noteLoss(disk, '/data', { of: 'tail', reason: 'its last write was damaged' });
+    await addLoss(disk, '/data', { of: 'tail', reason: 'its last write was damaged' });
     for (const _start of [1, 2]) {
       const { recovered, wal } = await openOn(disk, null);
       expect(recovered.loss?.of).toBe('segment');
@@ -327,7 +327,7 @@ describe('an unacknowledged last write torn by a crash', () => {
     disk.put('/data/log-begun', Buffer.alloc(0));
     disk.put(path, bytes.fill(0, DURABLE_MARK_POSITION, BATCHES_START).fill(0, start));
     const loss: Loss = { of: 'disk', reason: 'its folder was deleted' };
-    await noteLoss(disk, '/data', loss);
+    await addLoss(disk, '/data', loss);
     const { recovered } = await openOn(disk, null);
     expect(recovered.loss).toEqual(loss);
   });

@@ -115,6 +115,26 @@ export class SimulatedDisk implements FileSystem {
   }
 }
 
+/**
+ * Yields a disk for each step at which a process can be killed during the work that `prepare` returns. Its changes are then
+ * visible to the next process, but perhaps not durable.
+ */
+export async function* killedAtEachStep(
+  prepare: (disk: SimulatedDisk) => Promise<() => Promise<unknown>>,
+): AsyncGenerator<SimulatedDisk> {
+  for (let steps = 0; ; steps += 1) {
+    const disk = new SimulatedDisk();
+    const work = await prepare(disk);
+    disk.stepsLeft = steps;
+    const isFinished = await Promise.race([work().then(() => true), disk.powerIsOut]);
+    yield disk.afterKill();
+    if (isFinished) return;
+  }
+}
+
+/** As the random numbers of a power loss, this undoes every change of a name that was not synced. */
+export const UNSYNCED_NAMES_ARE_LOST = (): number => 0.99;
+
 /** Shares the memory of the array. */
 function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, length);

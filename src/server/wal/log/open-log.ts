@@ -9,7 +9,7 @@ import type { DiskFailureError } from '../errors.js';
 import { attempt } from '../files/disk-attempt.js';
 import type { FileSystem } from '../files/file-system.js';
 import { nodeFileSystem } from '../files/node-file-system.js';
-import { greaterLoss, type Loss, noteLoss, readLoss } from '../loss.js';
+import { addLoss, type Loss, readLoss } from '../loss.js';
 import { DurableMarkEncoder } from './durable-mark.js';
 import { WholeEntries } from './kept-entries.js';
 import { EMPTY_LOG, INITIAL_HARD_STATE, type LogPosition, type LogState } from './log-checks.js';
@@ -136,7 +136,10 @@ async function resumeLog(
   if (resetTo === null) kept.dropFirst(Math.min(first - image.firstIndex, kept.length));
   const entries = resetTo === null ? kept : new EntryList();
   // Must be on disk before the tail is cut off: the next start could no longer detect the loss.
-  const loss = await lossOf(verdict, fileSystem, dirname(folder), names);
+  const loss =
+    verdict.loss === null
+      ? await readLoss(fileSystem, dirname(folder), names)
+      : await addLoss(fileSystem, dirname(folder), verdict.loss);
   const segments = await resumeSegments(segmentsOptions, recovered, verdict);
   const tornTail: TornTail = { file: newest.path, offset: newest.end, bytes: verdict.tornBytes };
   if (tornTail.bytes > 0) {
@@ -150,18 +153,6 @@ async function resumeLog(
     resetTo,
     recovered: { hardState: image.hardState, entries, loss, ...(tornTail.bytes > 0 ? { tornTail } : {}) },
   };
-}
-
-async function lossOf(
-  verdict: TailVerdict,
-  fileSystem: FileSystem,
-  dataFolder: string,
-  names: readonly string[],
-): Promise<Loss | null> {
-  const known = await readLoss(fileSystem, dataFolder, names);
-  const loss = greaterLoss(known, verdict.loss);
-  if (loss !== null && loss !== known) await noteLoss(fileSystem, dataFolder, loss);
-  return loss;
 }
 
 async function resumeSegments(

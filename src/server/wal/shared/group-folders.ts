@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { GroupId } from '../../../protocols/consensus/types.js';
 import { attempt } from '../files/disk-attempt.js';
 import type { FileSystem } from '../files/file-system.js';
-import { greaterLoss, type Loss, noteLoss, readLoss } from '../loss.js';
+import { addLoss, type Loss, readLoss } from '../loss.js';
 
 export const GROUPS_FOLDER = 'groups';
 
@@ -14,7 +14,7 @@ export function groupFolder(dataFolder: string, group: GroupId): string {
   return join(dataFolder, GROUPS_FOLDER, String(group));
 }
 
-/** All methods throw DiskFailureError, and resolve once their change is durable. */
+/** All methods throw DiskFailureError. `prepare` and `addLoss` resolve once their change is durable. */
 export class GroupFolders {
   constructor(
     private readonly fileSystem: FileSystem,
@@ -27,7 +27,13 @@ export class GroupFolders {
 
   /** Makes folders that have nothing but the record of `loss`. */
   async prepare(groups: readonly GroupId[], loss: Loss | null): Promise<void> {
-    await Promise.all(groups.map((group) => this.empty(group)));
+    await Promise.all(
+      groups.map(async (group) => {
+        await this.empty(group);
+        // Even a folder that looked empty may have files whose removal is not durable yet.
+        await this.sync(this.pathOf(group));
+      }),
+    );
     await this.sync(join(this.dataFolder, GROUPS_FOLDER));
     await this.sync(this.dataFolder);
     if (loss !== null) for (const group of groups) await this.addLoss(group, loss);
@@ -40,11 +46,11 @@ export class GroupFolders {
       if (Number.isInteger(group) && !groups.includes(group)) await this.empty(group);
   }
 
+  /** A power failure may bring the files back, until `keepOnly` or `prepare` removes them again. */
   async empty(group: GroupId): Promise<void> {
     const folder = this.pathOf(group);
     const paths = (await this.list(folder)).map((name) => join(folder, name));
     for (const path of paths) await attempt(path, 'remove', () => this.fileSystem.remove(path));
-    if (paths.length > 0) await this.sync(folder);
   }
 
   lossOf(group: GroupId): Promise<Loss | null> {
@@ -52,8 +58,7 @@ export class GroupFolders {
   }
 
   async addLoss(group: GroupId, loss: Loss): Promise<void> {
-    const known = await this.lossOf(group);
-    if (greaterLoss(known, loss) !== known) await noteLoss(this.fileSystem, this.pathOf(group), loss);
+    await addLoss(this.fileSystem, this.pathOf(group), loss);
   }
 
   private list(folder: string): Promise<readonly string[]> {

@@ -10,7 +10,7 @@ import { StepFeed } from '../../../../src/server/replica/step-feed.js';
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
 import { LostWritesError } from '../../../../src/server/wal/errors.js';
 import { WriteAheadLog } from '../../../../src/server/wal/log/write-ahead-log.js';
-import { noteLoss } from '../../../../src/server/wal/loss.js';
+import { addLoss } from '../../../../src/server/wal/loss.js';
 import { SimulatedDisk } from '../../wal/simulated-disk.js';
 
 const ENTRIES = 20_000;
@@ -184,10 +184,10 @@ it('a node keeps its log if the disk is too full for a snapshot', async () => {
 
 it('a founder without data waits for nodes that joined later, but one with data knows whether it is alone', async () => {
   const emptied = new SimulatedDisk();
-  await noteLoss(emptied, '/n1', { of: 'disk', reason: 'rebuilt' });
+  await addLoss(emptied, '/n1', { of: 'disk', reason: 'rebuilt' });
   const { core } = await open(new SlowHost(emptied));
   expect(core.lost).toBe('disk');
   const damaged = await diskWithLog();
-  await noteLoss(damaged, '/n1', { of: 'tail', reason: 'damaged' });
+  await addLoss(damaged, '/n1', { of: 'tail', reason: 'damaged' });
   await expect(open(new SlowHost(damaged))).rejects.toThrow(LostWritesError);
 });

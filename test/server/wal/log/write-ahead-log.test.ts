@@ -7,7 +7,7 @@ import { EntryKind, type HardState, LogEntry } from '../../../../src/protocols/c
 import type { DiskFailureError } from '../../../../src/server/wal/errors.js';
 import { WriteAheadLog } from '../../../../src/server/wal/log/write-ahead-log.js';
 import { FOLDER, openOn } from '../log-model.js';
-import { SimulatedDisk, seeded } from '../simulated-disk.js';
+import { killedAtEachStep, SimulatedDisk, seeded, UNSYNCED_NAMES_ARE_LOST } from '../simulated-disk.js';
 
 const entry = (index: number, term = 1, size = 10) =>
   new LogEntry(index, term, EntryKind.Command, Buffer.alloc(size, `${index}.${term}`));
@@ -364,4 +364,22 @@ describe('on a real disk', () => {
     expect((await readdir(folder)).filter((name) => name.endsWith('.tmp'))).toEqual([]);
     await again.wal.close();
   });
+});
+
+test('a damaged last write is remembered after a kill during the start, and a power failure after the next', async () => {
+  const disks = killedAtEachStep(async (disk) => {
+    const { wal } = await openOn(disk, null);
+    await append(wal, [entry(1)]);
+    await wal.close();
+    const path = `${FOLDER}/${SEGMENT_1}`;
+    const bytes = Buffer.from(disk.files().get(path)!);
+    bytes.write('?', bytes.indexOf('1.11.1'));
+    disk.put(path, bytes);
+    return () => openOn(disk, null);
+  });
+  for await (const killed of disks) {
+    await (await openOn(killed, null)).wal.close();
+    const { recovered } = await openOn(killed.afterPowerLoss(UNSYNCED_NAMES_ARE_LOST), null);
+    expect([recovered.entries.length, recovered.loss?.of]).toEqual([0, 'tail']);
+  }
 });

@@ -4,11 +4,11 @@ import { newConfiguration } from '../../../../src/protocols/consensus/configurat
 import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
 import { DamagedLogError } from '../../../../src/server/wal/errors.js';
 import type { GroupLog } from '../../../../src/server/wal/group-log.js';
-import { noteLoss } from '../../../../src/server/wal/loss.js';
+import { addLoss } from '../../../../src/server/wal/loss.js';
 import { SharedLog } from '../../../../src/server/wal/shared/shared-log.js';
 import { SnapshotFiles } from '../../../../src/server/wal/snapshots/snapshot-files.js';
 import { TEST_SEED } from '../../../seed.js';
-import { SimulatedDisk, seeded } from '../simulated-disk.js';
+import { killedAtEachStep, SimulatedDisk, seeded, UNSYNCED_NAMES_ARE_LOST } from '../simulated-disk.js';
 
 const entry = (index: number, term: number) =>
   new LogEntry(index, term, EntryKind.Command, Buffer.alloc(90, `${index}/${term} `));
@@ -133,11 +133,40 @@ test('random work of three groups survives kills and power failures at any step'
 test('a loss at the end of the log puts every group into recovery, each with its own record', async () => {
   const disk = new SimulatedDisk();
   await (await openLog(disk)).close();
-  await noteLoss(disk, '/data', { of: 'tail', reason: 'a test' });
+  await addLoss(disk, '/data', { of: 'tail', reason: 'a test' });
   await (await openLog(disk)).close();
   const log = await openLog(disk);
   for (const id of [1, 2]) expect((await openGroup(log, disk, id)).recovered.loss?.of).toBe('tail');
   expect(disk.files().has('/data/loss')).toBe(false);
+});
+
+test('every group remembers a loss after a kill during the start, and a power failure after the next', async () => {
+  const disks = killedAtEachStep(async (disk) => {
+    await (await openLog(disk)).close();
+    await addLoss(disk, '/data', { of: 'tail', reason: 'a test' });
+    return () => openLog(disk);
+  });
+  for await (const killed of disks) {
+    await (await openLog(killed)).close();
+    const disk = killed.afterPowerLoss(UNSYNCED_NAMES_ARE_LOST);
+    const log = await openLog(disk);
+    for (const id of [1, 2]) expect((await openGroup(log, disk, id)).recovered.loss?.of).toBe('tail');
+  }
+});
+
+test('a power failure does not give a new group the snapshot of one whose removal was killed', async () => {
+  const disks = killedAtEachStep(async (disk) => {
+    const log = await openLog(disk);
+    await (await openGroup(log, disk, 2)).snapshot(5, 1);
+    return () => log.drop(2);
+  });
+  for await (const killed of disks) {
+    const log = await openLog(killed);
+    if (log.groups.includes(2)) await log.drop(2);
+    await log.create([2], null);
+    const disk = killed.afterPowerLoss(UNSYNCED_NAMES_ARE_LOST);
+    expect((await openGroup(await openLog(disk), disk, 2)).files.latest()).toBeNull();
+  }
 });
 
 test('a group whose snapshot is missing does not pass for an empty one', async () => {
