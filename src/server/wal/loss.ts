@@ -67,16 +67,15 @@ async function writeLoss(fileSystem: FileSystem, dataFolder: string, loss: Loss)
   await attempt(dataFolder, 'sync', () => fileSystem.syncFolder(dataFolder));
 }
 
-/** Adds `loss` to the record in the folder, and returns the result once it is durable. Throws like `readLoss`. */
+/**
+ * Adds `loss` to the record in the folder, and returns the result once it is durable. A record that is already there counts as
+ * durable, so the folder must have been synced since the start. Throws like `readLoss`.
+ */
 export async function addLoss(fileSystem: FileSystem, dataFolder: string, loss: Loss): Promise<Loss> {
   const known = await readLoss(fileSystem, dataFolder);
-  if (known === null || greaterLoss(known, loss) !== known) {
-    await writeLoss(fileSystem, dataFolder, loss);
-    return loss;
-  }
-  // The previous process may have ended before its rename was durable.
-  await attempt(dataFolder, 'sync', () => fileSystem.syncFolder(dataFolder));
-  return known;
+  if (known !== null && greaterLoss(known, loss) === known) return known;
+  await writeLoss(fileSystem, dataFolder, loss);
+  return loss;
 }
 
 /** Call it once the node is restored and the restored data is durable. Throws DiskFailureError. */

@@ -129,7 +129,10 @@ async function resumeLog(
 ): Promise<OpenedLog> {
   const { image, newest } = recovered;
   const { fileSystem, folder, bootId } = segmentsOptions;
-  const names = await attempt(dirname(folder), 'read', () => fileSystem.list(dirname(folder)));
+  const dataFolder = dirname(folder);
+  // A killed process may have left changes that this one sees and builds on, but that a power failure would undo.
+  await attempt(dataFolder, 'sync', () => fileSystem.syncFolder(dataFolder));
+  const names = await attempt(dataFolder, 'read', () => fileSystem.list(dataFolder));
   const verdict = judgeTail(newest, bootId, names.includes(BEGUN_FILE));
   const resetTo = connectToSnapshot(recovered, options.snapshot);
   const first = (options.snapshot ?? EMPTY_LOG).index + 1;
@@ -138,15 +141,15 @@ async function resumeLog(
   // Must be on disk before the tail is cut off: the next start could no longer detect the loss.
   const loss =
     verdict.loss === null
-      ? await readLoss(fileSystem, dirname(folder), names)
-      : await addLoss(fileSystem, dirname(folder), verdict.loss);
+      ? await readLoss(fileSystem, dataFolder, names)
+      : await addLoss(fileSystem, dataFolder, verdict.loss);
   const segments = await resumeSegments(segmentsOptions, recovered, verdict);
   const tornTail: TornTail = { file: newest.path, offset: newest.end, bytes: verdict.tornBytes };
   if (tornTail.bytes > 0) {
     options.log?.('warn', 'cut off an incomplete write at the end of the log', { ...tornTail });
   }
   // The log was just migrated, or the node crashed right after creating its first segment.
-  if (!(await logHasExisted(fileSystem, dirname(folder)))) await recordLogExists(fileSystem, dirname(folder));
+  if (!(await logHasExisted(fileSystem, dataFolder))) await recordLogExists(fileSystem, dataFolder);
   return {
     segments,
     state: { hardState: image.hardState, end: image.end, batchSequence: image.batchSequence },

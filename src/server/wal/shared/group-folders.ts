@@ -27,20 +27,18 @@ export class GroupFolders {
 
   /** Makes folders that have nothing but the record of `loss`. */
   async prepare(groups: readonly GroupId[], loss: Loss | null): Promise<void> {
-    await Promise.all(
-      groups.map(async (group) => {
-        await this.empty(group);
-        // Even a folder that looked empty may have files whose removal is not durable yet.
-        await this.sync(this.pathOf(group));
-      }),
-    );
+    await Promise.all(groups.map((group) => this.empty(group)));
+    await this.syncGroups(groups);
     await this.sync(join(this.dataFolder, GROUPS_FOLDER));
     await this.sync(this.dataFolder);
     if (loss !== null) for (const group of groups) await this.addLoss(group, loss);
   }
 
-  /** Empties the folders of all other groups, which a crash has left behind. */
+  /** Empties the folders of all other groups, which a crash has left behind, and makes those of `groups` durable as they are. */
   async keepOnly(groups: readonly GroupId[]): Promise<void> {
+    // Listing creates a folder that is missing, which could not be synced.
+    await Promise.all(groups.map((group) => this.list(this.pathOf(group))));
+    await this.syncGroups(groups);
     const found = (await this.list(join(this.dataFolder, GROUPS_FOLDER))).map(Number);
     for (const group of found)
       if (Number.isInteger(group) && !groups.includes(group)) await this.empty(group);
@@ -59,6 +57,11 @@ export class GroupFolders {
 
   async addLoss(group: GroupId, loss: Loss): Promise<void> {
     await addLoss(this.fileSystem, this.pathOf(group), loss);
+  }
+
+  /** Even if this process changed nothing: a killed one may have left changes that a power failure would undo. */
+  private async syncGroups(groups: readonly GroupId[]): Promise<void> {
+    await Promise.all(groups.map((group) => this.sync(this.pathOf(group))));
   }
 
   private list(folder: string): Promise<readonly string[]> {

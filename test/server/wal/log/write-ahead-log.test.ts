@@ -6,6 +6,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { EntryKind, type HardState, LogEntry } from '../../../../src/protocols/consensus/types.js';
 import type { DiskFailureError } from '../../../../src/server/wal/errors.js';
 import { WriteAheadLog } from '../../../../src/server/wal/log/write-ahead-log.js';
+import { addLoss, forgetLoss } from '../../../../src/server/wal/loss.js';
 import { FOLDER, openOn } from '../log-model.js';
 import { killedAtEachStep, SimulatedDisk, seeded, UNSYNCED_NAMES_ARE_LOST } from '../simulated-disk.js';
 
@@ -381,5 +382,18 @@ test('a damaged last write is remembered after a kill during the start, and a po
     await (await openOn(killed, null)).wal.close();
     const { recovered } = await openOn(killed.afterPowerLoss(UNSYNCED_NAMES_ARE_LOST), null);
     expect([recovered.entries.length, recovered.loss?.of]).toEqual([0, 'tail']);
+  }
+});
+
+test('a power failure does not change what a start found of a node that was killed at the end of its recovery', async () => {
+  const disks = killedAtEachStep(async (disk) => {
+    await (await openOn(disk, null)).wal.close();
+    await addLoss(disk, '/data', { of: 'tail', reason: 'a test' });
+    return () => forgetLoss(disk, '/data');
+  });
+  for await (const disk of disks) {
+    const before = await openOn(disk, null);
+    const after = await openOn(disk.afterPowerLoss(UNSYNCED_NAMES_ARE_LOST), null);
+    expect(after.recovered.loss).toEqual(before.recovered.loss);
   }
 });

@@ -1,10 +1,15 @@
 /** The log that the groups of a node share: whatever a group was told is durable comes back, after a crash at any step. */
-import { expect, test } from 'vitest';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { newConfiguration } from '../../../../src/protocols/consensus/configuration.js';
 import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
 import { DamagedLogError } from '../../../../src/server/wal/errors.js';
+import type { FileSystem } from '../../../../src/server/wal/files/file-system.js';
+import { nodeFileSystem } from '../../../../src/server/wal/files/node-file-system.js';
 import type { GroupLog } from '../../../../src/server/wal/group-log.js';
-import { addLoss } from '../../../../src/server/wal/loss.js';
+import { addLoss, forgetLoss } from '../../../../src/server/wal/loss.js';
 import { SharedLog } from '../../../../src/server/wal/shared/shared-log.js';
 import { SnapshotFiles } from '../../../../src/server/wal/snapshots/snapshot-files.js';
 import { TEST_SEED } from '../../../seed.js';
@@ -15,9 +20,9 @@ const entry = (index: number, term: number) =>
 const textOf = (entries: Iterable<LogEntry>) =>
   [...entries].map(({ data, index, term }) => `${index}/${term}:${Buffer.from(data)}`);
 
-function openLog(fileSystem: SimulatedDisk) {
+function openLog(fileSystem: FileSystem, dataFolder = '/data') {
   return SharedLog.open({
-    dataFolder: '/data',
+    dataFolder,
     fileSystem,
     firstGroups: [1, 2],
     logOptions: (snapshot) => ({
@@ -154,6 +159,20 @@ test('every group remembers a loss after a kill during the start, and a power fa
   }
 });
 
+test('a power failure does not change what a start found of a group that was killed at the end of its recovery', async () => {
+  const disks = killedAtEachStep(async (disk) => {
+    await addLoss(disk, '/data', { of: 'tail', reason: 'a test' });
+    await (await openLog(disk)).close();
+    return () => forgetLoss(disk, '/data/groups/2');
+  });
+  const lossOn = async (disk: SimulatedDisk) =>
+    (await openGroup(await openLog(disk), disk, 2)).recovered.loss;
+  for await (const disk of disks) {
+    const found = await lossOn(disk);
+    expect(await lossOn(disk.afterPowerLoss(UNSYNCED_NAMES_ARE_LOST))).toEqual(found);
+  }
+});
+
 test('a power failure does not give a new group the snapshot of one whose removal was killed', async () => {
   const disks = killedAtEachStep(async (disk) => {
     const log = await openLog(disk);
@@ -180,6 +199,16 @@ test('a group whose snapshot is missing does not pass for an empty one', async (
   await log.close();
   for (const path of disk.files().keys()) if (path.startsWith('/data/groups/2/')) await disk.remove(path);
   await expect(openGroup(await openLog(disk), disk, 2)).rejects.toThrow(DamagedLogError);
+});
+
+test('a log opens on a real disk that lacks the empty folder of a group', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'conclave-shared-log-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await (await openLog(nodeFileSystem, folder)).close();
+  await rm(join(folder, 'groups', '2'), { recursive: true });
+  const log = await openLog(nodeFileSystem, folder);
+  expect(log.groups).toEqual([1, 2]);
+  await log.close();
 });
 
 test('a closed group does not hear of its last appends, which would make it touch files that are being deleted', async () => {
