@@ -43,7 +43,8 @@ export async function freeBasePort(count: number): Promise<number> {
   for (;;) {
     const base = ownBlock() + FIXED_PORTS + (fixedCount % FIXED_COUNT) * FIXED_STEP;
     fixedCount += 1;
-    const isFree = await requirePorts(count, base, new Set(), { forEtcd: false }).then(
+    // The ports of etcd are among those for other programs, which a test may have started first.
+    const isFree = await requirePorts(count, base, new Set(), { forEtcd: true }).then(
       () => true,
       () => false,
     );
