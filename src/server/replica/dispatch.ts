@@ -2,7 +2,7 @@
  * Decides what the engine does with the words of a client: a read, a write, a blocking command, a lock or a transaction. The sessions of a
  * node and the simulator both use it. Words have their name in upper case and have passed the checks of the catalog.
  */
-import { coversDatabases } from '../../base/resp/catalog/command-keys.js';
+import { choosesKeys, coversDatabases } from '../../base/resp/catalog/command-keys.js';
 import { isScriptCommand } from '../../base/resp/catalog/scripts.js';
 import type { CommandSpecification } from '../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
@@ -34,6 +34,8 @@ export interface WriteRequest {
   readonly command: SingleCommand;
   /** Whether it needs the interpreter or the cache of scripts. */
   readonly isScript: boolean;
+  /** Whether it shows only as it runs which keys it uses. */
+  readonly choosesKeys: boolean;
 }
 
 interface BlockingRequest {
@@ -46,6 +48,7 @@ export interface Route {
   readonly specification: CommandSpecification;
   readonly isWrite: boolean;
   readonly isScript: boolean;
+  readonly choosesKeys: boolean;
   readonly isFast: boolean;
   readonly mayBlock: boolean;
   readonly coversDatabases: boolean;
@@ -58,6 +61,7 @@ const ROUTES: ReadonlyMap<BinaryString, Route> = new Map(
       specification,
       isWrite: kind === 'write',
       isScript: isScriptCommand(name),
+      choosesKeys: isScriptCommand(name) || choosesKeys(specification.description),
       isFast: specification.flags.includes('fast'),
       mayBlock: mayBlock(name),
       coversDatabases: coversDatabases(specification.description),
@@ -97,7 +101,8 @@ export class Dispatcher {
     const route = sent.specification.name === 'SORT' ? (routeOf(command.arguments[0] ?? '') ?? sent) : sent;
     const wait = route.mayBlock ? waitOf(command) : null;
     if (wait !== null) return { type: 'blocking', wait };
-    if (route.isWrite) return { type: 'write', command, isScript: route.isScript };
+    if (route.isWrite)
+      return { type: 'write', command, isScript: route.isScript, choosesKeys: route.choosesKeys };
     // A gateway lists the keys of a database only on request, so such a read cannot take its place between writes.
     const hasKeys = this.hasOwnData || !route.coversDatabases;
     const mayBeLogged = consistency !== 'stale' && route.isFast && hasKeys;

@@ -150,6 +150,40 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
     expect(await ask(second, 'GET unseen')).toBe('2');
   });
 
+  // The gateway has not seen the source, so at first it takes it for missing, and the command does not touch the target.
+  it.each([
+    ['RPUSH source a', 'RPOPLPUSH source target'],
+    ['SADD source a', 'SMOVE source target a'],
+    ['SET source a', 'RENAME source target'],
+    ['SET source a', 'COPY source target'],
+    ['SET target a', 'MOVE target 1; SELECT 1'],
+  ])(
+    'keep a write in order with later ones on a key that depends on its data: %s; %s',
+    async (before, write) => {
+      const connection = await connectTo(cluster.nodes[0] as EtcdNode);
+      onTestFinished(() => connection.close());
+      await ask(connection, 'FLUSHALL');
+      await ask(second, before);
+      const sent = [...write.split('; '), 'SET target later'];
+      const replies = await Promise.all(sent.map((text) => ask(connection, text)));
+      expect(replies[0]).toSatisfy((reply) => Boolean(reply) && !/^(ERR|WRONGTYPE)/.test(String(reply)));
+      expect(await ask(connection, 'GET target')).toBe('later');
+    },
+  );
+
+  it('publish a message only after the write that it announces', async () => {
+    await ask(second, 'SET announced 1');
+    // This gateway has to read the key first, while the message could leave at once.
+    await Promise.all(['INCR announced', 'PUBLISH announcements announced'].map((text) => ask(first, text)));
+    const revisionOf = async (key: string): Promise<number> => {
+      const { kvs } = (await callEtcd('kv/range', { key })) as { kvs: { mod_revision: string }[] };
+      return Number(kvs[0]?.mod_revision);
+    };
+    expect(await revisionOf('conclave/pubsub/messages')).toBeGreaterThanOrEqual(
+      await revisionOf('conclave/0/announced'),
+    );
+  });
+
   it('carry out a transaction as a whole, or not at all if a watched key has changed', async () => {
     await ask(first, 'MSET a 1 b 1');
     await ask(first, 'WATCH a');

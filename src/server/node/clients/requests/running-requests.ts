@@ -23,17 +23,17 @@ type RunningType = Request['type'] | 'message';
 export class RunningRequests {
   private count = 0;
   /**
-   * The type of the running requests: reads, writes (including reads that follow them), messages of a cluster with
-   * shards, or one that runs alone.
+   * The type of the running requests: reads, writes (including reads that follow them), messages that no log
+   * orders with writes, or one that runs alone.
    */
   private type: RunningType = 'read';
   /** The term in which the log keeps the order of all running writes; null if there is no such term. */
   private orderedTerm: Term | null = null;
 
-  private readonly hasShards: boolean;
+  private readonly hasOneLog: boolean;
 
   constructor(private readonly engine: Engine) {
-    this.hasShards = engine.shards !== null;
+    this.hasOneLog = engine.hasOwnLog && engine.shards === null;
   }
 
   /** Nothing may start until the running request is answered. */
@@ -64,12 +64,12 @@ export class RunningRequests {
     if (type !== 'free') this.count -= 1;
   }
 
-  /** Only one log orders a script with other writes. Other engines order by key, and a script may use any. */
+  /** An engine without a log of its own orders writes by their keys, so it cannot place one whose keys are not known beforehand. */
   private typeOf(request: Request): RunningType {
-    // With shards, messages have a log of their own. One that announces a write must not arrive before it.
-    if (this.hasShards && request.type === 'write' && isPublishing(request.command.arguments[0] ?? ''))
+    // A message that announces a write must not arrive before it. With shards, messages have their own log, and in etcd their own key.
+    if (!this.hasOneLog && request.type === 'write' && isPublishing(request.command.arguments[0] ?? ''))
       return 'message';
-    const isUnordered = request.type === 'write' && request.isScript && !this.engine.hasOwnLog;
+    const isUnordered = request.type === 'write' && request.choosesKeys && !this.engine.hasOwnLog;
     return isUnordered ? 'alone' : request.type;
   }
 
