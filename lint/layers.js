@@ -25,6 +25,7 @@ const LAYERS = {
   contracts: {
     versions: PURE,
     faults: PURE,
+    journal: NODE,
     recording: PURE,
     report: PURE,
     trace: PURE,

@@ -26,6 +26,15 @@ export class Random {
     for (let round = 0; round < 16; round += 1) this.next();
   }
 
+  /** Another generator that is given this state continues with the same numbers. */
+  get state(): readonly number[] {
+    return [this.a, this.b, this.c, this.counter];
+  }
+
+  set state([a = 0, b = 0, c = 0, counter = 0]: readonly number[]) {
+    Object.assign(this, { a, b, c, counter });
+  }
+
   /** An independent generator with the same seed. */
   stream(name: string): Random {
     return new Random(this.seed, name);

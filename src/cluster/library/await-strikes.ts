@@ -3,10 +3,10 @@ import { UserError, usageError } from '../../base/errors/user-error.js';
 import { poll } from '../../base/system/poll.js';
 import { formatCount } from '../../base/text/count.js';
 import { durationText } from '../../base/text/duration.js';
-import { type Strike, strikesIn } from '../../contracts/faults/journal.js';
+import type { Strike } from '../../contracts/faults/journal.js';
 import { type ClusterFault, type FaultControl, isSameFault } from '../api/faults/fault-control.js';
 
-/** Resolves with all strikes so far, once there are `count`. Throws `NOT_STRUCK` after the time, or as soon as the fault has ended. */
+/** Resolves with the first strikes, once there are `count`. Throws `NOT_STRUCK` after the time, or as soon as the fault has ended. */
 export async function awaitStrikes(
   control: Pick<FaultControl, 'journal' | 'list'>,
   fault: ClusterFault,
@@ -22,12 +22,10 @@ export async function awaitStrikes(
     );
   return poll({ timeoutMs }, async ({ isOver }) => {
     const hasEnded = !(await control.list()).some((other) => isSameFault(other, fault));
-    const records = await control.journal(fault);
-    const strikes = strikesIn(records);
-    if (strikes.length >= count) return strikes;
+    const { details, matched, strikes } = await control.journal(fault);
+    if (strikes >= count) return details;
     if (!isOver && !hasEnded) return undefined;
-    const outcome = strikes.length === 0 ? 'never struck' : `struck only ${strikes.length} of ${count} times`;
-    const matched = records.filter(({ type }) => type === 'match').length;
+    const outcome = strikes === 0 ? 'never struck' : `struck only ${strikes} of ${count} times`;
     throw new UserError(
       'NOT_STRUCK',
       `${name} ${outcome} ${hasEnded ? 'before it ended' : `within ${durationText(timeoutMs)}`}: ${formatCount(matched, 'command')} matched.`,

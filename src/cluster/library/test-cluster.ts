@@ -145,7 +145,7 @@ export interface TestCluster extends ClusterAccess {
    */
   failNext(match: string, effect: CommandEffect, options?: FailOptions): Promise<string>;
   /**
-   * Resolves once a fault of `failNext` or `fault('command', …)` has struck, with all its strikes so far. Rejects with `NOT_STRUCK` if
+   * Resolves once a fault of `failNext` or `fault('command', …)` has struck, with its first 1,000 strikes. Rejects with `NOT_STRUCK` if
    * the time is over or the fault has ended before that.
    */
   waitForStrike(fault: string, options?: StrikeOptions): Promise<readonly Strike[]>;

@@ -9,6 +9,9 @@ import type { Sharding } from '../shards/slots.js';
  * expected.
  */
 export const PROCESS_FILE = 'process.json';
+/** Also in the folder of a node. */
+export const CONFIGURATION_FILE = 'node.json';
+export const LOG_FILE = 'node.log';
 
 /** Next to the configuration of a node that runs an etcd process: the settings of that, in the format of etcd. */
 export const ETCD_FILE = 'etcd.json';
@@ -42,6 +45,8 @@ export type { MemberAddress };
 export interface NodeConfiguration {
   /** Format of this file. A node rejects versions that it does not know. */
   readonly version: number;
+  /** The version of fault journals that the node writes. Only the other nodes read it; earlier releases leave it out. */
+  readonly faultJournal?: number;
   readonly clusterName: string;
   /** Random, created once per cluster: keeps nodes of different clusters apart. */
   readonly clusterId: string;

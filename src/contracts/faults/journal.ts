@@ -1,9 +1,18 @@
 /**
  * The journal of a fault holds what must be the same for the whole cluster, such as the number of commands that have matched. It
- * is one file with a line of JSON for each record. Nodes only append to it, so they agree on the order without locks, and also
- * after a restart. The tools read it.
+ * has a line of JSON for each record. Nodes only append to it, so they agree on the order without locks, and also after a restart.
+ * The tools read it.
+ *
+ * To stay small, a journal moves from one file, a _segment_, to the next:
+ *
+ * 1. A node that finds the segment full appends a seal. Records after the first seal do not count.
+ * 2. Any node that reads the seal creates the next segment, unless that exists. Its first line is the summary of all records before the
+ *    seal, which is the same on every node. Older segments are then deleted.
+ * 3. A node reads back each record that it appends. If the record came after the seal, the node appends it to the next segment.
+ *
+ * No node waits for another, so any of them may be paused or killed at any step.
  */
-import type { RepeatRecord } from './repeats.js';
+import type { RepeatRecord, Repeats } from './repeats.js';
 import type { SavedFault } from './saved-fault.js';
 
 /** In the folder of the cluster, under a name that no node can have. */
@@ -24,39 +33,30 @@ export interface Strike {
   readonly keys: readonly string[];
 }
 
+/** What a fault has done so far. */
+export interface FaultReport {
+  readonly matched: number;
+  readonly strikes: number;
+  /** The first strikes. */
+  readonly details: readonly Strike[];
+  readonly repeats: Repeats;
+}
+
 export type JournalRecord =
   /** Since the last failover, the master has been sent the script with this SHA1. */
   | { readonly type: 'script'; readonly sha: string }
-  /** A command has matched. `by` is unique, so that the node finds its own record. */
-  | { readonly type: 'match'; readonly by: string }
+  /** A command has matched. */
+  | { readonly type: 'match' }
+  | { readonly type: 'seal' }
   | ({ readonly type: 'strike' } & Strike)
   | RepeatRecord;
 
-/** Names sort by the start of their faults. */
+/** The name of the first segment, with which those of the others begin. Names sort by the start of their faults. */
 export function journalFileName({ id, sinceMs }: FaultIdentity): string {
   return `${sinceMs}-${id}.ndjson`;
 }
 
-export function encodeRecord(record: JournalRecord): string {
-  return `${JSON.stringify(record)}\n`;
-}
-
-/** Leaves out a line that is still being written, or that a full disk has cut short. */
-export function decodeRecords(text: string): readonly JournalRecord[] {
-  return text
-    .split('\n')
-    .slice(0, -1)
-    .flatMap((line): JournalRecord[] => {
-      try {
-        return [Object(JSON.parse(line))];
-      } catch {
-        return [];
-      }
-    });
-}
-
-export function strikesIn(records: readonly JournalRecord[]): readonly Strike[] {
-  return records
-    .filter((record) => record.type === 'strike')
-    .map(({ atMs, command, keys, node }) => ({ atMs, node, command, keys }));
+/** `writer` is unique, so that a node finds its own record. */
+export function encodeRecord(record: JournalRecord, writer: string): string {
+  return `${JSON.stringify({ ...record, writer })}\n`;
 }

@@ -30,34 +30,73 @@ export interface Repeats {
   readonly identical: number;
 }
 
-/** `records`: the journal of a fault. */
-export function repeatsIn(records: readonly (RepeatRecord | { readonly type: string })[]): Repeats {
-  const counts = new Map<string, number>();
+/** A client retries soon, so it is enough to remember this many struck requests, and as many others. */
+const REQUESTS_MAX = 10_000;
+/** Each sending answers one that waits, so only simultaneous strikes on several nodes leave more than one. */
+const WAITING_MAX = 16;
+
+type Outcome = Pick<Sending, 'changedData' | 'script'>;
+
+export interface SavedRepeats {
+  readonly totals: readonly [sent: number, applied: number, identical: number];
+  readonly struck: readonly (readonly [string, readonly Outcome[]])[];
+  readonly others: readonly (readonly [string, number])[];
+}
+
+export class RepeatCounter {
+  readonly totals: Record<keyof Repeats, number>;
   /** For each struck request, its sendings that have no repeat yet, oldest first. */
-  const open = new Map<string, Sending[]>();
-  let sent = 0;
-  let applied = 0;
-  for (const record of records) {
-    if (!('request' in record)) continue;
-    const { request } = record;
-    const waiting = open.get(request);
-    if (record.type === 'unanswered') {
-      if (waiting === undefined) open.set(request, [record]);
-      else waiting.push(record);
-      continue;
-    }
-    counts.set(request, (counts.get(request) ?? 0) + 1);
-    const first = waiting?.shift();
-    if (first === undefined || record.isFollowUp) continue;
-    sent += 1;
-    if (first.changedData && record.changedData && !recognisesDuplicate(first, record)) applied += 1;
+  readonly struck: Map<string, Outcome[]>;
+  /** How often each of the other requests was sent. */
+  private readonly others: Map<string, number>;
+
+  constructor(saved: SavedRepeats = { totals: [0, 0, 0], struck: [], others: [] }) {
+    const [sent, applied, identical] = saved.totals;
+    this.totals = { sent, applied, identical };
+    this.struck = new Map(saved.struck.map(([request, waiting]) => [request, waiting.map(outcomeOf)]));
+    this.others = new Map(saved.others);
   }
-  const identical = [...open.keys()].reduce((sum, request) => sum + (counts.get(request) ?? 0), 0);
-  return { sent, applied, identical };
+
+  saved(): SavedRepeats {
+    const { applied, identical, sent } = this.totals;
+    return { totals: [sent, applied, identical], struck: [...this.struck], others: [...this.others] };
+  }
+
+  add(record: RepeatRecord): void {
+    const { others, struck, totals } = this;
+    const { request } = record;
+    const waiting = struck.get(request);
+    const sendings = others.get(request) ?? 0;
+    // A request that is deleted and set again becomes the newest of its map.
+    others.delete(request);
+    if (record.type === 'unanswered') {
+      totals.identical += sendings;
+      struck.delete(request);
+      struck.set(request, [...(waiting ?? []), outcomeOf(record)].slice(-WAITING_MAX));
+      forgetOldest(struck, REQUESTS_MAX);
+    } else if (waiting === undefined) forgetOldest(others.set(request, sendings + 1), REQUESTS_MAX);
+    else {
+      totals.identical += 1;
+      const first = waiting.shift();
+      if (first === undefined || record.isFollowUp) return;
+      totals.sent += 1;
+      if (first.changedData && record.changedData && !recognisesDuplicate(first, record)) totals.applied += 1;
+    }
+  }
+}
+
+/** Keeps at least the newest `count` keys. It deletes in batches, because finding the oldest key is slow after many deletions. */
+export function forgetOldest(keys: Map<string, unknown> | Set<string>, count: number): void {
+  if (keys.size <= 1.1 * count) return;
+  for (const key of [...keys.keys()].slice(0, -count)) keys.delete(key);
+}
+
+function outcomeOf({ changedData, script }: Outcome): Outcome {
+  return { changedData, ...(script && { script }) };
 }
 
 /** A script that recognises a duplicate may still take note of it, as BullMQ's do. It then writes fewer keys, and answers alike. */
-function recognisesDuplicate({ script: first }: Sending, { script: repeat }: Sending): boolean {
-  if (first === undefined || repeat === undefined) return false;
+function recognisesDuplicate({ script: first }: Outcome, { script: repeat }: Outcome): boolean {
+  if (!first || !repeat) return false;
   return repeat.keysWritten < first.keysWritten && repeat.reply === first.reply;
 }

@@ -36,6 +36,8 @@ export const FORMATS = {
   endpoint: { version: 2, title: 'endpoint', code: 'HOME_TOO_NEW' },
   /** Faults of links, disks, clocks and connections are still written as version 1. */
   fault: { version: 2, title: 'fault', code: 'HOME_TOO_NEW' },
+  /** Version 1 is one file. Version 2 adds further segments, which have the version in their names. A newer one needs a newer `fault`. */
+  faultJournal: { version: 2, title: 'fault journal', code: 'HOME_TOO_NEW' },
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
   /** Version 1 has only strings. */
   backup: { version: 2, title: 'backup', code: 'BACKUP_TOO_NEW' },

@@ -2,17 +2,20 @@
  * The program of one node: `main.js <configuration file>`. Exits with code 0 after SIGTERM or when the node
  * was removed from its cluster, otherwise with 1.
  */
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import {
   FAULTS_SIGNAL,
+  LOG_FILE,
   type NodeConfiguration,
   REMOVED_CODE,
 } from '../../contracts/configuration/configuration.js';
 import { asFatal, FatalError } from './fatal-error.js';
 import { ClusterNode } from './node.js';
-import { type NodeLog, openLog } from './node-log.js';
+import { type NodeLog, openLog, rotateLog } from './node-log.js';
 import { markAsStopping } from './process-file.js';
 import { readConfiguration } from './read-configuration.js';
+
+const LOG_CHECK_MS = 5000;
 
 function end(log: NodeLog, error: unknown): never {
   const fatal = asFatal(error);
@@ -64,6 +67,7 @@ async function run(): Promise<void> {
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);
   await node.start();
+  setInterval(rotateLog, LOG_CHECK_MS, join(dirname(process.argv[2] ?? ''), LOG_FILE)).unref();
 }
 
 await run();

@@ -49,6 +49,7 @@ import { ClusterVersion } from './peers/cluster-version.js';
 import { OWN_OFFER } from './peers/handshake/offer.js';
 import { PeerTransport } from './peers/peer-transport.js';
 import { DEFAULT_TRANSPORT_LIMITS } from './peers/transport-options.js';
+import { hasFirstJournalWriter } from './process-file.js';
 
 const RUN_ID_BYTES = 20;
 
@@ -119,9 +120,10 @@ export class ClusterNode {
     });
     this.clusterVersion = new ClusterVersion(configuration.dataFolder, log);
     this.transport = this.createTransport();
-    const journalsFolder = join(folder, '..', JOURNALS_FOLDER);
-    this.commandFaults = new CommandFaults({ node: configuration.nodeId, journalsFolder, log });
-    this.redisFaults = new RedisFaults(journalsFolder, log, (loss) => this.parts?.clients.loseServer(loss));
+    const maySeal = (): boolean => !hasFirstJournalWriter(join(folder, '..'));
+    const journals = { journalsFolder: join(folder, '..', JOURNALS_FOLDER), log, maySeal };
+    this.commandFaults = new CommandFaults({ node: configuration.nodeId, ...journals });
+    this.redisFaults = new RedisFaults(journals, (loss) => this.parts?.clients.loseServer(loss));
     this.faults = new NodeFaults({
       node: configuration.nodeId,
       folder: join(folder, FAULTS_FOLDER),

@@ -1,7 +1,9 @@
-/** Marks a node that stops by itself in the file that says which process runs as the node. */
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+/** The files that say which process runs as a node. */
+
+import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { PROCESS_FILE } from '../../contracts/configuration/configuration.js';
+import { isProcessIdentity, stateOf } from '../../base/process/process-identity.js';
+import { CONFIGURATION_FILE, PROCESS_FILE } from '../../contracts/configuration/configuration.js';
 
 /**
  * From now on, the end of this process does not count as a crash, and commands that need the node wait for that end to start it
@@ -21,6 +23,16 @@ export function markAsStopping(configurationFile: string, pid: number): void {
     // The disk is full, or read-only. Without the file, no process is expected.
     removeQuietly(file);
   }
+}
+
+/** Whether a node of the cluster, running or paused, knows only version 1 of fault journals. Gateways to etcd have no peers to ask. */
+export function hasFirstJournalWriter(clusterFolder: string): boolean {
+  return readdirSync(clusterFolder).some((node) => {
+    const configuration = readRecorded(join(clusterFolder, node, CONFIGURATION_FILE));
+    if (configuration === null || 'faultJournal' in configuration) return false;
+    const identity = readRecorded(join(clusterFolder, node, PROCESS_FILE));
+    return isProcessIdentity(identity) && stateOf(identity) !== 'ended';
+  });
 }
 
 function removeQuietly(file: string): void {

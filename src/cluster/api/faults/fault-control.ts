@@ -1,7 +1,7 @@
 /** Faults of a cluster: they outlast the command that began them, and a restart of the nodes. */
 
 import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
-import type { FaultIdentity, JournalRecord } from '../../../contracts/faults/journal.js';
+import type { FaultIdentity, FaultReport } from '../../../contracts/faults/journal.js';
 import type { Repeats } from '../../../contracts/faults/repeats.js';
 
 /** A fault in force, as `fault list --json` prints it. */
@@ -44,8 +44,8 @@ export interface FaultControl {
   begin(plan: FaultPlan): Promise<ClusterFault>;
   /** In the order in which they began. */
   list(): Promise<readonly ClusterFault[]>;
-  /** What the nodes have noted about a fault, also one that has ended recently. See `strikesIn`. */
-  journal(fault: FaultIdentity): Promise<readonly JournalRecord[]>;
+  /** What the nodes have noted about a fault, also one that has ended recently. */
+  journal(fault: FaultIdentity): Promise<FaultReport>;
   /** Returns the faults that it ended. */
   heal(choice: HealChoice): Promise<readonly ClusterFault[]>;
 }

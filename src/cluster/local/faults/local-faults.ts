@@ -8,7 +8,7 @@ import { COMMON_COMMANDS_VERSION } from '../../../base/resp/catalog/description.
 import { pollUntil } from '../../../base/system/poll.js';
 import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../contracts/configuration/configuration.js';
 import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
-import { type FaultIdentity, type JournalRecord, strikesIn } from '../../../contracts/faults/journal.js';
+import type { FaultIdentity, FaultReport } from '../../../contracts/faults/journal.js';
 import {
   isForEveryNode,
   isOfFirstFormat,
@@ -16,7 +16,6 @@ import {
   needsOwnData,
 } from '../../../contracts/faults/node-fault.js';
 import { sidesOf } from '../../../contracts/faults/partition-sides.js';
-import { repeatsIn } from '../../../contracts/faults/repeats.js';
 import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -68,7 +67,7 @@ export class LocalFaults implements FaultControl {
         writeFault(this.home, this.record.name, node, saved);
       }
       this.remove(replaced);
-      removeOldJournals(this.home, this.record.name, before);
+      removeOldJournals(this.home, this.record.name, [...before, { id, sinceMs }]);
       await this.apply([...nodes, ...replaced.map(({ node }) => node)]);
       return this.describe({ id, text, nodes, sinceMs, untilMs }, all, partsAt);
     });
@@ -78,7 +77,7 @@ export class LocalFaults implements FaultControl {
     return this.grouped(this.read());
   }
 
-  async journal(fault: FaultIdentity): Promise<readonly JournalRecord[]> {
+  async journal(fault: FaultIdentity): Promise<FaultReport> {
     return readJournal(this.home, this.record.name, fault);
   }
 
@@ -89,7 +88,9 @@ export class LocalFaults implements FaultControl {
       const healed = all.filter(({ id }) => concerned.includes(id) && (ids?.includes(id) ?? true));
       this.remove(healed);
       await this.apply(healed.map(({ node }) => node));
-      return this.grouped(healed);
+      const described = this.grouped(healed);
+      removeOldJournals(this.home, this.record.name, this.read());
+      return described;
     });
   }
 
@@ -129,9 +130,9 @@ export class LocalFaults implements FaultControl {
   ): Pick<ClusterFault, 'strikes' | 'repeats'> {
     const effect = parts.find((part) => part.of === 'commands')?.rule.effect.type;
     if (effect === undefined) return {};
-    const records = readJournal(this.home, this.record.name, fault);
+    const { repeats, strikes } = readJournal(this.home, this.record.name, fault);
     const mayBeRepeated = effect === 'lose-reply' || effect === 'delay';
-    return { strikes: strikesIn(records).length, ...(mayBeRepeated && { repeats: repeatsIn(records) }) };
+    return { strikes, ...(mayBeRepeated && { repeats }) };
   }
 
   private read(): readonly FaultAtNode[] {

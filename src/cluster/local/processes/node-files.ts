@@ -7,7 +7,7 @@ import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/p
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import { ETCD_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
-import { versionFor } from '../../../contracts/versions/formats.js';
+import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
 import { type ClusterRecord, foundersOf, nodeDataFolder } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { nodeLimits } from '../registry/node-limits.js';
@@ -21,6 +21,7 @@ import { countMemoryKills } from './memory-kills.js';
 export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: string): void {
   const configuration: NodeConfiguration = {
     version: versionFor('node', record),
+    faultJournal: FORMATS.faultJournal.version,
     clusterName: record.name,
     clusterId: record.clusterId,
     clusterSecret: record.clusterSecret,

@@ -1,15 +1,10 @@
 /** The files in which the nodes keep their faults; see `contracts/faults/saved-fault.ts`. */
 
-import { readFileSync } from 'node:fs';
+import { lstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
-import {
-  decodeRecords,
-  type FaultIdentity,
-  type JournalRecord,
-  journalFileName,
-} from '../../../contracts/faults/journal.js';
+import { type FaultIdentity, type FaultReport, journalFileName } from '../../../contracts/faults/journal.js';
 import { describeNodeFault, isForEveryNode } from '../../../contracts/faults/node-fault.js';
 import {
   decodeFault,
@@ -18,6 +13,8 @@ import {
   faultIdOf,
   type SavedFault,
 } from '../../../contracts/faults/saved-fault.js';
+import { JournalSegment } from '../../../contracts/journal/journal-segment.js';
+import { JournalSummary } from '../../../contracts/journal/journal-summary.js';
 import { withFormatErrors } from '../../../contracts/versions/file-format.js';
 import type { Home } from './home.js';
 import { ifPresent, listFolder } from './presence.js';
@@ -26,6 +23,8 @@ import { writeWhole } from './write-whole.js';
 
 /** So many journals outlast their faults, for reports and for tests that ask afterwards. */
 const ENDED_JOURNALS_MAX = 64;
+/** For all of them together. One of version 2 always fits. */
+const ENDED_JOURNALS_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The faults of a node that have not ended, whether it runs or not. */
 export function readFaults(home: Home, cluster: string, node: string): readonly SavedFault[] {
@@ -68,18 +67,37 @@ export function removeFault(home: Home, cluster: string, node: string, id: strin
   withFileErrors(file, () => remove(file));
 }
 
-/** Empty if no node has written to it. */
-export function readJournal(home: Home, cluster: string, fault: FaultIdentity): readonly JournalRecord[] {
+/** Counts what can be read, and never throws: a fault must be listed and healed whatever has happened to its journal. */
+export function readJournal(home: Home, cluster: string, fault: FaultIdentity): FaultReport {
   const file = join(home.faultJournalsFolder(cluster), journalFileName(fault));
-  return decodeRecords(ifPresent(file, () => readFileSync(file, 'utf8')) ?? '');
+  let segment: JournalSegment | undefined;
+  try {
+    segment = JournalSegment.openNewest(file, 'read', null);
+    segment.read();
+  } catch {
+    // Either no node has created it yet, or the nodes log the same error.
+  }
+  segment?.close();
+  return (segment?.summary ?? new JournalSummary(null)).report;
 }
 
+/** Of the faults that have ended, it keeps the journals that were written last. */
 export function removeOldJournals(home: Home, cluster: string, inForce: readonly FaultIdentity[]): void {
   const folder = home.faultJournalsFolder(cluster);
   const needed = inForce.map(journalFileName);
-  const ended = listFolder(folder).filter((name) => !needed.includes(name));
-  for (const name of ended.sort().slice(0, -ENDED_JOURNALS_MAX))
-    withFileErrors(folder, () => remove(join(folder, name)));
+  try {
+    const ended = listFolder(folder)
+      .filter((name) => !needed.some((first) => name.startsWith(first)))
+      .map((name) => ({ name, status: lstatSync(join(folder, name)) }))
+      .sort((one, other) => other.status.mtimeMs - one.status.mtimeMs);
+    let bytesLeft = ENDED_JOURNALS_BYTES_MAX;
+    for (const [place, { name, status }] of ended.entries()) {
+      if (place < ENDED_JOURNALS_MAX && status.size <= bytesLeft) bytesLeft -= status.size;
+      else remove(join(folder, name));
+    }
+  } catch {
+    // This must not keep a fault from beginning or ending, and the next change of faults tries again.
+  }
 }
 
 /** Null if the node has just removed it. */

@@ -5,7 +5,12 @@ import { realpathSync } from 'node:fs';
 import { homedir, tmpdir, userInfo } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
-import { FAULTS_FOLDER, PROCESS_FILE } from '../../../contracts/configuration/configuration.js';
+import {
+  CONFIGURATION_FILE,
+  FAULTS_FOLDER,
+  LOG_FILE,
+  PROCESS_FILE,
+} from '../../../contracts/configuration/configuration.js';
 import { JOURNALS_FOLDER } from '../../../contracts/faults/journal.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 
@@ -66,7 +71,7 @@ export class Home {
   }
 
   nodeConfigurationFile(cluster: string, node: string): string {
-    return join(this.nodeFolder(cluster, node), 'node.json');
+    return join(this.nodeFolder(cluster, node), CONFIGURATION_FILE);
   }
 
   nodeProcessFile(cluster: string, node: string): string {
@@ -78,7 +83,7 @@ export class Home {
   }
 
   nodeLogFile(cluster: string, node: string): string {
-    return join(this.nodeFolder(cluster, node), 'node.log');
+    return join(this.nodeFolder(cluster, node), LOG_FILE);
   }
 
   ephemeralFolder(cluster: string): string {

@@ -1,66 +1,144 @@
 /** This node's access to the journal of one fault; see `contracts/faults/journal.ts`. */
-import { closeSync, existsSync, mkdirSync, openSync, readSync, writeSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { decodeRecords, encodeRecord, type JournalRecord } from '../../../contracts/faults/journal.js';
+import { randomBytes } from 'node:crypto';
+import { existsSync, linkSync, mkdirSync, readdirSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { encodeRecord, type JournalRecord } from '../../../contracts/faults/journal.js';
+import {
+  JournalSegment,
+  newestSegment,
+  segmentFile,
+  segmentNumberOf,
+} from '../../../contracts/journal/journal-segment.js';
+import { JournalSummary, type StrikeChoice } from '../../../contracts/journal/journal-summary.js';
 import type { NodeLog } from '../node-log.js';
 
-const LINE_FEED = 10;
-/** More than any record has. */
-const chunk = Buffer.allocUnsafeSlow(64 * 1024);
+/** A node that has had no clients reads this much in one turn. */
+const RECORD_BYTES_MAX = 1024 * 1024;
+const APPEND_ATTEMPTS_MAX = 100;
+
+export interface JournalOptions {
+  /** See `JOURNALS_FOLDER`. */
+  readonly journalsFolder: string;
+  readonly log: Pick<NodeLog, 'warn'>;
+  /** False while a node runs that knows only the first segment. */
+  readonly maySeal: () => boolean;
+}
 
 /** All methods are synchronous, so that a request is decided in its turn. After an error of the disk they do nothing. */
 export class FaultJournal {
-  private descriptor: number | null = null;
-  private readBytes = 0;
+  /** The records of all nodes, as far as this one has read them. */
+  summary: JournalSummary;
+  private readonly file: string;
+  private readonly writer = randomBytes(6).toString('hex');
+  private segment: JournalSegment | null = null;
   private isClosed = false;
 
-  /** `seen` gets every record once, of all nodes, in the order of the file. */
+  /** Reads the journal at once: a long one of version 1 then delays the start of a node, and not its heartbeats. */
   constructor(
-    private readonly file: string,
-    private readonly log: NodeLog,
-    private readonly seen: (record: JournalRecord) => void,
-  ) {}
-
-  /** When it returns, `seen` has got the record and all before it. */
-  append(record: JournalRecord): void {
-    this.access((descriptor) => writeSync(descriptor, encodeRecord(record)));
+    readonly name: string,
+    private readonly choice: StrikeChoice | null,
+    private readonly options: JournalOptions,
+  ) {
+    this.file = join(options.journalsFolder, name);
+    this.summary = new JournalSummary(choice);
     this.catchUp();
+  }
+
+  /** When it returns, `summary` has the record and all before it. True for a match that is to be struck. */
+  append(record: JournalRecord): boolean {
+    return this.access(() => {
+      for (let attempt = 0; attempt < APPEND_ATTEMPTS_MAX; attempt += 1) {
+        const segment = this.current();
+        const isStruck = this.write(segment, record);
+        if (isStruck !== null) return isStruck;
+        // The record came after a seal, or the file is damaged. What this node has read so far is still right.
+        if (segment.isSealed || !this.options.maySeal()) continue;
+        this.write(segment, { type: 'seal' });
+        segment.isSealed = true;
+      }
+      throw new Error('The journal does not keep its records.');
+    });
   }
 
   /** Reads what the nodes have appended since the last call. */
   catchUp(): void {
-    this.access((descriptor) => {
-      for (;;) {
-        const bytes = chunk.subarray(0, readSync(descriptor, chunk, 0, chunk.length, this.readBytes));
-        const end = bytes.lastIndexOf(LINE_FEED) + 1;
-        this.readBytes += end;
-        for (const record of decodeRecords(bytes.toString('utf8', 0, end))) this.seen(record);
-        if (end === 0 || bytes.length < chunk.length) return;
-      }
+    this.access(() => {
+      this.segment?.read();
+      this.current();
+      return true;
     });
   }
 
   close(): void {
-    if (this.descriptor !== null) closeSync(this.descriptor);
-    this.descriptor = null;
+    this.leaveSegment();
     this.isClosed = true;
   }
 
-  private access(action: (descriptor: number) => void): void {
-    if (this.isClosed) return;
+  private access(action: () => boolean): boolean {
+    if (this.isClosed) return false;
     try {
-      this.descriptor ??= this.open();
-      action(this.descriptor);
+      return action();
     } catch (error) {
-      this.log.warn({ err: error, file: this.file }, 'could not use the journal of an injected fault');
+      this.options.log.warn(
+        { err: error, file: this.file },
+        'could not use the journal of an injected fault',
+      );
       this.close();
+      return false;
     }
   }
 
-  private open(): number {
-    const folder = dirname(this.file);
+  private write(segment: JournalSegment, record: JournalRecord): boolean | null {
+    writeSync(segment.descriptor, encodeRecord(record, this.writer));
+    const own = segment.read(this.writer);
+    this.summary = segment.summary;
+    return own;
+  }
+
+  /** The segment to append to, as far as this node has read. */
+  private current(): JournalSegment {
+    for (;;) {
+      const segment = this.segment ?? this.open();
+      this.summary = segment.summary;
+      if (!segment.isSealed && segment.recordBytes >= RECORD_BYTES_MAX && this.options.maySeal())
+        this.write(segment, { type: 'seal' });
+      if (!segment.isSealed) return segment;
+      this.create(segment.number + 1);
+      this.leaveSegment();
+    }
+  }
+
+  private open(): JournalSegment {
+    const folder = this.options.journalsFolder;
     // Another node may create the folder at the same moment. That of a deleted cluster must not come back.
     if (existsSync(dirname(folder))) mkdirSync(folder, { recursive: true, mode: 0o700 });
-    return openSync(this.file, 'a+', 0o600);
+    const segment = JournalSegment.openNewest(this.file, 'append', this.choice);
+    this.segment = segment;
+    segment.read();
+    for (const name of readdirSync(folder)) {
+      const number = segmentNumberOf(this.file, name);
+      if (number !== null && number < segment.number) rmSync(join(folder, name), { force: true });
+    }
+    return segment;
+  }
+
+  /** A link makes the segment appear with its whole summary, and fails if another node was faster. */
+  private create(number: number): void {
+    if (newestSegment(this.file) >= number) return;
+    const file = segmentFile(this.file, number);
+    const draft = `${file}.draft-${this.writer}`;
+    try {
+      writeFileSync(draft, this.summary.encode(), { mode: 0o600 });
+      linkSync(draft, file);
+    } catch (error) {
+      if (newestSegment(this.file) < number) throw error;
+    } finally {
+      rmSync(draft, { force: true });
+    }
+  }
+
+  private leaveSegment(): void {
+    this.segment?.close();
+    this.segment = null;
   }
 }

@@ -1,8 +1,6 @@
 /** The failures of Redis that this node imitates. `clients/strikes/redis-failures.ts` has what they do to a connection. */
-import { join } from 'node:path';
-import { type JournalRecord, journalFileName } from '../../../contracts/faults/journal.js';
-import type { NodeLog } from '../node-log.js';
-import { FaultJournal } from './fault-journal.js';
+import { journalFileName } from '../../../contracts/faults/journal.js';
+import { FaultJournal, type JournalOptions } from './fault-journal.js';
 import type { FaultInForce } from './node-faults.js';
 
 /** A blocked client sends nothing, so its node must look for a failover that a command on another node has caused. */
@@ -27,10 +25,9 @@ export class RedisFaults {
   private readonly failovers = new Map<string, Failovers>();
   private timer: NodeJS.Timeout | null = null;
 
-  /** `journalsFolder`: see `JOURNALS_FOLDER`. `lost` is called when the open connections are to lose their server. */
+  /** `lost` is called when the open connections are to lose their server. */
   constructor(
-    private readonly journalsFolder: string,
-    private readonly log: NodeLog,
+    private readonly options: JournalOptions,
     private readonly lost: (loss: ServerLoss) => void,
   ) {}
 
@@ -44,11 +41,11 @@ export class RedisFaults {
     this.isActive = faults.length > 0;
     this.loading = null;
     this.closesUnknown = false;
-    for (const [name, { journal }] of this.failovers) {
+    for (const [name, failovers] of this.failovers) {
       if (this.names.has(name)) continue;
       // Other nodes have shown its last failover, so this one must, too.
-      journal.catchUp();
-      journal.close();
+      failovers.catchUp();
+      failovers.journal.close();
       this.failovers.delete(name);
     }
     for (const fault of faults) this.use(fault, !before.has(journalFileName(fault)));
@@ -59,7 +56,7 @@ export class RedisFaults {
 
   /** Carries out the failovers that commands have caused since the last call, on any node. */
   catchUp(): void {
-    for (const { isByCommand, journal } of this.failovers.values()) if (isByCommand) journal.catchUp();
+    for (const each of this.failovers.values()) if (each.isByCommand) each.catchUp();
   }
 
   /** Whether a failover has made the master forget the script with this SHA1, in lower case. */
@@ -87,9 +84,10 @@ export class RedisFaults {
     const name = journalFileName(fault);
     // A connection is accepted only after `catchUp`, so all that are open by then are older than the failover.
     const struck = (): void => this.lost({ atMs: Number.POSITIVE_INFINITY, closes: false });
+    const rule = fault.of === 'commands' ? fault.rule : null;
     this.failovers.set(
       name,
-      new Failovers(join(this.journalsFolder, name), this.log, fault.of === 'commands', struck),
+      new Failovers(new FaultJournal(name, rule, this.options), rule !== null, struck),
     );
   }
 }
@@ -99,30 +97,25 @@ export class RedisFaults {
  * still knows them. The journal lists those that the new one has been sent.
  */
 class Failovers {
-  readonly journal: FaultJournal;
-  /** Null before the first failover. */
-  private scripts: Set<string> | null;
+  /** The strikes that this node has carried out. */
+  private strikes = 0;
 
   constructor(
-    file: string,
-    log: NodeLog,
+    readonly journal: FaultJournal,
     readonly isByCommand: boolean,
     private readonly struck: () => void,
-  ) {
-    this.scripts = isByCommand ? null : new Set();
-    this.journal = new FaultJournal(file, log, (record) => this.replay(record));
+  ) {}
+
+  catchUp(): void {
+    this.journal.catchUp();
+    const before = this.strikes;
+    this.strikes = this.journal.summary.strikes;
+    if (this.strikes > before) this.struck();
   }
 
   hasForgotten(sha: string): boolean {
-    if (this.scripts === null || this.scripts.has(sha)) return false;
-    this.journal.catchUp();
-    return !this.scripts.has(sha);
-  }
-
-  private replay(record: JournalRecord): void {
-    if (record.type === 'script') this.scripts?.add(record.sha);
-    if (record.type !== 'strike') return;
-    this.scripts = new Set();
-    this.struck();
+    if ((this.isByCommand && this.strikes === 0) || this.journal.summary.scripts.has(sha)) return false;
+    this.catchUp();
+    return !this.journal.summary.scripts.has(sha);
   }
 }

@@ -2,7 +2,6 @@
 import { formatCount } from '../../../base/text/count.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
-import { strikesIn } from '../../../contracts/faults/journal.js';
 
 /** A busy node may end a fault this much too late. */
 const LATE_STRIKE_MS = 5000;
@@ -42,7 +41,9 @@ export class DataLosses {
     this.unfinished = faults.filter(
       ({ untilMs }) => untilMs === null || untilMs + LATE_STRIKE_MS > Date.now(),
     );
-    for (const fault of faults)
-      this.lostWrites.set(fault, strikesIn(await controlOf(backend).faults.journal(fault)).length);
+    for (const fault of faults) {
+      const { strikes } = await controlOf(backend).faults.journal(fault);
+      this.lostWrites.set(fault, Math.max(strikes, this.lostWrites.get(fault) ?? 0));
+    }
   }
 }

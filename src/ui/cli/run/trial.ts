@@ -19,8 +19,6 @@ import type { NodeLogLine } from '../../../cluster/api/watch.js';
 import type { ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import { findKind } from '../../../contracts/faults/catalogue.js';
 import { faultLineOf } from '../../../contracts/faults/fault-words.js';
-import { strikesIn } from '../../../contracts/faults/journal.js';
-import { repeatsIn } from '../../../contracts/faults/repeats.js';
 import type { TrafficCounts } from '../../../contracts/recording/recording.js';
 import type { CommandContext } from '../command-context.js';
 import { formatStep, repeatsText } from '../faults/fault-text.js';
@@ -107,10 +105,8 @@ async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: P
 }
 
 async function strikesText(backend: Backend, fault: ClusterFault): Promise<string> {
-  const journal = await controlOf(backend).faults.journal(fault);
-  const count = strikesIn(journal).length;
+  const { repeats, strikes: count } = await controlOf(backend).faults.journal(fault);
   if (count === 0) return `Warning: The fault never struck: ${fault.text}`;
-  const repeats = repeatsIn(journal);
   const repeated = repeats.sent === 0 ? '' : `\n${repeatsText(repeats)}`;
   return `The fault struck ${formatCount(count, 'command')}: ${fault.text}${repeated}`;
 }

@@ -122,9 +122,9 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
   let started: ClientServer | null = null;
   const clientFaults = new ClientFaults(() => started?.faultsChanged());
   const faultsFolder = options.faultsFolder ?? join(temporaryFolder(), FAULTS_FOLDER);
-  const journalsFolder = join(faultsFolder, '..', JOURNALS_FOLDER);
-  const commandFaults = new CommandFaults({ node: options.id ?? 'n1', journalsFolder, log });
-  const redisFaults = new RedisFaults(journalsFolder, log, (loss) => started?.loseServer(loss));
+  const journals = { journalsFolder: join(faultsFolder, '..', JOURNALS_FOLDER), log, maySeal: () => true };
+  const commandFaults = new CommandFaults({ node: options.id ?? 'n1', ...journals });
+  const redisFaults = new RedisFaults(journals, (loss) => started?.loseServer(loss));
   const faults = new NodeFaults({
     node: options.id ?? 'n1',
     folder: faultsFolder,

@@ -11,8 +11,7 @@ import { environmentOf } from '../../../../cluster/api/environment.js';
 import { beginFault } from '../../../../cluster/api/faults/begin-fault.js';
 import type { Keys } from '../../../../cluster/api/keys.js';
 import type { Recorder } from '../../../../cluster/api/recorder.js';
-import { strikesIn } from '../../../../contracts/faults/journal.js';
-import { type Repeats, repeatsIn } from '../../../../contracts/faults/repeats.js';
+import type { Repeats } from '../../../../contracts/faults/repeats.js';
 import type { Recording, RecordingDetail } from '../../../../contracts/recording/recording.js';
 import type { TrialSetup } from '../trial.js';
 
@@ -67,12 +66,12 @@ export class ReusedCluster {
     const begun = fault === null ? null : await beginFault(backend, fault, timeoutMs);
     const end = await this.runCommand(backend, file, timeLimitMs);
     this.signal.throwIfAborted();
-    const journal = begun === null ? [] : await control.faults.journal(begun);
+    const journal = begun === null ? null : await control.faults.journal(begun);
     return {
       ...end,
       recording: recorder.read(),
-      hasStruck: strikesIn(journal).length > 0,
-      repeats: repeatsIn(journal),
+      hasStruck: journal !== null && journal.strikes > 0,
+      repeats: journal?.repeats ?? { sent: 0, applied: 0, identical: 0 },
     };
   }
 
