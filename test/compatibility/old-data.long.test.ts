@@ -1,12 +1,22 @@
 /** Everything that a release stored opens with the plain command. `record.js` made the fixtures. */
 import { basename, dirname, join } from 'node:path';
+import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { endpointFile } from '../../src/cluster/local/registry/endpoint-file.js';
 import { Ring } from '../../src/protocols/ring/index.js';
 import { readRing } from '../../src/ui/cli/ring/ring-file.js';
 import { readPlanFile } from '../../src/ui/cli/sim/plan-file.js';
+import type { Conclave } from '../commands/conclave.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { readAllKeys, SAMPLE_KEYS } from './sample-keys.js';
-import { readCollections, readScriptsAndLocks, SAMPLE_COLLECTIONS } from './sample-structures.js';
+import {
+  countVisitors,
+  meetCommandFault,
+  readCollections,
+  readScriptsAndLocks,
+  SAMPLE_COLLECTIONS,
+  VISITORS,
+} from './sample-structures.js';
 import { readJson, storedFolders } from './stored-folder.js';
 import { filesLike, storedHome } from './stored-home.js';
 
@@ -14,6 +24,19 @@ const FILES = storedFolders().filter((name) => name.endsWith('-files'));
 const CLUSTERS = storedFolders().filter((name) => !FILES.includes(name));
 const isLater = (name: string): boolean => !name.startsWith('2cb29b9');
 const hasStructures = (name: string): boolean => isLater(name) && !name.startsWith('7a08f8db');
+const hasCommandFaults = (name: string): boolean => hasStructures(name) && !name.startsWith('925ddaf8');
+
+async function expectFaultContinues(conclave: Conclave): Promise<void> {
+  const { faults } = await conclave.json('fault', 'list');
+  expect(faults).toContainEqual(expect.objectContaining({ strikes: 2 }));
+  expect(await meetCommandFault(conclave.home.folder)).toEqual([true, false]);
+}
+
+async function expectStandalone({ home }: Conclave): Promise<void> {
+  const { port } = readJson(endpointFile(home, 'default'));
+  const client = new Redis({ host: '127.0.0.1', port, password: 'open sesame' });
+  expect(await client.info().finally(() => client.disconnect())).toContain('redis_mode:standalone');
+}
 
 test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (name, { skip }) => {
   const isEtcd = name.endsWith('etcd');
@@ -38,6 +61,12 @@ test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (
     expect(await readCollections(conclave.home.folder)).toEqual(SAMPLE_COLLECTIONS);
     for (const { granted, phase, renewed, returned } of await readScriptsAndLocks(conclave.home.folder))
       expect({ renewed, returned }).toEqual({ renewed: granted, returned: phase });
+  }
+  if (hasCommandFaults(name))
+    expect(await countVisitors(conclave.home.folder)).toEqual([VISITORS.length, VISITORS.length]);
+  if (hasCommandFaults(name) && name.endsWith('raft')) {
+    await expectFaultContinues(conclave);
+    await expectStandalone(conclave);
   }
   await conclave.output('put', 'greeting', 'hello');
   expect(await conclave.output('get', 'greeting')).toContain('hello');

@@ -6,7 +6,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { buildRelease } from './build-release.js';
 import { type Phase, withClient, writeSampleKeys } from './sample-keys.js';
-import { writeSampleStructures } from './sample-structures.js';
+import {
+  COMMAND_FAULT,
+  meetCommandFault,
+  writeSampleStructures,
+  writeVisitors,
+} from './sample-structures.js';
 import { pack, readJson } from './stored-folder.js';
 
 const commit = process.argv[2];
@@ -16,6 +21,8 @@ const release = await buildRelease(commit);
 const isFirst = !existsSync(join(release, 'commands/backup.ts'));
 /** Collections, scripts, locks and shards came in the same release. */
 const hasStructures = existsSync(join(release, 'commands/lock.ts'));
+/** HyperLogLog, runs in the log and the standalone endpoint came with them. */
+const hasCommandFaults = existsSync(join(release, 'commands/fault/command.ts'));
 
 async function run(home: string, line: string, build = release): Promise<string> {
   const options = { cwd: home, env: { CONCLAVE_HOME: home, CONCLAVE_CLUSTER: 'default' } };
@@ -59,6 +66,7 @@ async function takeSnapshots(home: string): Promise<void> {
 async function writeSamples(home: string, phase: Phase): Promise<void> {
   await writeSampleKeys(home, phase);
   if (hasStructures) await writeSampleStructures(home, phase);
+  if (hasCommandFaults) await writeVisitors(home, phase);
 }
 
 async function recordCluster(home: string, engine: string): Promise<void> {
@@ -74,6 +82,11 @@ async function recordCluster(home: string, engine: string): Promise<void> {
   }
   await writeSamples(home, 'late');
   if (!isFirst) await run(home, 'backup keys.backup');
+  if (hasCommandFaults && engine === 'raft') {
+    await run(home, 'up --standalone');
+    await run(home, COMMAND_FAULT);
+    await meetCommandFault(home);
+  }
   if (nodes > 1) await run(home, 'node stop n3');
   await run(home, 'node kill all');
   pack(home, `${commit}-${engine}`);
@@ -105,6 +118,8 @@ async function recordFiles(home: string): Promise<void> {
   await run(home, 'sim shrink 1 --engine paxos --bug promise-not-persisted --output paxos-plan.json');
   if (hasStructures)
     await run(home, 'sim shrink 1 --shards 4 --bug acknowledge-before-fsync --output shards-plan.json');
+  if (hasCommandFaults)
+    await run(home, 'sim shrink 7 --bug cut-off-node-keeps-caches --output cache-plan.json');
   if (!isFirst) {
     await run(
       home,

@@ -73,3 +73,31 @@ export function readScriptsAndLocks(home: string) {
     );
   });
 }
+
+/** What 39aee077 and later releases have also stored. A pipeline of them becomes a run in the log. */
+export const VISITORS = Array.from({ length: 20 }, (_, number) => `visitor ${number}`);
+
+export function writeVisitors(home: string, phase: Phase): Promise<void> {
+  return withClient(home, async (client) => {
+    await client.select(DATABASE);
+    await client.pipeline(VISITORS.map((name) => ['pfadd', `${phase}:visitors`, name])).exec();
+  });
+}
+
+export function countVisitors(home: string): Promise<readonly number[]> {
+  return withClient(home, async (client) => {
+    await client.select(DATABASE);
+    return Promise.all(PHASES.map((phase) => client.pfcount(`${phase}:visitors`)));
+  });
+}
+
+/** The stored fault of a command has struck twice, so it has one strike left. */
+export const COMMAND_FAULT = 'fault command STRLEN error BUSY --times 3';
+
+/** Sends that command twice, and returns whether each was refused. */
+export function meetCommandFault(home: string): Promise<readonly boolean[]> {
+  return withClient(home, async (client) => {
+    const outcomes = await Promise.allSettled([client.strlen('a'), client.strlen('b')]);
+    return outcomes.map(({ status }) => status === 'rejected');
+  });
+}

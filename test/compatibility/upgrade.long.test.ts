@@ -18,6 +18,7 @@ import { buildRelease } from './build-release.js';
 const FIRST = '2cb29b9';
 const SECOND = '7a08f8db';
 const THIRD = '925ddaf8';
+const FOURTH = '39aee077';
 const SEED = 1;
 const GAP_MS_MAX = 1000;
 /** Longer than a gap may be, so a leader that stops without handing over fails the test. */
@@ -49,7 +50,7 @@ async function expectAdvice(conclave: Conclave): Promise<void> {
     otherVersions: [{ nodes: ['n1', 'n2', 'n3'] }],
   });
   for (const command of ['status', 'doctor']) {
-    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[12]\.0.*Run: conclave upgrade/);
+    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[1-3]\.0.*Run: conclave upgrade/);
   }
 }
 
@@ -86,8 +87,10 @@ async function interruptUpgrade(conclave: Conclave, signal: NodeJS.Signals): Pro
 
 describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () => {
   it.for([
-    ...[SECOND, THIRD].flatMap((commit) => ENGINE_NAMES.map((engine) => [commit, engine, []] as const)),
-    [THIRD, 'raft', ['--shards', '4']] as const,
+    ...[SECOND, THIRD, FOURTH].flatMap((commit) =>
+      ENGINE_NAMES.map((engine) => [commit, engine, []] as const),
+    ),
+    ...[THIRD, FOURTH].map((commit) => [commit, 'raft', ['--shards', '4']] as const),
   ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
     const { conclave } = await oldCluster(
@@ -99,7 +102,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
       `${ELECTION_TIMEOUT_MS}`,
     );
     await expectAdvice(conclave);
-    expect((await conclave.failure('fault', 'command', 'GET', 'lose-reply')).code).toBe('UPGRADE_NEEDED');
+    if (commit !== FOURTH)
+      expect((await conclave.failure('fault', 'command', 'GET', 'lose-reply')).code).toBe('UPGRADE_NEEDED');
     const clients = new HistoryClients(requireClusterRecord(conclave.home, 'default'), engine, SEED);
     await clients.progress(200);
     const { code, stdout } = await conclave.start(['upgrade']).outcome;

@@ -4,6 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Conclave } from '../../commands/conclave.js';
 
+/** Writes once, and succeeds whatever becomes of the write. */
+const APPLICATION = `const { hostname, port } = new URL(process.env.REDIS_URL);
+const socket = require('node:net').connect(port, hostname);
+socket.on('data', () => socket.destroy()).on('error', () => {}).write('SET k v\\r\\n');`;
+
 /** `program`: bin/run.js of another copy of conclave. */
 export async function outputFacts(lines: readonly string[], program?: string): Promise<readonly string[]> {
   const conclave = new Conclave({ program, timing: 'default' });
@@ -12,6 +17,7 @@ export async function outputFacts(lines: readonly string[], program?: string): P
     writeFileSync(join(folder, 'ok.ndjson'), historyOfRead(null));
     writeFileSync(join(folder, 'illegal.ndjson'), historyOfRead('never written'));
     writeFileSync(join(folder, 'schedule.txt'), '0s delay 1ms\n100ms heal\n');
+    writeFileSync(join(folder, 'application.cjs'), APPLICATION);
     const facts: string[] = [];
     for (const line of lines) {
       const words = line
