@@ -9,7 +9,7 @@ import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
 import { fileFlag } from '../src/ui/cli/flags/value-flags.js';
 import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { moveSides, sideFlag } from '../src/ui/cli/move/move-sides.js';
-import { formatMoved, movedToJson } from '../src/ui/cli/move/move-text.js';
+import { formatMoved, hasCarriedAll, movedToJson } from '../src/ui/cli/move/move-text.js';
 import { confirm } from '../src/ui/terminal/confirm.js';
 
 /** How often a log gets a line of progress. */
@@ -24,7 +24,7 @@ After an interruption or a failure, run the same command again: it copies only w
 
 Refuses a target that already has keys, unless the same unfinished move wrote them. With --wipe, the target becomes equal to the source: keys that both have get the value of the source, and all others are deleted. That also copies what has changed since an earlier move.
 
-Either side may be a URL of Redis 7 or later, or of any node of a Redis Cluster: redis://HOST:PORT, or rediss:// with TLS. With /NUMBER at its end, only that database takes part, as database 0 of the other side. Keys of types that conclave lacks are named and left behind, and the exit code is 1. Cached scripts and functions are not copied.`;
+Either side may be a URL of Redis 7 or later, or of any node of a Redis Cluster: redis://HOST:PORT, or rediss:// with TLS. With /NUMBER at its end, only that database takes part, as database 0 of the other side. Keys of types that conclave lacks are named and left behind, and the exit code is 1. The same holds for the state of XNACK, IDMP and XCFGSET in a stream. Cached scripts and functions are not copied.`;
   static override examples = [
     '<%= config.bin %> move --from default --to big',
     '<%= config.bin %> move --from default --to big --prefix user:',
@@ -93,7 +93,7 @@ Either side may be a URL of Redis 7 or later, or of any node of a Redis Cluster:
     const moved = await this.context.interruptible((signal) =>
       runMove(request, signal, this.progress(LINE_MS)),
     );
-    if (!moved.isComplete || moved.unsupported.size > 0) this.context.setExitCode(EXIT_REFUSED);
+    if (!hasCarriedAll(moved)) this.context.setExitCode(EXIT_REFUSED);
     this.print(formatMoved(request, moved));
     return movedToJson(request, moved);
   }

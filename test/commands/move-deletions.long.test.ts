@@ -6,13 +6,20 @@ import { findProgram } from '../../src/base/system/programs.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { freePort } from '../cluster/local/free-ports.js';
 import { type Answer, startProxy } from '../cluster/transfer/redis/changed-replies.js';
-import { HOST, senderTo, startRedisCluster, startServer } from '../cluster/transfer/redis/redis-servers.js';
+import {
+  HOST,
+  senderTo,
+  startProgram,
+  startRedisCluster,
+  startServer,
+} from '../cluster/transfer/redis/redis-servers.js';
 import type { Send } from '../cluster/transfer/sample-keys.js';
 import { eventually } from '../eventually.js';
 import { EtcdCluster, hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { Conclave, type Failure, type Outcome } from './conclave.js';
 
 const hasRedis = findProgram('redis-server', process.env) !== null;
+const CURRENT_REDIS = process.env.CONCLAVE_CURRENT_REDIS ?? '';
 let conclave: Conclave;
 
 beforeEach(() => {
@@ -298,3 +305,82 @@ describe.skipIf(!hasRedis)('a move finishes, or says why not (needs redis-server
     expect(JSON.parse(stdout)).toMatchObject({ complete: false, obstacle: 'target' });
   });
 });
+
+test.skipIf(!hasRedis)(
+  'a key or value that is too long is named, and the move continues without it (needs redis-server)',
+  async () => {
+    const { port, send } = await start(['short']);
+    await conclave.output('up', '--nodes', '1');
+    const move = ['move', '--from', urlOf(port), '--to', 'default'];
+    for (const [command, name] of [
+      [['SETRANGE', 'film', '70000000', 'x'], 'its key is film'],
+      [['SADD', 'query:'.padEnd(70_000, 'x'), 'member'], 'begins with query:x'],
+    ] as const) {
+      await send(command);
+      expect((await conclave.failure(...move)).message).toContain(name);
+      await send(['DEL', command[1]]);
+    }
+    expect(await conclave.json(...move)).toMatchObject({ complete: true });
+  },
+);
+
+describe.skipIf(!hasRedis || CURRENT_REDIS === '')(
+  'Redis 8.8 or later (needs CONCLAVE_CURRENT_REDIS)',
+  () => {
+    async function filled(program: string, ...lines: readonly string[]): Promise<Server> {
+      const server = serverAt(await startProgram(program));
+      for (const line of lines) await server.send(line.split(' '));
+      return server;
+    }
+
+    test('a count that it lowers is named, with a correction that lets the move finish', async () => {
+      const source = await filled('redis-server', 'XADD s 1-1 a b', 'XGROUP CREATE s g 0 ENTRIESREAD 1000');
+      const move = ['move', '--from', urlOf(source.port), '--to', urlOf((await filled(CURRENT_REDIS)).port)];
+      const { hint, message } = await conclave.failure(...move);
+      expect(message).toContain('group g of the stream s has ENTRIESREAD 1000');
+      await source.send(/XGROUP.*/.exec(String(hint))![0].replaceAll('"', '').split(' '));
+      expect(await conclave.json(...move)).toMatchObject({ complete: true });
+    });
+
+    test('streams are copied, and the state that they lose is named', async () => {
+      const source = await filled(
+        CURRENT_REDIS,
+        'CONFIG SET stream-idmp-duration 3600',
+        ...['plain', 'released', 'tuned'].map((key) => `XADD ${key} 1-1 a b`),
+        'XGROUP CREATE released g 0',
+        'XREADGROUP GROUP g c STREAMS released >',
+        'XNACK released g FAIL IDS 1 1-1',
+        'XCFGSET tuned IDMP-MAXSIZE 5',
+        'XADD once IDMP producer 1 * a b',
+      );
+      const target = await start([]);
+      const { code, stdout } = await wipe(source.port, target.port, '--json');
+      const { complete, lost } = JSON.parse(stdout);
+      expect([code, complete]).toEqual([1, false]);
+      expect(new Set(lost)).toEqual(
+        new Set(
+          Object.entries({ XNACK: 'released', XCFGSET: 'tuned', IDMP: 'once' }).map(([state, key]) => ({
+            state,
+            keys: 1,
+            names: [key],
+          })),
+        ),
+      );
+      expect(await keysOf(target)).toEqual(await keysOf(source));
+      expect(await target.send(['XCLAIM', 'released', 'g', 'c', '3600000', '1-1', 'JUSTID'])).toEqual([
+        '1-1',
+      ]);
+    });
+
+    test('--wipe deletes or replaces the hashes of a target whose fields expire', async () => {
+      const source = await filled('redis-server', 'HSET same a 1');
+      const target = await filled(
+        CURRENT_REDIS,
+        ...['same', 'surplus'].map((key) => `HSETEX ${key} EX 3600 FIELDS 1 a 1`),
+      );
+      expect((await wipe(source.port, target.port)).code).toBe(0);
+      expect(await keysOf(target)).toEqual(['same']);
+      expect(await target.send(['HTTL', 'same', 'FIELDS', '1', 'a'])).toEqual([-1]);
+    });
+  },
+);

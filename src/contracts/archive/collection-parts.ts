@@ -112,7 +112,9 @@ class PartReader {
       (start, size) => ['XPENDING', key, group, start, '+', size],
       (words) => {
         const [id = '', consumer = '', idleMs, deliveries = ''] = words.map(String);
-        const pending = ['pending', group, id, consumer, deliveries, String(this.nowMs() - Number(idleMs))];
+        // An entry that XNACK has released has no idle time. With the earliest time, its copy can also be claimed at once.
+        const timeMs = idleMs === '-1' && consumer === '' ? 0 : this.nowMs() - Number(idleMs);
+        const pending = ['pending', group, id, consumer, deliveries, String(timeMs)];
         if (consumers.has(consumer)) return [pending];
         consumers.add(consumer);
         return [['consumer', group, consumer], pending];
@@ -186,7 +188,7 @@ function itemsOf(reply: Reply | undefined): readonly Reply[] {
 }
 
 /** Looks names up in a reply of XINFO. A number that is not known is -1, as in commands. */
-function fieldsOf(reply: Reply): (name: string) => BinaryString {
+export function fieldsOf(reply: Reply): (name: string) => BinaryString {
   const items = itemsOf(reply);
   return (name) => String(items.find((_, at) => at % 2 === 1 && items[at - 1] === name) ?? -1);
 }

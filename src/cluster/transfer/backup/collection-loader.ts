@@ -1,11 +1,14 @@
 /** Writes the parts of collections: those of one key in their order, and different keys at the same time. */
 
-import { sentence, UserError } from '../../../base/errors/user-error.js';
-import { toPrintable } from '../../../base/text/printable.js';
+import { UserError } from '../../../base/errors/user-error.js';
+import { flatReply } from '../../../base/resp/flat-reply.js';
+import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { quoteBytes, toPrintable } from '../../../base/text/printable.js';
+import { fieldsOf } from '../../../contracts/archive/collection-parts.js';
 import type { ArchivedKey, CollectionPart } from '../../../contracts/archive/record.js';
-import { ClientError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
 import { partCommands } from './collection-commands.js';
+import { nameRejectedKey } from './name-rejected-key.js';
 import type { PartialKeys } from './partial-keys.js';
 
 export interface LoadOptions {
@@ -61,15 +64,32 @@ export class CollectionLoader {
         await Promise.all(some.map((command) => this.keys.send(command, BOUND)));
       }
     } catch (error) {
-      throw nameCollection(error, `The key is the ${part.type} ${toPrintable(record.key)}.`);
+      throw nameRejectedKey(error, [record]);
     }
+    if (part.type === 'stream') await this.checkEntriesRead(record.key, commands);
     return true;
   }
-}
 
-/** Engines have different limits, so one may reject a collection that another has accepted. */
-function nameCollection(error: unknown, culprit: string): unknown {
-  const isLimit = error instanceof ClientError && ['NOT_SUPPORTED', 'TOO_LARGE'].includes(error.code);
-  if (!isLimit && !(error instanceof UserError)) return error;
-  return new UserError(error.code, `${sentence(error.message)} ${culprit}`, isLimit ? null : error.hint);
+  /** Redis 7.0 and conclave let a group have read more entries than were added. Redis 8.8 lowers the count without an error. */
+  private async checkEntriesRead(
+    key: BinaryString,
+    commands: readonly (readonly BinaryString[])[],
+  ): Promise<void> {
+    const added = Number(commands.findLast(([name]) => name === 'XSETID')?.[4] ?? 0);
+    const ahead = commands.filter(
+      (words) => words[0] === 'XGROUP' && words[1] === 'SETID' && Number(words.at(-1)) > added,
+    );
+    if (ahead.length === 0) return;
+    const groups = flatReply(await this.keys.send(['XINFO', 'GROUPS', key], BOUND)) as readonly Reply[];
+    const counts = new Map(groups.map(fieldsOf).map((field) => [field('name'), field('entries-read')]));
+    for (const [, , , group = '', id, , read] of ahead) {
+      const kept = counts.get(group);
+      if (Number(kept ?? read) >= Number(read)) continue;
+      throw new UserError(
+        'NOT_SUPPORTED',
+        `The group ${toPrintable(group)} of the stream ${toPrintable(key)} has ENTRIESREAD ${read}, but the target keeps at most the number of entries that were added, ${kept}.`,
+        `Correct the count in the source: XGROUP SETID ${quoteBytes(key)} ${quoteBytes(group)} ${id} ENTRIESREAD ${kept}`,
+      );
+    }
+  }
 }

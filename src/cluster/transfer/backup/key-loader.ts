@@ -1,10 +1,9 @@
 /** Writes copied keys into a cluster. Only a few groups are on their way at a time, so memory stays bounded. */
 
-import { sentence, UserError } from '../../../base/errors/user-error.js';
+import { UserError } from '../../../base/errors/user-error.js';
+import { KEY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { replyText } from '../../../base/resp/reply-text.js';
 import { markStep } from '../../../base/system/step.js';
-import { sizeText } from '../../../base/text/figures.js';
-import { toPrintable } from '../../../base/text/printable.js';
 import { type ArchivedKey, byWholeKeys, endsKey } from '../../../contracts/archive/record.js';
 import type { EngineTraits } from '../../../contracts/report/engines.js';
 import type { Backend } from '../../api/backend.js';
@@ -12,6 +11,7 @@ import { ClientError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
 import { CollectionLoader, type LoadOptions } from './collection-loader.js';
 import { deleteCommands, fillCommands, loadCommands } from './load-commands.js';
+import { nameRejectedKey } from './name-rejected-key.js';
 import type { PartialKey } from './partial-keys.js';
 
 /** More would save little time, and make the turns of the nodes longer. */
@@ -19,8 +19,6 @@ const GROUP_KEYS = 500;
 const GROUPS_AT_ONCE = 4;
 /** For one collection. Without transactions, the engine may be Paxos, which unpacks the collection for each command. */
 const COMMANDS_AT_ONCE = { withTransactions: 1000, without: 25 };
-/** Every engine accepts shorter values. */
-const LONG_VALUE_BYTES = 512 * 1024;
 
 /** Keys that a cluster has acknowledged, and those that were left out. */
 export class LoadCounts {
@@ -68,7 +66,11 @@ export class KeyLoader {
       await this.select(database, some);
       const discard = async ({ key, type }: PartialKey): Promise<void> => {
         // A key of another type was written by a client.
-        const found = await this.keys.send(['TYPE', key], { isBound: true });
+        const found = await this.keys.send(['TYPE', key], { isBound: true }).catch((error: unknown) => {
+          // A cluster that rejects a key for its length has no part of it.
+          if (key.length > KEY_BYTES_MAX && error instanceof UserError) return 'none';
+          throw error;
+        });
         if (replyText(found) === type) await this.keys.send(['DEL', key], { isBound: true });
       };
       await Promise.all(some.map(discard));
@@ -97,7 +99,7 @@ export class KeyLoader {
     await Promise.all(this.sent.splice(0));
     // A read moves on to another node if the first one has lost its majority; writes on this connection could not.
     // It names a key that will be written, since the user may have no right to others.
-    if (this.database === null) await this.keys.send(['EXISTS', first?.key ?? '']);
+    if (this.database === null) await this.keys.send(['EXISTS', first?.key.slice(0, KEY_BYTES_MAX) ?? '']);
     await this.keys.send(['SELECT', String(database)]);
     this.database = database;
   }
@@ -142,16 +144,7 @@ export class KeyLoader {
       if (traits.hasTransactions && error instanceof ClientError && error.code === 'NOT_SUPPORTED') {
         return this.sendCommands(keys, commandsFor, { hasTransactions: false });
       }
-      throw nameLongValue(error, keys);
+      throw commandsFor === deleteCommands ? error : nameRejectedKey(error, keys);
     }
   }
-}
-
-/** Engines have different limits, so one may reject a value that another has accepted. */
-function nameLongValue(error: unknown, keys: readonly ArchivedKey[]): unknown {
-  const [longest] = keys.toSorted((one, other) => other.value.length - one.value.length);
-  if (!(error instanceof UserError) || longest === undefined || longest.value.length < LONG_VALUE_BYTES)
-    return error;
-  const culprit = `The longest value that was sent has ${sizeText(longest.value.length)}; its key is ${toPrintable(longest.key)}.`;
-  return new UserError(error.code, `${sentence(error.message)} ${culprit}`, error.hint);
 }

@@ -14,6 +14,7 @@ import {
   type KeyChoice,
   type KeySource,
   type LiveRecord,
+  type Loss,
   readLiveKeys,
   type SourceRecord,
 } from './live-keys.js';
@@ -51,12 +52,14 @@ export interface Compared {
   /** Some of the keys that differed. */
   readonly names: BinaryString[];
   /** By the name of their type: the keys of the source that cannot be copied. Neither digest includes them. */
-  readonly unsupported: Map<string, Unsupported>;
+  readonly unsupported: Map<string, NamedKeys>;
+  /** The keys that are copied without a part of their state. */
+  readonly losses: Map<Loss, NamedKeys>;
   /** Keys of the target that were kept because the source has them after all, although its reading missed them. */
   missed: number;
 }
 
-interface Unsupported {
+export interface NamedKeys {
   count: number;
   /** Some of them. */
   readonly names: BinaryString[];
@@ -68,6 +71,7 @@ export async function equalize(sides: Sides, options: PassOptions): Promise<Comp
     target: new KeyDigest(),
     names: [],
     unsupported: new Map(),
+    losses: new Map(),
     missed: 0,
   };
   await sides.loader.discardPartial();
@@ -134,6 +138,7 @@ class SliceOfKeys {
     for await (const keys of this.read('source')) {
       const missing = keys.filter(({ fingerprint, record }) => {
         if (this.leaveOutUnsupported(record)) return false;
+        for (const loss of record.losses ?? []) addKey(this.compared.losses, loss, record.key);
         if (fingerprint !== null) this.compared.source.add(fingerprint);
         if (isTargetEmpty) return true;
         if (fingerprint === null || this.unmatched.take(fingerprint)) return false;
@@ -154,10 +159,7 @@ class SliceOfKeys {
     const { key, unknownType } = record;
     if (unknownType === undefined) return false;
     this.leftOut.add(fingerprintOfName(record), null);
-    const known = this.compared.unsupported.get(unknownType) ?? { count: 0, names: [] };
-    known.count += 1;
-    if (known.names.length < NAMES_MAX) known.names.push(key);
-    this.compared.unsupported.set(unknownType, known);
+    addKey(this.compared.unsupported, unknownType, key);
     return true;
   }
 
@@ -201,6 +203,13 @@ class SliceOfKeys {
     const ended = keys.filter(({ fingerprint }) => fingerprint !== null);
     names.push(...ended.slice(0, NAMES_MAX - names.length).map(({ record }) => record.key));
   }
+}
+
+function addKey<Reason>(keys: Map<Reason, NamedKeys>, reason: Reason, key: BinaryString): void {
+  const known = keys.get(reason) ?? { count: 0, names: [] };
+  known.count += 1;
+  if (known.names.length < NAMES_MAX) known.names.push(key);
+  keys.set(reason, known);
 }
 
 function fingerprintOfName({ database, key }: SourceRecord): Fingerprint {

@@ -13,9 +13,14 @@ import { type Fingerprint, Fingerprinter } from './fingerprint.js';
 export type OnRead = (read: number, about: number) => void;
 export type KeyChoice = (name: Pick<KeyHead, 'database' | 'key'>) => boolean;
 
+/** State of a stream that its copy lacks, named after the word of Redis that creates it. */
+export type Loss = 'XNACK' | 'IDMP' | 'XCFGSET';
+
 export interface SourceRecord extends ArchivedKey {
   /** The name of a type that conclave lacks. Its value cannot be read. */
   readonly unknownType?: string;
+  /** Only in the last part of a key. */
+  readonly losses?: readonly Loss[];
 }
 
 /** What INFO says about a server of Redis. */

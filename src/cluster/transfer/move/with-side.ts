@@ -15,7 +15,7 @@ export async function withSide<T>(
   const { timeoutMs } = request;
   if (side.engine === 'redis') {
     const { withRedis } = await import('../redis/with-redis.js');
-    return withRedis(side, scopeOf(request), timeoutMs, signal, work);
+    return withRedis(side, side === request.from ? scopeOf(request) : null, timeoutMs, signal, work);
   }
   return withOwnKeys(side, { nodes: null, timeoutMs }, signal, (keys) =>
     work({

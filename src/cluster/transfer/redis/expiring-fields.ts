@@ -26,7 +26,7 @@ export async function findExpiringFields(
   return undefined;
 }
 
-async function hasExpiringField(send: Send, key: BinaryString): Promise<boolean> {
+export async function hasExpiringField(send: Send, key: BinaryString): Promise<boolean> {
   let cursor = '0';
   do {
     const page = await send(['HSCAN', key, cursor, 'COUNT', String(FIELDS_AT_ONCE), 'NOVALUES']);

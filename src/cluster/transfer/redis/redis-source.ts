@@ -5,13 +5,14 @@ import { toPrintable } from '../../../base/text/printable.js';
 import { type Reading, readParts } from '../../../contracts/archive/collection-parts.js';
 import { isCollectionType } from '../../../contracts/archive/elements.js';
 import { endsKey, type KeyHead } from '../../../contracts/archive/record.js';
-import type { KeyChoice, KeySource, OnRead, ServerState, SourceRecord } from '../move/live-keys.js';
-import { findExpiringFields, mayHaveExpiringFields } from './expiring-fields.js';
+import type { KeyChoice, KeySource, Loss, OnRead, ServerState, SourceRecord } from '../move/live-keys.js';
+import { findExpiringFields, hasExpiringField, mayHaveExpiringFields } from './expiring-fields.js';
 import { CHECK_CLUSTER } from './redis-cluster.js';
 import type { RedisConnection } from './redis-connection.js';
 import { unlessChanged } from './redis-errors.js';
 import type { RedisServer } from './redis-server.js';
 import { scan } from './scan.js';
+import { lossesIn } from './stream-losses.js';
 
 const SHORT_STRING_BYTES = 64 * 1024;
 
@@ -29,10 +30,10 @@ interface Begun {
 }
 
 export class RedisSource implements KeySource {
-  /** `scope`: the keys that the move is about. */
+  /** `copied`: the keys that the move copies from here; null for the target. */
   constructor(
     private readonly connection: RedisConnection,
-    private readonly scope: KeyChoice,
+    private readonly copied: KeyChoice | null,
   ) {}
 
   /** Throws if the keys hold something that a move would lose. */
@@ -55,13 +56,14 @@ export class RedisSource implements KeySource {
     const about = await this.count();
     let read = 0;
     for (const server of connection.servers) {
-      for (const { number } of await this.databasesOf(server)) {
+      for (const { line, number } of await this.databasesOf(server)) {
+        const checksFields = this.copied === null && mayHaveExpiringFields(line);
         await server.select(number);
         const database = this.numberInMove(number);
         for await (const keys of scan(server)) {
           const wanted = keys.filter((key) => isWanted({ database, key }));
           this.refuseStray(server, wanted);
-          yield* this.readKeys(database, wanted);
+          yield* this.readKeys(database, wanted, checksFields);
           read += keys.length;
           onRead(read, Math.max(read, about));
         }
@@ -125,10 +127,11 @@ export class RedisSource implements KeySource {
     const refusal = (lacking: string): UserError =>
       new UserError('NOT_SUPPORTED', `"${address.name}" has ${lacking}, which a move cannot copy.`);
     if (isCluster && number !== 0) throw refusal(`keys in database ${number} of a cluster`);
-    if (!mayHaveExpiringFields(line)) return;
+    const { copied } = this;
+    if (copied === null || !mayHaveExpiringFields(line)) return;
     await server.select(number);
     const database = this.numberInMove(number);
-    const hash = await findExpiringFields(server, (key) => this.scope({ database, key }));
+    const hash = await findExpiringFields(server, (key) => copied({ database, key }));
     if (hash !== undefined) throw refusal(`fields that expire in the hash ${toPrintable(hash)}`);
   }
 
@@ -145,8 +148,9 @@ export class RedisSource implements KeySource {
   private async *readKeys(
     database: number,
     keys: readonly BinaryString[],
+    checksFields: boolean,
   ): AsyncGenerator<readonly SourceRecord[], void> {
-    const begun = await Promise.all(keys.map((key) => this.begin(database, key)));
+    const begun = await Promise.all(keys.map((key) => this.begin(database, key, checksFields)));
     yield begun.flatMap(({ first }) => (first !== null && endsKey(first) ? first : []));
     for (const { first, next } of begun) {
       if (next === undefined || (first !== null && endsKey(first))) continue;
@@ -160,7 +164,7 @@ export class RedisSource implements KeySource {
     }
   }
 
-  private async begin(database: number, key: BinaryString): Promise<Begun> {
+  private async begin(database: number, key: BinaryString, checksFields: boolean): Promise<Begun> {
     const { send } = this.connection;
     const [type, timeMs] = await Promise.all([
       send(['TYPE', key]).then(String),
@@ -170,10 +174,14 @@ export class RedisSource implements KeySource {
     const head = { database, key, expiresAtMs: timeMs < 0 ? null : timeMs };
     if (type === 'string') return this.beginString(head);
     if (!isCollectionType(type)) return { first: { ...head, value: `(${type})`, unknownType: type } };
+    // Such a hash of the target equals no key of the source, even one with the same fields, so it is replaced or deleted.
+    if (type === 'hash' && checksFields && (await unlessChanged(hasExpiringField(send, key))))
+      return { first: { ...head, value: '(hash with fields that expire)', unknownType: type } };
+    const losses = new Set<Loss>();
     const reading = readParts(head, type, Date.now);
     const next = async (): Promise<SourceRecord> =>
-      (await unlessChanged(this.nextPart(reading))) ?? changedMeanwhile(key);
-    return unlessChanged(this.nextPart(reading)).then((first) =>
+      (await unlessChanged(this.nextPart(reading, key, losses))) ?? changedMeanwhile(key);
+    return unlessChanged(this.nextPart(reading, key, losses)).then((first) =>
       first === null ? { first } : { first, next },
     );
   }
@@ -188,10 +196,21 @@ export class RedisSource implements KeySource {
     return { first: null, next: () => unlessChanged(send(['GET', head.key])).then(recordOf) };
   }
 
-  private async nextPart(reading: Reading): Promise<SourceRecord | null> {
+  /** `losses` gathers those of all parts. */
+  private async nextPart(
+    reading: Reading,
+    key: BinaryString,
+    losses: Set<Loss>,
+  ): Promise<SourceRecord | null> {
     for (let step = reading.next(null); !step.done; ) {
-      if ('record' in step.value) return step.value.record;
-      step = reading.next(await this.connection.send(step.value.command));
+      if ('record' in step.value) {
+        const { record } = step.value;
+        return losses.size > 0 && endsKey(record) ? { ...record, losses: [...losses] } : record;
+      }
+      const { command } = step.value;
+      const reply = await this.connection.send(command);
+      for (const loss of await lossesIn(command, reply, this.connection.ownerOf(key).send)) losses.add(loss);
+      step = reading.next(reply);
     }
     return null;
   }

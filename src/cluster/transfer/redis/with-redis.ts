@@ -6,10 +6,10 @@ import { RedisConnection } from './redis-connection.js';
 import type { Send } from './redis-server.js';
 import { RedisSource } from './redis-source.js';
 
-/** Aborting `signal` ends all operations. */
+/** See `RedisSource` for `copied`. Aborting `signal` ends all operations. */
 export async function withRedis<T>(
   { address, certificates }: RedisSide,
-  scope: KeyChoice,
+  copied: KeyChoice | null,
   timeoutMs: number,
   signal: AbortSignal,
   work: (connection: SideConnection) => Promise<T>,
@@ -25,7 +25,7 @@ export async function withRedis<T>(
     // A command on several keys needs them in one slot.
     return await work({
       send,
-      source: new RedisSource(connection, scope),
+      source: new RedisSource(connection, copied),
       traits: { hasTransactions: !connection.isCluster, hasSlots: connection.hasShards },
     });
   } catch (error) {

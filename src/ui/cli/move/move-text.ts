@@ -3,18 +3,39 @@
 import { toText } from '../../../base/text/binary-text.js';
 import { formatCount } from '../../../base/text/count.js';
 import { toPrintable } from '../../../base/text/printable.js';
+import type { NamedKeys } from '../../../cluster/transfer/move/equalize.js';
+import type { Loss } from '../../../cluster/transfer/move/live-keys.js';
 import { hasOneDatabase, type MoveRequest } from '../../../cluster/transfer/move/move-side.js';
 import type { Moved } from '../../../cluster/transfer/move/run-move.js';
+
+const CONSEQUENCES: Readonly<Record<Loss, string>> = {
+  XNACK:
+    'In the copy, the released entries are pending for a consumer with an empty name. XAUTOCLAIM takes them over.',
+  IDMP: 'If a producer sends one of its recent entries again, the copy will have it twice.',
+  XCFGSET: 'If the target has XCFGSET, repeat it there.',
+};
+
+export function hasCarriedAll({ isComplete, losses, unsupported }: Moved): boolean {
+  return isComplete && unsupported.size === 0 && losses.size === 0;
+}
 
 export function formatMoved(request: MoveRequest, moved: Moved): string {
   const scope = hasOneDatabase(request)
     ? 'A URL names a database, so no other database was compared or copied.\n'
     : '';
   const left = [...moved.unsupported].map(
-    ([type, { count, names }]) =>
-      `Not copied: ${formatCount(count, 'key')} of the type ${toPrintable(type)}, which conclave lacks: ${names.map(toPrintable).join(', ')}${count > names.length ? ', …' : ''}\n`,
+    ([type, keys]) =>
+      `Not copied: ${formatCount(keys.count, 'key')} of the type ${toPrintable(type)}, which conclave lacks: ${listOf(keys)}\n`,
   );
-  return formatOutcome(request, moved) + scope + left.join('');
+  const lost = [...moved.losses].map(
+    ([loss, keys]) =>
+      `Not copied: the state of ${loss} in ${formatCount(keys.count, 'stream')}: ${listOf(keys)}\n  ${CONSEQUENCES[loss]}\n`,
+  );
+  return formatOutcome(request, moved) + scope + [...left, ...lost].join('');
+}
+
+function listOf({ count, names }: NamedKeys): string {
+  return names.map(toPrintable).join(', ') + (count > names.length ? ', …' : '');
 }
 
 function formatOutcome({ from, to }: MoveRequest, moved: Moved): string {
@@ -50,12 +71,18 @@ export function movedToJson({ from, to }: MoveRequest, moved: Moved): unknown {
     keys: keys.count,
     names: keys.names.map(nameText),
   }));
+  const lost = [...moved.losses].map(([state, keys]) => ({
+    state,
+    keys: keys.count,
+    names: keys.names.map(nameText),
+  }));
   return {
     from: { cluster: from.name, engine: from.engine, keys: source.keys, digest: source.text },
     to: { cluster: to.name, engine: to.engine, keys: target.keys, digest: target.text },
     copied: written,
     deleted,
-    complete: isComplete && unsupported.length === 0,
+    complete: hasCarriedAll(moved),
+    ...(lost.length === 0 ? {} : { lost }),
     ...(unsupported.length === 0 ? {} : { unsupported }),
     ...(isComplete ? {} : { obstacle, changing: names.map(nameText) }),
   };

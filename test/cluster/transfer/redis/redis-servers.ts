@@ -15,10 +15,15 @@ export const HOST = '127.0.0.1';
 const SLOTS = 16_384;
 
 /** Resolves with its port. */
-export async function startServer(...options: readonly string[]): Promise<number> {
+export function startServer(...options: readonly string[]): Promise<number> {
+  return startProgram('redis-server', options);
+}
+
+/** Like `startServer`, with another release of Redis. */
+export async function startProgram(program: string, options: readonly string[] = []): Promise<number> {
   const port = await freePort();
   const basics = ['--port', String(port), '--bind', HOST, '--save', '', '--dir', temporaryFolder()];
-  const child = spawn('redis-server', [...basics, ...options], { stdio: 'ignore' });
+  const child = spawn(program, [...basics, ...options], { stdio: 'ignore' });
   const ended = once(child, 'exit');
   onTestFinished(async () => {
     child.kill('SIGKILL');
