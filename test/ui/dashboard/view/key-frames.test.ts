@@ -72,6 +72,64 @@ test.each([
   expect((await keyPages(data.send, filter)(FIRST_PAGE)).rows.flat()).toEqual(wanted);
 });
 
+const LONG = 'x'.repeat(60);
+const AWKWARD_NAMES = {
+  'special characters': [
+    'App\\Models',
+    'App\\\\M',
+    '[THEME',
+    'a[1]',
+    'a?b*',
+    'end\\',
+    '\\xff',
+    '"q"',
+    'a\nb',
+    'a\\nb',
+    '',
+    '""',
+  ],
+  'unseen characters': [
+    'sp',
+    'sp ',
+    'sp  ',
+    ' sp',
+    'sp\u00a0',
+    'sp\u200b',
+    'sp\u200c',
+    'sp\u200d',
+    's\u0440',
+    '\u00e9',
+    'e\u0301',
+  ],
+  'great length': ['1', '2'].flatMap((digit) => [
+    LONG + LONG + digit,
+    LONG + digit + LONG,
+    `${'\0['.repeat(30)}${digit}`,
+    '日'.repeat(900) + digit,
+  ]),
+};
+
+test.each(Object.entries(AWKWARD_NAMES))(
+  'keys and fields with %s look different, and a key is found as it is shown',
+  async (_, texts) => {
+    const names = texts.map(toBinary).sort();
+    const data = new Data();
+    for (const key of names) data.machine.call('HSET', key, ...names.flatMap((field) => [field, 'value']));
+    const { desk, screen } = await open(data);
+    const namesBefore = async (column: string): Promise<readonly string[]> => {
+      const read = () =>
+        [...screen.text.matchAll(new RegExp(`^. (.*?) +${column}`, 'gm'))].map(([, name = '']) => name);
+      await expect.poll(read).toHaveLength(names.length);
+      expect(new Set(read().map((name) => name.normalize())).size).toBe(names.length);
+      return read();
+    };
+    for (const [at, shown] of (await namesBefore('hash ')).entries())
+      expect((await keyPages(data.send, shown)(FIRST_PAGE)).rows.flat(), shown).toContain(names[at]);
+    desk.press('return');
+    await namesBefore('value *$');
+  },
+);
+
 test('a search reports its progress, and ends when it is cancelled', async () => {
   const data = new Data().fill(3000);
   const cancel = new AbortController();

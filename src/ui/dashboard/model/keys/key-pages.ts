@@ -1,7 +1,7 @@
 /** Lists the keys that pass a filter with SCAN, a page at a time. */
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { Send } from '../../../../cluster/api/collection-pages.js';
-import { patternBytes } from '../../../../contracts/faults/command-rule.js';
+import { keyFilter } from './key-filter.js';
 import type { Page, PageReader } from './page.js';
 
 /** A page ends with the call that takes it beyond this, so up to so many keys are sorted as a whole. */
@@ -9,14 +9,8 @@ const PAGE_KEYS = 1000;
 /** For a filter that few keys pass. A node serves nobody else during a call. */
 const SEARCH_COUNT = 5000;
 
-/** Text with `*`, `?` or `[` is a glob; other text is a prefix. A backslash escapes, and `\xff` is a byte. */
-function patternOf(filter: string): BinaryString {
-  const isGlob = /[*?[]/.test(filter.replaceAll(/\\./gs, ''));
-  return isGlob ? patternBytes(filter) : `${patternBytes(filter.replace(/(?<!\\)((?:\\\\)*)\\$/, '$1'))}*`;
-}
-
 export function keyPages(send: Send, filter: string): PageReader {
-  const pattern = patternOf(filter);
+  const { passes, pattern } = keyFilter(filter);
   return async ({ cursor, onProgress, signal }) => {
     const found = new Set<BinaryString>();
     const page = (next: string | null): Page => ({
@@ -29,7 +23,7 @@ export function keyPages(send: Send, filter: string): PageReader {
       const count = found.size * 10 < searched ? SEARCH_COUNT : PAGE_KEYS;
       const reply = await send(['SCAN', at, 'MATCH', pattern, 'COUNT', String(count)]);
       const [next, keys] = reply as readonly [string, readonly BinaryString[]];
-      for (const key of keys) found.add(key);
+      for (const key of keys.filter(passes)) found.add(key);
       if (next === '0') return page(null);
       if (found.size > PAGE_KEYS) return page(next);
       at = next;

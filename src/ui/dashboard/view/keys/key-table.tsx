@@ -7,7 +7,7 @@ import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { KeyBrowser } from '../../control/keys/key-browser.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { type KeyDetails, sizeOf, ttlOf } from '../../model/keys/key-details.js';
-import { lineOf } from '../../model/keys/key-name.js';
+import { fittedNames } from '../../model/keys/key-name.js';
 import { shardRows } from '../../model/shards/shard-rows.js';
 import { useTheme } from '../theme.js';
 import { type Column, MARK_COLUMNS, Table } from './table.js';
@@ -37,11 +37,17 @@ export function KeyTable({ browser: { details, list }, rows, state, width }: Key
   const others = state.shards === null ? DETAILS : [...DETAILS, ...place];
   const room = others.reduce((left, column) => left - column.width, width - MARK_COLUMNS);
   const screen = list.screen(rows);
+  const keyColumns = Math.min(KEY_COLUMNS_MAX, room);
+  const names = fittedNames(
+    screen.rows.map(([key = '']) => key),
+    keyColumns - 1,
+    glyphs.ellipsis,
+  );
   return (
     <Table
-      columns={[{ title: 'KEY', width: Math.min(KEY_COLUMNS_MAX, room) }, ...others]}
-      rows={screen.rows.map(([key = '']) => [
-        { text: lineOf(key) },
+      columns={[{ title: 'KEY', width: keyColumns }, ...others]}
+      rows={screen.rows.map(([key = ''], at) => [
+        { text: names[at] ?? '' },
         ...detailCells(details.known.get(key)),
         ...placeCells(key, state, glyphs),
       ])}
