@@ -4,7 +4,7 @@ import { usageError } from '../src/base/errors/user-error.js';
 import type { BinaryString, Reply } from '../src/base/resp/reply.js';
 import { toBinary } from '../src/base/text/binary-text.js';
 import { formatJson } from '../src/base/text/printable.js';
-import { formatReply, replyToJson } from '../src/base/text/reply-text.js';
+import { formatReply, replyToJson, withLines } from '../src/base/text/reply-text.js';
 import {
   isFollowed,
   leavesState,
@@ -53,7 +53,7 @@ export default class Exec extends KeyCommand {
       throw explainOtherCommand(error, request);
     });
     const table = this.context.showsTables ? replyTable(request, reply) : null;
-    this.print(table ?? `${formatReply(reply)}\n`);
+    this.print(table ?? `${formatReply(withLines(request, reply))}\n`);
     return { reply: replyToJson(reply) };
   }
 

@@ -84,6 +84,14 @@ export default class Scan extends KeyCommand {
           (pattern) => `Run: conclave scan --match ${pattern}${clusterWords(flags)}`,
         ),
       );
+    if (prefix === '0' || (found.length === 0 && /^\d+$/.test(prefix))) {
+      const [all, redis] = this.context.ownsTerminal
+        ? [`conclave scan${clusterWords(flags)}`, `conclave exec SCAN ${prefix}${clusterWords(flags)}`]
+        : ['scan', `SCAN ${prefix}`];
+      this.remark(
+        `${prefix} is taken as a prefix, not as a cursor.\nTo list all keys: ${all}\nFor the Redis command: ${redis}\n`,
+      );
+    }
     if (found.length === flags.limit)
       this.remark(
         `Stopped at --limit ${flags.limit}. If there are more keys, these are an arbitrary selection; raise --limit to see all.\n`,

@@ -30,6 +30,14 @@ export function formatReply(reply: Reply, indent = ''): string {
   return formatList(reply instanceof SetReply || reply instanceof PushReply ? reply.items : reply, indent);
 }
 
+/** Some commands answer with a report in a plain string. This marks it as text, so that it is printed as lines. */
+export function withLines(command: readonly BinaryString[], reply: Reply): Reply {
+  const isReport = /^(?:cluster (?:nodes|info)|memory (?:doctor|malloc-stats))$/i.test(
+    command.slice(0, 2).join(' '),
+  );
+  return isReport && typeof reply === 'string' ? new VerbatimReply(reply) : reply;
+}
+
 /**
  * Integers beyond 2^53 become strings, bytes that are not UTF-8 become `{"base64": …}`, and maps with text
  * keys become objects.

@@ -8,7 +8,7 @@ import { formatJson } from '../../base/text/printable.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import { writeOutput } from '../terminal/standard-streams.js';
 import { describeError, EXIT_USAGE, formatReport, reportToJson } from './error-report.js';
-import { familiarCommands, redisCommands, runHint } from './familiar-command.js';
+import { familiarCommands, fitsRedis, redisCommands, runHint } from './familiar-command.js';
 import { splitGlobalFlags } from './flags/global-flags.js';
 import { OTHER_REDIS_COMMANDS } from './other-redis-commands.js';
 
@@ -108,7 +108,8 @@ export function unknownCommand(
   // Any word after `ring` could be a key.
   const isTypo = first === 'ring' && closest(line[1] ?? second, subcommands) !== null;
   const familiar = isTypo ? [] : familiarCommands(line);
-  const commands = familiar.length > 0 || subcommands.length > 0 ? familiar : redisCommands(line);
+  const isOwnTopic = subcommands.length > 0 && !fitsRedis(splitGlobalFlags(line).others);
+  const commands = familiar.length > 0 || isOwnTopic ? familiar : redisCommands(line);
   if (commands.length > 0) return { message, hint: commandsHint(commands, known) };
   if (OTHER_REDIS_COMMANDS.has(first.toUpperCase())) {
     return {

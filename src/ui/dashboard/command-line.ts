@@ -5,7 +5,11 @@ export interface CommandLine {
   run(
     line: string,
     options: {
-      readonly sink: { write(chunk: string | Uint8Array): void; writeMessage(text: string): void };
+      readonly sink: {
+        write(chunk: string | Uint8Array): void;
+        writeMessage(text: string): void;
+        clear(): void;
+      };
       readonly signal: AbortSignal;
     },
   ): Promise<{ readonly leaves: boolean }>;

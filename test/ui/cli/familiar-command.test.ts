@@ -34,6 +34,8 @@ test.each([
   ['ring user:1', 'Run: conclave ring lookup user:1'],
   ['ring shwo', 'Did you mean "conclave ring show"?'],
   ['endpoint status -w table', 'Did you mean "conclave status"?'],
+  ['endpoint status --cluster -w table', 'Did you mean "conclave status"?'],
+  ['config resetstat', 'Run: conclave exec CONFIG resetstat'],
   ['delete cluster --name big', 'Run: conclave down --cluster big --wipe'],
   ['set a 1', 'Run: conclave put a 1'],
   ['set lock me --if-absent --ttl 30s', 'Run: conclave put lock me --if-absent --ttl 30s'],

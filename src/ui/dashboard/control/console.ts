@@ -143,6 +143,7 @@ export class Console extends Observable {
       write: (chunk: string | Uint8Array) =>
         this.append('answer', typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: true })),
       writeMessage: (message: string) => this.append('message', message),
+      clear: () => this.press('ctrl-l'),
     };
     const { leaves } = await this.commandLine.run(text, { sink, signal: this.running.signal });
     this.running = null;

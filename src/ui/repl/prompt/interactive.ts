@@ -1,8 +1,9 @@
 /** The prompt on a terminal: reads and runs lines until the user leaves. */
-import { createInterface } from 'node:readline';
+import { clearScreenDown, createInterface, cursorTo } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Paint } from '../../../base/text/paint.js';
 import { processContext } from '../../cli/command-context.js';
+import type { Sink } from '../session/run.js';
 import type { ReplSession } from '../session/session.js';
 import type { History } from './history.js';
 import { LineEditor } from './line-editor.js';
@@ -11,6 +12,15 @@ import { formatPrompt } from './prompt.js';
 /** How long to wait for the leader before showing the prompt. Later changes update the prompt in place. */
 const REFRESH_MS_MAX = 100;
 const WELCOME = 'Type help for a list of commands, Ctrl-D to leave.';
+
+const SCREEN: Sink = {
+  write: processContext.write,
+  writeMessage: processContext.writeMessage,
+  clear: () => {
+    cursorTo(process.stdout, 0, 0);
+    clearScreenDown(process.stdout);
+  },
+};
 
 export async function runInteractive(session: ReplSession, history: History, paint: Paint): Promise<void> {
   const promptText = (): string => formatPrompt(session.prompt(), paint);
@@ -34,7 +44,7 @@ export async function runInteractive(session: ReplSession, history: History, pai
       if (line === null) return;
       const interrupt = new AbortController();
       editor.onInterrupt = () => interrupt.abort();
-      const { leaves } = await session.run(line, { sink: processContext, signal: interrupt.signal });
+      const { leaves } = await session.run(line, { sink: SCREEN, signal: interrupt.signal });
       if (leaves) return;
     }
   } finally {

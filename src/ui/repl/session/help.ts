@@ -148,6 +148,7 @@ const EDITING: readonly Row[] = [
   ['# …', 'a comment'],
   ['Tab, Up, Ctrl-R', 'complete, previous line, search the history'],
   ['Ctrl-C', 'clears the line, or stops the running command'],
+  ['Ctrl-L, clear', 'clears the screen'],
   ['Ctrl-D, quit', 'leaves; the cluster keeps running'],
 ];
 

@@ -7,7 +7,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { toText } from '../../../base/text/binary-text.js';
 import { unknownCommand } from '../../cli/command-not-found.js';
 import { type CommandEntry, worksOnKeys } from '../../cli/command-table.js';
-import { familiarCommands } from '../../cli/familiar-command.js';
+import { familiarCommands, fitsRedis } from '../../cli/familiar-command.js';
 import { FoldedArguments } from '../../cli/flags/folded-arguments.js';
 import { commandFirst, splitGlobalFlags } from '../../cli/flags/global-flags.js';
 import { OTHER_REDIS_COMMANDS } from '../../cli/other-redis-commands.js';
@@ -17,6 +17,7 @@ import type { Verbs } from './verbs.js';
 export type Request =
   | { readonly kind: 'nothing' }
   | { readonly kind: 'leave' }
+  | { readonly kind: 'clear' }
   | { readonly kind: 'help'; readonly about: readonly string[] }
   | { readonly kind: 'setting'; readonly name: string; readonly values: readonly string[] }
   | { readonly kind: 'verb'; readonly entry: CommandEntry; readonly argv: readonly string[] }
@@ -53,6 +54,7 @@ export function interpret(
     );
   }
   if (LEAVING.includes(first.toLowerCase()) && rest.length === 0) return { kind: 'leave' };
+  if (first.toLowerCase() === 'clear' && rest.length === 0) return { kind: 'clear' };
   if (HELP_WORDS.includes(first)) return { kind: 'help', about: rest };
   if (first.startsWith('.')) return { kind: 'setting', name: first.slice(1), values: rest };
   const found = verbs.find([first, ...rest]);
@@ -67,7 +69,7 @@ export function interpret(
   }
   const { entry, length } = found;
   if (asksForHelp([first, ...rest])) return { kind: 'help', about: [entry.name] };
-  if (meansRedis(entry, rest, isScript)) return { kind: 'redis', words };
+  if (meansRedis(entry, [first, ...rest], isScript)) return { kind: 'redis', words };
   // `exec` has other connections, which do not have the state of the session.
   if (entry.name === 'exec' && rest[0] === '--' && rest.length > 1)
     return { kind: 'redis', words: words.slice(2) };
@@ -98,20 +100,30 @@ function notAVerb(
   const isTopic = verbs.topics.includes(first);
   // A node must see a wrong word in a transaction, so that EXEC fails.
   if (!isTopic && (inTransaction || !isOfOtherTool(texts))) return { kind: 'redis', words };
+  if (isTopic && fitsRedis(texts)) return { kind: 'redis', words };
+  if (first === 'txn') {
+    const hint =
+      'Type MULTI, then the commands, then EXEC. To make them depend on a key, begin with WATCH KEY.';
+    throw usageError('UNKNOWN_COMMAND', 'There is no command "txn".', hint);
+  }
   const [, second] = splitGlobalFlags(texts).others;
   if (isTopic && (second === undefined || HELP_FLAGS.includes(second)))
     return { kind: 'help', about: [first] };
   const known = verbs.entries.map((entry) => entry.name.replace(' ', ':'));
   const { message, hint } = unknownCommand(texts, known);
   const redis =
-    redisSyntax(first) === undefined ? '' : ` For the Redis command, type ${first.toUpperCase()}.`;
+    !isTopic || redisSyntax(first) === undefined
+      ? ''
+      : ` For the Redis command, type ${first.toUpperCase()}.`;
   throw usageError('UNKNOWN_COMMAND', message, hint + redis);
 }
 
 function isOfOtherTool(texts: readonly string[]): boolean {
   const [first = ''] = texts;
   const isRedis = redisSyntax(first) !== undefined || OTHER_REDIS_COMMANDS.has(first.toUpperCase());
-  return !isRedis && first === first.toLowerCase() && familiarCommands(texts).length > 0;
+  // No node accepts what other tools put after these two, as in `endpoint status` or `cluster health`.
+  const isShared = first === 'endpoint' || (first === 'cluster' && texts.length > 1);
+  return (!isRedis || isShared) && first === first.toLowerCase() && familiarCommands(texts).length > 0;
 }
 
 function asksForHelp(texts: readonly string[]): boolean {

@@ -9,7 +9,7 @@ import type { Verbs } from './verbs.js';
 /** An unknown command counts as complete. */
 export function isComplete(words: readonly string[], verbs: Verbs): boolean {
   const found = verbs.find(words);
-  if (found === null || meansRedis(found.entry, words.slice(1), true)) return isCompleteForRedis(words);
+  if (found === null || meansRedis(found.entry, words, true)) return isCompleteForRedis(words);
   const { entry, length } = found;
   const { argumentCount, openFlag } = typedVerb(entry, words.slice(length));
   if (openFlag !== null || argumentCount < entry.arguments.filter(({ isRequired }) => isRequired).length)

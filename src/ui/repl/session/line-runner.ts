@@ -3,7 +3,7 @@
 import { blockingMsOf } from '../../../base/resp/blocking-time.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { InterruptedError } from '../../../base/system/interruption.js';
-import { replyToJson } from '../../../base/text/reply-text.js';
+import { replyToJson, withLines } from '../../../base/text/reply-text.js';
 import { resolveOne } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
 import { isFollowed } from '../../../cluster/api/connection-commands.js';
@@ -23,6 +23,7 @@ import { formatRedisReply } from './redis-reply-text.js';
 import { Run, type Sink } from './run.js';
 import type { SessionOptions } from './session-options.js';
 import { flagsOf } from './settings.js';
+import { otherMeaning } from './shared-names.js';
 import { elapsedText } from './timer.js';
 import { explainUnknownCommand } from './unknown-command.js';
 import type { Verbs } from './verbs.js';
@@ -62,6 +63,7 @@ export class LineRunner {
       const { repetitions, words } = parseLine(line, this.verbs);
       const request = interpret(words, this.verbs, this.redis.inTransaction, this.options.isScript);
       leaves = request.kind === 'leave';
+      if (request.kind === 'clear') sink?.clear?.();
       for (let left = repetitions; left > 0 && run.exitCode === 0 && !run.signal.aborted; left -= 1) {
         await this.timed(run, request);
       }
@@ -115,6 +117,7 @@ export class LineRunner {
     switch (request.kind) {
       case 'nothing':
       case 'leave':
+      case 'clear':
         return;
       case 'help':
         return describeHelp(run, request.about, this.verbs, table);
@@ -122,8 +125,8 @@ export class LineRunner {
         return changeSetting(run, request, this.options, this.redis);
       case 'verb': {
         const { entry, argv } = request;
-        if (entry.name === 'watch' && argv.length === 1)
-          run.remark('Ctrl-C ends this watch. Before a transaction, type WATCH in capitals.');
+        const remark = otherMeaning(entry, argv);
+        if (remark !== null) run.remark(remark);
         await table.run(entry.name, [...flagsOf(settings, entry, argv), ...argv], run);
         return;
       }
@@ -152,7 +155,7 @@ export class LineRunner {
         throw explainUnknownCommand(explained, words, this.verbs);
       });
     const table = run.showsTables ? replyTable(words, reply) : null;
-    if (table === null) this.show(run, reply);
+    if (table === null) this.show(run, withLines(words, reply));
     else run.write(table);
   }
 

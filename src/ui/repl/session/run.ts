@@ -15,6 +15,8 @@ import type { Mode } from './settings.js';
 export interface Sink {
   write(chunk: string | Uint8Array): void;
   writeMessage(text: string): void;
+  /** Clears the screen. Left out where there is none. */
+  clear?(): void;
 }
 
 export interface RunContext {

@@ -1,14 +1,40 @@
-/** `watch` and `lock` are commands of conclave and of Redis that do different things. The words after them decide. */
+/**
+ * Some words, such as `scan`, `config` and `watch`, begin a command of conclave and one of Redis. A line that only Redis accepts
+ * goes to Redis. A line that both accept is for conclave, and gets a remark if the two would do different things.
+ */
+import { closest } from '../../../base/errors/did-you-mean.js';
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { SETTING_NAMES } from '../../../cluster/api/settings.js';
 import type { CommandEntry } from '../../cli/command-table.js';
+import { fitsRedis } from '../../cli/familiar-command.js';
 import { typedVerb } from '../prompt/typed-verb.js';
 
-/** `words` follow the name. In a script, `watch KEY` begins an optimistic transaction, as it did in earlier releases. */
-export function meansRedis(entry: CommandEntry, words: readonly string[], isScript: boolean): boolean {
-  if (entry.name !== 'watch' && entry.name !== 'lock') return false;
-  const { flagsEnded, usedFlags } = typedVerb(entry, words);
+/** `line` begins with the name. In a script, `watch KEY` begins an optimistic transaction, as it did in earlier releases. */
+export function meansRedis(entry: CommandEntry, line: readonly string[], isScript: boolean): boolean {
+  const words = line.slice(entry.name.split(' ').length);
+  const [first = ''] = words;
+  const { argumentCount, flagsEnded, usedFlags } = typedVerb(entry, words);
   if (flagsEnded || usedFlags.size > 0) return false;
-  if (entry.name === 'watch')
-    return isScript || (words.length > 1 && !words.some((word) => word.startsWith('--')));
-  return Object.hasOwn(describedCommand('LOCK')?.subcommands ?? {}, words[0]?.toUpperCase() ?? '');
+  // Redis would take a wrong flag for a key, so `del a --prefix` would delete a.
+  const hasFlag = words.some((word) => word.startsWith('--'));
+  if (entry.name === 'watch') return isScript || (words.length > 1 && !hasFlag);
+  if (['events', 'lock', 'trace'].includes(entry.name))
+    return Object.hasOwn(describedCommand(entry.name)?.subcommands ?? {}, first.toUpperCase());
+  if (hasFlag || words.length === 0 || !fitsRedis(line)) return false;
+  if (line[0] === 'config' && (/[*?[]/.test(first) || closest(first, SETTING_NAMES) === null)) return true;
+  // The only word is a key that begins with a dash.
+  if (argumentCount === 0) return words.length === 1;
+  return argumentCount > entry.arguments.length && !entry.arguments.some(({ isMultiple }) => isMultiple);
+}
+
+/** Null unless Redis would do something else with the line. `scan` makes its own remark, which a shell needs too. */
+export function otherMeaning({ name }: CommandEntry, argv: readonly string[]): string | null {
+  if (name === 'watch' && argv.length === 1)
+    return 'Ctrl-C ends this watch. Before a transaction, type WATCH in capitals.';
+  if (!fitsRedis([...name.split(' '), ...argv])) return null;
+  if (name.startsWith('config ') && argv[0]?.toLowerCase() === 'timeout')
+    return `This is a setting of conclave. For that of Redis, type ${name.toUpperCase()} in capitals.`;
+  return name === 'backup'
+    ? `"${argv[0]}" is taken as a file. For the command of a node, type BACKUP in capitals.`
+    : null;
 }

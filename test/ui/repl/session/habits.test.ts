@@ -60,3 +60,43 @@ test('a stream has a row for each field, and a key named like an option makes no
   );
   expect(replyTable(['ZRANGE', 'withscores', '0', '-1'], ['a', 'b'])).toBeNull();
 });
+
+test('the lines of redis-cli and etcdctl work, or lead to the right command', async () => {
+  const { ask } = await openTestSession();
+  await ask('put n 1');
+  for (const [line, part] of Object.entries({
+    'scan 0': 'For the Redis command: SCAN 0',
+    'config get timeout': 'CONFIG GET in capitals',
+    'cluster info': 'cluster_state:ok\n',
+    'cluster nodes': 'connected\n',
+    'exec cluster nodes': 'connected\n',
+    'get --prefix': 'conclave scan --values',
+    'get --keys-only -w json --prefix a': 'conclave scan a --cluster',
+    'del n --prefix': 'conclave scan n --cluster',
+    'watch a --prefix': 'conclave watch --prefix a',
+    'endpoint status': '"conclave status"',
+    txn: 'MULTI',
+    'wait 1 100 -c x': 'conclave exec WAIT 1 100',
+    'move n 1': '(integer) 1',
+  }))
+    expect.soft(await ask(line), line).toContain(part);
+});
+
+test('clear clears the screen, and leaves a transaction as it is', async () => {
+  const { ask, session } = await openTestSession();
+  let screen = 'earlier lines';
+  const write = (text: unknown): void => {
+    screen += text;
+  };
+  await ask('MULTI');
+  await session.run('clear', {
+    sink: {
+      write,
+      writeMessage: write,
+      clear: () => {
+        screen = '';
+      },
+    },
+  });
+  expect([screen, await ask('EXEC')]).toEqual(['', '(empty array)\n']);
+});

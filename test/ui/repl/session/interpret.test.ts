@@ -82,7 +82,7 @@ describe('the words are something else', () => {
     expect(() => read('node klil n1')).toThrow(
       expect.objectContaining({ code: 'UNKNOWN_COMMAND', hint: 'Did you mean "conclave node kill"?' }),
     );
-    expect(() => read('config resetstat')).toThrow(
+    expect(() => read('config resetstats')).toThrow(
       expect.objectContaining({ hint: expect.stringContaining('type CONFIG') }),
     );
   });

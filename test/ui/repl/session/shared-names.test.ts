@@ -1,8 +1,59 @@
-/** `watch` and `lock` mean the commands of conclave, without taking those of Redis away. */
+/** Words such as `watch` and `config` mean the commands of conclave, without taking those of Redis away. */
 import { expect, test } from 'vitest';
+import { redisSyntax } from '../../../../src/base/resp/catalog/catalog.js';
+import { OTHER_REDIS_COMMANDS } from '../../../../src/ui/cli/other-redis-commands.js';
 import { interpret } from '../../../../src/ui/repl/session/interpret.js';
 import { parseLine } from '../../../../src/ui/repl/session/parse-line.js';
-import { verbs } from '../table.js';
+import { Verbs } from '../../../../src/ui/repl/session/verbs.js';
+import { commandsInProcess } from '../../cli/commands-in-process.js';
+
+const verbs = new Verbs(await commandsInProcess());
+
+/** By shared word: what follows it in lines for conclave, and in lines for Redis. */
+const SHARED: Readonly<Record<string, readonly [readonly string[], readonly string[]]>> = {
+  backup: [['begin'], []],
+  config: [
+    ['get nodes', 'get nodse', 'get timeout', 'set timeout 5s', 'get maxmemory --json', 'reset nodes'],
+    [
+      'get maxmemory',
+      'get port',
+      'get save',
+      'get time*',
+      'get timeout dir',
+      'GET dir',
+      'set hz 1',
+      'resetstat',
+    ],
+  ],
+  del: [['a b', 'a --prefix', '-r a'], ['-a']],
+  events: [['n1'], ['count 5']],
+  exec: [['', 'PING'], []],
+  fault: [['list', 'isolate n1 n2'], []],
+  get: [['a', 'a b', '--prefix'], ['-a']],
+  incr: [['a', 'a 2'], ['-a']],
+  lock: [['a'], ['list']],
+  move: [['here there', '--from a --to b'], ['n 1']],
+  restore: [['file'], ['k 0 payload']],
+  scan: [
+    ['0', 'a b', '0 --limit 5'],
+    ['0 match a*', '17 COUNT 5 type hash'],
+  ],
+  snapshot: [['', 'save file'], []],
+  trace: [['get a'], ['messages']],
+  wait: [['for leader', '--for leader'], ['1 100']],
+  watch: [['a'], ['a b']],
+};
+
+test.each(
+  verbs.firstWords.filter(
+    (word) => redisSyntax(word) !== undefined || OTHER_REDIS_COMMANDS.has(word.toUpperCase()),
+  ),
+)('a line with %s goes to Redis if only Redis accepts it', (word) => {
+  const [own, redis] = SHARED[word]!;
+  const isForRedis = (rest: string): boolean =>
+    interpret(parseLine(`${word} ${rest}`, verbs).words, verbs, false).kind === 'redis';
+  expect([...own, ...redis].filter(isForRedis)).toEqual(redis);
+});
 
 test.each([
   ['watch a', 'verb', 'redis'],
