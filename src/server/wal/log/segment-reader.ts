@@ -61,6 +61,12 @@ export class SegmentReader {
     return read.entries.slice(start, Math.min(start + to - from + 1, read.entries.length));
   }
 
+  /** The log has new entries from `index` on. A segment that was read with the former ones would pass them off as current. */
+  forgetFrom(index: LogIndex): void {
+    if (this.kept.length === 0) return;
+    this.kept = this.kept.filter(({ entries }) => firstIndexOf(entries) + entries.length <= index);
+  }
+
   /** The segment was removed. */
   forget(sequence: number): void {
     this.kept = this.kept.filter((segment) => segment.sequence !== sequence);

@@ -103,6 +103,7 @@ export class Segments {
   /** Records a batch that was written to the newest segment. */
   hold(reset: boolean, entries: readonly LogEntry[]): void {
     this.options.catalog.hold(reset, entries);
+    this.reader.forgetFrom(reset ? 0 : (entries[0]?.index ?? Infinity));
   }
 
   /** Writes an encoded batch at `place`, makes it durable, then updates the durable mark. */

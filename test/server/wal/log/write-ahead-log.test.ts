@@ -255,6 +255,15 @@ describe('reading entries back', () => {
     await wal.close();
   });
 
+  test('never returns an entry that was replaced after its segment was read', async () => {
+    const { wal } = await openOn(new SimulatedDisk(), null);
+    await append(wal, [entry(1, 1), entry(2, 1), entry(3, 1)]);
+    wal.read(1, 1);
+    await append(wal, [entry(3, 2)]);
+    expect(wal.read(1, 3).map(({ term }) => term)).toEqual([1, 1, 2]);
+    await wal.close();
+  });
+
   test('never returns damaged entries', async () => {
     const disk = new SimulatedDisk();
     const { wal } = await openOn(disk, null);
