@@ -185,6 +185,9 @@ export class WriteBatch {
   /** What became of each unit. */
   outcomes(answer: TransactionAnswer): readonly Outcome[] {
     const revision = answer.header?.revision ?? 0;
+    // Only the barrier can stop a call of several units.
+    if (this.units.length > 1 && !answer.succeeded)
+      return this.units.map(({ writes }) => ({ writes, isDone: false, states: [] }));
     if (this.units.length === 1) {
       return this.units.map((unit) => outcomeOf(unit, answer.succeeded, answer.answers, revision));
     }

@@ -19,6 +19,7 @@ import { deleteRanges } from './delete-ranges.js';
 import type { LeaseCollector } from './lease-collector.js';
 import { QuotaAlarm } from './quota-alarm.js';
 import type { Write } from './write.js';
+import { WriteBarrier } from './write-barrier.js';
 import { type Outcome, WriteBatch } from './write-batch.js';
 import { type PreparationParts, WritePreparation } from './write-preparation.js';
 
@@ -58,9 +59,11 @@ export class WriteQueue {
 
   private readonly preparation: WritePreparation;
   private readonly alarm: QuotaAlarm;
+  private readonly barrier: WriteBarrier;
 
   constructor(private readonly parts: WriteParts) {
     this.alarm = new QuotaAlarm(parts.client);
+    this.barrier = new WriteBarrier(parts.client, parts.names.withPrefix('write-barrier'));
     this.preparation = new WritePreparation(parts, {
       hold: (write) => this.hold(write),
       resume: (writes) => this.resume(writes),
@@ -82,6 +85,10 @@ export class WriteQueue {
   startDue(): void {
     this.endOverdue();
     while (this.waiting.length > 0 && this.mayStart) {
+      if (this.barrier.isDue) {
+        this.barrier.write(() => (this.barrier.isDue ? this.pause() : this.parts.wake()));
+        return;
+      }
       const batch = this.compose();
       if (batch.isEmpty) return;
       this.send(batch);
@@ -89,7 +96,7 @@ export class WriteQueue {
   }
 
   private get mayStart(): boolean {
-    if (this.parts.leader.isLost) return false;
+    if (this.parts.leader.isLost || this.barrier.isWriting) return false;
     return !this.isDeleting && this.cancelPause === null && this.calls < CALLS_MAX;
   }
 
@@ -168,6 +175,7 @@ export class WriteQueue {
     const wasFull = this.alarm.isRaised;
     deleteRanges(
       client,
+      this.barrier,
       deletes,
       () => {
         end();
@@ -223,7 +231,7 @@ export class WriteQueue {
     const settled = this.parts.collector.sending(batch.leased());
     client.call(
       METHODS.transaction,
-      batch.toTransaction(),
+      this.barrier.guard(batch.toTransaction()),
       { timeoutMs: Math.max(CALL_MS_MIN, timeoutMs - waitedMs) },
       (answer) => {
         end();
@@ -294,6 +302,7 @@ export class WriteQueue {
       this.refuse(writes, failure.reply, failure.isAboutOne);
     } else {
       if (failure.type === 'refused') this.alarm.check();
+      else this.barrier.isDue = true;
       const reason = failure.type === 'refused' ? 'its database has just reached the quota' : failure.text;
       const nowMs = this.parts.host.nowMs();
       for (const { answer, startedMs } of writes) answer(outcomeUnknown(reason, nowMs - startedMs));

@@ -1,0 +1,50 @@
+/**
+ * Keeps a call of unknown outcome from taking effect after later writes. Such a call may still be on its way, for example inside a
+ * member that is paused.
+ *
+ * Every call has the condition that one key, the barrier, has not changed since the call was made. After an unknown outcome, the
+ * gateway writes that key before anything else. The calls that other gateways have under way then do nothing, and are sent again.
+ */
+import { LESS, METHODS, MOD_REVISION, type SentTransaction } from '../../../contracts/etcd/messages.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+
+const OPTIONS = { timeoutMs: 1000 };
+
+export class WriteBarrier {
+  /** A call has ended with an unknown outcome since the barrier was last sent. */
+  isDue = false;
+  isWriting = false;
+
+  constructor(
+    private readonly client: EtcdClient,
+    private readonly key: string,
+  ) {}
+
+  /** A transaction that has no room for another condition keeps only those on its own keys. */
+  guard(transaction: SentTransaction): SentTransaction {
+    const { client, key } = this;
+    const { compare = [] } = transaction;
+    if (compare.length >= client.operationsMax) return transaction;
+    const unchanged = { result: LESS, target: MOD_REVISION, key, modRevision: client.revision + 1 };
+    return { ...transaction, compare: [...compare, unchanged] };
+  }
+
+  /** `ended` is called after a failure, too. The barrier is then still due. */
+  write(ended: () => void): void {
+    this.isDue = false;
+    this.isWriting = true;
+    const end = (mustRepeat: boolean): void => {
+      this.isDue ||= mustRepeat;
+      this.isWriting = false;
+      ended();
+    };
+    this.client.call(
+      METHODS.transaction,
+      { success: [{ put: { key: this.key, value: '' } }] },
+      OPTIONS,
+      () => end(false),
+      // An etcd that is full refuses the barrier, but must still get the deletions that make room.
+      (failure) => end(failure.type !== 'refused'),
+    );
+  }
+}
