@@ -6,6 +6,7 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/re
 import { shardOfKey } from '../../../contracts/shards/slots.js';
 import type { Change, Commit } from '../../store/changes/change.js';
 import { DATABASE_COUNT } from '../../store/keyspace/keyspace.js';
+import { askEach } from '../ask-all.js';
 import type { Engine, Shard } from '../engine.js';
 import type { Host } from '../host.js';
 import { CATCH_UP_READ } from '../raft/applied-history.js';
@@ -71,6 +72,12 @@ export class KeyFeeds {
     const index = this.engine.answeringIndex;
     if (index === null) return null;
     return this.lastCommit?.revision === index ? this.lastCommit.changes : [];
+  }
+
+  /** Calls `done` after a read has confirmed the feed of `key`, or all feeds, or has failed to. */
+  catchUp(key: BinaryString | undefined, done: () => void): void {
+    const feeds = this.feeds.filter(({ number }) => key === undefined || number === this.feedOf(key));
+    askEach(feeds, ({ reader }, answer) => reader.read(CATCH_UP_READ, 'linearizable', answer), done);
   }
 
   tick(): void {

@@ -126,7 +126,7 @@ export class Tracking {
     const keys = isAtOnce ? [] : [...use.read, ...use.written];
     for (const key of keys) this.occupy(key);
     const own = request.isBlocking ? undefined : this.skippingOwn.get(tracker)?.begin(use.written);
-    return (reply) => {
+    const finish: Answer = (reply) => {
       if (isAtOnce) tracker.sendDue();
       if (this.trackers.has(tracker)) {
         this.wrote(tracker, use, reply, began);
@@ -141,6 +141,13 @@ export class Tracking {
       for (const key of keys) this.release(key);
       answer(reply);
       tracker.sendDue();
+    };
+    if (!hasScripts(command)) return finish;
+    // A script may write keys that it does not declare, and only the feed names those.
+    return (reply) => {
+      const { feeds } = this;
+      if (feeds === null || this.knowsChanges || isUndecided(reply)) finish(reply);
+      else feeds.catchUp(keys[0], () => finish(reply));
     };
   }
 
@@ -267,4 +274,9 @@ export class Tracking {
     tracker.feeds.clear();
     tracker.invalidate(null);
   }
+}
+
+/** After these errors, a read would probably wait for a majority in vain. */
+function isUndecided(reply: Reply): boolean {
+  return isError(reply, 'CLUSTERDOWN') || isError(reply, 'UNKNOWNOUTCOME');
 }

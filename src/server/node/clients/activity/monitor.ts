@@ -15,7 +15,6 @@ const HIDDEN: ReadonlySet<string> = new Set([...TOOL_COMMANDS, 'ACL', 'CONFIG', 
 const REDACTED = '(redacted)';
 
 export const monitor: NodeBehaviour = {
-  waitsForEarlier: true,
   run: immediately((client) => {
     client.server.monitors.add(client);
     return OK;

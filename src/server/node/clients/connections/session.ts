@@ -47,6 +47,7 @@ export class Session implements Client, MemoryHolder {
   shardScope: Client['shardScope'] = 'LED';
   defaultShardScope = this.shardScope;
   readonly writtenShards: Client['writtenShards'] = new Set();
+  hasNewWrites = false;
   readonly address: string;
   readonly localAddress: string;
   readonly connectedMs = performance.now();

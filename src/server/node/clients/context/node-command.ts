@@ -14,8 +14,8 @@ export interface NodeBehaviour {
   readonly beforeAuthentication?: boolean;
   /** Whether MULTI may queue it. While `isExecuting`, such a command must not wait for others. */
   readonly inTransaction?: boolean;
-  /** Whether all earlier requests of this connection must be answered first. */
-  readonly waitsForEarlier?: boolean | ((commandArguments: readonly BinaryString[]) => boolean);
+  /** Whether it neither sees nor affects the earlier requests of its connection. All others wait until those are answered. */
+  readonly isIndependent?: boolean | ((commandArguments: readonly BinaryString[]) => boolean);
   run(client: Client, commandArguments: readonly BinaryString[], answer: Answer): void;
 }
 

@@ -204,6 +204,8 @@ export interface Client extends CachingClient {
   defaultShardScope: ShardScope;
   /** For WAIT. */
   readonly writtenShards: Set<Shard>;
+  /** Whether it has sent writes that this node may not have applied: see `catch-up.ts`. */
+  hasNewWrites: boolean;
   /** Continues with its requests and its input, as far as it may. */
   resume(): void;
   /** Leaves MULTI and forgets the watched keys. */

@@ -21,7 +21,6 @@ const NO_SHARD_SELECTED = new ErrorReply(
 
 export const backup: NodeBehaviour = {
   // A piece is read only after the one before it.
-  waitsForEarlier: true,
   run: (client, [, subcommand = ''], answer) => {
     switch (upperCase(subcommand)) {
       case 'BEGIN':

@@ -42,7 +42,7 @@ const handlers: ReadonlyMap<string, Run> = new Map(Object.entries(SUBCOMMANDS));
 
 export const clientCommand: NodeBehaviour = {
   inTransaction: true,
-  waitsForEarlier: ([, subcommand = '']) => upperCase(subcommand) === 'TRACKING',
+  isIndependent: ([, subcommand = '']) => /^(CACHING|REPLY)$/i.test(subcommand),
   run: (client, [, subcommand = '', ...rest], answer) => {
     const name = upperCase(subcommand);
     if (name === 'TRACKING') tracking(client, rest, answer);

@@ -42,7 +42,6 @@ export const asking: NodeBehaviour = { inTransaction: true, run: immediately(() 
 
 export const clusterCommand: NodeBehaviour = {
   inTransaction: true,
-  waitsForEarlier: true,
   run: (client, [, subcommand = '', argument = '', limit = ''], answer) => {
     const name = upperCase(subcommand);
     const { notes } = client.server;

@@ -14,6 +14,7 @@ import { LISTED_BYTES_MAX, SMALL_SIZE_MAX } from '../../../store/commands/elemen
 import { SPARSE_BYTES_MAX } from '../../../store/commands/hyperloglog/counter.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
+import { afterOwnWrites } from '../context/catch-up.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import { type Client, type ServerContext, ServerStatistics } from '../context/server-context.js';
 import { isStandalone, portOf } from '../endpoint/identity.js';
@@ -60,7 +61,7 @@ export const configCommand: NodeBehaviour = {
       case 'GET':
         return answer(get(client, rest));
       case 'SET':
-        return setAndShare(client, rest, answer);
+        return afterOwnWrites(client, () => setAndShare(client, rest, answer));
       case 'REWRITE':
         return answer(NO_FILE);
       default:

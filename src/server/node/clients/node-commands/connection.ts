@@ -11,6 +11,7 @@ const PONG = new SimpleString('PONG');
 
 /** PING [message]. */
 export const ping: NodeBehaviour = {
+  isIndependent: true,
   inTransaction: true,
   run: immediately((client, commandArguments) => {
     if (commandArguments.length > 2) return wrongArity('ping');
@@ -21,12 +22,14 @@ export const ping: NodeBehaviour = {
 
 /** ECHO message. */
 export const echo: NodeBehaviour = {
+  isIndependent: true,
   inTransaction: true,
   run: immediately((_, commandArguments) => commandArguments[1] ?? ''),
 };
 
 /** SELECT index: one of 16 databases. */
 export const select: NodeBehaviour = {
+  isIndependent: true,
   inTransaction: true,
   run: immediately((client, commandArguments) => {
     const database = databaseNumberOf(commandArguments[1] ?? '');
@@ -64,7 +67,6 @@ const RESET = new SimpleString('RESET');
 /** RESET: returns the connection to its initial state. */
 export const reset: NodeBehaviour = {
   beforeAuthentication: true,
-  waitsForEarlier: true,
   run: immediately((client) => {
     client.discardTransaction();
     client.feeds.stop();
@@ -85,6 +87,7 @@ export const reset: NodeBehaviour = {
 
 /** QUIT: answers OK and ends the connection. */
 export const quit: NodeBehaviour = {
+  isIndependent: true,
   beforeAuthentication: true,
   run: immediately((client) => {
     client.closeWhenAnswered();

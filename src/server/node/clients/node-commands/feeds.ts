@@ -18,7 +18,6 @@ const DEFAULT_COUNT = 100;
  */
 export const events: NodeBehaviour = {
   // So that nothing but events follows the OK.
-  waitsForEarlier: true,
   run: immediately((client, [, subcommand, count = '', option]) => {
     if (subcommand === undefined) return recent(client, DEFAULT_COUNT, true);
     if (upperCase(subcommand) === 'FOLLOW') {
@@ -43,7 +42,6 @@ function recent(client: Client, count: number, withSamples: boolean): Reply {
 /** TRACE FOLLOW | MESSAGES: the steps that commands cause on this node from now on, or the messages it sends to peers, as JSON. */
 export const trace: NodeBehaviour = {
   // So that nothing but steps follows the OK.
-  waitsForEarlier: true,
   run: immediately((client, [, subcommand = '']) => {
     const { feeds, server } = client;
     if (upperCase(subcommand) === 'MESSAGES')
@@ -60,7 +58,6 @@ const ALREADY = new ErrorReply('ERR this connection already follows changes; use
 
 /** CHANGES FOLLOW: pushes the changes of a key or a prefix until the connection ends or is reset. */
 export const changes: NodeBehaviour = {
-  waitsForEarlier: true,
   run: (client, commandArguments, answer) => {
     const { feeds, server } = client;
     const request = parseWatchRequest(client.database, commandArguments);

@@ -21,7 +21,6 @@ const NEEDS_AUTHENTICATION = new ErrorReply(
 
 export const hello: NodeBehaviour = {
   beforeAuthentication: true,
-  waitsForEarlier: true,
   inTransaction: true,
   run: immediately((client, commandArguments) => {
     const version = commandArguments[1];

@@ -1,16 +1,14 @@
 /** Counts keys for the section `# Keyspace` of INFO, and for MEMORY STATS. */
 
-import type { Engine } from '../../../replica/engine.js';
 import { singleCommand } from '../../../store/command.js';
 import { KEYSPACE_READ } from '../../../store/commands/internal-reads.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
+import { catchUp, type Group } from '../context/catch-up.js';
 import type { Client } from '../context/server-context.js';
 import { coveredShards } from '../shards/shard-scope.js';
 import { Topology } from '../shards/topology.js';
 
 type KeyspaceField = readonly [database: string, figures: string];
-/** An engine, or one shard. */
-type Group = Pick<Engine, 'read'>;
 
 interface Figures {
   keys: number;
@@ -18,9 +16,6 @@ interface Figures {
   /** The sum of the times to live. */
   leftMs: number;
 }
-
-/** Monitoring must work without a majority, so it waits no longer than this for one. */
-const PATIENCE_MS = 200;
 
 /**
  * One field for each database that has keys. The counts include every acknowledged write if a majority
@@ -52,10 +47,7 @@ export function countKeys(
     }
   };
   if (left === 0) done([]);
-  for (const group of groups) {
-    if (client.server.engine.changes !== null) catchUp(group, () => count(group));
-    else count(group);
-  }
+  else catchUp(client, groups, () => groups.forEach(count));
 }
 
 /** Leaves out the shards that no node can count. */
@@ -65,19 +57,6 @@ function groupsOf(client: Client): readonly Group[] {
   if (shards === null) return [server.engine];
   const topology = new Topology(server, shards);
   return coveredShards(client).filter((shard) => topology.reachesReplicaOf(shard));
-}
-
-/** Calls `next` once: when the replica has applied every acknowledged write, or when time is up. */
-function catchUp(group: Group, next: () => void): void {
-  let isDone = false;
-  const finish = (): void => {
-    clearTimeout(timer);
-    if (isDone) return;
-    isDone = true;
-    next();
-  };
-  const timer = setTimeout(finish, PATIENCE_MS);
-  group.read(singleCommand([KEYSPACE_READ]), 'linearizable', finish);
 }
 
 function fieldsOf({ expires, keys, leftMs }: Figures, database: number): readonly KeyspaceField[] {

@@ -4,7 +4,6 @@ import { runLockCommand } from '../../../replica/dispatch.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 
 export const lock: NodeBehaviour = {
-  waitsForEarlier: true,
   run: (client, commandArguments, answer) => {
     const end = runLockCommand(client.server.engine.locks, commandArguments, (reply) => {
       client.blocked = null;
@@ -15,7 +14,6 @@ export const lock: NodeBehaviour = {
 };
 
 export const fence: NodeBehaviour = {
-  waitsForEarlier: true,
   inTransaction: true,
   run: (client, commandArguments, answer) => {
     // A transaction that gets this far has passed its fences.

@@ -51,7 +51,6 @@ function mebibytes(bytes: number): string {
 /** With shards, it counts the keys of all replicas on this node, since those are what takes its memory. */
 export const memoryStatistics: NodeBehaviour = {
   inTransaction: true,
-  waitsForEarlier: true,
   run: (client, _words, answer) => {
     const { server } = client;
     const groups = server.engine.shards?.all.flatMap(({ local }) => local ?? []) ?? [server.engine];

@@ -3,6 +3,7 @@
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
 import { SNAPSHOT_FIELDS } from '../../../../contracts/report/snapshot-report.js';
+import { afterOwnWrites } from '../context/catch-up.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 
 const NO_SNAPSHOTS = new ErrorReply(
@@ -10,11 +11,14 @@ const NO_SNAPSHOTS = new ErrorReply(
 );
 
 export const snapshot: NodeBehaviour = {
-  run: ({ server: { engine } }, _commandArguments, answer) => {
+  run: (client, _commandArguments, answer) => {
+    const { engine } = client.server;
     if (engine.takeSnapshot === null) answer(NO_SNAPSHOTS);
     else
-      engine.takeSnapshot((taken) =>
-        answer(taken instanceof ErrorReply ? taken : writeFields(SNAPSHOT_FIELDS, taken)),
+      afterOwnWrites(client, () =>
+        engine.takeSnapshot?.((taken) =>
+          answer(taken instanceof ErrorReply ? taken : writeFields(SNAPSHOT_FIELDS, taken)),
+        ),
       );
   },
 };

@@ -24,7 +24,6 @@ const SHARDED_IN_TRANSACTION = new ErrorReply("ERR SSUBSCRIBE isn't allowed for 
 export function subscribe(kind: SubscriptionKind): NodeBehaviour {
   return {
     inTransaction: true,
-    waitsForEarlier: true,
     run: (client, [command = '', ...names], answer) => {
       const { notifications, sentinelClients, subscriptions } = client.server;
       const begin = (failure: ErrorReply | null): void => {
@@ -71,7 +70,6 @@ function catchUpPatiently(client: Client, done: (failure: ErrorReply | null) => 
 export function unsubscribe(kind: SubscriptionKind): NodeBehaviour {
   return {
     inTransaction: true,
-    waitsForEarlier: true,
     run: (client, [command = '', ...given], answer) => {
       const { engine, subscriptions } = client.server;
       const names = given.length > 0 ? given : [...subscriptions.namesOf(client, kind)];

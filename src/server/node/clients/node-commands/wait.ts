@@ -18,7 +18,6 @@ const ON_REPLICA = new ErrorReply(
 );
 
 export const wait: NodeBehaviour = {
-  waitsForEarlier: true,
   inTransaction: true,
   run: (client, [, replicas = '', timeout = ''], answer) => {
     const wanted = parseInteger(replicas);

@@ -242,11 +242,10 @@ export class RequestInterpreter {
   }
 
   private nodeRequest(command: NodeCommand, commandArguments: readonly BinaryString[]): Request {
-    const { waitsForEarlier = false } = command;
-    const isAlone =
-      typeof waitsForEarlier === 'boolean' ? waitsForEarlier : waitsForEarlier(commandArguments);
+    const { isIndependent = false } = command;
+    const isFree = typeof isIndependent === 'boolean' ? isIndependent : isIndependent(commandArguments);
     return {
-      type: isAlone ? 'alone' : 'free',
+      type: isFree ? 'free' : 'alone',
       run: (answer) => command.run(this.client, commandArguments, answer),
     };
   }

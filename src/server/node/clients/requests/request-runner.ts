@@ -17,7 +17,7 @@ import { RunningRequests } from './running-requests.js';
 type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
 
 type RunnerClient = ClientWith<
-  'address' | 'cache' | 'failures' | 'isClosing' | 'lastCommand' | 'lastTally' | 'protocol',
+  'address' | 'cache' | 'failures' | 'hasNewWrites' | 'isClosing' | 'lastCommand' | 'lastTally' | 'protocol',
   'clientFaults' | 'commandStatistics' | 'engine' | 'statistics' | 'steps' | 'subscriptions' | 'tracking'
 >;
 
@@ -47,7 +47,7 @@ export class RequestRunner {
     private readonly answeredLate: () => void,
   ) {
     const { clientFaults, engine } = client.server;
-    this.running = new RunningRequests(engine);
+    this.running = new RunningRequests(engine, client.cache);
     this.withheld = new WithheldReplies(clientFaults, Date.now(), () => output.flushSoon());
   }
 
@@ -73,6 +73,7 @@ export class RequestRunner {
     }
     const slot = this.output.replies.reserve();
     slot.isAboutKeys = request.type !== 'free';
+    if (request.type === 'write' || 'subject' in request) this.client.hasNewWrites = true;
     this.runningBytes += requestBytes;
     const followsWrites = this.running.start(request);
     const least = request.type === 'write' && request.isScript ? SCRIPT_ARGUMENTS_MIN : 1;

@@ -9,6 +9,7 @@
 import type { Term } from '../../../../protocols/consensus/types.js';
 import type { ReadRequest } from '../../../replica/dispatch.js';
 import type { Engine } from '../../../replica/engine.js';
+import type { ClientCache } from '../context/client-cache.js';
 import type { Request } from '../context/request.js';
 import { isPublishing } from '../pubsub/publishing.js';
 
@@ -32,7 +33,10 @@ export class RunningRequests {
 
   private readonly hasOneLog: boolean;
 
-  constructor(private readonly engine: Engine) {
+  constructor(
+    private readonly engine: Engine,
+    private readonly cache: Pick<ClientCache, 'options'>,
+  ) {
     this.hasOneLog = engine.hasOwnLog && engine.shards === null;
   }
 
@@ -43,7 +47,9 @@ export class RunningRequests {
 
   mayStart(request: Request): boolean {
     const type = this.typeOf(request);
-    if (this.count === 0 || type === 'answered' || type === 'free') return true;
+    if (this.count === 0) return true;
+    // An invalidation follows all replies that are known, and that of a client's own write must precede the next reply.
+    if (type === 'answered' || type === 'free') return this.type !== 'write' || this.cache.options === null;
     return type === this.type || (request.type === 'read' && this.mayFollowWrites(request));
   }
 
@@ -69,8 +75,9 @@ export class RunningRequests {
     // A message that announces a write must not arrive before it. With shards, messages have their own log, and in etcd their own key.
     if (!this.hasOneLog && request.type === 'write' && isPublishing(request.command.arguments[0] ?? ''))
       return 'message';
-    const isUnordered = request.type === 'write' && request.choosesKeys && !this.engine.hasOwnLog;
-    return isUnordered ? 'alone' : request.type;
+    if (request.type !== 'write' || !request.choosesKeys) return request.type;
+    // The reply to a script waits for its invalidations, so those to later writes must wait, too.
+    return !this.engine.hasOwnLog || (request.isScript && this.cache.options !== null) ? 'alone' : 'write';
   }
 
   private mayFollowWrites(request: ReadRequest): boolean {
