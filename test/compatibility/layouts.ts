@@ -305,13 +305,25 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
       encodedFrame(frame, 4),
     ]),
   ),
-  'message forward, protocol 4': encodedFrame({
+  'message forward, protocol 4': encodedFrame(
+    {
+      type: 'forward',
+      requestId: 1,
+      term: 2,
+      payload: Uint8Array.of(1, 0, 0, 0, 7, 0, 0, 0, 0),
+      count: 2,
+      order: { incarnation: 3, firstOpen: 4 },
+    },
+    4,
+  ),
+  'message forward, protocol 5': encodedFrame({
     type: 'forward',
     requestId: 1,
     term: 2,
-    payload: Uint8Array.of(1, 0, 0, 0, 7, 0, 0, 0, 0),
-    count: 2,
+    payload: Uint8Array.of(7),
+    order: { incarnation: 3, firstOpen: 4 },
   }),
+  'message forwardGap': encodedFrame({ type: 'forwardGap', requestId: 1, count: 2 }),
   'message forwardReply, protocol 4': encodedFrame({
     type: 'forwardReply',
     requestId: 1,

@@ -48,13 +48,13 @@ export const FORMATS = {
   // A lease of a later format counts as that of another program: see `server/etcd/keys/lease-ids.ts`.
   etcdLease: { version: 2, title: 'lease id in etcd', code: 'DATA_TOO_NEW' },
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
-  /** A plan without caches and pipelines is still written as version 5; one without lasting faults as 4; one without shards as 3; one on strings as 2, or as 1 if it has no steps of a schedule. */
-  plan: { version: 6, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
+  /** A plan without bursts is still written as version 6; one without caches and pipelines as 5; one without lasting faults as 4; one without shards as 3; one on strings as 2, or as 1 if it has no steps of a schedule. */
+  plan: { version: 7, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
   // Raise it for every new kind of entry or register state: see `server/node/peers/cluster-version.ts`.
   clusterVersion: { version: 4, title: 'cluster version', code: 'DATA_TOO_NEW' },
-  /** Version 4 carries runs. Each connection uses the newest version that both ends know. */
-  peerProtocol: { version: 4, title: 'peer protocol', code: 'PEER_TOO_NEW' },
+  /** Version 4 carries runs, and version 5 the order of forwarded writes. Each connection uses the newest version that both ends know. */
+  peerProtocol: { version: 5, title: 'peer protocol', code: 'PEER_TOO_NEW' },
 } as const satisfies Record<string, Format>;
 
 export type FormatName = keyof typeof FORMATS;

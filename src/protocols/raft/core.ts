@@ -120,6 +120,11 @@ export class RaftCore extends CoreView {
     campaign(this.state, true, false, reason);
   }
 
+  /** Whether this leader refuses proposals until a transfer has ended. */
+  get isTransferring(): boolean {
+    return this.state.transfer !== null;
+  }
+
   /** Returns null if the transfer has started, otherwise why not. `transferEnded` reports the outcome. */
   transferLeadership(target: NodeId): string | null {
     return transferLeadership(this.state, target);

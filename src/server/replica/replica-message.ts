@@ -21,6 +21,23 @@ export interface Forward {
   /** Encoded by `encodeCommand`. With `count`, it is a run of that many commands. */
   readonly payload: Uint8Array;
   readonly count?: number;
+  /** Nodes before version 5 of the peer protocol neither send nor get it. */
+  readonly order?: ForwardOrder;
+}
+
+/** What the leader needs to restore the order of forwarded writes: see `raft/writes/reorder-buffer.ts`. */
+export interface ForwardOrder {
+  /** Differs for each start of the sender. */
+  readonly incarnation: number;
+  /** The sender waits for no write with a lower number. */
+  readonly firstOpen: number;
+}
+
+/** The leader lacks `count` forwarded writes from `requestId` on, and has a later one. */
+export interface ForwardGap {
+  readonly type: 'forwardGap';
+  readonly requestId: number;
+  readonly count: number;
 }
 
 export interface ForwardReply {
@@ -123,6 +140,7 @@ interface News {
 
 export type GroupMessage =
   | Forward
+  | ForwardGap
   | ForwardReply
   | ProgressQuestion
   | ProgressAnswer
@@ -151,12 +169,13 @@ export function unbatched(message: ReplicaMessage): readonly ReplicaMessage[] {
   if (message.type === 'shard')
     return unbatched(message.message).map((each) => ({ ...message, message: each as GroupMessage }));
   if (message.type === 'forward' && message.count !== undefined) {
-    const { requestId, term, type } = message;
+    const { order, requestId, term, type } = message;
     return itemsOf(message.payload).map((payload, at) => ({
       type,
       requestId: requestId + at,
       term,
       payload,
+      ...(order && { order }),
     }));
   }
   if (message.type !== 'forwardReply') return [message];

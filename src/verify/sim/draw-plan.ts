@@ -34,6 +34,8 @@ const LOCK_RUNS = 0.4;
 /** The share of the runs with all types in which clients watch keys. */
 const WATCH_RUNS = 0.5;
 const CACHES_PER_NODE = 2;
+/** The share of runs that check the order within a connection. */
+const ORDER_RUNS = 0.25;
 const PIPELINE_RUNS = 0.25;
 const PIPELINE_MAX = 3;
 /** With smaller pieces, a snapshot of long elements takes longer than a node has to catch up. */
@@ -44,7 +46,8 @@ const AFTER_SCHEDULE_MS = 5_000;
 export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
   const ofRaft = drawRaftPlan(seed, choices);
   const drawn = choices.sharding === undefined ? ofRaft : withShards(ofRaft, choices.sharding);
-  const plan = withWorkload(choices.engine === 'paxos' ? asPaxosPlan(drawn) : withPipelines(drawn), choices);
+  const ofEngine = choices.engine === 'paxos' ? asPaxosPlan(drawn) : withPipelines(drawn);
+  const plan = withBursts(withWorkload(ofEngine, choices), choices);
   if (choices.schedule !== undefined) return withSchedule(plan, choices.schedule, choices.durationMs);
   const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);
   return lasting === undefined || plan.engine !== 'raft' ? plan : { ...plan, lasting };
@@ -56,12 +59,18 @@ function withPipelines(plan: Plan): Plan {
   return { ...plan, workload: { ...plan.workload, pipelineMax: PIPELINE_MAX } };
 }
 
+function withBursts(plan: Plan, { workload }: PlanChoices): Plan {
+  const random = new Random(plan.seed, 'bursts');
+  const isDrawn = random.chance(ORDER_RUNS) && workload === undefined;
+  return isDrawn || workload === 'order' ? { ...plan, burstMax: random.pick([3, 6, 12]) } : plan;
+}
+
 /** Draws from streams of its own, so that the rest of the plan is the same for every workload. */
 function withWorkload(plan: Plan, choices: PlanChoices): Plan {
   const types = new Random(plan.seed, 'types');
   const drawn = !types.chance(STRING_RUNS) ? 'all' : types.chance(LOCK_RUNS) ? 'locks' : 'strings';
   const name = choices.workload ?? (drawn === 'all' && types.chance(WATCH_RUNS) ? 'watch' : drawn);
-  if (name === 'strings') return plan;
+  if (name === 'strings' || name === 'order') return plan;
   if (name === 'cache') return plan.engine === 'raft' ? { ...plan, caches: CACHES_PER_NODE } : plan;
   if (name === 'locks') return { ...plan, locks: drawLockPlan(new Random(plan.seed, 'locks')) };
   const workload = withApplications(

@@ -11,8 +11,8 @@ import type { PlannedFault } from './faults/planned-fault.js';
 import type { Latency } from './network.js';
 import type { PaxosPlan } from './paxos-plan.js';
 
-/** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. `cache`: strings, and clients with caches. */
-export const SIMULATED_WORKLOADS = [...WORKLOAD_NAMES, 'locks', 'watch', 'cache'] as const;
+/** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. `cache`: strings, and clients with caches. `order`: strings, and clients that do not wait for replies. */
+export const SIMULATED_WORKLOADS = [...WORKLOAD_NAMES, 'locks', 'watch', 'cache', 'order'] as const;
 export type SimulatedWorkload = (typeof SIMULATED_WORKLOADS)[number];
 
 export type PlannedSharding = Pick<Sharding, 'replicas' | 'shards'>;
@@ -46,6 +46,8 @@ export interface Plan {
   readonly watchers?: number | undefined;
   /** The number of clients of each node that cache keys. */
   readonly caches?: number | undefined;
+  /** The most writes that a pipelining client of each node sends in a row. */
+  readonly burstMax?: number | undefined;
   readonly faults: readonly PlannedFault[];
   /** Only for Raft: faults that begin after all other checks, and never end. */
   readonly lasting?: LastingFaults | undefined;

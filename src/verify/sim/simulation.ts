@@ -30,6 +30,7 @@ import { LockClients } from './locks/lock-clients.js';
 import { Nemesis } from './nemesis.js';
 import { Network, type SimulatedLink } from './network.js';
 import { Operator } from './operator.js';
+import { PipeliningClients } from './pipelining-clients.js';
 import { foundersOf, type Plan } from './plan.js';
 import type { ShardCounts } from './shards/shard-counts.js';
 import { keyPrefixesOf } from './shards/shard-plan.js';
@@ -88,6 +89,7 @@ export class Simulation {
   private readonly lockClients: LockClients | null;
   private readonly watchClients: WatchClients | null;
   private readonly cacheClients: CacheClients | null;
+  private readonly pipeliningClients: PipeliningClients;
   private readonly nemesis: Nemesis;
   private readonly subscriptions: Subscription[] = [];
   private violation: Violation | null = null;
@@ -120,6 +122,11 @@ export class Simulation {
     this.lockClients = this.createLockClients(random.stream('lock clients'));
     this.watchClients = this.createWatchClients(random.stream('watchers'));
     this.cacheClients = this.createCacheClients(random.stream('caches'));
+    this.pipeliningClients = new PipeliningClients(plan, {
+      random: random.stream('pipelining clients'),
+      observer: this.clientObserver,
+      violated: (error) => this.violated(error),
+    });
     this.nemesis = this.createNemesis(random.stream('faults'));
   }
 
@@ -202,6 +209,7 @@ export class Simulation {
     const frontEnd = new FrontEnd(engine, host, this.plan, locks);
     this.watchClients?.opened(node, engine, host);
     this.cacheClients?.opened(node, engine, host);
+    this.pipeliningClients.opened(node, frontEnd, host);
     if (!publishes(this.plan.workload)) return frontEnd;
     frontEnd.subscribe(() => {
       const messages: string[] = [];
@@ -286,7 +294,7 @@ export class Simulation {
 
   private send(from: NodeId, to: NodeId, message: ReplicaMessage): boolean {
     if ((this.byId.get(to)?.replica ?? null) === null) return false;
-    this.network.send(from, to, message);
+    this.network.send(from, to, this.options.sabotage?.alterMessage?.(message) ?? message);
     return true;
   }
 
@@ -335,6 +343,7 @@ export class Simulation {
     this.lockClients?.stop();
     this.watchClients?.stop();
     this.cacheClients?.stop();
+    this.pipeliningClients.stop();
     for (const node of this.nodes) {
       node.resume();
       node.start();

@@ -31,6 +31,8 @@ export type Finding =
   | { readonly type: 'wrong final value'; readonly key: string; readonly message: string }
   /** A subscriber got a message twice, out of order, or although it was not committed. */
   | { readonly type: 'wrong message'; readonly message: string }
+  /** The writes of one connection took effect in another order than they were sent. */
+  | { readonly type: 'wrong order'; readonly message: string }
   /** These three are about one lock. A write is not fenced if one of a former holder took effect. */
   | {
       readonly type: 'token not growing' | 'two holders' | 'write not fenced';
@@ -81,7 +83,7 @@ export interface RecordedRun extends Omit<TortureRun, 'leaders' | 'verdict' | 'r
   readonly firstLeaders: readonly Leader[];
   /** All events since then, without samples. */
   readonly events: readonly ClusterEvent[];
-  /** What was found by looking at the nodes, and by subscribers. */
+  /** What was found by looking at the nodes, by subscribers and by pipelining clients. */
   readonly observed: readonly Finding[];
   /** Why the run has no complete history; null if it has one. */
   readonly incomplete: string | null;

@@ -11,6 +11,7 @@ import { runSchedule } from '../../cluster/schedule/run-schedule.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
 import { type ClusterEvent, isSample } from '../../contracts/trace/events.js';
 import { Load } from '../workload/clients/load.js';
+import { pipeliningLoad } from '../workload/clients/pipelining-load.js';
 import { Subscribers } from '../workload/clients/subscribers.js';
 import { judgeMessages } from '../workload/judge-messages.js';
 import type { KeyGroup } from '../workload/key-group.js';
@@ -76,6 +77,8 @@ class Torture {
   private readonly log: OperationLog;
   private readonly groups: readonly KeyGroup[];
   private readonly load: Load;
+  private readonly pipelining: Load;
+  private wrongOrder: Finding | null = null;
   private readonly subscribers: Subscribers;
   private readonly coordination: CoordinationLoad;
   private readonly coordinated: CoordinationRecord[] = [];
@@ -108,6 +111,9 @@ class Torture {
     this.moveKills = this.moveKillsIfDrawn();
     this.groups = keyGroupsOf(backend, plan, prefix);
     this.load = new Load(backend, clientsOf(backend, plan, this.groups), this.log);
+    this.pipelining = pipeliningLoad(backend, prefix, (problem) => {
+      this.wrongOrder ??= { type: 'wrong order', message: `A pipeline lost its order: ${problem}.` };
+    });
     this.subscribers = new Subscribers(backend, channelOf(prefix));
     this.coordination = new CoordinationLoad({
       backend,
@@ -152,13 +158,18 @@ class Torture {
     const { backend, folder, isShared, plan, signal } = this.request;
     const firstLeaders = leadersOf(await backend.describe());
     await this.saveBeginning(firstLeaders);
-    const background = [this.guard(this.load.start()), this.guard(this.observe())];
+    const background = [
+      this.guard(this.load.start()),
+      this.guard(this.pipelining.start()),
+      this.guard(this.observe()),
+    ];
     if (plan.workload === 'all') background.push(this.guard(this.coordination.run(this.ending.signal)));
     if (plan.workload === 'all' && backend.traits.hasSharedLog)
       background.push(this.guard(this.subscribers.run(this.ending.signal)));
     await this.guard(this.work());
     this.ending.abort();
     this.load.close();
+    this.pipelining.close();
     await Promise.all(background);
     if (this.failure !== null && !(signal.aborted && isAbort(this.failure))) throw this.failure;
     if (this.failure !== null) this.incomplete = 'The run was interrupted.';
@@ -204,7 +215,7 @@ class Torture {
     const { signal } = this;
     await this.strike();
     this.coordination.stop();
-    await this.load.stop();
+    await Promise.all([this.load.stop(), this.pipelining.stop()]);
     // Without all of its nodes, the cluster cannot be healthy.
     if (this.observed.length === 0 && this.incomplete === null) {
       this.phase = 'recovery';
@@ -306,7 +317,9 @@ class Torture {
       faults,
       firstLeaders,
       events: this.events,
-      observed: [...this.observed, ...this.lost.judge(faults), ...this.wrongMessages()],
+      observed: [...this.observed, ...this.lost.judge(faults), ...this.wrongMessages()].concat(
+        this.wrongOrder ?? [],
+      ),
       incomplete: this.incomplete,
     };
   }

@@ -7,6 +7,7 @@ import type { Engine } from '../../../src/server/replica/engine.js';
 import type { Host } from '../../../src/server/replica/host.js';
 import { PaxosReplica } from '../../../src/server/replica/paxos/paxos-replica.js';
 import { RaftReplica } from '../../../src/server/replica/raft/raft-replica.js';
+import type { ReplicaMessage } from '../../../src/server/replica/replica-message.js';
 import type { SingleCommand } from '../../../src/server/store/command.js';
 import { commandTable } from '../../../src/server/store/commands/command-table.js';
 import type { Interpreter } from '../../../src/server/store/commands/scripts/interpreter.js';
@@ -42,6 +43,7 @@ export class VirtualCluster {
   interpreter: Interpreter | null = null;
   /** A node that gets no messages. */
   cutOff: string | null = null;
+  isLost = (_message: ReplicaMessage): boolean => false;
   readonly nodes: readonly SimulatedNode[];
   /** Nodes whose messages are lost in both directions. */
   readonly isolated = new Set<string>();
@@ -57,7 +59,7 @@ export class VirtualCluster {
           random: new Random(1, id),
           recoversFrom: [],
           send: (from, to, message) => {
-            if (this.isolated.has(from) || this.isolated.has(to)) return true;
+            if (this.isolated.has(from) || this.isolated.has(to) || this.isLost(message)) return true;
             if (to !== this.cutOff) this.queue.after(0.1, () => this.node(to).receive(from, message));
             return true;
           },

@@ -156,6 +156,9 @@ export class RaftReplica implements NodeReplica {
       case 'forward':
         proposer.writeForwarded(from, message);
         return;
+      case 'forwardGap':
+        router.resend(from, message);
+        return;
       case 'forwardReply':
         router.forwardAnswered(from, message.requestId, outcomesIn(message));
         return;

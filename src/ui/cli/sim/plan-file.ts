@@ -14,7 +14,7 @@ import { planSchema } from './plan-schema.js';
 
 const VERSION = FORMATS.plan.version;
 const FILE = fields({
-  version: v.picklist([1, 2, 3, 4, 5, VERSION]),
+  version: v.picklist([1, 2, 3, 4, 5, 6, VERSION]),
   plan: planSchema,
   bug: v.nullable(v.string()),
   invariant: v.string(),
@@ -36,8 +36,9 @@ export function writePlanFile(file: string, content: PlanInFile): void {
 }
 
 /** The earliest that can hold the plan, so that earlier releases read what they can run. */
-function versionOf({ caches, faults, lasting, locks, sharding, watchers, workload }: Plan): number {
-  if ((caches ?? workload.pipelineMax) !== undefined) return VERSION;
+function versionOf({ burstMax, caches, faults, lasting, locks, sharding, watchers, workload }: Plan): number {
+  if (burstMax !== undefined) return VERSION;
+  if ((caches ?? workload.pipelineMax) !== undefined) return 6;
   if (lasting !== undefined) return 5;
   if (sharding !== undefined) return 4;
   if (applicationKindsOf(workload).length > 0 || (locks ?? watchers) !== undefined) return 3;

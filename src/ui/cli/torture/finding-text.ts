@@ -36,6 +36,7 @@ function formatFinding(finding: Finding, run: TortureRun): string | null {
       return `The nodes have different data. ${finding.message}\n`;
     case 'no recovery':
       return `The cluster did not recover after the last fault had ended. ${finding.message}\n`;
+    case 'wrong order':
     case 'wrong message':
     case 'token not growing':
     case 'two holders':

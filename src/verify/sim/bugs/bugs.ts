@@ -17,6 +17,7 @@ import { cutTailVotes } from './cut-tail-votes.js';
 import { doubleApplyAfterRestart } from './double-apply-after-restart.js';
 import { folderNotSynced } from './folder-not-synced.js';
 import { forwardAgainUnseen } from './forward-again-unseen.js';
+import { forwardsReordered } from './forwards-reordered.js';
 import { lateVotesDropped } from './late-votes-dropped.js';
 import { leaderCountsItselfBeforeFsync } from './leader-counts-itself-before-fsync.js';
 import { leaseReadOnJumpingClock } from './lease-read-on-jumping-clock.js';
@@ -64,6 +65,7 @@ const raftBugs: readonly PlantedBug[] = [
   doubleApplyAfterRestart,
   folderNotSynced,
   forwardAgainUnseen,
+  forwardsReordered,
   inheritedPopDropped,
   lateVotesDropped,
   leaderCountsItselfBeforeFsync,
@@ -109,10 +111,7 @@ export function sabotageOf(name: string | null): Sabotage {
 /** The engine that has the bug; null if it is in the disk, which both engines share. */
 export function engineOf(bug: PlantedBug): OwnEngineName | null {
   if (bug.makePaxosCore !== undefined) return 'paxos';
-  return (bug.makeCore ?? bug.shardRules ?? bug.wrapRaftLocks ?? bug.wrapHistory ?? bug.wrapTracked) ===
-    undefined
-    ? null
-    : 'raft';
+  return bug.wrapDisk === undefined ? 'raft' : null;
 }
 
 /** What a run needs to show the bug, unless the user chooses. */

@@ -5,6 +5,7 @@ import type { Host } from '../../../server/replica/host.js';
 import type { Locks } from '../../../server/replica/locks/lock-request.js';
 import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/paxos/paxos-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../../../server/replica/raft/raft-replica.js';
+import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
 import type { ShardedReplica, ShardedRules } from '../../../server/replica/shards/sharded-replica.js';
 import type { TrackedEngine } from '../../../server/replica/tracking/key-feeds.js';
 import type { ChangeHistory } from '../../../server/replica/watch/history.js';
@@ -27,5 +28,6 @@ export interface Sabotage {
   readonly wrapRaftLocks?: (locks: Locks, engine: RaftNodeEngine) => Locks;
   readonly wrapHistory?: (history: ChangeHistory) => ChangeHistory;
   readonly wrapTracked?: (engine: TrackedEngine) => TrackedEngine;
+  readonly alterMessage?: (message: ReplicaMessage) => ReplicaMessage;
   readonly wrapDisk?: (disk: FileSystem) => FileSystem;
 }

@@ -51,6 +51,8 @@ function plainLabel(message: ReplicaMessage, isDelivered: boolean): string {
       return paxosLabel(message.message, name) + (isDelivered && text?.detail ? ` (${text.detail})` : '');
     case 'forward':
       return `${name} ${(message.count === undefined ? [message.payload] : itemsOf(message.payload)).map(payloadText).join('; ')}`;
+    case 'forwardGap':
+      return 'forwarded writes are missing';
     case 'forwardReply':
       return unbatched(message).length === 1
         ? name

@@ -25,7 +25,13 @@ import { TYPES } from './history-lines.js';
 import { COORDINATION_FILE, EVENTS_FILE, FAULTS_FILE, HISTORY_FILE, RESULT_FILE } from './run-folder.js';
 
 /** These findings cannot be derived from the other files. */
-const OBSERVED: readonly string[] = ['replicas differ', 'no recovery', 'node lost', 'wrong message'];
+const OBSERVED: readonly string[] = [
+  'replicas differ',
+  'no recovery',
+  'node lost',
+  'wrong message',
+  'wrong order',
+];
 
 const RUN_AGAIN = 'Run the torture again.';
 

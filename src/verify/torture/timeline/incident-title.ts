@@ -20,6 +20,8 @@ export function incidentTitle(finding: Finding, last: LastOperation | null): str
       return `Key ${clipped(toPrintable(finding.key))} has the wrong final value`;
     case 'wrong message':
       return 'A subscriber received a wrong message';
+    case 'wrong order':
+      return 'The writes of a connection lost their order';
     case 'token not growing':
       return `The tokens of lock ${clipped(toPrintable(finding.lock))} did not grow`;
     case 'two holders':

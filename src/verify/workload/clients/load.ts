@@ -11,6 +11,10 @@ export interface ClientPlan extends ClientOptions {
   readonly name: string;
   /** The requests to send now; several single commands are pipelined. None: the client is done. */
   next(): readonly Request[];
+  /** The time between those requests. Default: they are sent together. */
+  readonly gapMs?: number;
+  /** Called for each new connection. */
+  connected?(): void;
   /** How long to wait before the next requests. */
   pauseMs?(): number;
   /** Whether to send the next requests to another node, although this one works. */
@@ -70,7 +74,14 @@ export class Load {
       const node = await this.connect(client, plan);
       hasFailed = node === null;
       if (node === null || signal.aborted) continue;
-      const sent = plan.next().map((request) => this.perform(client, plan, node, request));
+      const sent: Promise<boolean>[] = [];
+      for (const request of plan.next()) {
+        if (plan.gapMs !== undefined && sent.length > 0) {
+          await sleep(plan.gapMs);
+          if (client.node === null) break;
+        }
+        sent.push(this.perform(client, plan, node, request));
+      }
       if (sent.length === 0) return;
       hasFailed = (await Promise.all(sent)).includes(false);
     }
@@ -79,7 +90,10 @@ export class Load {
   private async connect(client: RoamingClient, plan: ClientPlan): Promise<string | null> {
     if (plan.switchesNode?.() === true) client.leave();
     try {
-      return await client.connect();
+      const isNew = client.node === null;
+      const node = await client.connect();
+      if (isNew) plan.connected?.();
+      return node;
     } catch (error) {
       if (!isOperatingError(error)) throw error;
       plan.unreachable?.(error);

@@ -17,9 +17,10 @@ import { losingPageCache } from './lost-page-cache.js';
 declare const PLANTED_BUG: string | null;
 
 export async function openReplica(configuration: NodeConfiguration, host: Host): Promise<NodeReplica> {
-  const { makeCore, makePaxosCore, wrapDisk } = sabotageOf(PLANTED_BUG);
+  const { alterMessage, makeCore, makePaxosCore, wrapDisk } = sabotageOf(PLANTED_BUG);
   const disk = losingPageCache(host.fileSystem);
-  const buggyHost = { ...host, fileSystem: wrapDisk?.(disk) ?? disk };
+  const send: Host['send'] = (to, message) => host.send(to, alterMessage?.(message) ?? message);
+  const buggyHost = { ...host, send, fileSystem: wrapDisk?.(disk) ?? disk };
   return configuration.engine === 'raft'
     ? RaftReplica.open(raftSettings(configuration), buggyHost, makeCore?.(new NodeClock(host.nowMs)))
     : PaxosReplica.open(paxosSettings(configuration), buggyHost, makePaxosCore);

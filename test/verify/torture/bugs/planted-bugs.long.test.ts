@@ -70,6 +70,13 @@ const ATTACKS: readonly Attack[] = [
     load: ['--clients', '30'],
     findings: ['not linearizable', 'wrong final value'],
   },
+  {
+    // The leader proposes forwarded writes as they arrive.
+    bug: 'forwards-reordered',
+    seconds: 5,
+    schedule: ['0s reorder 20ms', '2s kill leader --for 300ms'],
+    findings: ['wrong order'],
+  },
 ];
 
 async function tortured(

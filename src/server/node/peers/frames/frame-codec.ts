@@ -54,6 +54,12 @@ const STREAM = 14;
 // From version 4 of the protocol.
 const FORWARD_BATCH = 15;
 const FORWARD_REPLIES = 16;
+// From version 5.
+const ORDERED_FORWARD = 17;
+const ORDERED_FORWARD_BATCH = 18;
+const FORWARD_GAP = 19;
+
+const ORDER_PROTOCOL = 5;
 const ANNOUNCEMENT_BYTES = 3;
 
 const NOT_LEADER = 0;
@@ -63,6 +69,9 @@ export const FRAME_LENGTH_BYTES = 4;
 
 /** Appends a frame for a peer that reads this version of the protocol. Decoding needs no version: a new layout has a new number. */
 export function encodeFrame(output: OutputBuffer, frame: ReplicaMessage, protocol: number): void {
+  // The gap is in the writes of a process that has ended, and an earlier release has taken its place.
+  if (protocol < ORDER_PROTOCOL && (frame.type === 'shard' ? frame.message : frame).type === 'forwardGap')
+    return;
   for (const each of protocol < RUNS_PROTOCOL ? unbatched(frame) : [frame]) {
     const start = output.length;
     output.writeUint32(0);
@@ -99,7 +108,12 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: num
       encodeMessage(output, frame.message, protocol);
       return;
     case 'forward':
-      writeForward(output, frame);
+      writeForward(output, frame, protocol);
+      return;
+    case 'forwardGap':
+      output.writeByte(FORWARD_GAP);
+      output.writeFloat64(frame.requestId);
+      output.writeFloat64(frame.count);
       return;
     case 'forwardReply':
     case 'readReply':
@@ -148,8 +162,15 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: num
   }
 }
 
-function writeForward(output: OutputBuffer, { count, payload, requestId, term }: Forward): void {
-  output.writeByte(count === undefined ? FORWARD : FORWARD_BATCH);
+function writeForward(output: OutputBuffer, forward: Forward, protocol: number): void {
+  const { count, order, payload, requestId, term } = forward;
+  if (order === undefined || protocol < ORDER_PROTOCOL)
+    output.writeByte(count === undefined ? FORWARD : FORWARD_BATCH);
+  else {
+    output.writeByte(count === undefined ? ORDERED_FORWARD : ORDERED_FORWARD_BATCH);
+    output.writeFloat64(order.incarnation);
+    output.writeFloat64(order.firstOpen);
+  }
   output.writeFloat64(requestId);
   output.writeFloat64(term);
   // A retry stamps a new time into these bytes. That is harmless, since the node that proposes them stamps them anyway.
@@ -215,14 +236,21 @@ function readFrame(reader: PayloadReader, from: NodeId, to: NodeId): ReplicaMess
 function readGroupMessage(kind: number, reader: PayloadReader): GroupMessage {
   switch (kind) {
     case FORWARD:
-    case FORWARD_BATCH: {
-      const forward = {
-        type: 'forward',
+    case FORWARD_BATCH:
+      return readForward(reader, kind === FORWARD_BATCH);
+    case ORDERED_FORWARD:
+    case ORDERED_FORWARD_BATCH: {
+      const order = { incarnation: readRequestId(reader), firstOpen: readRequestId(reader) };
+      return { ...readForward(reader, kind === ORDERED_FORWARD_BATCH), order };
+    }
+    case FORWARD_GAP: {
+      const gap = {
+        type: 'forwardGap',
         requestId: readRequestId(reader),
-        term: readInteger(reader),
-        payload: readRest(reader),
+        count: readInteger(reader),
       } as const;
-      return kind === FORWARD ? forward : { ...forward, count: countCommands(forward.payload) };
+      reader.expectEnd();
+      return gap;
     }
     case FORWARD_REPLY:
       return { type: 'forwardReply', requestId: readRequestId(reader), ...readOutcomes(reader, null) };
@@ -254,6 +282,16 @@ function readGroupMessage(kind: number, reader: PayloadReader): GroupMessage {
     default:
       throw new MalformedFrameError('unknown frame kind');
   }
+}
+
+function readForward(reader: PayloadReader, isBatch: boolean): Forward {
+  const forward = {
+    type: 'forward',
+    requestId: readRequestId(reader),
+    term: readInteger(reader),
+    payload: readRest(reader),
+  } as const;
+  return isBatch ? { ...forward, count: countCommands(forward.payload) } : forward;
 }
 
 /**

@@ -7,6 +7,7 @@ import { invariant } from '../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
 import { notCommittedInTime } from '../../error-replies.js';
 import type { Host } from '../../host.js';
+import type { Forward, ForwardGap } from '../../replica-message.js';
 import type { WriteBatch } from './write-batch.js';
 
 /** Leaves room to count up within the range of exact integers in a double. */
@@ -22,6 +23,13 @@ export interface ForwardedBatch {
   readonly afterIndex: LogIndex;
 }
 
+interface OpenBatch extends ForwardedBatch {
+  /** The number of its first write. */
+  readonly request: number;
+  /** Whether it was sent to its leader more than once. */
+  isRepeated: boolean;
+}
+
 export class ForwardedWrites {
   /** The term of the newest write. */
   term: Term = 0;
@@ -29,8 +37,9 @@ export class ForwardedWrites {
   isLost = false;
   private leader: NodeId | null = null;
   /** In the order of the request numbers, of which each write has one. */
-  private batches: (ForwardedBatch & { readonly request: number })[] = [];
+  private batches: OpenBatch[] = [];
   private lastRequest: number;
+  private readonly incarnation: number;
 
   /**
    * Numbers start at a random value: the leader may answer a write from before this node restarted, and that
@@ -41,6 +50,7 @@ export class ForwardedWrites {
     host: Pick<Host, 'random'>,
   ) {
     this.lastRequest = Math.floor(host.random() * FIRST_REQUEST_MAX);
+    this.incarnation = this.lastRequest;
   }
 
   get isEmpty(): boolean {
@@ -52,16 +62,36 @@ export class ForwardedWrites {
     return !this.isEmpty && (this.isLost || this.term !== term);
   }
 
-  /** Returns the request number of the first write. No write may be doubtful in its term. */
-  add(forwarded: ForwardedBatch): number {
+  /** Returns the message to send. No write may be doubtful in its term. */
+  add(forwarded: ForwardedBatch): Forward {
     invariant(!this.hasDoubtful(forwarded.term), 'a write overtakes one whose outcome is open');
     this.term = forwarded.term;
     this.leader = forwarded.leader;
     this.isLost = false;
-    const request = this.lastRequest + 1;
+    const open = { request: this.lastRequest + 1, isRepeated: false, ...forwarded };
     this.lastRequest += forwarded.batch.count;
-    this.batches.push({ request, ...forwarded });
-    return request;
+    this.batches.push(open);
+    return this.messageOf(open);
+  }
+
+  /** Undoes `add` for a message that could not be sent. The leader would otherwise wait for its numbers. */
+  removeNewest(): void {
+    this.lastRequest -= this.batches.pop()?.batch.count ?? 0;
+  }
+
+  /** The messages that close a gap. If its writes were given up, the batch behind it tells the leader so. */
+  repeat(leader: NodeId, { count, requestId }: ForwardGap): readonly Forward[] {
+    if (leader !== this.leader) return [];
+    const end = requestId + count;
+    const missing = this.batches.filter(
+      ({ request }, at) => request >= requestId && (request < end || (at === 0 && request === end)),
+    );
+    for (const open of missing) open.isRepeated = true;
+    return missing.map((open) => this.messageOf(open));
+  }
+
+  isRepeated(request: number): boolean {
+    return this.batches.find((each) => request < each.request + each.batch.count)?.isRepeated === true;
   }
 
   /** The writes that `leader` answers, which may be any part of a batch; null if they were already answered or sent to another node. */
@@ -97,5 +127,13 @@ export class ForwardedWrites {
     const expired = this.batches.filter((each) => waitedMs(each) >= this.timeoutMs);
     if (expired.length > 0) this.batches = this.batches.filter((each) => waitedMs(each) < this.timeoutMs);
     for (const each of expired) each.batch.answerAll(notCommittedInTime(waitedMs(each)));
+  }
+
+  private messageOf({ batch, request: requestId, term }: OpenBatch): Forward {
+    const { bytes, count, end, start } = batch;
+    const order = { incarnation: this.incarnation, firstOpen: this.batches[0]?.request ?? requestId };
+    return count === 1
+      ? { type: 'forward', requestId, term, order, payload: batch.payload }
+      : { type: 'forward', requestId, term, order, payload: bytes.subarray(start, end), count };
   }
 }

@@ -1,6 +1,6 @@
 /**
  * The leader's end of a write: collects the batches of all nodes, and appends those that pass the memory gate to the
- * log. A batch that this node cannot propose goes back to where it came from.
+ * log. A batch goes back to where it came from only once this node will propose nothing more in its term, so no later one passes it.
  */
 
 import { ITEM_LENGTH_BYTES, readItemLength } from '../../../../base/bytes/runs.js';
@@ -22,6 +22,7 @@ import { ForwardReplies } from './forward-replies.js';
 import type { BatchingGroup } from './group-batcher.js';
 import { MemoryGate } from './memory-gate.js';
 import type { PendingWrites } from './pending-writes.js';
+import { ReorderBuffer } from './reorder-buffer.js';
 import { ScriptedWrites } from './scripted-writes.js';
 import { BatchWriter, BUFFER_BYTES_MAX, type Waiters, type WriteBatch } from './write-batch.js';
 
@@ -44,11 +45,12 @@ export class WriteProposer {
   private proposedIndex: LogIndex = 0;
   private readonly memory: MemoryGate;
   private readonly scripts: ScriptedWrites;
+  private readonly reordering: ReorderBuffer;
   private readonly forwardedWriter = new BatchWriter();
   /** Has only what is about to become entries: the effects of scripts, and the copies of `compacted`. */
   private readonly entryWriter = new BatchWriter();
   private bytesToCopy = 0;
-  /** Single writes that wait at the memory gate or for their scripts to run, and those behind them. */
+  /** Single writes that wait at the memory gate, for their scripts to run or for the end of a transfer, and those behind them. */
   private held: readonly WriteBatch[] = [];
   /** The followers learn of the newest commit in the next turn. */
   private isCommitDue = false;
@@ -66,6 +68,11 @@ export class WriteProposer {
     this.group = { isDue: false, undecided: () => this.proposedIndex - core.commitIndex, wake: turns.wake };
     this.memory = new MemoryGate(parts);
     this.scripts = new ScriptedWrites(parts, times.electionMs);
+    this.reordering = new ReorderBuffer({
+      requestMs: times.requestMs,
+      deliver: (batch) => this.addForwarded(batch),
+      send: (to, message) => turns.send(to, message),
+    });
   }
 
   /** Whether writes enter the log in the order of `add`, for as long as the term lasts. */
@@ -96,7 +103,7 @@ export class WriteProposer {
   }
 
   /** Writes that `follower` forwards to the leader of a term. If this node is not that leader, it rejects them and does not forward them. */
-  writeForwarded(follower: NodeId, { count, payload, requestId, term }: Forward): void {
+  writeForwarded(follower: NodeId, { count, order, payload, requestId, term }: Forward): void {
     const { host, turns } = this.parts;
     const replies = new ForwardReplies(requestId + (count ?? 1) - 1, host, (message) => {
       turns.send(follower, message);
@@ -109,8 +116,8 @@ export class WriteProposer {
       origin: host.steps.origin,
       isWanted: undefined,
     });
-    if (this.isStopped || this.core.role !== 'leader') batch.answerAll(REFUSED);
-    else this.add(batch);
+    if (order !== undefined && this.leads(term)) this.reordering.add(follower, term, order, batch);
+    else this.addForwarded(batch);
   }
 
   /**
@@ -150,6 +157,8 @@ export class WriteProposer {
   tick(): void {
     this.commitIsDue();
     this.scripts.tick();
+    if (this.leads(this.core.term)) this.reordering.tick(this.parts.host.nowMs());
+    else this.reordering.release();
   }
 
   /** Accepts no new work. */
@@ -166,6 +175,15 @@ export class WriteProposer {
   private get isWaiting(): boolean {
     const { isSole, isWaiting } = this.parts.shares.batcher;
     return isWaiting && (isSole || this.queued.length > 0);
+  }
+
+  private leads(term: Term | null): boolean {
+    return !this.isStopped && this.core.role === 'leader' && this.core.term === term;
+  }
+
+  private addForwarded(batch: WriteBatch): void {
+    if (this.leads(batch.waiters.onlyInTerm)) this.add(batch);
+    else batch.answerAll(REFUSED);
   }
 
   private propose(withQueued: boolean): void {
@@ -218,6 +236,8 @@ export class WriteProposer {
 
   /** What to append for a batch, or its error; null if it has to wait. */
   private admit(batch: WriteBatch, timeMs: number): WriteBatch | ErrorReply | null {
+    // If the transfer fails, this node takes writes again, and later ones would overtake those that it had given back.
+    if (this.core.isTransferring) return null;
     if (batch.count > 1) return batch;
     const { memory, scripts } = this;
     const { payload } = batch;

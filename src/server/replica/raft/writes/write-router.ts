@@ -3,20 +3,23 @@
  * batch. The router hands it to its own replica if that leads, forwards it to another leader, or keeps it for a while if no leader is
  * known.
  *
- * A write is never executed twice: it is sent again only if the previous attempt certainly did nothing and never will. Either the
- * node that received it reports this, or the log of a later term shows it (`committed-writes.ts`). Until then, later writes wait,
- * to preserve the order.
+ * A write is never executed twice: it gets another attempt only if the previous one certainly did nothing and never will. Either the
+ * node that received it reports this, or the log of a later term shows it (`committed-writes.ts`).
+ *
+ * Writes take effect in the order of their arrival here. Within a term, the leader restores that order (`reorder-buffer.ts`). Later
+ * writes wait while those of an earlier term are open, and a write gets no other attempt once a later one may have taken effect.
  */
 
+import { isError } from '../../../../base/resp/reply.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import { commandBytesMax } from '../../../store/codec/command-codec.js';
 import type { WriteCommand } from '../../../store/command.js';
 import type { Answer } from '../../engine.js';
-import { leaderLost, stopping, WITHDRAWN } from '../../error-replies.js';
+import { leaderLost, overwritten, stopping, WITHDRAWN } from '../../error-replies.js';
 import type { Host } from '../../host.js';
-import type { ForwardOutcome, GroupMessage } from '../../replica-message.js';
+import type { ForwardGap, ForwardOutcome, GroupMessage } from '../../replica-message.js';
 import { type CommittedLog, CommittedWrites } from './committed-writes.js';
 import { ForwardedWrites } from './forwarded-writes.js';
 import { WaitingWrites } from './waiting-writes.js';
@@ -61,6 +64,8 @@ export class WriteRouter {
   /** Of the writes in `writer`. */
   private answers: Answer[] = [];
   private arrivals = 0;
+  /** The number of the latest arrival that a leader may have carried out. */
+  private lastDone = -1;
   /** Since when a later term than that of the forwarded writes is known. */
   private supersededMs: number | null = null;
   private isStopped = false;
@@ -115,25 +120,33 @@ export class WriteRouter {
       this.waiting.add(batch);
       return;
     }
-    const requestId = forwarded.add({ leader, term, afterIndex: commitIndex, batch });
+    const message = forwarded.add({ leader, term, afterIndex: commitIndex, batch });
     this.supersededMs = null;
-    group.host.steps.forwarded(batch.waiters.origin, requestId);
-    const { bytes, count, end, start } = batch;
-    const content = count === 1 ? { payload: batch.payload } : { payload: bytes.subarray(start, end), count };
-    if (group.send(leader, { type: 'forward', requestId, term, ...content })) return;
-    forwarded.take(leader, requestId, count);
+    group.host.steps.forwarded(batch.waiters.origin, message.requestId);
+    if (group.send(leader, message)) return;
+    forwarded.removeNewest();
     this.waiting.add(batch);
+  }
+
+  /** Repeats the messages that the leader lacks. It ignores those that were only slow. */
+  resend(leader: NodeId, gap: ForwardGap): void {
+    for (const message of this.forwarded.repeat(leader, gap)) this.group.send(leader, message);
   }
 
   /** The leader's answers to forwarded writes, from the one with the number `request` on. */
   forwardAnswered(leader: NodeId, request: number, outcomes: readonly ForwardOutcome[]): void {
+    const isRefused = outcomes.includes(null);
+    // The node may have proposed the other copy while it still led, so only the log can decide.
+    if (isRefused && this.forwarded.isRepeated(request)) return;
     const batch = this.forwarded.take(leader, request, outcomes.length);
     if (batch === null) return;
     // An answer may lead to another write, which must not overtake those that were refused.
-    if (outcomes.includes(null))
+    if (isRefused)
       for (const [at, write] of batch.split().entries()) if (outcomes[at] === null) this.waiting.add(write);
     outcomes.forEach((outcome, at) => {
-      if (outcome !== null) batch.waiters.answer(batch.first + at, outcome.value);
+      if (outcome === null) return;
+      if (!isError(outcome.value, 'TRYAGAIN')) this.noteDone(batch.first + at);
+      batch.waiters.answer(batch.first + at, outcome.value);
     });
     // The node that has just refused is asked again only at the next tick.
     if (this.forwarded.isEmpty && this.isSuperseded) this.retryWaiting();
@@ -144,6 +157,7 @@ export class WriteRouter {
     if (this.waiting.isEmpty || this.isInDoubt) return;
     for (const batch of this.waiting.takeAll()) {
       if (batch.waiters.isWanted?.() === false) batch.answerAll(WITHDRAWN);
+      else if (batch.first < this.lastDone) batch.answerAll(overwritten());
       else this.send(batch);
     }
   }
@@ -166,8 +180,10 @@ export class WriteRouter {
     const committed = new CommittedWrites(log, forwarded);
     for (const each of forwarded) {
       for (const write of each.batch.split()) {
-        if (committed.mayHold(each, write.payload)) write.answerAll(leaderLost(each.leader));
-        else this.waiting.add(write);
+        if (committed.mayHold(each, write.payload)) {
+          this.noteDone(write.first);
+          write.answerAll(leaderLost(each.leader));
+        } else this.waiting.add(write);
       }
     }
     this.retryWaiting();
@@ -207,6 +223,10 @@ export class WriteRouter {
 
   private get isSuperseded(): boolean {
     return (this.group.known()?.term ?? 0) > this.forwarded.term;
+  }
+
+  private noteDone(arrival: number): void {
+    this.lastDone = Math.max(this.lastDone, arrival);
   }
 
   private collect(command: WriteCommand, answer: Answer, isAlone: boolean): void {

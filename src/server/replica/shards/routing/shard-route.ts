@@ -115,6 +115,7 @@ export class ShardRoute implements Shard {
     if (message.type === 'read') this.answerRead(from, message);
     else if (message.type === 'stream') this.streams.receive(from, message);
     else if (message.type === 'readReply') this.reads.answered(from, message.requestId, message.reply);
+    else if (message.type === 'forwardGap') this.writes.resend(from, message);
     else if (message.type === 'forwardReply')
       this.writes.forwardAnswered(from, message.requestId, outcomesIn(message));
     else if (message.type === 'progressAnswer')

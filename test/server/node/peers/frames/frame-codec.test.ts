@@ -325,6 +325,14 @@ const frames: fc.Arbitrary<ReplicaMessage> = fc.oneof(
   messages.map((message): ReplicaMessage => ({ type: 'raft', message })),
   paxosMessages.map((message): ReplicaMessage => ({ type: 'paxos', message })),
   surveyMessages.map((message): ReplicaMessage => ({ type: 'survey', message })),
+  fc.record({ type: fc.constant('forwardGap' as const), requestId: integer, count: integer }),
+  fc.record({
+    type: fc.constant('forward' as const),
+    requestId: integer,
+    term: integer,
+    payload: bytes,
+    order: fc.record({ incarnation: integer, firstOpen: integer }),
+  }),
   fc.record({ type: fc.constant('forward' as const), requestId: integer, term: integer, payload: bytes }),
   fc.record({
     type: fc.constant('stream' as const),

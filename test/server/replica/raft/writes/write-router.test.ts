@@ -136,3 +136,28 @@ it('no write goes to the leader of a term that a new replica has already left be
   route.router.update();
   expect(route.sent).toEqual(['1 to n3']);
 });
+
+it.each(['answered', 'in the log'])('a write is not sent to the next leader if a later one is %s', (fate) => {
+  const route = new Route();
+  route.write(1);
+  route.write(2);
+  if (fate === 'answered') route.router.forwardAnswered('n2', route.requests[1] as number, [{ value: OK }]);
+  route.lead(2);
+  const entries = [new LogEntry(5, 1, EntryKind.Command, encodeCommand(commandOf(2), 0))];
+  route.router.termBegan(2, { firstLogIndex: 1, committedEntries: () => entries });
+  expect(route.errors).toContain('1: TRYAGAIN');
+  expect(route.sent).toEqual(['1 to n2', '2 to n2']);
+});
+
+it('the refusal of a write that was sent twice decides nothing, since the other copy may be in the log', () => {
+  const route = new Route();
+  route.write(1);
+  const requestId = route.requests[0] as number;
+  route.router.resend('n2', { type: 'forwardGap', requestId, count: 1 });
+  route.router.forwardAnswered('n2', requestId, [null]);
+  route.lead(2);
+  const entries = [new LogEntry(5, 1, EntryKind.Command, encodeCommand(commandOf(1), 0))];
+  route.router.termBegan(2, { firstLogIndex: 1, committedEntries: () => entries });
+  route.router.update();
+  expect([route.sent, route.errors]).toEqual([['1 to n2', '1 to n2'], ['1: UNKNOWNOUTCOME']]);
+});
