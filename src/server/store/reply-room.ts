@@ -25,5 +25,5 @@ export function wouldExceed(
     name === 'SET' ? words.length > 3 : name === 'GETSET' || name === 'GETDEL' || name === 'GETEX';
   if (!mayAnswerValue || database >= DATABASE_COUNT) return false;
   const old = find(database, key);
-  return old !== null && !isCollection(old.encoding) && replyBytesMax(old.reply) > bytesMax;
+  return old !== null && !isCollection(old.encoding) && replyBytesMax('') + old.valueLength > bytesMax;
 }

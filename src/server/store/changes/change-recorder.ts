@@ -1,9 +1,9 @@
 /** Writes the changes of each log entry to the history while it is applied, and collects them for listeners. */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { SingleCommand } from '../command.js';
-import { isDue, type KeyRecord } from '../keyspace/key-record.js';
+import { isCollection, isDue, type KeyRecord } from '../keyspace/key-record.js';
 import { DATABASE_COUNT } from '../keyspace/keyspace.js';
-import { type Change, type Recorder, stringIn } from './change.js';
+import type { Change, Recorder } from './change.js';
 import type { ChangeRing } from './change-ring.js';
 
 export class ChangeRecorder implements Recorder {
@@ -25,7 +25,8 @@ export class ChangeRecorder implements Recorder {
     this.changes?.push(change);
     if (!('database' in change) || change.database >= DATABASE_COUNT) return;
     const key = 'key' in change ? change.key : '';
-    history.add(change.kind, change.database, key, change.kind === 'put' ? stringIn(change.record) : null);
+    const isString = change.kind === 'put' && !isCollection(change.record.encoding);
+    history.add(change.kind, change.database, key, isString ? change.record.string : null);
     if (change.kind === 'swap' && change.other !== change.database)
       history.add('swap', change.other, '', null);
   }

@@ -1,15 +1,19 @@
 /**
  * The recent changes of a store, for watchers that resume. Every write pays for it, watched or not, so changes are bytes
- * outside the heap, in blocks that are used again.
+ * outside the heap, in blocks that are used again. A `LongString` is not copied, but counts with the memory that it keeps alive.
  */
 import { CHANGE_TYPES, type ChangeType } from '../../../base/resp/changes.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { type ByteRange, copyRange } from '../keyspace/key-bytes.js';
+import type { StringContent } from '../keyspace/key-record.js';
+import { LongString } from '../keyspace/long-string.js';
 import type { WatchedChange, WatchedCommit } from './change.js';
 
 export const HISTORY_BYTES_MAX = 32 * 1024 * 1024;
 /** The newest revision may take this many times the limit, so that the largest request does not end all watchers. */
 const NEWEST_FACTOR = 3;
+/** About what it takes to refer to a long string. */
+const REFERENCE_BYTES = 128;
 const BLOCK_BYTES_MIN = 1024;
 const BLOCKS_MIN = 128;
 /** Up to this length, copying bytes one by one beats the call into the runtime. */
@@ -29,6 +33,9 @@ class Block {
   length = 0;
   lastRevision = 0;
   next: Block | null = null;
+  /** The values that are not in `bytes`, by the position of their key. */
+  readonly strings = new Map<number, LongString>();
+  stringBytes = 0;
 
   constructor(readonly bytes: Buffer) {
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -43,11 +50,17 @@ export class ChangeRing {
   private first = new Block(Buffer.alloc(0));
   private last = this.first;
   private bytes = 0;
+  /** The long strings that count with their whole length, by id. */
+  private readonly counted = new Map<number, { readonly block: Block; readonly length: number }>();
 
   constructor(private readonly bytesMax = HISTORY_BYTES_MAX) {}
 
   /** Adds a change to the revision after `revision`. */
-  add(type: ChangeType, database: number, key: BinaryString, value: BinaryString | null): void {
+  add(type: ChangeType, database: number, key: BinaryString, value: StringContent | null): void {
+    if (value instanceof LongString) {
+      this.addLong(database, key, value);
+      return;
+    }
     const at = this.begin(CHANGE_TYPES.indexOf(type), database, key.length, value?.length ?? NO_VALUE);
     writeText(key, this.last.bytes, at);
     if (value !== null) writeText(value, this.last.bytes, at + key.length);
@@ -80,6 +93,7 @@ export class ChangeRing {
     this.first = empty;
     this.last = empty;
     this.bytes = 0;
+    this.counted.clear();
     this.compacted = revision;
     this.revision = revision;
     if (this.listeners.size > 0) for (const listener of this.listeners) listener();
@@ -90,10 +104,38 @@ export class ChangeRing {
     return new RingCursor(this, this.first, revision);
   }
 
+  /** Of the strings that were made from one another, the newest counts whole, and the others with the pages that were replaced. */
+  private addLong(database: number, key: BinaryString, value: LongString): void {
+    const { id, length, origin } = value;
+    if (this.counted.has(id)) this.countOnly(id, 0);
+    else if (origin !== null) this.countOnly(origin.id, origin.replacedBytes);
+    // Blocks are dropped whole, so none may stand for a large share of the history.
+    if (this.last.stringBytes > this.bytesMax / BLOCKS_MIN) this.addBlock(BLOCK_BYTES_MIN);
+    const at = this.begin(PUT, database, key.length, NO_VALUE);
+    const block = this.last;
+    writeText(key, block.bytes, at);
+    block.strings.set(at, value.share());
+    this.counted.set(id, { block, length });
+    this.count(block, REFERENCE_BYTES + length);
+    this.dropOldest(0);
+  }
+
+  private countOnly(id: number, bytes: number): void {
+    const whole = this.counted.get(id);
+    if (whole !== undefined) this.count(whole.block, bytes - whole.length);
+    this.counted.delete(id);
+  }
+
+  private count(block: Block, bytes: number): void {
+    block.stringBytes += bytes;
+    this.bytes += bytes;
+  }
+
   /** Returns where the key goes in the last block. */
   private begin(type: number, database: number, keyLength: number, valueLength: number): number {
     const length = HEAD_BYTES + keyLength + Math.max(valueLength, 0);
-    if (this.last.length + length > this.last.bytes.length) this.addBlock(length);
+    if (this.last.length + length > this.last.bytes.length)
+      this.addBlock(Math.max(length, this.usualBlockBytes));
     const { last } = this;
     const { length: at, view } = last;
     last.lastRevision = this.revision + 1;
@@ -106,21 +148,33 @@ export class ChangeRing {
     return at + HEAD_BYTES;
   }
 
-  private addBlock(bytesMin: number): void {
-    const usual = Math.min(Math.max(this.bytes, BLOCK_BYTES_MIN), Math.ceil(this.bytesMax / BLOCKS_MIN));
-    const size = Math.max(bytesMin, usual);
-    let spare: Buffer | null = null;
+  /** A block with long strings may be closed before it is full, so a small one follows it. */
+  private get usualBlockBytes(): number {
+    const wanted = this.last.strings.size > 0 ? 0 : this.bytes;
+    return Math.min(Math.max(wanted, BLOCK_BYTES_MIN), Math.ceil(this.bytesMax / BLOCKS_MIN));
+  }
+
+  private addBlock(size: number): void {
     this.bytes += size;
+    const block = new Block(this.dropOldest(size) ?? Buffer.allocUnsafeSlow(size));
+    this.last.next = block;
+    this.last = block;
+  }
+
+  /** Drops blocks until the rest fits. Returns the memory of one of them that has this size, or null. */
+  private dropOldest(size: number): Buffer | null {
+    let spare: Buffer | null = null;
     for (let { first } = this; first.next !== null; first = first.next) {
       if (this.bytes <= this.bytesMax * (first.lastRevision > this.revision ? NEWEST_FACTOR : 1)) break;
       if (first.bytes.length === size) spare = first.bytes;
-      this.bytes -= first.bytes.length;
+      this.bytes -= first.bytes.length + first.stringBytes;
+      for (const { id } of first.strings.values())
+        if (this.counted.get(id)?.block === first) this.counted.delete(id);
+      first.strings.clear();
       this.compacted = Math.max(this.compacted, first.lastRevision);
       this.first = first.next;
     }
-    const block = new Block(spare ?? Buffer.allocUnsafeSlow(size));
-    this.last.next = block;
-    this.last = block;
+    return spare;
   }
 }
 
@@ -180,21 +234,25 @@ class StoredChange implements WatchedChange {
   readonly end: number;
   private readonly bytes: Buffer;
   private readonly valueLength: number;
+  private readonly long: LongString | undefined;
 
-  constructor({ bytes, view }: Block, at: number) {
+  constructor({ bytes, strings, view }: Block, at: number) {
     const keyEnd = at + HEAD_BYTES + view.getInt32(at + KEY_LENGTH_AT, true);
     this.type = CHANGE_TYPES[view.getUint8(at + TYPE_AT)] ?? 'put';
     this.database = view.getUint8(at + DATABASE_AT);
     const isOfAll = this.type === 'flush' || this.type === 'swap';
     this.key = isOfAll ? null : bytes.toString('latin1', at + HEAD_BYTES, keyEnd);
     this.bytes = bytes;
+    this.long = strings.get(at + HEAD_BYTES);
     this.valueLength = view.getInt32(at + VALUE_LENGTH_AT, true);
     this.end = keyEnd + Math.max(this.valueLength, 0);
   }
 
   get value(): BinaryString | null {
-    const { bytes, end, valueLength } = this;
-    return valueLength === NO_VALUE ? null : bytes.toString('latin1', end - valueLength, end);
+    const { bytes, end, long, valueLength } = this;
+    return valueLength === NO_VALUE
+      ? (long?.slice(0) ?? null)
+      : bytes.toString('latin1', end - valueLength, end);
   }
 }
 

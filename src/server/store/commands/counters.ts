@@ -2,10 +2,10 @@
 import type { counterCommands } from '../../../base/resp/catalog/counters.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { NOT_AN_INTEGER } from '../errors.js';
-import { Encoding } from '../keyspace/key-record.js';
+import { Encoding, type KeyRecord } from '../keyspace/key-record.js';
 import type { Execution, Handlers } from './execution.js';
 import { addIntegers, INTEGER_MIN, type Integer, narrow, parseInteger } from './integers.js';
-import { addLongDoubles, formatLongDouble, parseLongDouble } from './long-double.js';
+import { addLongDoubles, formatLongDouble, parseLongDouble, TEXT_LENGTH_MAX } from './long-double.js';
 
 export const counterHandlers: Handlers<typeof counterCommands> = {
   DECR: decr,
@@ -40,9 +40,14 @@ function decrby(execution: Execution, [, key = '', by = '']: readonly BinaryStri
   return add(execution, key, typeof decrement === 'number' ? 0 - decrement : narrow(-decrement));
 }
 
+/** Of a value that is too long for a number, it copies just enough to show that. */
+function numberIn(record: KeyRecord | null): BinaryString {
+  return record?.string.slice(0, TEXT_LENGTH_MAX + 1) ?? '0';
+}
+
 function add(execution: Execution, key: BinaryString, increment: Integer): Reply {
   const record = execution.findString(key);
-  const current = record === null ? 0 : parseInteger(record.value);
+  const current = parseInteger(numberIn(record));
   if (current === null) return NOT_AN_INTEGER;
   const sum = addIntegers(current, increment);
   if (sum === null) return WOULD_OVERFLOW;
@@ -52,7 +57,7 @@ function add(execution: Execution, key: BinaryString, increment: Integer): Reply
 
 function incrbyfloat(execution: Execution, [, key = '', by = '']: readonly BinaryString[]): Reply {
   const record = execution.findString(key);
-  const current = parseLongDouble(record?.value ?? '0');
+  const current = parseLongDouble(numberIn(record));
   const increment = parseLongDouble(by);
   if (current === null || increment === null) return NOT_A_FLOAT;
   const sum = addLongDoubles(current, increment);

@@ -14,6 +14,7 @@ import {
   isCollection,
   isDue,
   type KeyRecord,
+  type StringContent,
 } from '../keyspace/key-record.js';
 import type { Databases, Keys } from '../keyspace/keys.js';
 import type { Keyspace } from '../keyspace/keyspace.js';
@@ -94,6 +95,11 @@ export class Execution {
   findString(key: BinaryString): KeyRecord | null {
     const record = this.find(key);
     return record !== null && isCollection(record.encoding) ? refuse(WRONG_TYPE) : record;
+  }
+
+  /** Stores a string of which parts were changed, and keeps the expiry time of its key. */
+  saveString(key: BinaryString, content: StringContent): void {
+    this.put(key, content, this.find(key)?.expiresAtMs ?? null, Encoding.Raw);
   }
 
   /** The collection at a key, or null. Refuses the command if the key holds another type. */

@@ -14,7 +14,7 @@ const EXPONENT_MIN = -16_445;
 const MAGNITUDE_BITS_MAX = 16_384;
 /** Numbers with more digits before the decimal point are infinite; the limit need not be exact. */
 const DECIMAL_MAGNITUDE_MAX = 5000;
-const TEXT_LENGTH_MAX = 5119;
+export const TEXT_LENGTH_MAX = 5119;
 const FRACTION_DIGITS = 17;
 const FRACTION_SCALE = 10n ** BigInt(FRACTION_DIGITS);
 

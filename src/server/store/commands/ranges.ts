@@ -3,7 +3,7 @@ import type { rangeCommands } from '../../../base/resp/catalog/ranges.js';
 import { STRING_TOO_LONG, VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { NOT_AN_INTEGER, OFFSET_OUT_OF_RANGE } from '../errors.js';
-import { Encoding } from '../keyspace/key-record.js';
+import { StringDraft } from '../keyspace/string-draft.js';
 import type { Execution, Handlers } from './execution.js';
 import { parseInteger } from './integers.js';
 import { lcs } from './lcs.js';
@@ -27,10 +27,7 @@ function append(execution: Execution, [, key = '', suffix = '']: readonly Binary
     execution.put(key, suffix);
     return suffix.length;
   }
-  const length = record.valueLength + suffix.length;
-  if (length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
-  execution.put(key, record.value + suffix, record.expiresAtMs, Encoding.Raw);
-  return length;
+  return write(execution, key, new StringDraft(record.string), record.valueLength, suffix);
 }
 
 function getrange(execution: Execution, [, key = '', from = '', to = '']: readonly BinaryString[]): Reply {
@@ -41,7 +38,7 @@ function getrange(execution: Execution, [, key = '', from = '', to = '']: readon
   if (record === null || (first < 0 && last < 0 && first > last)) return '';
   const { valueLength } = record;
   // A position above 2^53 is beyond the end of any value, so rounding it is harmless.
-  return record.part(position(Number(first), valueLength), position(Number(last), valueLength) + 1);
+  return record.string.slice(position(Number(first), valueLength), position(Number(last), valueLength) + 1);
 }
 
 /** Negative positions count from the end and are limited to the start. */
@@ -56,19 +53,19 @@ function setrange(
   const parsed = parseInteger(at);
   if (parsed === null) return NOT_AN_INTEGER;
   if (parsed < 0) return OFFSET_OUT_OF_RANGE;
-  const record = execution.findString(key);
-  const value = record?.value ?? '';
-  if (replacement.length === 0) return value.length;
-  const offset = Number(parsed);
-  if (offset + replacement.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
-  const changed = overwrite(value, offset, replacement);
-  execution.put(key, changed, record?.expiresAtMs ?? null, Encoding.Raw);
-  return changed.length;
+  const draft = new StringDraft(execution.findString(key)?.string);
+  return replacement === '' ? draft.length : write(execution, key, draft, Number(parsed), replacement);
 }
 
-/** Writes `replacement` into `value` at `offset`; fills any gap after the end with zero bytes. */
-export function overwrite(value: BinaryString, offset: number, replacement: BinaryString): BinaryString {
-  const gap = Math.max(0, offset - value.length);
-  const head = value.slice(0, offset) + '\0'.repeat(gap);
-  return head + replacement + value.slice(offset + replacement.length);
+function write(
+  execution: Execution,
+  key: BinaryString,
+  draft: StringDraft,
+  offset: number,
+  text: BinaryString,
+): Reply {
+  if (offset + text.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
+  draft.write(offset, text);
+  execution.saveString(key, draft.toContent());
+  return draft.length;
 }

@@ -1,6 +1,7 @@
 /** The data stored for a key, as commands see it. */
 import type { BinaryString, BytesReply } from '../../../base/resp/reply.js';
 import type { Collection, ReadonlyCollection } from '../collections/collection.js';
+import type { LongString } from './long-string.js';
 
 /**
  * The type of a value and, for a string, how Redis would store it. `Plain` strings are not checked for being integers;
@@ -32,18 +33,21 @@ export function isCollection(encoding: number): encoding is CollectionEncoding {
   return encoding > Encoding.Raw;
 }
 
+/** Both kinds have `length` and `slice`, and neither ever changes. */
+export type StringContent = BinaryString | LongString;
+
 /** A string, or a collection, which may be packed. */
-export type Content = BinaryString | Collection;
+export type Content = StringContent | Collection;
 
 export interface KeyRecord {
   /** A string, or a packed collection. Copied each time it is read. For the length alone, `valueLength` costs less. */
   readonly value: BinaryString;
   readonly valueLength: number;
-  /** The value for a client. A long one is not copied. */
+  /** The value for a client. A long one is copied at most once after each change. */
   readonly reply: BinaryString | BytesReply;
-  /** The value from `start` up to but not including `end`, as by `slice`; neither may be negative. */
-  part(start: number, end: number): BinaryString;
-  /** An independent copy of the value, for another record. That of a large collection takes constant time. */
+  /** Only if the value is a string. A long one is not copied, and stays valid after changes. See `StringDraft` for writes. */
+  readonly string: StringContent;
+  /** An independent copy of the value, for another record. That of a large value takes constant time. */
   copy(): Content;
   /** Only if the value is a collection. */
   read(): ReadonlyCollection;

@@ -6,6 +6,7 @@ import type { Publication } from '../publication.js';
 import { HASH_LIMIT, hashText } from './key-hash.js';
 import { isCollection, isDue, type KeyRecord } from './key-record.js';
 import type { Databases, Keys, ListedKey } from './keys.js';
+import { LongString } from './long-string.js';
 import { LONG_VALUE_BYTES_MIN } from './record-memory.js';
 import { SingleRecord } from './single-record.js';
 
@@ -20,6 +21,8 @@ interface Layer {
   readonly changes: Map<BinaryString, SingleRecord | null>;
   /** A stored collection may be edited in place, so commands get a copy. */
   readonly copies: Map<BinaryString, SingleRecord>;
+  /** For each long string that was changed in part: its length in the base, which does not count in `bytes`. */
+  readonly sharedBytes: Map<BinaryString, number>;
   /** The latest count of all keys. Changes keep it current, because a script may ask after each of them. */
   counted: { readonly nowMs: number; count: number } | null;
   /** The changed keys that were not deleted, each after its hash. Null until keys are listed, and then kept current. */
@@ -29,12 +32,12 @@ interface Layer {
 /** A large collection that the overlay has changed before. Like a stored one, it is edited in place. */
 class OwnRecord extends SingleRecord {
   override edit(): Collection {
-    return typeof this.content === 'string' ? super.edit() : this.content;
+    return this.content instanceof Collection ? this.content : super.edit();
   }
 }
 
 export class Overlay implements Keys {
-  /** The size of the strings that it holds. Collections share most of their memory with their originals. */
+  /** The size of the strings that it adds. Collections and long strings share most of their memory with their originals. */
   bytes = 0;
   readonly databases?: Databases;
   private readonly layers: Layer[] = [];
@@ -64,7 +67,7 @@ export class Overlay implements Keys {
   find(database: number, key: BinaryString): KeyRecord | null {
     const { changes, copies, source } = this.layer(database);
     const changed = changes.get(key);
-    if (changed && typeof changed.content !== 'string' && changed.valueLength >= LONG_VALUE_BYTES_MIN)
+    if (changed?.content instanceof Collection && changed.valueLength >= LONG_VALUE_BYTES_MIN)
       return new OwnRecord(changed.content, changed.encoding, changed.expiresAtMs);
     if (changed !== undefined || source === null) return changed ?? null;
     const record = copies.get(key) ?? this.base.find(source, key);
@@ -76,7 +79,7 @@ export class Overlay implements Keys {
 
   put(database: number, key: BinaryString, record: SingleRecord | null): void {
     const layer = this.layer(database);
-    const { changes, counted, ordered } = layer;
+    const { changes, counted, ordered, sharedBytes } = layer;
     this.base.checkKey?.(database, key);
     const changed = changes.get(key);
     if (counted !== null) {
@@ -84,7 +87,10 @@ export class Overlay implements Keys {
       counted.count += countOf(record, counted.nowMs) - countOf(old, counted.nowMs);
     }
     if (ordered !== null) reorder(ordered, key, record);
-    this.bytes += bytesOf(record) - bytesOf(changed ?? null);
+    if (changed === undefined && record?.content instanceof LongString)
+      sharedBytes.set(key, this.findInBase(layer, key)?.valueLength ?? 0);
+    const shared = sharedBytes.get(key) ?? 0;
+    this.bytes += bytesOf(record, shared) - bytesOf(changed ?? null, shared);
     changes.set(key, record);
     this.checkBytes(this.bytes);
   }
@@ -148,7 +154,14 @@ export class Overlay implements Keys {
 }
 
 function newLayer(source: number | null): Layer {
-  return { source, changes: new Map(), copies: new Map(), counted: null, ordered: null };
+  return {
+    source,
+    changes: new Map(),
+    copies: new Map(),
+    sharedBytes: new Map(),
+    counted: null,
+    ordered: null,
+  };
 }
 
 function countOf(record: KeyRecord | null, nowMs: number): number {
@@ -192,6 +205,7 @@ function sortable(hash: number): BinaryString {
   return String.fromCharCode(hash >>> 24, (hash >>> 16) & 255, (hash >>> 8) & 255, hash & 255);
 }
 
-function bytesOf(record: SingleRecord | null): number {
+function bytesOf(record: SingleRecord | null, sharedBytes: number): number {
+  if (record?.content instanceof LongString) return Math.max(0, record.valueLength - sharedBytes);
   return typeof record?.content === 'string' ? record.content.length : 0;
 }

@@ -9,14 +9,15 @@
  * | 3 and 4         | only if it expires: the time (float64), its position in the heap (32 bits)    |
  * | the rest        | the key, then the value; unused bytes at the end are zero                     |
  *
- * A long value has a buffer of its own, and its record has the number of that buffer instead (32 bits). The
- * buffer never changes, so replies and snapshots refer to it without a copy. A large collection is held in the same way,
+ * A long value is a `LongString`, and its record has the number of that string instead (32 bits). The
+ * string never changes, so replies and snapshots refer to it without a copy. A large collection is held in the same way,
  * and has the memory that it takes in place of a length.
  */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { Collection } from '../collections/collection.js';
 import { type ByteRange, copyRange, type KeyBytes } from './key-bytes.js';
+import { LongString } from './long-string.js';
 import { type Address, NO_RECORD, Slabs, UNIT_BYTES, WITHIN_SLAB } from './slabs.js';
 
 const HEADER_UNITS = 3;
@@ -30,7 +31,7 @@ const LENGTH_MAX = 2 ** 31 - 1;
 /** Longer parts are copied by the runtime, shorter ones one by one. */
 const SHORT_WORDS_MAX = 48;
 
-export type RecordValue = BinaryString | ByteRange | Collection;
+export type RecordValue = BinaryString | ByteRange | LongString | Collection;
 
 /** A record without its content. */
 export interface RecordShape {
@@ -47,11 +48,10 @@ export interface RecordShape {
 /** The shortest long value, in bytes. A buffer of its own takes about 200 bytes more. */
 export const LONG_VALUE_BYTES_MIN = 4096;
 const NUMBER_BYTES = 4;
-const EMPTY = Buffer.alloc(0);
 
 export class RecordMemory extends Slabs {
-  /** By number; empty if the number is free. */
-  private readonly longValues: (Buffer | Collection)[] = [];
+  /** By number; null if the number is free. */
+  private readonly longValues: (LongString | Collection | null)[] = [];
   private readonly freeLongNumbers: number[] = [];
   /** Increases whenever a record may have changed or moved. */
   changes = 0;
@@ -99,7 +99,8 @@ export class RecordMemory extends Slabs {
     if (value instanceof Collection) {
       if (isLarge(value)) this.keepLongValue(address, value);
       else value.packInto(bytes, start + key.length);
-    } else if (value.length >= LONG_VALUE_BYTES_MIN) this.keepLongValue(address, bytesOf(value));
+    } else if (value instanceof LongString) this.keepLongValue(address, value);
+    else if (value.length >= LONG_VALUE_BYTES_MIN) this.keepLongValue(address, LongString.copyOf(value));
     else if (typeof value !== 'string') copyRange(value, bytes, start + key.length);
     else if (value.length > 0) bytes.write(value, start + key.length, value.length, 'latin1');
   }
@@ -124,7 +125,7 @@ export class RecordMemory extends Slabs {
     if (!this.hasLongValue(address)) return;
     const number = this.longNumber(address);
     this.longBytes -= this.valueLength(address);
-    this.longValues[number] = EMPTY;
+    this.longValues[number] = null;
     this.freeLongNumbers.push(number);
   }
 
@@ -237,6 +238,11 @@ export class RecordMemory extends Slabs {
 
   /** The buffer of a long value, which must not be changed; null if the record has its value itself. */
   longValue(address: Address): Buffer | null {
+    return this.longString(address)?.join() ?? null;
+  }
+
+  /** Null for a short string or a collection. */
+  longString(address: Address): LongString | null {
     const value = this.outside(address);
     return value instanceof Collection ? null : value;
   }
@@ -258,8 +264,8 @@ export class RecordMemory extends Slabs {
   /** Part of the value. Empty unless `start` is below `end`, which must not exceed its length. */
   valueText(address: Address, start: number, end: number): BinaryString {
     if (start >= end) return '';
-    const long = this.longValue(address);
-    if (long !== null) return long.toString('latin1', start, end);
+    const long = this.longString(address);
+    if (long !== null) return long.slice(start, end);
     const valueStart = this.keyStart(address) + this.keyLength(address);
     return this.bytes(address).toString('latin1', valueStart + start, valueStart + end);
   }
@@ -279,11 +285,11 @@ export class RecordMemory extends Slabs {
     return this.valueLength(address) >= LONG_VALUE_BYTES_MIN;
   }
 
-  private outside(address: Address): Buffer | Collection | null {
+  private outside(address: Address): LongString | Collection | null {
     return this.hasLongValue(address) ? (this.longValues[this.longNumber(address)] ?? null) : null;
   }
 
-  private keepLongValue(address: Address, value: Buffer | Collection): void {
+  private keepLongValue(address: Address, value: LongString | Collection): void {
     const number = this.freeLongNumbers.pop() ?? this.longValues.length;
     this.longValues[number] = value;
     this.longBytes += this.valueLength(address);
@@ -324,11 +330,4 @@ function unitsOf({ expiresAtMs, keyLength, valueLength }: RecordShape): number {
 function contentUnits(keyLength: number, valueLength: number): number {
   const stored = valueLength < LONG_VALUE_BYTES_MIN ? valueLength : NUMBER_BYTES;
   return (keyLength + stored + UNIT_BYTES - 1) >>> 3;
-}
-
-function bytesOf(value: BinaryString | ByteRange): Buffer {
-  const bytes = Buffer.allocUnsafeSlow(value.length);
-  if (typeof value === 'string') bytes.write(value, 0, value.length, 'latin1');
-  else copyRange(value, bytes, 0);
-  return bytes;
 }

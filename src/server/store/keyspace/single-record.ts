@@ -1,7 +1,7 @@
 /** What a key holds that is not in the memory of a database. It never changes. */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { Collection, type ReadonlyCollection } from '../collections/collection.js';
-import type { Content, Encoding, KeyRecord } from './key-record.js';
+import type { Content, Encoding, KeyRecord, StringContent } from './key-record.js';
 
 export class SingleRecord implements KeyRecord {
   private packed: BinaryString | null = null;
@@ -16,29 +16,29 @@ export class SingleRecord implements KeyRecord {
 
   get value(): BinaryString {
     if (typeof this.content === 'string') return this.content;
-    this.packed ??= this.content.pack();
+    this.packed ??= this.content instanceof Collection ? this.content.pack() : this.content.slice(0);
     return this.packed;
   }
 
   get valueLength(): number {
-    return typeof this.content === 'string' ? this.content.length : this.content.packedBytes;
+    return this.content instanceof Collection ? this.content.packedBytes : this.content.length;
   }
 
   get reply(): BinaryString {
     return this.value;
   }
 
-  part(start: number, end: number): BinaryString {
-    return this.value.slice(start, end);
+  get string(): StringContent {
+    return this.content instanceof Collection ? this.value : this.content;
   }
 
   copy(): Content {
-    return typeof this.content === 'string' ? this.content : this.content.fork();
+    return this.content instanceof Collection ? this.content.fork() : this.content;
   }
 
   read(): ReadonlyCollection {
-    if (typeof this.content !== 'string') return this.content;
-    this.unpacked ??= Collection.unpack(this.content);
+    if (this.content instanceof Collection) return this.content;
+    this.unpacked ??= Collection.unpack(this.value);
     return this.unpacked;
   }
 

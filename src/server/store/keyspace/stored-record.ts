@@ -3,7 +3,7 @@
 import { type BinaryString, BytesReply } from '../../../base/resp/reply.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import { Collection, type ReadonlyCollection } from '../collections/collection.js';
-import type { Content, Encoding, KeyRecord } from './key-record.js';
+import type { Content, Encoding, KeyRecord, StringContent } from './key-record.js';
 import type { KeyTable } from './key-table.js';
 import type { RecordMemory } from './record-memory.js';
 import type { Address } from './slabs.js';
@@ -22,7 +22,7 @@ export class StoredRecord implements KeyRecord {
   }
 
   get value(): BinaryString {
-    return this.large?.pack() ?? this.part(0, this.valueLength);
+    return this.large?.pack() ?? this.memory.valueText(this.current, 0, this.valueLength);
   }
 
   get reply(): BinaryString | BytesReply {
@@ -30,8 +30,8 @@ export class StoredRecord implements KeyRecord {
     return long === null ? this.value : new BytesReply(long);
   }
 
-  part(start: number, end: number): BinaryString {
-    return this.memory.valueText(this.current, start, Math.min(end, this.valueLength));
+  get string(): StringContent {
+    return this.memory.longString(this.current) ?? this.value;
   }
 
   get valueLength(): number {
@@ -39,7 +39,7 @@ export class StoredRecord implements KeyRecord {
   }
 
   copy(): Content {
-    return this.large?.fork() ?? this.value;
+    return this.large?.fork() ?? this.string;
   }
 
   read(): ReadonlyCollection {

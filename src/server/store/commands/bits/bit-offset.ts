@@ -18,8 +18,3 @@ export function offsetArgument(text: BinaryString, unitBits = 1): number {
 export function checkWritable(bitCount: number): void {
   if (bitCount > 8 * VALUE_BYTES_MAX) refuse(BAD_OFFSET);
 }
-
-/** A value continues with zeros. */
-export function byteAt(value: BinaryString, index: number): number {
-  return index < value.length ? value.charCodeAt(index) : 0;
-}

@@ -2,7 +2,7 @@
 
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { SYNTAX_ERROR } from '../../errors.js';
-import type { KeyRecord } from '../../keyspace/key-record.js';
+import type { KeyRecord, StringContent } from '../../keyspace/key-record.js';
 import type { LongTask } from '../../long-task.js';
 import { integerArgument } from '../arguments.js';
 import { wordArgument } from '../elements/pop-arguments.js';
@@ -10,7 +10,7 @@ import type { Execution } from '../execution.js';
 
 const BAD_BIT = new ErrorReply('ERR The bit argument must be 1 or 0.');
 /** Examined between two pauses. */
-const SLICE_BYTES = 64 * 1024;
+const SLICE_BITS = 8 * 16 * 1024;
 const ONES_IN_BYTE = Uint8Array.from(
   { length: 256 },
   (_, byte) => byte.toString(2).replaceAll('0', '').length,
@@ -33,18 +33,19 @@ export function* bitcount(
   const first = integerArgument(from);
   const last = integerArgument(to);
   if (last < first && first < 0) return 0;
-  const bytes = bytesOf(record, bitRange(record, first, last, bitsOfUnit(unit)), 0);
+  const range = bitRange(record, first, last, bitsOfUnit(unit));
+  const { string } = record;
   let count = 0;
-  for (let start = 0; start < bytes.length; start += SLICE_BYTES) {
-    if (start > 0) yield;
-    count += countOnes(bytes, start, Math.min(start + SLICE_BYTES, bytes.length));
+  for (let { start } = range; start < range.end; start += SLICE_BITS) {
+    if (start > range.start) yield;
+    count += countOnes(bytesOf(string, start, Math.min(start + SLICE_BITS, range.end), 0));
   }
   return count;
 }
 
-function countOnes(bytes: Uint8Array, start: number, end: number): number {
+function countOnes(bytes: Uint8Array): number {
   let count = 0;
-  for (let at = start; at < end; at += 1) count += ONES_IN_BYTE[bytes[at] as number] as number;
+  for (let at = 0; at < bytes.length; at += 1) count += ONES_IN_BYTE[bytes[at] as number] as number;
   return count;
 }
 
@@ -62,18 +63,19 @@ export function* bitpos(
   const unitBits = bitsOfUnit(unit);
   const range = bitRange(record, first, integerArgument(to ?? '-1'), unitBits);
   const unwanted = bit === 1 ? 0 : 255;
-  const bytes = bytesOf(record, range, unwanted);
-  for (let start = 0; start < bytes.length; start += SLICE_BYTES) {
-    if (start > 0) yield;
-    const at = findOtherByte(bytes, start, Math.min(start + SLICE_BYTES, bytes.length), unwanted);
-    if (at >= 0) return 8 * ((range.start >> 3) + at) + Math.clz32((bytes[at] as number) ^ unwanted) - 24;
+  const { string } = record;
+  for (let { start } = range; start < range.end; start += SLICE_BITS) {
+    if (start > range.start) yield;
+    const bytes = bytesOf(string, start, Math.min(start + SLICE_BITS, range.end), unwanted);
+    const at = findOtherByte(bytes, unwanted);
+    if (at >= 0) return 8 * ((start >> 3) + at) + Math.clz32((bytes[at] as number) ^ unwanted) - 24;
   }
   // Without an end, the value continues with zeros.
-  return bit === 0 && to === undefined && bytes.length > 0 ? range.end : -1;
+  return bit === 0 && to === undefined && range.start < range.end ? range.end : -1;
 }
 
-function findOtherByte(bytes: Uint8Array, start: number, end: number, unwanted: number): number {
-  for (let at = start; at < end; at += 1) if (bytes[at] !== unwanted) return at;
+function findOtherByte(bytes: Uint8Array, unwanted: number): number {
+  for (let at = 0; at < bytes.length; at += 1) if (bytes[at] !== unwanted) return at;
   return -1;
 }
 
@@ -88,10 +90,9 @@ function bitRange({ valueLength }: KeyRecord, first: number, last: number, unitB
   return { start: position(first) * unitBits, end: Math.min(position(last) + 1, length) * unitBits };
 }
 
-/** A copy of the bytes that contain a range. Their bits outside it are those of `filler`. */
-function bytesOf(record: KeyRecord, { start, end }: BitRange, filler: number): Uint8Array {
-  if (start >= end) return new Uint8Array(0);
-  const bytes = Buffer.from(record.part(start >> 3, Math.ceil(end / 8)), 'latin1');
+/** A copy of the bytes that contain a range of bits. Their bits outside it are those of `filler`. */
+function bytesOf(string: StringContent, start: number, end: number, filler: number): Uint8Array {
+  const bytes = Buffer.from(string.slice(start >> 3, Math.ceil(end / 8)), 'latin1');
   const keep = (at: number, mask: number): void => {
     bytes[at] = ((bytes[at] as number) & mask) | (filler & ~mask);
   };

@@ -3,7 +3,7 @@
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../errors.js';
-import { Encoding } from '../../keyspace/key-record.js';
+import { StringDraft } from '../../keyspace/string-draft.js';
 import { refuse } from '../../refusal.js';
 import { countArgument } from '../arguments.js';
 import { wordArgument } from '../elements/pop-arguments.js';
@@ -39,21 +39,16 @@ export function bitfield(execution: Execution, [name, key = '', ...words]: reado
   );
   if (writtenBits > 0 && name === 'BITFIELD_RO') return ONLY_GET;
   checkWritable(writtenBits);
-  const record = execution.findString(key);
+  const bytes = new StringDraft(execution.findString(key)?.string);
   new ReplyBudget(execution).expect(2 * operations.length);
-  if (writtenBits === 0) {
-    return operations.map((field) => {
-      const start = field.offset >>> 3;
-      const bytes = Buffer.from(record?.part(start, start + 9) ?? '', 'latin1');
-      return narrow(readField(bytes, { ...field, offset: field.offset & 7 }));
-    });
-  }
-  const old = record?.value ?? '';
-  const bytes = Buffer.alloc(Math.max(old.length, Math.ceil(writtenBits / 8)));
-  bytes.write(old, 'latin1');
+  const written = operations.filter(({ action }) => action !== 'GET');
+  const before = written.map((field) => readField(bytes, field));
+  // The value grows even if an overflow prevents the write.
+  const grows = writtenBits > 8 * bytes.length;
+  if (grows) bytes.write((writtenBits - 1) >>> 3, '\0');
   const replies = operations.map((operation) => perform(bytes, operation));
-  const value = bytes.toString('latin1');
-  if (value !== old) execution.put(key, value, record?.expiresAtMs ?? null, Encoding.Raw);
+  if (grows || written.some((field, at) => readField(bytes, field) !== before[at]))
+    execution.saveString(key, bytes.toContent());
   return replies;
 }
 
@@ -92,7 +87,7 @@ function parseField(type: BinaryString, position: BinaryString): Field {
   return { isSigned, width, offset };
 }
 
-function perform(bytes: Uint8Array, operation: Operation): Reply {
+function perform(bytes: StringDraft, operation: Operation): Reply {
   const { action, isSigned, operand } = operation;
   const old = readField(bytes, operation);
   if (action === 'GET') return narrow(old);
@@ -119,17 +114,17 @@ function wrap(value: bigint, { isSigned, width }: Field): bigint {
   return isSigned ? BigInt.asIntN(width, value) : BigInt.asUintN(width, value);
 }
 
-function readField(bytes: Uint8Array, field: Field): bigint {
+function readField(bytes: StringDraft, field: Field): bigint {
   const end = field.offset + field.width;
   let value = 0n;
-  for (let at = field.offset >>> 3; 8 * at < end; at += 1) value = (value << 8n) | BigInt(bytes[at] ?? 0);
+  for (let at = field.offset >>> 3; 8 * at < end; at += 1) value = (value << 8n) | BigInt(bytes.byteAt(at));
   return wrap(value >> BigInt(-end & 7), field);
 }
 
-function writeField(bytes: Uint8Array, field: Field, value: bigint): void {
+function writeField(bytes: StringDraft, field: Field, value: bigint): void {
   const end = field.offset + field.width;
   let flipped = BigInt.asUintN(field.width, value ^ readField(bytes, field)) << BigInt(-end & 7);
   for (let at = (end - 1) >>> 3; flipped !== 0n; at -= 1, flipped >>= 8n) {
-    bytes[at] = (bytes[at] as number) ^ Number(flipped & 255n);
+    bytes.flip(at, Number(flipped & 255n));
   }
 }

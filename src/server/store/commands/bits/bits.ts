@@ -2,12 +2,11 @@
 
 import type { bitCommands } from '../../../../base/resp/catalog/bits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
-import { Encoding } from '../../keyspace/key-record.js';
+import { StringDraft } from '../../keyspace/string-draft.js';
 import type { Execution, Handlers } from '../execution.js';
 import { parseInteger } from '../integers.js';
 import { atOnce } from '../long-handlers.js';
-import { overwrite } from '../ranges.js';
-import { byteAt, checkWritable, offsetArgument } from './bit-offset.js';
+import { checkWritable, offsetArgument } from './bit-offset.js';
 import { bitcount, bitpos } from './bit-ranges.js';
 import { bitfield } from './bitfield.js';
 import { bitop } from './bitop.js';
@@ -30,24 +29,20 @@ function setbit(execution: Execution, [, key = '', at = '', bit = '']: readonly 
   const wanted = parseInteger(bit);
   if (wanted !== 0 && wanted !== 1) return BAD_BIT;
   const index = Math.floor(offset / 8);
-  const record = execution.findString(key);
-  const value = record?.value ?? '';
+  const value = new StringDraft(execution.findString(key)?.string);
   const old = bitAt(value, offset);
   // As in Redis, setting a bit to its current value is not a change and does not affect WATCH.
   if (old === wanted && index < value.length) return old;
-  const mask = 128 >> (offset % 8);
-  const byte = byteAt(value, index);
-  const changed = String.fromCharCode(wanted === 1 ? byte | mask : byte & ~mask);
-  execution.put(key, overwrite(value, index, changed), record?.expiresAtMs ?? null, Encoding.Raw);
+  value.flip(index, old === wanted ? 0 : 128 >> (offset % 8));
+  execution.saveString(key, value.toContent());
   return old;
 }
 
 function getbit(execution: Execution, [, key = '', at = '']: readonly BinaryString[]): Reply {
   const offset = offsetArgument(at);
-  const index = Math.floor(offset / 8);
-  return bitAt(execution.findString(key)?.part(index, index + 1) ?? '', offset % 8);
+  return bitAt(new StringDraft(execution.findString(key)?.string), offset);
 }
 
-function bitAt(value: BinaryString, offset: number): 0 | 1 {
-  return (byteAt(value, Math.floor(offset / 8)) & (128 >> (offset % 8))) === 0 ? 0 : 1;
+function bitAt(value: StringDraft, offset: number): 0 | 1 {
+  return (value.byteAt(Math.floor(offset / 8)) & (128 >> (offset % 8))) === 0 ? 0 : 1;
 }

@@ -1,5 +1,6 @@
 /** Bounds the memory and time of a command that reads many values before it can answer. The bound is the same on every replica. */
-import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+import { ErrorReply } from '../../../../base/resp/reply.js';
+import type { StringContent } from '../../keyspace/key-record.js';
 import { refuse } from '../../refusal.js';
 
 const WORK_BYTES_MAX = 256 * 1024 * 1024;
@@ -14,7 +15,7 @@ export class WorkBudget {
   private bytesLeft = WORK_BYTES_MAX;
 
   /** Counts a text and returns it, or refuses the command. */
-  take(text: BinaryString): BinaryString {
+  take<Text extends StringContent>(text: Text): Text {
     this.bytesLeft -= ITEM_BYTES + text.length;
     return this.bytesLeft < 0 ? refuse(TOO_MUCH_WORK) : text;
   }

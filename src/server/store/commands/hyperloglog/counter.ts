@@ -4,6 +4,9 @@
  */
 import { murmurHash64 } from '../../../../base/bytes/murmur-hash.js';
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+import type { StringContent } from '../../keyspace/key-record.js';
+import type { LongString } from '../../keyspace/long-string.js';
+import { StringDraft } from '../../keyspace/string-draft.js';
 import { refuse } from '../../refusal.js';
 import { type Integer, narrow } from '../integers.js';
 import { estimate, RANK_MAX } from './estimate.js';
@@ -27,23 +30,31 @@ export const SPARSE_BYTES_MAX = 3000;
 const EMPTY = `${MAGIC}\x01`.padEnd(HEADER_BYTES, '\0') + encodeRun(0, REGISTER_COUNT);
 const NOT_A_COUNTER = new ErrorReply('WRONGTYPE Key is not a valid HyperLogLog string value.');
 
-/** A copy of a stored value. Its methods refuse the command if they find it corrupted. */
+/** Counting is a read, so it cannot cache its result in the value, as Redis does. */
+const knownCounts = new WeakMap<LongString, Integer>();
+/** Sparse counters, and all on Paxos and etcd, are texts, which cannot be weak keys. */
+let latestCount: { readonly text: BinaryString; readonly count: Integer } | null = null;
+
+/** A draft of a stored value. Its methods refuse the command if they find it corrupted. */
 export class Counter {
   private readonly header: Buffer;
-  /** A text is sparse, and bytes are dense. */
-  private body: BinaryString | Buffer;
+  /** The runs of a sparse counter, or a whole dense one with room for its header. */
+  private body: BinaryString | StringDraft;
 
-  constructor(value: BinaryString = EMPTY) {
-    const encoding = value.charCodeAt(ENCODING_AT);
+  constructor(value: StringContent = EMPTY) {
+    const header = value.slice(0, HEADER_BYTES);
+    const encoding = header.charCodeAt(ENCODING_AT);
     const fits = encoding === DENSE ? value.length === DENSE_BYTES : encoding === SPARSE;
-    if (!fits || value.length < HEADER_BYTES || !value.startsWith(MAGIC)) refuse(NOT_A_COUNTER);
-    this.header = Buffer.from(value.slice(0, HEADER_BYTES), 'latin1');
-    const body = value.slice(HEADER_BYTES);
-    this.body = encoding === DENSE ? Buffer.from(body, 'latin1') : body;
+    if (!fits || value.length < HEADER_BYTES || !header.startsWith(MAGIC)) refuse(NOT_A_COUNTER);
+    this.header = Buffer.from(header, 'latin1');
+    this.body = encoding === DENSE ? new StringDraft(value) : value.slice(HEADER_BYTES);
   }
 
-  get value(): BinaryString {
-    return this.header.toString('latin1') + this.body.toString('latin1');
+  get value(): StringContent {
+    const { body, header } = this;
+    if (typeof body === 'string') return header.toString('latin1') + body;
+    if (header.some((byte, at) => byte !== body.byteAt(at))) body.write(0, header.toString('latin1'));
+    return body.toContent();
   }
 
   /** Null if the counter is dense. */
@@ -55,10 +66,18 @@ export class Counter {
     return this.mergeInto(new Uint8Array(REGISTER_COUNT));
   }
 
-  /** Uses a count that Redis has cached. It never caches one, because counting is a read here. */
+  /** Uses a count that Redis has cached. */
   get count(): Integer {
     const cached = this.header.readBigInt64LE(CACHE_AT);
-    return cached < 0n ? estimate(this.registers) : narrow(cached);
+    if (cached >= 0n) return narrow(cached);
+    const { value } = this;
+    if (typeof value === 'string') {
+      if (latestCount?.text !== value) latestCount = { text: value, count: estimate(this.registers) };
+      return latestCount.count;
+    }
+    const count = knownCounts.get(value) ?? estimate(this.registers);
+    knownCounts.set(value, count);
+    return count;
   }
 
   /** Returns whether a register has changed. */
@@ -93,16 +112,20 @@ export class Counter {
           registers[at] = Math.max(registers[at] ?? 0, value);
       });
     } else {
-      for (let at = 0; at < REGISTER_COUNT; at += 1)
-        registers[at] = Math.max(registers[at] ?? 0, readRegister(body, at));
+      const bytes = Buffer.from(body.toContent().slice(HEADER_BYTES), 'latin1');
+      for (let at = 0, bit = 0; at < REGISTER_COUNT; at += 1, bit += REGISTER_BITS) {
+        const value = registerIn(bytes[bit >> 3] ?? 0, bytes[(bit >> 3) + 1] ?? 0, bit);
+        registers[at] = Math.max(registers[at] ?? 0, value);
+      }
     }
     return registers;
   }
 
   /** Returns the dense registers. */
-  makeDense(): Buffer {
+  makeDense(): StringDraft {
     if (typeof this.body !== 'string') return this.body;
-    const dense = Buffer.alloc(DENSE_BYTES - HEADER_BYTES);
+    const dense = new StringDraft();
+    dense.write(DENSE_BYTES - 1, '\0');
     forEachRun(this.body, (value, first, length) => {
       for (let at = first; value > 0 && at < first + length; at += 1) writeRegister(dense, at, value);
     });
@@ -116,16 +139,20 @@ export class Counter {
   }
 }
 
-function readRegister(dense: Buffer, register: number): number {
+function readRegister(dense: StringDraft, register: number): number {
   const bit = register * REGISTER_BITS;
-  const at = bit >> 3;
-  return (((dense[at] ?? 0) | ((dense[at + 1] ?? 0) << 8)) >> (bit & 7)) & REGISTER_MASK;
+  const at = HEADER_BYTES + (bit >> 3);
+  return registerIn(dense.byteAt(at), dense.byteAt(at + 1), bit);
 }
 
-function writeRegister(dense: Buffer, register: number, value: number): void {
+function registerIn(lowByte: number, highByte: number, bit: number): number {
+  return ((lowByte | (highByte << 8)) >> (bit & 7)) & REGISTER_MASK;
+}
+
+function writeRegister(dense: StringDraft, register: number, value: number): void {
   const bit = register * REGISTER_BITS;
-  const at = bit >> 3;
+  const at = HEADER_BYTES + (bit >> 3);
   const flipped = (readRegister(dense, register) ^ value) << (bit & 7);
-  dense[at] = (dense[at] ?? 0) ^ flipped;
-  if (flipped > 255) dense[at + 1] = (dense[at + 1] ?? 0) ^ (flipped >> 8);
+  dense.flip(at, flipped);
+  if (flipped > 255) dense.flip(at + 1, flipped >> 8);
 }

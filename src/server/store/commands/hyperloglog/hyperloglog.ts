@@ -3,7 +3,6 @@ import type { hyperLogLogCommands } from '../../../../base/resp/catalog/hyperlog
 import { type BinaryString, ErrorReply, OK, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { upToZero } from '../../errors.js';
-import { Encoding } from '../../keyspace/key-record.js';
 import type { LongTask } from '../../long-task.js';
 import { refuse } from '../../refusal.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
@@ -32,7 +31,7 @@ function* pfadd(execution: Execution, [, key = '', ...elements]: readonly Binary
   const raised = yield* countInSlices(elements, (element) => counter.add(element));
   if (old !== null && raised === 0) return 0;
   counter.invalidateCache();
-  save(execution, key, counter);
+  execution.saveString(key, counter.value);
   return 1;
 }
 
@@ -52,7 +51,7 @@ function* pfmerge(execution: Execution, [, ...keys]: readonly BinaryString[]): L
     (at) => registers[at] !== 0 && merged.raise(at, registers[at] ?? 0),
   );
   merged.invalidateCache();
-  save(execution, destination, merged);
+  execution.saveString(destination, merged.value);
   return OK;
 }
 
@@ -71,7 +70,7 @@ function pfdebug(execution: Execution, [, subcommand = '', key = '']: readonly B
   }
   if (name === 'GETREG') new ReplyBudget(execution).expect(REGISTER_COUNT + 1);
   counter.makeDense();
-  if (runs !== null) save(execution, key, counter);
+  if (runs !== null) execution.saveString(key, counter.value);
   return name === 'GETREG' ? [...counter.registers] : Number(runs !== null);
 }
 
@@ -97,14 +96,10 @@ function readCounters(execution: Execution, keys: readonly BinaryString[]): read
   const budget = new WorkBudget();
   return [...new Set(keys)].flatMap((key) => {
     const record = execution.findString(key);
-    return record === null ? [] : new Counter(budget.take(record.value));
+    return record === null ? [] : new Counter(budget.take(record.string));
   });
 }
 
 function readCounter(execution: Execution, key: BinaryString): Counter | null {
   return readCounters(execution, [key])[0] ?? null;
-}
-
-function save(execution: Execution, key: BinaryString, counter: Counter): void {
-  execution.put(key, counter.value, execution.find(key)?.expiresAtMs ?? null, Encoding.Raw);
 }
