@@ -1,0 +1,71 @@
+/** A store with a number of keys, and with a value of each type that has as many elements. It times requests. */
+import { isScriptCommand } from '../../../src/base/resp/catalog/scripts.js';
+import { ErrorReply, type Reply } from '../../../src/base/resp/reply.js';
+import { FORMATS } from '../../../src/contracts/versions/formats.js';
+import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
+import { Speculation } from '../../../src/server/store/commands/scripts/speculation.js';
+import { commandFor } from '../../../src/server/store/revised-commands.js';
+import { UNTIMED } from '../../server/replica/scripts/script-cluster.js';
+import { Machine, START_MS } from '../../server/store/machine.js';
+import { requestsIn } from './cases.js';
+
+const STRING_BYTES_PER_ELEMENT = 100;
+const VALUES = ['string', 'line', 'counter', 'hash', 'list', 'set', 'zset', 'words', 'stream'];
+const FILLING = [
+  'MSET <key# v>; HSET hash <m# #>; RPUSH list <m#>; SADD set <m#>; ZADD zset <# m#>; ZADD words <0 m#>',
+  'PFADD counter <m#>; PFDEBUG TODENSE counter',
+  'XGROUP CREATE stream fresh 0; XGROUP CREATE stream busy 0; XREADGROUP GROUP busy c STREAMS stream >',
+].join('; ');
+const CONDITIONS = {
+  interpreter: UNTIMED,
+  isOutOfMemory: false,
+  clusterVersion: FORMATS.clusterVersion.version,
+  keepsEvaluated: true,
+};
+
+export class SizedStore {
+  private readonly machine = new Machine();
+
+  constructor(private readonly size: number) {
+    this.send(['SET', 'string', 'x'.repeat(STRING_BYTES_PER_ELEMENT * size)]);
+    this.send(['SET', 'line', 'x'.repeat(size / 20)]);
+    for (let id = 1; id <= size; id += 1) this.send(['XADD', 'stream', `${id}`, 'f', 'v']);
+    for (const request of requestsIn(FILLING, size)) this.send(request);
+    for (const key of VALUES) this.send(['COPY', key, `original:${key}`]);
+  }
+
+  /** The milliseconds that a case takes on the original values. Throws if it gets an error. */
+  time(text: string, isInScript = false): number {
+    const requests = requestsIn(text, this.size);
+    const measured = requests.pop() ?? [];
+    for (const key of VALUES) if (text.includes(key)) this.send(['COPY', `original:${key}`, key, 'REPLACE']);
+    for (const database of [1, 0]) {
+      this.machine.database = database;
+      this.send(['DEL', 'new']);
+    }
+    for (const request of requests) this.send(request);
+    const usage = process.cpuUsage();
+    const startedMs = performance.now();
+    this.send(isInScript ? ['EVAL', 'return redis.call(unpack(ARGV))', '0', ...measured] : measured);
+    const elapsedMs = performance.now() - startedMs;
+    const { system, user } = process.cpuUsage(usage);
+    // Elapsed time includes other processes, and processor time includes other threads.
+    return Math.min(elapsedMs, (system + user) / 1000);
+  }
+
+  private send(request: string[]): void {
+    const reply = isScriptCommand(request[0] ?? '') ? this.runScript(request) : this.machine.call(...request);
+    this.machine.log.length = 0;
+    if (reply instanceof ErrorReply) throw new Error(`${request.slice(0, 9).join(' ')}: ${reply.message}`);
+  }
+
+  /** As on a leader: the script runs on an overlay, and then its effects are applied. */
+  private runScript(request: string[]): Reply {
+    const { store } = this.machine;
+    const speculation = new Speculation(store.appliedKeys, store.lastApplied, START_MS, () => 0.5);
+    const encoded = encodeCommand(commandFor(0, request, CONDITIONS.clusterVersion), START_MS);
+    const { payload, reply } = speculation.run(encoded, START_MS, CONDITIONS);
+    store.apply(store.lastApplied + 1, payload);
+    return reply;
+  }
+}
