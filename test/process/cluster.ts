@@ -184,7 +184,11 @@ export class Cluster {
 
   /** A connection that is closed when the test ends. */
   async connect(id: string): Promise<NodeConnection> {
-    const connection = await connectToNode(this.member(id), { password: null, timeoutMs: ANSWER_MS_MAX });
+    const connection = await connectToNode(this.member(id), {
+      password: null,
+      isVisible: true,
+      timeoutMs: ANSWER_MS_MAX,
+    });
     onTestFinished(() => connection.close());
     return connection;
   }

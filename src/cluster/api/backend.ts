@@ -41,8 +41,11 @@ export interface Backend {
    * cluster has no password.
    */
   readonly password: string | null;
-  /** Queries all nodes in parallel; one that does not answer in time, by default `answerTimeoutMs`, counts as unreachable. */
-  describe(timeoutMs?: number): Promise<ClusterStatus>;
+  /**
+   * Queries all nodes in parallel; one that does not answer in time, by default `answerTimeoutMs`, counts as unreachable.
+   * `isPolling`: the caller asks again soon, so the connections stay open for that.
+   */
+  describe(timeoutMs?: number, isPolling?: boolean): Promise<ClusterStatus>;
   /** Resolves with the status in which the condition held. Throws `TIMEOUT` with what is missing. */
   waitFor(condition: Condition, patience: Patience): Promise<ClusterStatus>;
   /** The leader, confirmed by a majority. Throws `NO_LEADER`. `shard`: left out for the group of all nodes. */

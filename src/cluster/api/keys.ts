@@ -15,6 +15,8 @@ export interface KeysOptions {
   readonly timeoutMs: number;
   /** The database of all operations; 0 by default. Locks belong to none. */
   readonly database?: number | undefined;
+  /** No user has typed the commands, so MONITOR, the statistics and CLIENT LIST leave them out. */
+  readonly isProbe?: boolean | undefined;
   /** For callers that send commands such as SELECT and READONLY. Its database replaces `database`. */
   readonly settings?: ConnectionSettings | undefined;
 }

@@ -32,9 +32,9 @@ export class AttachedBackend extends LocalBackend {
     this.watch = new AttachedWatch(place, record);
   }
 
-  override async describe(timeoutMs?: number): Promise<ClusterStatus> {
+  override async describe(timeoutMs?: number, isPolling?: boolean): Promise<ClusterStatus> {
     await this.startGateway();
-    return super.describe(timeoutMs);
+    return super.describe(timeoutMs, isPolling);
   }
 
   override async waitFor(condition: Condition, patience: Patience): Promise<ClusterStatus> {

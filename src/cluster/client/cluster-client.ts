@@ -9,6 +9,7 @@ import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../base/resp/catalog/command-keys.js';
 import { changesNothing, readsKeys } from '../../base/resp/catalog/read-commands.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
+import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import { shardOfKey } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ChangesRequest, KeyChange } from '../api/changes.js';
@@ -180,7 +181,7 @@ export class ClusterClient {
   private async isAlive(connection: NodeConnection, attempt: Attempt): Promise<boolean> {
     if (!connection.isIdleFor(SILENT_MS_MAX) || attempt.left.length === 1) return true;
     const probeMs = Math.min(PROBE_MS_MAX, attempt.remainingMs());
-    const outcome = await ask(connection, ['PING'], probeMs);
+    const outcome = await ask(connection, ['PING', TOOL_NAME], probeMs);
     if (!(outcome instanceof ClientError)) return true;
     if (this.connection === connection) this.retire();
     attempt.askLast(connection.address);

@@ -7,6 +7,7 @@ import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
 import { toReadable } from '../../base/text/printable.js';
 import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import type { EngineName } from '../../contracts/report/engines.js';
+import { PROBE_NAME } from '../../contracts/report/probe-name.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../api/client-error.js';
@@ -38,6 +39,8 @@ export interface ConnectOptions {
   readonly shard?: ShardId | undefined;
   /** 0 by default. */
   readonly database?: number | undefined;
+  /** The connection carries the commands of a user. Any other is a probe: see `PROBE_NAME`. */
+  readonly isVisible?: boolean;
   /** Commands that end the handshake. */
   readonly setup?: readonly (readonly BinaryString[])[] | undefined;
   /** Cancels the attempt. Has no effect once the connection is open. */
@@ -109,7 +112,9 @@ function beforeFirstCommand(error: unknown): unknown {
 
 function greetings(options: ConnectOptions): string[][] {
   const login = options.password === null ? [] : ['AUTH', 'default', options.password];
-  const hello = ['HELLO', '3', ...login, 'SETNAME', TOOL_NAME];
+  // Both names are sent, because nodes of 0.3.0 spare a connection from faults only for the last one.
+  const probe = options.isVisible === true ? [] : ['SETNAME', PROBE_NAME];
+  const hello = ['HELLO', '3', ...login, ...probe, 'SETNAME', TOOL_NAME];
   return options.stale === true ? [hello, ['READONLY']] : [hello];
 }
 

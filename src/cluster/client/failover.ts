@@ -15,7 +15,7 @@ const OVERLOADED_PAUSE_MS = 50;
 /** Another node is tried only if at least this many times the duration of the last refusal is left. */
 const RETRY_TIME_FACTOR = 1.25;
 
-export interface ClusterClientOptions extends Pick<KeysOptions, 'database' | 'settings'> {
+export interface ClusterClientOptions extends Pick<KeysOptions, 'database' | 'isProbe' | 'settings'> {
   /** The members at this moment, in the order in which they are tried. Called whenever another node is needed. */
   readonly members: () => readonly NodeAddress[];
   /** One char per byte; null: no password. */
@@ -35,7 +35,13 @@ export interface ClusterClientOptions extends Pick<KeysOptions, 'database' | 'se
 /** What every new connection of a client sends first. */
 export function handshakeOf(options: ClusterClientOptions): Omit<ConnectOptions, 'timeoutMs'> {
   const { cluster, password, sharding } = options;
-  return { password, cluster: cluster?.(), sharding, database: databaseOf(options) };
+  return {
+    password,
+    cluster: cluster?.(),
+    sharding,
+    database: databaseOf(options),
+    isVisible: options.isProbe !== true,
+  };
 }
 
 export function databaseOf({ database = 0, settings }: ClusterClientOptions): number {

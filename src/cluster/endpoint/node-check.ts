@@ -1,7 +1,6 @@
 /** Checks whether one node can serve, with a read that needs a majority, or by the slots that it reaches. */
 
 import { ErrorReply, MapReply } from '../../base/resp/reply.js';
-import { PROBE_NAME } from '../../contracts/report/probe-name.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
@@ -75,7 +74,7 @@ export class NodeCheck {
     if (!this.connection?.isOpen)
       this.connection = await connectToNode(this.address, { cluster, password, timeoutMs });
     // A status would also show the role, but a gateway asks every member of etcd for that.
-    const hello = await this.connection.call(['HELLO', '3', 'SETNAME', PROBE_NAME], timeoutMs);
+    const hello = await this.connection.call(['HELLO', '3'], timeoutMs);
     this.silentMs = null;
     this.leads = hello instanceof MapReply && new Map(hello.entries).get('role') === 'master';
     if (!(await this.canServe(this.connection, cluster))) return;

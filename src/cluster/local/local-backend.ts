@@ -73,12 +73,15 @@ export class LocalBackend implements Backend {
   /**
    * Reads the record again: the cluster may have been recreated or moved to other ports since it was opened.
    */
-  async describe(timeoutMs?: number): Promise<ClusterStatus> {
+  async describe(timeoutMs?: number, isPolling?: boolean): Promise<ClusterStatus> {
     const { clusterStatus } = await import('./state/status.js');
     const { withEndpoint } = await import('./endpoint/endpoint-status.js');
     const record = readClusterRecord(this.home, this.name) ?? this.record;
     const { LocalFaults } = await import('./faults/local-faults.js');
-    const status = await withEndpoint(this.home, await clusterStatus(this.home, record, timeoutMs));
+    const status = await withEndpoint(
+      this.home,
+      await clusterStatus(this.home, record, timeoutMs, isPolling),
+    );
     if (status.nodes.every(({ faults }) => faults.length === 0)) return status;
     const commandFaults = (await new LocalFaults(this.home, record).list()).filter(
       ({ strikes }) => strikes !== undefined,

@@ -19,3 +19,9 @@ export function describeRedisRule({ type }: RedisRule): string {
       return 'clients are closed if an outcome is unknown';
   }
 }
+
+/**
+ * An eviction is a PEXPIREAT with this time, long before 1970. Every engine and every release deletes the key for it, and keyspace
+ * notifications recognize it.
+ */
+export const EVICTION_TIME = '-435610346356';

@@ -36,6 +36,14 @@ export function isToolRequest(words: readonly BinaryString[]): boolean {
   return TOOL_COMMANDS.has(name) || ((name === 'HELLO' || name === 'CLIENT') && words.at(-1) === TOOL_NAME);
 }
 
+/** What conclave adds to a connection that carries the commands of a user: greetings, and checks of the node. */
+export function isOwnRequest(name: string, words: readonly BinaryString[], isTool: boolean): boolean {
+  if (name === 'HELLO' || name === 'CLIENT' || name === 'PING') return words.at(-1) === TOOL_NAME;
+  return (
+    name === 'ENDPOINT' || (name === 'SHARD' && words[1] === 'DEFAULT') || (isTool && TOOL_COMMANDS.has(name))
+  );
+}
+
 /** Whether an application may depend on the answer. */
 export function isForApplications(name: BinaryString): boolean {
   return !isToolCommand(name) && !GREETINGS.has(upperCase(name));

@@ -203,6 +203,10 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.start(() => readWith(NO_KEYS));
   }
 
+  get expiredKeys(): number {
+    return this.clock.expiredKeys;
+  }
+
   status(): EtcdStatus {
     return describeGateway(
       this.settings,

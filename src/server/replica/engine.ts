@@ -81,6 +81,8 @@ interface ReplicatedMachine {
   readonly history: ChangeHistory | null;
   /** Null for an engine without data of its own. */
   readonly memory: DataMemory | null;
+  /** How many keys this node has seen expire since its start. */
+  readonly expiredKeys: number;
   /** Null for an engine that cannot order messages. */
   readonly messages: MessageSource | null;
   readonly locks: Locks;

@@ -112,6 +112,10 @@ export class Store {
     return this.keyspace.nextExpiryMs;
   }
 
+  get expiredKeys(): number {
+    return this.recorder.expiredKeys;
+  }
+
   /** The memory that all keys and values take. */
   get dataBytes(): number {
     return this.keyspace.databases.reduce((bytes, { keys }) => bytes + keys.dataBytes, 0);

@@ -10,16 +10,18 @@ export interface Access {
   readonly at?: string | undefined;
   readonly consistency: Consistency;
   readonly timeoutMs: number;
+  /** See `KeysOptions`. */
+  readonly isProbe?: boolean;
   readonly context: CommandContext;
 }
 
 /** Runs `work` with the keys. Errors of the cluster are explained by the state of its nodes. */
 export async function withKeys<T>(access: Access, work: (keys: Keys) => Promise<T>): Promise<T> {
-  const { at, backend, consistency, context, timeoutMs } = access;
+  const { at, backend, consistency, context, isProbe, timeoutMs } = access;
   const nodes = at === undefined ? null : [await resolveOne(backend, at, timeoutMs)];
   const startedMs = performance.now();
   try {
-    return await context.withKeys(backend, { nodes, consistency, timeoutMs }, work);
+    return await context.withKeys(backend, { nodes, consistency, timeoutMs, isProbe }, work);
   } catch (error) {
     throw await backend.explain(error, nodes, performance.now() - startedMs);
   }

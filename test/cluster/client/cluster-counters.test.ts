@@ -24,7 +24,9 @@ test('if a node does not answer, the connections to the others are closed', asyn
   const keys = await cluster.keys({ nodes: ['n1'], consistency: 'linearizable', timeoutMs: 5000 });
   // Only the connection that asks is left.
   await eventually(async () =>
-    expect(String(Object(await keys.send(['INFO', 'clients'])).text)).toContain('connected_clients:1\r\n'),
+    expect(String(Object(await keys.send(['INFO', 'clients'])).text)).toContain(
+      'connected_clients:1\r\nconclave_connections:0\r\n',
+    ),
   );
   keys.close();
 });

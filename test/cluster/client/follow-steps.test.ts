@@ -76,14 +76,11 @@ it('lists a node that stopped as lost', async () => {
 
 it('does not list nodes as lost after closing, and leaves no connection to an ignored node', async () => {
   const host = await startAlone();
-  const client = await host.connect();
-  const connections = async (): Promise<number> =>
-    String(await client.call('CLIENT LIST')).split('laddr=').length - 1;
   const stream = await follow([addressOf(host)]);
-  await eventually(async () => expect(await connections()).toBe(2));
+  await eventually(async () => expect(host.server.connections).toBe(1));
   stream.close();
-  await eventually(async () => expect(await connections()).toBe(1));
+  await eventually(async () => expect(host.server.connections).toBe(0));
   expect(stream.lost).toEqual([]);
   await follow([addressOf(host)], { clusterId: 'another' });
-  await eventually(async () => expect(await connections()).toBe(1));
+  await eventually(async () => expect(host.server.connections).toBe(0));
 });

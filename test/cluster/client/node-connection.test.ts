@@ -35,7 +35,7 @@ describe('connecting', () => {
   it('sends HELLO 3, and only then counts as connected', async () => {
     const node = await listen(echo);
     const connection = await connect(node);
-    expect(node.requests).toEqual([['HELLO', '3', 'SETNAME', 'conclave-tool']]);
+    expect(node.requests).toEqual([['HELLO', '3', 'SETNAME', 'conclave-probe', 'SETNAME', 'conclave-tool']]);
     expect(connection.isOpen).toBe(true);
     expect(connection.address).toBe(node.address);
   });
@@ -44,7 +44,9 @@ describe('connecting', () => {
     const node = await listen(greeting(() => OK, 'sesame'));
     const connection = await connectToNode(node.address, { password: 'sesame', timeoutMs: 2000 });
     connections.push(connection);
-    expect(node.requests).toEqual([['HELLO', '3', 'AUTH', 'default', 'sesame', 'SETNAME', 'conclave-tool']]);
+    expect(node.requests).toEqual([
+      ['HELLO', '3', 'AUTH', 'default', 'sesame', 'SETNAME', 'conclave-probe', 'SETNAME', 'conclave-tool'],
+    ]);
   });
 
   it.each([null, 'simsalabim'])('is rejected with the wrong password: %j', async (password) => {
@@ -61,7 +63,10 @@ describe('connecting', () => {
   it('requests stale reads', async () => {
     const node = await listen(echo);
     connections.push(await connectToNode(node.address, { ...OPTIONS, stale: true }));
-    expect(node.requests).toEqual([['HELLO', '3', 'SETNAME', 'conclave-tool'], ['READONLY']]);
+    expect(node.requests).toEqual([
+      ['HELLO', '3', 'SETNAME', 'conclave-probe', 'SETNAME', 'conclave-tool'],
+      ['READONLY'],
+    ]);
   });
 
   it('a stopped node is unreachable', async () => {

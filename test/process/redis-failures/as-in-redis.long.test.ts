@@ -1,6 +1,9 @@
 /** The failures of Redis on real clusters, next to those of a real `redis-server`. */
+
 import { Redis, Cluster as RedisCluster } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { describedCommand } from '../../../src/base/resp/catalog/catalog.js';
+import { calledIn, specify } from '../../../src/base/resp/catalog/specification.js';
 import { beginFault } from '../../../src/cluster/api/faults/begin-fault.js';
 import { HOST, startServer } from '../../cluster/transfer/redis/redis-servers.js';
 import { Cluster, hasProgram } from '../cluster.js';
@@ -15,6 +18,41 @@ const WHILE_LOADING =
   EVAL return 0, SCRIPT LOAD return, SCRIPT EXISTS a, PUBLISH a b, PUBSUB NUMPAT, CLIENT SETNAME a, CLIENT LIST, COMMAND COUNT,
   CONFIG GET maxmemory, SLOWLOG LEN, MEMORY USAGE a, OBJECT HELP, BLPOP a 0, WATCH a, UNWATCH, MULTI, INCR a, EXEC, RESET,
   SUBSCRIBE a`.split(/,\s+/);
+
+const LOOKUPS =
+  `GET {l}s, GET {l}no, GET {l}h, GETEX {l}s, GETDEL {l}no, EXISTS {l}s, TYPE {l}no, TYPE {l}h, HGET {l}h f, HGET {l}no f,
+  HGETALL {l}h, HGETALL {l}no, SMEMBERS {l}no, LRANGE {l}no 0 -1, HSCAN {l}no 0, TTL {l}no, INCR {l}s`.split(
+    /,\s+/,
+  );
+const UNCLEAR_LOOKUPS =
+  `MGET {l}s {l}no {l}s, EXISTS {l}s {l}no, HGET {l}h no, HMGET {l}h a b, SISMEMBER {l}set no, TTL {l}s,
+  SUNION {l}set {l}no, MULTI; GET {l}s; GET {l}no; EXEC`.split(/,\s+/);
+
+/** With the command that puts Redis into the state. */
+const STATES: readonly (readonly [string, () => Promise<string>])[] = [
+  ['OOM', async () => 'CONFIG SET maxmemory 1'],
+  ['NOREPLICAS', async () => 'CONFIG SET min-replicas-to-write 1'],
+  ['READONLY', async () => `REPLICAOF ${HOST} ${await startServer('--requirepass', 'unknown')}`],
+];
+const SCRIPTS = [
+  "return redis.call('set', KEYS[1], 1)",
+  "return redis.pcall('set', KEYS[1], 1).err",
+  "return redis.call('get', KEYS[1])",
+  "redis.call('del', KEYS[1]) return redis.call('incr', KEYS[1])",
+  '#!lua\nreturn 1',
+  '#!lua flags=no-writes\nreturn 1',
+  "#!lua flags=allow-oom\nreturn redis.call('incr', KEYS[1])",
+  "return redis.call('del', KEYS[1])",
+];
+
+/** A request with the right number of arguments; none if conclave does not have the command. */
+function withArguments(name: string): string[] {
+  const words = name.toUpperCase().split('|');
+  const description = describedCommand(words[0]!);
+  const called = description && calledIn(specify(description), words);
+  if (called?.name !== words.join('|')) return [];
+  return [[...words, ...Array(Math.abs(called.arity) - words.length).fill('w')].join(' ')];
+}
 
 const SETUPS: readonly { name: string; nodes: number; flags: string[]; features: readonly Feature[] }[] = [
   { name: 'Raft', nodes: 3, flags: ['--standalone'], features: ALL },
@@ -43,6 +81,15 @@ for (const { features, flags, name, nodes } of SETUPS) {
     const seenAtRedis = () => (probed ??= probeRedis(features));
     const begin = (text: string) => beginFault(cluster.backend, text.split(' '), TIMEOUT_MS);
     const ports = (): number[] => cluster.members.map(({ clientPort }) => clientPort);
+    const hasOwnLog = name === 'Raft' || name === 'shards';
+    /** The port of a node that has the key itself. */
+    const ownerOf = async (key: string): Promise<number> => {
+      if (name !== 'shards') return ports()[0]!;
+      const [slot, ranges] = await (await open(ports()[0]!)).ask(`CLUSTER KEYSLOT ${key}`, 'CLUSTER SLOTS');
+      return (ranges as [number, number, [string, number]][]).find(
+        ([first, last]) => first <= Number(slot) && Number(slot) <= last,
+      )![2][1];
+    };
 
     beforeAll(async () => {
       cluster = await Cluster.upForAll({ nodes, flags: [...flags, '--endpoint'] });
@@ -93,6 +140,95 @@ for (const { features, flags, name, nodes } of SETUPS) {
       expect((await begin('evict')).evicted).toBe(1);
       expect((await begin('evict --all --key cache:*')).evicted).toBe(1);
       expect(await client.ask('EXISTS lock', 'EXISTS cache:kept')).toEqual([0, 0]);
+      for (const port of ports())
+        expect(await (await open(port)).call('INFO stats')).toContain('evicted_keys:253\r');
+    });
+
+    it.runIf(hasOwnLog)('evict sends the event evicted', async () => {
+      const [client, subscriber] = [
+        await open(cluster.backend.endpointPort!),
+        await open(cluster.backend.endpointPort!),
+      ];
+      await client.ask('SET gone:1 1 EX 1000', 'RPUSH gone:2 1', 'CONFIG SET notify-keyspace-events Ege');
+      await subscriber.call('PSUBSCRIBE __keyevent@0__:*');
+      await begin('evict --all --key gone:*');
+      expect((await subscriber.next(2)).map(String).sort()).toEqual(
+        [1, 2].map((number) => `pmessage,__keyevent@0__:*,__keyevent@0__:evicted,gone:${number}`),
+      );
+      await client.call(['CONFIG', 'SET', 'notify-keyspace-events', '']);
+    });
+
+    it('counts hits and misses as Redis does', async () => {
+      const requests = [...LOOKUPS, ...(hasOwnLog ? UNCLEAR_LOOKUPS : [])];
+      const countsAt = async (port: number): Promise<string[]> => {
+        const client = await open(port);
+        await client.ask('SET {l}s 1', 'HSET {l}h f 1', 'SADD {l}set m', 'CONFIG RESETSTAT');
+        const counts: string[] = [];
+        for (const request of requests) {
+          await client.ask(...request.split('; '));
+          counts.push(`${request} ${String(await client.call('INFO stats')).match(/keyspace_\w+:\d+/g)}`);
+        }
+        return counts;
+      };
+      const owner = await ownerOf('{l}');
+      expect(await countsAt(owner)).toEqual(await countsAt(await startServer()));
+    });
+
+    it('counts expired keys until CONFIG RESETSTAT', async () => {
+      const client = await open(await ownerOf('brief'));
+      await client.call('CONFIG RESETSTAT');
+      const expired = async (): Promise<unknown> =>
+        (await client.ask('SET brief 1 NX PX 30', 'INFO stats'))[1];
+      await expect.poll(expired, { timeout: TIMEOUT_MS }).toMatch(/expired_keys:[1-9]/);
+      await client.ask('SET brief 1', 'GET brief');
+      await client.call('CONFIG RESETSTAT');
+      expect(await client.call('INFO stats')).toContain('expired_keys:0');
+    });
+
+    it.each(name === 'Raft' ? STATES : STATES.slice(0, 1))(
+      '@write error %s refuses what Redis refuses',
+      async (error, enter) => {
+        const [ofRedis, ofNode] = [
+          await open(await startServer()),
+          await open(cluster.backend.endpointPort!),
+        ];
+        const requests = [
+          ...SCRIPTS.map((script) => ['EVAL', script, '1', 'w']),
+          ...(features.includes('transactions') ? ['MULTI', 'DEL w', 'EXEC'] : []),
+        ];
+        // The arguments are mostly wrong, which shows only if the command is not refused.
+        const writes = (await ofRedis.call('COMMAND LIST FILTERBY ACLCAT write')) as string[];
+        const all = name === 'Raft' ? writes.flatMap(withArguments) : ['SET w 1', 'DEL w', 'LPOP w'];
+        expect(await ofRedis.call(await enter())).toBe('OK');
+        await begin(`command @write error ${error}`);
+        onTestFinished(
+          async () => void (await cluster.backend.control!.faults.heal({ ids: null, nodes: null })),
+        );
+        expect(await ofNode.ask(...requests)).toEqual(await ofRedis.ask(...requests));
+        const refusedAt = async (client: typeof ofNode): Promise<string[]> => {
+          const replies = await client.ask(...all);
+          return all.filter((_, at) => String(replies[at]).startsWith(`-${error}`));
+        };
+        expect(await refusedAt(ofNode)).toEqual(await refusedAt(ofRedis));
+      },
+    );
+
+    it('polling shows neither in MONITOR, nor in the statistics, nor among the clients', async () => {
+      const port = ports()[0]!;
+      const [monitor, client] = [await open(port), await open(port)];
+      await client.call('CONFIG RESETSTAT');
+      await monitor.call('MONITOR');
+      await cluster.backend.describe(undefined, true);
+      await cluster.command('status');
+      await cluster.command('put', 'typed', '1', '--at', 'n1');
+      const [statistics, clients] = (await client.ask('INFO commandstats', 'CLIENT LIST')).map(String);
+      expect(statistics?.match(/(?<=cmdstat_)\w+/g)?.sort()).toEqual(['config', 'monitor', 'set']);
+      expect(clients).not.toMatch(/cmd=(\w+\|status|hello|exists|scan)/);
+      expect((await monitor.next(3)).map((line) => /"(\w+)"/.exec(String(line))?.[1])).toEqual([
+        'SET',
+        'INFO',
+        'CLIENT',
+      ]);
     });
 
     it.runIf(name === 'Raft')('loading refuses the commands that a loading Redis refuses', async () => {

@@ -1,8 +1,10 @@
 /** Deletes keys as a Redis that is short of memory does, with ordinary writes, so all replicas lose the same ones. */
+
 import { DATABASE_COUNT } from '../../../base/resp/limits.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { patternBytes } from '../../../contracts/faults/command-rule.js';
 import type { Eviction } from '../../../contracts/faults/fault-kind.js';
+import { EVICTION_TIME } from '../../../contracts/faults/redis-rule.js';
 import type { Backend } from '../backend.js';
 import type { Keys } from '../keys.js';
 
@@ -12,7 +14,13 @@ const KEYS_AT_ONCE = 200;
 export async function evictKeys(backend: Backend, eviction: Eviction, timeoutMs: number): Promise<number> {
   let count = 0;
   for (let database = 0; database < DATABASE_COUNT; database += 1) {
-    const keys = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs, database });
+    const keys = await backend.keys({
+      nodes: null,
+      consistency: 'linearizable',
+      timeoutMs,
+      database,
+      isProbe: true,
+    });
     try {
       count += await evictFrom(keys, eviction);
     } catch (error) {
@@ -21,13 +29,31 @@ export async function evictKeys(backend: Backend, eviction: Eviction, timeoutMs:
       keys.close();
     }
   }
+  if (count > 0) await Promise.all(backend.nodes.map(({ id }) => reportEvicted(backend, id, count)));
   return count;
+}
+
+/** For `evicted_keys`. Only under Raft without shards would every node see the deletions itself. */
+async function reportEvicted(backend: Backend, node: string, count: number): Promise<void> {
+  const keys = await backend.keys({
+    nodes: [node],
+    consistency: 'stale',
+    timeoutMs: backend.answerTimeoutMs,
+    isProbe: true,
+  });
+  // A node that is down, or of an earlier release, only misses a statistic.
+  await keys.send(['FAULT', 'EVICTED', `${count}`]).catch(() => undefined);
+  keys.close();
 }
 
 async function evictFrom(keys: Keys, { pattern, takesAll }: Eviction): Promise<number> {
   // A time in the past deletes a key, and XX checks in the same write that it has a time to live.
-  const remove = (key: BinaryString): readonly BinaryString[] =>
-    takesAll ? ['DEL', key] : ['PEXPIREAT', key, '1', 'XX'];
+  const remove = (key: BinaryString): readonly BinaryString[] => [
+    'PEXPIREAT',
+    key,
+    EVICTION_TIME,
+    ...(takesAll ? [] : ['XX']),
+  ];
   let count = 0;
   let cursor = '0';
   do {

@@ -6,11 +6,16 @@ import type { ShardId } from '../../../contracts/shards/slots.js';
 import { ClientError } from '../../api/client-error.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
+import type { NodeConnection } from '../../client/node-connection.js';
 import { nodeReport, type ReportDetail } from '../../client/node-report.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import { clientPassword } from '../registry/password.js';
 
 const WATCHDOG_STEP_MS = 50;
+const IDLE_MS_MAX = 5000;
+
+/** The connections of callers that poll, between two queries. They do not keep the process alive. */
+const idle = new Map<string, { readonly connection: NodeConnection; readonly timer: NodeJS.Timeout }>();
 
 export interface QueryOptions {
   /** By default, `answerTimeoutMs`. */
@@ -18,6 +23,8 @@ export interface QueryOptions {
   readonly detail?: ReportDetail | undefined;
   /** The report is that of the node's replica of this shard. */
   readonly shard?: ShardId | undefined;
+  /** See `Backend.describe`. */
+  readonly isPolling?: boolean | undefined;
   /** The query ends as soon as this returns false. */
   readonly isRunning?: () => boolean;
 }
@@ -26,15 +33,22 @@ export interface QueryOptions {
 export async function queryNode(
   record: ClusterRecord,
   member: MemberAddress,
-  { detail, isRunning = () => true, shard, timeoutMs = answerTimeoutMs(record) }: QueryOptions = {},
+  {
+    detail,
+    isPolling,
+    isRunning = () => true,
+    shard,
+    timeoutMs = answerTimeoutMs(record),
+  }: QueryOptions = {},
 ): Promise<NodeReport | 'wrong password' | null> {
   try {
     return await withWatchdog(timeoutMs, isRunning, async (signal) => {
       const options = { password: clientPassword(record), timeoutMs: WAIT_MS_MAX, shard, signal };
-      const connection = await connectToNode(member, options);
+      const route = JSON.stringify([record.clusterId, member, shard]);
+      const connection = (isPolling ? takeIdle(route) : null) ?? (await connectToNode(member, options));
       signal.addEventListener('abort', () => connection.close());
       const report = await nodeReport(connection, record.engine, WAIT_MS_MAX, detail).finally(() =>
-        connection.close(),
+        isPolling ? keepIdle(route, connection) : connection.close(),
       );
       return report.clusterId === record.clusterId && report.id === member.id ? report : null;
     });
@@ -43,6 +57,19 @@ export async function queryNode(
     // The error does not matter here: the node's process and its log say more.
     return null;
   }
+}
+
+function takeIdle(route: string): NodeConnection | null {
+  const kept = idle.get(route);
+  idle.delete(route);
+  clearTimeout(kept?.timer);
+  return kept?.connection.isOpen ? kept.connection : null;
+}
+
+function keepIdle(route: string, connection: NodeConnection): void {
+  const close = (): void => takeIdle(route)?.close();
+  close();
+  idle.set(route, { connection, timer: setTimeout(close, IDLE_MS_MAX).unref() });
 }
 
 /**

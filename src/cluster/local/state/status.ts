@@ -43,8 +43,9 @@ export async function observeNodes(
   record: ClusterRecord,
   timeoutMs?: number,
   detail?: ReportDetail,
+  isPolling?: boolean,
 ): Promise<readonly ObservedNode[]> {
-  const nodes = await observeLocalNodes(home, record, timeoutMs, detail);
+  const nodes = await observeLocalNodes(home, record, timeoutMs, detail, isPolling);
   return withMembership(record, record.attached === undefined ? nodes : nodes.flatMap(nodesBehind(record)));
 }
 
@@ -54,11 +55,12 @@ export function observeLocalNodes(
   record: ClusterRecord,
   timeoutMs?: number,
   detail?: ReportDetail,
+  isPolling?: boolean,
 ): Promise<readonly ObservedNode[]> {
   const identities = identitiesOf(home, record);
   return Promise.all(
     record.members.map((member) =>
-      observeNode(home, record, member, identities.get(member.id) ?? null, { timeoutMs, detail }),
+      observeNode(home, record, member, identities.get(member.id) ?? null, { timeoutMs, detail, isPolling }),
     ),
   );
 }
@@ -102,9 +104,10 @@ export async function clusterStatus(
   home: Home,
   record: ClusterRecord,
   timeoutMs?: number,
+  isPolling?: boolean,
 ): Promise<ClusterStatus> {
   const startedMs = performance.now();
-  let nodes = await observeNodes(home, record, timeoutMs);
+  let nodes = await observeNodes(home, record, timeoutMs, 'without digest', isPolling);
   // If a leader stalls, the others answer before they replace it, and it answers afterwards: together they would show no leader.
   const isSkewed =
     performance.now() - startedMs > record.electionTimeoutMs &&

@@ -20,6 +20,8 @@ const DELETION_MS_MAX = 2000;
 type Version = Pick<HeldKey, 'lease' | 'modRevision'>;
 
 export class ExpiryClock {
+  /** Those that a command has met. etcd removes the others without telling a gateway. */
+  expiredKeys = 0;
   private offsetMs: number;
   private lastStepBack = { fromMs: 0, revision: 0 };
   /** Keys that commands have found expired, the oldest first. */
@@ -61,6 +63,7 @@ export class ExpiryClock {
     const { fromMs, revision } = this.lastStepBack;
     const wasDue = modRevision <= revision && expiresAtMs < fromMs && expiresAtMs > fromMs - LINGER_MS;
     if (!wasDue && !isDue(expiresAtMs, nowMs)) return false;
+    this.expiredKeys += 1;
     this.remember(name, { lease, modRevision });
     return true;
   }

@@ -96,6 +96,7 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   constructor(private readonly parts: PaxosEngineParts) {
     this.core = parts.core;
+    parts.registers.wallMs = () => parts.host.wallMs();
     this.machine = new SingleKeyMachine(
       parts.host.random,
       new LocalScripts(parts.host, () => this.isOutOfMemory),
@@ -188,6 +189,10 @@ export class PaxosEngine implements PaxosNodeEngine {
       lastLogIndex: log.lastIndex,
       ...core.statistics(),
     };
+  }
+
+  get expiredKeys(): number {
+    return this.parts.registers.expiredKeys;
   }
 
   get memory(): DataMemory {

@@ -42,6 +42,10 @@ export interface FrozenRegisters {
 }
 
 export class RegisterTable implements Registers {
+  /** The expired states that were replaced or removed. */
+  expiredKeys = 0;
+  /** Only for that count; null during recovery. */
+  wallMs: (() => number) | null = null;
   private readonly internalListeners: ((key: BinaryString) => void)[] = [];
   private readonly byNumber: (RegisterDatabase | undefined)[] = [];
   private readonly format = new RegisterBytes();
@@ -92,7 +96,9 @@ export class RegisterTable implements Registers {
     const expiresAtMs = state === null ? Number.POSITIVE_INFINITY : expiryOf(state);
     const database = this.databaseOf(name);
     const key = keyOf(name);
-    this.leave(database, database.table.find(key));
+    const address = database.table.find(key);
+    this.countExpiry(database, address, expiresAtMs);
+    this.leave(database, address);
     this.put(database, key, this.format.encode(register), expiresAtMs);
     if (register.isChosen) this.mark(database.table, database.table.find(key), CHOSEN);
     if (database.number === INTERNAL_DATABASE)
@@ -118,8 +124,16 @@ export class RegisterTable implements Registers {
     const database = this.databaseOf(name);
     const address = database.table.find(keyOf(name));
     if (address === NO_RECORD) return;
+    this.countExpiry(database, address, null);
     this.leave(database, address);
     database.table.remove(address);
+  }
+
+  /** A round may accept the same state again, which has the same expiry time. */
+  private countExpiry({ number, table }: RegisterDatabase, address: number, nextMs: number | null): void {
+    const expiresAtMs = address === NO_RECORD ? null : table.memory.expiresAtMs(address);
+    if (expiresAtMs === null || expiresAtMs === nextMs || number === INTERNAL_DATABASE) return;
+    if (this.wallMs !== null && expiresAtMs <= this.wallMs()) this.expiredKeys += 1;
   }
 
   markChosen(name: string, ballot: Ballot): void {

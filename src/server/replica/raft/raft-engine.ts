@@ -161,6 +161,10 @@ export class RaftEngine implements RaftNodeEngine {
     this.proposer.readInOrder(command, answer);
   }
 
+  get expiredKeys(): number {
+    return this.store.expiredKeys;
+  }
+
   get memory(): DataMemory {
     return { dataBytes: this.store.dataBytes, dataBytesMax: this.parts.dataBytesMax };
   }

@@ -87,6 +87,10 @@ export class ShardedEngine implements RaftNodeEngine {
     this.shards.read(command, consistency, this.shards.all, answer);
   }
 
+  get expiredKeys(): number {
+    return [...this.dependencies.held.values()].reduce((count, { engine }) => count + engine.expiredKeys, 0);
+  }
+
   get memory(): DataMemory {
     const { cluster, held } = this.dependencies;
     const { dataBytes, dataBytesMax } = cluster.engine.memory;

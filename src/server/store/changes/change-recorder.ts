@@ -9,6 +9,7 @@ import type { ChangeRing } from './change-ring.js';
 export class ChangeRecorder implements Recorder {
   /** Null if no one listens. */
   changes: Change[] | null = null;
+  expiredKeys = 0;
   private cause: SingleCommand | null = null;
   private nowMs = 0;
 
@@ -24,6 +25,7 @@ export class ChangeRecorder implements Recorder {
     const { history } = this;
     this.changes?.push(change);
     if (!('database' in change) || change.database >= DATABASE_COUNT) return;
+    if (change.kind === 'expire') this.expiredKeys += 1;
     const key = 'key' in change ? change.key : '';
     const isString = change.kind === 'put' && !isCollection(change.record.encoding);
     history.add(change.kind, change.database, key, isString ? change.record.string : null);

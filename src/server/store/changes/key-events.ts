@@ -1,6 +1,8 @@
 /** The events that Redis announces for a change of a key, derived from the command that has caused it. */
+
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
+import { EVICTION_TIME } from '../../../contracts/faults/redis-rule.js';
 import { commandTable } from '../commands/command-table.js';
 import { DATABASE_COUNT } from '../keyspace/keyspace.js';
 import type { Change } from './change.js';
@@ -14,6 +16,7 @@ type Write = Extract<Change, { readonly kind: 'put' | 'delete' }>;
 
 const MOVING: ReadonlySet<string> = new Set(['MOVE', 'RENAME', 'RENAMENX']);
 const EXPIRED: readonly KeyEvent[] = [['x', 'expired']];
+const EVICTED: readonly KeyEvent[] = [['e', 'evicted']];
 const DELETED: KeyEvent = ['g', 'del'];
 const COLLECTION_CLASSES: Readonly<Record<string, string>> = {
   list: 'l',
@@ -69,6 +72,7 @@ function inAnnouncedOrder(changes: readonly Change[]): readonly Change[] {
 function eventsOf(change: Write): readonly KeyEvent[] {
   const words = change.cause?.arguments ?? [];
   const [name = ''] = words;
+  if (name === 'PEXPIREAT' && words[2] === EVICTION_TIME) return EVICTED;
   const group = commandTable.get(name)?.specification.description.group;
   if (group === undefined) return [];
   const collectionClass = COLLECTION_CLASSES[name === 'SORT' ? 'list' : group];

@@ -79,6 +79,7 @@ export class LiveCoordination extends Observable implements CoordinationFeed {
   private async followCluster(cluster: Cluster, signal: AbortSignal): Promise<void> {
     const keys = await cluster.keys({
       nodes: null,
+      isProbe: true,
       consistency: 'linearizable',
       timeoutMs: cluster.answerTimeoutMs,
     });

@@ -65,6 +65,7 @@ export class LiveKeys {
         // Long enough for a node to say that it has no quorum.
         timeoutMs: cluster.patienceMs + cluster.answerTimeoutMs,
         database,
+        isProbe: true,
       });
     this.clients.set(node, client);
     client.catch(() => this.clients.delete(node));

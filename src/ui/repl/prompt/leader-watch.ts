@@ -6,7 +6,7 @@ const PERIOD_MS = 1000;
 /** Queries the nodes; null if the cluster does not exist or its files cannot be read. */
 export async function lookForLeader(clusters: Clusters, cluster: string): Promise<SeenLeader | null> {
   try {
-    return (await clusters.find(cluster)?.describe()) ?? null;
+    return (await clusters.find(cluster)?.describe(undefined, true)) ?? null;
   } catch {
     return null;
   }

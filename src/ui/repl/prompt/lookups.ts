@@ -29,7 +29,7 @@ export function lookUpNames(
 export async function existingKeys(runner: LineRunner, prefix: string): Promise<readonly string[]> {
   const signal = AbortSignal.timeout(LOOKUP_MS_MAX);
   try {
-    const access = { ...runner.accessFor(signal), timeoutMs: LOOKUP_MS_MAX };
+    const access = { ...runner.accessFor(signal), timeoutMs: LOOKUP_MS_MAX, isProbe: true };
     const keys = await withKeys(access, (cluster) => cluster.scan(toBinary(prefix), KEYS_MAX, signal));
     return keys.flatMap((key) => toText(key) ?? []);
   } catch {

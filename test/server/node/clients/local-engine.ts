@@ -125,6 +125,10 @@ export class LocalEngine implements RaftNodeEngine {
     for (const run of this.waiting.splice(0, count)) run();
   }
 
+  get expiredKeys(): number {
+    return this.store.expiredKeys;
+  }
+
   status(): RaftStatus {
     const { lastApplied } = this.store;
     return {

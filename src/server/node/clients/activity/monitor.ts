@@ -24,7 +24,7 @@ export const monitor: NodeBehaviour = {
 /** Shows a command of `client`, as it was sent, to all other connections that monitor. */
 export function showToMonitors(client: Client, words: readonly BinaryString[]): void {
   const { monitors } = client.server;
-  if (monitors.size === 0) return;
+  if (monitors.size === 0 || client.isUnobserved) return;
   const name = upperCase(words[0] ?? '');
   if (HIDDEN.has(name)) return;
   const time = String(wallMicroseconds(client.server.information)).replace(/\d{6}$/, '.$&');

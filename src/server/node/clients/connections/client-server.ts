@@ -3,7 +3,6 @@
 import type { Socket } from 'node:net';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
-import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
 import { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
 import { DEFAULT_KEYS_MAX } from '../../../replica/tracking/tracked-keys.js';
 import { Tracking } from '../../../replica/tracking/tracking.js';
@@ -13,7 +12,9 @@ import { TrafficRecorder } from '../activity/traffic-recorder.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
 import { clientId } from '../context/client-ids.js';
 import { CommandStatistics } from '../context/command-statistics.js';
-import { type ClientServerOptions, type ServerContext, ServerStatistics } from '../context/server-context.js';
+import { KeyLookups } from '../context/key-lookups.js';
+import type { ClientServerOptions, ServerContext } from '../context/server-context.js';
+import { ServerStatistics } from '../context/server-statistics.js';
 import { ClientMemory } from '../limits/client-memory.js';
 import { ClientPause } from '../limits/client-pause.js';
 import { TurnShare } from '../limits/turn-share.js';
@@ -87,7 +88,9 @@ export class ClientServer {
       monitors: new Set(),
       commandStatistics: new CommandStatistics(),
       recorder: this.recorder,
-      clients: () => this.sessions,
+      connectionCount: () => this.sessions.size,
+      lookups: new KeyLookups(options.engine),
+      clients: () => [...this.sessions].filter(({ isProbe }) => !isProbe),
     };
     options.engine.messages?.listen(notes.before(subscriptions));
     announceFailovers(this.context);
@@ -109,7 +112,7 @@ export class ClientServer {
 
   /** Since the start. */
   get connectionsReceived(): number {
-    return this.context.statistics.connectionsReceived;
+    return this.accepted;
   }
 
   /** Accepts no more connections; open ones are still served. */
@@ -134,7 +137,7 @@ export class ClientServer {
   /** Between two runs of a command. The checks of the endpoint keep their connections. */
   private forgetApplications(): void {
     const { notifications, pause, tracking } = this.context;
-    for (const session of this.sessions) if (session.name !== PROBE_NAME) session.destroy();
+    for (const session of this.sessions) if (!session.isProbe) session.destroy();
     pause.end();
     tracking.table.keysMax = DEFAULT_KEYS_MAX;
     resetStatistics(this.context);
@@ -180,6 +183,7 @@ export class ClientServer {
   private sweep(): void {
     const { halfRequestMs } = this.context.configuration.limits;
     this.context.memory.sweep();
+    this.context.statistics.sample();
     const sinceMs = performance.now() - halfRequestMs;
     for (const session of this.sessions) {
       if (!session.hasHalfRequestSince(sinceMs)) continue;

@@ -40,6 +40,8 @@ const TOO_MUCH_UNFINISHED = new ErrorReply(
 export class Session implements Client, MemoryHolder {
   name: BinaryString = '';
   isTool = false;
+  isProbe = false;
+  isUnobserved = false;
   protocol: ProtocolVersion = 2;
   database = 0;
   stale = false;
@@ -170,6 +172,16 @@ export class Session implements Client, MemoryHolder {
     return this.output.bytes;
   }
 
+  /** The connection and its greeting were counted before it could say what it is. */
+  markAsProbe(): void {
+    if (this.isProbe) return;
+    const { statistics } = this.server;
+    this.isProbe = true;
+    this.output.isCounted = false;
+    statistics.connectionsReceived = Math.max(0, statistics.connectionsReceived - 1);
+    statistics.bytesReceived = Math.max(0, statistics.bytesReceived - this.socket.bytesRead);
+  }
+
   giveUpInput(): void {
     this.endWith(TOO_MUCH_UNFINISHED);
     this.input.close();
@@ -214,7 +226,7 @@ export class Session implements Client, MemoryHolder {
   }
 
   private receive(chunk: Buffer): void {
-    this.server.statistics.bytesReceived += chunk.length;
+    if (!this.isProbe) this.server.statistics.bytesReceived += chunk.length;
     if (this.isClosing) return;
     this.input.push(chunk);
     // The peers must hear of long work before it begins.

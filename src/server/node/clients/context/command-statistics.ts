@@ -1,7 +1,9 @@
 /** Counts the commands of this node's clients and their errors, for `INFO commandstats` and `INFO errorstats`. */
+
 import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { looksUpKeys } from './key-lookups.js';
 
 /** Scripts may invent any number of codes. */
 const ERROR_CODES_MAX = 128;
@@ -14,6 +16,9 @@ export class Tally {
   totalMs = 0;
   rejected = 0;
   failed = 0;
+
+  /** `reader`: the command, if it counts for hits and misses. */
+  constructor(readonly reader: CommandSpecification | null) {}
 }
 
 type Fields = readonly (readonly [name: string, value: string])[];
@@ -23,12 +28,13 @@ export class CommandStatistics {
   private readonly tallies = new Map<string, Tally>();
   private readonly errors = new Map<string, number>();
 
-  tallyOf({ name, subcommands }: CommandSpecification, words: readonly BinaryString[]): Tally {
+  tallyOf(command: CommandSpecification, words: readonly BinaryString[]): Tally {
+    const { name, subcommands } = command;
     const subcommand = subcommands === null ? '' : upperCase(words[1] ?? '');
     const key = subcommands?.has(subcommand) === true ? `${name}|${subcommand}` : name;
     let tally = this.tallies.get(key);
     if (tally === undefined) {
-      tally = new Tally();
+      tally = new Tally(looksUpKeys(command) ? command : null);
       this.tallies.set(key, tally);
     }
     return tally;
@@ -46,7 +52,7 @@ export class CommandStatistics {
 
   /** Running commands keep their tallies, so these are not replaced. */
   reset(): void {
-    for (const tally of this.tallies.values()) Object.assign(tally, new Tally());
+    for (const tally of this.tallies.values()) Object.assign(tally, new Tally(tally.reader));
     this.errors.clear();
     this.errorReplies = 0;
   }

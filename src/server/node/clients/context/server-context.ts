@@ -36,6 +36,8 @@ import type { ReplyMode } from '../replies/reply-mode.js';
 import type { CachingClient, ClientCache } from './client-cache.js';
 import type { CommandStatistics, Tally } from './command-statistics.js';
 import type { FollowedFeeds } from './followed-feeds.js';
+import type { KeyLookups } from './key-lookups.js';
+import type { ServerStatistics } from './server-statistics.js';
 
 export interface NodeInformation {
   /** Forty hexadecimal digits, new at each start. */
@@ -60,17 +62,6 @@ export interface NodeInformation {
   clockAheadMs(): number;
   /** See `LoopPauses`. */
   longestPauseMs(): number;
-}
-
-export class ServerStatistics {
-  connectionsReceived = 0;
-  connectionsRejected = 0;
-  commandsProcessed = 0;
-  /** Client traffic, in bytes. */
-  bytesReceived = 0;
-  bytesSent = 0;
-  /** Writes to the sockets of clients. */
-  writes = 0;
 }
 
 /** See `activity/traffic-recorder.ts`. */
@@ -128,8 +119,12 @@ export interface ServerContext extends ClientServerOptions {
   /** The connections that have sent MONITOR. */
   readonly monitors: Set<Client>;
   readonly commandStatistics: CommandStatistics;
+  readonly lookups: KeyLookups;
   readonly recorder: Recorder;
+  /** Without probes. */
   clients(): Iterable<Client>;
+  /** With probes, which also count against `maxclients`. */
+  connectionCount(): number;
 }
 
 /** What the imitated failures of Redis do to one connection. */
@@ -190,6 +185,11 @@ export interface Client extends CachingClient {
   name: BinaryString;
   /** The connection is conclave's own, not that of an application: see `TOOL_NAME`. */
   isTool: boolean;
+  /** Whether the last command is conclave's own traffic, which MONITOR and the statistics leave out. */
+  isUnobserved: boolean;
+  /** See `PROBE_NAME`. */
+  readonly isProbe: boolean;
+  markAsProbe(): void;
   protocol: ProtocolVersion;
   /** 0 to 15. */
   database: number;

@@ -1,4 +1,5 @@
 /** Dry runs (`server/replica/dry-runs/`) of the requests of a client, with the replies that the client would get. */
+
 import type { Reply } from '../../../../base/resp/reply.js';
 import { shardOfSlot } from '../../../../contracts/shards/slots.js';
 import { type DryRun, dryRun, type KeyWrite, withoutChange } from '../../../replica/dry-runs/dry-run.js';
@@ -6,6 +7,7 @@ import type { Answer } from '../../../replica/engine.js';
 import { nearestOf } from '../../../replica/shards/command-router.js';
 import { slotOfCommand } from '../../../replica/shards/command-shard.js';
 import { commandTable } from '../../../store/commands/command-table.js';
+import type { Interpreter } from '../../../store/commands/scripts/interpreter.js';
 import type { ScriptShard } from '../../../store/commands/scripts/script-slots.js';
 import { requestFailed } from '../../../store/request-bugs.js';
 import type { LoneTask, Request } from '../context/request.js';
@@ -49,8 +51,12 @@ export function answerWith(
 }
 
 /** Never rejects. Call it once the earlier requests of the client are answered. */
-export async function rehearse(client: Client, write: KeyWrite): Promise<DryRun> {
-  const { engine, information, interpreter, log } = client.server;
+export async function rehearse(
+  client: Client,
+  write: KeyWrite,
+  interpreter: Interpreter = client.server.interpreter,
+): Promise<DryRun> {
+  const { engine, information, log } = client.server;
   try {
     return await dryRun(write, {
       engine,

@@ -4,6 +4,7 @@ import type { connectionCommands } from '../../../../base/resp/catalog/connectio
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { TOOL_NAME } from '../../../../contracts/faults/tool-commands.js';
+import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
 import { subcommandSyntaxError } from '../../../store/commands/arity.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../../store/errors.js';
@@ -65,6 +66,7 @@ export function setName(client: Client, name: BinaryString): ErrorReply | null {
     return new ErrorReply('ERR Client names cannot contain spaces, newlines or special characters.');
   }
   if (name === TOOL_NAME) client.isTool = true;
+  else if (name === PROBE_NAME) client.markAsProbe();
   else client.name = name;
   return null;
 }

@@ -16,7 +16,8 @@ import { parseInteger } from '../../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import { afterOwnWrites } from '../context/catch-up.js';
 import type { NodeBehaviour } from '../context/node-command.js';
-import { type Client, type ServerContext, ServerStatistics } from '../context/server-context.js';
+import type { Client, ServerContext } from '../context/server-context.js';
+import { ServerStatistics } from '../context/server-statistics.js';
 import { isStandalone, portOf } from '../endpoint/identity.js';
 import { NOTIFICATIONS } from '../pubsub/keyspace-notifications.js';
 
@@ -173,7 +174,9 @@ function refused(name: string, reason: string): ErrorReply {
   return new ErrorReply(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${reason}`);
 }
 
-export function resetStatistics({ commandStatistics, statistics }: ServerContext): void {
+export function resetStatistics({ commandStatistics, engine, lookups, statistics }: ServerContext): void {
   commandStatistics.reset();
-  Object.assign(statistics, new ServerStatistics());
+  Object.assign(statistics, new ServerStatistics(), { expiredKeysBefore: engine.expiredKeys });
+  lookups.hits = 0;
+  lookups.misses = 0;
 }

@@ -1,5 +1,5 @@
 /**
- * FAULT ISOLATE | LINK … | DISK … | CLOCK … | CLIENT … | HEAL | LIST | HELP: begins, ends and lists the injected faults of
+ * FAULT ISOLATE | LINK … | DISK … | CLOCK … | CLIENT … | EVICTED … | HEAL | LIST | HELP: begins, ends and lists the injected faults of
  * this node.
  */
 
@@ -31,6 +31,7 @@ const HELP: readonly string[] = [
   'FAULT DISK SLOW milliseconds|FULL|FAILING [FOR milliseconds]: slow down the disk of this node, or let it be full or fail.',
   'FAULT CLOCK SHIFT milliseconds|DRIFT rate [FOR milliseconds]: set the clock of this node wrong, or change its speed.',
   'FAULT CLIENT DELAY milliseconds|CUT|RESET|REFUSE|HALF-OPEN [FOR milliseconds]: disturb the clients of this node.',
+  'FAULT EVICTED count: add to evicted_keys in INFO, as "conclave fault evict" does.',
   'FAULT HEAL [id]: end all faults of this node, or one.',
   'FAULT LIST: list the faults of this node: id, effect and time left.',
   'A fault lasts until it is healed or its time is over, even if the node restarts.',
@@ -56,6 +57,10 @@ export const fault: NodeBehaviour = {
       case 'CLOCK':
       case 'CLIENT':
         return disturbNode(server, subcommand, words);
+      case 'EVICTED':
+        if (!/^\d{1,15}$/.test(words[0] ?? '')) return SYNTAX_ERROR;
+        server.statistics.evictedKeys += Number(words[0]);
+        return OK;
       case 'HEAL':
         return heal(server, words);
       case 'LIST':

@@ -123,10 +123,11 @@ function clientFields(asking: Client): readonly Field[] {
   const clients = [...server.clients()];
   return [
     ['connected_clients', clients.length],
+    ['conclave_connections', server.connectionCount() - clients.length],
     ['cluster_connections', peers.filter((peer) => peer.connected).length],
     ['maxclients', server.configuration.limits.connectionsMax],
-    ['client_recent_max_input_buffer', Math.max(...clients.map((client) => client.inputBytes))],
-    ['client_recent_max_output_buffer', Math.max(...clients.map((client) => client.outputBytes))],
+    ['client_recent_max_input_buffer', Math.max(0, ...clients.map((client) => client.inputBytes))],
+    ['client_recent_max_output_buffer', Math.max(0, ...clients.map((client) => client.outputBytes))],
     ['blocked_clients', clients.filter((client) => client.blocked !== null).length],
     ['tracking_clients', server.tracking.clientCount],
   ];
@@ -155,7 +156,12 @@ function statisticsFields({ server }: Client): readonly Field[] {
     ['total_net_output_bytes', statistics.bytesSent],
     ['total_writes_processed', statistics.writes],
     ['total_error_replies', server.commandStatistics.errorReplies],
-    ['evicted_keys', 0],
+    ['instantaneous_ops_per_sec', statistics.commandsPerSecond],
+    // A shard that moves away takes its count along.
+    ['expired_keys', Math.max(0, server.engine.expiredKeys - statistics.expiredKeysBefore)],
+    ['evicted_keys', statistics.evictedKeys],
+    ['keyspace_hits', server.lookups.hits],
+    ['keyspace_misses', server.lookups.misses],
     ['pubsub_channels', subscriptions.byName('channel').size],
     ['pubsub_patterns', subscriptions.byName('pattern').size],
     ['pubsubshard_channels', subscriptions.byName('sharded').size],

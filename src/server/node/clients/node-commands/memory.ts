@@ -18,8 +18,10 @@ interface MemoryUse {
 
 function measure({ engine }: ServerContext): MemoryUse {
   const { arrayBuffers, heapUsed, rss } = process.memoryUsage();
-  const peak = process.resourceUsage().maxRSS * KIBIBYTE;
-  return { used: heapUsed + arrayBuffers, resident: rss, peak, dataset: engine.memory?.dataBytes ?? 0 };
+  const used = heapUsed + arrayBuffers;
+  // Buffers that were never written to are not resident.
+  const peak = Math.max(used, process.resourceUsage().maxRSS * KIBIBYTE);
+  return { used, resident: rss, peak, dataset: engine.memory?.dataBytes ?? 0 };
 }
 
 export function memoryFields({ server }: Client): readonly (readonly [string, string | number])[] {
@@ -31,6 +33,8 @@ export function memoryFields({ server }: Client): readonly (readonly [string, st
     ['used_memory_rss', resident],
     ['used_memory_rss_human', mebibytes(resident)],
     ['used_memory_peak', peak],
+    ['used_memory_peak_human', mebibytes(peak)],
+    ['used_memory_peak_perc', `${((100 * used) / peak).toFixed(2)}%`],
     ['total_system_memory', totalmem()],
     ['mem_fragmentation_ratio', (resident / used).toFixed(2)],
     ['client_input_bytes', server.memory.inputBytes],

@@ -34,6 +34,8 @@ interface OutputContext {
 export class ClientOutput implements OutputHolder {
   readonly replies: ReplyQueue;
   isHurried = false;
+  /** Whether the statistics include what it sends. */
+  isCounted = true;
   /** The bytes of this connection that are counted in the memory of all connections. */
   private notedBytes = 0;
   /**
@@ -145,8 +147,10 @@ export class ClientOutput implements OutputHolder {
     while (this.socket.writableLength <= UNREAD_BYTES_PAUSE) {
       const piece = this.nextPiece();
       if (piece.length === 0) break;
-      this.server.statistics.bytesSent += piece.length;
-      this.server.statistics.writes += 1;
+      if (this.isCounted) {
+        this.server.statistics.bytesSent += piece.length;
+        this.server.statistics.writes += 1;
+      }
       // From here on the client must keep reading.
       if (!this.socket.write(piece, 'latin1')) this.waitForReader();
     }

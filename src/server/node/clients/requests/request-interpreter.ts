@@ -10,8 +10,11 @@ import {
   type Reply,
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { isForApplications, isToolRequest } from '../../../../contracts/faults/tool-commands.js';
-import { PROBE_NAME } from '../../../../contracts/report/probe-name.js';
+import {
+  isForApplications,
+  isOwnRequest,
+  isToolRequest,
+} from '../../../../contracts/faults/tool-commands.js';
 import { Dispatcher, type Route } from '../../../replica/dispatch.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { WatchedKey } from '../../../store/command.js';
@@ -24,6 +27,7 @@ import { showToMonitors } from '../activity/monitor.js';
 import { knownCommand } from '../catalog/command-catalog.js';
 import { nodeSubcommand } from '../catalog/node-commands.js';
 import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
+import { Tally } from '../context/command-statistics.js';
 import type { NodeCommand } from '../context/node-command.js';
 import { answered, type Request, type TransactionWrite } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
@@ -114,11 +118,9 @@ export class RequestInterpreter {
     const known = knownCommand(raw[0] ?? '', isStandalone(client));
     const name = known?.specification.name ?? upperCase(raw[0] ?? '');
     client.lastTally = null;
+    client.isUnobserved = client.isProbe || (!known?.route && isOwnRequest(name, raw, client.isTool));
     const isRecorded =
-      client.server.recorder.isActive &&
-      !client.isTool &&
-      client.name !== PROBE_NAME &&
-      isForApplications(name);
+      client.server.recorder.isActive && !client.isTool && !client.isProbe && isForApplications(name);
     if (isRecorded) client.server.recorder.count(client);
     if (known === undefined) {
       return answered(this.refuse(name, client.authenticated ? unknownCommand(raw) : NO_AUTHENTICATION));
@@ -126,7 +128,9 @@ export class RequestInterpreter {
     const { route, specification } = known;
     const command = known.command ?? nodeSubcommand(specification, raw);
     if (specification.subcommands !== null) client.lastCommand = calledIn(specification, raw).name;
-    const tally = client.server.commandStatistics.tallyOf(specification, raw);
+    const tally = client.isUnobserved
+      ? new Tally(null)
+      : client.server.commandStatistics.tallyOf(specification, raw);
     const commandArguments = name === raw[0] ? raw : raw.with(0, name);
     const refusal =
       this.refusalOf(specification, raw, command) ??
@@ -194,7 +198,7 @@ export class RequestInterpreter {
     { arguments: commandArguments, command, raw, route, tally }: QueuedCommand,
   ): Request {
     const { client } = this;
-    if (client.name !== PROBE_NAME) {
+    if (!client.isUnobserved) {
       client.lastTally = tally;
       if (name !== 'EXEC') showToMonitors(client, raw);
     }

@@ -17,8 +17,23 @@ import { RunningRequests } from './running-requests.js';
 type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
 
 type RunnerClient = ClientWith<
-  'address' | 'cache' | 'failures' | 'hasNewWrites' | 'isClosing' | 'lastCommand' | 'lastTally' | 'protocol',
-  'clientFaults' | 'commandStatistics' | 'engine' | 'statistics' | 'steps' | 'subscriptions' | 'tracking'
+  | 'address'
+  | 'cache'
+  | 'failures'
+  | 'hasNewWrites'
+  | 'isClosing'
+  | 'isUnobserved'
+  | 'lastCommand'
+  | 'lastTally'
+  | 'protocol',
+  | 'clientFaults'
+  | 'commandStatistics'
+  | 'engine'
+  | 'lookups'
+  | 'statistics'
+  | 'steps'
+  | 'subscriptions'
+  | 'tracking'
 >;
 
 /** The work of a command grows with its arguments. A pipeline with more would wait longer than the request timeout. */
@@ -63,11 +78,12 @@ export class RequestRunner {
   /** `startedMs` is a recent reading of `performance.now()`. */
   start(request: Request, requestBytes: number, startedMs: number): void {
     const { server } = this.client;
-    server.statistics.commandsProcessed += 1;
+    if (!this.client.isUnobserved) server.statistics.commandsProcessed += 1;
     this.replyMode.next();
     if (request.type === 'answered') {
       this.client.cache.passRequest();
-      server.commandStatistics.answered(this.client.lastTally, request.reply, 0);
+      if (!this.client.isUnobserved)
+        server.commandStatistics.answered(this.client.lastTally, request.reply, 0);
       if (!this.replyMode.isSilent) this.answerNow(request.reply);
       return;
     }
@@ -133,13 +149,18 @@ export class RequestRunner {
     slot: ReplySlot,
     startedMs: number,
   ): Answer {
-    const { lastCommand, lastTally } = this.client;
+    const { isUnobserved, lastCommand, lastTally } = this.client;
+    const reader = lastTally?.reader;
+    const read =
+      reader && ('command' in request ? request.command : request.type === 'alone' && request.subject);
     const { type } = request;
     const sharesClock = isQuick(request, requestBytes);
     return (reply) => {
       // Quick replies that leave together are timed together.
       if (!sharesClock || this.answeredMs <= startedMs || this.isClosed) this.answeredMs = performance.now();
-      this.client.server.commandStatistics.answered(lastTally, reply, this.answeredMs - startedMs);
+      if (read && reader && read.kind === 'single') this.client.server.lookups.count(reader, read, reply);
+      if (!isUnobserved)
+        this.client.server.commandStatistics.answered(lastTally, reply, this.answeredMs - startedMs);
       this.running.end(type);
       this.runningBytes -= requestBytes;
       this.runningArguments -= argumentCount;

@@ -7,7 +7,7 @@ import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import type { Dispatcher, Route } from '../../../replica/dispatch.js';
 import type { Answer } from '../../../replica/engine.js';
 import { parseLockRequest } from '../../../replica/locks/lock-request.js';
-import type { TransactionCommand, WatchedKey } from '../../../store/command.js';
+import { singleCommand, type TransactionCommand, type WatchedKey } from '../../../store/command.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import { type SentCommand, sentCommand } from '../../faults/command-match.js';
 import { showToMonitors } from '../activity/monitor.js';
@@ -120,6 +120,8 @@ export class Transaction {
     client.isExecuting = true;
     const add = ({ arguments: words, raw, tally }: QueuedCommand, reply: Reply): void => {
       client.server.commandStatistics.answered(tally, reply, 0);
+      if (tally.reader !== null)
+        client.server.lookups.count(tally.reader, singleCommand(words, client.database), reply);
       showToMonitors(client, raw);
       replies.push(reply);
       subscribing?.add(words, reply);

@@ -2,14 +2,16 @@
  * The effects of faults for single commands. The faults take their turns in the order in which they began, and the first that
  * strikes a request keeps it from the others.
  */
+
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { REDIS_ERRORS, type RedisErrorName } from '../../../../contracts/faults/command-rule.js';
 import type { CommandFault } from '../../faults/command-faults.js';
 import { runsScript, type SentCommand } from '../../faults/command-match.js';
 import { answered, type Interception, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
-import { writeOf } from '../dry-runs/rehearsal.js';
+import { asLoneTask, writeOf } from '../dry-runs/rehearsal.js';
 import { LosableWrite } from './losable-write.js';
+import { refusedReply } from './refused-script.js';
 import { WatchedWrite } from './watched-write.js';
 
 /** A valid request of an application, before anything was done for it. */
@@ -26,7 +28,7 @@ export interface Target {
 
 /** A script that ends with any other error has run, and may have written. */
 const NOT_RUN =
-  /^(NOSCRIPT|CLUSTERDOWN|TRYAGAIN|MOVED|CROSSSLOT|NOTSUPPORTED|MISCONF|OOM|READONLY|UNKNOWNOUTCOME) /;
+  /^(NOSCRIPT|CLUSTERDOWN|TRYAGAIN|MOVED|CROSSSLOT|NOTSUPPORTED|MISCONF|NOREPLICAS|OOM|READONLY|UNKNOWNOUTCOME) /;
 
 /** The request that runs in place of the target. */
 export function strikeRequest(target: Target): Request {
@@ -37,6 +39,9 @@ export function strikeRequest(target: Target): Request {
   );
   for (const fault of faults) {
     if (strikesReply(fault) || losesWrite(fault)) continue;
+    const state = writeRefusalOf(fault);
+    if (state !== null && runsScript(command)) continue;
+    if (state === 'OOM' && !command.specification.flags.includes('denyoom')) continue;
     // The queued commands have had their chance of an error.
     if (fault.strikes(fault.rule.effect.type === 'error' ? [command] : commands))
       return struck(fault, target);
@@ -52,6 +57,8 @@ export function strikeRequest(target: Target): Request {
   const losable = write === null ? null : new LosableWrite(client, write);
   if (losable !== null)
     request = losable.decide(request, hasRun, () => losing.some((each) => each.strikes(commands)));
+  if (runsScript(command))
+    request = faults.reduceRight((next, fault) => unlessRefused(target, fault, next), request);
   if (waiting.length === 0 && losable === null) return request;
   const intercept: Interception = (reply, hold) => {
     const lostReply = losable?.finish();
@@ -69,7 +76,31 @@ export function strikeRequest(target: Target): Request {
   return { type: 'free', run: (answer) => answer(reply), intercept };
 }
 
-/** The error for a command that MULTI is about to queue, if one strikes it. */
+/**
+ * With `@write`, these errors stand for a state of Redis, and strike only what Redis refuses in it. A fault that names its command
+ * strikes it with any error.
+ */
+function writeRefusalOf({ rule: { effect, match } }: CommandFault): RedisErrorName | null {
+  if (effect.type !== 'error' || match.type !== 'class' || match.name !== '@write') return null;
+  return ['OOM', 'READONLY', 'NOREPLICAS'].includes(effect.name) ? effect.name : null;
+}
+
+/** The request of a script, which the fault counts only if it gets as far as a write that Redis would refuse. */
+function unlessRefused({ client, command }: Target, fault: CommandFault, request: Request): Request {
+  const state = writeRefusalOf(fault);
+  const script = writeOf(request);
+  if (state === null || script === null) return request;
+  const task = asLoneTask(client, request, script);
+  return {
+    ...task,
+    run: (answer) =>
+      void refusedReply(client, script, redisError(state)).then((reply) =>
+        reply !== undefined && fault.strikes([command]) ? answer(reply) : task.run(answer),
+      ),
+  };
+}
+
+/** The error for a command that MULTI is about to queue, if one strikes it. A full Redis does not even queue a DEL. */
 export function strikeQueued(client: Client, command: SentCommand): ErrorReply | null {
   for (const fault of client.server.commandFaults.inForce) {
     const { effect } = fault.rule;

@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
+import { connectToNode } from '../../../../../src/cluster/client/connect-to-node.js';
+import type { ClusterRecord } from '../../../../../src/cluster/local/registry/cluster-record.js';
+import { queryNode } from '../../../../../src/cluster/local/state/node-probe.js';
 import { PROBE_NAME } from '../../../../../src/contracts/report/probe-name.js';
-import { type HostOptions, startHost } from '../harness.js';
+import { type HostOptions, memberOf, startHost } from '../harness.js';
 
 async function monitored(options: HostOptions = {}) {
   const host = await startHost(options);
@@ -46,6 +49,42 @@ it('leaves out the checks of the endpoint, and ends with RESET', async () => {
   expect(await monitor.call('RESET')).toBe('RESET');
   await client.call('PING');
   expect(await monitor.call('ECHO next')).toBe('next');
+});
+
+it('counts neither the connection of a probe, nor its commands, bytes and errors', async () => {
+  const host = await startHost();
+  const probe = await connectToNode(memberOf(1, host.port), { password: null, timeoutMs: 30_000 });
+  for (const words of [['GET', 'k'], ['GET']]) await probe.call(words, 30_000);
+  const info = String(await (await host.connect()).call('INFO')).split('\r\n');
+  probe.close();
+  expect(info).toEqual(
+    expect.arrayContaining([
+      ...['connected_clients:1', 'total_connections_received:1', 'total_commands_processed:1'],
+      ...[
+        'total_net_input_bytes:14',
+        'total_net_output_bytes:0',
+        'total_error_replies:0',
+        'keyspace_misses:0',
+      ],
+    ]),
+  );
+});
+
+it('polls a node on one connection', async () => {
+  const host = await startHost();
+  const record = { clusterId: 'cluster-1', engine: 'raft' } as ClusterRecord;
+  for (let round = 0; round < 3; round += 1) {
+    const report = await queryNode(record, memberOf(1, host.port), { isPolling: true, timeoutMs: 30_000 });
+    expect(report).toMatchObject({ id: 'n1' });
+  }
+  expect(host.server.connectionsReceived).toBe(1);
+});
+
+it('reports the commands of a second', async () => {
+  const client = await (await startHost()).connect();
+  const info = async (): Promise<unknown> =>
+    (await client.ask(...Array(50).fill('PING'), 'INFO stats')).at(-1);
+  await expect.poll(info, { timeout: 30_000 }).toMatch(/instantaneous_ops_per_sec:[1-9]/);
 });
 
 it('disconnects a monitor that does not read', async () => {

@@ -1,0 +1,86 @@
+/**
+ * Counts `keyspace_hits` and `keyspace_misses` from the replies that the clients of this node get. The store cannot count them: it also
+ * serves conclave's own reads, runs a transaction on every replica, and may be on another node.
+ */
+import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
+import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
+import {
+  type BinaryString,
+  ErrorReply,
+  MapReply,
+  NULL_ARRAY,
+  type Reply,
+  SetReply,
+  SimpleString,
+} from '../../../../base/resp/reply.js';
+import type { Engine } from '../../../replica/engine.js';
+import { type SingleCommand, singleCommand } from '../../../store/command.js';
+
+/** They answer null exactly if their key is missing. */
+const GETS: ReadonlySet<string> = new Set(['GET', 'GETDEL', 'GETEX', 'GETSET']);
+/** They answer with nothing only if their key is missing. */
+const WHOLE_READS: ReadonlySet<string> = new Set([
+  'HGETALL',
+  'HKEYS',
+  'HLEN',
+  'HVALS',
+  'LLEN',
+  'SCARD',
+  'SMEMBERS',
+  'TYPE',
+  'ZCARD',
+]);
+
+export function looksUpKeys({ description, flags, keys, name }: CommandSpecification): boolean {
+  return (
+    GETS.has(name) || (flags.includes('readonly') && keys.length > 0 && description.group !== 'scripting')
+  );
+}
+
+export class KeyLookups {
+  hits = 0;
+  misses = 0;
+
+  constructor(private readonly engine: Pick<Engine, 'hasOwnLog' | 'read'>) {}
+
+  /** For a command that `looksUpKeys`. */
+  count({ description, name }: CommandSpecification, command: SingleCommand, reply: Reply): void {
+    if (reply instanceof ErrorReply) this.hits += Number(reply.code === 'WRONGTYPE');
+    else if (GETS.has(name)) this.add(1, reply === null ? 0 : 1);
+    else if (name === 'EXISTS' || name === 'TOUCH') this.add(command.arguments.length - 1, Number(reply));
+    else if (name === 'MGET' && Array.isArray(reply))
+      this.add(reply.length, reply.filter((value) => value !== null).length);
+    else if (WHOLE_READS.has(name)) this.add(1, isBlank(reply) ? 0 : 1);
+    else {
+      const keys = keysOf(description, command.arguments);
+      const isFound = !isBlank(name.endsWith('SCAN') && Array.isArray(reply) ? reply[1] : reply);
+      // On the other engines, a second read would cost as much as the command.
+      if ((isFound && keys.length === 1) || !this.engine.hasOwnLog)
+        this.add(keys.length, isFound ? keys.length : 0);
+      // The engine is still answering, and must not be entered again.
+      else queueMicrotask(() => this.lookUp(keys, command.database));
+    }
+  }
+
+  /** The reply does not say whether a field is missing or its whole hash, which alone is a miss. */
+  private lookUp(keys: readonly BinaryString[], database: number): void {
+    this.engine.read(singleCommand(['EXISTS', ...keys], database), 'stale', (found) => {
+      if (typeof found === 'number') this.add(keys.length, found);
+    });
+  }
+
+  private add(keyCount: number, found: number): void {
+    this.hits += found;
+    this.misses += keyCount - found;
+  }
+}
+
+/** Whether a missing key could have caused this reply. */
+function isBlank(reply: Reply): boolean {
+  if (typeof reply === 'number') return reply <= 0;
+  if (Array.isArray(reply)) return reply.every((item) => item === null || item === 0);
+  if (reply instanceof MapReply) return reply.entries.length === 0;
+  if (reply instanceof SetReply) return reply.items.length === 0;
+  if (reply instanceof SimpleString) return reply.text === 'none';
+  return reply === null || reply === '' || reply === NULL_ARRAY;
+}

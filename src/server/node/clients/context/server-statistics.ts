@@ -1,0 +1,29 @@
+/** The counters of `INFO stats`, since the start of the node or the last CONFIG RESETSTAT. */
+
+/** As in Redis. */
+const RATE_WINDOW_MS = 1600;
+
+export class ServerStatistics {
+  connectionsReceived = 0;
+  connectionsRejected = 0;
+  commandsProcessed = 0;
+  /** Client traffic, in bytes. */
+  bytesReceived = 0;
+  bytesSent = 0;
+  /** Writes to the sockets of clients. */
+  writes = 0;
+  evictedKeys = 0;
+  /** `Engine.expiredKeys` at the last reset. */
+  expiredKeysBefore = 0;
+  commandsPerSecond = 0;
+  private samples = [{ atMs: performance.now(), commands: 0 }];
+
+  /** Call it several times a second. */
+  sample(): void {
+    const newest = { atMs: performance.now(), commands: this.commandsProcessed };
+    const [oldest = newest] = this.samples;
+    const elapsedMs = Math.max(RATE_WINDOW_MS, newest.atMs - oldest.atMs);
+    this.commandsPerSecond = Math.floor((1000 * (newest.commands - oldest.commands)) / elapsedMs);
+    this.samples = [...this.samples.filter(({ atMs }) => atMs > newest.atMs - RATE_WINDOW_MS), newest];
+  }
+}
