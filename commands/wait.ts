@@ -21,7 +21,7 @@ With shards, the first three cover every shard, and commit>=N is about the group
 
 A Paxos cluster supports only healthy: every node answers and is connected to every other.
 
-Exits with code 1 if the cluster does not reach the state within --timeout.`;
+Exits with code 1 if the cluster does not reach the state within --timeout. Without that flag, the wait continues while nodes load their data or apply their logs.`;
 
   static override examples = [
     '<%= config.bin %> wait --for leader',
@@ -43,7 +43,7 @@ Exits with code 1 if the cluster does not reach the state within --timeout.`;
     const backend = this.backend(flags);
     const timeoutMs = this.timeoutMs(flags);
     const status = await this.context.interruptible((signal) =>
-      backend.waitFor(flags.for, { timeoutMs, signal }),
+      backend.waitFor(flags.for, { timeoutMs, signal, isStrict: flags.timeout !== undefined }),
     );
     this.print(`${flags.for.text}: ${describe(status, flags.for)}\n`);
     return status;

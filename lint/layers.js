@@ -12,6 +12,7 @@ const nodeWith = (...packages) => ({ isPure: false, packages: ['node:*', ...pack
  */
 const LAYERS = {
   base: {
+    work: PURE,
     bytes: PURE,
     resp: PURE,
     errors: PURE,

@@ -1,4 +1,6 @@
 /** How many bytes a reply takes once encoded. A reply that repeats a few shared values can be huge. */
+
+import { countStep } from '../work/work-meter.js';
 import {
   BytesReply,
   DoubleReply,
@@ -17,6 +19,7 @@ export const FRAME_BYTES = 26;
 
 /** Never less than the encoded length, and little more. */
 export function replyBytesMax(reply: Reply): number {
+  countStep();
   if (typeof reply === 'string') return FRAME_BYTES + reply.length;
   if (typeof reply !== 'object' || reply === null || reply instanceof DoubleReply) return 2 * FRAME_BYTES;
   if (reply instanceof BytesReply) return FRAME_BYTES + reply.bytes.length;

@@ -3,6 +3,7 @@
  * being made for it. Long values are not copied: they become pieces of their own.
  */
 import { UNCOPIED_BYTES_MIN } from '../bytes/output-buffer.js';
+import { reportProgress } from '../work/work-meter.js';
 import { formatDouble } from './double.js';
 import {
   type BinaryString,
@@ -176,6 +177,7 @@ export class ReplyWriter {
   }
 
   private addPiece(bytes: Buffer): void {
+    reportProgress();
     this.pieces.push(bytes);
     this.piecesBytes += bytes.length;
   }

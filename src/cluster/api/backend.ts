@@ -4,7 +4,7 @@ import { UserError, usageError } from '../../base/errors/user-error.js';
 import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { Condition } from './condition.js';
-import type { Control, Patience } from './control.js';
+import type { Control, Patience, WaitPatience } from './control.js';
 import type { Keys, KeysOptions } from './keys.js';
 import type { Operation, OperationState } from './operation.js';
 import type { ClusterStatus } from './status.js';
@@ -47,7 +47,7 @@ export interface Backend {
    */
   describe(timeoutMs?: number, isPolling?: boolean): Promise<ClusterStatus>;
   /** Resolves with the status in which the condition held. Throws `TIMEOUT` with what is missing. */
-  waitFor(condition: Condition, patience: Patience): Promise<ClusterStatus>;
+  waitFor(condition: Condition, patience: WaitPatience): Promise<ClusterStatus>;
   /** The leader, confirmed by a majority. Throws `NO_LEADER`. `shard`: left out for the group of all nodes. */
   leader(timeoutMs: number, shard?: ShardId): Promise<{ readonly leader: string; readonly term: number }>;
   /**

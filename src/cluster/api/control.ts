@@ -120,6 +120,11 @@ export interface Patience {
   readonly signal?: AbortSignal | undefined;
 }
 
+export interface WaitPatience extends Patience {
+  /** The time limit holds even while nodes make progress. */
+  readonly isStrict?: boolean;
+}
+
 export interface StartPatience extends Patience {
   /** Called again and again while nodes start or apply their logs. */
   readonly onProgress?: ((status: ClusterStatus) => void) | undefined;

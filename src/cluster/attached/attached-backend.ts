@@ -7,7 +7,7 @@ import type { Backend } from '../api/backend.js';
 import { resolveOne } from '../api/backend.js';
 import { notStartedHere } from '../api/clusters.js';
 import type { Condition } from '../api/condition.js';
-import type { Control, Patience } from '../api/control.js';
+import type { Control, Patience, WaitPatience } from '../api/control.js';
 import type { FaultControl } from '../api/faults/fault-control.js';
 import type { Keys, KeysOptions } from '../api/keys.js';
 import type { ClusterStatus, Leadership } from '../api/status.js';
@@ -37,7 +37,7 @@ export class AttachedBackend extends LocalBackend {
     return super.describe(timeoutMs, isPolling);
   }
 
-  override async waitFor(condition: Condition, patience: Patience): Promise<ClusterStatus> {
+  override async waitFor(condition: Condition, patience: WaitPatience): Promise<ClusterStatus> {
     await this.startGateway();
     return super.waitFor(condition, patience);
   }

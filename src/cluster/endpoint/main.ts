@@ -11,6 +11,7 @@ import { Home } from '../local/registry/home.js';
 import { nodeLimits } from '../local/registry/node-limits.js';
 import { clientPassword } from '../local/registry/password.js';
 import { LOOPBACK } from '../local/registry/ports.js';
+import { progressedAtMs } from '../local/state/node-progress.js';
 import { greetingOf } from './greeting.js';
 import type { ServedCluster } from './node-check.js';
 import { relay } from './relay.js';
@@ -63,7 +64,13 @@ function refresh(): void {
 function readCluster(): ServedCluster {
   const record = requireClusterRecord(home, name);
   const { requestTimeoutMs } = nodeLimits(record.electionTimeoutMs);
-  return { ...record, nodes: settledMembersOf(record), password: clientPassword(record), requestTimeoutMs };
+  return {
+    ...record,
+    nodes: settledMembersOf(record),
+    password: clientPassword(record),
+    requestTimeoutMs,
+    progressedAtMs: (id) => progressedAtMs(home, name, id),
+  };
 }
 
 function log(message: string): void {

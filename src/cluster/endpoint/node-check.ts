@@ -17,6 +17,8 @@ export interface ServedCluster extends ClusterIdentity {
   readonly electionTimeoutMs: number;
   /** How long a node may take to answer that it has no majority. */
   readonly requestTimeoutMs: number;
+  /** When the node last made progress with long work, in milliseconds since the epoch. */
+  progressedAtMs(id: string): number;
 }
 
 /** All times are those of `performance.now()`. */

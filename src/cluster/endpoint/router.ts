@@ -59,8 +59,12 @@ export class Router {
       if (doubtedMs !== null && this.hasServed) route.misses += 1;
       // Closing makes the outcome of commands unknown, so a node gets more time if no other one does better.
       if (route.misses >= MISSES_MAX && ageMs(doubtedMs) > this.doubtMs) {
-        this.disconnect(route, 'cannot serve, while other nodes can');
-      } else if (ageMs(silentMs) > this.cluster.requestTimeoutMs) {
+        if (!this.isWorking(route, this.doubtMs))
+          this.disconnect(route, 'cannot serve, while other nodes can');
+      } else if (
+        ageMs(silentMs) > this.cluster.requestTimeoutMs &&
+        !this.isWorking(route, this.cluster.requestTimeoutMs)
+      ) {
         this.disconnect(route, 'does not answer');
       }
     }
@@ -87,9 +91,19 @@ export class Router {
         deadlineMs = Math.min(deadlineMs, performance.now() + PREFERENCE_MS);
       }
       if (performance.now() >= deadlineMs) {
-        return serving ?? routes.find(({ check }) => ageMs(check.silentMs) < this.doubtMs) ?? null;
+        return (
+          serving ??
+          routes.find(({ check }) => ageMs(check.silentMs) < this.doubtMs) ??
+          routes.find((route) => this.isWorking(route, this.doubtMs)) ??
+          null
+        );
       }
     }
+  }
+
+  /** Long work keeps a node from passing its checks, but its clients will get their replies. */
+  private isWorking({ check }: Route, withinMs: number): boolean {
+    return Math.abs(Date.now() - this.cluster.progressedAtMs(check.address.id)) < withinMs;
   }
 
   /** The most slots that a node which answers can serve. */

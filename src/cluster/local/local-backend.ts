@@ -9,7 +9,7 @@ import type { Backend, NodeAddress } from '../api/backend.js';
 import { ClientError, withClusterOption } from '../api/client-error.js';
 import { clusterOption } from '../api/clusters.js';
 import type { Condition } from '../api/condition.js';
-import type { Control, Patience } from '../api/control.js';
+import type { Control, Patience, WaitPatience } from '../api/control.js';
 import type { Keys, KeysOptions } from '../api/keys.js';
 import type { Operation, OperationState } from '../api/operation.js';
 import type { ClusterStatus } from '../api/status.js';
@@ -89,10 +89,10 @@ export class LocalBackend implements Backend {
     return commandFaults.length === 0 ? status : { ...status, commandFaults };
   }
 
-  async waitFor(condition: Condition, { timeoutMs, signal }: Patience): Promise<ClusterStatus> {
+  async waitFor(condition: Condition, { isStrict, timeoutMs, signal }: WaitPatience): Promise<ClusterStatus> {
     const { requirementOf, waitFor } = await import('./state/wait-for.js');
     const requirement = requirementOf(condition, this.engine);
-    return waitFor(this.home, this.record, requirement, timeoutMs, signal);
+    return waitFor(this.home, this.record, requirement, timeoutMs, signal, isStrict);
   }
 
   async leader(

@@ -35,6 +35,7 @@ import { knownEndpoint } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
 import { withOperationLock } from './registry/operation-lock.js';
 import { endOperation, operationOf, saveOperation } from './registry/operations.js';
+import { NodeProgress } from './state/node-progress.js';
 import { otherVersionsOf } from './state/other-versions.js';
 import { membersAmong, type ObservedNode, observeLocalNodes, reportsOf } from './state/status.js';
 import { describeProblem, groupTroubles } from './state/trouble.js';
@@ -103,8 +104,10 @@ class Upgrade {
   /** Waits for nodes that an interrupted upgrade has only just launched. Throws if the version of one stays unknown. */
   private async observe(): Promise<readonly ObservedNode[]> {
     const { home, options, record } = this;
+    const progress = new NodeProgress();
     return poll(options, async (deadline) => {
       const nodes = await observeLocalNodes(home, record);
+      progress.extend(deadline, nodes);
       const groups = groupTroubles(
         nodes,
         nodes.filter((node) => isAlive(node) && node.report === null),

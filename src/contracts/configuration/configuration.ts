@@ -13,6 +13,9 @@ export const PROCESS_FILE = 'process.json';
 export const CONFIGURATION_FILE = 'node.json';
 export const LOG_FILE = 'node.log';
 
+/** An empty file beside `PROCESS_FILE`. A node renews its modification time while it makes progress with long work. */
+export const PROGRESS_FILE = 'progress';
+
 /** Next to the configuration of a node that runs an etcd process: the settings of that, in the format of etcd. */
 export const ETCD_FILE = 'etcd.json';
 

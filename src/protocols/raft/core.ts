@@ -57,8 +57,13 @@ export class RaftCore extends CoreView {
    * however long the message takes.
    */
   noteActivity(peer: NodeId): void {
-    const { leader, progress, role } = this.state;
-    if (role === 'leader') expectLongWork(this.state);
+    if (this.state.role === 'leader') expectLongWork(this.state);
+    this.noteAlive(peer);
+  }
+
+  /** `peer` makes progress with work that keeps it from sending messages. This restarts the timeouts for it, and extends none. */
+  noteAlive(peer: NodeId): void {
+    const { leader, progress } = this.state;
     const follower = progress.get(peer);
     if (follower !== undefined) follower.recentlyActive = true;
     else if (peer === leader) noteLeaderContact(this.state);

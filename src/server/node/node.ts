@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { packageVersion } from '../../base/system/package-version.js';
+import { onProgress } from '../../base/work/work-meter.js';
 import {
   ETCD_FILE,
   FAULTS_FOLDER,
@@ -41,6 +42,7 @@ import { type FaultInForce, NodeFaults } from './faults/node-faults.js';
 import { RedisFaults } from './faults/redis-faults.js';
 import { watchFolder } from './folder-watch.js';
 import { Idleness } from './idleness.js';
+import { LifeSigns } from './life-signs.js';
 import { LoopPauses } from './loop-pauses.js';
 import { MessageFeed } from './message-feed.js';
 import type { NodeLog } from './node-log.js';
@@ -49,7 +51,7 @@ import { ClusterVersion } from './peers/cluster-version.js';
 import { OWN_OFFER } from './peers/handshake/offer.js';
 import { PeerTransport } from './peers/peer-transport.js';
 import { DEFAULT_TRANSPORT_LIMITS } from './peers/transport-options.js';
-import { hasFirstJournalWriter } from './process-file.js';
+import { hasFirstJournalWriter, markProgress } from './process-file.js';
 
 const RUN_ID_BYTES = 20;
 
@@ -85,6 +87,7 @@ export class ClusterNode {
   private readonly diskFaults = new DiskFaults();
   private readonly disk = { syncs: 0 };
   private readonly pauses = new LoopPauses(this.clock.nowMs);
+  private readonly lifeSigns: LifeSigns;
   private readonly interpreter = createInterpreter({
     log: (level, text) => this.log[level]({ text }, 'a script logs'),
   });
@@ -120,6 +123,12 @@ export class ClusterNode {
     });
     this.clusterVersion = new ClusterVersion(configuration.dataFolder, log);
     this.transport = this.createTransport();
+    this.lifeSigns = new LifeSigns(configuration.heartbeatMs, {
+      nowMs: this.clock.nowMs,
+      send: (isStalled) =>
+        this.transport.sendLifeSign(isStalled ? (this.parts?.replica.activeGroups?.() ?? []) : []),
+      mark: () => markProgress(folder),
+    });
     const maySeal = (): boolean => !hasFirstJournalWriter(join(folder, '..'));
     const journals = { journalsFolder: join(folder, '..', JOURNALS_FOLDER), log, maySeal };
     this.commandFaults = new CommandFaults({ node: configuration.nodeId, ...journals });
@@ -146,6 +155,7 @@ export class ClusterNode {
     await mkdir(configuration.dataFolder, { recursive: true });
     this.lock = await lockFolder(configuration.dataFolder);
     this.clusterVersion.load();
+    onProgress(this.lifeSigns.progressed);
     this.etcd = await this.startEtcd();
     const replica = await openReplica(configuration, this.host());
     const clients = this.createClients(replica);
@@ -183,6 +193,7 @@ export class ClusterNode {
     }
     await this.etcd?.stop(configuration.electionTimeoutMs);
     this.faults.close();
+    onProgress(null);
     await lock?.release();
   }
 
@@ -211,6 +222,7 @@ export class ClusterNode {
       every: (intervalMs, action) =>
         clock.every(intervalMs, () => {
           pauses.ticked(intervalMs);
+          this.lifeSigns.ticked(intervalMs);
           action();
         }),
       send: (to, message) => {
@@ -225,6 +237,8 @@ export class ClusterNode {
         if (MEMBER_EVENTS.has(event.type)) this.connectMembers();
       },
       steps,
+      workContinues: this.lifeSigns.workContinues,
+      graceMs: this.lifeSigns.graceMs,
       freeMemory: collectGarbageSoon,
       failed,
     };
@@ -254,6 +268,10 @@ export class ClusterNode {
       handlers: {
         frame: (from, message) => this.receive(from, message),
         partialFrame: (from) => this.parts?.replica.noteActivity?.(from),
+        lifeSign: (from, roles) => {
+          this.lifeSigns.received();
+          for (const role of roles) this.parts?.replica.noteAlive?.(from, role);
+        },
         peerUp: (peer) => {
           this.parts?.replica.peerUp(peer);
           this.startFirstElection();

@@ -1,9 +1,9 @@
-/** The files that say which process runs as a node. */
+/** The files that say which process runs as a node, and whether it makes progress with long work. */
 
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isProcessIdentity, stateOf } from '../../base/process/process-identity.js';
-import { CONFIGURATION_FILE, PROCESS_FILE } from '../../contracts/configuration/configuration.js';
+import { CONFIGURATION_FILE, PROCESS_FILE, PROGRESS_FILE } from '../../contracts/configuration/configuration.js';
 
 /**
  * From now on, the end of this process does not count as a crash, and commands that need the node wait for that end to start it
@@ -33,6 +33,14 @@ export function hasFirstJournalWriter(clusterFolder: string): boolean {
     const identity = readRecorded(join(clusterFolder, node, PROCESS_FILE));
     return isProcessIdentity(identity) && stateOf(identity) !== 'ended';
   });
+}
+
+export function markProgress(folder: string): void {
+  try {
+    writeFileSync(join(folder, PROGRESS_FILE), '', { mode: 0o600 });
+  } catch {
+    // Without the mark, the tools only give up sooner.
+  }
 }
 
 function removeQuietly(file: string): void {

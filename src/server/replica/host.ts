@@ -47,8 +47,17 @@ export interface Host {
   record(event: ReplicaEvent): void;
   /** Records the steps of commands while there are subscribers. */
   readonly steps: StepFeed;
+  /** Work that runs in slices has used up one, and continues in the next turn. */
+  workContinues?(): void;
+  /** How much longer than usual requests may wait at present, because this node or a peer makes progress with long work. */
+  graceMs?(): number;
   /** Many keys were given up, so their memory can go back to the system. */
   freeMemory?(): void;
   /** The replica cannot continue; its process must end. */
   failed(error: unknown): void;
+}
+
+/** The time by which the timeouts of requests are judged. */
+export function timeoutClockMs(host: Pick<Host, 'graceMs' | 'nowMs'>): number {
+  return host.nowMs() - (host.graceMs?.() ?? 0);
 }

@@ -11,10 +11,13 @@ const SLICE_MS = 5;
 export class LongTasks {
   /** Each works until the time is over, and returns whether its task is done. */
   private readonly waiting = new Queue<(untilMs: number) => boolean>();
+  /** Tasks that follow each other closely share a slice, or thousands of short ones would make one long turn. */
+  private untilMs = 0;
+  private idleSinceMs = Number.NEGATIVE_INFINITY;
 
   /** No task begins while `mayBegin` returns false. */
   constructor(
-    private readonly host: Pick<Host, 'defer' | 'nowMs'>,
+    private readonly host: Pick<Host, 'defer' | 'nowMs' | 'workContinues'>,
     private readonly mayBegin: () => boolean,
   ) {}
 
@@ -36,17 +39,25 @@ export class LongTasks {
       }
     };
     this.waiting.push(run);
-    if (this.waiting.size === 1) this.runSlice();
+    if (this.waiting.size > 1) return;
+    if (this.host.nowMs() - this.idleSinceMs >= SLICE_MS) this.runSlice();
+    else this.continueSlice();
   }
 
   private readonly runSlice = (): void => {
-    const untilMs = this.host.nowMs() + SLICE_MS;
+    this.untilMs = this.host.nowMs() + SLICE_MS;
+    this.continueSlice();
+  };
+
+  private continueSlice(): void {
     for (let first = this.waiting.first; first !== undefined; first = this.waiting.first) {
-      if (!first(untilMs)) {
+      if (this.host.nowMs() >= this.untilMs || !first(this.untilMs)) {
+        this.host.workContinues?.();
         this.host.defer(this.runSlice);
         return;
       }
       this.waiting.shift();
     }
-  };
+    this.idleSinceMs = this.host.nowMs();
+  }
 }

@@ -1,10 +1,15 @@
 /** The interface of a node's replica, for any engine, as used by a process and by the simulator. */
-import type { NodeId, Term } from '../../protocols/consensus/types.js';
+import type { GroupId, NodeId, Term } from '../../protocols/consensus/types.js';
 import type { Engine } from './engine.js';
 import type { Host } from './host.js';
 import type { ReplicaMessage } from './replica-message.js';
 
 const POLL_MS = 5;
+
+export interface GroupRole {
+  readonly groupId: GroupId;
+  readonly leads: boolean;
+}
 
 export interface NodeReplica {
   readonly engine: Engine;
@@ -26,6 +31,10 @@ export interface NodeReplica {
   receive(from: NodeId, message: ReplicaMessage): void;
   /** A long message is arriving from `peer` or, if that is this node, from one of its clients. Null without failure detection. */
   readonly noteActivity: ((peer: NodeId) => void) | null;
+  /** The Raft groups that this node takes part in, unless their disk hangs. It may be called in the middle of a turn. */
+  activeGroups?(): readonly GroupRole[];
+  /** `peer` is in a long turn that makes progress, and has this role. */
+  noteAlive?(peer: NodeId, role: GroupRole): void;
   /** The connection to `peer` came up. */
   peerUp(peer: NodeId): void;
   /** The connection to `peer` broke; messages in transit may be lost. */

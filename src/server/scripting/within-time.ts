@@ -3,6 +3,7 @@
  * `string.find`. The timeout of `node:vm` stops JavaScript and WebAssembly anywhere.
  */
 import { type Context, createContext, Script } from 'node:vm';
+import { withoutReports } from '../../base/work/work-meter.js';
 import { outOfTime } from './limits.js';
 
 let runner: { readonly context: Context; readonly script: Script } | undefined;
@@ -12,7 +13,9 @@ export function withinTime<Result>(limitMs: number, work: () => Result): Result 
   const { context, script } = runner;
   context.work = work;
   try {
-    return script.runInContext(context, { timeout: Math.ceil(limitMs), displayErrors: false });
+    return withoutReports(() =>
+      script.runInContext(context, { timeout: Math.ceil(limitMs), displayErrors: false }),
+    );
   } catch (error) {
     const isTimeout = (error as NodeJS.ErrnoException | null)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
     throw isTimeout ? outOfTime(limitMs) : error;

@@ -9,6 +9,7 @@ import { clusterOption } from '../../api/clusters.js';
 import type { CatchingUp, OnCatchingUp } from '../../api/control.js';
 import { joiningOf } from '../registry/cluster-record.js';
 import { lastFatalLine } from '../registry/intact-data.js';
+import { NodeProgress } from '../state/node-progress.js';
 import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
 import { type RequestContext, stalledHint } from './request-change.js';
 import { hasEnded } from './stuck-shards.js';
@@ -89,9 +90,11 @@ async function watch(
   look: (nodes: readonly ObservedNode[]) => void,
   done: AbortSignal,
 ): Promise<void> {
+  const work = new NodeProgress();
   while (!done.aborted) {
     const nodes = await observeNodes(home, record);
     look(nodes);
+    work.extend(deadline, nodes);
     const reports = reportsOf(nodes);
     const progress = ids.flatMap((id) => progressOf(id, reports) ?? []);
     for (const { all, done: amount, id, unit } of progress) {

@@ -22,6 +22,7 @@ import { type ClusterRecord, isMajority, type MemberAddress } from '../registry/
 import type { Home } from '../registry/home.js';
 import { withoutRemovedVoters } from '../registry/intact-data.js';
 import { clientPassword } from '../registry/password.js';
+import { NodeProgress } from '../state/node-progress.js';
 import { findLeader, type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
 import {
   type Diagnosis,
@@ -103,8 +104,10 @@ export function requestChange(
 
 /** Waits only for nodes that run, since they may answer a little later. */
 async function requireMajority({ deadline, home, record, signal }: RequestContext): Promise<void> {
+  const progress = new NodeProgress();
   await poll({ deadline, signal }, async () => {
     const nodes = await observeNodes(home, record);
+    progress.extend(deadline, nodes);
     const diagnosis = diagnose(home, record, nodes);
     if (diagnosis === null) return true;
     const starting = nodes.filter((node) => MAY_ANSWER.includes(troubleOf(node, nodes)));

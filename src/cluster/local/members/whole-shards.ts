@@ -10,6 +10,7 @@ import type { Patience } from '../../api/control.js';
 import { electionMsMax } from '../../api/timeouts.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { NodeProgress } from '../state/node-progress.js';
 import { observeShards } from '../state/shard-status.js';
 import { observeNodes } from '../state/status.js';
 import { stalledHint } from './request-change.js';
@@ -28,8 +29,10 @@ export async function awaitWholeShards(
 ): Promise<void> {
   if (record.sharding === undefined) return;
   const goals = new Map<ShardId, number>();
+  const progress = new NodeProgress();
   await poll({ signal, timeoutMs: timeoutMs + electionMsMax(record) }, async (deadline) => {
     const nodes = await observeNodes(home, record);
+    progress.extend(deadline, nodes);
     const shards = observeShards(record, nodes).filter(({ replicas }) =>
       replicas.some((id) => ids.includes(id)),
     );

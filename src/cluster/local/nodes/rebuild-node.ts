@@ -35,6 +35,7 @@ import { lossHint, readGroupLosses, readNodeLoss } from '../registry/intact-data
 import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
 import { setAside } from '../registry/registry.js';
 import { remove } from '../registry/remove.js';
+import { NodeProgress } from '../state/node-progress.js';
 import { findLeader, hasQuorum, ledReportOf, type ObservedNode, observeNodes } from '../state/status.js';
 import { diagnose } from '../state/trouble.js';
 import { start } from './start-actions.js';
@@ -222,8 +223,10 @@ export async function awaitRecovery(
   id: string,
   options: RebuildOptions,
 ): Promise<void> {
+  const progress = new NodeProgress();
   await poll(options, async (deadline) => {
     const nodes = await observeNodes(home, record);
+    progress.extend(deadline, nodes);
     const node = nodes.find(({ member }) => member.id === id);
     const own = ledReportOf(node?.report ?? null);
     if (own !== null && own.recovering === null && own.lastApplied > 0) return true;

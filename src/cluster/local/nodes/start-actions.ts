@@ -26,6 +26,7 @@ import { nodeDataFolder } from '../registry/cluster-record.js';
 import { checkDataFolders } from '../registry/data-folders.js';
 import type { LockWait } from '../registry/operation-lock.js';
 import { findEnded, silentNode } from '../state/await-cluster.js';
+import { NodeProgress } from '../state/node-progress.js';
 import { hasStarted, observeLocalNodes } from '../state/status.js';
 
 /** What an action on nodes works with. */
@@ -111,6 +112,7 @@ async function awaitAnswers(
   { launched, failed }: StartedNodes,
 ): Promise<readonly FailedNode[]> {
   const answered = new Set<string>();
+  const progress = new NodeProgress();
   return poll(wait, async (deadline) => {
     const ended = findEnded(home, record, launched);
     const silent = record.members.filter(
@@ -119,6 +121,7 @@ async function awaitAnswers(
     );
     if (silent.length === 0) return [...failed, ...ended];
     const nodes = await observeLocalNodes(home, record, Math.min(wait.timeoutMs, answerTimeoutMs(record)));
+    progress.extend(deadline, nodes);
     for (const node of nodes) if (hasStarted(node, nodes)) answered.add(node.member.id);
     if (deadline.isOver) {
       const late = silent.filter(({ id }) => !answered.has(id));

@@ -6,6 +6,7 @@ import type { ClusterStatus } from '../../api/status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { CommitWatch } from './commit-watch.js';
+import { NodeProgress } from './node-progress.js';
 import { shardGroups } from './shard-status.js';
 import {
   findLeader,
@@ -28,8 +29,10 @@ export async function awaitApplied(
   { onProgress, signal, timeoutMs }: StartPatience,
 ): Promise<ClusterStatus> {
   const trackers: AppliedTracker[] = [];
+  const progress = new NodeProgress();
   return poll({ signal, timeoutMs }, async (deadline) => {
     const nodes = await observeNodes(home, record);
+    progress.extend(deadline, nodes);
     const status = summarize(record, nodes);
     const hasFaults = status.nodes.some(({ faults }) => faults.length > 0);
     const groups = [

@@ -16,6 +16,7 @@ import type { StartedNodes } from '../processes/start-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { CommitWatch } from './commit-watch.js';
+import { NodeProgress } from './node-progress.js';
 import { nodesCutOff } from './observed-node.js';
 import { type ShardGroup, shardGroups } from './shard-status.js';
 import {
@@ -48,6 +49,7 @@ export async function awaitUsable(
   const waitingAmong = shardCheck();
   let silent = launched.map(({ id }) => id);
   let wasReady = false;
+  const progress = new NodeProgress();
   return poll(options, async (deadline) => {
     options.signal?.throwIfAborted();
     const ended = findEnded(context.home, record, launched);
@@ -59,6 +61,7 @@ export async function awaitUsable(
       record,
       Math.min(options.timeoutMs, answerTimeoutMs(record)),
     );
+    progress.extend(deadline, nodes);
     const status = summarize(record, nodes);
     const started = nodes.filter((node) => hasStarted(node, nodes)).map(({ member }) => member.id);
     silent = launched.map(({ id }) => id).filter((id) => !hasEnded(id) && !started.includes(id));

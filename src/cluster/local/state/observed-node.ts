@@ -14,6 +14,8 @@ export interface ObservedNode {
   readonly process: NodeProcessState;
   readonly identity: ProcessIdentity | null;
   readonly report: NodeReport | null;
+  /** When it last made progress with long work, in milliseconds since the epoch. Left out if it never did, or does not run. */
+  readonly progressedAtMs?: number;
   /** Its faults according to its files, if it did not answer. */
   readonly savedFaults?: readonly string[];
   /** It was started with a different password than the record has now, or etcd rejects the user of the record. */

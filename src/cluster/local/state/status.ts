@@ -23,6 +23,7 @@ import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { membersBehind } from './member-reports.js';
 import { type QueryOptions, queryNode } from './node-probe.js';
+import { progressedAtMs } from './node-progress.js';
 import { applyingOf, hasStarted, type ObservedNode, refusesClients, reportsOf } from './observed-node.js';
 import { otherVersionsOf } from './other-versions.js';
 import { describeShards } from './shard-status.js';
@@ -248,10 +249,11 @@ async function observeNode(
   };
   const answer = await queryNode(record, member, { ...options, isRunning });
   if (answer === 'wrong password') return { member, process, identity, report: null, wantsPassword: true };
-  if (answer !== null) return { member, process, identity, report: answer };
   // The query may have failed because the process ended.
-  isRunning();
-  return { member, process, identity, report: null, savedFaults: faultNames(home, record.name, member.id) };
+  if (answer === null) isRunning();
+  const atMs = process === 'running' ? progressedAtMs(home, record.name, member.id) : 0;
+  const node = { member, process, identity, report: answer, ...(atMs > 0 && { progressedAtMs: atMs }) };
+  return answer !== null ? node : { ...node, savedFaults: faultNames(home, record.name, member.id) };
 }
 
 function describeNode(engine: EngineName, node: ObservedNode, commitIndex: number | null): NodeStatus {

@@ -14,6 +14,7 @@ import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { presentRecord } from '../registry/present-record.js';
 import { isFollowed, missingRound } from './confirm.js';
+import { NodeProgress } from './node-progress.js';
 import { leadershipOf, missingAnswers, type Requirement, requirementOf } from './requirements.js';
 import { type ShardGroup, shardGroups, withDigests } from './shard-status.js';
 import { type ObservedNode, observeNodes, settledAmong, summarize } from './status.js';
@@ -35,18 +36,24 @@ interface WaitContext {
   readonly shards: readonly ShardGroup[];
 }
 
-/** Resolves with the status in which the condition held. Throws `TIMEOUT` with what is missing. */
+/**
+ * Resolves with the status in which the condition held. Throws `TIMEOUT` with what is missing. Unless `isStrict`, only the time
+ * without progress counts.
+ */
 export async function waitFor(
   home: Home,
   opened: ClusterRecord,
   requirement: Requirement,
   timeoutMs: number,
   signal?: AbortSignal,
+  isStrict = false,
 ): Promise<ClusterStatus> {
+  const progress = new NodeProgress();
   return poll({ signal, timeoutMs }, async (deadline) => {
     // A node that was removed meanwhile will never answer.
     const record = presentRecord(home, opened);
     const nodes = await observeNodes(home, record, Math.min(timeoutMs, answerTimeoutMs(record)));
+    if (!isStrict) progress.extend(deadline, nodes);
     const context = contextOf(home, record, nodes, requirement);
     const restore = requirement.round === 'every node' ? operationOf(record, 'restore') : undefined;
     const missing =

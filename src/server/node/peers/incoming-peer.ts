@@ -7,6 +7,7 @@ import type { Announcement } from './cluster-version.js';
 import type { ConnectionProblem } from './connection-log.js';
 import { decodeAnnouncement, decodeFrame, FRAME_LENGTH_BYTES } from './frames/frame-codec.js';
 import { FrameReader } from './frames/frame-reader.js';
+import { LIFE_SIGNS_PROTOCOL } from './frames/life-sign-codec.js';
 import { MalformedFrameError } from './frames/malformed-frame-error.js';
 import { AcceptorHandshake } from './handshake/acceptor-handshake.js';
 import { HandshakeError, handshakeMessage } from './handshake/handshake.js';
@@ -43,6 +44,8 @@ export class IncomingPeer {
   /** The peer and where it listens, once it is proven. */
   peer: MemberAddress | null = null;
   private ended = false;
+  /** The peer has read the end of the handshake, so it cannot mistake a sign of life for a part of that. */
+  private hasAnnounced = false;
   /** The size of the last frame that was read. */
   private frameBytes = 0;
 
@@ -68,6 +71,12 @@ export class IncomingPeer {
 
   get agreed(): Offer {
     return this.handshake.agreed;
+  }
+
+  /** The sign leaves before this returns, unless the peer does not read. */
+  sendLifeSign(sign: Uint8Array): void {
+    const isUnderstood = this.hasAnnounced && this.agreed.protocol >= LIFE_SIGNS_PROTOCOL;
+    if (isUnderstood && !this.ended && this.socket.writableLength === 0) this.socket.write(sign);
   }
 
   /** Closes at once. */
@@ -134,6 +143,7 @@ export class IncomingPeer {
     // Like the handshake, it does not count as traffic.
     this.traffic.bytesReceived -= this.frameBytes;
     this.ready = ready;
+    this.hasAnnounced = true;
     if (inForce <= this.agreed.clusterVersion) clusterVersion.raise(inForce);
     if (clusterVersion.inForce >= inForce) this.handlers.announced();
     else this.refuse('version', `uses cluster version ${inForce}, which this node could not adopt`);

@@ -6,6 +6,7 @@ import type { ReplicaMessage } from '../../replica/replica-message.js';
 import { ANNOUNCING_PROTOCOL, type Announcement } from './cluster-version.js';
 import type { ConnectionLog } from './connection-log.js';
 import { encodeAnnouncement, type encodeFrame } from './frames/frame-codec.js';
+import { decodeLifeSigns, LIFE_SIGNS_PROTOCOL } from './frames/life-sign-codec.js';
 import type { PartialFrame } from './frames/partial-frame.js';
 import { DialerHandshake } from './handshake/dialer-handshake.js';
 import { HandshakeError } from './handshake/handshake.js';
@@ -161,10 +162,12 @@ export class OutgoingPeer {
     return new Promise((resolve) => void socket.once('close', () => resolve()));
   }
 
-  /** True once the handshake is done. After it, the peer must not send anything on this connection. */
+  /** True once the handshake is done. After it, the peer sends only signs of life on this connection. */
   private receive(socket: Socket, handshake: DialerHandshake, chunk: Buffer): boolean {
     if (this.provenAtMs !== null) {
-      this.giveUp(socket, 'peer sent data on a send-only connection');
+      if (this.protocol >= LIFE_SIGNS_PROTOCOL)
+        this.options.handlers.lifeSign(this.peer.id, decodeLifeSigns(chunk));
+      else this.giveUp(socket, 'peer sent data on a send-only connection');
       return false;
     }
     try {

@@ -14,6 +14,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { CarriedMessage } from '../../../contracts/faults/faulty-link.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
+import type { GroupRole } from '../../replica/node-replica.js';
 import { mayRepeat, type ReplicaMessage, unbatched } from '../../replica/replica-message.js';
 import { type BugLog, encodingFailed } from '../../store/request-bugs.js';
 import { FatalError } from '../fatal-error.js';
@@ -21,6 +22,7 @@ import { LateMessages } from '../faults/late-messages.js';
 import { type LinkDirection, LinkFaults } from '../faults/link-faults.js';
 import { ConnectionLog } from './connection-log.js';
 import { encodedFrame } from './frames/frame-codec.js';
+import { encodeLifeSign } from './frames/life-sign-codec.js';
 import { NAME_BYTES_MAX } from './frames/names.js';
 import { PartialFrame } from './frames/partial-frame.js';
 import { HandshakeError, REFUSALS } from './handshake/handshake.js';
@@ -32,6 +34,7 @@ import type { TransportOptions } from './transport-options.js';
 
 /** How often the receiver sees that a long message is arriving on a throttled link; less than an election timeout. */
 const PART_MS = 50;
+const SIGN: CarriedMessage = { bytes: 0, mayRepeat: false };
 
 /** Delivers a message up to this share of its bytes; 1 for all of it. */
 type Delivery = (share: number) => void;
@@ -60,7 +63,10 @@ export class PeerTransport {
   constructor(private readonly options: TransportOptions) {
     this.faults = new LinkFaults(options.messageDelayMs, () => this.late.deliverHealed());
     this.log = new ConnectionLog(options.log);
-    this.outgoing = new OutgoingPeers(options, this.traffic, this.log);
+    const lifeSign = (from: NodeId, roles: readonly GroupRole[]): void =>
+      this.receiveSign(from, () => options.handlers.lifeSign(from, roles));
+    const handlers = { ...options.handlers, lifeSign };
+    this.outgoing = new OutgoingPeers({ ...options, handlers }, this.traffic, this.log);
     this.late = new LateMessages(options.limits.queueBytesMax, () => this.flush());
     checkName(options.clusterId);
     checkName(options.self.id);
@@ -168,6 +174,16 @@ export class PeerTransport {
     return true;
   }
 
+  /** A faulty link may lose the sign. It cannot delay it, because no timer runs during a long turn. */
+  sendLifeSign(roles: readonly GroupRole[]): void {
+    const sign = encodeLifeSign(roles);
+    for (const [peer, connection] of this.incoming) {
+      const link = this.faults.on('out', peer);
+      const isLost = link !== null && (link.isCut || link.arrivalsOf(SIGN, performance.now()).length === 0);
+      if (!isLost) connection.sendLifeSign(sign);
+    }
+  }
+
   /** Writes everything sent since the last flush, with one write per peer. */
   flush(): void {
     this.outgoing.flush();
@@ -219,7 +235,7 @@ export class PeerTransport {
       proven: (peer) => this.proven(peer, connection),
       announced: () => this.agreeOnVersion(),
       frame: (from, frame, bytes) => this.receive(from, frame, bytes),
-      partialFrame: (from) => this.receivePart(from),
+      partialFrame: (from) => this.receiveSign(from, () => this.options.handlers.partialFrame(from)),
       refused: (problem) => this.log.refused(problem),
       closed: () => this.disconnected(connection),
     };
@@ -238,11 +254,11 @@ export class PeerTransport {
     }
   }
 
-  /** An incomplete frame shows that the peer is alive, if the faults of the link let it through. */
-  private receivePart(from: NodeId): void {
-    const { handlers } = this.options;
-    if (this.faults.on('in', from) === null) handlers.partialFrame(from);
-    else this.carry('in', from, { bytes: 0, mayRepeat: false }, () => () => handlers.partialFrame(from));
+  /** A sign of life or an incomplete frame counts only if the faults of the link let it through. */
+  private receiveSign(from: NodeId, deliver: () => void): void {
+    if (this.closed) return;
+    if (this.faults.on('in', from) === null) deliver();
+    else this.carry('in', from, SIGN, () => deliver);
   }
 
   /** Delivers the message as often, and as late, as the faults of the link require. */

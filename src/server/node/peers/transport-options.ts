@@ -2,6 +2,7 @@
 
 import type { MemberAddress } from '../../../contracts/configuration/configuration.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { GroupRole } from '../../replica/node-replica.js';
 import type { ReplicaMessage } from '../../replica/replica-message.js';
 import type { NodeLog } from '../node-log.js';
 import type { ClusterVersion } from './cluster-version.js';
@@ -26,6 +27,8 @@ interface TransportHandlers {
   frame(from: NodeId, frame: ReplicaMessage): void;
   /** Part of a frame has arrived, and the rest is still on its way. */
   partialFrame(from: NodeId): void;
+  /** The peer makes progress with long work. That keeps it from sending the messages of these groups. */
+  lifeSign(from: NodeId, roles: readonly GroupRole[]): void;
   /** This node can send to `peer` now. */
   peerUp(peer: NodeId): void;
   /** `peer` can send to this node now. */

@@ -43,6 +43,11 @@ export class DiskWatchdog {
     this.restartLimit(nowMs);
   }
 
+  /** A node cannot see the end of a write during a long turn, so that time is not held against the disk. */
+  overlook(stalledMs: number, nowMs: number): void {
+    if (stalledMs > 0) this.sinceMs = Math.min(this.sinceMs + stalledMs, nowMs);
+  }
+
   hangs(nowMs: number): boolean {
     return this.pending.size > 0 && nowMs - this.sinceMs > this.limitMs;
   }

@@ -106,17 +106,17 @@ export class LinearizableReads {
     return reads;
   }
 
-  /** Answers reads that have timed out, and repeats refused or lost requests. */
-  tick(): void {
+  /** Answers reads that have timed out by `clockMs`, and repeats refused or lost requests. */
+  tick(clockMs: number = this.host.nowMs()): void {
     const nowMs = this.host.nowMs();
     for (const batch of this.unconfirmed) {
-      if (this.gaveUp(batch, nowMs)) this.forget(batch);
+      if (this.gaveUp(batch, clockMs)) this.forget(batch);
       else if (nowMs - batch.askedMs >= this.askAgainMs) {
         batch.askedMs = nowMs;
         this.ask(batch);
       }
     }
-    this.confirmed = this.confirmed.filter((batch) => !this.gaveUp(batch, nowMs));
+    this.confirmed = this.confirmed.filter((batch) => !this.gaveUp(batch, clockMs));
   }
 
   /** Contexts are never reused, so a late confirmation cannot serve a newer read. */

@@ -7,6 +7,7 @@ import type { LogEntry, LogIndex, Term } from '../../../protocols/consensus/type
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { Answer } from '../engine.js';
 import type { Host } from '../host.js';
+import { timeoutClockMs } from '../host.js';
 
 interface PendingChange {
   /** The entry that began the change. */
@@ -84,7 +85,7 @@ export class MemberChanges {
   }
 
   tick(): void {
-    const latestMs = this.host.nowMs() - this.timeoutMs;
+    const latestMs = timeoutClockMs(this.host) - this.timeoutMs;
     const reply = new ErrorReply(
       `UNKNOWNOUTCOME no majority confirmed the change within ${this.timeoutMs} ms; it may still be completed`,
     );

@@ -76,6 +76,11 @@ export class RaftDriver {
     this.cancelTick?.();
   }
 
+  /** A node whose disk hangs must stop sending, so that the others can replace it. */
+  get maySend(): boolean {
+    return !this.diskHangs && !this.isSilent;
+  }
+
   step(message: RaftMessage): void {
     // Like a read on the leader, that of a follower must not see a key whose time was over before it began.
     const index = message.type === 'readIndex' ? this.engine.expireDueKeys() : 0;
@@ -108,6 +113,7 @@ export class RaftDriver {
     const nowMs = this.host.nowMs();
     const passed = Math.round((nowMs - this.tickedMs) / this.times.tickMs);
     this.tickIsDue = false;
+    this.disk.overlook(nowMs - this.tickedMs - this.times.heartbeatMs, nowMs);
     this.tickedMs = nowMs;
     this.diskHangs = this.disk.hangs(nowMs);
     this.core.tick(Math.max(1, passed));
@@ -147,7 +153,10 @@ export class RaftDriver {
   private applyDue(): void {
     if (this.applier.isDone) return;
     const applied = this.applier.applySlice();
-    if (!this.applier.isDone) this.parts.turns.wake();
+    if (!this.applier.isDone) {
+      this.host.workContinues?.();
+      this.parts.turns.wake();
+    }
     const last = applied.at(-1);
     if (last === undefined) return;
     this.host.steps.entries('applied', applied);
@@ -158,9 +167,8 @@ export class RaftDriver {
   }
 
   private readonly effectPorts: EffectPorts<RaftMessage> = {
-    // A node whose disk hangs must stop sending, so that the others can replace it.
     send: (message) => {
-      if (!this.diskHangs && !this.isSilent) this.host.send(message.to, { type: 'raft', message });
+      if (this.maySend) this.host.send(message.to, { type: 'raft', message });
     },
     persist: (persist) => {
       this.disk.began(bytesOf(persist.entries), this.host.nowMs());

@@ -27,6 +27,7 @@ import type { LongTask } from '../../store/long-task.js';
 import { guardTask, requestFailed } from '../../store/request-bugs.js';
 import type { Store } from '../../store/store.js';
 import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine } from '../engine.js';
+import { timeoutClockMs } from '../host.js';
 import type { KeyCopy } from '../key-copy.js';
 import { AppliedHistory } from './applied-history.js';
 import { ClockEntries } from './clock-entries.js';
@@ -324,10 +325,13 @@ export class RaftEngine implements RaftNodeEngine {
 
   tick(): void {
     const { appliedIndex: applied, commitIndex: committed } = this.parts.core;
-    this.pending.expire(this.parts.host.nowMs(), { applied, committed });
+    const { host } = this.parts;
+    // Without a leader, it is not work that the requests wait for.
+    const clockMs = this.core.leader === null ? host.nowMs() : timeoutClockMs(host);
+    this.pending.expire(clockMs, { applied, committed });
     this.proposer.tick();
     this.router.update();
-    this.reads.tick();
+    this.reads.tick(clockMs);
     this.replicaCounts.tick();
     this.memberChanges.tick();
     this.clockEntries.proposeDue();

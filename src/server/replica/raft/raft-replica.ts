@@ -14,7 +14,7 @@ import type { GroupStorage } from '../../wal/group-log.js';
 import { forgetLoss, type Loss } from '../../wal/loss.js';
 import { runOffline } from '../data-folder.js';
 import type { Host } from '../host.js';
-import { type NodeReplica, waitUntil } from '../node-replica.js';
+import { type GroupRole, type NodeReplica, waitUntil } from '../node-replica.js';
 import { outcomesIn, type ReplicaMessage } from '../replica-message.js';
 import { Turns } from '../turns.js';
 import { handOverLeadership } from './hand-over.js';
@@ -174,6 +174,15 @@ export class RaftReplica implements NodeReplica {
   noteActivity(peer: NodeId): void {
     this.core.noteActivity(peer);
     this.turns.wake();
+  }
+
+  activeGroups(): readonly GroupRole[] {
+    return this.driver.maySend ? [{ groupId: this.groupId, leads: this.core.role === 'leader' }] : [];
+  }
+
+  noteAlive(peer: NodeId, { leads }: GroupRole): void {
+    // A leader that has stepped down must not keep its former followers from electing another.
+    if (leads === (this.core.leader === peer)) this.core.noteAlive(peer);
   }
 
   peerUp(peer: NodeId): void {

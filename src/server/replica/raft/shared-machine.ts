@@ -29,7 +29,7 @@ export class SharedMachine {
 
   constructor(
     private readonly store: Store,
-    host: Pick<Host, 'defer' | 'nowMs'>,
+    host: Pick<Host, 'defer' | 'nowMs' | 'workContinues'>,
   ) {
     this.longTasks = new LongTasks(host, () => this.isWhole);
   }

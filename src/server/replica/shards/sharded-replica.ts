@@ -5,11 +5,11 @@
 
 import { type ShardId, shardIds, shardOfGroup } from '../../../contracts/shards/slots.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
-import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
+import type { GroupId, LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import { runOffline } from '../data-folder.js';
 import type { Host } from '../host.js';
-import { type NodeReplica, waitUntil } from '../node-replica.js';
+import { type GroupRole, type NodeReplica, waitUntil } from '../node-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../raft/raft-replica.js';
 import type { ReplicaMessage, RoutingUpdate } from '../replica-message.js';
 import { LogTrimmer } from './log-trimmer.js';
@@ -140,6 +140,14 @@ export class ShardedReplica implements NodeReplica {
     for (const replica of this.replicas) replica.noteActivity(peer);
   }
 
+  activeGroups(): readonly GroupRole[] {
+    return this.replicas.flatMap((replica) => replica.activeGroups());
+  }
+
+  noteAlive(peer: NodeId, role: GroupRole): void {
+    this.replicaOf(role.groupId)?.noteAlive(peer, role);
+  }
+
   peerUp(peer: NodeId): void {
     this.peers.add(peer);
     for (const replica of this.replicas) replica.peerUp(peer);
@@ -216,9 +224,12 @@ export class ShardedReplica implements NodeReplica {
 
   /** A message for a replica that does not exist yet is dropped: its leader asks again. */
   private step(message: RaftMessage): void {
-    const shard = shardOfGroup(message.groupId);
-    const replica = shard === null ? this.cluster : this.held.all.get(shard);
-    replica?.receive(message.from, { type: 'raft', message });
+    this.replicaOf(message.groupId)?.receive(message.from, { type: 'raft', message });
+  }
+
+  private replicaOf(groupId: GroupId): RaftReplica | undefined {
+    const shard = shardOfGroup(groupId);
+    return shard === null ? this.cluster : this.held.all.get(shard);
   }
 
   /** Runs in the same turn as the ticks of the groups, before them. */

@@ -3,6 +3,7 @@
  * invalidation for any change that the reply may not show. One too many does no harm, so each doubt is decided that way.
  */
 import { type BinaryString, ErrorReply, isError, NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
+import { countStep } from '../../../base/work/work-meter.js';
 import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import { isLongRead } from '../../store/long-commands.js';
 import { isRead } from '../../store/reply-room.js';
@@ -235,6 +236,7 @@ export class Tracking {
   }
 
   private changed(key: BinaryString, isCounted: boolean): void {
+    countStep();
     this.moment += 1;
     const busy = this.busy.get(key);
     if (busy !== undefined) busy.changed = this.moment;

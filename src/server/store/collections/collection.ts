@@ -6,6 +6,7 @@
 import { copyBytes } from '../../../base/bytes/copy-bytes.js';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { countStep } from '../../../base/work/work-meter.js';
 import type { ByteRange } from '../keyspace/key-bytes.js';
 import { Branch, type TreeNode } from './branch.js';
 import { checkEntry, countEntries, entryBytes } from './entry.js';
@@ -58,11 +59,13 @@ export class Collection {
   }
 
   keyAt(rank: number): BinaryString {
+    countStep();
     checkRank(rank, this.size);
     return this.root.keyAt(rank);
   }
 
   valueAt(rank: number): BinaryString {
+    countStep();
     checkRank(rank, this.size);
     return this.root.valueAt(rank);
   }
@@ -88,16 +91,19 @@ export class Collection {
 
   /** The number of smaller keys. */
   rankOf(key: BinaryString): number {
+    countStep();
     const found = this.root.search(key);
     return found < 0 ? ~found : found;
   }
 
   /** The rank of a key among sorted keys, or a negative number if it is missing. */
   find(key: BinaryString): number {
+    countStep();
     return this.root.search(key);
   }
 
   get(key: BinaryString): BinaryString | null {
+    countStep();
     const found = this.root.search(key);
     return found < 0 ? null : this.root.valueAt(found);
   }
@@ -165,6 +171,7 @@ export class Collection {
 
   /** Returns whether the key is new. */
   set(key: BinaryString, value: BinaryString): boolean {
+    countStep();
     const found = this.root.search(key);
     if (found < 0) this.put(~found, 0, key, value);
     else if (!this.root.overwrite(this.owner, found, value)) this.put(found, 1, key, value);
@@ -173,6 +180,7 @@ export class Collection {
 
   /** Returns whether the key existed. */
   delete(key: BinaryString): boolean {
+    countStep();
     const found = this.root.search(key);
     if (found >= 0) this.removeRange(found, found + 1);
     return found >= 0;
@@ -203,6 +211,7 @@ export class Collection {
   }
 
   private setRoot(nodes: TreeNode | TreeNode[]): void {
+    countStep();
     let root = Array.isArray(nodes) ? new Branch(this.owner, nodes) : nodes;
     while (root instanceof Branch && root.children.length === 1) root = root.child(0);
     this.root = root;

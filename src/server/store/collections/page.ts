@@ -1,6 +1,7 @@
 /** A leaf of the tree: consecutive entries in one buffer. An entry that is larger than a page has one to itself. */
 import { copyBytes } from '../../../base/bytes/copy-bytes.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { countStep } from '../../../base/work/work-meter.js';
 import {
   compareKey,
   hasKey,
@@ -162,6 +163,7 @@ export class Page {
     const { bytes } = this;
     let offset = this.offsetOf(start);
     for (let rank = start; rank < end; rank += 1, offset = skipEntries(bytes, offset, 1)) {
+      countStep();
       if (only !== undefined && !hasKey(bytes, offset, only)) continue;
       if (visit(readKey(bytes, offset), readValue(bytes, offset), base + rank) === false) return false;
     }
@@ -176,6 +178,7 @@ export class Page {
     }
     for (let rank = end - 1; rank >= start; rank -= 1) {
       const offset = offsets[rank - start] as number;
+      countStep();
       if (only !== undefined && !hasKey(bytes, offset, only)) continue;
       if (visit(readKey(bytes, offset), readValue(bytes, offset), base + rank) === false) return false;
     }

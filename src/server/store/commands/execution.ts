@@ -3,6 +3,7 @@
 import type { CommandDescription, NameIn } from '../../../base/resp/catalog/description.js';
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { countStep, reportProgress } from '../../../base/work/work-meter.js';
 import type { Collection, ReadonlyCollection } from '../collections/collection.js';
 import type { SingleCommand } from '../command.js';
 import { NO_INTERPRETER, WRONG_TYPE } from '../errors.js';
@@ -75,6 +76,7 @@ export class Execution {
 
   /** Call it before each command that is not part of a script. */
   prepare({ database, isOnReplica, isRevised }: SingleCommand): void {
+    reportProgress();
     this.databaseNumber = database;
     this.isRevised = isRevised === true;
     this.isOnReplica = isOnReplica === true;
@@ -87,6 +89,7 @@ export class Execution {
 
   /** The record of an existing key of any type, or null. Read it before any change. */
   find(key: BinaryString, database: number = this.databaseNumber): KeyRecord | null {
+    countStep();
     const record = this.keys.find(database, key);
     return record === null || isDue(record.expiresAtMs, this.nowMs) ? null : record;
   }

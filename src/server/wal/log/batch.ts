@@ -23,6 +23,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
+import { countStep } from '../../../base/work/work-meter.js';
 import type { GroupId, HardState, LogEntry } from '../../../protocols/consensus/types.js';
 import { DamagedRecordError } from '../errors.js';
 import { decodeRuns, encodeRuns } from './entry-runs.js';
@@ -138,6 +139,7 @@ export function frameDamage(segment: Buffer, place: BatchPlace): string | null {
   if (length < BATCH_HEADER_BYTES || length > available)
     return `the batch has an invalid length of ${length}`;
   const checksum = crc32(segment.subarray(position + 4, position + length));
+  countStep();
   return checksum === segment.readUInt32LE(position) ? null : 'the batch has a wrong checksum';
 }
 

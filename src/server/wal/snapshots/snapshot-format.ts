@@ -7,6 +7,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
+import { reportProgress } from '../../../base/work/work-meter.js';
 import { magicOf } from '../../../contracts/versions/formats.js';
 import { decodeConfiguration, encodeConfiguration } from '../../../protocols/consensus/configuration.js';
 import type { LogIndex, SnapshotMetadata, Term } from '../../../protocols/consensus/types.js';
@@ -107,6 +108,7 @@ export async function verifySnapshotContent(
   for (const [position, target] of contentRanges(shape)) {
     const piece = await readPart(file, path, position, target);
     checksum = crc32(piece, checksum);
+    reportProgress();
     visit(piece);
   }
   checkContent(path, shape, checksum);
@@ -122,6 +124,7 @@ export async function* snapshotContent(
   for (const [position, target] of contentRanges(shape)) {
     const piece = await readPart(file, path, position, target);
     checksum = crc32(piece, checksum);
+    reportProgress();
     yield piece;
   }
   checkContent(path, shape, checksum);

@@ -20,6 +20,7 @@ import {
   SimpleString,
   VerbatimReply,
 } from '../../../../base/resp/reply.js';
+import { countStep } from '../../../../base/work/work-meter.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 
@@ -51,6 +52,7 @@ const TAGS = {
 
 /** Throws for a reply that `decodeReply` would reject, since the peer would close the connection over it. */
 export function encodeReply(output: OutputBuffer, reply: Reply, depth = 0): void {
+  countStep();
   invariant(depth <= REPLY_DEPTH_MAX, 'a reply is nested too deeply');
   if (typeof reply === 'string') writeText(output, TAGS.text, reply);
   else if (typeof reply === 'number') writeInteger(output, reply);
@@ -74,9 +76,9 @@ function encodeObject(output: OutputBuffer, reply: Extract<Reply, object>, depth
     output.writeFloat64(reply.value);
   } else if (reply instanceof SetReply) writeItems(output, TAGS.set, reply.items, depth);
   else if (reply instanceof PushReply) writeItems(output, TAGS.push, reply.items, depth);
-  else if (reply instanceof PairsReply) writeItems(output, TAGS.pairs, reply.entries.flat(), depth);
-  else if (reply instanceof NestedMapReply) writeItems(output, TAGS.nestedMap, reply.entries.flat(), depth);
-  else if (reply instanceof MapReply) writeItems(output, TAGS.map, reply.entries.flat(), depth);
+  else if (reply instanceof PairsReply) writePairs(output, TAGS.pairs, reply, depth);
+  else if (reply instanceof NestedMapReply) writePairs(output, TAGS.nestedMap, reply, depth);
+  else if (reply instanceof MapReply) writePairs(output, TAGS.map, reply, depth);
   else writeItems(output, TAGS.array, reply, depth);
 }
 
@@ -102,8 +104,15 @@ function writeItems(output: OutputBuffer, tag: number, items: readonly Reply[], 
   for (const item of items) encodeReply(output, item, depth + 1);
 }
 
+function writePairs(output: OutputBuffer, tag: number, { entries }: MapReply, depth: number): void {
+  output.writeByte(tag);
+  output.writeCount(2 * entries.length);
+  for (const pair of entries) for (const item of pair) encodeReply(output, item, depth + 1);
+}
+
 /** The reply at the reader's position. Throws MalformedFrameError or MalformedBytesError. */
 export function decodeReply(reader: PayloadReader, depth = 0): Reply {
+  countStep();
   if (depth > REPLY_DEPTH_MAX) throw new MalformedFrameError('its reply is nested too deeply');
   switch (reader.readByte()) {
     case TAGS.null:
@@ -165,6 +174,9 @@ function readPairs(reader: PayloadReader, depth: number): (readonly [Reply, Repl
   const items = readItems(reader, depth);
   if (items.length % 2 === 1) throw new MalformedFrameError('a map in its reply lacks a value');
   const pairs: (readonly [Reply, Reply])[] = [];
-  for (let at = 0; at < items.length; at += 2) pairs.push([items[at] ?? null, items[at + 1] ?? null]);
+  for (let at = 0; at < items.length; at += 2) {
+    countStep();
+    pairs.push([items[at] ?? null, items[at + 1] ?? null]);
+  }
   return pairs;
 }

@@ -16,6 +16,7 @@ import { OUT_OF_MEMORY } from '../../../store/errors.js';
 import { isExpanding } from '../../../store/growth.js';
 import type { Answer } from '../../engine.js';
 import { asReadReply, diskIsFull, leaderChanged, stopping, tooManyWaiting } from '../../error-replies.js';
+import { timeoutClockMs } from '../../host.js';
 import type { Forward } from '../../replica-message.js';
 import type { RaftParts } from '../raft-parts.js';
 import { ForwardReplies } from './forward-replies.js';
@@ -224,7 +225,7 @@ export class WriteProposer {
       role === 'leader' && (onlyInTerm ?? term) === term ? this.admit(batch, timeMs) : undefined;
     if (outcome !== batch && outcome !== null) this.bytesToCopy = BUFFER_BYTES_MAX;
     if (outcome === null) {
-      if (this.parts.host.nowMs() - startedMs < this.times.requestMs) return false;
+      if (timeoutClockMs(this.parts.host) - startedMs < this.times.requestMs) return false;
       batch.answerAll(tooManyWaiting());
     } else if (outcome instanceof ErrorReply) batch.answerAll(outcome);
     else if (outcome && this.proposeHere(outcome === batch ? this.compacted(batch) : outcome, timeMs))

@@ -20,6 +20,7 @@ import type { Answer } from '../../engine.js';
 import { leaderLost, overwritten, stopping, WITHDRAWN } from '../../error-replies.js';
 import type { Host } from '../../host.js';
 import type { ForwardGap, ForwardOutcome, GroupMessage } from '../../replica-message.js';
+import { timeoutClockMs } from '../../host.js';
 import { type CommittedLog, CommittedWrites } from './committed-writes.js';
 import { ForwardedWrites } from './forwarded-writes.js';
 import { WaitingWrites } from './waiting-writes.js';
@@ -194,7 +195,7 @@ export class WriteRouter {
     if (this.forwarded.isEmpty && this.waiting.isEmpty) return;
     const nowMs = this.group.host.nowMs();
     if (this.group.serving() === null) this.giveUpSuperseded(nowMs);
-    this.forwarded.expire(nowMs);
+    this.forwarded.expire(timeoutClockMs(this.group.host));
     this.waiting.expire(nowMs);
     this.retryWaiting();
   }

@@ -9,6 +9,7 @@ import { encodeCommand } from '../../../store/codec/command-codec.js';
 import type { ReadCommand } from '../../../store/command.js';
 import type { Answer, Shard } from '../../engine.js';
 import { readUnconfirmed } from '../../error-replies.js';
+import { timeoutClockMs } from '../../host.js';
 import type { RouterDependencies } from '../../raft/writes/write-router.js';
 import type { ForwardOutcome, GroupMessage } from '../../replica-message.js';
 import { randomFirstNumber } from '../../request-numbers.js';
@@ -68,12 +69,14 @@ export class RelayedReads {
     const { electionMs, host, requestMs } = this.parts;
     const nowMs = host.nowMs();
     for (const [request, read] of [...this.reads]) {
-      const waitedMs = nowMs - read.startedMs;
+      // Asking another replica for a long read would only keep that one busy too.
+      const clockMs = read.asked === null ? nowMs : timeoutClockMs(host);
+      const waitedMs = clockMs - read.startedMs;
       // A replica that works on the read gives up after the same time, and its error says why.
       if (waitedMs >= requestMs + (read.asked === null ? 0 : electionMs)) {
         this.reads.delete(request);
         read.answer(readUnconfirmed(waitedMs));
-      } else if (read.asked === null || nowMs - read.askedMs >= 2 * electionMs)
+      } else if (read.asked === null || clockMs - read.askedMs >= 2 * electionMs)
         this.ask(request, read, nowMs);
     }
   }

@@ -1,5 +1,6 @@
 /** The reader's end of a stream. Its source is this node's replica if there is one, otherwise that of another node. */
 import type { NodeId } from '../../../../protocols/consensus/types.js';
+import { timeoutClockMs } from '../../host.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { StreamMessage } from '../../replica-message.js';
 import { CONFIRM_MS, type Stream, type StreamReader, WINDOW_BYTES } from './stream.js';
@@ -41,7 +42,8 @@ export class FollowedStream implements Stream {
   update(): void {
     const { host, route, silenceMs } = this.parts;
     const nowMs = host.nowMs();
-    if (route.local !== this.local || nowMs - (this.remote?.heardMs ?? nowMs) > silenceMs) this.leave();
+    if (route.local !== this.local || timeoutClockMs(host) - (this.remote?.heardMs ?? nowMs) > silenceMs)
+      this.leave();
     if (this.remote !== null && !this.maySupply(this.remote.node)) this.leave();
     if (this.remote !== null) this.confirm(this.remote, nowMs);
     else if (this.endLocal === null && nowMs >= this.retryMs) this.open(nowMs);

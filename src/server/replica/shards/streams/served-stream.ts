@@ -2,6 +2,7 @@
 import type { Reply } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
+import { timeoutClockMs } from '../../host.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import { type Sink, WINDOW_BYTES } from './stream.js';
 import { type StreamParts, streamMessage } from './stream-parts.js';
@@ -54,7 +55,7 @@ export class ServedStream implements Sink {
   /** Call it at every tick. A replica without a leader may be cut off, and would look as if nothing changed. */
   update(): void {
     const { host, route, silenceMs } = this.parts;
-    const isSilent = host.nowMs() - this.heardMs > silenceMs;
+    const isSilent = timeoutClockMs(host) - this.heardMs > silenceMs;
     if (isSilent || route.local !== this.engine || route.leader === null) this.giveUp();
   }
 

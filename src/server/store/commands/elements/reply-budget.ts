@@ -1,6 +1,7 @@
 /** Bounds a reply while it is built, and with it the work. A write builds its reply before it changes anything. */
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { FRAME_BYTES } from '../../../../base/resp/reply-size.js';
+import { countStep } from '../../../../base/work/work-meter.js';
 import { REPLY_TOO_LONG } from '../../errors.js';
 import { refuse } from '../../refusal.js';
 import type { Execution } from '../execution.js';
@@ -15,6 +16,7 @@ export class ReplyBudget {
 
   /** Counts one item of the reply, and returns it. `extraBytes` are those of numbers and arrays that go with it. */
   take(text: BinaryString, extraBytes = 0): BinaryString {
+    countStep();
     this.bytesLeft -= FRAME_BYTES + text.length + extraBytes;
     return this.bytesLeft < 0 ? refuse(REPLY_TOO_LONG) : text;
   }

@@ -1,0 +1,41 @@
+/**
+ * Lets a process show that it is alive in the middle of synchronous work. The few primitives that all commands pass report here:
+ * finding a key, using a collection, and building or encoding a reply. So a new command needs no code of its own for this.
+ *
+ * The state is global because it describes the thread. Nothing flows back to the callers, so they stay deterministic.
+ */
+
+/** A step takes microseconds at most, and the listener reads a clock. */
+const STEPS_PER_REPORT = 256;
+
+let listener: (() => void) | null = null;
+let stepsLeft: number = STEPS_PER_REPORT;
+
+/** Replaces the listener. It runs in the middle of other work, so it must not touch the store, a core or a buffer of replies. */
+export function onProgress(next: (() => void) | null): void {
+  listener = next;
+}
+
+/** Call this for each small unit of work, such as an element. */
+export function countStep(): void {
+  stepsLeft -= 1;
+  if (stepsLeft <= 0) reportProgress();
+}
+
+/** Call this for each unit of work that may take milliseconds, such as a command. */
+export function reportProgress(): void {
+  stepsLeft = STEPS_PER_REPORT;
+  listener?.();
+}
+
+/** Runs work that may be terminated at any instruction, which must not happen within the listener. */
+export function withoutReports<Result>(work: () => Result): Result {
+  const suspended = listener;
+  listener = null;
+  try {
+    return work();
+  } finally {
+    listener = suspended;
+    reportProgress();
+  }
+}

@@ -1,0 +1,72 @@
+/** Tells a node that is busy from one that hangs, so that a wait can continue while there is progress. */
+
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Deadline } from '../../../base/system/poll.js';
+import { PROGRESS_FILE } from '../../../contracts/configuration/configuration.js';
+import type { Home } from '../registry/home.js';
+import type { ObservedNode } from './observed-node.js';
+
+/** When the node last made progress with long work, in milliseconds since the epoch; 0 if that is not known. */
+export function progressedAtMs(home: Home, cluster: string, id: string): number {
+  try {
+    return statSync(join(home.nodeFolder(cluster, id), PROGRESS_FILE)).mtimeMs;
+  } catch {
+    return 0;
+  }
+}
+
+/**
+ * Extends one wait while nodes load their data or apply their logs. Only the entries that existed when it began count, so clients
+ * that keep the nodes busy do not prolong it for ever.
+ */
+export class NodeProgress {
+  /** By group. */
+  private readonly goals = new Map<string, number>();
+  private readonly firstAmounts = new Map<string, number>();
+  private readonly caughtUp = new Set<string>();
+  private readonly beganAtMs: number = Date.now();
+
+  extend(deadline: Deadline, nodes: readonly ObservedNode[]): void {
+    const logs = nodes.flatMap(logsOf).sort((one, other) => other.lastLogIndex - one.lastLogIndex);
+    for (const { group, lastLogIndex } of logs)
+      if (!this.goals.get(group)) this.goals.set(group, lastLogIndex);
+    for (const node of nodes) {
+      const { id } = node.member;
+      const behind = logsOf(node).filter(
+        ({ group, lastApplied }) => lastApplied < (this.goals.get(group) ?? 0),
+      );
+      if (!this.caughtUp.has(id))
+        deadline.advance(`${id} works`, (node.progressedAtMs ?? 0) - this.beganAtMs);
+      if (behind.length > 0) this.caughtUp.delete(id);
+      else if (node.report !== null) this.caughtUp.add(id);
+      // Nodes of earlier releases show their progress only in this way.
+      for (const { group, lastApplied } of behind)
+        this.advance(deadline, `${id} applies ${group}`, lastApplied);
+      for (const { sentBytes, to } of node.report?.engine === 'raft' ? node.report.snapshotsSent : [])
+        this.advance(deadline, `${to} receives`, sentBytes);
+    }
+  }
+
+  /** The first amount shows no progress yet. */
+  private advance(deadline: Deadline, part: string, amount: number): void {
+    const first = this.firstAmounts.get(part) ?? amount;
+    this.firstAmounts.set(part, first);
+    deadline.advance(part, amount - first);
+  }
+}
+
+interface LogPosition {
+  readonly group: string;
+  readonly lastApplied: number;
+  readonly lastLogIndex: number;
+}
+
+function logsOf({ report }: ObservedNode): readonly LogPosition[] {
+  if (report === null || report.engine === 'paxos') return [];
+  const held = report.engine === 'raft' ? (report.sharding?.held ?? []) : [];
+  return [
+    { ...report, group: 'all nodes' },
+    ...held.map((each) => ({ ...each, group: `shard ${each.shard}` })),
+  ];
+}

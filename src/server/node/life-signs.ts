@@ -1,0 +1,94 @@
+/**
+ * Shows others that this node makes progress with long work, so that they do not take it for dead. Only the work itself causes a
+ * sign (`work-meter.ts`). A node that is suspended or stuck sends none, and is replaced after the usual timeout.
+ */
+
+/** Signs belong to the same work if they are at most this far apart. It is also the time for a reply to arrive after the work. */
+const GAP_MS_MAX = 1000;
+/** A busy machine causes single signs too. Work is long from this many on, and is marked for the tools once for each as many. */
+const LONG_WORK_SIGNS = 4;
+/** The most that long work adds to a timeout. A request that was lost must end even if the work never does. */
+const GRACE_MS = 120_000;
+const INTERVAL_MS_MAX = 50;
+
+export interface LifeSignPorts {
+  /** Monotonic milliseconds. */
+  nowMs(): number;
+  /** Sends a sign to the peers at once. `isStalled`: the node cannot send its heartbeats. */
+  send(isStalled: boolean): void;
+  /** Leaves a mark for the tools and the endpoint, whose questions a busy node cannot answer. */
+  mark(): void;
+}
+
+export class LifeSigns {
+  private readonly intervalMs: number;
+  private readonly own = new Series();
+  private readonly ofPeers = new Series();
+  /** From this time on, progress causes a sign. Each tick puts it off. */
+  private dueMs: number;
+  private slicedMs = Number.NEGATIVE_INFINITY;
+  private slicingSinceMs = 0;
+
+  constructor(
+    heartbeatMs: number,
+    private readonly ports: LifeSignPorts,
+  ) {
+    this.intervalMs = Math.min(heartbeatMs, INTERVAL_MS_MAX);
+    this.dueMs = ports.nowMs() + this.intervalMs;
+  }
+
+  /** Call this on every tick. `tickMs`: the time until the next one. */
+  ticked(tickMs: number): void {
+    this.dueMs = this.ports.nowMs() + tickMs + this.intervalMs;
+  }
+
+  /** Work has advanced within a turn. */
+  readonly progressed = (): void => {
+    const nowMs = this.ports.nowMs();
+    if (nowMs < this.dueMs) return;
+    this.dueMs = nowMs + this.intervalMs;
+    this.sign(nowMs, true);
+  };
+
+  /** See `Host`. Heartbeats leave between the slices, but requests wait for the last one. */
+  readonly workContinues = (): void => {
+    const nowMs = this.ports.nowMs();
+    if (nowMs - this.slicedMs > 2 * INTERVAL_MS_MAX) this.slicingSinceMs = nowMs;
+    this.slicedMs = nowMs;
+    if (nowMs - this.slicingSinceMs < INTERVAL_MS_MAX) return;
+    this.slicingSinceMs = nowMs;
+    this.sign(nowMs, false);
+  };
+
+  /** A sign of a peer has arrived. */
+  received(): void {
+    this.ofPeers.add(this.ports.nowMs());
+  }
+
+  /** See `Host`. */
+  readonly graceMs = (): number => {
+    const nowMs = this.ports.nowMs();
+    return this.own.isLong(nowMs) || this.ofPeers.isLong(nowMs) ? GRACE_MS : 0;
+  };
+
+  private sign(nowMs: number, isStalled: boolean): void {
+    this.ports.send(isStalled);
+    this.own.add(nowMs);
+    if (this.own.count % LONG_WORK_SIGNS === 0) this.ports.mark();
+  }
+}
+
+/** The latest signs that followed each other without a gap. */
+class Series {
+  count = 0;
+  private lastMs = Number.NEGATIVE_INFINITY;
+
+  add(nowMs: number): void {
+    this.count = nowMs - this.lastMs > GAP_MS_MAX ? 1 : this.count + 1;
+    this.lastMs = nowMs;
+  }
+
+  isLong(nowMs: number): boolean {
+    return this.count >= LONG_WORK_SIGNS && nowMs - this.lastMs <= GAP_MS_MAX;
+  }
+}
