@@ -1,5 +1,6 @@
 /** Encodes and decodes the messages of the schema with protobufjs, and derives their types from it. */
 import protobuf, { type Long } from 'protobufjs/light.js';
+import { countStep } from '../../base/work/work-meter.js';
 import { SCHEMA } from './schema.js';
 
 /** Converts between conclave's values and those of protobufjs. */
@@ -93,6 +94,7 @@ function declare(name: MessageName): Conversion {
     },
     fromWire: (wire: Values | null) => {
       if (wire === null) return null;
+      countStep();
       const message: Values = {};
       for (const { key, fromWire } of fields) message[key] = fromWire(wire[key]);
       return message;

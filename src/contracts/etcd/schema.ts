@@ -79,8 +79,6 @@ export const SCHEMA = {
     progressNotify: [4, 'bool'],
     /** Asks for what each event replaces. */
     previous: [6, 'bool'],
-    /** Lets etcd divide an answer that is larger than its --max-request-bytes. */
-    fragment: [8, 'bool'],
   },
   WatchResponse: {
     header,
@@ -89,8 +87,6 @@ export const SCHEMA = {
     /** Not 0 if the next revision has been compacted. */
     compactRevision: [5, 'number'],
     reason: [6, 'string'],
-    /** The next answer continues this one, perhaps in the middle of a revision. */
-    fragment: [7, 'bool'],
     events: [11, 'Event', 'repeated'],
   },
   Event: { type: [1, 'number'], keyValue: [2, 'KeyValue'], previous: [3, 'KeyValue'] },

@@ -2,6 +2,8 @@
  * The feed of changes on etcd: one watch stream on the prefix, open while there are listeners. When its member fails, it continues
  * at another one with the revision after the last that it has reported, so each change is reported once.
  */
+
+import { countStep } from '../../base/work/work-meter.js';
 import {
   DELETED,
   type Header,
@@ -36,8 +38,6 @@ export class ChangeWatch implements ChangeFeed {
   private retryMs = 0;
   private neededMs = 0;
   private hasMissed = false;
-  /** The revision that is arriving. It is reported once all its fragments are here. */
-  private arriving: { readonly revision: number; readonly changes: Change[] } | null = null;
 
   constructor(
     private readonly client: Pick<EtcdClient, 'call' | 'stream'>,
@@ -104,13 +104,9 @@ export class ChangeWatch implements ChangeFeed {
     const { revision } = isRestored ? present : last;
     this.position = { revision, raftTerm: present.raftTerm };
     this.deadlineMs = this.host.nowMs() + OPEN_MS_MAX;
-    const create = {
-      ...this.names.all,
-      startRevision: revision + 1,
-      previous: true,
-      progressNotify: true,
-      fragment: true,
-    };
+    // It does not ask for fragments: etcd measures a fragment again after each event that it adds (`sendFragments`), which takes
+    // minutes if one revision deletes tens of thousands of keys.
+    const create = { ...this.names.all, startRevision: revision + 1, previous: true, progressNotify: true };
     this.stream = this.client.stream(
       METHODS.watch,
       { create },
@@ -119,22 +115,14 @@ export class ChangeWatch implements ChangeFeed {
     );
   }
 
-  private receive({
-    canceled,
-    compactRevision,
-    created,
-    events,
-    fragment,
-    header,
-    reason,
-  }: WatchAnswer): void {
+  private receive({ canceled, compactRevision, created, events, header, reason }: WatchAnswer): void {
     if (compactRevision > 0) this.skip();
     else if (canceled) {
       this.host.log.warn({ reason }, 'etcd refuses to watch the prefix');
       this.close();
       this.retryMs += OPEN_MS_MAX;
     } else if (created) this.confirmed();
-    else if (events.length > 0) this.collect(events, fragment);
+    else if (events.length > 0) this.report(events);
     // A report of progress, which keeps a quiet prefix ahead of compaction.
     else if (header !== null) this.advance(header.revision);
   }
@@ -148,26 +136,21 @@ export class ChangeWatch implements ChangeFeed {
     this.listeners.setLive(true);
   }
 
-  /** etcd divides the events of one revision only among the fragments of one answer. */
-  private collect(events: readonly WatchEvent[], isContinued: boolean): void {
+  /** etcd never divides the events of one revision among answers. */
+  private report(events: readonly WatchEvent[]): void {
     const { stream } = this;
-    for (const event of events) {
-      const revision = event.keyValue?.modRevision ?? 0;
-      if (this.arriving?.revision !== revision) this.report();
+    let changes: Change[] = [];
+    for (const [at, event] of events.entries()) {
       // A listener has closed the stream.
       if (this.stream !== stream) return;
-      this.arriving ??= { revision, changes: [] };
-      this.arriving.changes.push(...this.changesOf(event));
+      countStep();
+      const revision = event.keyValue?.modRevision ?? 0;
+      changes.push(...this.changesOf(event));
+      if (events[at + 1]?.keyValue?.modRevision === revision) continue;
+      this.advance(revision);
+      if (changes.length > 0) this.listeners.changed({ revision, changes });
+      changes = [];
     }
-    if (!isContinued) this.report();
-  }
-
-  private report(): void {
-    const commit = this.arriving;
-    if (commit === null) return;
-    this.arriving = null;
-    this.advance(commit.revision);
-    if (commit.changes.length > 0) this.listeners.changed(commit);
   }
 
   private changesOf({ keyValue, previous, type }: WatchEvent): readonly Change[] {
@@ -204,8 +187,6 @@ export class ChangeWatch implements ChangeFeed {
   close(): void {
     this.stream?.cancel();
     this.stream = null;
-    // The next stream brings this revision again, from its first event.
-    this.arriving = null;
     this.retryMs = this.host.nowMs() + RETRY_MS;
     this.listeners.setLive(false);
   }

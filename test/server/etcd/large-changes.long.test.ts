@@ -56,4 +56,23 @@ describe.skipIf(!hasEtcd)('large answers of etcd (needs etcd)', () => {
     await expect.poll(() => pushes).toHaveLength(1);
     expect(JSON.stringify(pushes).match(/large:\d+/g)).toHaveLength(180);
   });
+
+  it('a blocked client is woken after a flush of 40,000 keys', async () => {
+    for (let batch = 0; batch < 400; batch += 1)
+      await call(
+        'MSET',
+        ...Array.from({ length: 100 }, (_, at) => [`small:${batch}:${at}`, 'v'.repeat(30)]).flat(),
+      );
+    const pushes = await follow('changes', 'CHANGES', 'FOLLOW', 'KEY', 'small:0:0');
+    const worker = await connectTo(cluster.nodes[0] as EtcdNode);
+    onTestFinished(() => worker.close());
+    const popped = worker.call(['BLPOP', 'queue', '0'], ANSWER_MS_MAX);
+    await expect
+      .poll(async () => JSON.stringify(await call('INFO', 'clients')))
+      .toContain('blocked_clients:1');
+    await call('FLUSHALL');
+    await call('RPUSH', 'queue', 'job');
+    await expect.poll(() => JSON.stringify(pushes), { timeout: 15_000 }).toContain('small:0:0');
+    expect(await popped).toEqual(['queue', 'job']);
+  });
 });

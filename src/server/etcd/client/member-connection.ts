@@ -121,7 +121,10 @@ export class MemberConnection {
         call.startRead();
       },
       onReceiveStatus: (result) => {
-        if (this.calls.delete(call)) ended(errorOf(result));
+        // No member can send an answer of more than 2 GiB.
+        const isTooLarge =
+          result.code === status.RESOURCE_EXHAUSTED && result.details.includes('larger than max');
+        if (this.calls.delete(call)) ended(isTooLarge ? UNREADABLE : errorOf(result));
       },
     });
     call.startRead();
