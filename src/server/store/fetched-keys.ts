@@ -8,7 +8,6 @@ import { coversDatabases } from '../../base/resp/catalog/command-keys.js';
 import { isScriptCommand } from '../../base/resp/catalog/scripts.js';
 import { REPLY_BYTES_MAX } from '../../base/resp/limits.js';
 import type { Reply } from '../../base/resp/reply.js';
-import { replyBytesMax } from '../../base/resp/reply-size.js';
 import type { SingleCommand } from './command.js';
 import { checkArity, unknownCommand } from './commands/arity.js';
 import { commandTable } from './commands/command-table.js';
@@ -23,6 +22,7 @@ import { type Keys, NO_KEYS } from './keyspace/keys.js';
 import { DATABASE_COUNT } from './keyspace/keyspace.js';
 import { FENCED } from './locks/rules.js';
 import { isRead, wouldExceed } from './reply-room.js';
+import { countedBytes } from './revised-commands.js';
 
 const DATABASE_READS: ReadonlySet<string> = new Set([COUNT_KEYS_IN_SLOT_READ, KEYSPACE_READ]);
 
@@ -63,8 +63,8 @@ export class FetchedKeysMachine {
       this.execution.replyBytesLeft = bytesLeft;
       const reply = isTooLong ? REPLY_TOO_LONG : this.carryOut(command);
       if (reply === FENCED) return reply;
-      const shown = isRead(command) && replyBytesMax(reply) > bytesLeft ? REPLY_TOO_LONG : reply;
-      bytesLeft -= replyBytesMax(shown);
+      const shown = isRead(command) && countedBytes(command, reply) > bytesLeft ? REPLY_TOO_LONG : reply;
+      bytesLeft -= countedBytes(command, shown);
       replies.push(shown);
     }
     return replies;

@@ -2,11 +2,25 @@
  * Some commands do something else since cluster version 4: SET has more conditions, and XADD and XTRIM trim where Redis does. An
  * entry must have the same effect on every release that ever applies it, so the node that takes such a command marks it once that
  * version is in force. Without the mark, it keeps its former meaning.
+ *
+ * Since version 5, commands with many elements in their reply count its true size against the limit, and no longer an estimate. That
+ * decides whether a pop takes effect, and how much room a read leaves for the writes of its transaction.
  */
 import { COMMON_COMMANDS_VERSION } from '../../base/resp/catalog/description.js';
-import type { BinaryString } from '../../base/resp/reply.js';
+import type { BinaryString, Reply } from '../../base/resp/reply.js';
+import { replyBytes, replyBytesMax } from '../../base/resp/reply-size.js';
 import type { SingleCommand } from './command.js';
 import { newerComparisonIn } from './commands/conditions.js';
+
+const TRUE_SIZES_VERSION = 5;
+const COUNTING_TRUE_SIZES: ReadonlySet<string> = new Set([
+  ...['MGET', 'SORT', 'SORT_RO', 'HGETALL', 'HKEYS', 'HMGET', 'HRANDFIELD', 'HSCAN', 'HVALS'],
+  ...['BLMPOP', 'LMPOP', 'LPOP', 'LPOS', 'LRANGE', 'RPOP'],
+  ...['SDIFF', 'SINTER', 'SMEMBERS', 'SPOP', 'SRANDMEMBER', 'SSCAN', 'SUNION'],
+  ...['BZMPOP', 'ZDIFF', 'ZINTER', 'ZMPOP', 'ZPOPMAX', 'ZPOPMIN', 'ZRANDMEMBER', 'ZSCAN', 'ZUNION'],
+  ...['ZRANGE', 'ZRANGEBYLEX', 'ZRANGEBYSCORE', 'ZREVRANGE', 'ZREVRANGEBYLEX', 'ZREVRANGEBYSCORE'],
+  ...['XAUTOCLAIM', 'XCLAIM', 'XPENDING', 'XRANGE', 'XREAD', 'XREADGROUP', 'XREVRANGE'],
+]);
 
 /** The command for the words of a client, whose name is in upper case. */
 export function commandFor(
@@ -19,7 +33,13 @@ export function commandFor(
 }
 
 export function needsMark(words: readonly BinaryString[], clusterVersion: number): boolean {
-  const name = words[0];
+  const name = words[0] ?? '';
+  if (COUNTING_TRUE_SIZES.has(name)) return clusterVersion >= TRUE_SIZES_VERSION;
   const isRevised = name === 'SET' ? newerComparisonIn(words) !== null : name === 'XADD' || name === 'XTRIM';
   return isRevised && clusterVersion >= COMMON_COMMANDS_VERSION;
+}
+
+/** How much of the limit on replies the reply to a command uses up. */
+export function countedBytes({ arguments: [name = ''], isRevised }: SingleCommand, reply: Reply): number {
+  return isRevised && COUNTING_TRUE_SIZES.has(name) ? replyBytes(reply) : replyBytesMax(reply);
 }

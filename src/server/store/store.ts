@@ -10,7 +10,6 @@
 import type { WatchScope } from '../../base/resp/changes.js';
 import { REPLY_BYTES_MAX } from '../../base/resp/limits.js';
 import { type BinaryString, type ErrorReply, NULL_ARRAY, OK, type Reply } from '../../base/resp/reply.js';
-import { replyBytesMax } from '../../base/resp/reply-size.js';
 import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
 import { InvariantError, invariant } from '../../protocols/consensus/invariant.js';
 import type { LogIndex } from '../../protocols/consensus/types.js';
@@ -49,6 +48,7 @@ import { finish, type LongTask } from './long-task.js';
 import type { Audience, Publication } from './publication.js';
 import { isRead, wouldExceed } from './reply-room.js';
 import { type BugLog, isAllocationFailure, requestFailed } from './request-bugs.js';
+import { countedBytes } from './revised-commands.js';
 
 /**
  * How many expired keys are removed before an entry is applied. If more are due, they no longer exist for any
@@ -357,8 +357,8 @@ export class Store {
         reply = isLong ? yield* this.runLong(command) : this.run(command);
       this.execution.replyBytesLeft = REPLY_BYTES_MAX;
       if (reply === FENCED) return reply;
-      if (isRead(command) && replyBytesMax(reply) > bytesLeft) reply = REPLY_TOO_LONG;
-      bytesLeft -= replyBytesMax(reply);
+      if (isRead(command) && countedBytes(command, reply) > bytesLeft) reply = REPLY_TOO_LONG;
+      bytesLeft -= countedBytes(command, reply);
       replies.push(reply);
       if (replies.length % COMMANDS_BETWEEN_PAUSES === 0 || isSlowRead(command)) yield;
     }

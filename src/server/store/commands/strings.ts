@@ -3,7 +3,7 @@
 import type { stringCommands } from '../../../base/resp/catalog/strings.js';
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
-import { replyBytesMax } from '../../../base/resp/reply-size.js';
+import { replyBytes, replyBytesMax } from '../../../base/resp/reply-size.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.js';
 import { isCollection, type KeyRecord } from '../keyspace/key-record.js';
@@ -245,7 +245,7 @@ function mget(execution: Execution, commandArguments: readonly BinaryString[]): 
   for (let at = 1; at < commandArguments.length; at += 1) {
     const record = execution.find(commandArguments[at] ?? '');
     const value = record === null || isCollection(record.encoding) ? null : record.reply;
-    bytes += replyBytesMax(value);
+    bytes += execution.isRevised ? replyBytes(value) : replyBytesMax(value);
     if (bytes > REPLY_BYTES_MAX) return REPLY_TOO_LONG;
     values.push(value);
   }

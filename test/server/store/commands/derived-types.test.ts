@@ -129,3 +129,21 @@ it('a stream keeps nothing of a batch whose entries are gone', () => {
   machine.call('XDEL', 'x', ...numbers(899).map((id) => `1-${id}`));
   expect(machine.run('XINFO STREAM x')).toContainEqual(['radix-tree-keys', 1]);
 });
+
+it.each([
+  [4, 20_000],
+  [5, 0],
+])(
+  'under cluster version %i, a pop that fits only by its true size leaves %i members, also in a replay',
+  (version, left) => {
+    const machine = new Machine();
+    machine.clusterVersion = version;
+    machine.call('SET', 'text', 'v'.repeat(1024 * 1024));
+    machine.call('ZADD', 'z', ...numbers(20_000).flatMap((each) => [each, each]));
+    // These leave less than a mebibyte of the transaction's reply.
+    const reads = numbers(63).map(() => 'GET text');
+    machine.execute([], ...reads, 'ZRANGE z 0 -1 WITHSCORES', 'ZPOPMIN z 20000');
+    expect(machine.run('ZCARD z')).toBe(left);
+    expect(digestOf(replayed(machine.log))).toBe(digestOf(machine.store));
+  },
+);

@@ -4,7 +4,7 @@
  */
 
 import { BytesReply, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
-import { replyBytesMax } from '../../../../base/resp/reply-size.js';
+import { replyBytes, replyBytesMax } from '../../../../base/resp/reply-size.js';
 import { type Piece, type ProtocolVersion, ReplyWriter } from '../../../../base/resp/reply-writer.js';
 import { Queue } from '../../../replica/queue.js';
 import { type BugLog, encodingFailed } from '../../../store/request-bugs.js';
@@ -200,7 +200,7 @@ export class ReplyQueue {
 /** A reply may have a million items, so its size is determined only once. */
 function keep(slot: ReplySlot, reply: Reply): void {
   slot.reply = reply;
-  slot.encodedBytesMax = replyBytesMax(reply);
+  slot.encodedBytesMax = replyBytes(reply);
   slot.builtBytes = builtBytes(reply, slot.encodedBytesMax);
 }
 

@@ -2,7 +2,7 @@
 
 import { REPLY_BYTES_MAX } from '../../../../base/resp/limits.js';
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
-import { replyBytesMax } from '../../../../base/resp/reply-size.js';
+import { replyBytes } from '../../../../base/resp/reply-size.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import { votersOf } from '../../../../protocols/consensus/quorum.js';
@@ -162,7 +162,7 @@ export class ShardRoute implements Shard {
       const send = (value: Reply): boolean =>
         options.send(from, { type: 'readReply', requestId, reply: { value } });
       // Without an error, a reply that does not fit would be asked for again and again, until the read times out.
-      const bytes = replyBytesMax(reply);
+      const bytes = replyBytes(reply);
       if (bytes > REPLY_BYTES_MAX) send(REPLY_TOO_LONG);
       else if (!send(reply) && bytes > SHORT_REPLY_BYTES_MAX) send(TOO_MANY_REPLIES);
     });

@@ -1,6 +1,7 @@
 /** Chooses elements at random, by rank. Ranks depend on the elements alone, so all replicas choose the same. */
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { countStep } from '../../../../base/work/work-meter.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../errors.js';
 import { refuse } from '../../refusal.js';
 import type { Execution } from '../execution.js';
@@ -29,6 +30,7 @@ export function sampleArguments([, , text = '', ...rest]: readonly BinaryString[
 }
 
 export function randomRank(execution: Execution, size: number): number {
+  countStep();
   return Math.floor(execution.random() * size);
 }
 

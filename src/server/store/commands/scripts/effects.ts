@@ -5,9 +5,9 @@
 
 import { REPLY_BYTES_MAX, REQUEST_ARGUMENTS_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
-import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import type { SingleCommand } from '../../command.js';
 import { REPLY_TOO_LONG } from '../../errors.js';
+import { countedBytes } from '../../revised-commands.js';
 import type { Execution, Handler } from '../execution.js';
 import { ScriptAborted } from './interpreter.js';
 
@@ -41,13 +41,14 @@ export class Effects {
     execution.replyBytesLeft = replyBytesLeft;
     // It might succeed when it runs again.
     if (reply === REPLY_TOO_LONG) throw new ScriptAborted(reply);
-    this.commands.push({
+    const command: SingleCommand = {
       kind: 'single',
       database,
       arguments: commandArguments,
       ...(isRevised && { isRevised }),
-    });
-    this.bytes += replyBytesMax(reply);
+    };
+    this.commands.push(command);
+    this.bytes += countedBytes(command, reply);
     for (const argument of commandArguments) this.bytes += ARGUMENT_BYTES + argument.length;
     if (this.bytes > BYTES_MAX || this.commands.length > REQUEST_ARGUMENTS_MAX)
       throw new ScriptAborted(TOO_MUCH_WRITTEN);

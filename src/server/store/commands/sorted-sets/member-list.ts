@@ -1,10 +1,10 @@
 /** Collects members with their scores for a reply, within the limit on its size. */
 import { type BinaryString, DoubleReply, PairsReply, type Reply } from '../../../../base/resp/reply.js';
-import { FRAME_BYTES } from '../../../../base/resp/reply-size.js';
+import { FRAME_BYTES, scoreBytes } from '../../../../base/resp/reply-size.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
 import type { Execution } from '../execution.js';
 
-/** The score, and the array around the pair. */
+/** The estimate for the score, and the array around the pair. */
 const SCORE_BYTES = 3 * FRAME_BYTES;
 
 export class MemberList {
@@ -25,12 +25,15 @@ export class MemberList {
 
   /** Refuses the command at once if so many members cannot fit. */
   expect(count: number): this {
-    this.budget.expect(this.withScores ? 4 * count : count);
+    const itemsPerPair = this.budget.countsTrueSizes ? 2 : 4;
+    this.budget.expect(this.withScores ? itemsPerPair * count : count);
     return this;
   }
 
   readonly add = (member: BinaryString, score: number): void => {
-    if (this.withScores) this.pairs.push([this.budget.take(member, SCORE_BYTES), new DoubleReply(score)]);
-    else this.members.push(this.budget.take(member));
+    if (this.withScores) {
+      const extraBytes = this.budget.countsTrueSizes ? scoreBytes(score) : SCORE_BYTES;
+      this.pairs.push([this.budget.take(member, extraBytes), new DoubleReply(score)]);
+    } else this.members.push(this.budget.take(member));
   };
 }

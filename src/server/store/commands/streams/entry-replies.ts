@@ -1,6 +1,6 @@
 /** Entries of a stream as replies, within the limit on their size. */
 import { type BinaryString, NULL_ARRAY, type Reply } from '../../../../base/resp/reply.js';
-import { FRAME_BYTES } from '../../../../base/resp/reply-size.js';
+import { FRAME_BYTES, lineBytes } from '../../../../base/resp/reply-size.js';
 import type { ReplyBudget } from '../elements/reply-budget.js';
 import type { Stream } from './stream.js';
 import { formatId, type StreamId } from './stream-id.js';
@@ -8,7 +8,10 @@ import { formatId, type StreamId } from './stream-id.js';
 /** An entry, or with null fields one that was deleted while it was pending. */
 export function entryReply(budget: ReplyBudget, id: StreamId, fields: readonly BinaryString[] | null): Reply {
   for (const field of fields ?? []) budget.take(field);
-  return [budget.take(formatId(id), 2 * FRAME_BYTES), fields ?? NULL_ARRAY];
+  const arraysBytes = budget.countsTrueSizes
+    ? lineBytes(2) + lineBytes(fields?.length ?? -1)
+    : 2 * FRAME_BYTES;
+  return [budget.take(formatId(id), arraysBytes), fields ?? NULL_ARRAY];
 }
 
 /** The entries from position `start` up to but not including `end`. */
