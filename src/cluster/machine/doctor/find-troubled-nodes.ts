@@ -4,6 +4,7 @@ import { identityOf } from '../../../base/process/process-identity.js';
 import { durationText } from '../../../base/text/duration.js';
 import { isLongPause } from '../../../contracts/report/process-report.js';
 import { clusterOption } from '../../api/clusters.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import { describeOtherVersion } from '../../api/upgrade.js';
 import { ensureGateway } from '../../attached/gateway.js';
 import { describeOverlaps } from '../../attached/shared-keys.js';
@@ -89,6 +90,8 @@ function describeNode(
   // What is wrong with a node that is not a member does not matter.
   if (group === undefined || group.trouble === 'stopped' || node.membership !== undefined) return [];
   const { trouble } = group;
+  // A node that has made progress while it was asked is only busy.
+  if (trouble === 'silent' && Date.now() - (node.progressedAtMs ?? 0) < answerTimeoutMs(record)) return [];
   if (trouble === 'crashed' && isBeingChanged(record, node.member.id)) return [];
   if (trouble === 'crashed' && failed.includes(node.member.id)) return [];
   // A pid that now belongs to another program is reported separately.

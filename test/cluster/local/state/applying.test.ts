@@ -1,5 +1,8 @@
-/** What `status` says of a node that has committed entries left to apply. */
+/** How `status` and waits treat a node that has committed entries left to apply. */
 import { expect, it } from 'vitest';
+import { Deadline } from '../../../../src/base/system/poll.js';
+import { NodeProgress } from '../../../../src/cluster/local/state/node-progress.js';
+import type { ObservedNode } from '../../../../src/cluster/local/state/observed-node.js';
 import { summarize } from '../../../../src/cluster/local/state/status.js';
 import { formatStatus } from '../../../../src/ui/cli/clusters/status-text.js';
 import { observed, RECORD } from './observed-shards.js';
@@ -12,4 +15,30 @@ it('status names the node that is applying the log of a shard, and no other', ()
   );
   expect(left).toEqual([['n4', 900]]);
   expect(formatStatus(status, (_, text) => text)).toMatch(/n4 is applying its log \(entry \d+ of \d+\)/);
+});
+
+/** The second in which a wait of three seconds gives up. */
+function secondsWaited(nodesAt: (second: number) => readonly ObservedNode[]): number {
+  let second = 0;
+  const deadline = new Deadline(3000, () => 1000 * second);
+  const progress = new NodeProgress();
+  for (; second < 100 && !deadline.isOver; second += 1) progress.extend(deadline, nodesAt(second));
+  return second;
+}
+
+it('a wait continues while a log is applied, but not for entries that came later', () => {
+  const at = (lastApplied: number, lastLogIndex: number): readonly ObservedNode[] =>
+    observed({ replica: () => ({ lastApplied, lastLogIndex }) });
+  expect(secondsWaited(() => at(5, 1000))).toBe(3);
+  expect(secondsWaited((second) => at(Math.min(second, 30), 1000))).toBe(33);
+  expect(secondsWaited((second) => at(second, second + 1))).toBe(3);
+});
+
+it('a wait continues while a node that does not answer yet makes progress', () => {
+  const atMs = Date.now() + 60_000;
+  expect(
+    secondsWaited((second) =>
+      observed({}).map((node) => ({ ...node, report: null, progressedAtMs: atMs + Math.min(second, 30) })),
+    ),
+  ).toBe(33);
 });

@@ -19,6 +19,7 @@ import {
   type TransportLimits,
   type TransportOptions,
 } from '../../../../src/server/node/peers/transport-options.js';
+import type { GroupRole } from '../../../../src/server/replica/node-replica.js';
 import type { ReplicaMessage } from '../../../../src/server/replica/replica-message.js';
 import { freePort } from '../../../cluster/local/free-ports.js';
 
@@ -38,6 +39,8 @@ export interface TestTransport {
   readonly frames: { from: NodeId; frame: ReplicaMessage }[];
   /** The sender of each incomplete frame, once for each chunk that left it incomplete. */
   readonly partialFrames: NodeId[];
+  /** The roles in all signs of life. */
+  readonly roles: GroupRole[];
   /** `up n2`, `down n2`, and `removed by n2` if n2 reports that this node was removed. */
   readonly changes: string[];
   /** Each log entry: message and fields. */
@@ -66,6 +69,7 @@ export function transportOf(
   if (address === undefined) throw new Error(`no member ${id}`);
   const frames: TestTransport['frames'] = [];
   const partialFrames: NodeId[] = [];
+  const roles: GroupRole[] = [];
   const changes: string[] = [];
   const log: string[] = [];
   const note = (fields: unknown, message?: string): void => {
@@ -83,6 +87,7 @@ export function transportOf(
     handlers: {
       frame: options.frame ?? ((from, frame) => frames.push({ from, frame })),
       partialFrame: (from) => partialFrames.push(from),
+      lifeSign: (_, received) => roles.push(...received),
       peerUp: (peer) => changes.push(`up ${peer}`),
       peerConnected: () => undefined,
       peerDown: (peer) => changes.push(`down ${peer}`),
@@ -93,7 +98,7 @@ export function transportOf(
   transport.setMembers(all, []);
   onTestFinished(() => transport.close());
   const hasLogged = (pattern: RegExp): boolean => log.some((line) => pattern.test(line));
-  return { transport, address, frames, partialFrames, changes, log, hasLogged };
+  return { transport, address, frames, partialFrames, roles, changes, log, hasLogged };
 }
 
 export async function start(

@@ -245,3 +245,24 @@ it.each(SLOWING)('healing a $type delivers the messages it held back, and no oth
   a.transport.faults.set([]);
   expect(requestsOf(a)).toEqual([3]);
 });
+
+it.each(ENDS)(
+  'a sign of life passes only once the link (%s at %s) no longer drops everything',
+  async (direction) => {
+    const [a, b] = await pair();
+    const arrives = (groupId: number): Promise<void> =>
+      until('a sign', () => {
+        a.transport.sendLifeSign([{ groupId, leads: true }]);
+        return b.roles.some((role) => role.groupId === groupId && role.leads);
+      });
+    await arrives(1);
+    const { faults } = (direction === 'out' ? a : b).transport;
+    faults.set([linkFault(direction, direction === 'out' ? 'n2' : 'n1', { type: 'drop', probability: 1 })]);
+    const consulted = vi.spyOn(faults, 'on');
+    a.transport.sendLifeSign([{ groupId: 2, leads: true }]);
+    await until('the sign to reach the fault', () => consulted.mock.calls.length > 0);
+    faults.set([]);
+    await arrives(65);
+    expect(b.roles.map(({ groupId }) => groupId)).not.toContain(2);
+  },
+);
