@@ -72,7 +72,7 @@ describe.skipIf(!hasEtcd)('large answers of etcd (needs etcd)', () => {
       .toContain('blocked_clients:1');
     await call('FLUSHALL');
     await call('RPUSH', 'queue', 'job');
-    await expect.poll(() => JSON.stringify(pushes), { timeout: 15_000 }).toContain('small:0:0');
+    await expect.poll(() => JSON.stringify(pushes), { timeout: ANSWER_MS_MAX }).toContain('small:0:0');
     expect(await popped).toEqual(['queue', 'job']);
   });
 });

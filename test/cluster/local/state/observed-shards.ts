@@ -49,6 +49,7 @@ export function observed({
     const report = {
       ...groupReport(id, IDS),
       ...{ engine: 'raft', id, peers, faults: [], recovering: null, conclaveVersion: packageVersion() },
+      snapshotsSent: [],
       sharding: { ...SHARDING, placementVersion: 1, holders: HOLDERS, held },
     };
     return { member, process: 'running', identity: null, report: report as unknown as NodeReport };
