@@ -7,12 +7,14 @@ import { describedCommand } from '../../src/base/resp/catalog/catalog.js';
 import { commandTable } from '../../src/server/store/commands/command-table.js';
 import { CASES, type Case, commandOf } from './complexity/cases.js';
 import { SizedStore } from './complexity/sized-store.js';
-import { alternately, BenchmarkCluster, median, timed } from './harness.js';
+import { alternately, BenchmarkCluster, timed } from './harness.js';
 
 const SIZE = 2000;
 const FACTOR = 10;
 /** Allows for logarithms and the processor's caches. The next higher complexity would cost `FACTOR` times as much. */
 const TOLERANCE = 3;
+/** A long reply or result also survives garbage collections, which a short one does not. */
+const GROWING_TOLERANCE = 5;
 const APPENDS = 1000;
 /** So that waiting for disks does not hide what the commands cost. */
 const PIPELINE = 50;
@@ -39,16 +41,17 @@ function report(what: string, smallMs: number, largeMs: number, ratioMax: number
   } else if (isShown) console.log(`${what}: ${figures}`);
 }
 
+/** The fastest round counts, because garbage collection and the compiler only add time. */
 function measure({ exponent, text }: Case, isInScript: boolean): void {
-  const rounds = Array.from({ length: exponent === 0 ? 51 : 7 }, () => ({
+  const rounds = Array.from({ length: exponent === 0 ? 31 : 7 }, () => ({
     smallMs: small.time(text, isInScript),
     largeMs: large.time(text, isInScript),
   }));
   report(
     isInScript ? `${text} (in a script)` : text,
-    median(rounds.map(({ smallMs }) => smallMs)),
-    median(rounds.map(({ largeMs }) => largeMs)),
-    TOLERANCE * FACTOR ** exponent,
+    Math.min(...rounds.map(({ smallMs }) => smallMs)),
+    Math.min(...rounds.map(({ largeMs }) => largeMs)),
+    exponent === 0 ? TOLERANCE : GROWING_TOLERANCE * FACTOR ** exponent,
     chosen.length > 0,
   );
 }

@@ -9,7 +9,7 @@ import { UNTIMED } from '../../server/replica/scripts/script-cluster.js';
 import { Machine, START_MS } from '../../server/store/machine.js';
 import { requestsIn } from './cases.js';
 
-const STRING_BYTES_PER_ELEMENT = 100;
+const STRING_BYTES_PER_ELEMENT = 500;
 const VALUES = ['string', 'line', 'counter', 'hash', 'list', 'set', 'zset', 'words', 'stream'];
 const FILLING = [
   'MSET <key# v>; HSET hash <m# #>; RPUSH list <m#>; SADD set <m#>; ZADD zset <# m#>; ZADD words <0 m#>',
@@ -49,8 +49,8 @@ export class SizedStore {
     this.send(isInScript ? ['EVAL', 'return redis.call(unpack(ARGV))', '0', ...measured] : measured);
     const elapsedMs = performance.now() - startedMs;
     const { system, user } = process.cpuUsage(usage);
-    // Elapsed time includes other processes, and processor time includes other threads.
-    return Math.min(elapsedMs, (system + user) / 1000);
+    // Elapsed time includes other processes, and processor time includes other threads, or is zero if its clock is coarse.
+    return Math.min(elapsedMs, (system + user) / 1000 || elapsedMs);
   }
 
   private send(request: string[]): void {
