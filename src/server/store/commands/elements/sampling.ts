@@ -29,6 +29,9 @@ export function sampleArguments([, , text = '', ...rest]: readonly BinaryString[
   return { count: Number(count), withValues };
 }
 
+/** A sample is dense if it has at least one of this many elements. */
+const DENSE_SAMPLE_RATIO = 16;
+
 export function randomRank(execution: Execution, size: number): number {
   countStep();
   return Math.floor(execution.random() * size);
@@ -43,6 +46,7 @@ export function sampleRanks(execution: Execution, size: number, count: number): 
   new ReplyBudget(execution).expect(length);
   if (count < 0) return Array.from({ length }, () => randomRank(execution, size));
   if (length === size) return Array.from({ length }, (_, rank) => rank);
+  if (length * DENSE_SAMPLE_RATIO >= size) return denseSample(execution, size, length);
   // Floyd's algorithm draws once for each result.
   const chosen = new Set<number>();
   for (let last = size - length; last < size; last += 1) {
@@ -50,4 +54,19 @@ export function sampleRanks(execution: Execution, size: number, count: number): 
     chosen.add(chosen.has(rank) ? last : rank);
   }
   return Array.from(Uint32Array.from(chosen).sort());
+}
+
+/** The same draws and the same result, without sorting: a node could send no sign of life while it sorts a million ranks. */
+function denseSample(execution: Execution, size: number, length: number): number[] {
+  const isChosen = new Uint8Array(size);
+  for (let last = size - length; last < size; last += 1) {
+    const rank = randomRank(execution, last + 1);
+    isChosen[isChosen[rank] === 1 ? last : rank] = 1;
+  }
+  const ranks: number[] = [];
+  for (let rank = 0; rank < size; rank += 1) {
+    countStep();
+    if (isChosen[rank] === 1) ranks.push(rank);
+  }
+  return ranks;
 }
