@@ -45,6 +45,8 @@ export class ChangeWatch implements ChangeFeed {
     private readonly host: Pick<Host, 'log' | 'nowMs' | 'wallMs'>,
     /** Null if the next stream starts at the present. */
     private position: Position | null = null,
+    /** Otherwise an expiry is reported as a deletion. To tell them apart, etcd has to read the previous value for each event. */
+    private readonly reportsExpiry: boolean = false,
   ) {}
 
   get isLive(): boolean {
@@ -105,8 +107,13 @@ export class ChangeWatch implements ChangeFeed {
     this.position = { revision, raftTerm: present.raftTerm };
     this.deadlineMs = this.host.nowMs() + OPEN_MS_MAX;
     // It does not ask for fragments: etcd measures a fragment again after each event that it adds (`sendFragments`), which takes
-    // minutes if one revision deletes tens of thousands of keys.
-    const create = { ...this.names.all, startRevision: revision + 1, previous: true, progressNotify: true };
+    // quadratic time if one revision deletes many keys.
+    const create = {
+      ...this.names.all,
+      startRevision: revision + 1,
+      previous: this.reportsExpiry,
+      progressNotify: true,
+    };
     this.stream = this.client.stream(
       METHODS.watch,
       { create },

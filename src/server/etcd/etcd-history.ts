@@ -14,6 +14,9 @@ import { decodeOverwritten, OVERWRITTEN_NAME } from './keys/overwritten.js';
 import { piecesOf, resultOf } from './reads/range-pages.js';
 
 const consistency = 'linearizable';
+const STALL_MS = 1000;
+/** A stream also seems to be behind if other programs write outside the prefix. */
+const REMEDIES_MAX = 3;
 
 export class EtcdHistory implements ChangeHistory {
   /** What each reading does regularly. */
@@ -47,7 +50,8 @@ export class EtcdHistory implements ChangeHistory {
     // Some versions of etcd leave out the deletions of the revision at which they have compacted (etcd #18089).
     const start = after < this.present.revision ? Math.max(after - 1, 0) : after;
     const position = { revision: start, raftTerm: this.present.term };
-    const watch = new ChangeWatch(this.client, this.parts.names, this.host, position);
+    const watch = new ChangeWatch(this.client, this.parts.names, this.host, position, true);
+    const checkStall = this.stallWatchdog(watch);
     let reached = after;
     const report = (revision: number, changes: readonly Change[]): void => {
       if (revision <= reached || !this.ticks.has(tick)) return;
@@ -56,6 +60,7 @@ export class EtcdHistory implements ChangeHistory {
     };
     const tick = (): void => {
       watch.tick();
+      checkStall();
       if (watch.isLive) report(watch.reachedRevision, []);
     };
     const end = (): void => {
@@ -88,6 +93,25 @@ export class EtcdHistory implements ChangeHistory {
   /** Call it regularly. */
   tick(): void {
     for (const tick of this.ticks) tick();
+  }
+
+  /**
+   * After a revision with many changes, etcd 3.4 keeps a buffer of that size and copies it for each previous value that it reads
+   * (`bucketBuffer.Copy`), which stalls a stream for minutes. It drops the buffer once it saves something that changes no key
+   * (`txBuffer.reset`), such as an empty lease. Call the returned function regularly.
+   */
+  private stallWatchdog(watch: ChangeWatch): () => void {
+    const ignore = (): void => undefined;
+    let stall = { revision: -1, sinceMs: 0, remedies: 0 };
+    return () => {
+      const nowMs = this.host.nowMs();
+      const revision = watch.reachedRevision;
+      if (!watch.isLive || revision !== stall.revision || revision >= this.present.revision)
+        stall = { revision, sinceMs: nowMs, remedies: 0 };
+      if (stall.remedies >= REMEDIES_MAX || nowMs - stall.sinceMs < STALL_MS * 4 ** stall.remedies) return;
+      stall.remedies += 1;
+      this.client.call(METHODS.leaseGrant, { ttlSeconds: 1 }, { timeoutMs: this.timeoutMs }, ignore, ignore);
+    };
   }
 
   /** Names first, then their values in narrow ranges: see `EtcdCopy`. */

@@ -1,4 +1,5 @@
 /** Changes that etcd sends in one answer of many megabytes reach watchers and disturb no subscriber. */
+import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { PushReply, type Reply } from '../../../src/base/resp/reply.js';
 import { followCommand } from '../../../src/cluster/client/follow-command.js';
@@ -64,9 +65,9 @@ describe.skipIf(!hasEtcd)('large answers of etcd (needs etcd)', () => {
         ...Array.from({ length: 100 }, (_, at) => [`small:${batch}:${at}`, 'v'.repeat(30)]).flat(),
       );
     const pushes = await follow('changes', 'CHANGES', 'FOLLOW', 'KEY', 'small:0:0');
-    const worker = await connectTo(cluster.nodes[0] as EtcdNode);
-    onTestFinished(() => worker.close());
-    const popped = worker.call(['BLPOP', 'queue', '0'], ANSWER_MS_MAX);
+    const worker = new Redis(writer.address.clientPort, writer.address.host);
+    onTestFinished(() => worker.disconnect());
+    const popped = worker.blpop('queue', 0);
     await expect
       .poll(async () => JSON.stringify(await call('INFO', 'clients')))
       .toContain('blocked_clients:1');
