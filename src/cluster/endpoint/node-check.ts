@@ -34,6 +34,8 @@ export class NodeCheck {
   /** With shards: how many slots the node could serve at its last check. */
   slots = 0;
   private connection: NodeConnection | null = null;
+  /** No check has ended yet. */
+  isFirst = true;
   private isRunning = false;
   private isWanted = false;
   private isClosed = false;
@@ -57,6 +59,7 @@ export class NodeCheck {
         this.slots = 0;
         this.connection?.close();
       });
+      this.isFirst = false;
     }
     this.isRunning = false;
     if (this.isClosed) this.close();

@@ -15,6 +15,8 @@ const DOUBT_MS_MIN = 900;
 const MISSES_MAX = 3;
 /** How long a new connection waits for the preferred node once another one could serve it. */
 const PREFERENCE_MS = 50;
+/** The first check of a node is slow. Without this wait, the first client would get the quickest node, and all others the preferred one. */
+const FIRST_CHECK_MS = 500;
 
 export interface Route {
   readonly check: NodeCheck;
@@ -84,6 +86,7 @@ export class Router {
     for (;;) {
       await once(this.news, 'news');
       const routes = this.byPreference().filter((route) => !refused.has(route));
+      if (routes.some(({ check }) => check.isFirst && ageMs(check.doubtedMs) < FIRST_CHECK_MS)) continue;
       const serving = routes.find(({ check }) => check.servedMs >= sinceMs);
       const preferred = routes.find(({ check }) => ageMs(check.doubtedMs) < TICK_MS);
       if (serving !== undefined) {
