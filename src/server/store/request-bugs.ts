@@ -1,6 +1,10 @@
 /**
  * What a client gets if a bug strikes its request but leaves the replicated state intact. Stopping the node would be worse than the
  * bug: the request is tried on the next node, or is in the log of all of them.
+ *
+ * This covers reads, also in the log or in a script, and writes under Paxos and etcd, which replicate only their result. A write
+ * that fails while Raft applies it may be half done, so it does stop the node. In the simulator, each of these bugs fails the
+ * run.
  */
 
 import { errorMessage } from '../../base/errors/user-error.js';

@@ -1,6 +1,9 @@
 /**
  * The trace of one command: selects the steps that it caused from everything the nodes reported, sorted by
  * time.
+ *
+ * Steps are connected by shard, log index, ballot and request number, never by the text of a command, which another client may
+ * send too.
  */
 
 import type { NodeId } from '../../../protocols/consensus/types.js';

@@ -1,6 +1,8 @@
 /**
  * Serves the waiters of a node in rounds, one at a time. A round reads what the changed keys have, and then runs the commands of as
  * many waiters as will get something, in their order. Waiting itself writes nothing, so a failover leaves no outcome unknown.
+ *
+ * A waiter whose command found nothing, or certainly did nothing, keeps its place. Any other reply goes to its client.
  */
 
 import { type BinaryString, ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';

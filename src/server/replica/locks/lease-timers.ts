@@ -5,6 +5,9 @@
  * A node that starts to measure, such as a new leader, gives the leases that it inherits all the time that their records
  * have left. If that happened again and again, they would never end. So it writes down what is left of them, at
  * intervals that double, until they are renewed.
+ *
+ * No command on a lock compares times. Each renewal leaves a random _stamp_ in the record. When a lease has run out, the node
+ * proposes to end it only if it still has that stamp, so a renewal that enters the log first wins.
  */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { LockCommand } from '../../store/locks/handlers.js';

@@ -1,6 +1,13 @@
 /**
  * Keeps the log short: writes a snapshot of the machine when the log has grown, and installs snapshots from
  * the leader.
+ *
+ * A snapshot is due when the log has grown by 64 MiB, or by the size of the last snapshot if that is larger. With shards,
+ * `log-trimmer.ts` decides instead.
+ *
+ * A restart applies the log again, so a log that is slow to apply makes the restart slow. A snapshot is therefore also due once
+ * the new entries have taken about two seconds to apply, for each 64 MiB of the threshold. This second rule applies only after
+ * the log has grown by an eighth of the threshold.
  */
 
 import type { ErrorReply } from '../../../base/resp/reply.js';
@@ -24,7 +31,6 @@ import type { SharedMachine } from './shared-machine.js';
 const ROOM_RETRY_MS = 1000;
 /** How long a requested snapshot waits for entries to be applied, and for a snapshot that is being written. */
 const READY_MS_MAX = 2000;
-/** A restart applies the log again, so a log that is slow to apply counts like a long one: 64 MiB like two seconds. */
 const LOG_BYTES_PER_APPLY_MS = 32 * 1024;
 const APPLY_THRESHOLD_MS_MIN = 2000;
 /** On an overloaded machine every log is slow, and one snapshot after another would only add to the load. */

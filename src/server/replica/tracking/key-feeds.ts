@@ -1,6 +1,9 @@
 /**
  * The changes of all keys, as the caches of clients need them: from the engine's feed, or from a stream for each shard. A node that is
  * cut off gets no changes and would not notice, so each feed counts only while reads confirm that it is current.
+ *
+ * A feed must therefore come from where those reads are answered: this node's replica, the leader of the shard, or the same
+ * member of etcd.
  */
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { shardOfKey } from '../../../contracts/shards/slots.js';

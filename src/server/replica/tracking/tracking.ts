@@ -1,6 +1,10 @@
 /**
  * Tells the clients of a node which keys they must drop from their caches. The rule: after the reply to a read, its client gets an
  * invalidation for any change that the reply may not show. One too many does no harm, so each doubt is decided that way.
+ *
+ * Nothing about this is replicated. The node notes the keys of a request before it starts. If one of them changes before the
+ * reply is known, an invalidation follows the reply. An invalidation takes its place behind the replies that are known, and ahead
+ * of requests that still run or block.
  */
 import { type BinaryString, ErrorReply, isError, NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
 import { countStep } from '../../../base/work/work-meter.js';

@@ -1,6 +1,8 @@
 /**
  * One write-ahead log for all Raft groups of a node, so that a turn costs one sync however many of them write. It is an ordinary
  * log whose entries carry theirs (`parts.ts`), so torn writes, damage and a full disk are handled as without shards.
+ *
+ * Each entry carries what all groups appended in one turn, so a damaged end puts every group into recovery.
  */
 import { newConfiguration } from '../../../protocols/consensus/configuration.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';

@@ -1,4 +1,9 @@
-/** The way from this node to one shard, and this node's end of the ways from the others. */
+/**
+ * The way from this node to one shard, and this node's end of the ways from the others.
+ *
+ * A node without a replica has no log in which to look for a forwarded write. So if the leader is lost, the write gets
+ * `UNKNOWNOUTCOME`.
+ */
 
 import { REPLY_BYTES_MAX } from '../../../../base/resp/limits.js';
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';

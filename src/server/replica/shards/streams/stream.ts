@@ -1,6 +1,9 @@
 /**
  * A stream brings what a replica of a shard reports to a reader on any node. It outlives its source: if that fails, loses the
  * shard, or a message is lost, the stream opens again on another replica.
+ *
+ * Its messages are numbered and confirmed, so a loss shows. After the stream has opened again, blocked clients and locks read
+ * their keys again, and a watcher continues at its next revision.
  */
 import type { Reply } from '../../../../base/resp/reply.js';
 

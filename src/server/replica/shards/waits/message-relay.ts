@@ -1,6 +1,9 @@
 /**
  * Publishes in the metadata group what scripts and transactions have published in a shard. One batch is under way at a time,
  * which keeps the order. It is sent again only if it certainly did nothing, so a message may be lost but is never repeated.
+ *
+ * Only the process that appended an entry passes its messages on, when it applies that entry. So a failover or a restart repeats
+ * none.
  */
 import { ErrorReply, isError, type Reply } from '../../../../base/resp/reply.js';
 import type { SingleCommand } from '../../../store/command.js';
