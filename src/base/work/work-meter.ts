@@ -16,13 +16,13 @@ export function onProgress(next: (() => void) | null): void {
   listener = next;
 }
 
-/** Call this for each small unit of work, such as an element. */
-export function countStep(): void {
-  stepsLeft -= 1;
+/** Call this for each small unit of work, such as an element, or for several at once. */
+export function countStep(steps = 1): void {
+  stepsLeft -= steps;
   if (stepsLeft <= 0) reportProgress();
 }
 
-/** Call this for each unit of work that may take milliseconds, such as a command. */
+/** Call this for each unit of work that may take milliseconds, such as a piece of a long reply. */
 export function reportProgress(): void {
   stepsLeft = STEPS_PER_REPORT;
   listener?.();

@@ -3,7 +3,7 @@
 import type { CommandDescription, NameIn } from '../../../base/resp/catalog/description.js';
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
-import { countStep, reportProgress } from '../../../base/work/work-meter.js';
+import { countStep } from '../../../base/work/work-meter.js';
 import type { Collection, ReadonlyCollection } from '../collections/collection.js';
 import type { SingleCommand } from '../command.js';
 import { NO_INTERPRETER, WRONG_TYPE } from '../errors.js';
@@ -22,6 +22,9 @@ import type { Keyspace } from '../keyspace/keyspace.js';
 import { SingleRecord } from '../keyspace/single-record.js';
 import { StoredKeys } from '../keyspace/stored-keys.js';
 import { refuse } from '../refusal.js';
+
+/** A command may take a millisecond without a step of its own, but most take less time than a report of progress. */
+const COMMAND_STEPS = 16;
 
 const NO_DATABASES = new ErrorReply(
   'NOTSUPPORTED on this engine, a command on a whole database cannot be combined with others',
@@ -76,7 +79,7 @@ export class Execution {
 
   /** Call it before each command that is not part of a script. */
   prepare({ database, isOnReplica, isRevised }: SingleCommand): void {
-    reportProgress();
+    countStep(COMMAND_STEPS);
     this.databaseNumber = database;
     this.isRevised = isRevised === true;
     this.isOnReplica = isOnReplica === true;

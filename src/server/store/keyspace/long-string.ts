@@ -2,8 +2,10 @@
  * A long string whose content never changes. A write makes another one, which shares all pages that it did not touch. So
  * snapshots, scripts, paused reads and the history for watchers keep the value that they saw, without a copy.
  */
+
 import { copyBytes } from '../../../base/bytes/copy-bytes.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { countStep } from '../../../base/work/work-meter.js';
 import { type ByteRange, copyRange } from './key-bytes.js';
 
 export const STRING_PAGE_BYTES = 4096;
@@ -37,6 +39,7 @@ export class LongString {
   ) {}
 
   static copyOf(value: BinaryString | ByteRange): LongString {
+    countStep(pagesIn(value.length));
     const bytes = Buffer.allocUnsafeSlow(value.length);
     if (typeof value === 'string') bytes.write(value, 0, value.length, 'latin1');
     else copyRange(value, bytes, 0);
@@ -62,6 +65,7 @@ export class LongString {
   slice(start: number, end: number = this.length): BinaryString {
     const length = Math.min(end, this.length) - start;
     if (length <= 0) return '';
+    countStep(pagesIn(length));
     if (!Array.isArray(this.root)) return this.root.toString('latin1', start, start + length);
     return this.copyOut(start, Buffer.allocUnsafe(length)).toString('latin1');
   }
@@ -79,6 +83,7 @@ export class LongString {
 
   /** Fills `target` with the bytes from `start` on, and with zeros after the end. Returns it. */
   copyOut(start: number, target: Buffer): Buffer {
+    countStep(pagesIn(target.length));
     copyTree(this.root, TOP_SPAN, start, target.fill(0));
     return target;
   }
@@ -90,6 +95,10 @@ export class LongString {
     const replacedBytes = Math.min(pages.size * STRING_PAGE_BYTES, this.length) + pages.size * PATH_BYTES;
     return new LongString(root, length, { id: this.id, replacedBytes });
   }
+}
+
+function pagesIn(bytes: number): number {
+  return Math.ceil(bytes / STRING_PAGE_BYTES);
 }
 
 /** `span` is what each child covers. `start` is where the target begins within the tree, and negative if it begins earlier. */

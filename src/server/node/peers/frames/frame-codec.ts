@@ -241,7 +241,7 @@ function readGroupMessage(kind: number, reader: PayloadReader): GroupMessage {
     case ORDERED_FORWARD:
     case ORDERED_FORWARD_BATCH: {
       const order = { incarnation: readRequestId(reader), firstOpen: readRequestId(reader) };
-      return { ...readForward(reader, kind === ORDERED_FORWARD_BATCH), order };
+      return Object.assign(readForward(reader, kind === ORDERED_FORWARD_BATCH), { order });
     }
     case FORWARD_GAP: {
       const gap = {

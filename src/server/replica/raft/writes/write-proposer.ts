@@ -158,7 +158,7 @@ export class WriteProposer {
   tick(): void {
     this.commitIsDue();
     this.scripts.tick();
-    if (this.leads(this.core.term)) this.reordering.tick(this.parts.host.nowMs());
+    if (this.leads(this.core.term)) this.reordering.tick(timeoutClockMs(this.parts.host));
     else this.reordering.release();
   }
 
