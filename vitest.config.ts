@@ -1,7 +1,13 @@
+import { randomInt } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './test/longest-first.js';
 import { NATIVE_SOURCES, nativeSources } from './test/native-sources.js';
+import { RunReporter } from './test/run-reporter.js';
+import { IS_CAMPAIGN, TEST_SEED } from './test/seed.js';
+
+const SEED = IS_CAMPAIGN && !process.env.TEST_SEED ? randomInt(2 ** 31) : TEST_SEED;
 
 /**
  * Shared by all projects, so that they run in parallel. Limited by the number of available ports. One more
@@ -13,6 +19,7 @@ const MAX_WORKERS = Math.min(availableParallelism() + 1, 16);
 const COMMON = {
   // Loading the product again for each file would take longer than many tests.
   isolate: false,
+  env: { TEST_SEED: String(SEED) },
   server: { deps: { external: [NATIVE_SOURCES] } },
   setupFiles: ['test/setup.ts'],
   expect: { poll: { timeout: 30_000, interval: 20 } },
@@ -26,18 +33,27 @@ const COMMON = {
  */
 const LONG = 'test/**/*.long.test.ts';
 
-/** Long tests that repeat one trial many times, or in many set-ups. Together they would take CI past 40 minutes, so it runs them on request. */
-const CAMPAIGNS = [
+/** Long tests that repeat one trial many times, or in many set-ups. They run only in the campaigns. */
+const CAMPAIGNS_ONLY = [
   'test/commands/move.long.test.ts',
   'test/commands/torture-shards.long.test.ts',
   'test/process/operations/every-step.long.test.ts',
-  'test/process/kill-rounds*.long.test.ts',
-  'test/process/redis-suite.long.test.ts',
+  'test/process/kill-rounds-paxos.long.test.ts',
   'test/protocols/paxos/member-chaos.long.test.ts',
   'test/server/etcd/faults.long.test.ts',
   'test/server/etcd/topology.long.test.ts',
   'test/verify/torture/bugs/planted-bugs.long.test.ts',
 ];
+
+/** The campaigns also repeat every test that depends on the seed, itself or through one of these helpers. */
+const SEEDED_IMPORT = /from '(fast-check|.*\/(seed|kill-in-rounds|member-chaos|random-runs)\.js)'/;
+
+function seededTests(): string[] {
+  return readdirSync('test', { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.test.ts') && !file.includes('node_modules'))
+    .map((file) => `test/${file}`)
+    .filter((file) => SEEDED_IMPORT.test(readFileSync(file, 'utf8')));
+}
 
 /**
  * The size of batches, and whether heartbeats are on time, depend on the processor time that nodes get. So these long tests run
@@ -60,12 +76,13 @@ const INSTALLED = '**/node_modules/**';
 const SHORT = ['test/**/*.test.ts', 'examples/**/*.test.js'];
 
 /**
- * `npm test` runs `short`, and `npm run test:long` runs the others. Tests start real nodes and commands, so all
- * need `npm run build` first.
+ * `npm test` runs `short`, `npm run test:long` runs `long` and `alone`, and `npm run test:campaigns` the rest. Tests start real
+ * nodes and commands, so all need `npm run build` first.
  */
 export default defineConfig({
   test: {
     maxWorkers: MAX_WORKERS,
+    reporters: ['default', new RunReporter(`${IS_CAMPAIGN ? 'TEST_CAMPAIGN=1 ' : ''}TEST_SEED=${SEED}`)],
     sequence: { sequencer: LongestFirst },
     // Covers only this process, not the nodes and commands that tests start.
     coverage: { include: ['src/**'], reporter: ['text-summary', 'html'] },
@@ -73,9 +90,16 @@ export default defineConfig({
       { plugins, test: { ...COMMON, name: 'short', include: SHORT, exclude: [LONG, INSTALLED] } },
       {
         plugins,
-        test: { ...COMMON, name: 'long', include: [LONG], exclude: [...ALONE, INSTALLED, ...CAMPAIGNS] },
+        test: { ...COMMON, name: 'long', include: [LONG], exclude: [...ALONE, INSTALLED, ...CAMPAIGNS_ONLY] },
       },
-      { plugins, test: { ...COMMON, name: 'campaigns', include: CAMPAIGNS } },
+      {
+        plugins,
+        test: {
+          ...COMMON,
+          name: 'campaigns',
+          include: [...CAMPAIGNS_ONLY, ...(IS_CAMPAIGN ? seededTests() : [])],
+        },
+      },
       {
         plugins,
         test: {

@@ -15,22 +15,16 @@ concurrency:
 jobs:
   linux:
     name: All checks and tests, Node ${{ matrix.node }}
-    runs-on: ubuntu-latest
-    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24, 26]
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v5
-        with:
-          node-version: ${{ matrix.node }}
-      # It installs Debian packages, and some tests mount file systems or switch users.
-      - run: sudo env "PATH=$PATH" .ci/run
+        node: ["20", "22", "24", "26"]
+    uses: ./.github/workflows/debian.yml
+    with:
+      script: .ci/run
+      node: ${{ matrix.node }}
 
+  # macOS is not a tested platform yet, so a failure there does not block a change.
   macos:
     name: Tests on macOS
     runs-on: macos-latest

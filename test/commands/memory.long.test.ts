@@ -64,7 +64,7 @@ test('doctor recognizes what Node.js prints when its heap is full', async () => 
 });
 
 test.skipIf(countMemoryKills() === undefined)(
-  'doctor notices that the kernel has killed for memory',
+  'doctor notices that the kernel has killed for memory (needs the kernel to count that)',
   async () => {
     await crash();
     const recorded = readNodeProcess(conclave.home, 'default', 'n1') as RecordedProcess;

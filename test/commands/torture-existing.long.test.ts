@@ -21,7 +21,7 @@ test('a running cluster keeps its data and its own faults, and gets all nodes ba
   await conclave.output('up', '--nodes', '3');
   await conclave.output('put', 'mine', '1');
   await conclave.output('fault', 'delay', '1ms', '--from', 'n1');
-  const options = ['--existing', '--time', '1s', '--schedule', schedule, '--json'];
+  const options = ['--existing', '--seed', '1', '--time', '1s', '--schedule', schedule, '--json'];
   const { stdout } = await conclave.start(['torture', ...options]).outcome;
   expect(JSON.parse(stdout)).toMatchObject({ runs: [{ verdict: 'Ok' }] });
   const { nodes } = (await conclave.json('status')) as ClusterStatus;
@@ -37,7 +37,7 @@ test('a node whose port was taken by another program makes the verdict unknown, 
   const schedule = join(conclave.home.folder, 'schedule.txt');
   writeFileSync(schedule, '0s kill n2\n');
   await conclave.output('up', '--nodes', '3');
-  const options = ['--existing', '--time', '6s', '--schedule', schedule, '--json'];
+  const options = ['--existing', '--seed', '1', '--time', '6s', '--schedule', schedule, '--json'];
   const { outcome } = conclave.start(['torture', ...options]);
   const port = await eventually(async () => {
     const { nodes } = (await conclave.json('status')) as ClusterStatus;

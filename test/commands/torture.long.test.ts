@@ -23,7 +23,7 @@ async function torture(...args: string[]): Promise<{ readonly runs: readonly Run
 
 /** Starts a long run, and returns once it has recorded operations. */
 async function startedRun(): Promise<ReturnType<Conclave['start']> & { readonly folder: string }> {
-  const options = ['--nodes', '3', '--time', '10m', '--faults', 'pause', '--json'];
+  const options = ['--nodes', '3', '--seed', '1', '--time', '10m', '--faults', 'pause', '--json'];
   const started = conclave.start(['torture', ...options]);
   const latest = join(conclave.home.folder, 'runs/latest');
   await eventually(() => expect(readFileSync(join(latest, HISTORY_FILE), 'utf8')).toContain('"ok"'));

@@ -39,9 +39,8 @@ describe.for(ENGINE_NAMES)('%s', (engine) => {
     expect(await conclave.output('get', 'a')).toBe('1');
   });
 
-  test.runIf(hasOwnData)(
-    'healing fixes an isolated cluster, and failed writes were not applied',
-    async () => {
+  if (hasOwnData)
+    test('healing fixes an isolated cluster, and failed writes were not applied', async () => {
       await conclave.output('up', '--engine', engine);
       await conclave.output('put', 'a', '1');
       for (const id of ['n1', 'n2', 'n3']) await isolate(id);
@@ -59,8 +58,7 @@ describe.for(ENGINE_NAMES)('%s', (engine) => {
       for (const id of ['n1', 'n2', 'n3']) await conclave.output('exec', '--at', id, '--', 'FAULT', 'HEAL');
       await conclave.output('wait', '--for', 'healthy');
       expect(await conclave.output('get', 'a')).toBe('1');
-    },
-  );
+    });
 
   test('starting nodes fixes a crashed cluster, and errors name single nodes', async () => {
     await conclave.output('up', '--engine', engine);

@@ -1,13 +1,12 @@
 /** Repeatedly kills and restarts nodes under load. No acknowledged write may be lost. */
 
-import { relative } from 'node:path';
 import { expect } from 'vitest';
 import { Generator } from '../protocols/raft/generator.js';
-import { TEST_SEED } from '../seed.js';
+import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
 import { Cluster } from './cluster.js';
 import { Load } from './load.js';
 
-export const ROUNDS = 30;
+export const ROUNDS = IS_CAMPAIGN ? 30 : 3;
 export const ROUNDS_MS_MAX = 1_200_000;
 /** How many acknowledged writes each half of a round waits for. */
 const PROGRESS = 20;
@@ -44,10 +43,7 @@ export async function killPaxosNodes({
 
 /** Returns the stopped load with its record of acknowledged writes. */
 async function killInRounds(cluster: Cluster, { rounds, victimsMax, first }: Rounds): Promise<Load> {
-  const seed = TEST_SEED;
-  const file = relative(process.cwd(), expect.getState().testPath ?? '');
-  console.log(`seed ${seed}; replay: TEST_SEED=${seed} npx vitest run ${file}`);
-  const generator = new Generator(seed);
+  const generator = new Generator(TEST_SEED);
   const load = new Load(cluster);
   let victim = first ?? generator.pick(cluster.ids);
   for (let round = 0; round < rounds; round += 1) {

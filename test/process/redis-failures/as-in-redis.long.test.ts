@@ -144,19 +144,20 @@ for (const { features, flags, name, nodes } of SETUPS) {
         expect(await (await open(port)).call('INFO stats')).toContain('evicted_keys:253\r');
     });
 
-    it.runIf(hasOwnLog)('evict sends the event evicted', async () => {
-      const [client, subscriber] = [
-        await open(cluster.backend.endpointPort!),
-        await open(cluster.backend.endpointPort!),
-      ];
-      await client.ask('SET gone:1 1 EX 1000', 'RPUSH gone:2 1', 'CONFIG SET notify-keyspace-events Ege');
-      await subscriber.call('PSUBSCRIBE __keyevent@0__:*');
-      await begin('evict --all --key gone:*');
-      expect((await subscriber.next(2)).map(String).sort()).toEqual(
-        [1, 2].map((number) => `pmessage,__keyevent@0__:*,__keyevent@0__:evicted,gone:${number}`),
-      );
-      await client.call(['CONFIG', 'SET', 'notify-keyspace-events', '']);
-    });
+    if (hasOwnLog)
+      it('evict sends the event evicted', async () => {
+        const [client, subscriber] = [
+          await open(cluster.backend.endpointPort!),
+          await open(cluster.backend.endpointPort!),
+        ];
+        await client.ask('SET gone:1 1 EX 1000', 'RPUSH gone:2 1', 'CONFIG SET notify-keyspace-events Ege');
+        await subscriber.call('PSUBSCRIBE __keyevent@0__:*');
+        await begin('evict --all --key gone:*');
+        expect((await subscriber.next(2)).map(String).sort()).toEqual(
+          [1, 2].map((number) => `pmessage,__keyevent@0__:*,__keyevent@0__:evicted,gone:${number}`),
+        );
+        await client.call(['CONFIG', 'SET', 'notify-keyspace-events', '']);
+      });
 
     it('counts hits and misses as Redis does', async () => {
       const requests = [...LOOKUPS, ...(hasOwnLog ? UNCLEAR_LOOKUPS : [])];
@@ -231,29 +232,30 @@ for (const { features, flags, name, nodes } of SETUPS) {
       ]);
     });
 
-    it.runIf(name === 'Raft')('loading refuses the commands that a loading Redis refuses', async () => {
-      const slowly = ['--key-load-delay', '10000', '--loading-process-events-interval-bytes', '1024'];
-      const port = await startServer('--enable-debug-command', 'yes', '--rdbcompression', 'no', ...slowly);
-      const [control, ofRedis, ofNode] = [
-        await open(port),
-        await open(port),
-        await open(cluster.backend.endpointPort!),
-      ];
-      for (const client of [ofRedis, ofNode]) await client.ask('MULTI', 'GET a');
-      control.send('DEBUG POPULATE 10000 key 1100', 'DEBUG RELOAD');
-      const watcher = await open(port);
-      await expect
-        .poll(() => watcher.call('INFO persistence'), { timeout: TIMEOUT_MS })
-        .toMatch(/^loading:1/m);
-      await begin('loading 1m');
-      const errorsOf = async (client: typeof control) =>
-        (await client.ask(...WHILE_LOADING)).map((reply, at) => [
-          WHILE_LOADING[at],
-          /^-.*/s.exec(String(reply))?.[0],
-        ]);
-      expect(await errorsOf(ofNode)).toEqual(await errorsOf(ofRedis));
-      await cluster.backend.control!.faults.heal({ ids: null, nodes: null });
-    });
+    if (name === 'Raft')
+      it('loading refuses the commands that a loading Redis refuses', async () => {
+        const slowly = ['--key-load-delay', '10000', '--loading-process-events-interval-bytes', '1024'];
+        const port = await startServer('--enable-debug-command', 'yes', '--rdbcompression', 'no', ...slowly);
+        const [control, ofRedis, ofNode] = [
+          await open(port),
+          await open(port),
+          await open(cluster.backend.endpointPort!),
+        ];
+        for (const client of [ofRedis, ofNode]) await client.ask('MULTI', 'GET a');
+        control.send('DEBUG POPULATE 10000 key 1100', 'DEBUG RELOAD');
+        const watcher = await open(port);
+        await expect
+          .poll(() => watcher.call('INFO persistence'), { timeout: TIMEOUT_MS })
+          .toMatch(/^loading:1/m);
+        await begin('loading 1m');
+        const errorsOf = async (client: typeof control) =>
+          (await client.ask(...WHILE_LOADING)).map((reply, at) => [
+            WHILE_LOADING[at],
+            /^-.*/s.exec(String(reply))?.[0],
+          ]);
+        expect(await errorsOf(ofNode)).toEqual(await errorsOf(ofRedis));
+        await cluster.backend.control!.faults.heal({ ids: null, nodes: null });
+      });
 
     // Last of the failovers, because the nodes remember that such clients have come.
     it('clients of Redis Cluster and of Sentinel write again after a failover', async () => {
@@ -271,8 +273,9 @@ for (const { features, flags, name, nodes } of SETUPS) {
       }
     });
 
-    it.runIf(name === 'Raft')('all of that leaves the replicas equal', async () => {
-      expect(await cluster.converged()).toHaveLength(nodes);
-    });
+    if (name === 'Raft')
+      it('all of that leaves the replicas equal', async () => {
+        expect(await cluster.converged()).toHaveLength(nodes);
+      });
   });
 }

@@ -1,5 +1,8 @@
 /** What the parts of a gateway need from their host when they run in the process of a test. */
+
+import { Random } from '../../../src/base/random/random.js';
 import type { Host } from '../../../src/server/replica/host.js';
+import { TEST_SEED } from '../../seed.js';
 
 export const REAL_TIME = {
   after: (delayMs: number, action: () => void) => {
@@ -10,6 +13,6 @@ export const REAL_TIME = {
   flush: () => undefined,
   log: { warn: () => undefined },
   nowMs: () => performance.now(),
-  random: Math.random,
+  random: new Random(TEST_SEED, 'gateway').next,
   wallMs: Date.now,
 } as unknown as Host;

@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Random } from '../../../src/base/random/random.js';
 import type { Reply } from '../../../src/base/resp/reply.js';
 import type { ReplicaEvent } from '../../../src/contracts/trace/events.js';
 import { FORMATS } from '../../../src/contracts/versions/formats.js';
@@ -13,6 +14,7 @@ import { PaxosReplica } from '../../../src/server/replica/paxos/paxos-replica.js
 import type { PaxosReplicaSettings } from '../../../src/server/replica/paxos/paxos-settings.js';
 import { StepFeed } from '../../../src/server/replica/step-feed.js';
 import { nodeFileSystem } from '../../../src/server/wal/files/node-file-system.js';
+import { TEST_SEED } from '../../seed.js';
 
 export const TUNING: PaxosReplicaSettings['paxos'] = {
   requestTicks: 1_000,
@@ -33,6 +35,7 @@ export class PaxosCluster {
   readonly events: ReplicaEvent[] = [];
   /** Added to the wall clocks. */
   wallAheadMs = 0;
+  private readonly random = new Random(TEST_SEED, 'hosts');
 
   constructor(
     private readonly nodes: readonly NodeId[],
@@ -91,8 +94,8 @@ export class PaxosCluster {
       nowMs: () => performance.now(),
       wallMs: () => Date.now() + this.wallAheadMs,
       clusterVersion: () => FORMATS.clusterVersion.version,
-      random: () => Math.random(),
-      randomBytes: (count) => crypto.getRandomValues(new Uint8Array(count)),
+      random: this.random.next,
+      randomBytes: (count) => Uint8Array.from({ length: count }, () => this.random.integer(0, 255)),
       defer: (action) => {
         setImmediate(action);
       },

@@ -5,11 +5,14 @@ import { etcdHistories, LINEARIZABLE, readEtcdHistory } from './etcd.js';
 
 const names = etcdHistories();
 
-describe.skipIf(names.length === 0)('histories that Jepsen recorded of an etcd register', () => {
-  it('are complete', () => expect(names).toHaveLength(51));
+describe.skipIf(names.length === 0)(
+  'histories that Jepsen recorded of an etcd register (needs CONCLAVE_JEPSEN_HISTORIES)',
+  () => {
+    it('are complete', () => expect(names).toHaveLength(51));
 
-  it.each(names)('etcd_%s', (name) => {
-    const result = checkHistory(readEtcdHistory(name), { stepsMax: 5_000_000 });
-    expect(result.verdict).toBe(LINEARIZABLE.includes(name) ? 'Ok' : 'Illegal');
-  });
-});
+    it.each(names)('etcd_%s', (name) => {
+      const result = checkHistory(readEtcdHistory(name), { stepsMax: 5_000_000 });
+      expect(result.verdict).toBe(LINEARIZABLE.includes(name) ? 'Ok' : 'Illegal');
+    });
+  },
+);

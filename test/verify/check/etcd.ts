@@ -5,7 +5,9 @@ import { fileURLToPath } from 'node:url';
 import { OK, type Reply } from '../../../src/base/resp/reply.js';
 import type { HistoryCommand, Operation } from '../../../src/verify/check/history.js';
 
-const FOLDER = fileURLToPath(new URL('../../../../shared/corpora/jepsen-etcd', import.meta.url));
+const FOLDER =
+  process.env.CONCLAVE_JEPSEN_HISTORIES ||
+  fileURLToPath(new URL('../../../../shared/corpora/jepsen-etcd', import.meta.url));
 
 /** According to the README of the recordings. */
 export const LINEARIZABLE: readonly string[] = [

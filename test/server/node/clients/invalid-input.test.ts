@@ -1,6 +1,7 @@
 /** Data from programs that do not speak RESP, sent to the client port. */
-import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { Random } from '../../../../src/base/random/random.js';
+import { TEST_SEED } from '../../../seed.js';
 import { startHost, until } from './harness.js';
 
 const INVALID_INPUTS = {
@@ -40,7 +41,8 @@ it('garbage never stops the server', async () => {
   const host = await startHost({ limits: { halfRequestMs: 200 } });
   for (let round = 0; round < 50; round += 1) {
     const client = await host.connect();
-    client.raw(randomBytes(1 + round * 40).toString('latin1'));
+    const random = new Random(TEST_SEED, `round ${round}`);
+    client.raw(String.fromCharCode(...Array.from({ length: 1 + round * 40 }, () => random.integer(0, 255))));
   }
   expect(await (await host.connect()).call('PING')).toBe('PONG');
 });

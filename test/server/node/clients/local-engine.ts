@@ -2,6 +2,7 @@
  * An engine of one node without a log on disk. It applies commands at once, or answers when the test says so.
  */
 
+import { Random } from '../../../../src/base/random/random.js';
 import { ErrorReply, OK, type Reply } from '../../../../src/base/resp/reply.js';
 import type { Consistency } from '../../../../src/contracts/report/engines.js';
 import type { RaftStatus } from '../../../../src/contracts/report/raft-report.js';
@@ -29,9 +30,11 @@ import type { ReadCommand, WriteCommand } from '../../../../src/server/store/com
 import { finish } from '../../../../src/server/store/long-task.js';
 import type { Audience } from '../../../../src/server/store/publication.js';
 import { Store } from '../../../../src/server/store/store.js';
+import { TEST_SEED } from '../../../seed.js';
 import { REAL_TIME } from '../../etcd/real-time.js';
 
 export class LocalEngine implements RaftNodeEngine {
+  private readonly random = new Random(TEST_SEED, 'engine');
   readonly kind = 'raft';
   readonly hasTransactions = true;
   readonly hasOwnLog = true;
@@ -109,7 +112,7 @@ export class LocalEngine implements RaftNodeEngine {
     this.asked.push(`${consistency === 'stale' ? 'stale' : 'read'} ${describe(command)}`);
     const run = (): void => {
       this.expire();
-      answer(this.refusal ?? this.store.read(command, Date.now(), Math.random));
+      answer(this.refusal ?? this.store.read(command, Date.now(), this.random.next));
     };
     if (consistency === 'stale') run();
     else this.schedule(run);

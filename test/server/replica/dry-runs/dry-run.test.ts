@@ -1,9 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { Random } from '../../../../src/base/random/random.js';
 import { ErrorReply, NULL_ARRAY, OK, type Reply } from '../../../../src/base/resp/reply.js';
 import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { type DryRun, dryRun, type KeyWrite } from '../../../../src/server/replica/dry-runs/dry-run.js';
 import { createInterpreter } from '../../../../src/server/scripting/interpreter.js';
 import type { SingleCommand } from '../../../../src/server/store/command.js';
+import { TEST_SEED } from '../../../seed.js';
 import { LocalEngine } from '../../node/clients/local-engine.js';
 
 const interpreter = createInterpreter();
@@ -29,7 +31,7 @@ async function filledEngine(): Promise<LocalEngine> {
 function rehearse(engine: LocalEngine, command: KeyWrite): Promise<DryRun> {
   const clusterVersion = FORMATS.clusterVersion.version;
   const context = { engine, interpreter, clusterVersion, shard: undefined };
-  return dryRun(command, { ...context, wallMs: Date.now, random: Math.random });
+  return dryRun(command, { ...context, wallMs: Date.now, random: new Random(TEST_SEED, 'dry run').next });
 }
 
 describe('a dry run', () => {
