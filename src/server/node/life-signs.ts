@@ -2,6 +2,7 @@
  * Shows others that this node makes progress with long work, so that they do not take it for dead. Only the work itself causes a
  * sign (`work-meter.ts`). A node that is suspended or stuck sends none, and is replaced after the usual timeout.
  */
+import type { NodeId } from '../../protocols/consensus/types.js';
 
 /** Signs belong to the same work if they are at most this far apart. It is also the time for a reply to arrive after the work. */
 const GAP_MS_MAX = 1000;
@@ -23,9 +24,11 @@ export interface LifeSignPorts {
 export class LifeSigns {
   private readonly intervalMs: number;
   private readonly own = new Series();
-  private readonly ofPeers = new Series();
+  private readonly ofPeers = new Map<NodeId, Series>();
   /** From this time on, progress causes a sign. Each tick puts it off. */
   private dueMs: number;
+  /** A turn that lasts beyond this time is taken for an endless loop. Loading the data, before the first tick, has no limit. */
+  private endlessMs = Number.POSITIVE_INFINITY;
   private slicedMs = Number.NEGATIVE_INFINITY;
   private slicingSinceMs = 0;
 
@@ -40,12 +43,13 @@ export class LifeSigns {
   /** Call this on every tick. `tickMs`: the time until the next one. */
   ticked(tickMs: number): void {
     this.dueMs = this.ports.nowMs() + tickMs + this.intervalMs;
+    this.endlessMs = this.dueMs + GRACE_MS;
   }
 
   /** Work has advanced within a turn. */
   readonly progressed = (): void => {
     const nowMs = this.ports.nowMs();
-    if (nowMs < this.dueMs) return;
+    if (nowMs < this.dueMs || nowMs > this.endlessMs) return;
     this.dueMs = nowMs + this.intervalMs;
     this.sign(nowMs, true);
   };
@@ -61,14 +65,17 @@ export class LifeSigns {
   };
 
   /** A sign of a peer has arrived. */
-  received(): void {
-    this.ofPeers.add(this.ports.nowMs());
+  received(peer: NodeId): void {
+    const series = this.ofPeers.get(peer) ?? new Series();
+    this.ofPeers.set(peer, series);
+    series.add(this.ports.nowMs());
   }
 
   /** See `Host`. */
-  readonly graceMs = (): number => {
+  readonly graceMs = (peer?: NodeId): number => {
     const nowMs = this.ports.nowMs();
-    return this.own.isLong(nowMs) || this.ofPeers.isLong(nowMs) ? GRACE_MS : 0;
+    for (const [id, series] of this.ofPeers) if ((peer ?? id) === id && series.isLong(nowMs)) return GRACE_MS;
+    return this.own.isLong(nowMs) ? GRACE_MS : 0;
   };
 
   private sign(nowMs: number, isStalled: boolean): void {

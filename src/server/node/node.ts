@@ -269,7 +269,7 @@ export class ClusterNode {
         frame: (from, message) => this.receive(from, message),
         partialFrame: (from) => this.parts?.replica.noteActivity?.(from),
         lifeSign: (from, roles) => {
-          this.lifeSigns.received();
+          this.lifeSigns.received(from);
           for (const role of roles) this.parts?.replica.noteAlive?.(from, role);
         },
         peerUp: (peer) => {

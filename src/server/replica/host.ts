@@ -49,8 +49,8 @@ export interface Host {
   readonly steps: StepFeed;
   /** Work that runs in slices has used up one, and continues in the next turn. */
   workContinues?(): void;
-  /** How much longer than usual requests may wait at present, because this node or a peer makes progress with long work. */
-  graceMs?(): number;
+  /** How much longer than usual requests may wait at present, because this node or a peer makes progress with long work. With `peer`, other peers do not count. */
+  graceMs?(peer?: NodeId): number;
   /** Many keys were given up, so their memory can go back to the system. */
   freeMemory?(): void;
   /** The replica cannot continue; its process must end. */
@@ -58,6 +58,6 @@ export interface Host {
 }
 
 /** The time by which the timeouts of requests are judged. */
-export function timeoutClockMs(host: Pick<Host, 'graceMs' | 'nowMs'>): number {
-  return host.nowMs() - (host.graceMs?.() ?? 0);
+export function timeoutClockMs(host: Pick<Host, 'graceMs' | 'nowMs'>, peer?: NodeId): number {
+  return host.nowMs() - (host.graceMs?.(peer) ?? 0);
 }

@@ -35,6 +35,23 @@ it('a node sends signs only while work holds up its ticks, and requests wait onl
   expect(signs.graceMs()).toBeGreaterThan(0);
 });
 
+it('the work of one peer does not hide that another one hangs', () => {
+  const signs = new LifeSigns(50, { nowMs: () => 0, send: () => {}, mark: () => {} });
+  for (let count = 0; count < 10; count += 1) signs.received('n2');
+  expect([undefined, 'n2', 'n3'].map((peer) => signs.graceMs(peer) > 0)).toEqual([true, true, false]);
+});
+
+it('a turn that never ends stops sending signs', () => {
+  let [nowMs, sentMs] = [0, 0];
+  const send = () => {
+    sentMs = nowMs;
+  };
+  const signs = new LifeSigns(50, { nowMs: () => nowMs, send, mark: () => {} });
+  signs.ticked(10);
+  for (; nowMs < 600_000; nowMs += 1000) signs.progressed();
+  expect(sentMs).toBe(120_000);
+});
+
 it('work on many elements reports progress throughout, and so does encoding its reply', () => {
   const machine = new Machine();
   const numbers = Array.from({ length: 4000 }, (_, at) => `${at}`);

@@ -8,8 +8,6 @@
 import { LESS, METHODS, MOD_REVISION, type SentTransaction } from '../../../contracts/etcd/messages.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 
-const OPTIONS = { timeoutMs: 1000 };
-
 export class WriteBarrier {
   /** A call has ended with an unknown outcome since the barrier was last sent. */
   isDue = false;
@@ -18,6 +16,8 @@ export class WriteBarrier {
   constructor(
     private readonly client: EtcdClient,
     private readonly key: string,
+    /** That of writes. With less, a slow etcd would never confirm the barrier, and get no writes at all. */
+    private readonly timeoutMs: number,
   ) {}
 
   /** A transaction that has no room for another condition keeps only those on its own keys. */
@@ -41,7 +41,7 @@ export class WriteBarrier {
     this.client.call(
       METHODS.transaction,
       { success: [{ put: { key: this.key, value: '' } }] },
-      OPTIONS,
+      { timeoutMs: this.timeoutMs },
       () => end(false),
       // An etcd that is full refuses the barrier, but must still get the deletions that make room.
       (failure) => end(failure.type !== 'refused'),

@@ -63,7 +63,7 @@ export class WriteQueue {
 
   constructor(private readonly parts: WriteParts) {
     this.alarm = new QuotaAlarm(parts.client);
-    this.barrier = new WriteBarrier(parts.client, parts.names.withPrefix('write-barrier'));
+    this.barrier = new WriteBarrier(parts.client, parts.names.withPrefix('write-barrier'), parts.timeoutMs);
     this.preparation = new WritePreparation(parts, {
       hold: (write) => this.hold(write),
       resume: (writes) => this.resume(writes),

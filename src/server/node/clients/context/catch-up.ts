@@ -27,8 +27,9 @@ export function catchUp(client: Client, groups: readonly Group[], next: () => vo
     next();
   };
   const timer = client.hasNewWrites ? undefined : setTimeout(finish, TIMEOUT_MS);
+  const asked = client.hasNewWrites ? [...new Set([...groups, ...client.writtenShards])] : groups;
   client.hasNewWrites = false;
-  askEach(groups, (group, done) => group.read(CATCH_UP_READ, 'linearizable', done), finish);
+  askEach(asked, (group, done) => group.read(CATCH_UP_READ, 'linearizable', done), finish);
 }
 
 /** Like `catchUp`, but only if the connection has written since it last caught up. */

@@ -195,7 +195,8 @@ export class WriteRouter {
     if (this.forwarded.isEmpty && this.waiting.isEmpty) return;
     const nowMs = this.group.host.nowMs();
     if (this.group.serving() === null) this.giveUpSuperseded(nowMs);
-    this.forwarded.expire(timeoutClockMs(this.group.host));
+    // Without a leader, it is not work that the writes wait for.
+    this.forwarded.expire(this.view.leader === null ? nowMs : timeoutClockMs(this.group.host));
     this.waiting.expire(nowMs);
     this.retryWaiting();
   }

@@ -69,15 +69,16 @@ export class RelayedReads {
     const { electionMs, host, requestMs } = this.parts;
     const nowMs = host.nowMs();
     for (const [request, read] of [...this.reads]) {
-      // Asking another replica for a long read would only keep that one busy too.
       const clockMs = read.asked === null ? nowMs : timeoutClockMs(host);
       const waitedMs = clockMs - read.startedMs;
+      // Asking another replica for a long read would only keep that one busy too.
+      const isSilent =
+        read.asked === null || timeoutClockMs(host, read.asked) - read.askedMs >= 2 * electionMs;
       // A replica that works on the read gives up after the same time, and its error says why.
       if (waitedMs >= requestMs + (read.asked === null ? 0 : electionMs)) {
         this.reads.delete(request);
         read.answer(readUnconfirmed(waitedMs));
-      } else if (read.asked === null || clockMs - read.askedMs >= 2 * electionMs)
-        this.ask(request, read, nowMs);
+      } else if (isSilent) this.ask(request, read, nowMs);
     }
   }
 

@@ -42,7 +42,10 @@ export class FollowedStream implements Stream {
   update(): void {
     const { host, route, silenceMs } = this.parts;
     const nowMs = host.nowMs();
-    if (route.local !== this.local || timeoutClockMs(host) - (this.remote?.heardMs ?? nowMs) > silenceMs)
+    if (
+      route.local !== this.local ||
+      timeoutClockMs(host, this.remote?.node) - (this.remote?.heardMs ?? nowMs) > silenceMs
+    )
       this.leave();
     if (this.remote !== null && !this.maySupply(this.remote.node)) this.leave();
     if (this.remote !== null) this.confirm(this.remote, nowMs);

@@ -55,7 +55,7 @@ export class ServedStream implements Sink {
   /** Call it at every tick. A replica without a leader may be cut off, and would look as if nothing changed. */
   update(): void {
     const { host, route, silenceMs } = this.parts;
-    const isSilent = timeoutClockMs(host) - this.heardMs > silenceMs;
+    const isSilent = timeoutClockMs(host, this.reader) - this.heardMs > silenceMs;
     if (isSilent || route.local !== this.engine || route.leader === null) this.giveUp();
   }
 
