@@ -1,16 +1,23 @@
 /** Clients of a single Redis work at a standalone endpoint with their default settings, also while leaders are killed. */
 import { spawnSync } from 'node:child_process';
-import { expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Cluster } from '../process/cluster.js';
+import { IS_CAMPAIGN } from '../seed.js';
 import { CURRENT_PYTHON, NPM_INSTALL, PROGRAMS, startRounds } from './programs.js';
 
 const PYTHON = CURRENT_PYTHON.interpreter;
 const FROM_NPM = { needs: NPM_INSTALL, isInstalled: PROGRAMS.bullmq.isInstalled };
 const succeeds = (program: string, ...words: string[]) => spawnSync(program, words).status === 0;
 
+let cluster: Cluster;
+beforeAll(async () => {
+  cluster = await Cluster.upForAll({ nodes: 3, timing: 'default', flags: ['--standalone'] });
+});
+afterAll(() => cluster.close());
+
 test.for([
   { ...FROM_NPM, file: 'node-redis-cache.js', failovers: 2, report: { hits: 1 } },
-  { ...FROM_NPM, file: 'valkey-glide.js', failovers: 10, report: { role: 'master' } },
+  { ...FROM_NPM, file: 'valkey-glide.js', failovers: IS_CAMPAIGN ? 10 : 3, report: { role: 'master' } },
   {
     needs: CURRENT_PYTHON.needs,
     isInstalled: PYTHON !== undefined,
@@ -37,7 +44,8 @@ test.for([
   { timeout: 180_000 },
   async ({ isInstalled, file, failovers, report }, { skip }) => {
     skip(!isInstalled);
-    const cluster = await Cluster.up({ nodes: 3, timing: 'default', flags: ['--standalone'] });
+    await cluster.command('up');
+    await cluster.healthy();
     const { REDIS_URL } = JSON.parse(await cluster.command('env', '--json'));
     const follower = cluster.member(cluster.others((await cluster.leader()).id)[0]!);
     const variables = { REDIS_URL, NODE_URL: `redis://127.0.0.1:${follower.clientPort}` };

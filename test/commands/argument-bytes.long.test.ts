@@ -30,21 +30,25 @@ test.each([
   ['conclave repl < /', /Standard input is a folder/],
   ['conclave repl <&-', /Standard input is closed/],
   ['conclave repl --file /', /\/ cannot be read: it is a folder/],
-  ['conclave check /', /\/ cannot be read: it is a folder/],
   ['conclave check - <&-', /Standard input is closed/],
   ['conclave ring lookup - --nodes 3 < /', /Standard input is a folder/],
-  ['conclave sim replay --plan /', /\/ cannot be read: it is a folder/],
-  ['conclave ring diff --nodes 3 --to /', /\/ cannot be read: it is a folder/],
-  ['conclave up -c other --password-file /', /\/ cannot be read: it is a folder/],
-  [
-    'conclave up -c other --password-file /dev/null',
-    /\/dev\/null does not contain a valid password: it is empty/,
-  ],
 ])('%s is rejected', (line, message) => {
   const { status, stdout, stderr } = shell(line);
   expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
   expect(stderr).toMatch(message);
   expect(stderr).not.toMatch(/\n {4}at /);
+});
+
+test.each([
+  ['check /', '/ cannot be read: it is a folder'],
+  ['sim replay --plan /', '/ cannot be read: it is a folder'],
+  ['ring diff --nodes 3 --to /', '/ cannot be read: it is a folder'],
+  ['up -c other --password-file /', '/ cannot be read: it is a folder'],
+  ['up -c other --password-file /dev/null', '/dev/null does not contain a valid password: it is empty'],
+])('the file of %s is rejected', async (line, message) => {
+  const outcome = await conclave.run(line.split(' '));
+  expect(outcome).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(message) });
+  expect(outcome.stderr).not.toMatch(/\n {4}at /);
 });
 
 test('rejected commands stored nothing', async () => {
@@ -64,9 +68,9 @@ test('a typed U+FFFD is a normal character, and empty input is an empty value', 
   );
 });
 
-test('an unsupported Redis command is not treated as a typo', () => {
-  const { status, stderr } = shell('conclave exec -- GEOADD k v');
-  expect(status).toBe(1);
+test('an unsupported Redis command is not treated as a typo', async () => {
+  const { code, stderr } = await conclave.run(['exec', '--', 'GEOADD', 'k', 'v']);
+  expect(code).toBe(1);
   expect(stderr).toContain('does not support');
   expect(stderr).toContain('conclave exec -- COMMAND LIST');
 });

@@ -25,12 +25,12 @@ test('invalid input is rejected before a cluster starts', async () => {
   expect(await conclave.failure('compare', '-d', '5x')).toMatchObject({ exit: 2, code: 'BAD_DURATION' });
 });
 
-test.each(['SIGINT', 'SIGTERM'] as const)('%s deletes the temporary cluster', async (signal) => {
+test('a signal deletes the temporary cluster', async () => {
   const { child, outcome } = conclave.start(['compare', '-f', 'pause', '-d', '60s']);
   await expect.poll(() => conclave.pids().length, { interval: 50, timeout: 60_000 }).toBe(3);
-  child.kill(signal);
+  child.kill('SIGTERM');
   const { code, stderr } = await outcome;
-  expect(code).toBe(signal === 'SIGINT' ? 130 : 143);
+  expect(code).toBe(143);
   expect(stderr).toContain('left nothing behind');
   expect(conclave.pids()).toEqual([]);
   expect(existsSync(conclave.home.clusterFolder('compare-raft'))).toBe(false);

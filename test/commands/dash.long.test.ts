@@ -4,7 +4,8 @@ import { ctrl, PseudoTerminal, type TerminalOptions } from '../ui/terminal/pseud
 import { terminalTest } from '../ui/terminal/terminal-test.js';
 import { Conclave } from './conclave.js';
 
-const SIGNALS = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
+/** The test of the demo sends SIGHUP to the same dashboard. */
+const SIGNALS = { SIGINT: 130, SIGTERM: 143 } as const;
 
 let conclave: Conclave;
 
@@ -107,7 +108,7 @@ terminalTest(
     // An election would put its own entry between those of the test, so this cluster has the steady timing.
     const steady = new Conclave();
     onTestFinished(() => steady.remove());
-    await steady.output('up');
+    await steady.output('up', '--nodes', '1');
     await withDashboard(
       async (terminal) => {
         await leader(terminal);

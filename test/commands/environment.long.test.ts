@@ -23,7 +23,7 @@ const inDeletedFolder = (args: readonly string[], env: Record<string, string> = 
 
 test('commands work in a working directory that was deleted', async () => {
   for (const args of [
-    ['sim', '--seed', '1', '--runs', '2'],
+    ['sim', '--seed', '1', '--runs', '2', '--time', '1s'],
     ['up', '--nodes', '1'],
     ['put', 'a', 'b'],
     ['down', '--wipe', '--yes'],

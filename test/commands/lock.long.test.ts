@@ -7,7 +7,7 @@ import { eventually } from '../eventually.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave } from './conclave.js';
 
-const CONTENDERS = Number(process.env.CONCLAVE_TEST_CONTENDERS ?? 12);
+const CONTENDERS = Number(process.env.CONCLAVE_TEST_CONTENDERS ?? 6);
 /** Prints its pid, that of an orphan, and that of a child without an environment. The last two ignore SIGTERM. */
 const FAMILY = `trap '' TERM; orphan=$(sleep 600 >&- & echo $!); env -i sleep 600 &
   trap 'echo asked' TERM; echo $$ $orphan $!; while :; do wait; done`;

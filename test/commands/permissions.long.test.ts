@@ -100,7 +100,7 @@ describe.runIf(isRoot)('files that a user cannot read (needs root)', () => {
   });
 
   test('doctor reports a folder that can be listed but not entered', async () => {
-    expect((await asUser('up', '--no-wait')).code).toBe(0);
+    expect((await asUser('up', '--nodes', '1', '--no-wait')).code).toBe(0);
     expect((await asUser('down')).code).toBe(0);
     chmodSync(conclave.home.clustersFolder, 0o600);
     const { findings } = JSON.parse((await asUser('doctor', '--json')).stdout);
@@ -113,7 +113,7 @@ describe.runIf(isRoot)('files that a user cannot read (needs root)', () => {
   });
 
   test('a cluster with an unreadable record is listed with the reason, and is not leftover data', async () => {
-    expect((await asUser('up', '--no-wait')).code).toBe(0);
+    expect((await asUser('up', '--nodes', '1', '--no-wait')).code).toBe(0);
     expect((await asUser('down')).code).toBe(0);
     chownSync(conclave.home.recordFile('default'), 0, 0);
     const { clusters } = JSON.parse((await asUser('ls', '--json')).stdout);
@@ -127,7 +127,7 @@ describe.runIf(isRoot)('files that a user cannot read (needs root)', () => {
   });
 
   test('the lock of another user is never removed', async () => {
-    expect((await asUser('up', '--no-wait')).code).toBe(0);
+    expect((await asUser('up', '--nodes', '1', '--no-wait')).code).toBe(0);
     execFileSync('mkdir', ['-p', conclave.home.locksFolder]);
     chownSync(conclave.home.locksFolder, OTHER_USER, OTHER_USER);
     writeFileSync(conclave.home.lockFile('default'), '{}', { mode: 0o600 });

@@ -1,4 +1,4 @@
-/** `conclave run --explore`. */
+/** `conclave run --explore`. The test of the manual explores the example on three nodes. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -25,7 +25,7 @@ function shell(script: string): readonly string[] {
 }
 
 function start(flags: string, command: readonly string[]): ReturnType<Conclave['start']> {
-  return conclave.start(['run', '--explore', ...flags.split(' ').filter(Boolean), '--', ...command]);
+  return conclave.start(['run', '--explore', ...flags.split(' '), '--', ...command]);
 }
 
 async function explore(flags: string, command: readonly string[]): Promise<Exploration & Outcome> {
@@ -43,7 +43,7 @@ function repeat(line: string): Promise<Outcome> {
 }
 
 test('it finds the bug of the example, and its line repeats that', async () => {
-  const { code, stdout, stderr } = await start('', SHOP).outcome;
+  const { code, stdout, stderr } = await start('--nodes 1', SHOP).outcome;
   expect(code, stderr).toBe(1);
   expect(stdout).toContain(
     'INCRBY till:*\n  lose-reply    failed, applied twice\n  lose-request  passed\n  failover      passed\n',
@@ -66,7 +66,7 @@ test('a repeat whose fault misses says so', async () => {
 });
 
 test('it clears the fixed example', async () => {
-  const found = await explore('--fail-on-applied-twice', [...SHOP, '--fixed']);
+  const found = await explore('--nodes 1 --fail-on-applied-twice', [...SHOP, '--fixed']);
   expect(found).toMatchObject({ code: 0, verdict: 'passed', faultsStruck: 3, untried: [], warnings: [] });
 });
 
@@ -125,7 +125,7 @@ test('notes tell of a flaky failure, a lost element and a retry with other argum
   ]);
 });
 
-test.each(['--engine raft', '--engine paxos', '--engine etcd', '--shards 4'])(
+test.each(['--engine raft', '--engine paxos', '--engine etcd', '--shards 2'])(
   'with %s, a run finds nothing of the one before',
   async (flags) => {
     const script = `set -ex

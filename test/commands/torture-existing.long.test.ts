@@ -37,7 +37,18 @@ test('a node whose port was taken by another program makes the verdict unknown, 
   const schedule = join(conclave.home.folder, 'schedule.txt');
   writeFileSync(schedule, '0s kill n2\n');
   await conclave.output('up', '--nodes', '3');
-  const options = ['--existing', '--seed', '1', '--time', '6s', '--schedule', schedule, '--json'];
+  const options = [
+    '--existing',
+    '--seed',
+    '1',
+    '--time',
+    '6s',
+    '--rate',
+    '50',
+    '--schedule',
+    schedule,
+    '--json',
+  ];
   const { outcome } = conclave.start(['torture', ...options]);
   const port = await eventually(async () => {
     const { nodes } = (await conclave.json('status')) as ClusterStatus;

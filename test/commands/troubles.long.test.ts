@@ -1,5 +1,5 @@
 /** For each problem that stops a cluster, the error names it, and the suggested command fixes it. */
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { ENGINE_NAMES, ENGINES } from '../../src/contracts/report/engines.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { Conclave } from './conclave.js';
@@ -10,15 +10,18 @@ describe.for(ENGINE_NAMES)('%s', (engine) => {
   const isolate = (id: string): Promise<string> =>
     conclave.output('exec', '--at', id, '--', 'FAULT', 'ISOLATE');
 
-  beforeEach(({ skip }) => {
-    skip(!hasOwnData && !hasEtcd, 'needs etcd');
+  beforeAll(() => {
     conclave = new Conclave({ timing: 'default' });
   });
 
-  afterEach(() => conclave?.remove());
+  beforeEach(async ({ skip }) => {
+    skip(!hasOwnData && !hasEtcd, 'needs etcd');
+    await conclave.output('up', '--engine', engine);
+  });
+
+  afterAll(() => conclave.remove());
 
   test('resuming fixes a paused cluster', async () => {
-    await conclave.output('up', '--engine', engine);
     await conclave.output('put', 'a', '1');
     await conclave.output('node', 'pause', 'all');
     const resume = expect.stringContaining('conclave node resume n1,n2,n3');
@@ -41,7 +44,6 @@ describe.for(ENGINE_NAMES)('%s', (engine) => {
 
   if (hasOwnData)
     test('healing fixes an isolated cluster, and failed writes were not applied', async () => {
-      await conclave.output('up', '--engine', engine);
       await conclave.output('put', 'a', '1');
       for (const id of ['n1', 'n2', 'n3']) await isolate(id);
       const error = {
@@ -61,28 +63,27 @@ describe.for(ENGINE_NAMES)('%s', (engine) => {
     });
 
   test('starting nodes fixes a crashed cluster, and errors name single nodes', async () => {
-    await conclave.output('up', '--engine', engine);
     await conclave.output('node', 'pause', 'n1');
-    expect(await conclave.failure('put', 'a', '1', '--at', 'n1', '--timeout', '1s')).toMatchObject({
+    expect(await conclave.failure('put', 'b', '1', '--at', 'n1', '--timeout', '1s')).toMatchObject({
       exit: 1,
       message: expect.stringContaining('n1 is paused'),
       hint: expect.stringContaining('conclave node resume n1'),
     });
     await conclave.output('node', 'resume', 'n1');
     await conclave.output('node', 'kill', 'n2,n3');
-    expect(await conclave.failure('put', 'a', '1', '--timeout', '2s')).toMatchObject({
+    expect(await conclave.failure('put', 'b', '1', '--timeout', '2s')).toMatchObject({
       exit: 1,
       code: 'NO_QUORUM',
       message: expect.stringContaining('n2, n3 crashed'),
       hint: expect.stringContaining('conclave node start n2,n3'),
     });
     await conclave.output('node', 'kill', 'n1');
-    expect(await conclave.failure('get', 'a')).toMatchObject({
+    expect(await conclave.failure('get', 'b')).toMatchObject({
       exit: 1,
       code: 'UNREACHABLE',
       hint: 'Run: conclave up',
     });
     await conclave.output('up');
-    expect(await conclave.failure('get', 'a')).toMatchObject({ exit: 1, code: 'KEY_NOT_FOUND' });
+    expect(await conclave.failure('get', 'b')).toMatchObject({ exit: 1, code: 'KEY_NOT_FOUND' });
   });
 });

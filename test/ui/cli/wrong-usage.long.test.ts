@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
 import { LocalClusters } from '../../../src/cluster/machine/local-clusters.js';
+import { BaseCommand } from '../../../src/ui/cli/base-command.js';
 import { collectingContext, commandsInProcess, configInProcess } from './commands-in-process.js';
 
 interface KnownFlag {
@@ -79,6 +80,12 @@ const BAD_VALUES: Readonly<Record<string, readonly string[]>> = {
   USER: [],
 };
 
+/**
+ * All commands share the global flags, and the code that reads `--flag=value`, `-f value` and variables. So only this one gets every
+ * value in those places, and the others get one.
+ */
+const THOROUGH_COMMAND = 'up';
+
 interface Case {
   readonly id: string;
   readonly argv: readonly string[];
@@ -127,8 +134,11 @@ function casesOf(id: string, command: KnownCommand): Case[] {
       continue;
     }
     cases.push({ id, argv: [...others, long], names: [long, 'needs a value'] });
-    for (const value of badValues(flag)) {
+    const values = badValues(flag);
+    const sample = id === THOROUGH_COMMAND ? values : values.slice(-1);
+    for (const value of name in BaseCommand.baseFlags ? sample : values)
       cases.push({ id, argv: [...others, long, value], names: [`${long}:`] });
+    for (const value of sample) {
       cases.push({ id, argv: [...others, `${long}=${value}`], names: [`${long}:`] });
       if (flag.char !== undefined)
         cases.push({ id, argv: [...others, `-${flag.char}`, value], names: [`-${flag.char}:`] });

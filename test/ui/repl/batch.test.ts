@@ -56,6 +56,18 @@ test('stops at the first error and reports its line, or continues with keepsGoin
   expect(await run(session, batchLines([], file))).toMatchObject({ exitCode: 1, messages: '' });
 });
 
+test.each(['get missing', 'INCR text', 'nonsense', 'put a', 'get "a', 'get a --att n1', '.mode tables'])(
+  'the error of %s ends the batch with exit code 1',
+  async (wrong) => {
+    const outcome = await run(
+      await openTestSession(),
+      batchLines(['SET text x', wrong, 'put after 1'], null),
+    );
+    expect(outcome).toEqual({ exitCode: 1, output: 'OK\n', messages: expect.stringMatching(/^Error: /) });
+    expect(outcome.messages).not.toMatch(/^ +at /m);
+  },
+);
+
 test('quit ends the batch with exit code 0', async () => {
   const outcome = await run(await openTestSession(), batchLines(['put a 1', 'quit', 'get missing'], null));
   expect(outcome).toEqual({ exitCode: 0, output: 'OK\n', messages: '' });

@@ -227,7 +227,7 @@ describe('a plan file', () => {
   });
 
   it('is rejected if it has a newer version or an unknown bug', async () => {
-    writeFileSync(file, '{"version":7}');
+    writeFileSync(file, '{"version":1000}');
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'PLAN_TOO_NEW' });
     writePlanFile(file, { plan, bug: 'of-tomorrow', invariant: 'x' });
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'UNKNOWN_BUG' });
