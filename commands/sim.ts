@@ -1,6 +1,7 @@
 /** `conclave sim`. */
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
+import { seedAndBug } from '../src/ui/cli/sim/bugs-text.js';
 import { formatVerdict, formatViolation, reportOf, type SimReport } from '../src/ui/cli/sim/campaign-text.js';
 import { planFlags, readPlanFlags } from '../src/ui/cli/sim/plan-flags.js';
 import { chooseSeeds, seedFlags } from '../src/ui/cli/sim/seeds.js';
@@ -17,7 +18,7 @@ Stops at the first violation and exits with code 1.`;
     '<%= config.bin %> sim --runs 1000 --nodes 5 --faults kill,partition',
     '<%= config.bin %> sim --schedule outage.txt',
     '<%= config.bin %> sim --engine paxos --runs 1000',
-    '<%= config.bin %> sim --seed 1 --runs 500 --bug vote-not-persisted',
+    `<%= config.bin %> sim --seed ${seedAndBug('vote-not-persisted')}`,
     '<%= config.bin %> sim --runs 20000 --json',
   ];
 

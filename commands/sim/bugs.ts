@@ -5,7 +5,7 @@ import { formatBugs, type ListedBug, listBugs } from '../../src/ui/cli/sim/bugs-
 export default class SimBugs extends BaseCommand {
   static override summary = 'List the bugs that can be planted in the protocols.';
   static override description =
-    'Each planted bug leaves out one rule. Shows what goes wrong without it, where that happened or which section forbids it, and the command that finds it. With --json, prints an array.';
+    'Each planted bug leaves out one rule. Shows what goes wrong without it, where that happened or which section forbids it, and the command that shows it in one run. With --json, prints an array.';
   static override examples = [
     '<%= config.bin %> sim bugs',
     "<%= config.bin %> sim bugs --json | jq -r '.[].name'",

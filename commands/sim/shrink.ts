@@ -1,6 +1,7 @@
 /** `conclave sim shrink`. */
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { fileFlag } from '../../src/ui/cli/flags/value-flags.js';
+import { seedAndBug } from '../../src/ui/cli/sim/bugs-text.js';
 import { planFlags, readPlanFlags, seedArgument } from '../../src/ui/cli/sim/plan-flags.js';
 
 export default class SimShrink extends BaseCommand {
@@ -11,7 +12,7 @@ export default class SimShrink extends BaseCommand {
 Exits with code 1 if the seed does not violate an invariant.`;
   static override examples = [
     '<%= config.bin %> sim shrink 42',
-    '<%= config.bin %> sim shrink 42 --bug vote-not-persisted --output smallest.json',
+    `<%= config.bin %> sim shrink ${seedAndBug('read-from-any-node')} --output smallest.json`,
     '<%= config.bin %> sim shrink 42 --nodes 5 --json',
   ];
 

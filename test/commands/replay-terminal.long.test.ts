@@ -1,5 +1,6 @@
 /** `sim replay` on a real terminal: playing, stepping, and restoring the terminal. */
 import { describe, expect } from 'vitest';
+import { seedOf } from '../../src/verify/sim/bugs/seeds.js';
 import { PseudoTerminal, type TerminalOptions } from '../ui/terminal/pseudo-terminal.js';
 import { terminalTest } from '../ui/terminal/terminal-test.js';
 
@@ -42,7 +43,7 @@ describe('sim replay', () => {
         expect(terminal.leftovers).toEqual([]);
         expect(terminal.screen).toMatch(/Violated: /);
       },
-      ['2', '--bug', 'no-step-down-on-higher-term'],
+      [String(seedOf('no-step-down-on-higher-term')), '--bug', 'no-step-down-on-higher-term'],
     ),
   );
 

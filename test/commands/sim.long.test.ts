@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { seedOf } from '../../src/verify/sim/bugs/seeds.js';
 import { Conclave } from './conclave.js';
 
 const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
-/** A short run finds this bug within a few seeds. */
+/** Its violation comes early, so it shrinks quickly. */
 const BUG = 'acknowledge-before-fsync';
 
 let conclave: Conclave;
@@ -59,7 +60,16 @@ async function written(stream: Readable | null, pattern: RegExp): Promise<void> 
 
 /** Finds a run that violates an invariant because of the bug. */
 async function found(): Promise<Report['violations'][number]> {
-  const { violations, code } = await report('--seed', '1', '--runs', '60', '--bug', BUG);
+  const { violations, code } = await report(
+    '--seed',
+    String(seedOf(BUG)),
+    '--runs',
+    '60',
+    '--jobs',
+    '1',
+    '--bug',
+    BUG,
+  );
   expect(code).toBe(1);
   const [violation] = violations;
   if (violation === undefined) throw new Error(`${BUG} was not found`);
@@ -273,7 +283,9 @@ test('conclave sim bugs lists each bug with its story and the command that finds
   expect(bugs.length).toBeGreaterThan(5);
   const text = await conclave.output('sim', 'bugs');
   for (const bug of bugs) {
-    expect(bug.command).toMatch(new RegExp(`^conclave sim --seed 1 --runs \\d+ --bug ${bug.name}$`));
+    const seed = seedOf(bug.name);
+    expect(bug.command).toBe(`conclave sim --seed ${seed} --bug ${bug.name}`);
+    expect(bug).toMatchObject({ seed, seedsMax: seed });
     expect(text).toContain(`${bug.name}\n  `);
     expect(text).toContain(`  ${bug.command}\n`);
     for (const part of [bug.title, bug.story, bug.source]) expect(part).not.toBe('');

@@ -114,12 +114,17 @@ async function recordFiles(home: string): Promise<void> {
   await run(home, 'config set nodes 5');
   await run(home, 'config set engine paxos');
   writeFileSync(join(home, 'ring.json'), await run(home, 'ring show --nodes a,b,c:2 --json'));
-  await run(home, 'sim shrink 1 --bug acknowledge-before-fsync --output raft-plan.json');
-  await run(home, 'sim shrink 1 --engine paxos --bug promise-not-persisted --output paxos-plan.json');
+  const bugs: readonly { name: string; seed?: number }[] = JSON.parse(await run(home, 'sim bugs --json'));
+  // Releases before 0.4.0 do not list their seeds.
+  const shrink = (bug: string, formerSeed: number, file: string): Promise<string> => {
+    const seed = bugs.find(({ name }) => name === bug)?.seed ?? formerSeed;
+    return run(home, `sim shrink ${seed} --bug ${bug} --output ${file}`);
+  };
+  await shrink('acknowledge-before-fsync', 1, 'raft-plan.json');
+  await shrink('promise-not-persisted', 1, 'paxos-plan.json');
   if (hasStructures)
     await run(home, 'sim shrink 1 --shards 4 --bug acknowledge-before-fsync --output shards-plan.json');
-  if (hasCommandFaults)
-    await run(home, 'sim shrink 7 --bug cut-off-node-keeps-caches --output cache-plan.json');
+  if (hasCommandFaults) await shrink('cut-off-node-keeps-caches', 7, 'cache-plan.json');
   if (!isFirst) {
     await run(
       home,

@@ -48,7 +48,7 @@ export const FORMATS = {
   // A lease of a later format counts as that of another program: see `server/etcd/keys/lease-ids.ts`.
   etcdLease: { version: 2, title: 'lease id in etcd', code: 'DATA_TOO_NEW' },
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
-  /** A plan without bursts is still written as version 6; one without caches and pipelines as 5; one without lasting faults as 4; one without shards as 3; one on strings as 2, or as 1 if it has no steps of a schedule. */
+  /** Version 7 adds bursts, and gives each source of chance its own random stream. */
   plan: { version: 7, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
   // Raise it for every new kind of entry or register state: see `server/node/peers/cluster-version.ts`.

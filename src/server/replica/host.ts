@@ -31,8 +31,8 @@ export interface Host {
    * never falls. Nodes learn of it at different moments, so it must not affect how an entry is applied.
    */
   clusterVersion(): number;
-  /** Uniform in [0, 1). */
-  random(): number;
+  /** Uniform in [0, 1). The simulator has a stream for each purpose, so that one more draw does not shift the others. */
+  random(purpose?: string): number;
   randomBytes(count: number): Uint8Array;
   /** Runs `action` once, soon, after processing what has already arrived. */
   defer(action: () => void): void;

@@ -5,5 +5,5 @@ import type { Host } from './host.js';
 const FIRST_NUMBER_MAX = 2 ** 52;
 
 export function randomFirstNumber(host: Pick<Host, 'random'>): number {
-  return Math.floor(host.random() * FIRST_NUMBER_MAX);
+  return Math.floor(host.random('request numbers') * FIRST_NUMBER_MAX);
 }

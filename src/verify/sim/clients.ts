@@ -3,12 +3,12 @@
  * without a reply, or with an unknown outcome, stay open in the history.
  */
 
-import type { Random } from '../../base/random/random.js';
 import { ErrorReply, isError, type Reply } from '../../base/resp/reply.js';
 import type { HistoryCommand, Operation } from '../check/history.js';
 import { plainReply } from '../workload/plain-reply.js';
 import { OperationSource, type Workload } from '../workload/workload.js';
 import type { EventQueue } from './event-queue.js';
+import type { RandomStreams } from './random-streams.js';
 import type { SimulatedNode } from './simulated-node.js';
 
 const LATENCY_MS_MAX = 0.5;
@@ -22,6 +22,7 @@ export interface ClientObserver {
 /** A sequence of clients, each connected to one node at a time. */
 interface Session {
   readonly name: string;
+  readonly random: RandomStreams;
   readonly isReader: boolean;
   readonly pauseMsMax: number;
   generation: number;
@@ -71,13 +72,13 @@ export class Clients {
     private readonly writerPatienceMs: number,
     private readonly nodes: readonly SimulatedNode[],
     private readonly queue: EventQueue,
-    private readonly random: Random,
+    private readonly random: RandomStreams,
     private readonly observer: ClientObserver,
     /** The workload runs on a set of keys for each of these. */
     prefixes: readonly string[] = [''],
   ) {
     this.sources = prefixes.map((prefix) => new OperationSource(workload, random, prefix));
-    this.sessions = createSessions(workload);
+    this.sessions = createSessions(workload, random);
     for (const session of this.sessions) this.pause(session);
   }
 
@@ -97,8 +98,13 @@ export class Clients {
   }
 
   /** Sends one request to `node`. Calls `answered` at most once, and never if the process crashes. */
-  send(node: SimulatedNode, command: HistoryCommand, answered: (reply: Reply) => void): void {
-    this.sendTogether(node, [{ command, answered }]);
+  send(
+    node: SimulatedNode,
+    command: HistoryCommand,
+    answered: (reply: Reply) => void,
+    sender = 'final checks',
+  ): void {
+    this.sendTogether(node, [{ command, answered }], this.random.of(sender));
   }
 
   private pause(session: Session): void {
@@ -107,7 +113,7 @@ export class Clients {
     session.pauses += 1;
     session.isPausing = true;
     const { pauses } = session;
-    this.queue.after(this.random.between(0, pauseMsMax), () => {
+    this.queue.after(session.random.of('pauses').between(0, pauseMsMax), () => {
       if (!this.stopped && session.pauses === pauses) this.request(session);
     });
   }
@@ -120,13 +126,15 @@ export class Clients {
     }
     session.isPausing = false;
     const { pipelineMax } = this.workload;
-    const count = pipelineMax === undefined || session.isReader ? 1 : this.random.integer(1, pipelineMax);
+    const count =
+      pipelineMax === undefined || session.isReader
+        ? 1
+        : session.random.of('pipelines').integer(1, pipelineMax);
     const { connectedMs, generation, name } = session;
     let left = count;
     // The operations of a pipeline overlap, so each has a client of its own in the history.
     const requests = Array.from({ length: count }, (_, place) => {
-      const source = this.drawSource();
-      const command = session.isReader ? source.nextRead() : source.next();
+      const { command, source } = this.drawOperation(session);
       const client = `${name}.${generation}${place === 0 ? '' : `+${place}`}`;
       const pending: Pending = { client, source, command, invoked: this.queue.nowMs, isOver: false };
       const end = (reply?: Reply): void => {
@@ -141,20 +149,30 @@ export class Clients {
       const answered = (reply: Reply): void => node.faults.passReply(connectedMs, () => end(reply));
       return { command, answered, end };
     });
-    node.faults.passRequest(() => this.sendTogether(node, requests));
+    node.faults.passRequest(() => this.sendTogether(node, requests, session.random));
     const patienceMs = session.isReader ? this.workload.readerPatienceMs : this.writerPatienceMs;
     for (const { end } of requests) this.queue.after(patienceMs, () => end());
   }
 
-  private sendTogether(node: SimulatedNode, requests: readonly SentRequest[]): void {
-    node.plan(this.random.between(0, LATENCY_MS_MAX), () => {
+  private sendTogether(node: SimulatedNode, requests: readonly SentRequest[], random: RandomStreams): void {
+    node.plan(random.between(0, LATENCY_MS_MAX), () => {
       for (const { answered, command } of requests) {
         node.frontEnd?.run(command, (reply) => {
           const plain = plainReply(reply);
-          this.queue.after(this.random.between(0, LATENCY_MS_MAX), () => answered(plain));
+          this.queue.after(random.between(0, LATENCY_MS_MAX), () => answered(plain));
         });
       }
     });
+  }
+
+  /** Sessions share the sources, which keep written values unique. So the sources continue the session's stream for this draw. */
+  private drawOperation(session: Session): Pick<Pending, 'command' | 'source'> {
+    const own = session.random.of('operations');
+    this.random.state = own.state;
+    const source = this.drawSource();
+    const command = session.isReader ? source.nextRead() : source.next();
+    own.state = this.random.state;
+    return { command, source };
   }
 
   private drawSource(): OperationSource {
@@ -167,7 +185,7 @@ export class Clients {
     if (session.node !== null && isUp(session.node)) return session.node;
     const up = this.nodes.filter((node) => isUp(node) && !node.faults.has('refuse'));
     session.connectedMs = this.queue.nowMs;
-    session.node = up.length === 0 ? null : this.random.pick(up);
+    session.node = up.length === 0 ? null : session.random.of('nodes').pick(up);
     return session.node;
   }
 
@@ -176,7 +194,8 @@ export class Clients {
     const isUnanswered = reply === null || isUnknown(reply);
     if (isUnanswered) session.generation += 1;
     const hasFailed = isUnanswered || reply instanceof ErrorReply;
-    if (this.random.chance(hasFailed ? SWITCH_CHANCE_AFTER_FAILURE : SWITCH_CHANCE)) session.node = null;
+    if (session.random.of('switches').chance(hasFailed ? SWITCH_CHANCE_AFTER_FAILURE : SWITCH_CHANCE))
+      session.node = null;
   }
 
   /** A timeout has no reply. Nil is one: the check must see that a key was missing. */
@@ -193,11 +212,16 @@ export class Clients {
   }
 }
 
-function createSessions({ sessions, readers, pauseMsMax }: Workload): readonly Session[] {
+function createSessions(
+  { sessions, readers, pauseMsMax }: Workload,
+  random: RandomStreams,
+): readonly Session[] {
   return Array.from({ length: sessions }, (_, place) => {
     const isReader = place >= sessions - readers;
+    const name = `s${place + 1}`;
     return {
-      name: `s${place + 1}`,
+      name,
+      random: random.of(name),
       isReader,
       pauseMsMax,
       generation: 1,

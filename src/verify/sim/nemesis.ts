@@ -1,7 +1,6 @@
 /** Injects the faults of a plan: begins each one when it is due, and ends it later. */
 
 import { UserError } from '../../base/errors/user-error.js';
-import type { Random } from '../../base/random/random.js';
 import { normalSelector, resolveSelector, type SelectorContext } from '../../cluster/api/selectors.js';
 import { planStep, type StepPlan } from '../../contracts/faults/plan-fault.js';
 import { ENGINES, type OwnEngineName } from '../../contracts/report/engines.js';
@@ -14,6 +13,7 @@ import { beginRules, EXECUTORS, type Executor, leaderAmong } from './faults/simu
 import { VARIANTS } from './faults/variants.js';
 import type { Network } from './network.js';
 import type { Operator } from './operator.js';
+import type { RandomStreams } from './random-streams.js';
 import { newestLogOf, replicaOf } from './shards/replicas.js';
 import type { SimulatedNode } from './simulated-node.js';
 
@@ -32,7 +32,7 @@ export interface NemesisPorts {
   readonly network: Network;
   readonly operator: Operator;
   readonly queue: EventQueue;
-  readonly random: Random;
+  readonly random: RandomStreams;
   /** All faults end by this time. */
   readonly durationMs: number;
   notify(phase: 'begins' | 'ends', fault: PlannedFault, struck: readonly NodeId[]): void;
@@ -58,8 +58,9 @@ export class Nemesis {
 
   /** Must be called when `node` has become the leader. */
   elected(node: SimulatedNode): void {
-    const { queue, random } = this.ports;
+    const { queue } = this.ports;
     for (const fault of this.awaitingElection.splice(0)) {
+      const random = this.ports.random.of(`${fault.name} at ${fault.atMs}`);
       const delayMs = random.chance(0.5) ? 0 : random.between(0, AFTER_ELECTION_MS_MAX);
       queue.after(delayMs, () => this.strike(fault, [node]));
     }
@@ -116,7 +117,7 @@ export class Nemesis {
       voters: members,
       leader,
       shards: this.shards,
-      random: random.next,
+      random: random.of('selectors').next,
     };
     const resolve = async (typed: string): Promise<readonly string[]> => {
       const selector = normalSelector(typed, members);

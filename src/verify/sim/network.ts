@@ -3,13 +3,13 @@
  * drop, duplicate, delay or cut the messages of a link in one direction.
  */
 
-import type { Random } from '../../base/random/random.js';
 import { FaultyLink, type LinkCondition } from '../../contracts/faults/faulty-link.js';
 import type { LinkRule } from '../../contracts/faults/link-rule.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import { mayRepeat, type ReplicaMessage } from '../../server/replica/replica-message.js';
 import { copyOf } from './copy-message.js';
 import type { EventQueue } from './event-queue.js';
+import type { RandomStreams } from './random-streams.js';
 
 /** A fault that affects the messages of some links while it is active. */
 export interface LinkFault {
@@ -55,7 +55,7 @@ export class Network {
 
   constructor(
     private readonly queue: EventQueue,
-    private readonly random: Random,
+    private readonly random: RandomStreams,
     private readonly latency: Latency,
     private readonly observer: NetworkObserver,
   ) {}
@@ -99,9 +99,12 @@ export class Network {
     const outgoing = this.links.get(from) ?? new Map<NodeId, FaultyLink>();
     const known = outgoing.get(to);
     if (known !== undefined) return known;
-    const { latency, random } = this;
+    const { latency } = this;
+    const random = this.random.of(`${from} to ${to}`);
     const rules = [...this.faults].flatMap((fault) => (fault.concerns(from, to) ? (fault.rules ?? []) : []));
-    const link = new FaultyLink(rules, random.next, () => random.between(latency.minMs, latency.maxMs));
+    const link = new FaultyLink(rules, random.of('faults').next, () =>
+      random.between(latency.minMs, latency.maxMs),
+    );
     this.links.set(from, outgoing.set(to, link));
     return link;
   }

@@ -1,5 +1,5 @@
 /** A client on each node that sends bursts of writes without waiting for replies, and checks their order. */
-import type { Random } from '../../base/random/random.js';
+
 import { ErrorReply } from '../../base/resp/reply.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { Host } from '../../server/replica/host.js';
@@ -8,6 +8,7 @@ import { plainReply } from '../workload/plain-reply.js';
 import type { ClientObserver } from './clients.js';
 import type { FrontEnd } from './front-end.js';
 import type { Plan } from './plan.js';
+import type { RandomStreams } from './random-streams.js';
 import { keyPrefixesOf } from './shards/shard-plan.js';
 import { ViolationError } from './violation.js';
 
@@ -17,7 +18,7 @@ const GAP_MS_MAX = 8;
 const PAUSE_MS_MAX = 50;
 
 interface PipeliningDependencies {
-  readonly random: Random;
+  readonly random: RandomStreams;
   readonly observer: ClientObserver;
   violated(error: ViolationError): void;
 }
@@ -35,7 +36,8 @@ export class PipeliningClients {
   opened(node: NodeId, frontEnd: FrontEnd, host: Host): void {
     const { burstMax, nodes } = this.plan;
     if (burstMax === undefined) return;
-    const { observer, random, violated } = this.dependencies;
+    const { observer, violated } = this.dependencies;
+    const random = this.dependencies.random.of(node);
     this.connections += 1;
     const client = `p${this.connections}`;
     const checker = new ConnectionOrderChecker(`${random.pick(keyPrefixesOf(this.plan))}order:${client}`);

@@ -19,6 +19,8 @@ export type PlannedSharding = Pick<Sharding, 'replicas' | 'shards'>;
 
 export interface Plan {
   readonly seed: number;
+  /** As in plan files up to version 6: each node, the network and each kind of client has a single random stream. */
+  readonly sharesStreams?: true | undefined;
   readonly engine: OwnEngineName;
   readonly sharding?: PlannedSharding | undefined;
   /** How long faults and clients are active. After that, the cluster is left undisturbed. */

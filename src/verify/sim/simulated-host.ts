@@ -1,12 +1,12 @@
 /** What a replica gets from a simulated process in place of Node.js: virtual timers, seeded chance and a silent log. */
 
-import type { Random } from '../../base/random/random.js';
 import { FORMATS } from '../../contracts/versions/formats.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { Host } from '../../server/replica/host.js';
 import { StepFeed } from '../../server/replica/step-feed.js';
 import type { Interpreter } from '../../server/store/commands/scripts/interpreter.js';
 import type { NodeClock } from './clock.js';
+import type { RandomStreams } from './random-streams.js';
 
 /** The delay of `setImmediate`: long enough to batch messages that arrive together. */
 const TURN_MS = 0.02;
@@ -25,7 +25,7 @@ type PlanAction = (delayMs: number, action: () => void) => void;
 interface SimulatedProcess extends Pick<Host, 'failed' | 'fileSystem' | 'record' | 'send'> {
   readonly id: NodeId;
   readonly clock: NodeClock;
-  readonly random: Random;
+  readonly random: RandomStreams;
   readonly interpreter: Interpreter | undefined;
   readonly plan: PlanAction;
 }
@@ -38,8 +38,8 @@ export function simulatedHost({ clock, id, interpreter, plan, random, ...ports }
     nowMs: clock.nowMs,
     wallMs: clock.wallMs,
     clusterVersion: () => FORMATS.clusterVersion.version,
-    random: random.next,
-    randomBytes: (count) => Uint8Array.from({ length: count }, () => random.integer(0, 255)),
+    random: (purpose = 'commands') => random.of(purpose).next(),
+    randomBytes: (count) => Uint8Array.from({ length: count }, () => random.of('salts').integer(0, 255)),
     defer: (action) => plan(TURN_MS, action),
     after: (delayMs, action) => after(plan, delayMs, action),
     every: (intervalMs, action) => every(plan, intervalMs, action),

@@ -3,7 +3,6 @@
  * disk. It can be killed, paused and slowed down, and can lose power.
  */
 
-import type { Random } from '../../base/random/random.js';
 import { groupOf, type ShardId } from '../../contracts/shards/slots.js';
 import type { ReplicaEvent } from '../../contracts/trace/events.js';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
@@ -26,6 +25,7 @@ import type { EventQueue } from './event-queue.js';
 import { NodeFaults } from './faults/node-faults.js';
 import type { FrontEnd } from './front-end.js';
 import type { PlannedSharding } from './plan.js';
+import type { RandomStreams } from './random-streams.js';
 import { groupsOf, replicaOf } from './shards/replicas.js';
 import { simulatedHost } from './simulated-host.js';
 import { ViolationError } from './violation.js';
@@ -35,7 +35,7 @@ export type ProcessChange = 'started' | 'killed' | 'lost power' | 'damaged' | 'p
 /** What a node needs from the simulation. */
 export interface NodePorts {
   readonly queue: EventQueue;
-  readonly random: Random;
+  readonly random: RandomStreams;
   readonly interpreter?: Interpreter;
   /** See `SimulatedEngine`. */
   readonly recoversFrom: readonly Loss['of'][];
@@ -153,7 +153,7 @@ export class SimulatedNode {
     const disk = this.disk.mount({
       isAlive: () => this.incarnation === incarnation,
       hasFault: (type) => this.faults.has(type),
-      perform: (operation) => this.perform(incarnation, operation),
+      perform: (operation, path) => this.perform(incarnation, operation, path),
       broken: (error) => this.failed(incarnation, error),
     });
     const host = this.host(incarnation, wrapDisk?.(disk) ?? disk);
@@ -176,7 +176,7 @@ export class SimulatedNode {
 
   losePower(): void {
     this.end('lost power', '');
-    this.disk.losePower(this.ports.random.next);
+    this.disk.losePower(this.ports.random.of('power loss').next);
   }
 
   /** The process must be down. */
@@ -320,9 +320,11 @@ export class SimulatedNode {
     }
   }
 
-  private perform(incarnation: Incarnation, operation: DiskOperation): Promise<void> {
+  private perform(incarnation: Incarnation, operation: DiskOperation, path: string): Promise<void> {
     const { faults, ports } = this;
-    const delayMs = ports.random.between(0, faults.diskLatencyMsMax);
+    // The names of segments and snapshots depend on the run, so those of one folder share a stream.
+    const files = path.replace(/\/[\da-f-]+\./, '/*.');
+    const delayMs = ports.random.of(operation).of(files).between(0, faults.diskLatencyMsMax);
     return new Promise((resolve, reject) => {
       const complete = (): void =>
         this.planIn(incarnation, delayMs, () => {

@@ -3,7 +3,6 @@
  * plan gives the same run, step by step, on every machine.
  */
 
-import { Random } from '../../base/random/random.js';
 import { newConfiguration } from '../../protocols/consensus/configuration.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { Engine } from '../../server/replica/engine.js';
@@ -32,6 +31,7 @@ import { Network, type SimulatedLink } from './network.js';
 import { Operator } from './operator.js';
 import { PipeliningClients } from './pipelining-clients.js';
 import { foundersOf, type Plan } from './plan.js';
+import { RandomStreams } from './random-streams.js';
 import type { ShardCounts } from './shards/shard-counts.js';
 import { keyPrefixesOf } from './shards/shard-plan.js';
 import { hasRecoveredShards } from './shards/survival.js';
@@ -102,10 +102,10 @@ export class Simulation {
     /** `random` is for `math.random`. */
     private readonly interpreterOf: (random: () => number) => Interpreter,
   ) {
-    const random = new Random(plan.seed, 'run');
+    const streams = (name: string): RandomStreams => new RandomStreams(plan, name);
     this.engine = plan.sharding === undefined ? ENGINES[plan.engine] : shardedEngine(plan.sharding);
     this.checker = this.engine.checker(plan);
-    this.network = new Network(this.queue, random.stream('network'), plan.latency, {
+    this.network = new Network(this.queue, streams('network'), plan.latency, {
       sent: (transmission) => {
         this.step({ type: 'sent', timeMs: this.nowMs, transmission });
         this.observeMessage(transmission.from, transmission.message);
@@ -116,18 +116,18 @@ export class Simulation {
         this.byId.get(transmission.to)?.receive(transmission.from, transmission.message);
       },
     });
-    this.nodes = plan.nodes.map((id) => this.createNode(id, random.stream(`node ${id}`)));
+    this.nodes = plan.nodes.map((id) => this.createNode(id, streams(`node ${id}`)));
     this.byId = new Map(this.nodes.map((node) => [node.id, node]));
-    this.clients = this.createClients(random.stream('clients'));
-    this.lockClients = this.createLockClients(random.stream('lock clients'));
-    this.watchClients = this.createWatchClients(random.stream('watchers'));
-    this.cacheClients = this.createCacheClients(random.stream('caches'));
+    this.clients = this.createClients(streams('clients'));
+    this.lockClients = this.createLockClients(streams('lock clients'));
+    this.watchClients = this.createWatchClients(streams('watchers'));
+    this.cacheClients = this.createCacheClients(streams('caches'));
     this.pipeliningClients = new PipeliningClients(plan, {
-      random: random.stream('pipelining clients'),
+      random: streams('pipelining clients'),
       observer: this.clientObserver,
       violated: (error) => this.violated(error),
     });
-    this.nemesis = this.createNemesis(random.stream('faults'));
+    this.nemesis = this.createNemesis(streams('faults'));
   }
 
   async run(): Promise<RunResult> {
@@ -167,7 +167,7 @@ export class Simulation {
     }
   }
 
-  private createNode(id: NodeId, random: Random): SimulatedNode {
+  private createNode(id: NodeId, random: RandomStreams): SimulatedNode {
     const { plan } = this;
     const { sharding } = plan;
     const ports = {
@@ -176,7 +176,7 @@ export class Simulation {
         sharding === undefined || hasRecoveredShards(node, this.nodes, sharding),
       queue: this.queue,
       random,
-      interpreter: this.interpreterOf(random.next),
+      interpreter: this.interpreterOf(random.of('Lua').next),
       recoversFrom: this.engine.recoversFrom,
       openFrontEnd: (engine: Engine, host: Host) => this.openFrontEnd(id, engine, host),
       send: (from: NodeId, to: NodeId, message: ReplicaMessage) => this.send(from, to, message),
@@ -219,7 +219,7 @@ export class Simulation {
     return frontEnd;
   }
 
-  private createClients(random: Random): Clients {
+  private createClients(random: RandomStreams): Clients {
     const { plan, nodes, queue } = this;
     return new Clients(
       plan.workload,
@@ -232,14 +232,14 @@ export class Simulation {
     );
   }
 
-  private createLockClients(random: Random): LockClients | null {
+  private createLockClients(random: RandomStreams): LockClients | null {
     const { clientObserver: observer, clients, nodes, plan, queue } = this;
     if (plan.locks === undefined) return null;
     const violated = (error: ViolationError): void => this.violated(error);
     return new LockClients(plan, plan.locks, { nodes, queue, random, clients, observer, violated });
   }
 
-  private createWatchClients(random: Random): WatchClients | null {
+  private createWatchClients(random: RandomStreams): WatchClients | null {
     const { nodes, options, plan, queue } = this;
     if (plan.watchers === undefined) return null;
     const violated = (error: ViolationError): void => this.violated(error);
@@ -252,7 +252,7 @@ export class Simulation {
     });
   }
 
-  private createCacheClients(random: Random): CacheClients | null {
+  private createCacheClients(random: RandomStreams): CacheClients | null {
     const { options, plan } = this;
     if (plan.caches === undefined) return null;
     const violated = (error: ViolationError): void => this.violated(error);
@@ -268,12 +268,12 @@ export class Simulation {
     };
   }
 
-  private createNemesis(random: Random): Nemesis {
+  private createNemesis(random: RandomStreams): Nemesis {
     const { plan, nodes, network, queue } = this;
     const operator = new Operator({
       nodes,
       queue,
-      random: random.stream('operator'),
+      random: new RandomStreams(plan, 'operator'),
       durationMs: plan.durationMs,
       observer: this.clientObserver,
     });

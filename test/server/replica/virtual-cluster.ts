@@ -1,6 +1,5 @@
 /** Three real replicas on the simulator's time and disks, driven by a test instead of a plan. */
 
-import { Random } from '../../../src/base/random/random.js';
 import type { Reply } from '../../../src/base/resp/reply.js';
 import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
 import type { Engine } from '../../../src/server/replica/engine.js';
@@ -12,6 +11,7 @@ import type { SingleCommand } from '../../../src/server/store/command.js';
 import { commandTable } from '../../../src/server/store/commands/command-table.js';
 import type { Interpreter } from '../../../src/server/store/commands/scripts/interpreter.js';
 import { EventQueue } from '../../../src/verify/sim/event-queue.js';
+import { RandomStreams } from '../../../src/verify/sim/random-streams.js';
 import { SimulatedNode } from '../../../src/verify/sim/simulated-node.js';
 import { plain } from '../store/machine.js';
 import { TUNING } from './paxos-cluster.js';
@@ -56,7 +56,7 @@ export class VirtualCluster {
       (id) =>
         new SimulatedNode(id, FOUNDERS, (host) => this.open(id, host), {
           queue: this.queue,
-          random: new Random(1, id),
+          random: new RandomStreams({ seed: 1, sharesStreams: true }, id),
           recoversFrom: [],
           send: (from, to, message) => {
             if (this.isolated.has(from) || this.isolated.has(to) || this.isLost(message)) return true;

@@ -1,69 +1,24 @@
-/**
- * Random plans find every planted bug at the seed given in docs/VERIFICATION.md, and within the bug's own limit of
- * seeds. A bug that is never found would show that the simulator overlooks violations.
- */
-import { readFileSync } from 'node:fs';
+/** The simulator finds every planted bug. One that it does not find would show that it overlooks violations. */
 import { describe, expect, it } from 'vitest';
-import { choicesOf, engineOf, plantedBugs } from '../../../src/verify/sim/bugs/bugs.js';
-import type { PlantedBug } from '../../../src/verify/sim/bugs/planted-bug.js';
+import { parsePlanFlags, planOf } from '../../../src/ui/cli/sim/plan-flags.js';
+import { plantedBugs } from '../../../src/verify/sim/bugs/bugs.js';
+import { BUG_SEEDS, seedOf } from '../../../src/verify/sim/bugs/seeds.js';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
-import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
-import type { Plan } from '../../../src/verify/sim/plan.js';
+import { IS_CAMPAIGN } from '../../seed.js';
 
-const bugs = [...plantedBugs.values()];
-const page = readFileSync(new URL('../../../docs/VERIFICATION.md', import.meta.url), 'utf8');
+const RENEW = 'If the nodes now take other steps, renew the seeds: npm run seeds';
 
-/** A row of the page's tables of planted bugs. */
-interface Found {
-  readonly name: string;
-  readonly seed: number;
-  readonly invariant: string;
-}
-
-const rows: readonly Found[] = [...page.matchAll(/^\| `([a-z-]+)` +\| +(\d+) \| ([^|]+?) +\|/gm)].map(
-  ([, name = '', seed, invariant = '']) => ({ name, seed: Number(seed), invariant }),
-);
-
-function planOf(bug: PlantedBug, seed: number): Plan {
-  const engine = engineOf(bug);
-  return drawPlan(seed, { ...choicesOf(bug), ...(engine === null ? {} : { engine }) });
-}
-
-async function tryAt(bug: PlantedBug, seed: number): Promise<Found | null> {
-  const { violation } = await simulate(planOf(bug, seed), { sabotage: bug });
-  return violation === null ? null : { name: bug.name, seed, invariant: violation.invariant };
-}
-
-/** Finds the first seed that shows the bug now, if any. */
-async function search(bug: PlantedBug): Promise<Found | null> {
-  for (let seed = 1; seed <= bug.seedsMax; seed += 1) {
-    const found = await tryAt(bug, seed);
-    if (found !== null) return found;
-  }
-  return null;
-}
-
-describe('a planted bug is found at the seed in docs/VERIFICATION.md:', () => {
-  it.each(bugs.map((bug) => [bug.name, bug] as const))('%s', async (name, bug) => {
-    const row = rows.find((each) => each.name === name);
-    expect(row, `a row of docs/VERIFICATION.md for ${name}`).toBeDefined();
-    const { seed } = row as Found;
-    expect(seed).toBeLessThanOrEqual(bug.seedsMax);
-    const found = (await tryAt(bug, seed)) ?? (await search(bug));
-    // Changes to the core change the runs: if the bug is found at another seed now, update the row.
-    expect(row).toEqual(found);
-    // The same run without the bug has no violation, so the bug caused it.
-    expect(
-      (await simulate(planOf(bug, seed))).violation,
-      `seed ${seed} with ${JSON.stringify(choicesOf(bug))}`,
-    ).toBeNull();
-  });
+it.each([...plantedBugs])('the planted bug %s shows at its seed', async (name, bug) => {
+  const plan = planOf(seedOf(name), parsePlanFlags({ bug: name }));
+  const { violation } = await simulate(plan, { sabotage: bug });
+  expect({ seed: plan.seed, invariant: violation?.invariant }, RENEW).toEqual(BUG_SEEDS[name]);
+  // The bug is the cause if the run passes without it. `npm run seeds` has checked that, so only campaigns do it again.
+  if (IS_CAMPAIGN) expect((await simulate(plan)).violation).toBeNull();
 });
 
 describe('the list of planted bugs', () => {
-  it('matches the tables in docs/VERIFICATION.md, including their order', () => {
-    expect(rows.map(({ name }) => name)).toEqual([...plantedBugs.keys()]);
-    for (const { title } of bugs) expect(page).toContain(`| ${title} `);
+  it('matches the table of seeds', () => {
+    expect(Object.keys(BUG_SEEDS), RENEW).toEqual([...plantedBugs.keys()]);
   });
 
   it('has a title, a story and a source for each bug', () => {
@@ -81,6 +36,7 @@ describe('the list of planted bugs', () => {
           bug.wrapRaftLocks ??
           bug.wrapHistory ??
           bug.wrapTracked ??
+          bug.alterMessage ??
           bug.wrapDisk,
         name,
       ).toBeDefined();

@@ -1,9 +1,9 @@
 /** What the simulator's clients record for the check of linearizability. */
 import { expect, test } from 'vitest';
-import { Random } from '../../../src/base/random/random.js';
 import { Clients } from '../../../src/verify/sim/clients.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import { EventQueue } from '../../../src/verify/sim/event-queue.js';
+import { RandomStreams } from '../../../src/verify/sim/random-streams.js';
 import type { SimulatedNode } from '../../../src/verify/sim/simulated-node.js';
 
 test.each([
@@ -21,7 +21,14 @@ test.each([
   } as unknown as SimulatedNode;
   const workload = { ...drawPlan(1).workload, sessions: 1, readers: 1 };
   const observer = { invoked: () => undefined, completed: () => undefined };
-  const clients = new Clients(workload, 1000, [node], queue, new Random(1), observer);
+  const clients = new Clients(
+    workload,
+    1000,
+    [node],
+    queue,
+    new RandomStreams({ seed: 1 }, 'clients'),
+    observer,
+  );
   while (clients.history.length === 0) queue.runNext();
   expect(clients.history[0]).toMatchObject({ response: null, completed: answers ? queue.nowMs : null });
 });

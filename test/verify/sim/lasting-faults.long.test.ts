@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { Plan, PlanChoices } from '../../../src/verify/sim/plan.js';
+import { IS_CAMPAIGN } from '../../seed.js';
 
 const CLUSTERS: Readonly<Record<string, PlanChoices>> = {
   '3 nodes': { nodeCount: 3 },
@@ -15,7 +16,7 @@ const FAULTS = [
   { delayMs: 0, diskMs: 400 },
   { delayMs: 350, diskMs: 1_000 },
 ];
-const SEEDS = [1, 2];
+const SEEDS = IS_CAMPAIGN ? [1, 2] : [1];
 /** As on real nodes. */
 const TIMING = { tickMs: 10, heartbeatTicks: 5, electionTimeoutTicks: 30, requestTimeoutMs: 3_000 };
 

@@ -5,6 +5,7 @@ import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { PlannedFault } from '../../../src/verify/sim/faults/planned-fault.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
+import { IS_CAMPAIGN } from '../../seed.js';
 
 const TICK_MS = 10;
 const ELECTION_TIMEOUT_TICKS = 20;
@@ -61,7 +62,7 @@ function waits(steps: readonly Step[]): readonly number[] {
 it.each(['pause', 'partition'])(
   'clients of other nodes are answered within two election timeouts: %s',
   async (fault) => {
-    for (const seed of [1, 2]) {
+    for (const seed of IS_CAMPAIGN ? [1, 2] : [1]) {
       const steps: Step[] = [];
       const { violation } = await simulate(planOf(seed, fault), { onStep: (step) => steps.push(step) });
       expect(violation, `seed ${seed}`).toBeNull();

@@ -7,7 +7,9 @@ import { VARIANT_NAMES } from '../../../src/verify/sim/faults/variants.js';
 it.each([9, 397, 888, 1091])(
   'after a power loss of all nodes, the operator confirms the torn logs of members that joined later (seed %i)',
   async (seed) => {
-    const { violation } = await simulate(drawPlan(seed, { faults: VARIANT_NAMES }));
+    // These seeds were found with shared streams.
+    const plan = drawPlan(seed, { faults: VARIANT_NAMES });
+    const { violation } = await simulate({ ...plan, sharesStreams: true });
     expect(violation).toBeNull();
   },
 );

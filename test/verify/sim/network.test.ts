@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { Random } from '../../../src/base/random/random.js';
 import type { ReplicaMessage } from '../../../src/server/replica/replica-message.js';
 import { EventQueue } from '../../../src/verify/sim/event-queue.js';
 import { type LinkFault, Network, type Transmission } from '../../../src/verify/sim/network.js';
+import { RandomStreams } from '../../../src/verify/sim/random-streams.js';
 
 class Rig {
   readonly queue = new EventQueue();
@@ -10,7 +10,7 @@ class Rig {
   readonly dropped: Transmission[] = [];
   readonly network = new Network(
     this.queue,
-    new Random(1),
+    new RandomStreams({ seed: 1 }, 'network'),
     { minMs: 1, maxMs: 2 },
     {
       sent: () => {},

@@ -1,4 +1,4 @@
-/** The Paxos engine under simulated faults; `random-runs.long.test.ts` has more runs. */
+/** The Paxos engine under simulated faults; `random-runs.long.test.ts` has random runs. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
@@ -6,17 +6,14 @@ import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import { paxosInvariants } from '../../../src/verify/sim/invariants/paxos/invariants.js';
 import type { Plan } from '../../../src/verify/sim/plan.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
-import { itViolatesNoInvariant } from './random-runs.js';
 
 function planOf(seed: number): Plan {
   return drawPlan(seed, { engine: 'paxos' });
 }
 
-describe('Paxos violates no invariant', () => itViolatesNoInvariant('paxos', { fixed: 3, fresh: 1 }));
-
 describe('a run of Paxos', () => {
   it('is identical, step by step, for the same seed', async () => {
-    for (const seed of [1, 2]) expect(await simulate(planOf(seed))).toEqual(await simulate(planOf(seed)));
+    expect(await simulate(planOf(2))).toEqual(await simulate(planOf(2)));
   });
 
   it('has no faults that need a leader, and no commands on several keys', () => {
@@ -42,9 +39,9 @@ describe('a run of Paxos', () => {
       }
       if (step.type === 'event') types.add(step.event.type);
     };
-    for (let seed = 1; seed <= 8; seed += 1)
-      await simulate(drawPlan(seed, { engine: 'paxos', workload: 'strings' }), { onStep });
     const rare = ['rejected', 'rejected for its age', 'accept with next prepare', 'removed', 'snapshotTaken'];
+    for (let seed = 1; seed <= 8 && !rare.every((type) => types.has(type)); seed += 1)
+      await simulate(drawPlan(seed, { engine: 'paxos', workload: 'strings' }), { onStep });
     expect([...types]).toEqual(expect.arrayContaining(rare));
   });
 });

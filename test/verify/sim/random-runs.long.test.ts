@@ -1,6 +1,31 @@
-/** Many simulated hours of faults with new seeds. Hundreds of fixed seeds are run by `.ci/run`. */
-import { describe } from 'vitest';
-import { itViolatesNoInvariant } from './random-runs.js';
+/** Random runs violate no invariant. A campaign has many more of them, from a fresh seed. */
+import { expect, it } from 'vitest';
+import { flagWords } from '../../../src/ui/cli/sim/plan-flags.js';
+import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
+import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
+import type { PlanChoices } from '../../../src/verify/sim/plan.js';
+import { IS_CAMPAIGN, TEST_SEED } from '../../seed.js';
 
-describe('Raft violates no invariant', () => itViolatesNoInvariant('raft', { fixed: 10, fresh: 16 }));
-describe('Paxos violates no invariant', () => itViolatesNoInvariant('paxos', { fresh: 8 }));
+const SHARDED = { sharding: { shards: 4, replicas: 3 }, durationMs: 8_000 };
+
+it.for<[name: string, choices: PlanChoices, runs: number, runsInCampaign: number]>([
+  ['Raft', {}, 10, 80],
+  ['Paxos', { engine: 'paxos' }, 3, 15],
+  ['Raft with pipelining clients', { workload: 'order' }, 3, 120],
+  ['Paxos with pipelining clients', { engine: 'paxos', workload: 'order' }, 1, 10],
+  ['Raft with shards and pipelining clients', { ...SHARDED, workload: 'order' }, 1, 25],
+])('%s violates no invariant', { timeout: 600_000 }, async ([, choices, runs, runsInCampaign]) => {
+  const count = IS_CAMPAIGN ? runsInCampaign : runs;
+  const unchecked: number[] = [];
+  let total = 0;
+  for (let seed = TEST_SEED; seed < TEST_SEED + count; seed += 1) {
+    const { violation, linearizability, operations } = await simulate(drawPlan(seed, choices));
+    expect(violation, `conclave sim --seed ${seed}${flagWords({ choices, bug: null })}`).toBeNull();
+    if (linearizability === 'Unknown') unchecked.push(seed);
+    total += operations;
+  }
+  // A single run may have no operations: the disk of the only node may be full all the time.
+  expect(total).toBeGreaterThan(0);
+  const message = `not checked for linearizability: seeds ${unchecked}`;
+  expect(unchecked.length, message).toBeLessThan(count / 20 + 1);
+});

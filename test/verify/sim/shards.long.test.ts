@@ -5,13 +5,15 @@ import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import { SIMULATED_WORKLOADS } from '../../../src/verify/sim/plan.js';
 import { addShardCounts, NO_SHARD_COUNTS } from '../../../src/verify/sim/shards/shard-counts.js';
+import { IS_CAMPAIGN, TEST_SEED } from '../../seed.js';
 import { planWith } from './shard-plans.js';
 
 it('replicas move, are deleted and return under faults, with every workload', async () => {
   let counts = NO_SHARD_COUNTS;
   const got = { delivered: 0, grants: 0, watched: 0, cached: 0 };
-  for (const workload of SIMULATED_WORKLOADS) {
-    for (const seed of [2, 3, 4, 5]) {
+  for (const [place, workload] of SIMULATED_WORKLOADS.entries()) {
+    const fresh = Array.from({ length: IS_CAMPAIGN ? 4 : 0 }, (_, run) => TEST_SEED + 4 * place + run);
+    for (const seed of [2 + place, ...fresh]) {
       const sharding = { shards: 4, replicas: 3 };
       const result = await simulate(drawPlan(seed, { sharding, workload, durationMs: 8_000 }));
       expect(

@@ -5,13 +5,14 @@ import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 
 describe('a run', () => {
   it('is identical, step by step, for the same seed', async () => {
+    const digests = new Set<string>();
     for (const seed of [1, 2, 3]) {
       const first = await simulate(drawPlan(seed));
       const second = await simulate(drawPlan(seed));
       expect(second).toEqual(first);
+      digests.add(first.digest);
     }
-    const other = await simulate(drawPlan(4));
-    expect(other.digest).not.toBe((await simulate(drawPlan(5))).digest);
+    expect(digests.size).toBe(3);
   });
 
   it('repeats an unanswered write at the end in time, however long it was', async () => {

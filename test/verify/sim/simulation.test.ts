@@ -1,12 +1,9 @@
-/** The Raft engine under simulated faults; `random-runs.long.test.ts` has more runs. */
+/** The Raft engine under simulated faults; `random-runs.long.test.ts` has random runs. */
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import { VARIANT_NAMES } from '../../../src/verify/sim/faults/variants.js';
 import type { Step } from '../../../src/verify/sim/steps.js';
-import { itViolatesNoInvariant } from './random-runs.js';
-
-describe('Raft violates no invariant', () => itViolatesNoInvariant('raft', { fixed: 2, fresh: 1 }));
 
 describe('a run', () => {
   it('follows its plan', async () => {

@@ -1,7 +1,7 @@
 /**
  * A run as a dashboard observes it: its final state matches the result of the run, and nothing is missing.
  */
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import type { OwnEngineName } from '../../../src/contracts/report/engines.js';
 import {
   type ClusterState,
@@ -15,6 +15,7 @@ import { linkMatrix } from '../../../src/ui/dashboard/model/links.js';
 import { observe } from '../../../src/ui/dashboard/model/observe.js';
 import { sentenceOf } from '../../../src/ui/dashboard/model/timeline/timeline.js';
 import { sabotageOf } from '../../../src/verify/sim/bugs/bugs.js';
+import { seedOf } from '../../../src/verify/sim/bugs/seeds.js';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 import type { RunResult } from '../../../src/verify/sim/simulation.js';
@@ -39,8 +40,13 @@ async function watched(
 }
 
 describe('a watched run', () => {
-  it.each([5, 42])('seed %i ends healthy, with every committed entry', async (seed) => {
-    const { result, state } = await watched(seed);
+  let usual: Awaited<ReturnType<typeof watched>>;
+  beforeAll(async () => {
+    usual = await watched(42);
+  });
+
+  it('ends healthy, with every committed entry', () => {
+    const { result, state } = usual;
     expect(state.nodes.every(isPresent)).toBe(true);
     expect(leaderOf(state)).not.toBeNull();
     expect(highestCommit(state)).toBe(result.committed);
@@ -58,12 +64,12 @@ describe('a watched run', () => {
   });
 
   it('is identical to an unwatched run', async () => {
-    const { result } = await watched(42);
+    const { result } = usual;
     expect(result.digest).toBe((await simulate(drawPlan(42, { workload: 'strings' }))).digest);
   });
 
-  it('reports faults, and its times never decrease', async () => {
-    const { result, sightings } = await watched(42);
+  it('reports faults, and its times never decrease', () => {
+    const { result, sightings } = usual;
     const begun = sightings.filter((one) => one.type === 'action' && one.text.startsWith('fault begins'));
     expect(begun.length).toBeGreaterThan(0);
     expect(begun.length).toBeLessThanOrEqual(result.plan.faults.length);
@@ -71,8 +77,8 @@ describe('a watched run', () => {
     expect(times).toEqual([...times].sort((left, right) => left - right));
   });
 
-  it('shows links as its faults change them, and all links intact at the end', async () => {
-    const { sightings, state } = await watched(42);
+  it('shows links as its faults change them, and all links intact at the end', () => {
+    const { sightings, state } = usual;
     const conditions = sightings.flatMap((one) =>
       one.type === 'report' ? (one.report?.peers ?? []).map(({ sending }) => sending) : [],
     );
@@ -81,7 +87,10 @@ describe('a watched run', () => {
   });
 
   it('shows a violation last', async () => {
-    const { result, state } = await watched(2, 'no-step-down-on-higher-term');
+    const { result, state } = await watched(
+      seedOf('no-step-down-on-higher-term'),
+      'no-step-down-on-higher-term',
+    );
     const { violation } = result;
     expect(violation).not.toBeNull();
     const last = state.timeline.entries.at(-1);

@@ -44,7 +44,7 @@ export class PaxosReplica implements NodeReplica {
     makeCore: MakePaxosCore,
   ) {
     const { configuration, dataFolder, id, paxos, requestTimeoutMs, snapshotLogBytes, tickMs } = settings;
-    const { random } = host;
+    const random = (): number => host.random('backoff');
     const isRecovering = recovered.lossReason !== null;
     const options = { ...paxos, id, configuration, isRecovering, groupId: GROUP_ID, random };
     this.core = makeCore(options, recovered.state);

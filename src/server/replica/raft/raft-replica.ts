@@ -236,12 +236,13 @@ export class RaftReplica implements NodeReplica {
 
   private coreOptions(): RaftOptions {
     const { settings, host, machine } = this;
+    const elections = `elections of ${this.groupId}`;
     return {
       ...settings.raft,
       id: settings.id,
       groupId: this.groupId,
-      incarnation: 1 + Math.floor(host.random() * INCARNATIONS),
-      random: host.random,
+      incarnation: 1 + Math.floor(host.random('incarnations') * INCARNATIONS),
+      random: () => host.random(elections),
       readEntries: (from, to) => machine.wal.read(from, to),
       readSnapshotChunk: (index, offset, bytesMax) => machine.snapshots.readChunk(index, offset, bytesMax),
     };

@@ -7,12 +7,12 @@ import { readUserFile, writeUserFile } from '../../../base/input/user-file.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Plan } from '../../../verify/sim/plan.js';
-import { applicationKindsOf } from '../../../verify/workload/workload.js';
 import { findBug } from './find-bug.js';
 import { convertFirstReleasePlan } from './first-release-plan.js';
 import { planSchema } from './plan-schema.js';
 
 const VERSION = FORMATS.plan.version;
+const OWN_STREAMS_VERSION = 7;
 const FILE = fields({
   version: v.picklist([1, 2, 3, 4, 5, 6, VERSION]),
   plan: planSchema,
@@ -30,19 +30,8 @@ export interface PlanInFile {
 }
 
 export function writePlanFile(file: string, content: PlanInFile): void {
-  const version = versionOf(content.plan);
-  const text = `${JSON.stringify({ version, ...content }, null, 2)}\n`;
+  const text = `${JSON.stringify({ version: VERSION, ...content }, null, 2)}\n`;
   writeUserFile(file, text);
-}
-
-/** The earliest that can hold the plan, so that earlier releases read what they can run. */
-function versionOf({ burstMax, caches, faults, lasting, locks, sharding, watchers, workload }: Plan): number {
-  if (burstMax !== undefined) return VERSION;
-  if ((caches ?? workload.pipelineMax) !== undefined) return 6;
-  if (lasting !== undefined) return 5;
-  if (sharding !== undefined) return 4;
-  if (applicationKindsOf(workload).length > 0 || (locks ?? watchers) !== undefined) return 3;
-  return faults.some(({ words }) => words !== undefined) ? 2 : 1;
 }
 
 /** Throws a usage error if the file is not a plan, or was written by a newer version. */
@@ -55,9 +44,9 @@ export function readPlanFile(file: string): PlanInFile {
   const content = parseJson(readUserFile(file, 'FILE_FAILED'), source);
   checkFormat('plan', file, content, 'usage');
   const converted = convertFirstReleasePlan(content);
-  const { plan, bug, invariant } = checkShape(FILE, converted ?? content, source);
+  const { version, plan, bug, invariant } = checkShape(FILE, converted ?? content, source);
   return {
-    plan,
+    plan: version < OWN_STREAMS_VERSION ? { ...plan, sharesStreams: true } : plan,
     bug: bug === null ? null : findBug(bug).name,
     invariant,
     ...(converted === null ? {} : { isConverted: true }),

@@ -50,6 +50,7 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
     collectedAtOnceMax: count,
   }),
   seed: whole(0, Number.MAX_SAFE_INTEGER),
+  sharesStreams: v.optional(v.literal(true)),
   durationMs: period,
   nodes: v.pipe(
     names,

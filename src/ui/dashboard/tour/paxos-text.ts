@@ -1,4 +1,6 @@
 /** What a guided tour of a Paxos cluster says at each step. */
+
+import { seedOf } from '../../../verify/sim/bugs/seeds.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import type { Instructions } from './instructions.js';
 import { majorityMissing } from './majority-missing.js';
@@ -41,7 +43,7 @@ function textOf({ step, proposer }: PaxosProgress, instructions: Instructions, d
         ...instructions.partition(node),
         ...(duel === null ? ['A duel of two proposers: conclave demo --engine paxos --text'] : []),
         'Or press q, then: conclave demo --engine raft',
-        'A broken rule: conclave sim replay 1 --bug quorum-of-others',
+        `A broken rule: conclave sim replay ${seedOf('quorum-of-others')} --bug quorum-of-others`,
       ];
   }
 }

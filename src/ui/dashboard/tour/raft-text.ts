@@ -1,4 +1,6 @@
 /** What a guided tour of a Raft cluster says at each step. */
+
+import { seedOf } from '../../../verify/sim/bugs/seeds.js';
 import { type ClusterState, isDown, leaderOf } from '../model/cluster-state.js';
 import type { Instructions } from './instructions.js';
 import { majorityMissing } from './majority-missing.js';
@@ -71,7 +73,7 @@ function textOf(
         `${node} caught up. No acknowledged write was lost.`,
         ...instructions.partition(leaderOf(state)?.id ?? node),
         'Or press q, then: conclave demo --engine paxos',
-        'Two leaders: conclave sim replay 1 --bug majority-of-others',
+        `Two leaders: conclave sim replay ${seedOf('majority-of-others')} --bug majority-of-others`,
       ];
   }
 }

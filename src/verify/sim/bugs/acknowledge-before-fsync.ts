@@ -89,6 +89,5 @@ export const acknowledgeBeforeFsync: PlantedBug = {
     'commits them. The follower crashes, restarts without them, and may help elect a node that never ' +
     'had them either: an acknowledged write is lost.',
   source: 'Raft, Figure 2: "updated on stable storage before responding to RPCs"; etcd #14370',
-  seedsMax: 1,
   wrapDisk: buffered,
 };

@@ -22,6 +22,5 @@ export const appendWithoutConsistencyCheck: PlantedBug = {
     "it. Its log is now as long as the leader's, so the leader counts it as matching. The follower " +
     'applies a write that no other node has, and misses one that all others have.',
   source: 'Raft, section 5.3 and Figure 2, AppendEntries rule 2',
-  seedsMax: 42,
   makeCore: () => (options, recovered) => new ComparesNoTerms(options, recovered),
 };

@@ -33,6 +33,5 @@ export const batchAnsweredInPart: PlantedBug = {
     'takes their acknowledgement for that of the whole batch, answers every client, and crashes. The next ' +
     'leader has only the first write, and the others are lost.',
   source: 'Raft, section 5.3: each entry is committed by its own index',
-  seedsMax: 40,
   makeCore: () => (options, recovered) => new CommitsWholeBatches(options, recovered),
 };

@@ -26,6 +26,5 @@ export const commitBeyondVerified: PlantedBug = {
     'earlier entry, but carries a higher commit index. The follower mistakes its own entries for the ' +
     'committed ones and applies them.',
   source: 'Raft, Figure 2, AppendEntries rule 5: "min(leaderCommit, index of last new entry)"',
-  seedsMax: 2,
   makeCore: () => (options, recovered) => new CommitsUnverified(options, recovered),
 };

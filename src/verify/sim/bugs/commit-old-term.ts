@@ -23,6 +23,5 @@ export const commitOldTerm: PlantedBug = {
     'crashes. Another node, whose last entry has a later term, can still win the election and overwrite ' +
     'that entry: a committed entry is lost.',
   source: 'Raft, section 5.4.2 and Figure 8',
-  seedsMax: 413,
   makeCore: () => (options, recovered) => new CommitsOldTerms(options, recovered),
 };

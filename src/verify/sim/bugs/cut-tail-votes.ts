@@ -10,7 +10,7 @@ export const cutTailVotes: PlantedBug = {
     'mistakes it for a write that a crash left unfinished and helps elect a leader that never had it: ' +
     'the write is lost.',
   source: "Protocol-Aware Recovery for Consensus-Based Storage, FAST '18, section 2",
-  seedsMax: 1522,
+  exposedBy: ['damaged-tail'],
   makeCore: () => (options, recovered) =>
     new RaftCore(options, { ...recovered, lost: recovered.lost === 'disk' ? 'disk' : null }),
 };

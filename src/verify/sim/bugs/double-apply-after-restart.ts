@@ -39,6 +39,5 @@ export const doubleApplyAfterRestart: PlantedBug = {
     'proposes them again once it leads, although they are still in its log and most of them were ' +
     'committed. A counter is incremented twice, or an overwritten value comes back.',
   source: 'dissertation, section 6.3; redisraft #13 (a write replayed by a proxy)',
-  seedsMax: 4,
   makeCore: () => (options, recovered) => new ProposesAgain(options, recovered),
 };

@@ -11,6 +11,5 @@ export const folderNotSynced: PlantedBug = {
     'snapshot is missing or an old one is back, although every sync of a file succeeded. The node has ' +
     'lost acknowledged data, or finds a log with gaps.',
   source: 'Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014; fsync(2) of Linux',
-  seedsMax: 1,
   wrapDisk: (disk) => ({ ...forwardingTo(disk), syncFolder: async () => {} }),
 };

@@ -20,6 +20,5 @@ export const forwardAgainUnseen: PlantedBug = {
     'answers. The next leader commits the entry that it finds in its log, and the follower sends it the ' +
     'write again. A counter is incremented twice, or an overwritten value comes back.',
   source: 'redisraft #13 (a write replayed by a proxy); dissertation, section 6.3',
-  seedsMax: 18,
   makeCore: () => (options, recovered) => new SeesNoEntries(options, recovered),
 };

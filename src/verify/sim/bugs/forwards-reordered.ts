@@ -17,7 +17,6 @@ export const forwardsReordered: PlantedBug = {
     'value. The history is linearizable, because the writes overlap.',
   source: 'conclave 0.3.0',
   workload: 'order',
-  seedsMax: 5,
   alterMessage: (message) => {
     if (message.type === 'shard') return { ...message, message: withoutOrder(message.message) };
     return message.type === 'forward' ? withoutOrder(message) : message;

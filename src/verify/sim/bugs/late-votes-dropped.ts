@@ -18,6 +18,5 @@ export const lateVotesDropped: PlantedBug = {
     'But when the leader is lost, every candidate times out before its votes arrive, and drops them. The ' +
     'terms rise, and there is no leader for as long as the network is slow.',
   source: 'dissertation, section 3.9: timing and availability; conclave 0.2.0',
-  seedsMax: 40,
   makeCore: () => (options, recovered) => new DropsLateVotes(options, recovered),
 };

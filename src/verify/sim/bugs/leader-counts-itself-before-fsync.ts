@@ -31,6 +31,5 @@ export const leaderCountsItselfBeforeFsync: PlantedBug = {
     'itself toward the majority. It answers the client and crashes. The entry is on one disk too few ' +
     '(in a single-node cluster, on none), and the acknowledged write is lost.',
   source: 'dissertation, section 10.2.1; etcd #14370',
-  seedsMax: 13,
   makeCore: () => (options, recovered) => new CountsItselfAtOnce(options, recovered),
 };

@@ -100,6 +100,6 @@ export const leaseReadOnJumpingClock: PlantedBug = {
     'then the leader answers reads on its own. Then its clock is set back. The lease lasts a minute ' +
     'longer than the other nodes assume: they elect a new leader while the old one serves stale values.',
   source: 'dissertation, section 6.4.1: leases need clocks whose drift is bounded',
-  seedsMax: 89,
+  exposedBy: ['clock-jump'],
   makeCore: (clock) => (options, recovered) => new TrustsItsClock(options, recovered, clock),
 };

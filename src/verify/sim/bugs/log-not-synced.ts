@@ -43,6 +43,5 @@ export const logNotSynced: PlantedBug = {
     'are on disk and others are not, so the log has a hole in the middle. The node cannot determine ' +
     'what it acknowledged, and its log refuses to open.',
   source: 'etcd #14143 (entries lost without fsync)',
-  seedsMax: 1,
   wrapDisk: lazilySynced,
 };

@@ -52,6 +52,5 @@ export const majorityOfOthers: PlantedBug = {
     'every test passes. With four nodes it is only two, and when the network splits in half, each half ' +
     'elects a leader and commits its own writes.',
   source: 'Raft, section 5.2: "votes from a majority of the servers in the full cluster"',
-  seedsMax: 1,
   makeCore: () => (options, recovered) => new CountsTheOthers(options, recovered),
 };

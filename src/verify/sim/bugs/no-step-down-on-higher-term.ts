@@ -22,6 +22,5 @@ export const noStepDownOnHigherTerm: PlantedBug = {
     'messages are valid again, but it does not step down. The term now has two leaders, and followers ' +
     'accept entries from both.',
   source: 'Raft, Figure 2, rules for all servers: "set currentTerm = T, convert to follower"',
-  seedsMax: 2,
   makeCore: () => (options, recovered) => new KeepsLeading(options, recovered),
 };

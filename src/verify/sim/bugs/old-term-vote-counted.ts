@@ -18,6 +18,5 @@ export const oldTermVoteCounted: PlantedBug = {
     'from the previous term arrives and is counted, but its sender has already voted for another ' +
     'candidate in the new term, so two nodes lead.',
   source: 'Raft, section 5.2: a vote is given "in a given term"',
-  seedsMax: 23,
   makeCore: () => (options, recovered) => new CountsOldVotes(options, recovered),
 };

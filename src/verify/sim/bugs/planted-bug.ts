@@ -1,7 +1,7 @@
 /** A planted bug leaves out one rule of the protocol on purpose, to show that the checks detect it. */
 
 import type { Sabotage } from '../engines/open-replica.js';
-import type { SimulatedWorkload } from '../plan.js';
+import type { Plan, SimulatedWorkload } from '../plan.js';
 
 export interface PlantedBug extends Sabotage {
   /** The name for `conclave sim --bug NAME`. */
@@ -14,6 +14,8 @@ export interface PlantedBug extends Sabotage {
   readonly source: string;
   /** What the clients use unless the user chooses. Default: only strings. */
   readonly workload?: SimulatedWorkload;
-  /** The bug is found within the seeds from 1 to this. */
-  readonly seedsMax: number;
+  /** The search for a seed begins with the plans that have many of these faults. Worth giving for a bug that rarely shows. */
+  readonly exposedBy?: readonly string[];
+  /** Among those, it begins with the plans whose settings favour the bug. */
+  readonly isLikelyIn?: (plan: Plan) => boolean;
 }

@@ -35,6 +35,5 @@ export const preVoteResetsVote: PlantedBug = {
     'not change any state, but the node forgets its vote. When another candidate of the same term ' +
     'requests it, the node votes a second time, and one term may get two leaders.',
   source: 'dissertation, section 9.6; canonical/raft #196',
-  seedsMax: 48,
   makeCore: () => (options, recovered) => new ForgetsItsVoteOnPreVote(options, recovered),
 };

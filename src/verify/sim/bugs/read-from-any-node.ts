@@ -17,6 +17,5 @@ export const readFromAnyNode: PlantedBug = {
     'not know yet that the write is committed, or has been cut off. It returns the old value, and the ' +
     'client does not see its own write.',
   source: 'dissertation, section 6.4; Jepsen, "etcd and Consul" (2014)',
-  seedsMax: 2,
   makeCore: () => (options, recovered) => new ReadsLocally(options, recovered),
 };

@@ -32,6 +32,5 @@ export const readIndexBeforeFirstCommit: PlantedBug = {
     'committed. It uses its outdated commit index as the read index and misses writes that its ' +
     'predecessor has acknowledged.',
   source: 'dissertation, section 6.4, step 1; etcd #7331',
-  seedsMax: 16,
   makeCore: () => (options, recovered) => new ReadsTooEarly(options, recovered),
 };

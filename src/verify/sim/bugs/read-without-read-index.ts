@@ -25,6 +25,5 @@ export const readWithoutReadIndex: PlantedBug = {
     'does not know this and keeps answering reads from its own state machine, so a client reads a value ' +
     'that was already overwritten.',
   source: 'Raft, section 8; dissertation, section 6.4',
-  seedsMax: 52,
   makeCore: () => (options, recovered) => new ReadsUnconfirmed(options, recovered),
 };

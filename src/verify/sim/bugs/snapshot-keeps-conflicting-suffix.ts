@@ -24,6 +24,9 @@ export const snapshotKeepsConflictingSuffix: PlantedBug = {
     'committed. It applies writes that never happened.',
   source:
     'dissertation, section 5.3: only an "existing log entry [with the] same index and term"; hashicorp/raft #704',
-  seedsMax: 252,
+  // Bursts of writes and small messages leave a deposed leader with many entries of its own.
+  workload: 'order',
+  exposedBy: ['partition', 'one-way-partition'],
+  isLikelyIn: ({ messageBytesMax, snapshotLogBytes }) => messageBytesMax === 1 && snapshotLogBytes <= 300,
   makeCore: () => (options, recovered) => new ComparesIndexesOnly(options, recovered),
 };

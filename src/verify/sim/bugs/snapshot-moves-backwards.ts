@@ -60,6 +60,5 @@ export const snapshotMovesBackwards: PlantedBug = {
     'snapshot. The follower already has more than that, but replaces its state machine with the old one ' +
     'and drops its log: committed entries that it had acknowledged are lost.',
   source: 'dissertation, section 5.3; hashicorp/raft #248',
-  seedsMax: 199,
   makeCore: () => (options, recovered) => new TakesOldSnapshots(options, recovered),
 };

@@ -19,6 +19,5 @@ export const termNotPersisted: PlantedBug = {
     'After a restart, a node takes the term of its last entry for the current term. It follows leaders ' +
     'that were replaced long ago, and campaigns in terms in which it has already voted.',
   source: 'Raft, Figure 2: currentTerm is persistent state on all servers',
-  seedsMax: 1,
   makeCore: () => (options, recovered) => new ForgetsItsTerm(options, recovered),
 };

@@ -36,6 +36,5 @@ export const truncateOnStaleAppend: PlantedBug = {
     'truncates the newer entries, but the leader still counts its acknowledgement and commits entries ' +
     'that too few nodes hold.',
   source: 'Raft, Figure 2, AppendEntries rule 3: only "if an existing entry conflicts with a new one"',
-  seedsMax: 2,
   makeCore: () => (options, recovered) => new TruncatesAfterMessage(options, recovered),
 };

@@ -20,6 +20,5 @@ export const voteWithoutUpToDateCheck: PlantedBug = {
     'A node that was cut off comes back and wins an election without the entries that were committed in ' +
     'its absence. As leader, it overwrites them on all other nodes.',
   source: 'Raft, section 5.4.1',
-  seedsMax: 6,
   makeCore: () => (options, recovered) => new VotesForAnyLog(options, recovered),
 };

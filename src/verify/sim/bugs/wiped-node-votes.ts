@@ -9,7 +9,7 @@ export const wipedNodeVotes: PlantedBug = {
     'Two of three nodes acknowledge a write. One of them loses its disk, and the other goes down. The ' +
     'empty node votes for the third, which never had the write: it is elected, and the write is lost.',
   source: 'Viewstamped Replication Revisited, section 4.3 (recovery)',
-  seedsMax: 212,
+  exposedBy: ['lost-disk'],
   makeCore: () => (options, recovered) =>
     new RaftCore(options, { ...recovered, lost: recovered.lost === 'disk' ? null : recovered.lost }),
 };

@@ -2,7 +2,7 @@
  * Clients that raise counters, and read them through caches that their nodes invalidate. A cached counter must not be below an
  * acknowledged one for longer than a node may take to notice that it is cut off, and never below the client's own write.
  */
-import type { Random } from '../../../base/random/random.js';
+
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Engine } from '../../../server/replica/engine.js';
@@ -10,6 +10,7 @@ import type { Host } from '../../../server/replica/host.js';
 import { Tracking } from '../../../server/replica/tracking/tracking.js';
 import type { Sabotage } from '../engines/open-replica.js';
 import type { Plan } from '../plan.js';
+import type { RandomStreams } from '../random-streams.js';
 import { keyPrefixesOf } from '../shards/shard-plan.js';
 import { ViolationError } from '../violation.js';
 
@@ -20,7 +21,7 @@ const COUNTERS = 3;
 const WRITE_CHANCE = 0.05;
 
 interface CachePorts {
-  readonly random: Random;
+  readonly random: RandomStreams;
   readonly sabotage: Sabotage;
   violated(error: ViolationError): void;
 }
@@ -66,17 +67,18 @@ export class CacheClients {
       { after: host.after, nowMs: host.nowMs, soon: host.defer },
       plan.electionTimeoutTicks * plan.tickMs,
     );
-    tracking.table.keysMax = ports.random.pick([0, 0, 0, COUNTERS - 1]);
-    for (let client = 0; client < this.count; client += 1) this.connect({ node, engine, host, tracking });
+    const random = ports.random.of(node);
+    tracking.table.keysMax = random.pick([0, 0, 0, COUNTERS - 1]);
+    for (let client = 0; client < this.count; client += 1)
+      this.connect({ node, engine, host, tracking }, random.of(`c${client + 1}`));
   }
 
   stop(): void {
     this.isStopped = true;
   }
 
-  private connect(process: Process): void {
+  private connect(process: Process, random: RandomStreams): void {
     const { engine, host, tracking } = process;
-    const { random } = this.ports;
     const cache = new Map<string, Cached>();
     const tracker = tracking.add((keys) => {
       for (const key of keys ?? this.keys) cache.delete(key);

@@ -1,6 +1,5 @@
 /** Carries out the faults of the catalogue on a simulated cluster. */
 
-import type { Random } from '../../../base/random/random.js';
 import type { ActionName, Rules } from '../../../contracts/faults/fault-kind.js';
 import { concerns, type NodeFault } from '../../../contracts/faults/node-fault.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
@@ -9,6 +8,7 @@ import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Loss } from '../../../server/wal/loss.js';
 import type { Network } from '../network.js';
 import type { Operator } from '../operator.js';
+import type { RandomStreams } from '../random-streams.js';
 import { replicaOf } from '../shards/replicas.js';
 import { shardsSurviveLossOf } from '../shards/survival.js';
 import type { SimulatedNode } from '../simulated-node.js';
@@ -19,7 +19,7 @@ export interface FaultContext {
   readonly nodes: readonly SimulatedNode[];
   readonly network: Network;
   readonly operator: Operator;
-  readonly random: Random;
+  readonly random: RandomStreams;
   /** Ends the rules that a schedule has set. */
   readonly heal: () => void;
 }
@@ -149,7 +149,7 @@ function damage(of: Loss['of']): Executor {
     if (!areOthersEnough || others.some(({ isDamaged }) => isDamaged)) return () => {};
     if (node.sharding !== undefined && !shardsSurviveLossOf(node, nodes, node.sharding)) return () => {};
     node.kill();
-    node.damage(of, random.next);
+    node.damage(of, random.of(`damage of ${node.id}`).next);
     return () => node.start();
   };
 }

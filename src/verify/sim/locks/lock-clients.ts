@@ -1,12 +1,12 @@
 /** The clients of a run that compete for locks. They have judges of their own, and are not part of the history. */
 
-import type { Random } from '../../../base/random/random.js';
 import type { Reply } from '../../../base/resp/reply.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { single } from '../../workload/operation-log.js';
 import type { ClientObserver, Clients } from '../clients.js';
 import type { EventQueue } from '../event-queue.js';
 import type { LockPlan, Plan } from '../plan.js';
+import type { RandomStreams } from '../random-streams.js';
 import { keyPrefixesOf } from '../shards/shard-plan.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { ViolationError } from '../violation.js';
@@ -20,7 +20,7 @@ const RETRY_MS = 50;
 export interface LockClientPorts {
   readonly nodes: readonly SimulatedNode[];
   readonly queue: EventQueue;
-  readonly random: Random;
+  readonly random: RandomStreams;
   readonly clients: Pick<Clients, 'send'>;
   readonly observer: ClientObserver;
   violated(error: ViolationError): void;
@@ -35,7 +35,7 @@ export class LockClients {
     { contenders, locks, ttlMs }: LockPlan,
     private readonly ports: LockClientPorts,
   ) {
-    const { nodes, queue, random } = ports;
+    const { nodes, queue } = ports;
     const nowMs = (): number => queue.nowMs;
     // A clock that runs fast ends leases early. Then only tokens are a promise.
     const drifts = plan.faults.some(
@@ -52,9 +52,13 @@ export class LockClients {
         if (!this.isStopped) action();
       });
     const { hasTransactions } = ENGINES[plan.engine];
-    const shared = { nodes, random, ttlMs, hasTransactions, nowMs, after, call: this.call };
-    for (let place = 0; place < contenders; place += 1)
-      new Contender(`l${place + 1}`, this.judges[place % locks] as LockJudge, shared).begin();
+    const shared = { nodes, ttlMs, hasTransactions, nowMs, after };
+    for (let place = 0; place < contenders; place += 1) {
+      const name = `l${place + 1}`;
+      const random = ports.random.of(name);
+      const call: ContenderPorts['call'] = (...request) => this.call(name, ...request);
+      new Contender(name, this.judges[place % locks] as LockJudge, { ...shared, random, call }).begin();
+    }
   }
 
   get grantCount(): number {
@@ -81,7 +85,7 @@ export class LockClients {
         String(LAST_WAIT_MS),
       ];
       const sentMs = queue.nowMs;
-      this.call('last', random.pick(members), single(...words), 2 * LAST_WAIT_MS, (reply) => {
+      this.call('last', 'last', random.pick(members), single(...words), 2 * LAST_WAIT_MS, (reply) => {
         if (typeof reply !== 'number') queue.after(RETRY_MS, () => acquire(judge));
         else {
           missing.delete(judge.name);
@@ -96,7 +100,9 @@ export class LockClients {
     return missing;
   }
 
-  private readonly call: ContenderPorts['call'] = (client, node, command, patienceMs, done) => {
+  /** A contender calls under a new name in each attempt, but remains the same `sender`. */
+  private call(sender: string, ...request: Parameters<ContenderPorts['call']>): void {
+    const [client, node, command, patienceMs, done] = request;
     const { clients, observer, queue } = this.ports;
     const connectedMs = queue.nowMs;
     let isOver = false;
@@ -113,7 +119,7 @@ export class LockClients {
     };
     observer.invoked(client, node.id, command);
     const answered = (reply: Reply): void => node.faults.passReply(connectedMs, () => end(reply));
-    node.faults.passRequest(() => clients.send(node, command, answered));
+    node.faults.passRequest(() => clients.send(node, command, answered, sender));
     queue.after(patienceMs, () => end());
-  };
+  }
 }

@@ -1,6 +1,5 @@
 /** Clients that watch keys, change nodes and read slowly. Each must get every change once and in order, or COMPACTED. */
 
-import type { Random } from '../../../base/random/random.js';
 import { WATCH_PROGRESS_MS } from '../../../base/resp/changes.js';
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { ChangesRequest } from '../../../cluster/api/changes.js';
@@ -16,6 +15,7 @@ import type { ChangeFeed } from '../../../server/store/changes/change.js';
 import type { Sabotage, SimulatedReplica } from '../engines/open-replica.js';
 import type { EventQueue } from '../event-queue.js';
 import type { Plan } from '../plan.js';
+import type { RandomStreams } from '../random-streams.js';
 import { replicaOf } from '../shards/replicas.js';
 import { keyPrefixesOf } from '../shards/shard-plan.js';
 import type { SimulatedNode } from '../simulated-node.js';
@@ -31,7 +31,7 @@ const REFUSALS_MAX = 3;
 interface WatchPorts {
   readonly nodes: readonly SimulatedNode[];
   readonly queue: EventQueue;
-  readonly random: Random;
+  readonly random: RandomStreams;
   readonly sabotage: Sabotage;
   violated(error: ViolationError): void;
 }
@@ -44,6 +44,8 @@ interface Keys {
 }
 
 interface Watch {
+  /** That of its client. */
+  readonly random: RandomStreams;
   readonly truth: TrueChanges;
   readonly request: ChangesRequest;
   readonly position: WatchPosition;
@@ -67,7 +69,8 @@ export class WatchClients {
       const shard = plan.sharding === undefined ? null : shardOfKey(prefix, plan.sharding.shards);
       return { prefix, shard, truth: new TrueChanges() };
     });
-    for (let client = 0; client < count; client += 1) this.connectSoon(this.newWatch());
+    for (let client = 0; client < count; client += 1)
+      this.connectSoon(this.newWatch(ports.random.of(`w${client + 1}`)));
   }
 
   /** Call it when a process is ready for clients. */
@@ -91,28 +94,29 @@ export class WatchClients {
     this.isStopped = true;
   }
 
-  private newWatch(): Watch {
-    const { random } = this.ports;
+  private newWatch(random: RandomStreams): Watch {
     const { prefix, truth } = this.keys.length === 1 ? (this.keys[0] as Keys) : random.pick(this.keys);
     const key = truth.lastKey ?? prefix;
     const similar = key.slice(0, Math.max(prefix.length, key.length - 1));
     const scope = random.pick([{ prefix }, { prefix }, { prefix: similar }, { key }]);
     const request = { ...scope, ...random.pick([{}, { initial: true }, { from: 1 }]) };
-    return { truth, request, position: new WatchPosition(request), refusals: 0 };
+    return { random, truth, request, position: new WatchPosition(request), refusals: 0 };
   }
 
   private connectSoon(watch: Watch): void {
-    const { nodes, queue, random } = this.ports;
+    const { nodes, queue } = this.ports;
+    const { random } = watch;
     queue.after(random.between(0, PAUSE_MS_MAX), () => {
       if (this.isStopped) return;
       const node = random.pick(nodes);
       if (node.frontEnd === null) this.connectSoon(watch);
-      else this.connect(watch.refusals < REFUSALS_MAX ? watch : this.newWatch(), node);
+      else this.connect(watch.refusals < REFUSALS_MAX ? watch : this.newWatch(random), node);
     });
   }
 
   private connect(watch: Watch, node: SimulatedNode): void {
-    const { queue, random } = this.ports;
+    const { queue } = this.ports;
+    const { random } = watch;
     const request = parseWatchRequest(0, watch.position.resume());
     if (request instanceof ErrorReply) throw new Error(request.message);
     let isOpen = true;
@@ -128,7 +132,7 @@ export class WatchClients {
         if (isOpen && !this.receive(watch, node.id, reply)) leave();
       });
     const fullShare = random.pick([0, 0, 0.3, 0.95]);
-    const output = { push, isFull: () => random.chance(fullShare) };
+    const output = { push, isFull: () => random.of('output').chance(fullShare) };
     node.plan(LATENCY_MS, () => {
       if (isOpen) watcher = this.watchers.get(node.id)?.add(request, output, push, 'ALL');
     });

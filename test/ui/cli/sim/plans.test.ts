@@ -7,6 +7,7 @@ import { Parser } from '@oclif/core';
 import * as v from 'valibot';
 import { afterAll, describe, expect, it } from 'vitest';
 import { checkWritable } from '../../../../src/base/input/user-file.js';
+import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { listBugs } from '../../../../src/ui/cli/sim/bugs-text.js';
 import { readPlanFile, writePlanFile } from '../../../../src/ui/cli/sim/plan-file.js';
 import {
@@ -21,6 +22,7 @@ import { planSchema } from '../../../../src/ui/cli/sim/plan-schema.js';
 import { chooseSeeds, seedFlags } from '../../../../src/ui/cli/sim/seeds.js';
 import { hasUnicode } from '../../../../src/ui/terminal/glyphs.js';
 import { drawPlan } from '../../../../src/verify/sim/draw-plan.js';
+import type { PlanChoices } from '../../../../src/verify/sim/plan.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-plans-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -182,52 +184,34 @@ describe('a plan file', () => {
     });
   });
 
-  it.each([
-    [1, 'crash'],
-    [2, 'delay'],
-  ])('has version %i with faults of the kind %s', (version, kind) => {
-    const saved = { plan: drawPlan(1, { faults: [kind] }), bug: null, invariant: 'x' };
+  it.each<PlanChoices>([
+    { faults: ['crash'] },
+    { faults: ['delay'] },
+    { workload: 'all' },
+    { workload: 'cache' },
+    { workload: 'order' },
+    { sharding: { shards: 4, replicas: 2 } },
+  ])('has the newest version, and keeps lasting faults and %j', (choices) => {
+    const lasting = { delayMs: 350, diskMs: 0 };
+    const saved = { plan: { ...drawPlan(1, choices), lasting }, bug: null, invariant: 'x' };
     writePlanFile(file, saved);
-    expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(version);
+    expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(FORMATS.plan.version);
     expect(readPlanFile(file)).toEqual(saved);
   });
 
-  it('has version 3 with collections, and keeps their workload', () => {
-    const saved = { plan: drawPlan(1, { workload: 'all' }), bug: null, invariant: 'x' };
-    writePlanFile(file, saved);
-    expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(3);
-    expect(readPlanFile(file)).toEqual(saved);
+  it.each([1, 2, 3, 4, 5, 6])('of version %i keeps its shared random streams', (version) => {
+    writeFileSync(file, JSON.stringify({ version, plan, bug: null, invariant: 'x' }));
+    expect(readPlanFile(file).plan).toEqual({ ...plan, sharesStreams: true });
   });
 
-  it('has version 4 with shards, which only Raft may have', async () => {
-    const saved = { plan: drawPlan(1, { sharding: { shards: 4, replicas: 2 } }), bug: null, invariant: 'x' };
-    writePlanFile(file, saved);
-    expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(4);
-    expect(readPlanFile(file)).toEqual(saved);
-    writePlanFile(file, { ...saved, plan: { ...saved.plan, engine: 'paxos' } });
+  it('may have shards only under Raft', async () => {
+    const sharded = drawPlan(1, { sharding: { shards: 4, replicas: 2 } });
+    writePlanFile(file, { plan: { ...sharded, engine: 'paxos' }, bug: null, invariant: 'x' });
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'MALFORMED_PLAN' });
   });
 
-  it('has version 5 with lasting faults', () => {
-    const saved = {
-      plan: { ...drawPlan(1), lasting: { delayMs: 350, diskMs: 0 } },
-      bug: null,
-      invariant: 'x',
-    };
-    writePlanFile(file, saved);
-    expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(5);
-    expect(readPlanFile(file)).toEqual(saved);
-  });
-
-  it('has version 6 with caches', () => {
-    const saved = { plan: drawPlan(1, { workload: 'cache' }), bug: null, invariant: 'x' };
-    writePlanFile(file, saved);
-    expect(JSON.parse(readFileSync(file, 'utf8')).version).toBe(6);
-    expect(readPlanFile(file)).toEqual(saved);
-  });
-
   it('is rejected if it has a newer version or an unknown bug', async () => {
-    writeFileSync(file, '{"version":1000}');
+    writeFileSync(file, JSON.stringify({ version: FORMATS.plan.version + 1 }));
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'PLAN_TOO_NEW' });
     writePlanFile(file, { plan, bug: 'of-tomorrow', invariant: 'x' });
     expect(await thrownBy(() => readPlanFile(file))).toMatchObject({ code: 'UNKNOWN_BUG' });

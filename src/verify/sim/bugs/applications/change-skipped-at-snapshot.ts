@@ -12,7 +12,6 @@ export const changeSkippedAtSnapshot: PlantedBug = {
     'and the watcher keeps an outdated value without knowing it.',
   source: 'Raft, section 7 (a snapshot replaces the entries that it covers)',
   workload: 'watch',
-  seedsMax: 10,
   wrapHistory: (history) => {
     const read: ChangeHistory['read'] = (after, reader) => {
       let isEnded = false;

@@ -10,7 +10,6 @@ export const cutOffNodeKeepsCaches: PlantedBug = {
     'the partition lasts.',
   source: 'Raft dissertation, section 6.4 (a node must confirm that its state is current)',
   workload: 'cache',
-  seedsMax: 40,
   wrapTracked: (engine) => ({
     answeringIndex: null,
     hasOwnLog: engine.hasOwnLog,

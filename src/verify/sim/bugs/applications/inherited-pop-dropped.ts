@@ -11,7 +11,6 @@ export const inheritedPopDropped: PlantedBug = {
     'keeps it. A second client pops the same element, and a job runs twice.',
   source: 'Raft, section 5.4.2 (a new leader cannot tell which entries of earlier terms are committed)',
   workload: 'all',
-  seedsMax: 4,
   makeCore: () =>
     rewritingCore((command, entry, core) => {
       const isPop = command.kind === 'single' && (command.arguments[0] ?? '').includes('POP');

@@ -12,7 +12,6 @@ export const scriptReadsOwnClock: PlantedBug = {
     'client gets a right answer, but the replicas hold different streams.',
   source: 'Raft, section 2 (state machines are deterministic)',
   workload: 'all',
-  seedsMax: 7,
   makeCore: (clock) => {
     const withOwnTime = (effect: SingleCommand): SingleCommand => ({
       ...effect,

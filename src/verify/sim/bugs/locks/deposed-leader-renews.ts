@@ -12,7 +12,7 @@ export const deposedLeaderRenews: PlantedBug = {
     'the next client, while the first one relies on its renewal.',
   source: 'Raft, section 8; dissertation, section 6.4 (a leader must check that it has not been deposed)',
   workload: 'locks',
-  seedsMax: 60,
+  exposedBy: ['partition'],
   wrapRaftLocks: (locks, engine) => ({
     run: (request, answer) => {
       const { lastApplied, lastLogIndex, role } = engine.status();

@@ -18,7 +18,6 @@ export const tokenReusedAfterFailover: PlantedBug = {
     'tokens cannot tell the two apart.',
   source: 'Kleppmann, "How to do distributed locking" (a fencing token increases with every grant)',
   workload: 'locks',
-  seedsMax: 20,
   makeCore: () => {
     let countedTerm: Term = 0;
     return rewritingCore(

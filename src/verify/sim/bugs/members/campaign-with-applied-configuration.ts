@@ -24,6 +24,6 @@ export const campaignWithAppliedConfiguration: PlantedBug = {
     'while the present voters have a leader of their own. Here a configuration is in force as soon as it is in the ' +
     'log, so it is harmless to start an election before applying it; in etcd it was in force only once applied.',
   source: 'etcd #7280 and #12133',
-  seedsMax: 60,
+  exposedBy: ['members'],
   makeCore: () => (options, recovered) => new CountsByApplied(options, recovered),
 };

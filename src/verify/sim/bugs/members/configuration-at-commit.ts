@@ -42,6 +42,6 @@ export const configurationAtCommit: PlantedBug = {
     'while the new ones already have another, and both lead the same term.',
   source:
     'dissertation, section 4.1: "a server always uses the latest configuration in its log, regardless of whether the entry is committed"',
-  seedsMax: 7,
+  exposedBy: ['members'],
   makeCore: () => (options, recovered) => new WaitsForCommit(options, recovered),
 };

@@ -22,6 +22,6 @@ export const learnerCounted: PlantedBug = {
     'crashes. The other voters elect a leader without the learner, which has no vote, and the write is lost.',
   source:
     'dissertation, section 4.2.1: a new server "is not yet counted towards majorities for voting or commitment purposes"',
-  seedsMax: 7,
+  exposedBy: ['members'],
   makeCore: () => (options, recovered) => new CountsLearners(options, recovered),
 };

@@ -18,6 +18,6 @@ export const oldMajorityDecides: PlantedBug = {
     'continues with the new voters alone, and the old nodes can be switched off. The new nodes never had some of ' +
     'the committed writes.',
   source: 'dissertation, section 4.3: "separate majorities from both the old and new configurations"',
-  seedsMax: 7,
+  exposedBy: ['members'],
   makeCore: () => (options, recovered) => new CountsOldVoters(options, recovered),
 };

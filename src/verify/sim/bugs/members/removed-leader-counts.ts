@@ -19,6 +19,6 @@ export const removedLeaderCounts: PlantedBug = {
     'Two voters remain when the leader is removed. One of them and the leader acknowledge the removal, the leader ' +
     'considers it committed, and its process ends. If the one node that has the entry fails, it is lost.',
   source: 'dissertation, section 4.2.2: "it replicates log entries but does not count itself in majorities"',
-  seedsMax: 12,
+  exposedBy: ['members'],
   makeCore: () => (options, recovered) => new CountsItself(options, recovered),
 };

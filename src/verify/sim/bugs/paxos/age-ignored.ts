@@ -20,6 +20,5 @@ export const ageIgnored: PlantedBug = {
     'all acceptors and is removed from them. Then the old accept arrives, no acceptor has a reason to ' +
     'reject it, and the deleted value comes back.',
   source: 'CASPaxos, section 3.1, step 2c',
-  seedsMax: 80,
   makePaxosCore: coreWith({ acceptor: IgnoresAges }),
 };

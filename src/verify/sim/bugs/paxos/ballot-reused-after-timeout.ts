@@ -34,6 +34,5 @@ export const ballotReusedAfterTimeout: PlantedBug = {
     'majority accepts. A later proposer may receive both v1 and v2 with the same ballot and adopt v1: ' +
     'an acknowledged write is lost.',
   source: 'CASPaxos, section 2.2.1, as implemented in JavaScript: the cache was cleared on conflict only',
-  seedsMax: 8,
   makePaxosCore: coreWith({ proposer: KeepsItsBallot }),
 };

@@ -48,6 +48,7 @@ export const ballotsReusedAfterRestart: PlantedBug = {
     'finds a lower ballot than it has used, and uses the same ballot for another value. Acceptors hold ' +
     'two values for one ballot, and no proposer can determine which one was chosen.',
   source: 'phxpaxos #145 (proposal ids must be unique across restarts)',
-  seedsMax: 104,
+  exposedBy: ['crash', 'power-loss', 'slow-disk'],
+  isLikelyIn: ({ faults, paxos }) => !paxos.preparesAhead && faults.some(({ name }) => name === 'slow-disk'),
   makePaxosCore: (options, recovered) => new Core(options, recovered),
 };

@@ -28,6 +28,5 @@ export const changeAppliedTwice: PlantedBug = {
     'it and builds on it. The first proposer detects a conflict and tries again: one request has ' +
     'incremented the counter twice.',
   source: 'CASPaxos, section 2.2: after a conflict on accept the change may or may not have been made',
-  seedsMax: 3,
   makePaxosCore: coreWith({ proposer: AppliesAgain }),
 };

@@ -12,6 +12,6 @@ export const cutTailAnswers: PlantedBug = {
     'without a value that was chosen.',
   source:
     "Paxos Made Simple, section 2.5; Protocol-Aware Recovery for Consensus-Based Storage, FAST '18, section 2",
-  seedsMax: 1,
+  exposedBy: ['damaged-tail'],
   makePaxosCore: (options, recovered) => new PaxosCore({ ...options, isRecovering: false }, recovered),
 };

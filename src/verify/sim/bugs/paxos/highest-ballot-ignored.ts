@@ -20,6 +20,5 @@ export const highestBallotIgnored: PlantedBug = {
     'and a majority accepts the result. What was chosen in between is lost: an increment disappears, or ' +
     'a deleted key comes back.',
   source: 'Paxos Made Simple, section 2.2 (P2c): "the value of the highest-numbered proposal"',
-  seedsMax: 2,
   makePaxosCore: coreWith({ proposer: TakesTheFirst }),
 };

@@ -20,6 +20,6 @@ export const newVotersLackValues: PlantedBug = {
     'An empty node replaces a dead one. Majorities of the new voters share no node with the old majorities that chose ' +
     'the values. A key that was not written since is missing on one of them, and the client reads an old value or none.',
   source: 'CASPaxos, section 2.3: "rescan"',
-  seedsMax: 60,
+  exposedBy: ['members'],
   makePaxosCore: coreWith({ acceptor: ListsNothing }),
 };

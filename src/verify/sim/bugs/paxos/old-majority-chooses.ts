@@ -23,6 +23,6 @@ export const oldMajorityChooses: PlantedBug = {
     'A cluster moves to new nodes. A key is written after the new voters have got a copy of it, and only the old ones ' +
     'accept the write. Then they are switched off. The new nodes still have the value before it.',
   source: 'dissertation, section 4.3: "separate majorities from both the old and new configurations"',
-  seedsMax: 46,
+  exposedBy: ['members'],
   makePaxosCore: coreWith({ proposer: CountsOldVoters }),
 };

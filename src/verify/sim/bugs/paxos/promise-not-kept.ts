@@ -27,6 +27,5 @@ export const promiseNotKept: PlantedBug = {
     'accepts a delayed message with a lower ballot after all. That proposer now has a majority, and the ' +
     'proposer of the higher ballot unknowingly overwrites its value.',
   source: 'Paxos Made Simple, section 2.2 (P1a)',
-  seedsMax: 2,
   makePaxosCore: coreWith({ acceptor: AcceptsAnything }),
 };

@@ -36,6 +36,5 @@ export const promiseNotPersisted: PlantedBug = {
     'delayed message with a lower ballot, which gives that ballot a majority as well: two proposers ' +
     'both believe that their value was chosen.',
   source: 'Paxos Made Simple, section 2.5: the acceptor "records its intended response in stable storage"',
-  seedsMax: 1,
   makePaxosCore: (options, recovered) => new ForgetsItsPromises(options, recovered),
 };

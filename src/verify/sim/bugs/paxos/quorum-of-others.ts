@@ -23,6 +23,5 @@ export const quorumOfOthers: PlantedBug = {
     'every test passes. With four nodes it is only two, so two proposers can have majorities without a ' +
     'common node. Both values are chosen, and neither proposer learns of the other.',
   source: 'Paxos Made Simple, section 2.2: "any two majorities have at least one acceptor in common"',
-  seedsMax: 1,
   makePaxosCore: coreWith({ proposer: CountsTheOthers }),
 };

@@ -40,6 +40,5 @@ export const readSkipsAccept: PlantedBug = {
     'returns the new value, and the next read, from the other acceptors, returns the old one: clients ' +
     'see time go backwards.',
   source: 'scylla #6299 (reads and failed compare-and-sets must complete the accept phase)',
-  seedsMax: 5,
   makePaxosCore: coreWith({ proposer: AnswersReadsAtOnce }),
 };

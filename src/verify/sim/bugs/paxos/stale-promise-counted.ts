@@ -20,6 +20,5 @@ export const stalePromiseCounted: PlantedBug = {
     'the second, although that acceptor has not promised the new ballot and has accepted another value ' +
     'since. The proposer believes it has a majority and overwrites a value that it should have adopted.',
   source: 'MyPaxos #18 (stale prepare replies)',
-  seedsMax: 2,
   makePaxosCore: coreWith({ proposer: CountsLateAnswers }),
 };

@@ -42,6 +42,5 @@ export const tombstoneDroppedEarly: PlantedBug = {
     'The unreachable acceptor still has the value, and since no acceptor contradicts it, the next read ' +
     'brings the deleted key back.',
   source: 'CASPaxos, section 3.1 (lost deletes)',
-  seedsMax: 1,
   makePaxosCore: (options, recovered) => new Core(options, recovered),
 };

@@ -9,7 +9,6 @@ export const droppedBeforeCommit: PlantedBug = {
     'A move begins with a joint configuration, in which every decision needs a majority of the old voters, too. ' +
     'If the leader fails now and the old voters have deleted their data, the shard never elects another.',
   source: 'Raft, section 6: old servers may be shut down once the new configuration is committed',
-  seedsMax: 10,
   shardRules: {
     hasLeft: (core, news) => {
       const { voters, votersOutgoing } = core.configuration;

@@ -31,7 +31,6 @@ export const formerReplicaReads: PlantedBug = {
     'A shard moves to other nodes, which go on accepting writes. The former replica gets no more entries, but ' +
     'still has its data. A client of its node reads a value that was overwritten long ago.',
   source: 'dissertation, sections 4.2.3 and 6.4',
-  seedsMax: 10,
   makeCore: () => (options, recovered) => new Lingers(options, recovered),
   shardRules: {
     hasLeft: (core, news) =>

@@ -9,7 +9,6 @@ export const oldPlacementFollowed: PlantedBug = {
     'A node is demoted, and a shard moves away from it. A node that has not heard of this becomes the leader of ' +
     'the shard, and moves a replica back to the demoted node, which is about to be removed for good.',
   source: 'dissertation, section 4.4 (systems that change their members by themselves)',
-  seedsMax: 20,
   shardRules: {
     nextChange: (leading, target) => {
       const { configuration } = leading;
