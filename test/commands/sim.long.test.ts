@@ -145,7 +145,7 @@ describe('conclave sim', () => {
 });
 
 describe('conclave sim replay', () => {
-  const plan = ['--nodes', '3', '--time', '10s', '--faults', 'crash,partition'];
+  const plan = ['--nodes', '3', '--time', '10s', '--faults', 'crash,partition', '--workload', 'strings'];
   const short = ['sim', 'replay', '3', ...plan];
 
   test('prints a run in lanes, in ASCII if the locale has nothing else', async () => {

@@ -9,8 +9,9 @@ import { IS_CAMPAIGN, TEST_SEED } from '../../seed.js';
 const SHARDED = { sharding: { shards: 4, replicas: 3 }, durationMs: 8_000 };
 
 it.for<[name: string, choices: PlanChoices, runs: number, runsInCampaign: number]>([
-  ['Raft', {}, 10, 80],
+  ['Raft', {}, 20, 80],
   ['Paxos', { engine: 'paxos' }, 3, 15],
+  ['Raft with shards', SHARDED, 2, 20],
   ['Raft with pipelining clients', { workload: 'order' }, 3, 120],
   ['Paxos with pipelining clients', { engine: 'paxos', workload: 'order' }, 1, 10],
   ['Raft with shards and pipelining clients', { ...SHARDED, workload: 'order' }, 1, 25],
