@@ -14,7 +14,7 @@ import { Conclave } from './conclave.js';
 let conclave: Conclave;
 
 beforeEach(() => {
-  conclave = new Conclave();
+  conclave = new Conclave({ timing: 'default' });
 });
 
 afterEach(() => conclave.remove());

@@ -7,6 +7,8 @@ import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { Conclave } from './conclave.js';
 
 const PASSWORD = 'open-sesame-4711';
+/** A node that restarts waits for an election, which takes seconds at the steady timing. */
+const QUICK_NODE = ['--nodes', '1', '--tempo', 'normal'];
 let conclave: Conclave;
 let file: string;
 
@@ -33,7 +35,7 @@ describe.each(['raft', 'paxos'])('%s', (engine) => {
     expect(await conclave.output('scan')).toBe('a\n');
     expect(await conclave.output('repl', '-e', 'get a', '-e', 'GET a')).toContain('20');
     expect(await conclave.output('trace', '--', 'put', 'a', '3')).toContain('OK');
-    expect(await conclave.output('bench', '--requests', '10')).toContain('REQUESTS/S');
+    expect(await conclave.output('bench', '--requests', '10', '--clients', '2')).toContain('REQUESTS/S');
     expect(await conclave.json('events')).toEqual(expect.arrayContaining([expect.anything()]));
     expect(await conclave.json('doctor')).toMatchObject({ healthy: true });
     await conclave.output('wait', '--for', 'healthy');
@@ -90,7 +92,7 @@ test('the password can come from standard input, the environment or a setting', 
 });
 
 test('the password can be changed only while the cluster is stopped', async () => {
-  await conclave.output('up', '--nodes', '1', '--password-file', file);
+  await conclave.output('up', ...QUICK_NODE, '--password-file', file);
   await conclave.output('put', 'a', '1');
   const other = join(conclave.home.folder, 'other.txt');
   writeFileSync(other, 'another one');
@@ -110,7 +112,7 @@ test('the password can be changed only while the cluster is stopped', async () =
 });
 
 test('a wrong password in the record is reported with the command that fixes it', async () => {
-  await conclave.output('up', '--nodes', '1', '--password-file', file);
+  await conclave.output('up', ...QUICK_NODE, '--password-file', file);
   const recordFile = conclave.home.recordFile('default');
   writeFileSync(recordFile, readFileSync(recordFile, 'utf8').replace(PASSWORD, 'edited by hand'));
   const restart = expect.stringContaining('conclave node restart n1');

@@ -1,8 +1,18 @@
 /** Two users share a home folder: processes and files that one cannot access are never treated as missing. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { readNodeProcess } from '../../src/cluster/local/processes/node-files.js';
 import { Conclave, type Outcome } from './conclave.js';
 
@@ -14,6 +24,19 @@ const canHide =
   spawnSync('unshare', ['-m', 'mount', '-t', 'proc', '-o', 'hidepid=2', 'proc', '/proc']).status === 0;
 
 let conclave: Conclave;
+let compileCache: string;
+
+// The other user cannot write to root's cache of compiled code, and would compile each command anew.
+beforeAll(() => {
+  compileCache = mkdtempSync(join(tmpdir(), 'conclave-cache-'));
+  if (isRoot) chownSync(compileCache, OTHER_USER, OTHER_USER);
+  vi.stubEnv('NODE_COMPILE_CACHE', compileCache);
+});
+
+afterAll(() => {
+  vi.unstubAllEnvs();
+  rmSync(compileCache, { recursive: true });
+});
 
 beforeEach(() => {
   conclave = new Conclave({ timing: 'default' });
@@ -29,7 +52,7 @@ const pidOf = (node: string): number => readNodeProcess(conclave.home, 'default'
 
 describe.runIf(isRoot)('after root restarted a node of a user (needs root)', () => {
   beforeEach(async () => {
-    expect((await asUser('up')).code).toBe(0);
+    expect((await asUser('up', '--nodes', '2')).code).toBe(0);
     expect((await asRoot('node', 'restart', 'n1')).code).toBe(0);
   });
 
@@ -54,7 +77,7 @@ describe.runIf(isRoot)('after root restarted a node of a user (needs root)', () 
   test('status, ls and up see the node, and doctor shows how to fix the owner', async () => {
     const { nodes } = JSON.parse((await asUser('status', '--json')).stdout);
     expect(nodes[0]).toMatchObject({ process: 'running', reachable: true, pid: pidOf('n1') });
-    expect(JSON.parse((await asUser('ls', '--json')).stdout).clusters[0]).toMatchObject({ running: 3 });
+    expect(JSON.parse((await asUser('ls', '--json')).stdout).clusters[0]).toMatchObject({ running: 2 });
     expect((await asUser('up')).stdout).toContain('is already running');
     const outcome = await asUser('doctor', '--json');
     expect(outcome.code).toBe(1);
@@ -161,7 +184,7 @@ describe.runIf(canHide)('if the system hides processes of other users (needs a p
     });
 
   test('a node of root is still shown as running, and its data is kept', async () => {
-    expect((await asUser('up')).code).toBe(0);
+    expect((await asUser('up', '--nodes', '2')).code).toBe(0);
     expect((await asRoot('node', 'restart', 'n1')).code).toBe(0);
     const { nodes } = JSON.parse((await hidden('status', '--json')).stdout);
     expect(nodes[0]).toMatchObject({ process: 'running', reachable: true });

@@ -4,7 +4,7 @@ import { identityOf } from '../../src/base/process/process-identity.js';
 import { eventually } from '../eventually.js';
 import { Conclave } from './conclave.js';
 
-const conclave = new Conclave();
+const conclave = new Conclave({ timing: 'default' });
 beforeAll(async () => {
   await conclave.output('up', '--nodes', '1');
   await conclave.output('put', 'k', 'v');
