@@ -1,5 +1,5 @@
 /** Builds an earlier commit of conclave, so that it can write data or run nodes. */
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -7,9 +7,9 @@ import { execa } from 'execa';
 const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
 
 /**
- * Returns the folder of the build, whose program is `bin/run.js`. The first call needs the Git history and the npm registry.
- * Builds are kept in the folder that `CONCLAVE_RELEASES` names, by default in .releases. Within node_modules, the
- * compiler would write no declarations.
+ * Returns the folder of the build, whose program is `bin/run.js`. It has no type declarations, which take longest to build.
+ * The first call needs the Git history, and may need the npm registry. Builds are kept in the folder that `CONCLAVE_RELEASES`
+ * names, by default in .releases. Within node_modules, the compiler could not add the declarations.
  */
 export async function buildRelease(commit: string): Promise<string> {
   const cache = process.env.CONCLAVE_RELEASES || join(PROJECT, '.releases');
@@ -22,11 +22,27 @@ export async function buildRelease(commit: string): Promise<string> {
       '-xC',
       draft,
     ]);
-    await execa('npm', ['ci', '--ignore-scripts', '--include=dev'], { cwd: draft });
-    await execa('npm', ['run', 'build'], { cwd: draft });
+    if (hasSameDependencies(draft)) symlinkSync(join(PROJECT, 'node_modules'), join(draft, 'node_modules'));
+    else
+      await execa('npm', ['ci', '--ignore-scripts', '--include=dev'], {
+        cwd: draft,
+      });
+    for (const script of ['bin/bundle.js', 'bin/make-manifest.js'])
+      await execa(process.execPath, [script], { cwd: draft });
     if (!existsSync(folder)) renameSync(draft, folder);
     return folder;
   } finally {
     rmSync(draft, { recursive: true, force: true });
   }
+}
+
+/** Whether this project has every direct dependency of the release in the same version, which saves an installation. */
+function hasSameDependencies(release: string): boolean {
+  const [theirs, ours] = [release, PROJECT].map(
+    (root) => JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages,
+  );
+  const { dependencies, devDependencies } = theirs[''];
+  return Object.keys({ ...dependencies, ...devDependencies })
+    .map((name) => `node_modules/${name}`)
+    .every((path) => theirs[path].version === ours[path]?.version);
 }

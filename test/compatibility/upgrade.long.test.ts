@@ -87,9 +87,8 @@ async function interruptUpgrade(conclave: Conclave, signal: NodeJS.Signals): Pro
 
 describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () => {
   it.for([
-    ...[SECOND, THIRD, FOURTH].flatMap((commit) =>
-      ENGINE_NAMES.map((engine) => [commit, engine, []] as const),
-    ),
+    // Each kind of cluster comes from the oldest and from the newest release that lets it keep serving.
+    ...[SECOND, FOURTH].flatMap((commit) => ENGINE_NAMES.map((engine) => [commit, engine, []] as const)),
     ...[THIRD, FOURTH].map((commit) => [commit, 'raft', ['--shards', '4']] as const),
   ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');

@@ -1,6 +1,7 @@
 /** Writes the files in `recorded`. Run it through record.js, from the root of the project. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { buildRelease } from '../build-release.js';
 import { commandFacts, commandsOf, errorCodes } from './command-facts.js';
 import { outputFacts } from './output-facts.js';
@@ -20,7 +21,10 @@ async function save(part: string, find: () => Promise<readonly string[]>): Promi
 
 await save('commands', async () => commandFacts(await commandsOf(root)));
 await save('error-codes', async () => errorCodes(root));
-await save('types', async () => typeFacts(root, () => true));
+await save('types', async () => {
+  await execa('npm', ['run', 'build'], { cwd: root });
+  return typeFacts(root, () => true);
+});
 for (const [part, lines] of Object.entries({ ...QUICK_SCRIPTS, ...LONG_SCRIPTS })) {
   await save(part, async () => {
     // What differs between two runs is not promised.
