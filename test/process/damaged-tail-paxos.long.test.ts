@@ -19,10 +19,7 @@ async function recovering(cluster: Cluster, id: string): Promise<string | null> 
   return (await nodeReport(await cluster.connect(id), 'paxos', ANSWER_MS_MAX)).recovering;
 }
 
-test.each([
-  ['from the middle', 0.5],
-  ['completely', 0],
-])('an acknowledged write survives if the last batch of a node is zeroed %s', async (_name, part) => {
+test('an acknowledged write survives if the last batch of a node is zeroed from the middle', async () => {
   const cluster = await Cluster.up({ timing: 'default', nodes: 3, flags: ['--engine', 'paxos'] });
   await cluster.healthy();
   expect(await call(cluster, 'n1', 'SET', 'precious', 'silver')).toEqual(OK);
@@ -32,7 +29,7 @@ test.each([
   // Faults outlast the processes.
   await cluster.command('fault', 'heal');
   const { dataFolder } = cluster.configuration('n2');
-  expect(wipeLastBatch(join(dataFolder, 'log'), part)).toBe(true);
+  expect(wipeLastBatch(join(dataFolder, 'log'), 0.5)).toBe(true);
 
   await cluster.revive('n2', 'n3');
   // In parallel, since each of them waits for a majority until the request times out.

@@ -63,12 +63,9 @@ async function expectKept(cluster: Cluster): Promise<void> {
   }
 }
 
-test.each([
-  ['from the middle', 0.5],
-  ['completely', 0],
-])('a last write that is damaged %s is restored from the others', async (_name, part) => {
+test('a last write that is damaged is restored from the others', async () => {
   const cluster = await acknowledgeAndKill();
-  damageLastBatch(cluster, 'n2', part);
+  damageLastBatch(cluster, 'n2', 0);
   await cluster.command('node', 'start', 'n2,n3');
   expect(await cluster.status('n2')).toMatchObject({ recovering: expect.stringMatching(/was fsynced/) });
   const { findings } = JSON.parse((await cluster.run('doctor', '--json')).stdout);

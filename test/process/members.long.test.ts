@@ -1,16 +1,18 @@
 /** Clusters whose members change under load, with real processes that are killed meanwhile. */
 
 import { rmSync } from 'node:fs';
-import { relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { Generator } from '../protocols/raft/generator.js';
-import { TEST_SEED } from '../seed.js';
+import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
 import { Cluster } from './cluster.js';
 import { HistoryClients } from './history-clients.js';
 import { Load } from './load.js';
 
 const PROGRESS = 20;
 const MINUTES = 60_000;
+/** Each round adds or removes two nodes. */
+const ROUNDS = IS_CAMPAIGN ? 2 : 1;
+const NODES_MAX = 3 + 2 * ROUNDS;
 
 /** Runs a command that changes members, kills a node in the middle of it, and starts the node again if it stayed. */
 async function changeAndKill(
@@ -29,22 +31,20 @@ async function changeAndKill(
 }
 
 test(
-  'a cluster grows from 3 to 7 nodes and shrinks to 3, loses no acknowledged write and stays linearizable',
+  `a cluster grows from 3 to ${NODES_MAX} nodes and shrinks to 3, loses no acknowledged write and stays linearizable`,
   async () => {
     const seed = TEST_SEED;
-    const file = relative(process.cwd(), expect.getState().testPath ?? '');
-    console.log(`seed ${seed}; replay: TEST_SEED=${seed} npx vitest run ${file}`);
     const generator = new Generator(seed);
     const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
     const load = new Load(cluster);
     const clients = new HistoryClients(cluster, 'raft', seed);
     await load.progress(PROGRESS);
-    for (const count of ['2', '2']) {
+    for (let round = 0; round < ROUNDS; round += 1) {
       const victim = generator.chance(0.5) ? (await cluster.leader()).id : generator.pick(cluster.ids);
-      await changeAndKill(cluster, load, victim, 'add', count);
+      await changeAndKill(cluster, load, victim, 'add', '2');
     }
-    expect(cluster.ids).toHaveLength(7);
-    for (let round = 0; round < 2; round += 1) {
+    expect(cluster.ids).toHaveLength(NODES_MAX);
+    for (let round = 0; round < ROUNDS; round += 1) {
       const leaving = [(await cluster.leader()).id];
       leaving.push(generator.pick(cluster.others(leaving[0]!)));
       const victim = generator.pick(cluster.ids.filter((id) => !leaving.includes(id)));

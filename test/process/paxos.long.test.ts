@@ -168,7 +168,7 @@ test('a node that receives SIGTERM finishes pending writes and exits with 0', as
 });
 
 test('a node does not start with a data folder of the other engine', async () => {
-  const cluster = await upPaxos();
+  const cluster = await upPaxos(1);
   expect(await call(await cluster.connect('n1'), 'SET', 'k', 'v')).toEqual(OK);
   await cluster.command('node', 'stop', 'n1');
   const file = cluster.home.nodeConfigurationFile('default', 'n1');

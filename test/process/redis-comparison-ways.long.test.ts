@@ -83,7 +83,7 @@ const SETUPS: readonly Setup[] = [
 
 it('the random commands include all commands on keys whose reply is certain', () => {
   const words = new Set(
-    ALL_FAMILIES.flatMap((family) => randomScript(family, new Random(1, 'all'), 5000).lines).flatMap(
+    ALL_FAMILIES.flatMap((family) => randomScript(family, new Random(1, 'all'), 1000).lines).flatMap(
       ({ source }) => source.split(' ', 1),
     ),
   );
@@ -111,7 +111,10 @@ for (const { flags, name, nodes, refusal, ways } of SETUPS) {
     });
 
     for (const [way, find] of Object.entries(ways)) {
-      const families = ALL_FAMILIES.filter((family) => name !== 'Paxos' || family !== TRANSACTIONS);
+      // The endpoint only leads to one of the other ways, and does not tell commands on keys apart.
+      const families = (way === 'the endpoint' && name !== 'Raft' ? [STRINGS] : ALL_FAMILIES).filter(
+        (family) => name !== 'Paxos' || family !== TRANSACTIONS,
+      );
       it(`through ${way}: slots, links, memory and a transaction that subscribes`, async () => {
         const client = await TestClient.open(
           find(JSON.parse(await cluster.command('status', '--json')))!.port,

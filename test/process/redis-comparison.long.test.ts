@@ -6,7 +6,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Random } from '../../src/base/random/random.js';
 import { freePort } from '../cluster/local/free-ports.js';
-import { TEST_SEED } from '../seed.js';
+import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
 import { Cluster, hasProgram } from './cluster.js';
 import { differencesBetween, differencesIn, startRedis } from './redis-comparison/comparison.js';
 import { playAtOnce } from './redis-comparison/conversation.js';
@@ -18,7 +18,7 @@ import { readThemes } from './redis-comparison/script.js';
 
 const HOST = '127.0.0.1';
 /** Random scripts for each family and protocol. The first also runs on the cluster. */
-const RANDOM_SCRIPTS = Number(process.env.RANDOM_SCRIPTS || 2);
+const RANDOM_SCRIPTS = Number(process.env.RANDOM_SCRIPTS || (IS_CAMPAIGN ? 2 : 1));
 const RANDOM_SCRIPT_LINES = 1000;
 const used = new Set<string>();
 

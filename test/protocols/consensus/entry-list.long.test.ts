@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { EntryList } from '../../../src/protocols/consensus/entry-list.js';
 import { EntryKind, LogEntry } from '../../../src/protocols/consensus/types.js';
 import { frameEntry } from '../../../src/server/wal/log/entry-runs.js';
+import { IS_CAMPAIGN } from '../../seed.js';
 
 /** Entries of varying kinds, terms and sizes. Some are framed, as if they had been written to disk. */
 function entryAt(index: number): LogEntry {
@@ -63,7 +64,7 @@ describe('a list of entries', () => {
         }
         expect(list.slice(0, list.length).map(contentOf)).toEqual(model.map(contentOf));
       }),
-      { numRuns: 40 },
+      { numRuns: IS_CAMPAIGN ? 40 : 12 },
     );
   });
 

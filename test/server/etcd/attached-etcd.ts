@@ -4,7 +4,7 @@ import { connect } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import type { AttachResult } from '../../../src/cluster/api/clusters.js';
 import { connectToNode } from '../../../src/cluster/client/connect-to-node.js';
 import { freePort } from '../../cluster/local/free-ports.js';
@@ -194,10 +194,10 @@ export async function attach(
     `${file}.cjs`,
     `const { now } = Date; Date.now = () => now() + Number(require('fs').readFileSync(${JSON.stringify(file)}, 'utf8'));`,
   );
-  const env = { CONCLAVE_NODE_OPTIONS: `--require ${file}.cjs` };
-  const { code, stdout } = await conclave.run(['attach', '--etcd', url, '--gateway', '--json', ...options], {
-    env,
-  });
+  vi.stubEnv('CONCLAVE_NODE_OPTIONS', `--require ${file}.cjs`);
+  const { code, stdout } = await conclave
+    .run(['attach', '--etcd', url, '--gateway', '--json', ...options])
+    .finally(() => vi.unstubAllEnvs());
   expect(code, stdout).toBe(0);
   const result: AttachResult = JSON.parse(stdout);
   const address = { id: 'gateway', host: '127.0.0.1', clientPort: result.port };

@@ -58,10 +58,13 @@ describe.skipIf(!hasEtcd)('leases (needs etcd)', () => {
       return Promise.reject(new Error('delayed'));
     };
     expect(await ask('SET a 1 EX 900')).toMatch(/^UNKNOWNOUTCOME/);
+    const { leases } = await etcd.call('lease/leases');
     for (const command of ['SET later 1 EX 500', 'DEL later']) await ask(command);
     await leasesFallTo(etcd, 1);
+    expect((await etcd.call('lease/leases')).leases).toEqual(leases);
+    // After the later writes, the barrier keeps this one from taking effect.
     await deliver?.();
-    expect(await ask('GET a')).toBe('1');
+    expect(await ask('GET a')).toBeNull();
   });
 
   test('are kept for a write that waits for its other leases', async () => {

@@ -2,6 +2,7 @@
  * Damage at any byte of an acknowledged log: either the identical log is recovered, or the log is rejected,
  * or the node knows that it may have lost the last batch.
  */
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EntryKind, LogEntry } from '../../../src/protocols/consensus/types.js';
@@ -19,6 +20,7 @@ import {
   type SegmentHeader,
 } from '../../../src/server/wal/log/segment-header.js';
 import { addLoss, type Loss } from '../../../src/server/wal/loss.js';
+import { IS_CAMPAIGN } from '../../seed.js';
 import {
   describeLog,
   EMPTY_STATE,
@@ -90,17 +92,18 @@ function expectNoticed(outcome: RecoveredLog | DamagedLogError, written: Written
     expectRefusal(outcome, written.files);
     return;
   }
-  expect(outcome.loss?.of).toMatch(/^(torn|tail|segment)$/);
-  expect(written.states).toContain(outcome.log);
+  assert.match(outcome.loss?.of ?? 'nothing', /^(torn|tail|segment)$/);
+  assert(written.states.includes(outcome.log), outcome.log);
 }
 
+/** Runs for every byte, where `expect` would be slow. */
 function expectRefusal(outcome: RecoveredLog | DamagedLogError, files: Written['files']): void {
-  expect(outcome).toBeInstanceOf(DamagedLogError);
-  if (!(outcome instanceof DamagedLogError)) return;
-  expect([FOLDER, ...files.keys()]).toContain(outcome.file);
-  expect(outcome.offset).toBeGreaterThanOrEqual(0);
-  expect(outcome.message).toContain(`${outcome.file} at offset ${outcome.offset}`);
-  expect(outcome.message).toMatch(/To rebuild the node from its peers, run "conclave node rebuild"/);
+  assert(outcome instanceof DamagedLogError, 'the log was opened');
+  const { file, offset, message } = outcome;
+  assert(file === FOLDER || files.has(file), message);
+  assert(offset >= 0, message);
+  assert(message.includes(`${file} at offset ${offset}`), message);
+  assert.match(message, /To rebuild the node from its peers, run "conclave node rebuild"/);
 }
 
 const SCRIPT: Step[] = [
@@ -179,7 +182,7 @@ describe('an acknowledged log', () => {
         const outcome = await recover(diskWith(written, path, Buffer.from(bytes).fill(0, cut)), null);
         expectSameOrNoticed(outcome, written);
         if (outcome instanceof DamagedLogError || outcome.loss?.of === 'segment') continue;
-        expect(written.states.slice(-2)).toContain(outcome.log);
+        assert(written.states.slice(-2).includes(outcome.log), outcome.log);
       }
     }
   });
@@ -227,7 +230,7 @@ describe('an acknowledged log', () => {
         }
       }),
       {
-        numRuns: 400,
+        numRuns: IS_CAMPAIGN ? 400 : 100,
         examples: [
           [LOST_REPLACEMENT, [[0, 1781118138, 1]]],
           [LOST_REPLACEMENT_OF_COMPACTED, [[0, 2049, 1]]],

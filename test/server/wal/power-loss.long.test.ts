@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LogPosition } from '../../../src/server/wal/log/log-checks.js';
 import { forgetLoss } from '../../../src/server/wal/loss.js';
+import { IS_CAMPAIGN } from '../../seed.js';
 import {
   describeLog,
   EMPTY_STATE,
@@ -95,7 +96,7 @@ test('every acknowledged append survives any number of crashes, and nothing else
       const { recovered } = await openOn(survivor.disk, survivor.snapshot);
       stateFrom(survivor.candidates, survivor.snapshot, describeLog(recovered.hardState, recovered.entries));
     }),
-    { numRuns: 1500 },
+    { numRuns: IS_CAMPAIGN ? 1500 : 400 },
   );
 });
 
@@ -118,7 +119,7 @@ test('power can fail at every single step of a log that starts new segments, res
   await live({ disk: whole, ...FRESH }, { steps: SCRIPT, cut: 1, seed: 0, killOnly: false }, 0);
   expect(whole.steps).toBeGreaterThan(60);
   for (let step = 0; step <= whole.steps; step += 1) {
-    for (let seed = 0; seed < 12; seed += 1) {
+    for (let seed = 0; seed < (IS_CAMPAIGN ? 12 : 3); seed += 1) {
       const life = {
         steps: SCRIPT,
         cut: step / whole.steps - 1e-9,

@@ -10,6 +10,7 @@ import { KeyValueModel } from '../../../src/verify/check/model/key-value-model.j
 import { possibleStates } from '../../../src/verify/check/possible-states.js';
 import { sameReply } from '../../../src/verify/check/same-reply.js';
 import type { Violation } from '../../../src/verify/check/verdict.js';
+import { IS_CAMPAIGN } from '../../seed.js';
 import { command, isLinearizable, possibleResponses } from './histories.js';
 
 /** Each uses only a few keys and values, so that operations affect each other. */
@@ -171,7 +172,7 @@ function expectSoundViolation({ placed, unplaced, prefix }: Violation): void {
   for (const operation of prefix) if (operation.completed !== null) expect(reported).toContain(operation);
 }
 
-const RUNS = 3000;
+const RUNS = IS_CAMPAIGN ? 3000 : 900;
 
 describe.each(Object.entries(KINDS))('%s', (_, texts) => {
   it('a sequential history is Ok', () => {

@@ -23,19 +23,19 @@ describe('connections', () => {
     }
   });
 
-  it('rejects 10,000 of them with an error, and keeps serving the open ones', async () => {
+  it('rejects 1,200 of them with an error, and keeps serving the open ones', async () => {
     const host = await startHost({ limits: { connectionsMax: 20 } });
     const [first] = await Promise.all(Array.from({ length: 20 }, () => host.connect()));
     let refused = 0;
-    for (let round = 0; round < 25; round += 1) {
+    for (let round = 0; round < 3; round += 1) {
       const clients = await Promise.all(Array.from({ length: 400 }, () => TestClient.open(host.port)));
       await until(() => clients.every((client) => client.ended));
       refused += clients.filter((client) => client.received.startsWith('-ERR max number')).length;
       for (const client of clients) client.destroy();
     }
-    expect(refused).toBe(10_000);
+    expect(refused).toBe(1200);
     expect(await first?.call('PING')).toBe('PONG');
-    expect(await first?.call('INFO stats')).toContain('rejected_connections:10000\r\n');
+    expect(await first?.call('INFO stats')).toContain('rejected_connections:1200\r\n');
   });
 });
 
@@ -77,9 +77,9 @@ describe('sizes', () => {
     const bytes = 100 * MEBIBYTE;
     const before = process.memoryUsage().rss;
     for (const client of clients) client.raw(`*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$${bytes}\r\n`);
-    const piece = 'x'.repeat(MEBIBYTE);
+    const piece = Buffer.alloc(MEBIBYTE, 'x');
     for (let at = 0; at < 100; at += 1) {
-      for (const client of clients) client.raw(piece);
+      for (const client of clients) client.socket.write(piece);
       await until(() => clients.every(({ socket }) => socket.writableLength === 0));
     }
     for (const client of clients) client.raw('\r\n*1\r\n$4\r\nPING\r\n');

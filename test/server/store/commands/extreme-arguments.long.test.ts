@@ -17,10 +17,10 @@ import { check, commandTable } from '../../../../src/server/store/commands/comma
 import { Speculation } from '../../../../src/server/store/commands/scripts/speculation.js';
 import { finish } from '../../../../src/server/store/long-task.js';
 import { commandFor } from '../../../../src/server/store/revised-commands.js';
-import { TEST_SEED } from '../../../seed.js';
+import { IS_CAMPAIGN, TEST_SEED } from '../../../seed.js';
 import { digestOf, Machine, restored, START_MS, snapshotOf } from '../machine.js';
 
-const ROUNDS = Number(process.env.RANDOM_ROUNDS || 40);
+const ROUNDS = Number(process.env.RANDOM_ROUNDS || (IS_CAMPAIGN ? 40 : 15));
 const COMMANDS_PER_ROUND = 40;
 const VERSION = FORMATS.clusterVersion.version;
 

@@ -5,6 +5,7 @@ import { KeyBytes } from '../../../../src/server/store/keyspace/key-bytes.js';
 import { Encoding } from '../../../../src/server/store/keyspace/key-record.js';
 import { KeyTable } from '../../../../src/server/store/keyspace/key-table.js';
 import { NO_RECORD } from '../../../../src/server/store/keyspace/slabs.js';
+import { IS_CAMPAIGN } from '../../../seed.js';
 
 const step = fc.record({
   at: fc.nat(30),
@@ -38,7 +39,7 @@ it('agrees with a linear search of a list', () => {
         expect(table.expiry.countDue(50)).toBe(due.length);
       }
     }),
-    { numRuns: 300 },
+    { numRuns: IS_CAMPAIGN ? 300 : 80 },
   );
 });
 

@@ -11,9 +11,10 @@ import { KeyTable } from '../../../../src/server/store/keyspace/key-table.js';
 import { RecordMemory } from '../../../../src/server/store/keyspace/record-memory.js';
 import { NO_RECORD } from '../../../../src/server/store/keyspace/slabs.js';
 import { Store } from '../../../../src/server/store/store.js';
+import { IS_CAMPAIGN } from '../../../seed.js';
 import { digestOf, Machine, restored } from '../machine.js';
 
-const KEYS = 300_000;
+const KEYS = IS_CAMPAIGN ? 300_000 : 100_000;
 /** Limit for one change, in accesses to records. */
 const WORK_MAX = 1000;
 const MEBIBYTE = 1024 * 1024;
@@ -151,10 +152,12 @@ it('finds, counts and orders the same keys as a plain map, whatever was done bef
         expect(keysIn(table)).toEqual(keys);
         expect(keysIn(table, fromHash)).toEqual(keys.filter((key) => hashOf(key) >= fromHash));
         expect(table.size).toBe(keys.length);
-        for (const [key, value] of expected) expect(valueAt(table, table.find(KeyBytes.of(key)))).toBe(value);
+        expect(
+          keys.filter((key) => valueAt(table, table.find(KeyBytes.of(key))) !== expected.get(key)),
+        ).toEqual([]);
       }
     }),
-    { numRuns: 100 },
+    { numRuns: IS_CAMPAIGN ? 100 : 30 },
   );
 });
 
@@ -171,8 +174,9 @@ it('wins back the memory of deleted and overwritten keys', () => {
   const keys = Array.from({ length: 20_000 }, (_, at) => `key:${at}`);
   for (const key of keys) put(table, key, 'v'.repeat(200));
   const once = table.memory.capacityBytes;
+  const changes = (IS_CAMPAIGN ? 50 : 15) * keys.length;
   let random = 1;
-  for (let at = 0; at < 50 * keys.length; at += 1) {
+  for (let at = 0; at < changes; at += 1) {
     random = (random * 48_271) % 2_147_483_647;
     const key = keys[random % keys.length]!;
     if (random % 5 === 0) removeKey(table, key);
@@ -245,7 +249,7 @@ it('a frozen table is unaffected by changes made before it is read', () => {
         expect(digestOf(restored(Buffer.concat(slices[number] ?? [])))).toBe(digests[number]);
       }
     }),
-    { numRuns: 40 },
+    { numRuns: IS_CAMPAIGN ? 40 : 15 },
   );
 });
 

@@ -46,9 +46,9 @@ describe('requests', () => {
     const clients = await Promise.all(Array.from({ length: 40 }, () => host.connect()));
     const watcher = await host.connect();
     for (const client of clients) client.raw(`*9\r\n$4\r\nMSET\r\n$1\r\na\r\n$${15 * MEBIBYTE}\r\n`);
-    const piece = 'x'.repeat(MEBIBYTE / 2);
+    const piece = Buffer.alloc(MEBIBYTE / 2, 'x');
     for (let at = 0; at < 28; at += 1) {
-      for (const client of clients) if (!client.ended && !client.closed) client.raw(piece);
+      for (const client of clients) if (!client.ended && !client.closed) client.socket.write(piece);
       await until(() =>
         clients.every(({ closed, ended, socket }) => closed || ended || socket.writableLength === 0),
       );
