@@ -63,6 +63,7 @@ export class ModelRun {
   private term: number;
   private sequence = 0;
   private seed = 0;
+  private wake: () => void = () => {};
 
   constructor(
     readonly wal: WriteAheadLog,
@@ -82,9 +83,14 @@ export class ModelRun {
     await this.quiet();
   }
 
-  /** Waits until all appends are acknowledged. */
+  /** Waits until all appends are acknowledged. After a power loss they never are, so polling would go on in all later tests. */
   async quiet(): Promise<void> {
-    while (this.acknowledged < this.states.length - 1) await new Promise((resolve) => setImmediate(resolve));
+    while (this.acknowledged < this.states.length - 1) {
+      await new Promise<void>((resolve) => {
+        this.wake = resolve;
+      });
+      await new Promise((resolve) => setImmediate(resolve));
+    }
   }
 
   private async take(step: Step): Promise<void> {
@@ -149,6 +155,7 @@ export class ModelRun {
     give(() => {
       if (this.acknowledged !== number - 1) throw new Error('acknowledged out of order');
       this.acknowledged = number;
+      this.wake();
     });
   }
 }

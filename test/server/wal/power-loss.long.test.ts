@@ -119,7 +119,7 @@ test('power can fail at every single step of a log that starts new segments, res
   await live({ disk: whole, ...FRESH }, { steps: SCRIPT, cut: 1, seed: 0, killOnly: false }, 0);
   expect(whole.steps).toBeGreaterThan(60);
   for (let step = 0; step <= whole.steps; step += 1) {
-    for (let seed = 0; seed < (IS_CAMPAIGN ? 12 : 3); seed += 1) {
+    for (let seed = 0; seed < 12; seed += 1) {
       const life = {
         steps: SCRIPT,
         cut: step / whole.steps - 1e-9,
