@@ -20,6 +20,7 @@ const SECOND = '7a08f8db';
 const THIRD = '925ddaf8';
 const FOURTH = '39aee077';
 const SEED = 1;
+const PAUSE_MS = 15;
 const GAP_MS_MAX = 1000;
 /** Longer than a gap may be, so a leader that stops without handing over fails the test. */
 const ELECTION_TIMEOUT_MS = 2500;
@@ -103,7 +104,12 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     await expectAdvice(conclave);
     if (commit !== FOURTH)
       expect((await conclave.failure('fault', 'command', 'GET', 'lose-reply')).code).toBe('UPGRADE_NEEDED');
-    const clients = new HistoryClients(requireClusterRecord(conclave.home, 'default'), engine, SEED);
+    const clients = new HistoryClients(
+      requireClusterRecord(conclave.home, 'default'),
+      engine,
+      SEED,
+      PAUSE_MS,
+    );
     await clients.progress(200);
     const { code, stdout } = await conclave.start(['upgrade']).outcome;
     expect(code).toBe(0);

@@ -20,7 +20,8 @@ export class HistoryClients {
   private readonly log = new OperationLog(() => performance.now());
   private readonly load: Load;
 
-  constructor(cluster: ObservedCluster, engine: EngineName, seed: number) {
+  /** Without a pause between their operations, the clients use all the processor time that they can get. */
+  constructor(cluster: ObservedCluster, engine: EngineName, seed: number, pauseMs = 0) {
     const clients = Array.from({ length: GROUPS }, (_, place) => {
       const random = new Random(seed, `group ${place}`);
       const group = new KeyGroup({
@@ -36,6 +37,7 @@ export class HistoryClients {
         node,
         answerMsMax: ANSWER_MS_MAX,
         next: () => [group.next(false)],
+        pauseMs: () => pauseMs,
       }));
     });
     this.load = new Load(targetOf(cluster), clients.flat(), this.log);

@@ -6,12 +6,13 @@ import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { groupOf } from '../../src/contracts/shards/slots.js';
 import { groupFolder } from '../../src/server/wal/shared/group-folders.js';
 import { Generator } from '../protocols/raft/generator.js';
-import { TEST_SEED } from '../seed.js';
+import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
 import { Cluster } from './cluster.js';
 import { HistoryClients } from './history-clients.js';
 import { Load } from './load.js';
 
 const PROGRESS = 20;
+const PAUSE_MS = IS_CAMPAIGN ? 0 : 30;
 const PATIENCE = ['--timeout', '60s'];
 
 async function json(cluster: Cluster, ...words: string[]) {
@@ -42,7 +43,7 @@ test(`grows from 3 to 9 nodes and shrinks to 3 under load with kills, and loses 
   const generator = new Generator(TEST_SEED);
   const cluster = await Cluster.up({ nodes: 3, flags: ['--shards', '8', '--election-timeout', '600'] });
   const load = new Load(cluster);
-  const clients = new HistoryClients(cluster, 'raft', TEST_SEED);
+  const clients = new HistoryClients(cluster, 'raft', TEST_SEED, PAUSE_MS);
   for (const count of ['2', '4']) {
     await load.progress(PROGRESS);
     await changeAndKill(cluster, generator.pick(cluster.ids), 'add', count);
