@@ -28,5 +28,5 @@ export async function ready({ nodes }: EtcdCluster): Promise<void> {
 
 export function connectTo({ id, port }: EtcdNode): Promise<NodeConnection> {
   const address = { id, host: '127.0.0.1', clientPort: port };
-  return connectToNode(address, { password: null, timeoutMs: ANSWER_MS_MAX });
+  return connectToNode(address, { password: null, isVisible: true, timeoutMs: ANSWER_MS_MAX });
 }
