@@ -133,6 +133,11 @@ export function isAboutUser(failure: CallFailure): boolean {
   return failure.type === 'refused' && failure.reply.code === 'NOPERM' && !failure.isAboutOne;
 }
 
+/** The user has no right to one of the keys of the call. */
+export function isPermissionDenied(failure: CallFailure): boolean {
+  return failure.type === 'refused' && failure.reply.code === 'NOPERM' && failure.isAboutOne;
+}
+
 /** For calls that fail until the cluster is attached in another way. */
 export function misattached(problem: string, advice: string): CallFailure {
   return { type: 'refused', ...refusal(`MISCONF ${problem}; nothing was done. ${advice}`) };

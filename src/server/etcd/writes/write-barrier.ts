@@ -6,12 +6,15 @@
  * gateway writes that key before anything else. The calls that other gateways have under way then do nothing, and are sent again.
  */
 import { LESS, METHODS, MOD_REVISION, type SentTransaction } from '../../../contracts/etcd/messages.js';
+import { isPermissionDenied } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 
 export class WriteBarrier {
   /** A call has ended with an unknown outcome since the barrier was last sent. */
   isDue = false;
   isWriting = false;
+  /** An etcd user may have rights only to the keys of some databases. Its gateway works without a barrier. */
+  access: 'untested' | 'allowed' | 'denied' = 'untested';
 
   constructor(
     private readonly client: EtcdClient,
@@ -24,7 +27,7 @@ export class WriteBarrier {
   guard(transaction: SentTransaction): SentTransaction {
     const { client, key } = this;
     const { compare = [] } = transaction;
-    if (compare.length >= client.operationsMax) return transaction;
+    if (this.access === 'denied' || compare.length >= client.operationsMax) return transaction;
     const unchanged = { result: LESS, target: MOD_REVISION, key, modRevision: client.revision + 1 };
     return { ...transaction, compare: [...compare, unchanged] };
   }
@@ -42,9 +45,15 @@ export class WriteBarrier {
       METHODS.transaction,
       { success: [{ put: { key: this.key, value: '' } }] },
       { timeoutMs: this.timeoutMs },
-      () => end(false),
-      // An etcd that is full refuses the barrier, but must still get the deletions that make room.
-      (failure) => end(failure.type !== 'refused'),
+      () => {
+        this.access = 'allowed';
+        end(false);
+      },
+      (failure) => {
+        if (failure.type === 'refused') this.access = isPermissionDenied(failure) ? 'denied' : 'allowed';
+        // An etcd that is full refuses the barrier, but must still get the deletions that make room.
+        end(failure.type !== 'refused');
+      },
     );
   }
 }

@@ -10,7 +10,7 @@ import { type ErrorReply, OK } from '../../../base/resp/reply.js';
 import { METHODS, OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
 import { tooManyWaiting, WITHDRAWN } from '../../replica/error-replies.js';
 import type { Host } from '../../replica/host.js';
-import { type CallFailure, isTooLong } from '../client/call-failure.js';
+import { type CallFailure, isPermissionDenied, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { noMajority, outcomeUnknown, tooBusy, tooManyKeys, writtenByOthers } from '../error-replies.js';
 import { isForeign } from '../keys/lease-ids.js';
@@ -42,6 +42,13 @@ export interface WriteParts extends PreparationParts {
   readonly timeoutMs: number;
   /** Called when there may be something to send. */
   readonly wake: () => void;
+}
+
+/** What the gateway knew when it sent a call. */
+interface BeforeCall {
+  /** Whether etcd had raised the alarm of its quota. */
+  readonly wasFull: boolean;
+  readonly barrierAccess: WriteBarrier['access'];
 }
 
 export class WriteQueue {
@@ -172,7 +179,7 @@ export class WriteQueue {
       this.isDeleting = false;
       this.parts.wake();
     };
-    const wasFull = this.alarm.isRaised;
+    const before = this.beforeCall();
     deleteRanges(
       client,
       this.barrier,
@@ -184,7 +191,7 @@ export class WriteQueue {
       },
       (failure) => {
         end();
-        this.handle([write], failure, wasFull);
+        this.handle([write], failure, before);
       },
     );
   }
@@ -227,7 +234,7 @@ export class WriteQueue {
       for (const name of batch.names) this.busy.delete(name);
       this.parts.wake();
     };
-    const wasFull = this.alarm.isRaised;
+    const before = this.beforeCall();
     const settled = this.parts.collector.sending(batch.leased());
     client.call(
       METHODS.transaction,
@@ -246,7 +253,7 @@ export class WriteQueue {
         if (isTooLong(failure) && batch.operations > 1 && batch.operations <= batch.operationsMax) {
           client.shortenBelow(batch.operations);
           this.resume(batch.writes);
-        } else this.handle(batch.writes, failure, wasFull);
+        } else this.handle(batch.writes, failure, before);
       },
     );
   }
@@ -290,9 +297,20 @@ export class WriteQueue {
     }
   }
 
-  /** `wasFull`: whether etcd had raised the alarm of its quota before the call was sent. */
-  private handle(writes: readonly Write[], failure: CallFailure, wasFull: boolean): void {
-    if (failure.type === 'notDone') {
+  private beforeCall(): BeforeCall {
+    return { wasFull: this.alarm.isRaised, barrierAccess: this.barrier.access };
+  }
+
+  private handle(
+    writes: readonly Write[],
+    failure: CallFailure,
+    { barrierAccess, wasFull }: BeforeCall,
+  ): void {
+    if (barrierAccess === 'untested' && isPermissionDenied(failure)) {
+      // Writing the barrier shows whether it was the reason.
+      this.barrier.isDue = true;
+      this.resume(writes);
+    } else if (failure.type === 'notDone') {
       if (failure.reason === 'lease') this.parts.leases.forget();
       // etcd may come back from a snapshot.
       for (const write of writes) write.known = new Map();
