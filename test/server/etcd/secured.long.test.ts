@@ -128,7 +128,7 @@ function makeCertificates(folder: string): {
   return { authority: file('ca.pem'), certificate: file('certificate'), key: file('key') };
 }
 
-/** Creates a user that may only use the keys of the first database, and the write barrier. */
+/** Creates a user that may only use the keys of the first database. */
 async function requireUsers(endpoint: string, folder = 'conclave/0'): Promise<void> {
   const call = async (method: string, body: object): Promise<void> => {
     const response = await fetch(`${endpoint}/v3/auth/${method}`, {
@@ -145,10 +145,6 @@ async function requireUsers(endpoint: string, folder = 'conclave/0'): Promise<vo
   await call('role/add', { name: 'first' });
   const perm = { permType: 'READWRITE', key: base64(`${folder}/`), range_end: base64(`${folder}0`) };
   await call('role/grant', { name: 'first', perm });
-  await call('role/grant', {
-    name: 'first',
-    perm: { permType: 'READWRITE', key: base64('conclave/write-barrier') },
-  });
   await call('user/add', { name: 'gateway', password: PASSWORD });
   await call('user/grant', { user: 'gateway', role: 'first' });
   await call('enable', {});
