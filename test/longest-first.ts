@@ -5,6 +5,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** Sorted by duration. All other files take a fraction of the time. */
 const LONGEST = [
   'test/process/redis-suite.long.test.ts',
+  'test/compatibility/upgrade.long.test.ts',
+  'test/compatibility/old-data.long.test.ts',
   'test/process/redis-comparison-ways.long.test.ts',
   'test/process/operations/every-step.long.test.ts',
   'test/process/kill-rounds-paxos.long.test.ts',

@@ -24,7 +24,12 @@ const PROGRAMS: readonly (readonly [program: string, shell: Shell, args: readonl
 
 describe.each(PROGRAMS)('%s', (program, shell, args) => {
   test.skipIf(!hasProgram(program))('gets every value unchanged', () => {
-    const output = execFileSync(program, args, { input: exportText(VARIABLES, shell), encoding: 'utf8' });
+    const env = { ...process.env, POWERSHELL_TELEMETRY_OPTOUT: '1', POWERSHELL_UPDATECHECK: 'Off' };
+    const output = execFileSync(program, args, {
+      input: exportText(VARIABLES, shell),
+      encoding: 'utf8',
+      env,
+    });
     const { EMPTY = '', HOSTILE, PLAIN } = JSON.parse(output);
     expect({ PLAIN, HOSTILE, EMPTY }).toEqual(VARIABLES);
   });
