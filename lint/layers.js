@@ -12,7 +12,7 @@ const nodeWith = (...packages) => ({ isPure: false, packages: ['node:*', ...pack
  */
 const LAYERS = {
   base: {
-    work: PURE,
+    progress: PURE,
     bytes: PURE,
     resp: PURE,
     errors: PURE,

@@ -1,6 +1,6 @@
 /** How many bytes a reply takes once encoded. A reply that repeats a few shared values can be huge. */
 
-import { countStep } from '../work/work-meter.js';
+import { countStep } from '../progress/work-meter.js';
 import {
   BytesReply,
   DoubleReply,

@@ -3,7 +3,7 @@
  * being made for it. Long values are not copied: they become pieces of their own.
  */
 import { UNCOPIED_BYTES_MIN } from '../bytes/output-buffer.js';
-import { reportProgress } from '../work/work-meter.js';
+import { reportProgress } from '../progress/work-meter.js';
 import { formatDouble } from './double.js';
 import {
   type BinaryString,

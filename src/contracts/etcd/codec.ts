@@ -1,6 +1,6 @@
 /** Encodes and decodes the messages of the schema with protobufjs, and derives their types from it. */
 import protobuf, { type Long } from 'protobufjs/light.js';
-import { countStep } from '../../base/work/work-meter.js';
+import { countStep } from '../../base/progress/work-meter.js';
 import { SCHEMA } from './schema.js';
 
 /** Converts between conclave's values and those of protobufjs. */

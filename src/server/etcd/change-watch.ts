@@ -3,7 +3,7 @@
  * at another one with the revision after the last that it has reported, so each change is reported once.
  */
 
-import { countStep } from '../../base/work/work-meter.js';
+import { countStep } from '../../base/progress/work-meter.js';
 import {
   DELETED,
   type Header,

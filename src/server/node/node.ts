@@ -3,8 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { onProgress } from '../../base/progress/work-meter.js';
 import { packageVersion } from '../../base/system/package-version.js';
-import { onProgress } from '../../base/work/work-meter.js';
 import {
   ETCD_FILE,
   FAULTS_FOLDER,

@@ -3,7 +3,7 @@
  * `string.find`. The timeout of `node:vm` stops JavaScript and WebAssembly anywhere.
  */
 import { type Context, createContext, Script } from 'node:vm';
-import { withoutReports } from '../../base/work/work-meter.js';
+import { withoutReports } from '../../base/progress/work-meter.js';
 import { outOfTime } from './limits.js';
 
 let runner: { readonly context: Context; readonly script: Script } | undefined;

@@ -1,5 +1,5 @@
 /** Work on all keys of a database, divided into slices, so that its caller can do other work between them. */
-import { reportProgress } from '../../base/work/work-meter.js';
+import { reportProgress } from '../../base/progress/work-meter.js';
 
 /** Yields whenever it may pause, and returns its result. */
 export type LongTask<Result> = Generator<undefined, Result, undefined>;

@@ -1,7 +1,7 @@
 /** Long work shows that its node is alive, and leaves room for other work. */
 import { afterEach, expect, it } from 'vitest';
+import { onProgress } from '../../../src/base/progress/work-meter.js';
 import { ReplyWriter } from '../../../src/base/resp/reply-writer.js';
-import { onProgress } from '../../../src/base/work/work-meter.js';
 import { LifeSigns } from '../../../src/server/node/life-signs.js';
 import { LongTasks } from '../../../src/server/replica/long-tasks.js';
 import { inSlices } from '../../../src/server/store/commands/elements/slices.js';

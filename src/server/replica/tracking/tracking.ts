@@ -6,8 +6,9 @@
  * reply is known, an invalidation follows the reply. An invalidation takes its place behind the replies that are known, and ahead
  * of requests that still run or block.
  */
+
+import { countStep } from '../../../base/progress/work-meter.js';
 import { type BinaryString, ErrorReply, isError, NULL_ARRAY, type Reply } from '../../../base/resp/reply.js';
-import { countStep } from '../../../base/work/work-meter.js';
 import { hasScripts } from '../../store/commands/scripts/script-entries.js';
 import { isLongRead } from '../../store/long-commands.js';
 import { isRead } from '../../store/reply-room.js';

@@ -5,8 +5,8 @@
  */
 import { copyBytes } from '../../../base/bytes/copy-bytes.js';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
+import { countStep } from '../../../base/progress/work-meter.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { countStep } from '../../../base/work/work-meter.js';
 import type { ByteRange } from '../keyspace/key-bytes.js';
 import { Branch, type TreeNode } from './branch.js';
 import { checkEntry, countEntries, entryBytes } from './entry.js';

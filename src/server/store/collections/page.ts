@@ -1,7 +1,7 @@
 /** A leaf of the tree: consecutive entries in one buffer. An entry that is larger than a page has one to itself. */
 import { copyBytes } from '../../../base/bytes/copy-bytes.js';
+import { countStep } from '../../../base/progress/work-meter.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { countStep } from '../../../base/work/work-meter.js';
 import {
   compareKey,
   hasKey,

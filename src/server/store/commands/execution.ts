@@ -1,9 +1,9 @@
 /** The context of a running command: its keys, its database and its time. */
 
+import { countStep } from '../../../base/progress/work-meter.js';
 import type { CommandDescription, NameIn } from '../../../base/resp/catalog/description.js';
 import { REPLY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
-import { countStep } from '../../../base/work/work-meter.js';
 import type { Collection, ReadonlyCollection } from '../collections/collection.js';
 import type { SingleCommand } from '../command.js';
 import { NO_INTERPRETER, WRONG_TYPE } from '../errors.js';

@@ -4,8 +4,8 @@
  */
 
 import { copyBytes } from '../../../base/bytes/copy-bytes.js';
+import { countStep } from '../../../base/progress/work-meter.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { countStep } from '../../../base/work/work-meter.js';
 import { type ByteRange, copyRange } from './key-bytes.js';
 
 export const STRING_PAGE_BYTES = 4096;

@@ -23,7 +23,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
-import { countStep } from '../../../base/work/work-meter.js';
+import { countStep } from '../../../base/progress/work-meter.js';
 import type { GroupId, HardState, LogEntry } from '../../../protocols/consensus/types.js';
 import { DamagedRecordError } from '../errors.js';
 import { decodeRuns, encodeRuns } from './entry-runs.js';

@@ -7,7 +7,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { readInteger, writeInteger } from '../../../base/bytes/integers.js';
-import { reportProgress } from '../../../base/work/work-meter.js';
+import { reportProgress } from '../../../base/progress/work-meter.js';
 import { magicOf } from '../../../contracts/versions/formats.js';
 import { decodeConfiguration, encodeConfiguration } from '../../../protocols/consensus/configuration.js';
 import type { LogIndex, SnapshotMetadata, Term } from '../../../protocols/consensus/types.js';

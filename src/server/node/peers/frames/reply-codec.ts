@@ -6,6 +6,7 @@
 import { readList } from '../../../../base/bytes/composite-fields.js';
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
+import { countStep } from '../../../../base/progress/work-meter.js';
 import {
   BytesReply,
   DoubleReply,
@@ -20,7 +21,6 @@ import {
   SimpleString,
   VerbatimReply,
 } from '../../../../base/resp/reply.js';
-import { countStep } from '../../../../base/work/work-meter.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 

@@ -1,7 +1,8 @@
 /** Bounds a reply while it is built, and with it the work. A write builds its reply before it changes anything. */
+
+import { countStep } from '../../../../base/progress/work-meter.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { bulkBytes, FRAME_BYTES } from '../../../../base/resp/reply-size.js';
-import { countStep } from '../../../../base/work/work-meter.js';
 import { REPLY_TOO_LONG } from '../../errors.js';
 import { refuse } from '../../refusal.js';
 import type { Execution } from '../execution.js';

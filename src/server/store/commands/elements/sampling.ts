@@ -1,7 +1,8 @@
 /** Chooses elements at random, by rank. Ranks depend on the elements alone, so all replicas choose the same. */
+
+import { countStep } from '../../../../base/progress/work-meter.js';
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { countStep } from '../../../../base/work/work-meter.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../errors.js';
 import { refuse } from '../../refusal.js';
 import type { Execution } from '../execution.js';
