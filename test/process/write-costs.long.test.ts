@@ -89,6 +89,7 @@ async function write(clients: number, writes: number): Promise<void> {
     Array.from({ length: clients }, async () => {
       const connection = await connectToNode(cluster.member(leader), {
         password: null,
+        isVisible: true,
         timeoutMs: ANSWER_MS_MAX,
       });
       while (left > 0) {

@@ -13,7 +13,7 @@ it('replicas move, are deleted and return under faults, with every workload', as
   const got = { delivered: 0, grants: 0, watched: 0, cached: 0 };
   for (const [place, workload] of SIMULATED_WORKLOADS.entries()) {
     const fresh = Array.from({ length: IS_CAMPAIGN ? 4 : 0 }, (_, run) => TEST_SEED + 4 * place + run);
-    for (const seed of [2 + place, ...fresh]) {
+    for (const seed of [2, 3, 4, 5, ...fresh]) {
       const sharding = { shards: 4, replicas: 3 };
       const result = await simulate(drawPlan(seed, { sharding, workload, durationMs: 8_000 }));
       expect(
