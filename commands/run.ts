@@ -1,31 +1,15 @@
 /** `conclave run`. */
 
-import { boolean, custom } from '@oclif/core/flags';
 import { inheritedDescriptors } from '../src/base/process/proc-files.js';
 import { checkCommand, ProgramError } from '../src/base/process/run-program.js';
-import { checkEndpointChoice } from '../src/cluster/api/endpoint.js';
-import { shardingOf } from '../src/cluster/api/sharding.js';
-import { faultWordsOf } from '../src/contracts/faults/fault-words.js';
-import { readFault } from '../src/contracts/faults/plan-fault.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { maxMemoryFlag, nodesFlag } from '../src/ui/cli/clusters/creation-flags.js';
-import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
-import { shardFlags } from '../src/ui/cli/clusters/shard-flags.js';
-import { commandArgument, reading } from '../src/ui/cli/flags/value-flags.js';
+import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
 import { chaosFlags, schedulesOf } from '../src/ui/cli/run/chaos-flags.js';
+import { clusterFlags, clusterRequestOf } from '../src/ui/cli/run/cluster-flags.js';
 import { exploreFlags, explorePlanOf } from '../src/ui/cli/run/explore/explore-flags.js';
 import { runExplore } from '../src/ui/cli/run/explore/run-explore.js';
 import { ChaosRuns } from '../src/ui/cli/run/run-chaos.js';
 import { runTrial, type TrialSetup } from '../src/ui/cli/run/trial.js';
-
-/** Checked before the cluster starts, as far as possible without one. */
-const faultFlag = custom<readonly string[]>({
-  parse: reading((text) => {
-    const words = faultWordsOf(text);
-    readFault(words);
-    return words;
-  }),
-});
 
 export default class Run extends BaseCommand {
   static override summary = 'Run a command, such as your tests, with a cluster of its own.';
@@ -41,6 +25,7 @@ With --explore, a run without faults records what the command sends. Then the co
 Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --explore, exits with code 1 if a run failed or hung, also the one without faults. With --json, the report of --explore and errors of conclave are JSON.`;
   static override examples = [
     '<%= config.bin %> run --standalone -- npm test',
+    '<%= config.bin %> run --standalone --port 6379 -- pytest',
     '<%= config.bin %> run --explore -- npm test',
     '<%= config.bin %> run --explore --effects "lose-reply,error READONLY" --commands @script --budget 5m -- pytest',
     '<%= config.bin %> run --standalone --chaos --runs 20 --shrink -- npm test',
@@ -57,27 +42,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
   static override args = { command: commandArgument };
 
   static override flags = {
-    nodes: nodesFlag,
-    'max-memory': maxMemoryFlag,
-    engine: engineFlag(
-      'Consensus engine: raft has a leader and one log; paxos decides each key separately; etcd runs an etcd cluster behind the nodes.',
-    ),
-    ...shardFlags,
-    standalone: boolean({
-      description:
-        'Give the command the endpoint, and let it answer as one ordinary Redis, for clients that are not written for a cluster. Not with --shards.',
-    }),
-    endpoint: boolean({
-      allowNo: true,
-      description:
-        'Give the command one address that survives the loss of a node (default: only with --chaos, --schedule or --explore).',
-    }),
-    fault: faultFlag({
-      multiple: true,
-      multipleNonGreedy: true,
-      description: 'Fault that is in force from the start, as typed after "conclave fault". Can be repeated.',
-      helpValue: 'FAULT',
-    }),
+    ...clusterFlags,
     ...chaosFlags,
     ...exploreFlags,
   };
@@ -85,29 +50,23 @@ Exits with the code of the command, with 128 plus the number of the signal that 
   async run(): Promise<void> {
     const { args, flags } = await this.parse(Run);
     const { context } = this;
-    const { settings } = this.clusters;
-    const { engine = settings.value('engine'), nodes = settings.value('nodes') } = flags;
-    const sharding = shardingOf(flags, { engine, nodes });
-    checkEndpointChoice(flags, sharding !== undefined);
     checkCommand(args.command);
     const stdio = inheritedDescriptors();
     const exploring = explorePlanOf(flags);
-    const isOneRedis = exploring !== null && flags.endpoint === undefined && sharding === undefined;
-    const schedules = await schedulesOf(flags, engine, context);
+    const schedules = await schedulesOf(
+      flags,
+      flags.engine ?? this.clusters.settings.value('engine'),
+      context,
+    );
+    const cluster = await clusterRequestOf(flags, context, {
+      endpoint: schedules !== null || exploring !== null,
+      standalone: exploring !== null,
+    });
     const setup: TrialSetup = {
       context,
       command: args.command,
       stdio,
-      cluster: {
-        nodes,
-        engine,
-        sharding,
-        endpoint: flags.endpoint ?? (flags.standalone || schedules !== null || exploring !== null),
-        standalone: flags.standalone || isOneRedis,
-        dataBytesMax: flags['max-memory'],
-        tempo: 'normal',
-        wait: true,
-      },
+      cluster,
       faults: flags.fault ?? [],
       timeoutMs: this.timeoutMs(flags),
     };

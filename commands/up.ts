@@ -23,6 +23,8 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
   static override examples = [
     '<%= config.bin %> up --standalone',
     '<%= config.bin %> up',
+    '<%= config.bin %> up --standalone --port 6379',
+    '<%= config.bin %> up --standalone --bind 0.0.0.0 --password-file secret.txt',
     '<%= config.bin %> up --nodes 5 --cluster big',
     '<%= config.bin %> up --nodes 5 --shards 16 --endpoint',
     '<%= config.bin %> up --engine paxos --cluster leaderless',

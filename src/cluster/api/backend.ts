@@ -30,8 +30,10 @@ export interface Backend {
   readonly answerTimeoutMs: number;
   /** The members at this moment, without nodes that are being added. */
   readonly nodes: readonly NodeAddress[];
-  /** One port for the whole cluster, on the host of its nodes; null if it has no endpoint. */
+  /** One port for the whole cluster, on the host of its nodes and on `endpointHost`; null if it has no endpoint. */
   readonly endpointPort: number | null;
+  /** The address of the endpoint that applications are given, if there is an endpoint. */
+  readonly endpointHost?: string | undefined;
   /** Distinguishes two clusters of the same name. */
   readonly clusterId: string;
   /** Never changes. Another one than that of a `Backend` opened earlier: its connections have to be opened again. */

@@ -162,7 +162,9 @@ export interface Finding {
   readonly isOver?: true;
 }
 
-export interface EphemeralRequest extends Pick<UpRequest, 'dataBytesMax' | 'endpoint' | 'standalone'> {
+export interface EphemeralRequest extends EndpointChoice, Pick<UpRequest, 'dataBytesMax' | 'password'> {
+  /** Where `password` came from, for the command that repeats a run. */
+  readonly passwordFile?: string | undefined;
   readonly sharding?: Sharding | undefined;
   readonly engine: EngineName;
   readonly nodes: number;

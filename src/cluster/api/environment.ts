@@ -7,7 +7,7 @@ export function environmentOf(backend: Backend, home: string): Readonly<Record<s
   const password = percentEncoded(backend.password ?? '');
   return {
     REDIS_URL: urlOf(backend),
-    REDIS_HOST: first?.host ?? '',
+    REDIS_HOST: backend.endpointHost ?? first?.host ?? '',
     REDIS_PORT: String(backend.endpointPort ?? first?.clientPort ?? ''),
     REDIS_PASSWORD: decodeURIComponent(password),
     CONCLAVE_NODES: backend.nodes.map(({ clientPort, host }) => `${host}:${clientPort}`).join(),
@@ -24,10 +24,15 @@ export function isAddressList(text: string): boolean {
 }
 
 /** The endpoint or else the first node, as Redis clients expect it. Every node accepts every command. */
-export function urlOf({ endpointPort, nodes: [first], password }: Backend): string {
+export function urlOf({ endpointHost, endpointPort, nodes: [first], password }: Backend): string {
   // Without the user, redis-cli sends an empty name, which is rejected.
   const access = password === null ? '' : `default:${percentEncoded(password)}@`;
-  return `redis://${access}${first?.host}:${endpointPort ?? first?.clientPort}`;
+  return `redis://${access}${bracketed(endpointHost ?? first?.host ?? '')}:${endpointPort ?? first?.clientPort}`;
+}
+
+/** A host as it is written before a port. */
+export function bracketed(host: string): string {
+  return host.includes(':') ? `[${host}]` : host;
 }
 
 /** `bytes` has one character per byte. */

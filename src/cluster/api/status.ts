@@ -75,6 +75,8 @@ export interface NodeStatus extends Reported {
 export type EndpointStatus = Pick<NodeStatus, 'host' | 'port' | 'process' | 'pid'> & {
   /** Present if it answers as one Redis without cluster support. */
   readonly standalone?: true;
+  /** Present if it listens on this address as well as on loopback. Unlike `host`, it can be a wildcard. */
+  readonly bind?: string;
 };
 
 export type ShardStatus = Omit<ShardState, 'electorates' | 'reports'>;

@@ -2,15 +2,16 @@
  * The process of an endpoint, one address for a whole cluster: `main.js HOME/clusters/CLUSTER/.endpoint/endpoint.json`. It
  * prints `LISTENING`, or the code of the error that prevents that, and logs to standard error.
  */
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { basename, resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
+import { isExposed } from '../api/endpoint.js';
+import { listenAt } from '../local/endpoint/listeners.js';
 import { requireClusterRecord, settledMembersOf } from '../local/registry/cluster-record.js';
 import { LISTENING, readEndpoint } from '../local/registry/endpoint-file.js';
 import { Home } from '../local/registry/home.js';
 import { nodeLimits } from '../local/registry/node-limits.js';
 import { clientPassword } from '../local/registry/password.js';
-import { LOOPBACK } from '../local/registry/ports.js';
 import { progressedAtMs } from '../local/state/node-progress.js';
 import { greetingOf } from './greeting.js';
 import type { ServedCluster } from './node-check.js';
@@ -23,7 +24,7 @@ const clusterFolder = resolve(process.argv[2] ?? '', '../..');
 const name = basename(clusterFolder);
 const home = new Home(resolve(clusterFolder, '../..'));
 const settings = readEndpoint(home, name) ?? process.exit(1);
-const { port } = settings;
+const { bind, port } = settings;
 const cluster = readCluster();
 const greeting = greetingOf(settings, cluster.sharding !== undefined);
 const router = new Router(cluster, log);
@@ -32,23 +33,29 @@ let clients = 0;
 // Neither a full disk nor the end of the command that started it may stop the endpoint.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
 
-const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
-  clients += 1;
-  client.on('close', () => {
-    clients -= 1;
+listenAt(settings, newServer).then(
+  (servers) => {
+    for (const server of servers) server.on('error', (error) => log(error.message));
+    log(`listening on port ${port} of localhost${bind === undefined ? '' : ` and ${bind}`}`);
+    process.stdout.write(LISTENING);
+    setInterval(refresh, REFRESH_MS);
+    setInterval(() => clients > 0 && router.tick(), TICK_MS);
+  },
+  (error: Error) => {
+    log(error.message);
+    process.stdout.write(`${systemErrorCode(error)}`);
+  },
+);
+
+function newServer(): Server {
+  return createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
+    clients += 1;
+    client.on('close', () => {
+      clients -= 1;
+    });
+    void relay(client, router, greeting);
   });
-  void relay(client, router, greeting);
-});
-server.on('error', (error) => {
-  log(error.message);
-  if (!server.listening) process.stdout.write(`${systemErrorCode(error)}`);
-});
-server.listen({ port, host: LOOPBACK }, () => {
-  log(`listening on ${LOOPBACK}:${port}`);
-  process.stdout.write(LISTENING);
-  setInterval(refresh, REFRESH_MS);
-  setInterval(() => clients > 0 && router.tick(), TICK_MS);
-});
+}
 
 /** Follows the files of the cluster, and ends the process once they are deleted. */
 function refresh(): void {
@@ -63,6 +70,10 @@ function refresh(): void {
 
 function readCluster(): ServedCluster {
   const record = requireClusterRecord(home, name);
+  if (isExposed(bind, Boolean(record.password))) {
+    log(`the cluster has no password, so it is not served on ${bind}`);
+    process.exit(1);
+  }
   const { requestTimeoutMs } = nodeLimits(record.electionTimeoutMs);
   return {
     ...record,

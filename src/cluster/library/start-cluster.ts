@@ -1,12 +1,13 @@
 /** Starts clusters for tests. */
 
 import { usageError } from '../../base/errors/user-error.js';
+import { parsePassword } from '../../base/input/password-file.js';
 import { alternatives } from '../../base/text/count.js';
 import { WAIT_MS_MAX } from '../../base/text/duration.js';
 import { ENGINE_NAMES, type EngineName } from '../../contracts/report/engines.js';
 import { SHARDS_MAX } from '../../contracts/shards/slots.js';
-import { NODES_MAX } from '../api/clusters.js';
-import { checkEndpointChoice } from '../api/endpoint.js';
+import { NODES_MAX, PORT_MAX, PORT_MIN } from '../api/clusters.js';
+import { checkEndpointChoice, checkProtected, parseBindAddress } from '../api/endpoint.js';
 import { parseMemoryLimit } from '../api/memory-limit.js';
 import { shardingOf } from '../api/sharding.js';
 import { withEphemeralCluster } from '../local/ephemeral-cluster.js';
@@ -19,15 +20,28 @@ const ENDPOINT_OPTIONS = {
   standalone: 'standalone: true',
   endpoint: 'endpoint: true',
   noEndpoint: 'endpoint: false',
+  port: 'port',
+  bind: 'bind',
+  password: 'the option password',
 };
 
 /** Does the work of `startCluster`, in the thread that calls it. */
 export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTestCluster> {
-  const { endpoint, engine = 'raft', nodes = 3, standalone, timeoutMs = TIMEOUT_MS } = options;
+  const {
+    endpoint,
+    engine = 'raft',
+    nodes = 3,
+    password,
+    port,
+    standalone,
+    timeoutMs = TIMEOUT_MS,
+  } = options;
   return new Promise((resolve, reject) => {
     checkOptions({ ...options, nodes, engine });
     const sharding = shardingOf(options, { engine, nodes }, asOption);
     checkEndpointChoice(options, sharding !== undefined, ENDPOINT_OPTIONS);
+    const bind = options.bind === undefined ? undefined : parseBindAddress(String(options.bind));
+    checkProtected(bind, password !== undefined, ENDPOINT_OPTIONS);
     const dataBytesMax =
       options.maxMemory === undefined ? undefined : parseMemoryLimit(String(options.maxMemory));
     const home = temporaryHome();
@@ -35,6 +49,9 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTe
       const request = {
         endpoint,
         standalone,
+        port,
+        bind,
+        password,
         engine,
         nodes,
         sharding,
@@ -61,6 +78,8 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTe
 function checkOptions({
   engine,
   nodes,
+  password,
+  port,
   redirects,
   replicas,
   shards,
@@ -69,6 +88,12 @@ function checkOptions({
   checkCount('nodes', nodes, NODES_MAX);
   checkCount('shards', shards, SHARDS_MAX);
   checkCount('replicas', replicas, NODES_MAX);
+  checkCount('port', port, PORT_MAX, PORT_MIN);
+  if (
+    password !== undefined &&
+    (typeof password !== 'string' || parsePassword(Buffer.from(password), 'The option password') !== password)
+  )
+    throw usageError('USAGE', 'password must be one line of text.');
   for (const [name, value] of Object.entries({ redirects, standalone })) {
     if (value !== undefined && typeof value !== 'boolean')
       throw usageError('USAGE', `${name} must be true or false, not ${JSON.stringify(value)}.`);
@@ -78,11 +103,11 @@ function checkOptions({
   }
 }
 
-function checkCount(name: string, count: number | undefined, most: number): void {
-  if (count === undefined || (Number.isInteger(count) && count >= 1 && count <= most)) return;
+function checkCount(name: string, count: number | undefined, most: number, least = 1): void {
+  if (count === undefined || (Number.isInteger(count) && count >= least && count <= most)) return;
   throw usageError(
     'BAD_NUMBER',
-    `${name} must be a whole number from 1 to ${most}, not ${JSON.stringify(count)}.`,
+    `${name} must be a whole number from ${least} to ${most}, not ${JSON.stringify(count)}.`,
   );
 }
 

@@ -8,6 +8,12 @@ export interface ClusterOptions {
   readonly endpoint?: boolean;
   /** Adds the endpoint, which then answers as one Redis without cluster support. Not with `shards`. Default: false. */
   readonly standalone?: boolean | undefined;
+  /** Adds the endpoint, on this port of `localhost`. If the port is taken, the start fails with `PORT_TAKEN`. By default a free one. */
+  readonly port?: number | undefined;
+  /** Adds the endpoint, which also listens on this IP address, such as `'0.0.0.0'`. Beyond loopback, it needs `password`. */
+  readonly bind?: string | undefined;
+  /** What clients must send; `url` and `environment` contain it. By default there is none. */
+  readonly password?: string | undefined;
   /** 1 to 9; 3 by default. */
   readonly nodes?: number | undefined;
   /** `raft` (the default) has a leader; `paxos` decides each key separately. */

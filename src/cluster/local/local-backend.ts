@@ -23,7 +23,7 @@ import {
   removalCommand,
   settledMembersOf,
 } from './registry/cluster-record.js';
-import { readEndpoint } from './registry/endpoint-file.js';
+import { hostOf, readEndpoint } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
 import { nodeLimits } from './registry/node-limits.js';
 import { clientPassword } from './registry/password.js';
@@ -52,6 +52,11 @@ export class LocalBackend implements Backend {
 
   get nodes(): readonly NodeAddress[] {
     return settledMembersOf(this.record);
+  }
+
+  get endpointHost(): string | undefined {
+    const settings = readEndpoint(this.home, this.name);
+    return settings === null ? undefined : hostOf(settings);
   }
 
   get endpointPort(): number | null {

@@ -1,6 +1,7 @@
 /** Plans a new cluster: its ID, its secret and its ports. */
 
 import { randomBytes, randomUUID } from 'node:crypto';
+import { usageError } from '../../base/errors/user-error.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import { versionFor } from '../../contracts/versions/formats.js';
@@ -25,16 +26,27 @@ export interface ClusterPlan extends Timing {
   readonly basePort?: number | undefined;
   /** Undefined: the `base-port` setting. */
   readonly firstPort?: number | undefined;
+  /** No node gets this port. */
+  readonly endpointPort?: number | undefined;
 }
 
 /** Writes nothing. Throws `PORT_TAKEN` if the user chose the ports and one is not free. */
 export async function planCluster(home: Home, plan: ClusterPlan): Promise<ClusterRecord> {
   const reserved = portsOfOthers(home, plan.name);
+  const { endpointPort } = plan;
+  if (endpointPort !== undefined && plan.basePort === undefined) reserved.add(endpointPort);
   const needs = { forEtcd: plan.etcdProgram !== undefined };
   const ports =
     plan.basePort === undefined
       ? await chooseFreePorts(plan.nodes, plan.firstPort ?? findBasePort(home, process.env), reserved, needs)
       : await requirePorts(plan.nodes, plan.basePort, reserved, needs);
+  if (ports.flatMap(portsOf).some((port) => port === endpointPort)) {
+    throw usageError(
+      'BAD_PORT',
+      `With --base-port ${plan.basePort}, a node needs port ${endpointPort}, so the endpoint cannot have it.`,
+      'Choose another --port, or leave out --base-port.',
+    );
+  }
   return {
     version: versionFor('cluster', plan),
     name: plan.name,

@@ -10,7 +10,7 @@ import { checkEndpointChoice } from '../api/endpoint.js';
 import { operationOf } from '../api/operation.js';
 import type { ClusterStatus } from '../api/status.js';
 import { chooseTiming } from './election-timing.js';
-import { arrangeEndpoint } from './endpoint/endpoint-process.js';
+import { arrangeEndpoint, checkEndpointPlace } from './endpoint/endpoint-process.js';
 import { withEndpoint } from './endpoint/endpoint-status.js';
 import { type ClusterPlan, moveToFreePorts, planCluster } from './new-cluster.js';
 import { findEtcd } from './processes/etcd-settings.js';
@@ -69,6 +69,7 @@ export function bringUp(
     if (existing === null) return createCluster(context, request, options);
     if (existing.attached !== undefined) throw notStartedHere(existing.name);
     if (request.isNew === true) throw clusterExists(request.name, removalCommand(existing));
+    await checkEndpointPlace(home, request, Boolean(request.password ?? existing.password));
     return restartCluster(context, existing, request, options);
   });
 }
@@ -117,16 +118,18 @@ async function createCluster(
     ephemeral: request.ephemeral ?? false,
     basePort: request.basePort,
     firstPort,
+    endpointPort: request.port,
     password: request.password ?? (passwordFile === undefined ? undefined : readPasswordFile(passwordFile)),
     etcdProgram: ENGINES[engine].hasOwnData ? undefined : findEtcd(request.etcdProgram, process.env),
   };
+  await checkEndpointPlace(context.home, request, Boolean(plan.password));
   const planned = withMemoryLimit(await planCluster(context.home, plan), request, true);
   const { operation } = request;
   const record =
     operation === undefined ? planned : withOperation(planned, { ...operation, worker: ownIdentity() });
   const allIds = record.members.map((member) => member.id);
   try {
-    const ready = await startNodes(context, record, allIds, request.wait, options, throwFirst);
+    const ready = await startNodes(context, record, allIds, request, options, throwFirst);
     return await completeStart(context.home, { outcome: 'created', ...ready }, request);
   } catch (error) {
     if (!request.rollback) throw error;
@@ -177,7 +180,7 @@ async function startMissing(
     requireQuorum(home, record, failed, able);
   };
   try {
-    const ready = await startNodes(context, record, down, request.wait, options, judge);
+    const ready = await startNodes(context, record, down, request, options, judge);
     return { outcome: allDown ? 'restarted' : 'completed', ...ready };
   } catch (error) {
     // The nodes that failed have exited on their own, and the others are sound: nothing to roll back.
@@ -217,12 +220,12 @@ async function startNodes(
   context: ClusterContext,
   planned: ClusterRecord,
   ids: readonly string[],
-  wait: boolean,
+  { port, wait }: UpRequest,
   options: UpOptions,
   judge: Judge,
 ): Promise<Omit<StartedCluster, 'outcome'>> {
   const { home } = context;
-  const avoid = new Set<number>();
+  const avoid = new Set(port === undefined ? [] : [port]);
   let record = planned;
   for (let attempt = 1; ; attempt += 1) {
     options.signal?.throwIfAborted();

@@ -32,8 +32,8 @@ export const FORMATS = {
   /** The version is in the name of the file. */
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
   node: { version: 2, title: 'node configuration', code: 'HOME_TOO_NEW' },
-  /** Only a standalone endpoint has version 2. */
-  endpoint: { version: 2, title: 'endpoint', code: 'HOME_TOO_NEW' },
+  /** Only an endpoint with an address to bind has version 3. Otherwise, only a standalone one has version 2. */
+  endpoint: { version: 3, title: 'endpoint', code: 'HOME_TOO_NEW' },
   /** Faults of links, disks, clocks and connections are still written as version 1. */
   fault: { version: 2, title: 'fault', code: 'HOME_TOO_NEW' },
   /** Version 1 is one file. Version 2 adds further segments, which have the version in their names. A newer one needs a newer `fault`. */

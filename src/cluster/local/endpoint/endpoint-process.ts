@@ -1,68 +1,135 @@
 /** Adds, starts, stops and removes the endpoint of a cluster. The caller holds the operation lock. */
+
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { identityOf, signalProcess } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
-import type { EndpointChoice } from '../../api/endpoint.js';
+import { clusterOption, type UpRequest } from '../../api/clusters.js';
+import { asksForEndpoint, checkProtected, type EndpointChoice } from '../../api/endpoint.js';
 import { portsOfOthers } from '../new-cluster.js';
 import { recordProcess } from '../processes/launch.js';
 import { ownEnvironment } from '../processes/own-environment.js';
 import { settledProcessesOf, stopNodes } from '../processes/stop-nodes.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, readableRecords } from '../registry/cluster-record.js';
 import {
   ENDPOINT,
+  type EndpointSettings,
   endpointFile,
+  knownEndpoint,
   LISTENING,
   newPortHint,
   readEndpoint,
   writeEndpoint,
 } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
-import { nextFreePorts, portsOf } from '../registry/ports.js';
+import { LOOPBACK, nextFreePorts, portsOf } from '../registry/ports.js';
 import { remove } from '../registry/remove.js';
+import { endpointStatus } from './endpoint-status.js';
+import { IN_USE, NO_SUCH_ADDRESS, obstacleAt } from './listeners.js';
 
 const START_MS_MAX = 30_000;
 const GRACE_MS = 1000;
 const PORT_ATTEMPTS_MAX = 5;
 
-/** What is not chosen stays as it is. */
+/** Throws if the endpoint cannot listen where the request says. Call it before anything is started or changed. */
+export async function checkEndpointPlace(
+  home: Home,
+  { bind, endpoint, name, port }: UpRequest,
+  hasPassword: boolean,
+): Promise<void> {
+  if (endpoint === false) return;
+  const present = knownEndpoint(home, name);
+  const address = bind ?? present?.bind;
+  checkProtected(address, hasPassword);
+  // The present port may be in use by the endpoint itself.
+  const newPort = port === present?.port ? undefined : port;
+  if (newPort === undefined && bind === undefined) return;
+  const place = { bind: address, port: newPort ?? 0 };
+  const records = readableRecords(home);
+  const owner = records.find(({ members }) => members.flatMap(portsOf).includes(place.port));
+  const obstacle = owner === undefined ? await obstacleAt(place) : IN_USE;
+  if (obstacle === null) return;
+  if (NO_SUCH_ADDRESS.includes(obstacle))
+    throw noSuchAddress(address, 'Choose one that it has, or 0.0.0.0 for all of them.');
+  if (obstacle !== IN_USE)
+    throw new UserError(
+      'PORT_FORBIDDEN',
+      `You may not listen on port ${port} (${obstacle}).`,
+      'Choose another port.',
+    );
+  const served = records.find((one) => {
+    const status = endpointStatus(home, one.name);
+    return status?.port === place.port && status.pid !== null;
+  });
+  const user = owner ?? served;
+  throw new UserError(
+    'PORT_TAKEN',
+    `Port ${port} is taken: ${user === undefined ? 'another program is listening there' : `it belongs to your cluster "${user.name}"`}. Nothing was started.`,
+    `Choose another port${user === undefined ? `, or see which program it is: lsof -nP -iTCP:${port} -sTCP:LISTEN` : '.'}`,
+  );
+}
+
+function noSuchAddress(bind: string | undefined, hint: string): UserError {
+  return new UserError(
+    'BAD_ADDRESS',
+    `The endpoint cannot listen on ${bind ?? LOOPBACK}: this machine has no such address.`,
+    hint,
+  );
+}
+
+/** What is not chosen stays as it is. If the endpoint cannot start with a change, it keeps its settings. */
 export async function arrangeEndpoint(
   home: Home,
   record: ClusterRecord,
-  { endpoint, standalone }: EndpointChoice,
+  choice: EndpointChoice,
 ): Promise<void> {
   const { name } = record;
-  if (endpoint === false) return removeEndpoint(home, name);
+  if (choice.endpoint === false) return removeEndpoint(home, name);
   const present = readEndpoint(home, name);
-  if (present === null)
-    return endpoint || standalone ? addEndpoint(home, record, standalone === true) : undefined;
-  if (standalone !== undefined && standalone !== present.standalone) {
-    // Clients ask what the server is when they connect, so they must connect again.
-    await stopEndpoint(home, name);
-    writeEndpoint(home, name, { ...present, standalone });
+  if (present === null && !asksForEndpoint(choice)) return;
+  const { port = present?.port, standalone = present?.standalone ?? false } = choice;
+  const bind = choice.bind === LOOPBACK ? undefined : (choice.bind ?? present?.bind);
+  if (present !== null && port === present.port && standalone === present.standalone && bind === present.bind)
+    return startEndpoint(home, name);
+  // Clients ask what the server is when they connect, so they must connect again. The endpoint of a deleted folder may still run too.
+  await stopEndpoint(home, name);
+  if (port === undefined) return addEndpoint(home, record, { bind, standalone });
+  try {
+    writeEndpoint(home, name, { bind, port, standalone });
+    await startEndpoint(home, name);
+  } catch (error) {
+    if (present !== null) {
+      writeEndpoint(home, name, present);
+      await tryStartEndpoint(home, name);
+    }
+    throw error;
   }
-  await startEndpoint(home, name);
 }
 
 /** Resolves once the endpoint accepts connections, or at once if the cluster has none. */
 export async function startEndpoint(home: Home, cluster: string): Promise<void> {
   const settings = readEndpoint(home, cluster);
   if (settings === null) return;
-  const { port, standalone } = settings;
+  const { bind, port } = settings;
   const alive = (await settledProcessesOf(home, cluster, [ENDPOINT])).get(ENDPOINT)?.[0];
   if (alive !== undefined && signalProcess(alive, 'SIGCONT')) return;
-  const answer = await launch(home, cluster);
+  const answer = (await obstacleAt(settings)) ?? (await launch(home, cluster));
   if (answer === LISTENING) return;
   await stopEndpoint(home, cluster);
+  if (NO_SUCH_ADDRESS.includes(answer))
+    throw noSuchAddress(
+      bind,
+      `To serve only this machine: conclave up${clusterOption(cluster)} --bind ${LOOPBACK}`,
+    );
   const problem = `The endpoint of "${cluster}" did not start`;
-  if (answer !== 'EADDRINUSE') {
+  if (answer !== IN_USE) {
     throw new UserError('ENDPOINT_FAILED', `${problem}.`, `See ${home.nodeLogFile(cluster, ENDPOINT)}`);
   }
   throw new UserError(
     'PORT_TAKEN',
     `${problem}: another program uses port ${port}.`,
-    newPortHint(cluster, standalone),
+    newPortHint(cluster, settings),
   );
 }
 
@@ -78,9 +145,11 @@ export async function stopEndpoint(home: Home, cluster: string): Promise<void> {
 }
 
 /** It gets the first free port after that of the first node. */
-async function addEndpoint(home: Home, { members, name }: ClusterRecord, standalone: boolean): Promise<void> {
-  // That of a folder which was just deleted may still run.
-  await stopEndpoint(home, name);
+async function addEndpoint(
+  home: Home,
+  { members, name }: ClusterRecord,
+  settings: Omit<EndpointSettings, 'port'>,
+): Promise<void> {
   const taken = new Set([...portsOfOthers(home, name), ...members.flatMap(portsOf)]);
   for (let attempt = 1; ; attempt += 1) {
     const [port = 0] = await nextFreePorts(
@@ -88,7 +157,7 @@ async function addEndpoint(home: Home, { members, name }: ClusterRecord, standal
       1,
       taken,
     );
-    writeEndpoint(home, name, { port, standalone });
+    writeEndpoint(home, name, { ...settings, port });
     try {
       return await startEndpoint(home, name);
     } catch (error) {

@@ -1,12 +1,15 @@
 /** The file that gives a cluster an endpoint. It has a folder of its own, so the port outlives a lost or replaced record. */
+import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { clusterOption, PORT_MAX, PORT_MIN } from '../../api/clusters.js';
+import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../api/endpoint.js';
 import { readJsonFile } from './cluster-record.js';
 import type { Home } from './home.js';
+import { LOOPBACK } from './ports.js';
 import { writeJson } from './write-whole.js';
 
 /** The endpoint has its folder, log and recorded process like a node of this name, which no node can have. */
@@ -19,6 +22,13 @@ export interface EndpointSettings {
   readonly port: number;
   /** Its clients see one Redis without cluster support. */
   readonly standalone: boolean;
+  /** It listens on this address as well as on loopback. */
+  readonly bind?: string | undefined;
+}
+
+/** The address to give to clients, which cannot connect to a wildcard. */
+export function hostOf({ bind = LOOPBACK }: EndpointSettings): string {
+  return bind === ALL_ADDRESSES || bind === ALL_IPV4_ADDRESSES ? LOOPBACK : bind;
 }
 
 export function endpointFile(home: Home, cluster: string): string {
@@ -28,17 +38,20 @@ export function endpointFile(home: Home, cluster: string): string {
 /** Null if the cluster has no endpoint. Throws a `UserError` if the file is damaged or from a newer version. */
 export function readEndpoint(home: Home, cluster: string): EndpointSettings | null {
   const file = endpointFile(home, cluster);
+  let problem = 'it names no port';
   try {
     const parsed = readJsonFile(file);
     if (parsed === null) return null;
     checkFormat('endpoint', file, parsed);
-    const { port, standalone } = Object(parsed);
-    if (Number.isInteger(port) && port >= PORT_MIN && port <= PORT_MAX)
-      return { port, standalone: standalone === true };
+    const { bind, port, standalone } = Object(parsed);
+    if (bind !== undefined && (typeof bind !== 'string' || isIP(bind) === 0))
+      problem = '"bind" is not an IP address';
+    else if (Number.isInteger(port) && port >= PORT_MIN && port <= PORT_MAX)
+      return { port, standalone: standalone === true, bind };
   } catch (error) {
     if (!(error instanceof UserError) || error.code !== 'DAMAGED_FILE') throw error;
   }
-  throw new UserError('DAMAGED_FILE', `${file} is damaged: it names no port.`, newPortHint(cluster));
+  throw new UserError('DAMAGED_FILE', `${file} is damaged: ${problem}.`, newPortHint(cluster));
 }
 
 /** Like `readEndpoint`, for work that a damaged file must not stop; `doctor` reports that. */
@@ -50,16 +63,24 @@ export function knownEndpoint(home: Home, cluster: string): EndpointSettings | n
   }
 }
 
-/** Earlier releases would ignore `standalone`, and show a cluster to clients that cannot use one. */
-export function writeEndpoint(home: Home, cluster: string, { port, standalone }: EndpointSettings): void {
-  const content = standalone ? { version: FORMATS.endpoint.version, port, standalone } : { version: 1, port };
+/** Earlier releases would ignore `standalone`, and show a cluster to clients that cannot use one. They would also ignore `bind`. */
+export function writeEndpoint(
+  home: Home,
+  cluster: string,
+  { bind, port, standalone }: EndpointSettings,
+): void {
+  const versionWithoutBind = standalone ? 2 : 1;
+  const version = bind === undefined ? versionWithoutBind : FORMATS.endpoint.version;
+  const content = { version, port, ...(standalone ? { standalone } : {}), bind };
   withFileErrors(home.folder, () => {
     makeFolder(home.nodeFolder(cluster, ENDPOINT));
     writeJson(endpointFile(home, cluster), content);
   });
 }
 
-export function newPortHint(cluster: string, standalone = false): string {
+/** For a damaged file, the settings are unknown. Removing the endpoint would forget `bind`. */
+export function newPortHint(cluster: string, { bind, standalone }: Partial<EndpointSettings> = {}): string {
   const up = `conclave up${clusterOption(cluster)}`;
-  return `To give the endpoint a new port: ${up} --no-endpoint ; ${up} --${standalone ? 'standalone' : 'endpoint'}`;
+  const flags = `--${standalone ? 'standalone' : 'endpoint'}${bind === undefined ? '' : ` --bind ${bind}`}`;
+  return `To give the endpoint a new port: ${up} --no-endpoint ; ${up} ${flags}`;
 }

@@ -3,6 +3,7 @@
 import { identityOf, sameProcess, stateOf } from '../../../base/process/process-identity.js';
 import { startEndpoint } from '../../local/endpoint/endpoint-process.js';
 import { endpointStatus } from '../../local/endpoint/endpoint-status.js';
+import { IN_USE, obstacleAt } from '../../local/endpoint/listeners.js';
 import { recordProcess } from '../../local/processes/launch.js';
 import { forgetNodeProcess, readNodeProcess } from '../../local/processes/node-files.js';
 import { findNodeProcesses } from '../../local/processes/process-table.js';
@@ -10,7 +11,6 @@ import { endProcess } from '../../local/processes/stop-nodes.js';
 import { listClusterNames, readableRecords } from '../../local/registry/cluster-record.js';
 import { ENDPOINT, newPortHint, readEndpoint } from '../../local/registry/endpoint-file.js';
 import type { Home } from '../../local/registry/home.js';
-import { isPortFree } from '../../local/registry/ports.js';
 import { type Examination, type Problem, problemOfError, underLock } from './findings.js';
 
 const GRACE_MS = 2000;
@@ -100,11 +100,12 @@ export async function findFailedEndpoints(home: Home): Promise<readonly Problem[
 }
 
 async function examineEndpoint(home: Home, cluster: string): Promise<Problem | null> {
-  const { port = null, standalone } = readEndpoint(home, cluster) ?? {};
+  const settings = readEndpoint(home, cluster);
   const state = endpointStatus(home, cluster)?.process;
-  if (port === null || state === 'running') return null;
-  if (state !== 'paused' && !(await isPortFree(port))) {
-    const message = `The endpoint of "${cluster}" needs port ${port}, but another program is listening there. ${newPortHint(cluster, standalone)}`;
+  if (settings === null || state === 'running') return null;
+  const { port } = settings;
+  if (state !== 'paused' && (await obstacleAt(settings)) === IN_USE) {
+    const message = `The endpoint of "${cluster}" needs port ${port}, but another program is listening there. ${newPortHint(cluster, settings)}`;
     return { finding: { kind: 'taken port', cluster, message, remedy: null }, repair: null };
   }
   if (!findNodeProcesses(home).some((found) => found.cluster === cluster)) return null;

@@ -4,7 +4,7 @@ import { boolean, custom, option } from '@oclif/core/flags';
 import { durationOf, parseWhole } from '../../../base/text/duration.js';
 import type { UpRequest } from '../../../cluster/api/clusters.js';
 import { NODES_MAX, PORT_MAX, PORT_MIN, TIMING_MS_MAX } from '../../../cluster/api/clusters.js';
-import { checkEndpointChoice, type EndpointChoice } from '../../../cluster/api/endpoint.js';
+import { checkEndpointChoice, type EndpointChoice, parseBindAddress } from '../../../cluster/api/endpoint.js';
 import { isAddressList } from '../../../cluster/api/environment.js';
 import { parseMemoryLimit } from '../../../cluster/api/memory-limit.js';
 import { TEMPOS, type Tempo } from '../../../cluster/api/settings.js';
@@ -37,6 +37,22 @@ export const maxMemoryFlag = custom<number>({ parse: reading(parseMemoryLimit) }
   helpValue: 'SIZE',
 });
 
+export const listenFlags = {
+  port: wholeFlag(
+    PORT_MIN,
+    PORT_MAX,
+  )({
+    description:
+      'Add the endpoint, on this port of localhost, such as 6379. It is an error if the port is taken (default: a free port).',
+    helpValue: 'PORT',
+  }),
+  bind: custom<string>({ parse: reading(parseBindAddress) })({
+    description:
+      'Add the endpoint, and let it also listen on this IP address, such as 0.0.0.0 for applications in containers. Beyond loopback, it needs a password.',
+    helpValue: 'ADDRESS',
+  }),
+};
+
 export const creationFlags = {
   nodes: nodesFlag,
   engine: engineFlag(
@@ -53,6 +69,7 @@ export const creationFlags = {
     description:
       'Add one port for the whole cluster, which passes each connection to a node that can serve. It stays until --no-endpoint.',
   }),
+  ...listenFlags,
   ephemeral: boolean({
     description: 'Delete the cluster and its data at "conclave down"; both survive a reboot.',
   }),
@@ -128,6 +145,8 @@ export async function creationRequest(
     ephemeral: flags.ephemeral,
     endpoint: flags.endpoint,
     standalone: flags.standalone,
+    port: flags.port,
+    bind: flags.bind,
     basePort: flags['base-port'],
     heartbeatMs: flags.heartbeat,
     electionTimeoutMs: flags['election-timeout'],

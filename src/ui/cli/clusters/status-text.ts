@@ -4,6 +4,7 @@ import { formatCount, megabytes } from '../../../base/text/count.js';
 import { durationText, formatUptime } from '../../../base/text/duration.js';
 import type { Paint, Style } from '../../../base/text/paint.js';
 import { type Column, formatTable } from '../../../base/text/table.js';
+import { bracketed } from '../../../cluster/api/environment.js';
 import { describeUnfinished } from '../../../cluster/api/operation.js';
 import { describeSharding } from '../../../cluster/api/sharding.js';
 import {
@@ -121,8 +122,9 @@ function shardColumns({ shards }: ClusterStatus): readonly EngineColumn[] {
 
 function formatEndpoint({ endpoint }: ClusterStatus, paint: Paint): string {
   if (endpoint === undefined) return '';
-  const { host, pid, port, process, standalone } = endpoint;
-  return `endpoint ${host}:${port}   ${standalone ? 'standalone   ' : ''}${paint(PROCESS_COLOURS[process], process)}${pid === null ? '' : `   pid ${pid}`}\n`;
+  const { bind, host, pid, port, process, standalone } = endpoint;
+  const wildcard = bind === undefined || bind === host ? '' : `bound to ${bind}   `;
+  return `endpoint ${bracketed(host)}:${port}   ${wildcard}${standalone ? 'standalone   ' : ''}${paint(PROCESS_COLOURS[process], process)}${pid === null ? '' : `   pid ${pid}`}\n`;
 }
 
 function notesOn({ faults, id, longestPauseMs }: NodeStatus, electionTimeoutMs: number): readonly string[] {

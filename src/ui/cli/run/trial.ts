@@ -55,16 +55,23 @@ export interface Trial extends ProgramEnd {
   readonly logs: readonly NodeLogLine[];
 }
 
-/** With `flags` for its faults. It names size and engine, since settings may differ where it is repeated. */
-export function repeatingCommand({ cluster, command, faults }: TrialSetup, flags: string): string {
-  const words = [
-    `conclave run --nodes ${cluster.nodes} --engine ${cluster.engine}`,
+/** With `flags` for its faults. */
+export function repeatingCommand(setup: TrialSetup, flags: string): string {
+  return ['conclave run', ...clusterWords(setup), flags, '--', ...setup.command.map(shellWord)].join(' ');
+}
+
+/** The flags that give the same cluster, quoted for a shell. They name size and engine, since settings may differ elsewhere. */
+export function clusterWords({ cluster, faults }: Pick<TrialSetup, 'cluster' | 'faults'>): readonly string[] {
+  return [
+    `--nodes ${cluster.nodes} --engine ${cluster.engine}`,
     cluster.standalone ? '--standalone' : cluster.endpoint ? '--endpoint' : '--no-endpoint',
+    ...(cluster.port === undefined ? [] : [`--port ${cluster.port}`]),
+    ...(cluster.bind === undefined ? [] : [`--bind ${cluster.bind}`]),
+    ...(cluster.passwordFile === undefined ? [] : [`--password-file ${shellWord(cluster.passwordFile)}`]),
     ...(cluster.sharding === undefined ? [] : [shardingFlags(cluster.sharding)]),
     ...(cluster.dataBytesMax === undefined ? [] : [`--max-memory ${cluster.dataBytesMax}`]),
     ...faults.map((fault) => `--fault ${shellWord(faultValueOf(fault))}`),
   ];
-  return [...words, flags, '--', ...command.map(shellWord)].join(' ');
 }
 
 /** A new folder in `parent`, named after the time. Throws the errors of the file system. */

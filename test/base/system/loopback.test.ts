@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isLoopback } from '../../../src/server/node/loopback.js';
+import { isLoopback } from '../../../src/base/system/loopback.js';
 
 it.each(['127.0.0.1', '127.255.1.2', '::1', '0:0:0:0:0:0:0:1', '::ffff:127.0.0.1', 'localhost', 'LOCALHOST'])(
   '%s can only be reached from this machine',
