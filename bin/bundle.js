@@ -1,7 +1,8 @@
 /**
  * Bundles the commands with their libraries into a few files in dist/cli, the node process into one file in
- * dist/node, the libraries that programs import into dist/library, and the script of the page that shows a torture
- * run into dist/timeline. Loading about two hundred small modules took longer than everything else in `conclave get`,
+ * dist/node, the libraries that programs import into dist/library, the adapters for test runners into dist/adapters,
+ * and the script of the page that shows a torture run into dist/timeline.
+ * Loading about two hundred small modules took longer than everything else in `conclave get`,
  * and half of a node's startup time.
  */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -70,7 +71,7 @@ async function bundle(folder, inputs, formats, plugins = []) {
   const modules = [];
   for (const input of inputs) {
     const made = await rolldown({ ...INPUT, input, plugins });
-    for (const format of [formats].flat()) {
+    for (const format of [typeof formats === 'function' ? formats(input) : formats].flat()) {
       const written = await made.write({
         dir: draft,
         format: 'esm',
@@ -116,14 +117,25 @@ const FEWER_FILES = {
   },
 };
 
-/** The style of the page that shows a torture run, next to its script. */
-const pageStyle = {
-  name: 'page-style',
+/** A plugin that puts files of a source folder next to a bundle, as they are. */
+const copying = (folder, names) => ({
+  name: 'copying',
   generateBundle() {
-    const source = readFileSync(join(root, 'src/verify/torture/timeline/page/style.css'), 'utf8');
-    this.emitFile({ type: 'asset', fileName: 'style.css', source });
+    for (const fileName of names) {
+      this.emitFile({ type: 'asset', fileName, source: readFileSync(join(root, folder, fileName), 'utf8') });
+    }
   },
-};
+});
+
+const ADAPTERS = 'src/verify/explore/adapters';
+const adapters = ['preload.cjs', 'mocha.cjs', 'vitest-reporter.mjs', 'vitest-runner.mjs'].map((file) => ({
+  [file]: `${ADAPTERS}/${parse(file).name}.ts`,
+}));
+const formatByExtension = (input) => ({
+  format: Object.keys(input)[0].endsWith('.cjs') ? 'cjs' : 'esm',
+  entryFileNames: '[name]',
+  strict: true,
+});
 
 const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: source }));
 const BOTH_FORMATS = [{ format: 'esm' }, { format: 'cjs', entryFileNames: '[name].cjs', strict: true }];
@@ -141,7 +153,8 @@ const modules = [
     entryFileNames: '[name].cjs',
   })),
   ...(await bundle('timeline', [{ page: 'src/verify/torture/timeline/page/main.ts' }], { format: 'iife' }, [
-    pageStyle,
+    copying('src/verify/torture/timeline/page', ['style.css']),
   ])),
+  ...(await bundle('adapters', adapters, formatByExtension, [copying(ADAPTERS, ['conclave_pytest.py'])])),
 ];
 writeFileSync(join(root, 'dist', 'LICENSES.txt'), licensesOf(modules));

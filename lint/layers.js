@@ -63,6 +63,7 @@ const LAYERS = {
     torture: nodeWith('valibot'),
     bench: nodeWith('hdr-histogram-js'),
     compare: NODE,
+    explore: nodeWith('valibot'),
   },
   ui: {
     terminal: NODE,

@@ -1,0 +1,114 @@
+/**
+ * The JavaScript adapters' side of the protocol. A thread owns the socket and every call blocks, so that it works in synchronous
+ * hooks and under fake timers, and does not change the order of a test's callbacks.
+ */
+import { writeSync } from 'node:fs';
+import { inspect, stripVTControlCharacters } from 'node:util';
+import { Worker } from 'node:worker_threads';
+import {
+  type AdapterMessage,
+  PROTOCOL_VERSION,
+  SOCKET_VARIABLE,
+  type TestId,
+  type TestResult,
+} from './protocol.js';
+
+const MESSAGE_LENGTH_MAX = 4000;
+const CAUSES_MAX = 10;
+const [WAITING, ANSWERED, CLOSED] = [0, 1, 2];
+
+/** This is text because some runners load an adapter in a sandbox, where it has no path to find another file from. */
+const THREAD = `
+  const { parentPort, workerData: { path, state } } = require('node:worker_threads');
+  const wake = (value) => { Atomics.store(state, 0, value); Atomics.notify(state, 0); };
+  const socket = require('node:net').connect(path);
+  socket.on('data', (data) => data.includes(10) && wake(${ANSWERED}));
+  socket.on('error', () => {}).on('close', () => { wake(${CLOSED}); parentPort.close(); });
+  parentPort.on('message', (line) => line === null ? socket.destroy() : socket.write(line));
+`;
+
+// A test may replace these.
+const { stringify } = JSON;
+const kill = process.kill.bind(process);
+
+/** Calls that do not fit the current phase do nothing, so an adapter may end a phase from every hook that can follow it. */
+export class Connection {
+  readonly #path = process.env[SOCKET_VARIABLE];
+  readonly #state = new Int32Array(new SharedArrayBuffer(4));
+  readonly #thread: Worker;
+  #last: AdapterMessage['type'] = 'hello';
+  #outcome: { result: TestResult; message?: string } | undefined;
+
+  /** Returns once it is this process's turn. */
+  constructor(runner: string) {
+    const workerData = { path: this.#path, state: this.#state };
+    this.#thread = new Worker(THREAD, { eval: true, workerData, env: {}, execArgv: [] });
+    this.#thread.unref();
+    delete process.env[SOCKET_VARIABLE];
+    this.#send({ type: 'hello', version: PROTOCOL_VERSION, runner });
+  }
+
+  setup(test: TestId): void {
+    this.end();
+    this.#outcome = undefined;
+    this.#send({ type: 'setup', ...test });
+  }
+
+  body(): void {
+    if (this.#last === 'setup') this.#send({ type: 'body' });
+  }
+
+  teardown(): void {
+    if (this.#last === 'body') this.#send({ type: 'teardown' });
+  }
+
+  /** The first failure or skip of a test is its result. */
+  fail(error: unknown, isTimeout = false): void {
+    this.#outcome ??= { result: isTimeout ? 'timeout' : 'failed', message: describe(error) };
+  }
+
+  skip(): void {
+    this.#outcome ??= { result: 'skipped' };
+  }
+
+  end(): void {
+    if (this.#last === 'hello' || this.#last === 'end') return;
+    this.teardown();
+    this.#send({ type: 'end', result: 'passed', ...this.#outcome });
+  }
+
+  close(): void {
+    this.end();
+    this.#thread.postMessage(null);
+    process.env[SOCKET_VARIABLE] = this.#path;
+  }
+
+  #send(message: AdapterMessage): void {
+    this.#last = message.type;
+    Atomics.compareExchange(this.#state, 0, ANSWERED, WAITING);
+    this.#thread.postMessage(`${stringify(message)}\n`);
+    // The notification of the previous answer can come this late.
+    while (Atomics.load(this.#state, 0) === WAITING) Atomics.wait(this.#state, 0, WAITING);
+    if (Atomics.load(this.#state, 0) === ANSWERED) return;
+    writeSync(2, 'The connection to conclave explore has closed, so the tests stop.\n');
+    // Runners catch errors and replace `process.exit`.
+    kill(process.pid, 'SIGKILL');
+  }
+}
+
+/** An error and its causes. They may come from another context or be copies, so `instanceof` does not tell. */
+function describe(error: unknown): string {
+  const lines: string[] = [];
+  let next = error;
+  do {
+    const { name = 'Error', message, cause, constructor: type } = Object(next);
+    const kind = name === 'Error' && type?.name && type.name !== 'Object' ? type.name : name;
+    lines.push(
+      typeof message === 'string'
+        ? `${kind}: ${message}`
+        : `Error: ${typeof next === 'string' ? next : inspect(next)}`,
+    );
+    next = cause;
+  } while (next && lines.length < CAUSES_MAX);
+  return stripVTControlCharacters(lines.join('\n')).slice(0, MESSAGE_LENGTH_MAX);
+}

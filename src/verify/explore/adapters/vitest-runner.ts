@@ -1,0 +1,105 @@
+/** The part of the adapter for Vitest that runs in a worker: a subclass of the runner that the project would use. */
+import { readFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import { Connection } from './connection.js';
+import type { TestId } from './protocol.js';
+import { Selection } from './selection.js';
+
+interface Task {
+  readonly name: string;
+  readonly tasks?: Task[];
+  readonly fails?: boolean;
+  readonly result?: { state: string; errors?: Error[] };
+  mode: string;
+  concurrent?: boolean;
+  retry?: number;
+  repeats?: number;
+}
+type File = Task & { filepath: string; projectName?: string };
+
+const { manifest, runner } = JSON.parse(process.env.CONCLAVE_VITEST ?? '{}');
+
+/** Imports an entry point of the user's Vitest, which need not be found from where conclave is installed. */
+function importVitest(entry: string) {
+  let target = JSON.parse(readFileSync(manifest, 'utf8')).exports[entry];
+  while (typeof target !== 'string') target = target.import ?? target.default;
+  return import(new URL(target, pathToFileURL(manifest)).href);
+}
+
+// Vitest 4.1 has moved both to its main entry point.
+const Standard = (await importVitest('.')).TestRunner ?? (await importVitest('./runners')).VitestTestRunner;
+const bodyOf = Standard.getTestFn ?? (await importVitest('./suite')).getFn;
+const Base = runner ? (await import(runner)).default : Standard;
+
+export default class Runner extends Base {
+  readonly #ids = new WeakMap<Task, TestId>();
+  #selection = new Selection();
+  #explorer: Connection | undefined;
+  #current: Task | undefined;
+  /** Vitest fails only the run for such an error. */
+  readonly #onUncaught = (error: Error): void => this.#explorer?.fail(error);
+
+  onBeforeCollect(...args: unknown[]): unknown {
+    this.#selection = new Selection();
+    this.#explorer = new Connection('vitest');
+    process.on('uncaughtExceptionMonitor', this.#onUncaught);
+    return super.onBeforeCollect?.(...args);
+  }
+
+  onBeforeRunFiles(files: File[]): unknown {
+    for (const file of files)
+      this.#prepare(file, file.filepath, file.projectName ? [`[${file.projectName}]`] : []);
+    return super.onBeforeRunFiles?.(files);
+  }
+
+  async onBeforeRunTask(test: Task): Promise<void> {
+    this.#end();
+    await super.onBeforeRunTask?.(test);
+    const id = this.#ids.get(test);
+    if (!id || test.mode !== 'run') return;
+    this.#current = test;
+    this.#explorer?.setup(id);
+  }
+
+  async runTask(test: Task): Promise<void> {
+    this.#explorer?.body();
+    try {
+      await (super.runTask ? super.runTask(test) : bodyOf(test)());
+    } finally {
+      this.#explorer?.teardown();
+    }
+  }
+
+  async onAfterRunTask(test: Task): Promise<void> {
+    await super.onAfterRunTask?.(test);
+    this.#end();
+  }
+
+  onAfterRunFiles(...args: unknown[]): unknown {
+    this.#end();
+    this.#explorer?.close();
+    process.off('uncaughtExceptionMonitor', this.#onUncaught);
+    return super.onAfterRunFiles?.(...args);
+  }
+
+  /** Returns whether any test of the task runs. */
+  #prepare(task: Task, file: string, titles: string[]): boolean {
+    Object.assign(task, { concurrent: false, retry: 0, repeats: 0 });
+    const id = task.tasks ? undefined : this.#selection.choose(file, titles);
+    if (id) this.#ids.set(task, id);
+    const running = task.tasks?.filter((child) => this.#prepare(child, file, [...titles, child.name]));
+    if (!id && !running?.length) task.mode = 'skip';
+    return task.mode === 'run';
+  }
+
+  /** No hook follows a test that skips itself, so the next one ends it. */
+  #end(): void {
+    if (!this.#current) return;
+    const { fails, result } = this.#current;
+    const error = result?.errors?.[0];
+    if (fails || result?.state === 'skip') this.#explorer?.skip();
+    else if (error) this.#explorer?.fail(error, /^(Test|Hook) timed out in \d+/.test(error.message));
+    this.#explorer?.end();
+    this.#current = undefined;
+  }
+}
