@@ -5,7 +5,7 @@
 import { createServer, type Server } from 'node:net';
 import { basename, resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
-import { isExposed } from '../api/endpoint.js';
+import { isExposed } from '../../base/system/bind-address.js';
 import { listenAt } from '../local/endpoint/listeners.js';
 import { requireClusterRecord, settledMembersOf } from '../local/registry/cluster-record.js';
 import { LISTENING, readEndpoint } from '../local/registry/endpoint-file.js';

@@ -2,12 +2,13 @@
 
 import { usageError } from '../../base/errors/user-error.js';
 import { parsePassword } from '../../base/input/password-file.js';
+import { checkProtected, parseBindAddress } from '../../base/system/bind-address.js';
 import { alternatives } from '../../base/text/count.js';
 import { WAIT_MS_MAX } from '../../base/text/duration.js';
 import { ENGINE_NAMES, type EngineName } from '../../contracts/report/engines.js';
 import { SHARDS_MAX } from '../../contracts/shards/slots.js';
 import { NODES_MAX, PORT_MAX, PORT_MIN } from '../api/clusters.js';
-import { checkEndpointChoice, checkProtected, parseBindAddress } from '../api/endpoint.js';
+import { checkEndpointChoice } from '../api/endpoint.js';
 import { parseMemoryLimit } from '../api/memory-limit.js';
 import { shardingOf } from '../api/sharding.js';
 import { withEphemeralCluster } from '../local/ephemeral-cluster.js';

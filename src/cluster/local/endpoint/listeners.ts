@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
-import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../api/endpoint.js';
+import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../../base/system/bind-address.js';
 import type { EndpointSettings } from '../registry/endpoint-file.js';
 import { LOOPBACK } from '../registry/ports.js';
 

@@ -2,11 +2,11 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../../base/system/bind-address.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { clusterOption, PORT_MAX, PORT_MIN } from '../../api/clusters.js';
-import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../api/endpoint.js';
 import { readJsonFile } from './cluster-record.js';
 import type { Home } from './home.js';
 import { LOOPBACK } from './ports.js';

@@ -1,10 +1,11 @@
 /** The flags that shape a new cluster, for every command that creates one. */
 
 import { boolean, custom, option } from '@oclif/core/flags';
+import { parseBindAddress } from '../../../base/system/bind-address.js';
 import { durationOf, parseWhole } from '../../../base/text/duration.js';
 import type { UpRequest } from '../../../cluster/api/clusters.js';
 import { NODES_MAX, PORT_MAX, PORT_MIN, TIMING_MS_MAX } from '../../../cluster/api/clusters.js';
-import { checkEndpointChoice, type EndpointChoice, parseBindAddress } from '../../../cluster/api/endpoint.js';
+import { checkEndpointChoice, type EndpointChoice } from '../../../cluster/api/endpoint.js';
 import { isAddressList } from '../../../cluster/api/environment.js';
 import { parseMemoryLimit } from '../../../cluster/api/memory-limit.js';
 import { TEMPOS, type Tempo } from '../../../cluster/api/settings.js';

@@ -1,12 +1,8 @@
 /** The flags that shape the temporary cluster of a command. */
 import { boolean, custom } from '@oclif/core/flags';
+import { checkProtected } from '../../../base/system/bind-address.js';
 import type { EphemeralRequest } from '../../../cluster/api/clusters.js';
-import {
-  asksForEndpoint,
-  checkEndpointChoice,
-  checkProtected,
-  type EndpointChoice,
-} from '../../../cluster/api/endpoint.js';
+import { asksForEndpoint, checkEndpointChoice, type EndpointChoice } from '../../../cluster/api/endpoint.js';
 import { type ShardingChoice, shardingOf } from '../../../cluster/api/sharding.js';
 import { faultWordsOf } from '../../../contracts/faults/fault-words.js';
 import { readFault } from '../../../contracts/faults/plan-fault.js';
