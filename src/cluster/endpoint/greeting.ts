@@ -1,15 +1,27 @@
 /** What the endpoint tells a node ahead of the requests of a client. The client never sees the replies. */
+
 import { encodeRequest } from '../../base/resp/encode-request.js';
 import { TOO_MANY_CLIENTS } from '../../base/resp/error-code.js';
+import { isLoopback } from '../../base/system/loopback.js';
 import type { EndpointSettings } from '../local/registry/endpoint-file.js';
 
 const LINE_FEED = 10;
 
-/** With shards, the clients of the endpoint see one server with all keys: it selects all shards for them, which also ends `MOVED`. */
-export function greetingOf({ port, standalone }: EndpointSettings, hasShards: boolean): readonly Buffer[] {
+/**
+ * With shards, the clients of the endpoint see one server with all keys: it selects all shards for them, which also ends `MOVED`.
+ * `host` is the address to which the client has connected.
+ */
+export function greetingOf(
+  { port, standalone }: EndpointSettings,
+  hasShards: boolean,
+  host: string | undefined,
+): readonly Buffer[] {
+  const kind = ['ENDPOINT', standalone ? 'STANDALONE' : 'CLUSTER', String(port)];
   return [
     ...(hasShards ? [['SHARD', 'DEFAULT', 'ALL']] : []),
-    ['ENDPOINT', standalone ? 'STANDALONE' : 'CLUSTER', String(port)],
+    kind,
+    // Earlier releases refuse the host, so it gets a request of its own.
+    ...(host === undefined || isLoopback(host) ? [] : [[...kind, host]]),
   ].map((words) => encodeRequest(words));
 }
 

@@ -26,7 +26,6 @@ const home = new Home(resolve(clusterFolder, '../..'));
 const settings = readEndpoint(home, name) ?? process.exit(1);
 const { bind, port } = settings;
 const cluster = readCluster();
-const greeting = greetingOf(settings, cluster.sharding !== undefined);
 const router = new Router(cluster, log);
 let clients = 0;
 
@@ -53,7 +52,7 @@ function newServer(): Server {
     client.on('close', () => {
       clients -= 1;
     });
-    void relay(client, router, greeting);
+    void relay(client, router, greetingOf(settings, cluster.sharding !== undefined, client.localAddress));
   });
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { TOO_MANY_CLIENTS } from '../../../src/base/resp/error-code.js';
-import { GreetingReplies } from '../../../src/cluster/endpoint/greeting.js';
+import { GreetingReplies, greetingOf } from '../../../src/cluster/endpoint/greeting.js';
 
 const REFUSAL = `-${TOO_MANY_CLIENTS}\r\n`;
 
@@ -14,4 +14,10 @@ test.for([
     const chunks = sent.match(new RegExp(`.{1,${size}}`, 'gs')) ?? [];
     expect(chunks.map((chunk) => replies.strip(Buffer.from(chunk))).join('')).toBe(passed);
   }
+});
+
+test('a node learns the address that a client has used only if it is beyond loopback', () => {
+  const isTold = (host: string) =>
+    greetingOf({ port: 7404, standalone: false }, false, host).join().includes(host);
+  expect(['127.0.0.1', '::1', '192.0.2.1'].filter(isTold)).toEqual(['192.0.2.1']);
 });

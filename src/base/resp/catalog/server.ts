@@ -91,10 +91,10 @@ export const serverCommands = [
   {
     name: 'ENDPOINT',
     kind: 'node',
-    arity: 3,
+    arity: -3,
     flags: ['admin', 'noscript', 'no_auth', 'no_multi'],
     changesNothing: true,
-    syntax: 'CLUSTER|STANDALONE port',
+    syntax: 'CLUSTER|STANDALONE port [host]',
     group: 'server',
     since: '0.3.0',
     summary: 'Marks a connection as one that the endpoint passes on',

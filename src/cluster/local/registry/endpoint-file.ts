@@ -78,7 +78,7 @@ export function writeEndpoint(
   });
 }
 
-/** For a damaged file, the settings are unknown. Removing the endpoint would forget `bind`. */
+/** The commands repeat the settings, if they are known, because removing the endpoint forgets them. */
 export function newPortHint(cluster: string, { bind, standalone }: Partial<EndpointSettings> = {}): string {
   const up = `conclave up${clusterOption(cluster)}`;
   const flags = `--${standalone ? 'standalone' : 'endpoint'}${bind === undefined ? '' : ` --bind ${bind}`}`;

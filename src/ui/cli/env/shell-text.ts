@@ -1,5 +1,8 @@
 /** Commands that set environment variables, in the languages of several shells. */
+
 import type { Backend } from '../../../cluster/api/backend.js';
+import { clusterOption } from '../../../cluster/api/clusters.js';
+import type { ClusterStatus } from '../../../cluster/api/status.js';
 
 export const SHELLS = ['sh', 'fish', 'powershell'] as const;
 export type Shell = (typeof SHELLS)[number];
@@ -7,6 +10,12 @@ export type Shell = (typeof SHELLS)[number];
 /** For applications that would find no one at the address later. */
 export function idleWarning({ name, removalCommand }: Pick<Backend, 'name' | 'removalCommand'>): string {
   return `Warning: the gateway to "${name}" stops after a minute without clients.\nTo keep it running for applications: ${removalCommand} ; then attach it again with --gateway.\n`;
+}
+
+/** Empty while the endpoint holds its port. */
+export function stoppedWarning({ cluster, endpoint }: ClusterStatus): string {
+  if (endpoint?.pid !== null) return '';
+  return `Warning: the endpoint is not running, so port ${endpoint.port} may lead to another server.\nTo start it: conclave up${clusterOption(cluster)}\n`;
 }
 
 /** One line for each variable. No value can end its quotes. */

@@ -5,7 +5,7 @@ import type { MemberAddress } from '../../../../protocols/consensus/types.js';
 import { echoed } from '../../../store/commands/arity.js';
 import type { Client } from '../context/server-context.js';
 import type { SlotGroup } from './masters.js';
-import { isReachable, nodeHash } from './masters.js';
+import { isReachable, nodeHash, visibleMembers } from './masters.js';
 
 export function describeSlots(client: Client, groups: readonly SlotGroup[]): Reply {
   return groups.map(({ master, replicas, slots }) => [
@@ -26,13 +26,13 @@ export function describeShards(client: Client, groups: readonly SlotGroup[]): Re
       ['replication-offset', offset],
       ['health', isHealthy(client, member, groups) ? 'online' : 'failed'],
     ]);
-  const { members } = client.server.information;
-  return members()
+  const members = visibleMembers(client);
+  return members
     .filter((member) => masterAbove(member, groups) === undefined)
     .map((master) => {
       const own = groupsOf(master, groups);
       const offset = own.reduce((sum, group) => sum + group.offset, 0);
-      const replicas = members().filter((member) => masterAbove(member, groups)?.id === master.id);
+      const replicas = members.filter((member) => masterAbove(member, groups)?.id === master.id);
       return new MapReply([
         ['slots', own.flatMap(({ slots }) => slots)],
         [
@@ -44,13 +44,13 @@ export function describeShards(client: Client, groups: readonly SlotGroup[]): Re
 }
 
 export function describeNodes(client: Client, groups: readonly SlotGroup[]): Reply {
-  const lines = client.server.information.members().map((member) => describeNode(client, groups, member));
+  const lines = visibleMembers(client).map((member) => describeNode(client, groups, member));
   return `${lines.join('\n')}\n`;
 }
 
 /** The lines of CLUSTER NODES for the replicas of the master with that id. */
 export function describeReplicas(client: Client, groups: readonly SlotGroup[], hash: BinaryString): Reply {
-  const members = client.server.information.members();
+  const members = visibleMembers(client);
   const master = members.find(({ id }) => nodeHash(client, id) === hash);
   if (master === undefined) return new ErrorReply(`ERR Unknown node ${echoed(hash)}`);
   if (masterAbove(master, groups) !== undefined)
@@ -82,8 +82,8 @@ function describeNode(client: Client, groups: readonly SlotGroup[], member: Memb
 }
 
 /** Clients refuse to connect if the state is `fail`, so it is `ok` as long as any slots are served. */
-export function describeState({ server }: Client, groups: readonly SlotGroup[]): Reply {
-  const { address, members } = server.information;
+export function describeState(client: Client, groups: readonly SlotGroup[]): Reply {
+  const { address } = client.server.information;
   const slotsUp = groups.reduce((sum, { isUp, slots }) => sum + (isUp ? slots[1] - slots[0] + 1 : 0), 0);
   const lines = [
     `cluster_state:${slotsUp > 0 ? 'ok' : 'fail'}`,
@@ -91,7 +91,7 @@ export function describeState({ server }: Client, groups: readonly SlotGroup[]):
     `cluster_slots_ok:${slotsUp}`,
     'cluster_slots_pfail:0',
     `cluster_slots_fail:${SLOT_COUNT - slotsUp}`,
-    `cluster_known_nodes:${members().length}`,
+    `cluster_known_nodes:${visibleMembers(client).length}`,
     `cluster_size:${new Set(groups.map(({ master }) => master.id)).size}`,
     `cluster_current_epoch:${newestEpoch(groups)}`,
     `cluster_my_epoch:${newestEpoch(groupsOf(masterAbove(address, groups) ?? address, groups))}`,

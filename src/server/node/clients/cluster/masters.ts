@@ -42,9 +42,15 @@ function masterOf({ server }: Client): NodeId {
   return last !== undefined && (last.connected || cut.includes(last)) ? last.id : self;
 }
 
+/** A client that can reach only the endpoint sees one node, which has the address of the endpoint. */
+export function visibleMembers({ endpoint, server: { information } }: Client): readonly MemberAddress[] {
+  if (endpoint?.host === undefined) return information.members();
+  return [{ ...information.address, host: endpoint.host, clientPort: endpoint.port }];
+}
+
 export function masterFirst(client: Client): readonly MemberAddress[] {
   const master = masterOf(client);
-  const members = client.server.information.members();
+  const members = visibleMembers(client);
   return [
     ...members.filter((member) => member.id === master),
     ...members.filter((member) => member.id !== master),

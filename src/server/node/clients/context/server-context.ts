@@ -196,8 +196,12 @@ export interface Client extends CachingClient {
   authenticated: boolean;
   /** This node answers reads from its own state (READONLY). */
   stale: boolean;
-  /** Null unless the connection has come through the endpoint. */
-  endpoint: { readonly isStandalone: boolean; readonly port: number } | null;
+  /** Null unless the connection has come through the endpoint. `host` is where a client from beyond loopback has reached it. */
+  endpoint: {
+    readonly isStandalone: boolean;
+    readonly port: number;
+    readonly host: string | undefined;
+  } | null;
   /** What commands without a key cover (SHARD SELECT). */
   shardScope: ShardScope;
   /** What RESET returns to. */

@@ -6,6 +6,11 @@ export function isStandalone({ endpoint }: Client): boolean {
   return endpoint?.isStandalone === true;
 }
 
+/** Whether the client has come from beyond loopback, so that it can reach only the endpoint. */
+export function isRemote({ endpoint }: Client): boolean {
+  return endpoint?.host !== undefined;
+}
+
 /** As HELLO and INFO name it. */
 export function modeOf(client: Client): 'standalone' | 'cluster' {
   return isStandalone(client) ? 'standalone' : 'cluster';

@@ -26,6 +26,7 @@ import type { SlotGroup } from '../cluster/masters.js';
 import { canServe, epochOf, masterFirst, nodeHash } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
+import { isRemote } from '../endpoint/identity.js';
 import { Topology } from '../shards/topology.js';
 
 const INVALID_SLOT = new ErrorReply('ERR Invalid slot');
@@ -78,7 +79,7 @@ function describe(client: Client, subcommand: string, argument: BinaryString): R
 function groupsOf(client: Client): readonly SlotGroup[] {
   const { engine, information } = client.server;
   const { shards } = engine;
-  if (shards !== null) return new Topology(client.server, shards).groups();
+  if (shards !== null && !isRemote(client)) return new Topology(client.server, shards).groups();
   const status = engine.status();
   const [master = information.address, ...replicas] = masterFirst(client);
   const offset = status.engine === 'paxos' ? 0 : status.commitIndex;

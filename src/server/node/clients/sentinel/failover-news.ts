@@ -3,7 +3,7 @@
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
 import { connectedMembers } from '../cluster/masters.js';
 import type { ServerContext } from '../context/server-context.js';
-import { isStandalone } from '../endpoint/identity.js';
+import { isRemote, isStandalone } from '../endpoint/identity.js';
 import type { Receiver } from '../pubsub/subscriptions.js';
 
 /**
@@ -31,7 +31,9 @@ export function announceFailovers(server: ServerContext): void {
 /** It goes only to the connections that are open now: later ones already know the new master. */
 function announcement(server: ServerContext, former: MemberAddress, master: MemberAddress): () => void {
   const { clusterName } = server.configuration;
-  const present = new Set<Receiver>([...server.clients()].filter((client) => !isStandalone(client)));
+  const present = new Set<Receiver>(
+    [...server.clients()].filter((client) => !isStandalone(client) && !isRemote(client)),
+  );
   const send = (channel: string, payload: string): void =>
     server.subscriptions.deliver(
       { isSharded: false, channel, payload },

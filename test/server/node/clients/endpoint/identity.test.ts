@@ -37,3 +37,22 @@ test('a standalone endpoint names its own port, and no node', async () => {
     Array(2).fill('-ERR syntax error'),
   );
 });
+
+test('a client from beyond loopback is told only the address of the endpoint', async () => {
+  const host = await startHost();
+  host.engine.statusChanges = { role: 'follower', leader: 'n2' };
+  const client = await host.connect();
+  expect(await client.ask('ENDPOINT CLUSTER 1 name', 'ENDPOINT CLUSTER 1 ::1 x')).toEqual(
+    Array(2).fill('-ERR syntax error'),
+  );
+  await client.call('ENDPOINT CLUSTER 7404 192.0.2.1');
+  expect(await client.call('CLUSTER SLOTS')).toEqual([
+    [0, 16_383, ['192.0.2.1', 7404, expect.any(String), []]],
+  ]);
+  for (const reply of await client.ask('CLUSTER NODES', 'CLUSTER SHARDS', 'SENTINEL MASTERS'))
+    expect(
+      JSON.stringify(reply)
+        .match(/\d+(\.\d+){3}/g)
+        ?.every((one) => one === '192.0.2.1'),
+    ).toBe(true);
+});
