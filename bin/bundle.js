@@ -128,7 +128,15 @@ const copying = (folder, names) => ({
 });
 
 const ADAPTERS = 'src/verify/explore/adapters';
-const adapters = ['preload.cjs', 'mocha.cjs', 'vitest-reporter.mjs', 'vitest-runner.mjs'].map((file) => ({
+const adapters = [
+  'preload.cjs',
+  'mocha.cjs',
+  'node-test.cjs',
+  'jest-runner.cjs',
+  'jest-sequencer.cjs',
+  'vitest-reporter.mjs',
+  'vitest-runner.mjs',
+].map((file) => ({
   [file]: `${ADAPTERS}/${parse(file).name}.ts`,
 }));
 const formatByExtension = (input) => ({
@@ -155,6 +163,8 @@ const modules = [
   ...(await bundle('timeline', [{ page: 'src/verify/torture/timeline/page/main.ts' }], { format: 'iife' }, [
     copying('src/verify/torture/timeline/page', ['style.css']),
   ])),
-  ...(await bundle('adapters', adapters, formatByExtension, [copying(ADAPTERS, ['conclave_pytest.py'])])),
+  ...(await bundle('adapters', adapters, formatByExtension, [
+    copying(ADAPTERS, ['conclave_pytest.py', 'conclave_minitest.rb']),
+  ])),
 ];
 writeFileSync(join(root, 'dist', 'LICENSES.txt'), licensesOf(modules));

@@ -33,8 +33,12 @@ def pytest_cmdline_main(config):
     with socket.socket(socket.AF_UNIX) as connection, connection.makefile("rb") as answers:
         connection.settimeout(None)
         connection.connect(path)
-        config.pluginmanager.register(Adapter(connection, answers))
+        adapter = Adapter(connection, answers)
+        config.pluginmanager.register(adapter)
         yield
+        # Closing would not do while a fork has the socket.
+        if getpid() == adapter.pid:
+            connection.shutdown(socket.SHUT_RDWR)
     os.environ[SOCKET_VARIABLE] = path
 
 

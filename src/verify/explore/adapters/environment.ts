@@ -18,6 +18,9 @@ export function adapterEnvironment(environment: NodeJS.ProcessEnv): NodeJS.Proce
     PYTHONDONTWRITEBYTECODE: '1',
     // The order of a set decides the order of commands, and the names of some parametrised tests.
     PYTHONHASHSEED: environment.PYTHONHASHSEED || '1',
+    // RUBYOPT has no quotes for a path with spaces.
+    ...added('RUBYLIB', delimiter, folder),
+    ...added('RUBYOPT', ' ', '-rconclave_minitest'),
     // Go would answer from its test cache.
     ...added('GOFLAGS', ' ', '-count=1'),
   };

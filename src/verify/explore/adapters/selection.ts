@@ -22,6 +22,14 @@ export class Selection {
     return this.#wanted?.has(realPath(file)) ?? true;
   }
 
+  hasSuite(file: string, titles: readonly string[]): boolean {
+    const prefix = `${titles.join(' > ')} > `;
+    return (
+      this.#wanted === null ||
+      [...(this.#wanted.get(realPath(file)) ?? [])].some((name) => name.startsWith(prefix))
+    );
+  }
+
   /** The test's identity, if it is to run. Call this for every test in the order of definition, since it numbers equal names. */
   choose(path: string, titles: readonly string[]): TestId | undefined {
     const file = realPath(path);
