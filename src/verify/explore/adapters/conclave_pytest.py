@@ -16,7 +16,15 @@ import pytest
 SOCKET_VARIABLE = "CONCLAVE_EXPLORE_SOCKET"
 # Every test runs once, in this process, whatever failed before it or in the last run.
 OPTIONS = dict(numprocesses=0, dist="no", tx=[], maxfail=0, reruns=0, force_reruns=0, stepwise=False, lf=False,
-               failedfirst=False, forked=False, cov_fail_under=0)
+               failedfirst=False, forked=False)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_load_initial_conftests(early_config):
+    # pytest-cov starts here. It slows the tests, and its threshold fails a partial run.
+    if os.environ.get(SOCKET_VARIABLE):
+        early_config.known_args_namespace.cov_source = []
+    yield
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -75,6 +83,11 @@ class Adapter:
             pass
         os.write(2, b"The connection to conclave explore has closed, so the tests stop.\n")
         os._exit(1)
+
+    def pytest_sessionstart(self, session):
+        # Failures under faults must not count for the user's next --last-failed.
+        for name in ("lfplugin", "nfplugin"):
+            session.config.pluginmanager.set_blocked(name)
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_make_collect_report(self, collector):

@@ -19,7 +19,12 @@ interface Environment {
   handleTestEvent?(event: { name: string; test: Entry }, state: { rootDescribeBlock: Entry }): unknown;
 }
 
-function follow(environment: Environment, file: string, explorer: Connection): void {
+function follow(
+  environment: Environment,
+  file: string,
+  project: string | undefined,
+  explorer: Connection,
+): void {
   const selection = new Selection();
   const ids = new Map<Entry, TestId>();
   let starting: TestId | undefined;
@@ -37,7 +42,7 @@ function follow(environment: Environment, file: string, explorer: Connection): v
   const own = environment.handleTestEvent?.bind(environment);
   environment.handleTestEvent = (event, state) => {
     const { name, test } = event;
-    if (name === 'run_start') prepare(state.rootDescribeBlock, []);
+    if (name === 'run_start') prepare(state.rootDescribeBlock, project ? [`[${project}]`] : []);
     // This is what `jest.retryTimes(0)` does.
     if (name === 'run_start') environment.global[Symbol.for('RETRY_TIMES')] = 0;
     // Only the event after `test_start` tells whether a filter skips the test.
@@ -61,7 +66,7 @@ function end(test: Entry, explorer: Connection): void {
 
 export default async function runFile(
   options: object,
-  project: unknown,
+  project: { displayName?: { name: string } },
   environment: Environment,
   runtime: unknown,
   file: string,
@@ -72,7 +77,7 @@ export default async function runFile(
   const seeded = process.argv.some((word) => /^--seed(=|$)/.test(word)) ? options : { ...options, seed: 1 };
   const explorer = new Connection('jest');
   delete environment.global.process.env[SOCKET_VARIABLE];
-  follow(environment, file, explorer);
+  follow(environment, file, project.displayName?.name, explorer);
   try {
     return await circus(seeded, project, environment, runtime, file, ...rest);
   } finally {

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { isMainThread } from 'node:worker_threads';
 import { SOCKET_VARIABLE, TESTS_VARIABLE } from './protocol.js';
 import { realPath, Selection } from './selection.js';
+import { vitestAddress } from './vitest-address.js';
 
 const { argv } = process;
 const sibling = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
@@ -72,7 +73,7 @@ function adapt(program: string): void {
     removeSwitches(/^(run|watch|w|cache|coverage|coverage\.enabled)$/);
     if (!hasFlag('--reporter')) addFlags('--reporter=default');
     addFlags(
-      `--reporter=${sibling('vitest-reporter.mjs')}`,
+      `--reporter=${vitestAddress('vitest-reporter.mjs')}`,
       '--run',
       '--no-cache',
       '--coverage.enabled=false',

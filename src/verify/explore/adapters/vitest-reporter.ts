@@ -1,7 +1,7 @@
 /** The part of the adapter for Vitest that runs in the main process. Only a reporter can be added by a flag and see the configuration. */
 import { createRequire } from 'node:module';
-import { fileURLToPath } from 'node:url';
 import { realPath, Selection } from './selection.js';
+import { vitestAddress } from './vitest-address.js';
 
 /** Vitest 1 has pairs of a project and a path. */
 type Specification = { moduleId?: string; 1: string };
@@ -25,7 +25,7 @@ export default class Reporter {
     const manifest = createRequire(realPath(process.argv[1] ?? '')).resolve('vitest/package.json');
     for (const config of new Set([vitest, ...vitest.projects].map((one) => one.config))) {
       config.env = { ...config.env, CONCLAVE_VITEST: JSON.stringify({ manifest, runner: config.runner }) };
-      config.runner = fileURLToPath(new URL('vitest-runner.mjs', import.meta.url));
+      config.runner = vitestAddress('vitest-runner.mjs');
       config.bail = 0;
       config.maxWorkers = config.minWorkers = 1;
       config.fileParallelism = false;

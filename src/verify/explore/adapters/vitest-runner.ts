@@ -36,13 +36,18 @@ export default class Runner extends Base {
   #selection = new Selection();
   #explorer: Connection | undefined;
   #current: Task | undefined;
-  /** Vitest fails only the run for such an error. */
-  readonly #onUncaught = (error: Error): void => this.#explorer?.fail(error);
+  /** Vitest fails only the run for such an error, unless the tests listen for it themselves. */
+  readonly #onUncaught = (error: Error): void => {
+    if (process.listenerCount('uncaughtException') <= 1) this.#explorer?.fail(error);
+  };
+  readonly #onRejection = (error: unknown): void => {
+    if (process.listenerCount('unhandledRejection') <= 2) this.#explorer?.fail(error);
+  };
 
   onBeforeCollect(...args: unknown[]): unknown {
     this.#selection = new Selection();
     this.#explorer = new Connection('vitest');
-    process.on('uncaughtExceptionMonitor', this.#onUncaught);
+    process.on('uncaughtExceptionMonitor', this.#onUncaught).on('unhandledRejection', this.#onRejection);
     return super.onBeforeCollect?.(...args);
   }
 
@@ -78,7 +83,7 @@ export default class Runner extends Base {
   onAfterRunFiles(...args: unknown[]): unknown {
     this.#end();
     this.#explorer?.close();
-    process.off('uncaughtExceptionMonitor', this.#onUncaught);
+    process.off('uncaughtExceptionMonitor', this.#onUncaught).off('unhandledRejection', this.#onRejection);
     return super.onAfterRunFiles?.(...args);
   }
 
