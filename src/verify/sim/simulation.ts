@@ -72,7 +72,10 @@ export interface RunResult {
   readonly linearizability: CheckResult['verdict'] | null;
 }
 
-/** A node with shards has longer chains of promises. At one link for each event, it would take seconds to start. */
+/**
+ * An answer of the disk continues a chain of promises. At one link for each event, the chain would end at a time that depends on
+ * unrelated events. Plans with shared streams were saved from such runs, unless they have shards.
+ */
 const LINKS_AFTER_DISK = 32;
 
 const ENGINES = { raft: raftEngine, paxos: paxosEngine };
@@ -187,7 +190,7 @@ export class Simulation {
         if (node !== undefined) this.nemesis.elected(node);
       },
       diskAnswered: () => {
-        if (sharding !== undefined) this.linksDue = LINKS_AFTER_DISK;
+        if (sharding !== undefined || !plan.sharesStreams) this.linksDue = LINKS_AFTER_DISK;
       },
       stepped: (node: SimulatedNode) => this.observe(node),
       changed: (node: SimulatedNode, change: Extract<Step, { type: 'process' }>['change'], why: string) => {

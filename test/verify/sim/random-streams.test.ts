@@ -16,8 +16,8 @@ describe.each([
   ['own streams keep', undefined],
   ['shared streams shift', true],
 ] as const)('%s', (_, sharesStreams) => {
-  const planOf = (engine: Plan['engine']): Plan => {
-    const drawn = drawPlan(1, { engine, nodeCount: 3, faults: [], workload: 'strings', durationMs: 1_500 });
+  const planOf = (engine: Plan['engine'], nodeCount = 3): Plan => {
+    const drawn = drawPlan(1, { engine, nodeCount, faults: [], workload: 'strings', durationMs: 1_500 });
     const workload = { ...drawn.workload, sessions: 1, readers: 0, pauseMsMax: 50 };
     return { ...drawn, sharesStreams, workload, tickMs: 20, heartbeatTicks: 1, electionTimeoutTicks: 4 };
   };
@@ -26,15 +26,20 @@ describe.each([
     else expect(after).toEqual(before);
   };
 
-  it.each(['raft', 'paxos'] as const)(
-    'the elections and messages of %s after one more sync',
-    async (engine) => {
+  it.each([
+    ['raft', 2],
+    ['raft', 3],
+    ['paxos', 2],
+    ['paxos', 3],
+  ] as const)(
+    'the elections and messages of %s with %i nodes after one more sync',
+    async (engine, nodeCount) => {
       const wrapDisk = (disk: FileSystem): FileSystem => {
         void disk.syncFolder('/elsewhere');
         return disk;
       };
-      const before = await simulate(planOf(engine));
-      const after = await simulate(planOf(engine), { sabotage: { wrapDisk } });
+      const before = await simulate(planOf(engine, nodeCount));
+      const after = await simulate(planOf(engine, nodeCount), { sabotage: { wrapDisk } });
       expectKept(before.digest, after.digest);
     },
   );

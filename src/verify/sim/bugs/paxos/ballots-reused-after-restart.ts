@@ -48,7 +48,9 @@ export const ballotsReusedAfterRestart: PlantedBug = {
     'finds a lower ballot than it has used, and uses the same ballot for another value. Acceptors hold ' +
     'two values for one ballot, and no proposer can determine which one was chosen.',
   source: 'phxpaxos #145 (proposal ids must be unique across restarts)',
-  exposedBy: ['crash', 'power-loss', 'slow-disk'],
-  isLikelyIn: ({ faults, paxos }) => !paxos.preparesAhead && faults.some(({ name }) => name === 'slow-disk'),
+  exposedBy: ['power-loss', 'slow-disk'],
+  // Any other proposer would raise the ballot before the restarted one uses it again.
+  isLikelyIn: ({ burstMax, paxos, workload }) =>
+    !paxos.preparesAhead && burstMax === undefined && workload.sessions === 1 && workload.keys === 1,
   makePaxosCore: (options, recovered) => new Core(options, recovered),
 };
