@@ -41,11 +41,11 @@ it.for([['--engine raft'], ['--engine paxos'], ['--engine etcd'], ['--shards 4']
     expect(await conclave.output('incr', 'till:own')).toBe('1\n');
     expect(await exchange(ports[1]!, 'INCR till:skipped')).toBe(':1 open');
     for (const port of ports) {
-      expect(await exchange(port, `INCR a${port}`, `INCR till:${port}`, `INCR a${port}`)).toBe(':1 ');
+      expect(await exchange(port, `INCR a${port}`, `INCR till:${port}`, `INCR a${port}`)).toBe('');
       expect(await exchange(port, `INCR a${port}`, `APPEND a${port} 0`, `DECR a${port}`)).toBe(
-        ":2 -OOM command not allowed when used memory > 'maxmemory'. ",
+        ":3 -OOM command not allowed when used memory > 'maxmemory'. ",
       );
-      expect(await exchange(port, `GET a${port}`, `GET till:${port}`)).toBe('$1 2 $1 1 open');
+      expect(await exchange(port, `GET a${port}`, `GET till:${port}`)).toBe('$1 3 $1 1 open');
     }
     expect(await conclave.output('fault', 'list')).toMatch(/STRIKES\nf1 .*'till:\*'.* 4\n/);
     expect(await conclave.output('status')).toContain('f2 has struck 4 times: command DECR lose-request');
@@ -57,8 +57,9 @@ it.for([['--engine raft'], ['--engine paxos'], ['--engine etcd'], ['--shards 4']
 
     // Paxos has no blocking commands.
     if (flags.endsWith('paxos')) return;
+    const popped = exchange(ports[1]!, 'BLPOP jobs 0');
+    await expect.poll(() => exchange(ports[1]!, 'INFO clients')).toContain('blocked_clients:1');
     await fault('BLPOP lose-reply --times 1');
-    const popped = exchange(ports[3]!, 'BLPOP jobs 0');
     expect(await exchange(ports[0]!, 'RPUSH jobs a')).toBe(':1 open');
     expect(await popped).toBe('');
     expect(await exchange(ports[2]!, 'LLEN jobs')).toBe(':0 open');

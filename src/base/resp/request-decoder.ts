@@ -93,6 +93,18 @@ export class RequestDecoder {
     return request;
   }
 
+  /** The complete requests that follow the one that `next` has just returned, up to any protocol error. They stay in the input. */
+  *upcoming(): Generator<readonly BinaryString[]> {
+    const { bytes, end, start } = this.input;
+    const ahead = new RequestDecoder(this.limits, this);
+    ahead.push(bytes.subarray(start, end));
+    try {
+      for (let request = ahead.next(); request !== null; request = ahead.next()) yield request;
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+    }
+  }
+
   /** Whether a request is incomplete. Valid once `next` has returned null. */
   get isHalfRequestPending(): boolean {
     return this.argumentsLeft > 0 || this.input.start !== this.input.end;

@@ -52,6 +52,8 @@ export type WaitCondition =
 /** What happens to a command; docs/TESTING.md describes each. For example `delay 2s` or `error READONLY`. */
 export type CommandEffect =
   | 'lose-reply'
+  | 'lose-later-replies'
+  | 'silence'
   | 'lose-request'
   | 'lose-write'
   | 'failover'

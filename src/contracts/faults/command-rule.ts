@@ -31,6 +31,8 @@ export type CommandMatch =
 
 export type CommandEffect =
   | { readonly type: 'lose-reply' }
+  | { readonly type: 'lose-later-replies' }
+  | { readonly type: 'silence' }
   | { readonly type: 'lose-request' }
   | { readonly type: 'lose-write' }
   | { readonly type: 'failover' }
@@ -48,6 +50,16 @@ export interface CommandRule {
   readonly times: number | null;
   readonly probability: number;
   readonly seed: number;
+}
+
+/** Whether the command is carried out, and only its reply is struck. A client may then send it again. */
+export function strikesReply(effect: CommandEffect): boolean {
+  return losesBatch(effect) || effect.type === 'lose-later-replies' || effect.type === 'delay';
+}
+
+/** Redis carries out all requests that have arrived together, and then sends their replies together. So these are lost together. */
+export function losesBatch({ type }: CommandEffect): boolean {
+  return type === 'lose-reply' || type === 'silence';
 }
 
 /** For example `INCRBY on 'till:*': lose-reply`. */

@@ -47,6 +47,13 @@ export function isOfFirstFormat({ of }: NodeFault): boolean {
   return of === 'links' || of === 'disk' || of === 'clock' || of === 'clients';
 }
 
+/** The oldest format that has all these faults, so that as many releases as possible can read it. */
+export function formatOf(faults: readonly NodeFault[]): 1 | 2 | 3 {
+  if (faults.every(isOfFirstFormat)) return 1;
+  const effects = faults.flatMap((fault) => (fault.of === 'commands' ? fault.rule.effect.type : []));
+  return effects.includes('silence') || effects.includes('lose-later-replies') ? 3 : 2;
+}
+
 export function concerns(peers: Peers, peer: string): boolean {
   return peers.nodes.includes(peer) === (peers.type === 'only');
 }

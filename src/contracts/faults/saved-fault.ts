@@ -4,9 +4,8 @@
  * starts, and at a signal (see `FAULTS_FOLDER` in `contracts/configuration/configuration.ts`).
  */
 
-import { FORMATS } from '../versions/formats.js';
 import { refuseNewer, versionOfJson } from '../versions/newer-format.js';
-import { isOfFirstFormat, type NodeFault } from './node-fault.js';
+import { formatOf, type NodeFault } from './node-fault.js';
 
 export interface SavedFault {
   /** The parts of one fault have the same id at every node. */
@@ -41,8 +40,7 @@ export function faultIdOf(fileName: string): string | null {
 }
 
 export function encodeFault(fault: SavedFault): string {
-  const version = fault.parts.every(isOfFirstFormat) ? 1 : FORMATS.fault.version;
-  return `${JSON.stringify({ version, ...fault })}\n`;
+  return `${JSON.stringify({ version: formatOf(fault.parts), ...fault })}\n`;
 }
 
 /**

@@ -19,7 +19,6 @@ export const FORMATS = {
   log: { version: 2, title: 'log segment', code: 'DATA_TOO_NEW', magic: 'CONCLOG' },
   durableMark: { version: 2, title: 'durable mark', code: 'DATA_TOO_NEW', magic: 'DRB' },
   snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW', magic: 'CONCSNP' },
-  /** A store that has only strings is still written as version 1. */
   store: { version: 2, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
   /** Only in a cluster with shards. */
   sharedLog: { version: 2, title: 'log of shards', code: 'DATA_TOO_NEW', magic: 'CONCGRP' },
@@ -34,8 +33,8 @@ export const FORMATS = {
   node: { version: 2, title: 'node configuration', code: 'HOME_TOO_NEW' },
   /** Only an endpoint with an address to bind has version 3. Otherwise, only a standalone one has version 2. */
   endpoint: { version: 3, title: 'endpoint', code: 'HOME_TOO_NEW' },
-  /** Faults of links, disks, clocks and connections are still written as version 1. */
-  fault: { version: 2, title: 'fault', code: 'HOME_TOO_NEW' },
+  /** A fault is written in the oldest version that has it: see `formatOf`. */
+  fault: { version: 3, title: 'fault', code: 'HOME_TOO_NEW' },
   /** Version 1 is one file. Version 2 adds further segments, which have the version in their names. A newer one needs a newer `fault`. */
   faultJournal: { version: 2, title: 'fault journal', code: 'HOME_TOO_NEW' },
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },

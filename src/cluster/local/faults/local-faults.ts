@@ -7,11 +7,12 @@ import { type ProcessIdentity, signalProcess, stateOf } from '../../../base/proc
 import { COMMON_COMMANDS_VERSION } from '../../../base/resp/catalog/description.js';
 import { pollUntil } from '../../../base/system/poll.js';
 import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../contracts/configuration/configuration.js';
+import { strikesReply } from '../../../contracts/faults/command-rule.js';
 import type { FaultPlan } from '../../../contracts/faults/fault-kind.js';
 import type { FaultIdentity, FaultReport } from '../../../contracts/faults/journal.js';
 import {
+  formatOf,
   isForEveryNode,
-  isOfFirstFormat,
   type NodeFault,
   needsOwnData,
 } from '../../../contracts/faults/node-fault.js';
@@ -50,7 +51,8 @@ export class LocalFaults implements FaultControl {
   async begin({ forMs, parts, slot, text }: FaultPlan): Promise<ClusterFault> {
     const all = [...parts.values()].flat();
     if (all.some(needsOwnData)) requireOwnData(this.record);
-    if (!all.every(isOfFirstFormat)) await requireUpgraded(this.home, this.record);
+    const format = formatOf(all);
+    if (format !== 1) await requireUpgraded(this.home, this.record, format);
     // A plan leaves out nodes that are still joining.
     const shared = [...parts.values()][0]?.filter(isForEveryNode) ?? [];
     const partsAt = (node: string): readonly NodeFault[] => parts.get(node) ?? shared;
@@ -128,11 +130,10 @@ export class LocalFaults implements FaultControl {
     fault: FaultIdentity,
     parts: readonly NodeFault[],
   ): Pick<ClusterFault, 'strikes' | 'repeats'> {
-    const effect = parts.find((part) => part.of === 'commands')?.rule.effect.type;
+    const effect = parts.find((part) => part.of === 'commands')?.rule.effect;
     if (effect === undefined) return {};
     const { repeats, strikes } = readJournal(this.home, this.record.name, fault);
-    const mayBeRepeated = effect === 'lose-reply' || effect === 'delay';
-    return { strikes, ...(mayBeRepeated && { repeats }) };
+    return { strikes, ...(strikesReply(effect) && { repeats }) };
   }
 
   private read(): readonly FaultAtNode[] {
@@ -172,16 +173,23 @@ function requireOwnData({ engine, name }: ClusterRecord): void {
   );
 }
 
+/** For each format of faults: the releases that cannot read it, and the cluster version that came with it. */
+const BEFORE_FORMAT = {
+  2: { releases: /^0\.[0-2]\./, clusterVersion: COMMON_COMMANDS_VERSION },
+  3: { releases: /^0\.[0-3]\./, clusterVersion: 5 },
+} as const;
+
 /**
- * Releases up to 0.2.0 cannot read a fault of a later format, nor any other while its file is there. A paused node does not tell
+ * A release cannot read a fault of a later format, nor any other while its file is there. A paused node does not tell
  * its release, but an old one holds back the cluster version of the others.
  */
-async function requireUpgraded(home: Home, record: ClusterRecord): Promise<void> {
+async function requireUpgraded(home: Home, record: ClusterRecord, format: 2 | 3): Promise<void> {
+  const before = BEFORE_FORMAT[format];
   const nodes = await observeLocalNodes(home, record);
-  const isHeldBack = reportsOf(nodes).some(({ clusterVersion }) => clusterVersion < COMMON_COMMANDS_VERSION);
+  const isHeldBack = reportsOf(nodes).some(({ clusterVersion }) => clusterVersion < before.clusterVersion);
   const old = nodes
     .filter(({ process, report }) =>
-      report === null ? process === 'paused' && isHeldBack : /^0\.[012]\./.test(report.conclaveVersion),
+      report === null ? process === 'paused' && isHeldBack : before.releases.test(report.conclaveVersion),
     )
     .map(({ member }) => member.id);
   if (old.length === 0) return;

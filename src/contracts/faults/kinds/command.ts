@@ -17,12 +17,14 @@ import { isToolCommand } from '../tool-commands.js';
 import { parseDelay, parseProbability } from './links.js';
 
 const EFFECTS = {
-  'lose-reply': 'the command is carried out; the connection closes before its reply',
+  'lose-reply': 'the command and its pipeline are carried out; the connection closes before any reply',
   'lose-request': 'it is not carried out; the connection closes',
   failover: 'a failover happens just before it, as with "fault failover"',
   delay: 'it is carried out; its reply is late by the given time',
   error: 'it is not carried out, and gets the named error of Redis',
   'lose-write': 'it gets the reply that it would have had, takes no effect, and the connection closes',
+  'lose-later-replies': 'it is carried out; the connection closes after the earlier replies of its pipeline',
+  silence: 'like lose-reply, but the connection stays open and never answers again',
 } as const satisfies Record<CommandEffect['type'], string>;
 const EFFECT_NAMES = Object.keys(EFFECTS) as readonly CommandEffect['type'][];
 const ERROR_NAMES = Object.keys(REDIS_ERRORS) as readonly RedisErrorName[];

@@ -1,6 +1,6 @@
 /** The faults for single commands that are in force, and their counts. `clients/strikes` has their effects. */
 import { toReadable } from '../../../base/text/printable.js';
-import type { CommandRule } from '../../../contracts/faults/command-rule.js';
+import { type CommandRule, losesBatch } from '../../../contracts/faults/command-rule.js';
 import { type FaultIdentity, journalFileName } from '../../../contracts/faults/journal.js';
 import { compileMatch, type SentCommand } from './command-match.js';
 import { FaultJournal, type JournalOptions } from './fault-journal.js';
@@ -26,6 +26,10 @@ export class CommandFaults {
     return this.inForce.length > 0;
   }
 
+  get mayLoseBatch(): boolean {
+    return this.isActive && this.inForce.some((fault) => losesBatch(fault.rule.effect) && !fault.isSpent);
+  }
+
   /** Replaces all faults. Replies that an ended one has delayed are sent at once. */
   set(faults: readonly (FaultIdentity & { readonly rule: CommandRule })[]): void {
     const before = this.inForce;
@@ -35,7 +39,7 @@ export class CommandFaults {
         before.find((each) => each.journal.name === name) ?? new CommandFault(fault.rule, name, this.options)
       );
     });
-    for (const fault of before) if (!this.inForce.includes(fault)) fault.journal.close();
+    for (const fault of before) if (!this.inForce.includes(fault)) fault.end();
     this.late.deliverHealed();
   }
 
@@ -45,10 +49,16 @@ export class CommandFaults {
   }
 }
 
+interface Connection {
+  readonly isClosed: boolean;
+  destroy(): void;
+}
+
 export class CommandFault {
   readonly journal: FaultJournal;
   readonly matches: (command: SentCommand) => boolean;
   private readonly node: string;
+  private silenced: readonly Connection[] = [];
 
   constructor(
     readonly rule: CommandRule,
@@ -79,6 +89,16 @@ export class CommandFault {
       keys: command.keys.slice(0, NOTED_KEYS_MAX).map((key) => toReadable(key.slice(0, NOTED_KEY_BYTES_MAX))),
     });
     return true;
+  }
+
+  /** A connection that has lost replies cannot continue, since later ones would be taken for them. */
+  closeInTheEnd(connection: Connection): void {
+    this.silenced = [...this.silenced.filter(({ isClosed }) => !isClosed), connection];
+  }
+
+  end(): void {
+    this.journal.close();
+    for (const connection of this.silenced) connection.destroy();
   }
 
   /** The digests of the writes whose replies it has struck, on any node. */

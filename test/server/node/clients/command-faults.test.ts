@@ -34,7 +34,7 @@ async function untilClosed(client: TestClient, ...requests: string[]): Promise<s
 const stored = async (host: Host, key: string): Promise<unknown> => (await host.connect()).call(`GET ${key}`);
 
 it.each([
-  ['lose-reply', '3'],
+  ['lose-later-replies', '3'],
   ['lose-request', '2'],
 ])(
   '%s answers the earlier commands of a pipeline, and neither runs nor counts the later ones',
@@ -75,7 +75,7 @@ it('a script is struck by its SHA1, whether it is sent whole or not', async () =
 });
 
 it.each([
-  ['lose-reply', '4'],
+  ['lose-later-replies', '4'],
   ['lose-request', '2'],
 ])('%s counts the commands of transactions that run, and strikes at EXEC', async (effect, value) => {
   const [host, client] = await hostWith(`INCR ${effect} --skip 3 --times 1`);
@@ -187,7 +187,7 @@ it("conclave's own connections are neither struck nor counted", async () => {
 });
 
 it('later commands wait while the cluster decides one whose reply may be lost', async () => {
-  const [host, client] = await hostWith('GET lose-reply --key k');
+  const [host, client] = await hostWith('GET lose-later-replies --key k');
   host.engine.answers = 'manually';
   client.send('GET k', 'GET late');
   await until(() => host.engine.open > 0);
@@ -195,4 +195,29 @@ it('later commands wait while the cluster decides one whose reply may be lost', 
   host.engine.release();
   await until(() => client.ended);
   expect(host.engine.asked).toEqual([expect.stringMatching(/GET k$/)]);
+});
+
+it('a lost batch uses up one strike', async () => {
+  const [host, client] = await hostWith('INCR lose-reply --times 2');
+  expect(await untilClosed(client, 'PING', 'INCR k', 'INCR k', 'INCR k')).toBe('');
+  expect(await untilClosed(await host.connect(), 'INCR k')).toBe('');
+  expect(await (await host.connect()).call('INCR k')).toBe(5);
+});
+
+it('replies do not wait for a fault that spares their batch, or for half a request', async () => {
+  const [, client] = await hostWith('INCR lose-reply --skip 1');
+  client.socket.write('PING\r\nINCR k\r\nGET k\r\nINC');
+  expect(await client.next(3)).toEqual(['PONG', 1, '1']);
+});
+
+it('a silent connection carries out nothing more, and closes when its fault ends', async () => {
+  const [host, client] = await hostWith('INCR silence --times 1');
+  client.send('PING', 'INCR k');
+  await expect.poll(() => stored(host, 'k')).toBe('1');
+  client.send('INCR k');
+  await turns(20);
+  expect(client.ended).toBe(false);
+  host.faults.end(() => true);
+  await until(() => client.ended);
+  expect([client.received, await stored(host, 'k')]).toEqual(['', '1']);
 });

@@ -95,11 +95,12 @@ it('CLIENT UNBLOCK keeps its own error on the replica', async () => {
   expect(await client.next(2)).toEqual(['-UNBLOCKED client unblocked via CLIENT UNBLOCK', 'PONG']);
 });
 
-it('a failover before a queued command discards its transaction at EXEC', async () => {
+it('a failover strikes a transaction that arrives in parts at EXEC', async () => {
   const host = await startHost();
   await begin(host, 'command INCR failover --times 1');
-  expect(await (await host.connect()).ask('SET a 1', 'MULTI', 'INCR n', 'EXEC', 'GET n')).toEqual([
-    ...['OK', 'OK', 'QUEUED'],
+  const client = await host.connect();
+  expect(await client.ask('SET a 1', 'MULTI', 'INCR n')).toEqual(['OK', 'OK', 'QUEUED']);
+  expect(await client.ask('EXEC', 'GET n')).toEqual([
     `-EXECABORT Transaction discarded because of: ${READ_ONLY.slice(1)}`,
     null,
   ]);

@@ -56,7 +56,7 @@ export class Session implements Client, MemoryHolder {
   lastCommand: BinaryString = 'NULL';
   lastTally: Client['lastTally'] = null;
 
-  private readonly input: ClientInput;
+  readonly input: ClientInput;
   private readonly interpreter: RequestInterpreter;
   readonly output: ClientOutput;
   readonly feeds: FollowedFeeds;
@@ -92,6 +92,7 @@ export class Session implements Client, MemoryHolder {
       server,
       () => this.afterFlush(),
       (reason) => this.drop(reason),
+      () => this.mayLoseBatch,
     );
     this.runner = new RequestRunner(this, this.output, () => this.note());
     this.feeds = new FollowedFeeds((items) => {
@@ -221,13 +222,18 @@ export class Session implements Client, MemoryHolder {
     this.output.flushSoon();
   }
 
+  loseBatch(closes: boolean): void {
+    this.output.isLost = true;
+    this.inputEnded ||= closes;
+  }
+
   destroy(): void {
     this.socket.destroy();
   }
 
   private receive(chunk: Buffer): void {
     if (!this.isProbe) this.server.statistics.bytesReceived += chunk.length;
-    if (this.isClosing) return;
+    if (this.isClosing || this.output.isLost) return;
     this.input.push(chunk);
     // The peers must hear of long work before it begins.
     if (this.input.hasLongRequest || this.interpreter.hasLongTransaction) this.server.expectLongWork();
@@ -271,6 +277,18 @@ export class Session implements Client, MemoryHolder {
     }
     this.isPumping = false;
     if (!this.isClosing) this.regulateInput();
+    if (this.output.isHeld && !this.mayLoseBatch) this.output.flushSoon();
+  }
+
+  /**
+   * Whether a fault may still strike one of the requests that have arrived, and take the earlier replies with it. As in Redis, those do
+   * not wait for a command that is blocked or paused.
+   */
+  private get mayLoseBatch(): boolean {
+    if (!this.server.commandFaults.mayLoseBatch || this.isTool || this.isClosing) return false;
+    if (this.blocked !== null || this.input.isPostponed || this.isFull) return false;
+    const hasMore = !this.input.needsMore && this.input.pendingBytes > 0;
+    return this.runner.isIntercepting || this.held !== null || hasMore;
   }
 
   /**
@@ -331,6 +349,8 @@ export class Session implements Client, MemoryHolder {
   private afterFlush(): void {
     this.runner.flushed();
     if (this.isHolding || !this.input.needsMore) this.pump();
+    const { blocking } = this.interpreter;
+    if (this.output.isLost && this.inputEnded && blocking.isWaiting) blocking.leave();
     const hasAllInput = this.isClosing || (this.inputEnded && this.input.needsMore && !this.isHolding);
     if (hasAllInput && this.output.isDone) {
       this.isClosing = true;

@@ -163,7 +163,8 @@ export interface Client extends CachingClient {
   readonly inputRoomBytes: number;
   /** Bytes of replies that are not sent yet. */
   readonly outputBytes: number;
-  readonly output: { readonly isUnread: boolean };
+  readonly input: { upcoming(): Iterable<readonly BinaryString[]> };
+  readonly output: { readonly isUnread: boolean; readonly isLost: boolean };
   /** Bytes of the commands that MULTI has queued. */
   readonly queuedBytes: number;
   /** How many commands MULTI has queued; -1 outside MULTI. */
@@ -216,6 +217,9 @@ export interface Client extends CachingClient {
   discardTransaction(): void;
   /** Ends the connection once everything received so far is answered. */
   closeWhenAnswered(): void;
+  /** Carries out the requests that have arrived, takes no further ones, and sends nothing more. `closes`: it then ends the connection. */
+  loseBatch(closes: boolean): void;
+  destroy(): void;
 }
 
 /** For a part that needs only some members of a client and of its server. */

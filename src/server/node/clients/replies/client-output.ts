@@ -36,6 +36,10 @@ export class ClientOutput implements OutputHolder {
   isHurried = false;
   /** Whether the statistics include what it sends. */
   isCounted = true;
+  /** An injected fault drops everything that is not sent yet. */
+  isLost = false;
+  /** The last flush sent nothing, because of `mustHold`. */
+  isHeld = false;
   /** The bytes of this connection that are counted in the memory of all connections. */
   private notedBytes = 0;
   /**
@@ -50,13 +54,14 @@ export class ClientOutput implements OutputHolder {
 
   /**
    * `flushed` is called whenever everything was sent that may be sent now, `dropped` when the client must be
-   * disconnected.
+   * disconnected. Nothing is sent while `mustHold` returns true.
    */
   constructor(
     private readonly socket: Socket,
     private readonly server: OutputContext,
     private readonly flushed: () => void,
     private readonly dropped: (reason: string) => void,
+    private readonly mustHold: () => boolean,
   ) {
     const { outputBytesMax } = server.configuration.limits;
     this.replies = new ReplyQueue(
@@ -144,9 +149,11 @@ export class ClientOutput implements OutputHolder {
   };
 
   private flush(): void {
-    while (this.socket.writableLength <= UNREAD_BYTES_PAUSE) {
+    this.isHeld = !this.isLost && this.mustHold();
+    while (!this.isHeld && this.socket.writableLength <= UNREAD_BYTES_PAUSE) {
       const piece = this.nextPiece();
       if (piece.length === 0) break;
+      if (this.isLost) continue;
       if (this.isCounted) {
         this.server.statistics.bytesSent += piece.length;
         this.server.statistics.writes += 1;

@@ -22,7 +22,8 @@ import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
 import { checkSizes, checkVersion } from '../../../store/commands/command-checks.js';
 import { EXACT_VERSION, VERSION_READ } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
-import { sentCommand } from '../../faults/command-match.js';
+import { READ_ONLY_REPLICA } from '../../../store/errors.js';
+import { type SentCommand, sentCommand } from '../../faults/command-match.js';
 import { showToMonitors } from '../activity/monitor.js';
 import { knownCommand } from '../catalog/command-catalog.js';
 import { nodeSubcommand } from '../catalog/node-commands.js';
@@ -36,7 +37,13 @@ import { NO_AUTHENTICATION } from '../node-commands/auth.js';
 import { isPublishing } from '../pubsub/publishing.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
 import { ShardRequests } from '../shards/shard-requests.js';
-import { strikeQueued, strikeRequest } from '../strikes/strikes.js';
+import {
+  causesFailover,
+  failsOverBefore,
+  strikeQueued,
+  strikeRequest,
+  strikeWhenServed,
+} from '../strikes/strikes.js';
 import { BlockingRequests } from './blocking-requests.js';
 import { changesSubscriptions, SubscribingTransaction } from './subscribing-transaction.js';
 import { type QueuedCommand, Transaction } from './transaction.js';
@@ -69,6 +76,8 @@ export class RequestInterpreter {
   private transaction: Transaction | null = null;
   private watched: WatchedKey[] = [];
   private watchedBytes = 0;
+  /** See `Target.isForeseen`. */
+  private isForeseen = false;
 
   constructor(private readonly client: Client) {
     this.blocking = new BlockingRequests(client);
@@ -108,6 +117,7 @@ export class RequestInterpreter {
     this.transaction = null;
     this.watched = [];
     this.watchedBytes = 0;
+    this.isForeseen = false;
   }
 
   /**
@@ -140,6 +150,8 @@ export class RequestInterpreter {
       null;
     if (refusal !== null) {
       tally.rejected += 1;
+      if (isRecorded && refusal === READ_ONLY_REPLICA)
+        this.record(specification, commandArguments)?.(refusal);
       return answered(this.refuse(name, refusal));
     }
     this.blocking.note(specification, commandArguments);
@@ -151,12 +163,42 @@ export class RequestInterpreter {
       return answered(
         mayBeStruck ? this.enqueueUnlessStruck(transaction, valid) : transaction.enqueue(valid),
       );
-    const queued = isRecorded && transaction?.isAborted === false ? transaction.commands : [];
-    const observe = isRecorded
-      ? client.server.recorder.note(client, sentCommand(specification, commandArguments), queued)
-      : null;
-    const request = mayBeStruck ? this.requestUnlessStruck(name, valid) : this.requestFor(name, valid);
+    const observe = isRecorded ? this.record(specification, commandArguments) : null;
+    let request = mayBeStruck ? this.requestUnlessStruck(name, valid) : this.requestFor(name, valid);
+    if (request.type === 'alone' && !client.isTool) request = strikeWhenServed(client, request, valid);
+    if (request.type === 'answered') observe?.(request.reply);
     return observe === null || request.type === 'answered' ? request : { ...request, observe };
+  }
+
+  private record(specification: CommandSpecification, words: readonly BinaryString[]): Answer | null {
+    const { client, transaction } = this;
+    if (transaction?.isAborted) return null;
+    return client.server.recorder.note(
+      client,
+      sentCommand(specification, words),
+      transaction?.commands ?? [],
+    );
+  }
+
+  /** Call it at MULTI. Returns whether the whole transaction has arrived, and was counted by `failsOverBefore`. */
+  private foreseeFailover(): boolean {
+    const { client } = this;
+    if (client.failures.isOnReplica || !client.server.commandFaults.inForce.some(causesFailover))
+      return false;
+    const queued: SentCommand[] = [];
+    for (const raw of client.input.upcoming()) {
+      const specification = knownCommand(raw[0] ?? '', isStandalone(client))?.specification;
+      if (specification === undefined || checkArity(specification, raw) !== null) return false;
+      const sent = sentCommand(specification, raw.with(0, specification.name));
+      if (specification.name === 'EXEC') {
+        if (failsOverBefore(client, [...queued, { ...sent, keys: queued.flatMap(({ keys }) => keys) }]))
+          client.server.recorder.note(client, sent, queued)?.(READ_ONLY_REPLICA);
+        return true;
+      }
+      if (CONTROL_COMMANDS.has(specification.name)) return false;
+      queued.push(sent);
+    }
+    return false;
   }
 
   private enqueueUnlessStruck(transaction: Transaction, valid: QueuedCommand): Reply {
@@ -179,12 +221,14 @@ export class RequestInterpreter {
   private requestUnlessStruck(name: string, valid: QueuedCommand): Request {
     const { client, transaction } = this;
     if (name === 'EXEC' && transaction?.isAborted !== false) return this.requestFor(name, valid);
+    if (name === 'MULTI' && transaction === null) this.isForeseen = this.foreseeFailover();
     const queued = name === 'EXEC' ? (transaction?.commands ?? []) : [];
     const sent = sentCommand(valid.specification, valid.arguments);
     return strikeRequest({
       client,
       command: name === 'EXEC' ? { ...sent, keys: queued.flatMap(({ keys }) => keys) } : sent,
       queued,
+      isForeseen: name === 'EXEC' && this.isForeseen,
       proceed: () => this.requestFor(name, valid),
       refuse: (error) => {
         valid.tally.rejected += 1;

@@ -49,7 +49,7 @@ export class RequestRunner {
   private readonly running: RunningRequests;
   private readonly withheld: WithheldReplies;
   private isClosed = false;
-  private isIntercepting = false;
+  isIntercepting = false;
   /** When the last reply was timed; 0 once it has left. */
   private answeredMs = 0;
   /** SUBSCRIBE answers with messages, so they wait for the decision about its reply. */

@@ -3,10 +3,16 @@
  * strikes a request keeps it from the others.
  */
 
-import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
-import { REDIS_ERRORS, type RedisErrorName } from '../../../../contracts/faults/command-rule.js';
+import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import {
+  losesBatch,
+  REDIS_ERRORS,
+  type RedisErrorName,
+  strikesReply,
+} from '../../../../contracts/faults/command-rule.js';
 import type { CommandFault } from '../../faults/command-faults.js';
-import { runsScript, type SentCommand } from '../../faults/command-match.js';
+import { runsScript, type SentCommand, sentCommand } from '../../faults/command-match.js';
 import { answered, type Interception, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { asLoneTask, writeOf } from '../dry-runs/rehearsal.js';
@@ -20,6 +26,8 @@ export interface Target {
   readonly command: SentCommand;
   /** For EXEC, the commands that it would run; otherwise none. */
   readonly queued: readonly SentCommand[];
+  /** Whether `failsOverBefore` has counted it. */
+  readonly isForeseen: boolean;
   /** The request as it is without faults. Call it at most once. */
   proceed(): Request;
   /** Rejects it as Redis rejects a command: EXEC gets EXECABORT. */
@@ -38,7 +46,8 @@ export function strikeRequest(target: Target): Request {
     (fault) => !fault.isSpent && commands.some(fault.matches),
   );
   for (const fault of faults) {
-    if (strikesReply(fault) || losesWrite(fault)) continue;
+    if (strikesReply(fault.rule.effect) || losesWrite(fault)) continue;
+    if (target.isForeseen && causesFailover(fault)) continue;
     const state = writeRefusalOf(fault);
     if (state !== null && runsScript(command)) continue;
     if (state === 'OOM' && !command.specification.flags.includes('denyoom')) continue;
@@ -46,11 +55,12 @@ export function strikeRequest(target: Target): Request {
     if (fault.strikes(fault.rule.effect.type === 'error' ? [command] : commands))
       return struck(fault, target);
   }
-  const waiting = faults.filter(strikesReply);
+  const waiting = faults.filter(({ rule }) => strikesReply(rule.effect));
   const losing = faults.filter(losesWrite);
   let request = target.proceed();
   const hasRun = (reply: Reply): boolean => wasCarriedOut(command, reply);
-  const watched = WatchedWrite.of(client, request, waiting);
+  // The rest of a lost batch was sent before the strike, so it has no retry.
+  const watched = client.output.isLost ? null : WatchedWrite.of(client, request, waiting);
   // A repeat that fails because of the first sending, as XADD with the same ID does, was still sent.
   if (watched !== null) request = watched.follow(request, (reply) => hasRun(reply) || isOwnError(reply));
   const write = losing.length > 0 ? writeOf(request) : null;
@@ -62,18 +72,55 @@ export function strikeRequest(target: Target): Request {
   if (waiting.length === 0 && losable === null) return request;
   const intercept: Interception = (reply, hold) => {
     const lostReply = losable?.finish();
-    if (lostReply !== undefined) return lostReply;
-    const fault = hasRun(reply) ? waiting.find((each) => each.strikes(commands)) : undefined;
-    if (fault === undefined) return reply;
-    watched?.struckBy(fault);
-    const { effect } = fault.rule;
-    if (effect.type !== 'delay') return hangUp(client);
-    client.server.commandFaults.delay(fault, effect.delayMs, hold());
-    return reply;
+    return lostReply === undefined ? strikeReply(target, reply, hold, watched) : lostReply;
   };
   if (request.type !== 'answered') return { ...request, intercept };
   const { reply } = request;
   return { type: 'free', run: (answer) => answer(reply), intercept };
+}
+
+/** Lets a fault that begins while the command is blocked strike its reply. */
+export function strikeWhenServed(
+  client: Client,
+  request: Request,
+  sent: { readonly specification: CommandSpecification; readonly arguments: readonly BinaryString[] },
+): Request {
+  if (request.type !== 'alone' || !request.isBlocking || request.intercept !== undefined) return request;
+  const intercept: Interception = (reply, hold) =>
+    client.server.commandFaults.isActive
+      ? strikeReply(
+          { client, command: sentCommand(sent.specification, sent.arguments), queued: [] },
+          reply,
+          hold,
+          WatchedWrite.served(client, request, reply),
+        )
+      : reply;
+  return { ...request, intercept };
+}
+
+/**
+ * Returns the reply to send. It asks the faults that are in force now, which a blocked command may not have met when it began. They
+ * count only a command that was carried out, so that a refusal does not use up a strike.
+ */
+function strikeReply(
+  { client, command, queued }: Pick<Target, 'client' | 'command' | 'queued'>,
+  reply: Reply,
+  hold: Parameters<Interception>[1],
+  watched: WatchedWrite | null,
+): Reply {
+  if (client.output.isLost || !wasCarriedOut(command, reply)) return reply;
+  const { commandFaults } = client.server;
+  const fault = commandFaults.inForce.find(
+    (each) => strikesReply(each.rule.effect) && each.strikes([...queued, command]),
+  );
+  if (fault === undefined) return reply;
+  watched?.struckBy(fault);
+  const { effect } = fault.rule;
+  if (effect.type === 'delay') commandFaults.delay(fault, effect.delayMs, hold());
+  else if (losesBatch(effect)) client.loseBatch(effect.type === 'lose-reply');
+  else return hangUp(client);
+  if (effect.type === 'silence') fault.closeInTheEnd(client);
+  return reply;
 }
 
 /**
@@ -109,9 +156,18 @@ export function strikeQueued(client: Client, command: SentCommand): ErrorReply |
   return null;
 }
 
-/** Such a fault counts a command only once it has been carried out, so that a refusal does not use up a strike. */
-function strikesReply({ rule: { effect } }: CommandFault): boolean {
-  return effect.type === 'lose-reply' || effect.type === 'delay';
+/**
+ * Counts a transaction that has arrived as a whole for the faults that cause a failover, and returns whether one strikes. Redis
+ * takes such a transaction in one go, so a failover comes before its MULTI, and each write gets READONLY in place of QUEUED.
+ */
+export function failsOverBefore(client: Client, commands: readonly SentCommand[]): boolean {
+  return client.server.commandFaults.inForce.some(
+    (fault) => causesFailover(fault) && fault.strikes(commands),
+  );
+}
+
+export function causesFailover(fault: CommandFault): boolean {
+  return fault.rule.effect.type === 'failover' && !fault.isSpent;
 }
 
 function losesWrite({ rule }: CommandFault): boolean {
@@ -133,6 +189,8 @@ function struck(fault: CommandFault, target: Target): Request {
     case 'error':
       return withError(target, redisError(effect.name));
     case 'lose-reply':
+    case 'lose-later-replies':
+    case 'silence':
     case 'delay':
     case 'lose-write':
       return target.proceed();

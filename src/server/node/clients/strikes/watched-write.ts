@@ -50,6 +50,15 @@ export class WatchedWrite {
     return watching.length === 0 ? null : new WatchedWrite(client, write, digest, watching);
   }
 
+  /** For a blocking command that no fault has followed, and that has its reply now. Null if it only reads. */
+  static served(client: Client, request: Request, reply: Reply): WatchedWrite | null {
+    const write = writeOf(request);
+    if (write === null) return null;
+    const watched = new WatchedWrite(client, write, digestOf(write), []);
+    watched.note(reply, null, false);
+    return watched;
+  }
+
   /** The request, after a dry run if its reply will not show what it did. `hasRun` tells a refusal from other replies. */
   follow(request: Request, hasRun: (reply: Reply) => boolean): Request {
     const { client, write } = this;
@@ -70,8 +79,11 @@ export class WatchedWrite {
   }
 
   /** Call it when the fault has struck the reply, before the client can notice that. */
-  struckBy({ journal, rule: { effect } }: CommandFault): void {
+  struckBy(fault: CommandFault): void {
     if (this.sending === null) return;
+    const { journal } = fault;
+    const { effect } = fault.rule;
+    if (!this.faults.includes(fault)) journal.append({ type: 'sending', ...this.sending });
     journal.append({ type: 'unanswered', ...this.sending });
     if (effect.type !== 'delay') return;
     const struckMs = performance.now();
