@@ -3,11 +3,10 @@
 import { inheritedDescriptors } from '../src/base/process/proc-files.js';
 import { checkCommand, ProgramError } from '../src/base/process/run-program.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { checkRunExploreFlags, runExploreFlags } from '../src/ui/cli/explore/explore-flags.js';
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
 import { chaosFlags, schedulesOf } from '../src/ui/cli/run/chaos-flags.js';
 import { clusterFlags, clusterRequestOf } from '../src/ui/cli/run/cluster-flags.js';
-import { exploreFlags, explorePlanOf } from '../src/ui/cli/run/explore/explore-flags.js';
-import { runExplore } from '../src/ui/cli/run/explore/run-explore.js';
 import { ChaosRuns } from '../src/ui/cli/run/run-chaos.js';
 import { runTrial, type TrialSetup } from '../src/ui/cli/run/trial.js';
 
@@ -20,14 +19,13 @@ The command finds the cluster in its environment: REDIS_URL, or REDIS_HOST, REDI
 
 With --standalone, the command sees one ordinary Redis that survives the loss of a node. With --chaos or --schedule, faults strike while the command runs. If it fails, conclave prints the faults and the command that repeats them, and keeps the schedule and the logs of the nodes.
 
-With --explore, a run without faults records what the command sends. Then the command runs again on empty data for each distinct write, such as SET order:*: once with its reply lost, once with its request lost, and once with a failover just before it. The report says whether each run failed, hung or passed, and whether the write was applied twice, and has the command that repeats a finding. The command gets no input, and its output goes into a file for each run. --explore implies --standalone, unless there are shards or you give --endpoint or --no-endpoint.
+--explore works like "conclave explore", but counts the whole command as one test, and lets no injected error excuse a failure. --explore implies --standalone, unless there are shards or you give --endpoint or --no-endpoint.
 
 Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --explore, exits with code 1 if a run failed or hung, also the one without faults. With --json, the report of --explore and errors of conclave are JSON.`;
   static override examples = [
     '<%= config.bin %> run --standalone -- npm test',
     '<%= config.bin %> run --standalone --port 6379 -- pytest',
-    '<%= config.bin %> run --explore -- npm test',
-    '<%= config.bin %> run --explore --effects "lose-reply,error READONLY" --commands @script --budget 5m -- pytest',
+    '<%= config.bin %> run --explore -- ./check-orders',
     '<%= config.bin %> run --standalone --chaos --runs 20 --shrink -- npm test',
     '<%= config.bin %> run --standalone --chaos --like redis -- npm test',
     '<%= config.bin %> run --schedule outage.txt -- npm test',
@@ -44,7 +42,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
   static override flags = {
     ...clusterFlags,
     ...chaosFlags,
-    ...exploreFlags,
+    ...runExploreFlags,
   };
 
   async run(): Promise<void> {
@@ -52,15 +50,16 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     const { context } = this;
     checkCommand(args.command);
     const stdio = inheritedDescriptors();
-    const exploring = explorePlanOf(flags);
+    checkRunExploreFlags(flags);
+    const isExploring = flags.explore === true;
     const schedules = await schedulesOf(
       flags,
       flags.engine ?? this.clusters.settings.value('engine'),
       context,
     );
     const cluster = await clusterRequestOf(flags, context, {
-      endpoint: schedules !== null || exploring !== null,
-      standalone: exploring !== null,
+      endpoint: schedules !== null || isExploring,
+      standalone: isExploring,
     });
     const setup: TrialSetup = {
       context,
@@ -70,8 +69,10 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       faults: flags.fault ?? [],
       timeoutMs: this.timeoutMs(flags),
     };
-    if (exploring !== null) context.setExitCode(await runExplore(setup, exploring, this.jsonEnabled()));
-    else if (schedules === null) {
+    if (isExploring) {
+      const { exploreWhole } = await import('../src/ui/cli/explore/run-explore.js');
+      context.setExitCode(await exploreWhole(setup, flags, this.jsonEnabled()));
+    } else if (schedules === null) {
       const { exitCode, losses, strikes } = await runTrial(setup);
       for (const text of [...strikes, ...losses]) context.writeMessage(`${text}\n`);
       context.setExitCode(exitCode);

@@ -68,7 +68,7 @@ const LAYERS = {
   ui: {
     terminal: NODE,
     ring: NODE,
-    cli: nodeWith('@oclif/core', 'valibot'),
+    cli: nodeWith('@oclif/core', 'valibot', 'xmlbuilder'),
     repl: NODE,
     dashboard: nodeWith('ink', 'react'),
   },

@@ -1,8 +1,8 @@
 // Twenty tills sell for five seconds, so that random faults meet them. With --short, each makes three sales, which is enough for
 // faults that aim at a command. Exits with code 1 if the totals in the store are wrong.
 //
-//   conclave run --explore -- node examples/retry/shop.js --short
-//   conclave run --explore -- node examples/retry/shop.js --short --fixed
+//   conclave explore -- node examples/retry/shop.js --short
+//   conclave explore -- node examples/retry/shop.js --short --fixed
 //   conclave run --standalone --chaos --runs 20 --shrink -- node examples/retry/shop.js
 //   conclave run --standalone --chaos --runs 20 -- node examples/retry/shop.js --fixed
 import { Redis } from 'ioredis';

@@ -1,9 +1,9 @@
-/** `conclave run --explore`. The test of the manual explores the example on three nodes. */
+/** `conclave run --explore`. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { Exploration } from '../../src/ui/cli/run/explore/exploration.js';
+import type { Exploration } from '../../src/verify/explore/exploration.js';
 import { Conclave, type Outcome } from './conclave.js';
 
 const pathOf = (file: string): string => fileURLToPath(new URL(`../../${file}`, import.meta.url));
@@ -43,16 +43,15 @@ function repeat(line: string): Promise<Outcome> {
 }
 
 test('it finds the bug of the example, and its line repeats that', async () => {
-  const { code, stdout, stderr } = await start('--nodes 1', SHOP).outcome;
+  const { code, stdout, stderr } = await start('--nodes 1 --budget 3', SHOP).outcome;
   expect(code, stderr).toBe(1);
-  expect(stdout).toContain(
-    'INCRBY till:*\n  lose-reply    failed, applied twice\n  lose-request  passed\n  failover      passed\n',
-  );
-  expect(stdout + stderr).not.toContain('cents');
+  expect(stdout).toContain('1. applied twice: INCRBY till:*\n');
+  expect(stdout).toContain('1 finding. 3 faults struck.');
+  expect((stdout + stderr).match(/.*cents/g)).toEqual(['   Result:  15000 cents']);
   expect(stdout.split('\n').filter((line) => line.length > 80 && !line.includes('/'))).toEqual([]);
   const totals = '15000 cents taken, 15250 recorded\n';
-  expect(readFileSync(/Output: (.*)/.exec(stdout)?.[1] ?? '', 'utf8')).toBe(totals);
-  expect(await repeat(/Repeat: (.*)/.exec(stdout)?.[1] ?? '')).toMatchObject({
+  expect(readFileSync(/Output: +(.*)/.exec(stdout)?.[1] ?? '', 'utf8')).toBe(totals);
+  expect(await repeat(/Repeat: +(.*)/.exec(stdout)?.[1] ?? '')).toMatchObject({
     code: 1,
     stdout: totals,
     stderr: expect.stringMatching(/^The fault struck 1 command: .*\n.* 1 applied twice/),
@@ -66,15 +65,15 @@ test('a repeat whose fault misses says so', async () => {
 });
 
 test('it clears the fixed example', async () => {
-  const found = await explore('--nodes 1 --fail-on-applied-twice', [...SHOP, '--fixed']);
-  expect(found).toMatchObject({ code: 0, verdict: 'passed', faultsStruck: 3, untried: [], warnings: [] });
+  const found = await explore('--nodes 1 --fail-on-applied-twice --budget 3', [...SHOP, '--fixed']);
+  expect(found).toMatchObject({ code: 0, verdict: 'passed', faultsStruck: 3, findings: [], warnings: [] });
 });
 
 test('it strikes scripts, transactions, pops and random keys, and tells a retry from a repetition', async () => {
   const script = `id=$(od -An -N8 -tx1 /dev/urandom | tr -d ' ')
     redis set "order:$id:it's" 1; redis set order:$id 1
-    for n in 1 2 3; do redis incr visits; done
-    for n in 1 2 3; do redis incr paid || redis incr paid; done
+    for n in 1 2; do redis incr visits; done
+    for n in 1 2; do redis incr paid || redis incr paid; done
     sha=$(redis script load '-- Count a sale
       return redis.call("incr", KEYS[1])')
     redis evalsha $sha 1 sales || redis eval '-- Count a sale
@@ -85,13 +84,13 @@ test('it strikes scripts, transactions, pops and random keys, and tells a retry 
   expect(rowsOf(found).map((row) => row.replace(/:[0-9a-f]{8}/, ':SHA'))).toEqual([
     "SET order:*:it's, lose-reply: passed, no",
     'SET order:*, lose-reply: passed, no',
-    'INCR visits, lose-reply: passed, no',
-    'INCR paid, lose-reply: passed, yes',
+    ...Array(2).fill('INCR visits, lose-reply: passed, no'),
+    ...Array(2).fill('INCR paid, lose-reply: passed, yes'),
     'script:SHA sales, lose-reply: passed, yes',
     'MULTI SADD queues, LPUSH jobs, lose-reply: passed, no',
     'BRPOP none, lose-reply: passed, no',
   ]);
-  expect([found.code, found.runs[4]?.title]).toEqual([1, 'Count a sale']);
+  expect([found.code, found.runs[6]?.title]).toEqual([1, 'Count a sale']);
 });
 
 test('a pipeline that is sent again applies its earlier writes twice, unless it begins afresh', async () => {
@@ -115,7 +114,7 @@ test('a pipeline that is sent again applies its earlier writes twice, unless it 
 });
 
 test('notes tell of a flaky failure, a lost element and a retry with other arguments', async () => {
-  const script = `redis set a 1 || ! mkdir once || exit 1
+  const script = `redis set a 1 || ! mkdir once || { redis get a; exit 1; }
     redis rpush jobs 1 2; redis lpop jobs; redis hset stock n 1 || redis hset stock n 2`;
   const found = await explore('--nodes 1 --effects lose-reply --commands SET,LPOP,HSET', shell(script));
   expect(found.runs.map(({ note, outcome }) => `${outcome}: ${note}`)).toEqual([
@@ -171,7 +170,7 @@ test('Ctrl-C reports what is known, even if the command ignores it', async () =>
   await vi.waitUntil(() => existsSync(join(conclave.home.folder, 'waiting')), { timeout: 60_000 });
   child.kill('SIGINT');
   const { code, stdout } = await outcome;
-  expect(stdout).toContain('SET a\n  lose-reply  passed\n\nNot tried (interrupted):\n  SET b: lose-reply\n');
+  expect(stdout).toContain('Not tried (interrupted):\n  SET b: lose-reply\n\nNo findings. 1 fault struck.');
   expect([code, conclave.pids()]).toEqual([130, []]);
 });
 

@@ -1,7 +1,7 @@
 /** What can be done to nodes that conclave started. */
 
 import { UserError } from '../../base/errors/user-error.js';
-import type { RecordingDetail } from '../../contracts/recording/recording.js';
+import type { RecordingChoice } from '../../contracts/recording/recording.js';
 import type { ShardMove } from '../../contracts/shards/placement.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { FaultControl } from './faults/fault-control.js';
@@ -144,11 +144,8 @@ export interface Control {
   /** Throws for an unknown node or selector, and if too few nodes start. */
   act(action: NodeAction, selector: string, patience: ActionPatience): Promise<readonly NodeActionResult[]>;
   readonly faults: FaultControl;
-  /**
-   * For a temporary cluster, before each run of a command: the nodes close the connections of applications, forget what those have
-   * set, and record what they send from now on.
-   */
-  record(detail: RecordingDetail, patience: Patience): Promise<Recorder>;
+  /** For a temporary cluster, before a run of a command or a test: the nodes record what applications send from now on. */
+  record(choice: RecordingChoice, patience: Patience): Promise<Recorder>;
   /**
    * Starts new nodes and returns once they are members. After a failure, they are removed again, unless shards are moving to them.
    * For this and the next two, `timeoutMs` counts only while there is no progress, and replicas have moved when they resolve.

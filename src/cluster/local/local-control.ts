@@ -1,7 +1,7 @@
 /** Controls the nodes of a cluster on this machine. */
 
 import { UserError } from '../../base/errors/user-error.js';
-import type { RecordingDetail } from '../../contracts/recording/recording.js';
+import type { RecordingChoice } from '../../contracts/recording/recording.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import { type Backend, resolveOne } from '../api/backend.js';
 import { clusterChanged, resizeCommands } from '../api/clusters.js';
@@ -53,9 +53,9 @@ export class LocalControl implements Control {
     };
   }
 
-  async record(detail: RecordingDetail, { timeoutMs }: Patience): Promise<Recorder> {
+  async record(choice: RecordingChoice, { timeoutMs }: Patience): Promise<Recorder> {
     const { beginRecording } = await import('./faults/local-recorder.js');
-    return beginRecording(this.home, requireClusterRecord(this.home, this.backend.name), detail, timeoutMs);
+    return beginRecording(this.home, requireClusterRecord(this.home, this.backend.name), choice, timeoutMs);
   }
 
   async act(

@@ -1,7 +1,7 @@
 /**
- * What applications send during one run of a command, as nodes note it for `conclave run`. A node records while the folder of its
+ * What applications send during a run of a command or a test, for `run` and `explore`. A node records while the folder of its
  * cluster has an order, which it reads when it reads its faults. Each process writes a file of its own, so a kill loses nothing: a
- * line of counts, which it overwrites, and then a line of JSON for each note. `run` starts its own nodes, so there is no version.
+ * line of counts, which it overwrites, and then a line of JSON for each note. These start their own nodes, so there is no version.
  */
 import type { BinaryString } from '../../base/resp/reply.js';
 import { shapeOf } from './key-shape.js';
@@ -10,13 +10,19 @@ import { shapeOf } from './key-shape.js';
 export const RECORDING_FOLDER = '.recording';
 export const ORDER_FILE = 'order.json';
 
-/** Which requests are noted. All are counted. */
-export type RecordingDetail = 'none' | 'writes' | 'all';
+export interface RecordingChoice {
+  /** Otherwise, requests are only counted. */
+  readonly notesRequests: boolean;
+  /**
+   * True between tests: the connections of applications stay, and those that a failover has left with a replica can write again.
+   * False between runs: a node closes them, and forgets what they have set.
+   */
+  readonly keepsClients: boolean;
+}
 
-export interface RecordingOrder {
-  /** With a new number, a node closes the connections of applications, and forgets what they have set. */
+export interface RecordingOrder extends RecordingChoice {
+  /** A new number begins a new recording. */
   readonly run: number;
-  readonly detail: RecordingDetail;
 }
 
 export interface TrafficCounts {
@@ -30,6 +36,8 @@ export interface NotedCommand {
   readonly name: string;
   /** The first few, and of long ones the start. */
   readonly keys: readonly BinaryString[];
+  /** Likewise, the words after its name. Of a script, those after its keys. */
+  readonly words: readonly BinaryString[];
   /** How many of its kind the request has. */
   readonly count: number;
 }
@@ -42,6 +50,11 @@ export interface SentRequest {
   readonly atMs: number;
   /** Equal for the requests of one connection, and for no others in the cluster. */
   readonly connection: string;
+  /** Equal for the requests of a connection that arrived together. */
+  readonly batch: number;
+  readonly database: number;
+  /** It was sent before the recording began, like a pop that was already blocked. */
+  readonly wasWaiting: boolean;
   /** One, or those of a transaction that differ in more than IDs. Of a transaction that writes, only the writes. */
   readonly commands: readonly NotedCommand[];
   readonly isTransaction: boolean;
@@ -53,6 +66,8 @@ export interface SentRequest {
 interface NotedAnswer {
   readonly atMs: number;
   readonly how: Answered;
+  /** The start of the reply, as `replyText` gives it, before any fault has struck it. */
+  readonly text: BinaryString;
 }
 
 export type Note =

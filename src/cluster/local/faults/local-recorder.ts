@@ -18,7 +18,7 @@ import {
   ORDER_FILE,
   RECORDING_FOLDER,
   type Recording,
-  type RecordingDetail,
+  type RecordingChoice,
   type RecordingOrder,
   recorderOf,
   recordingFileName,
@@ -36,7 +36,7 @@ import { writeWhole } from '../registry/write-whole.js';
 export async function beginRecording(
   home: Home,
   { members, name }: ClusterRecord,
-  detail: RecordingDetail,
+  choice: RecordingChoice,
   timeoutMs: number,
 ): Promise<Recorder> {
   const folder = join(home.clusterFolder(name), RECORDING_FOLDER);
@@ -46,7 +46,7 @@ export async function beginRecording(
   withFileErrors(folder, () => {
     makeFolder(folder);
     for (const old of listFolder(folder)) if (old !== ORDER_FILE) remove(join(folder, old));
-    writeWhole(file, JSON.stringify({ run, detail } satisfies RecordingOrder));
+    writeWhole(file, JSON.stringify({ run, ...choice } satisfies RecordingOrder));
   });
   const nodes = members.map(({ id }) => id);
   const processes = [...processesOf(home, name, nodes).values()].flat();

@@ -89,7 +89,7 @@ export const command: FaultKind<Rules> = {
   },
 };
 
-function ruleOf({ arguments: [match = '', effect = '', value], options }: FaultWords): CommandRule {
+export function ruleOf({ arguments: [match = '', effect = '', value], options }: FaultWords): CommandRule {
   const option = <Value>(name: string, parse: (text: string) => Value): Value | null => {
     const text = options.get(name);
     return text === undefined ? null : parse(text);
@@ -190,7 +190,7 @@ export function parseKeyPattern(text: string): string {
   );
 }
 
-function patternProblem(text: string): string | null {
+export function patternProblem(text: string): string | null {
   if (text === '') return 'is empty';
   if (text.length > PATTERN_LENGTH_MAX) return `is longer than ${PATTERN_LENGTH_MAX} characters`;
   const signs = text.replaceAll(/\\./gs, '_');

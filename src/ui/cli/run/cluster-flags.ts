@@ -37,7 +37,7 @@ export const clusterFlags = {
   endpoint: boolean({
     allowNo: true,
     description:
-      'Give the command one address that survives the loss of a node (default: only with --chaos, --schedule or --explore).',
+      'Give the command one address that survives the loss of a node (default: only with --chaos or --schedule, and for exploring).',
   }),
   ...listenFlags,
   'password-file': fileFlag({

@@ -93,7 +93,10 @@ async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: P
     const begun: ClusterFault[] = [];
     const [backend, steps, recorder] = await context.interruptible(async (signal) => {
       const started = await start(setup.cluster, signal);
-      const recording = plan === undefined ? null : await controlOf(started).record('none', setup);
+      const recording =
+        plan === undefined
+          ? null
+          : await controlOf(started).record({ notesRequests: false, keepsClients: false }, setup);
       for (const words of setup.faults) begun.push(await beginFault(started, words, setup.timeoutMs));
       for (const fault of begun) losses.note(started, fault);
       const planned = (await plan?.(started)) ?? [];

@@ -26,6 +26,7 @@ export function mochaGlobalSetup(this: EventEmitter & { suite: Suite }): void {
   const selection = new Selection();
   const ids = new Map<Test, TestId>();
   let current: Test | undefined;
+  let unhandled: unknown;
 
   const prepare = (suite: Suite): void => {
     suite.bail(false);
@@ -53,13 +54,20 @@ export function mochaGlobalSetup(this: EventEmitter & { suite: Suite }): void {
   });
   this.on('test', (test: Test) => {
     current = test;
+    unhandled = undefined;
     const id = ids.get(test);
     if (id) explorer.setup(id);
   });
   this.on('pending', (test: Test) => test === current && explorer.skip());
-  this.on('fail', (_: Test, error?: Error) =>
-    explorer.fail(error, /^Timeout of \d+ms exceeded/.test(error?.message ?? '')),
-  );
+  // Some versions of Mocha ignore an error in a promise that nobody awaits, and the test then waits for its callback in vain.
+  process.on('unhandledRejection', (reason) => {
+    unhandled ??= reason;
+  });
+  this.on('fail', (_: Test, error?: Error) => {
+    const isTimeout = /^Timeout of \d+ms exceeded/.test(error?.message ?? '');
+    if (isTimeout && unhandled !== undefined) explorer.fail(unhandled, false);
+    else explorer.fail(error, isTimeout);
+  });
   this.on('test end', () => explorer.teardown());
   this.on('end', () => explorer.close());
 }

@@ -1,8 +1,9 @@
-/** Counts and notes what applications send, while `conclave run` asks for it; see `contracts/recording/recording.ts`. */
+/** Counts and notes what applications send, while a tool asks for it; see `contracts/recording/recording.ts`. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BinaryString, Reply } from '../../../../base/resp/reply.js';
+import { replyText } from '../../../../base/resp/reply-text.js';
 import {
   type Answered,
   kindOfCommand,
@@ -26,6 +27,8 @@ const KEYS_MAX = 16;
 const KEY_BYTES_MAX = 256;
 /** The kinds of commands that are noted of one transaction. */
 const COMMANDS_MAX = 16;
+const WORDS_MAX = 8;
+const WORD_BYTES_MAX = 100;
 const SCRIPTS_MAX = 1000;
 const TITLE_BYTES_MAX = 100;
 /** They take something out, and find nothing if it is not there. */
@@ -36,13 +39,16 @@ export class TrafficRecorder implements Recorder {
   private file: RecordingFile | null = null;
   private commands = 0;
   private readonly connections = new Set<Client>();
+  /** They outlast a recording, since a client sends the text of a script only once. */
+  private readonly titles = new Map<string, BinaryString>();
+  /** The scripts whose titles are in the file. */
   private readonly scripts = new Set<string>();
   private isSaving = false;
 
-  /** `forget` undoes what applications have set on this node. */
+  /** `reset` prepares the connections for a further recording. */
   constructor(
     private readonly log: NodeLog,
-    private readonly forget: () => void,
+    private readonly reset: (keepsClients: boolean) => void,
   ) {}
 
   get isActive(): boolean {
@@ -58,7 +64,7 @@ export class TrafficRecorder implements Recorder {
       if (order.run === this.order?.run) return;
       this.file?.close();
       this.file = null;
-      if (this.order !== null) this.forget();
+      if (this.order !== null) this.reset(order.keepsClients);
       this.order = order;
       this.commands = 0;
       this.connections.clear();
@@ -82,39 +88,53 @@ export class TrafficRecorder implements Recorder {
     command: SentCommand,
     queued: readonly SentCommand[],
   ): ((reply: Reply) => void) | null {
-    const { file, order } = this;
-    if (file === null || order === null || order.detail === 'none') return null;
+    const { file } = this;
+    if (file === null || !this.order?.notesRequests) return null;
     const isTransaction = command.specification.name === 'EXEC';
     const all = isTransaction ? queued : [command];
+    for (const one of all) this.learnTitle(one);
     const isWrite = all.some(writes);
-    const chosen = all.filter(isWrite ? writes : (one) => order.detail === 'all' && reads(one));
-    const number = this.attempt(() => {
-      for (const one of all) this.noteScript(file, one);
-      if (chosen.length === 0) return null;
-      const request = {
-        atMs: nowMs(),
-        connection: `${process.pid}:${connection.id}`,
-        commands: notedCommands(chosen),
-        isTransaction,
-        isWrite,
-      };
-      return file.add(request, () => digestOf(connection.database, all));
-    });
-    if (number === null) return null;
-    return (reply) => {
-      const answer = { atMs: nowMs(), how: howAnswered(command, reply) };
-      if (this.file === file) this.attempt(() => file.write({ type: 'answered', number, answer }));
+    const commands = notedCommands(all.filter(isWrite ? writes : reads));
+    if (commands.length === 0) return null;
+    const { database, id, lastRequestMs: batch } = connection;
+    const request = { connection: `${process.pid}:${id}`, batch, database, commands, isTransaction, isWrite };
+    const addTo = (target: RecordingFile): number | null => {
+      for (const { name } of commands) this.noteTitle(target, name);
+      return target.add({ ...request, atMs: nowMs(), wasWaiting: target !== file }, () =>
+        digestOf(database, all),
+      );
     };
+    const sentNumber = this.attempt(() => addTo(file));
+    return (reply) =>
+      this.attempt(() => {
+        const current = this.file;
+        if (current === null || (current !== file && connection.isClosed)) return;
+        const number = current === file ? sentNumber : addTo(current);
+        if (number === null) return;
+        const text = replyText(Array.isArray(reply) ? reply.slice(0, WORDS_MAX) : reply).slice(
+          0,
+          WORD_BYTES_MAX,
+        );
+        current.write({
+          type: 'answered',
+          number,
+          answer: { atMs: nowMs(), how: howAnswered(command, reply), text },
+        });
+      });
   }
 
-  private noteScript(file: RecordingFile, { specification: { name }, words }: SentCommand): void {
+  private learnTitle({ specification: { name }, words }: SentCommand): void {
     const source =
       name === 'SCRIPT|LOAD' ? words[2] : name === 'EVAL' || name === 'EVAL_RO' ? words[1] : undefined;
-    if (source === undefined || this.scripts.size === SCRIPTS_MAX || !file.hasRoom) return;
-    const script = SCRIPT_PREFIX + sha1Of(source);
-    if (this.scripts.has(script)) return;
-    this.scripts.add(script);
-    file.write({ type: 'script', name: script, title: titleOf(source) });
+    if (source !== undefined && this.titles.size < SCRIPTS_MAX)
+      this.titles.set(SCRIPT_PREFIX + sha1Of(source), titleOf(source));
+  }
+
+  private noteTitle(file: RecordingFile, name: string): void {
+    const title = this.titles.get(name);
+    if (title === undefined || this.scripts.has(name) || !file.hasRoom) return;
+    this.scripts.add(name);
+    file.write({ type: 'script', name, title });
   }
 
   /** Once for a whole pipeline, and before its replies leave. */
@@ -158,14 +178,16 @@ function notedCommands(commands: readonly SentCommand[]): readonly NotedCommand[
     const name = runsScript(command)
       ? SCRIPT_PREFIX + shaOf(command).slice(0, 40)
       : command.specification.name;
+    const first = runsScript(command) ? 3 + command.keys.length : name.split('|').length;
     const noted = {
       name,
       keys: command.keys.slice(0, KEYS_MAX).map((key) => key.slice(0, KEY_BYTES_MAX)),
+      words: command.words.slice(first, first + WORDS_MAX).map((word) => word.slice(0, WORD_BYTES_MAX)),
       count: 0,
     };
     const kind = commands.length === 1 ? '' : kindOfCommand(noted);
-    const first = kinds.get(kind) ?? noted;
-    if (kinds.has(kind) || kinds.size < COMMANDS_MAX) kinds.set(kind, { ...first, count: first.count + 1 });
+    const known = kinds.get(kind) ?? noted;
+    if (kinds.has(kind) || kinds.size < COMMANDS_MAX) kinds.set(kind, { ...known, count: known.count + 1 });
   }
   return [...kinds.values()];
 }

@@ -64,7 +64,10 @@ export class ClientServer {
   constructor(options: ClientServerOptions) {
     const subscriptions = new Subscriptions(options.log);
     const notes = new SharedNotes(options);
-    this.recorder = new TrafficRecorder(options.log, () => this.forgetApplications());
+    this.recorder = new TrafficRecorder(options.log, (keepsClients) => {
+      if (keepsClients) for (const session of this.sessions) session.failures.regainMaster();
+      else this.forgetApplications();
+    });
     this.context = {
       ...options,
       statistics: new ServerStatistics(),

@@ -54,6 +54,12 @@ export class RedisFailures implements ShownFailures {
     }
   }
 
+  /** No Redis does this. It keeps the failover of one test from breaking the next. */
+  regainMaster(): void {
+    this.hadFailover = false;
+    this.mustUnblock = false;
+  }
+
   blocked(): void {
     if (this.mustUnblock) setImmediate(() => this.unblock());
   }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { decodeRecording } from '../../../../../src/contracts/recording/recording.js';
 import { RecordingFile } from '../../../../../src/server/node/clients/activity/recording-file.js';
+import { sent } from '../../../../verify/explore/recorded.js';
 
 test('a recording has a limit for each kind of request and for the kinds, says so, and needs no closing', () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-recording-'));
@@ -12,17 +13,7 @@ test('a recording has a limit for each kind of request and for the kinds, says s
     file.close();
     rmSync(folder, { recursive: true });
   });
-  const add = (name: string, key: string): unknown =>
-    file.add(
-      {
-        atMs: 0,
-        connection: '',
-        commands: [{ name, keys: [key], count: 1 }],
-        isTransaction: false,
-        isWrite: true,
-      },
-      () => '',
-    );
+  const add = (name: string, key: string): unknown => file.add(sent(name, key), () => '');
   for (let number = 0; number < 1100; number += 1) add('SET', `order:${number}`);
   for (let number = 0; number < 5100; number += 1) add(`script:${number}`, 'a');
   file.writeCounts({ commands: 6200, connections: 1 });

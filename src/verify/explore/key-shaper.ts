@@ -1,7 +1,7 @@
 /** Finds the IDs in keys that do not look like IDs, such as names of users, by comparing the keys with each other. */
-import type { BinaryString } from '../../../../base/resp/reply.js';
-import { ID, type KeyShape, shapeOf } from '../../../../contracts/recording/key-shape.js';
-import type { SentRequest } from '../../../../contracts/recording/recording.js';
+import type { BinaryString } from '../../base/resp/reply.js';
+import { ID, type KeyShape, shapeOf } from '../../contracts/recording/key-shape.js';
+import type { SentRequest } from '../../contracts/recording/recording.js';
 
 export type Shaper = (key: BinaryString) => KeyShape;
 

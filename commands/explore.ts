@@ -1,0 +1,65 @@
+/** `conclave explore`. */
+
+import { inheritedDescriptors } from '../src/base/process/proc-files.js';
+import { checkCommand, ProgramError } from '../src/base/process/run-program.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { checkExploreFlags, exploreFlags } from '../src/ui/cli/explore/explore-flags.js';
+import { exploreTests } from '../src/ui/cli/explore/run-explore.js';
+import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
+import { clusterFlags, clusterRequestOf } from '../src/ui/cli/run/cluster-flags.js';
+
+export default class Explore extends BaseCommand {
+  static override summary = 'Find the bugs that failures of Redis cause in your tests.';
+  static override description =
+    `Runs everything after "--" on a temporary cluster that answers as one Redis, at $REDIS_URL or at --port. Two runs without faults show what each test writes. Further runs then lose the reply to a write, lose the write itself, or fail over just before it, with one fault in the body of each test.
+
+The report has one entry for each cause: a write that was applied twice, a wrong result, or a test that hung. Each was confirmed by running its test alone, with and without the fault. A test that only fails with the injected error is no finding.
+
+It works test by test with pytest, Vitest, Jest, Mocha, node:test and Minitest, also behind a script, and needs no change to your project. Any other command counts as one test. The command gets no input, and its output goes into a file for each run. Ctrl-C prints the report so far.
+
+Exits with code 1 if there is a finding that is not accepted, or if nothing was tested.`;
+  static override examples = [
+    '<%= config.bin %> explore -- npm test',
+    '<%= config.bin %> explore --port 6379 --budget 5m -- pytest tests/test_orders.py',
+    '<%= config.bin %> explore --effects "silence,error OOM" --commands @script -- npm test',
+    '<%= config.bin %> explore --accept "Gaps between IDs do no harm." -- npm test',
+    '<%= config.bin %> explore --junit explore.xml -- bundle exec rake test',
+  ];
+
+  static override needsProcess = true;
+
+  static override args = { command: commandArgument };
+
+  static override flags = {
+    ...exploreFlags,
+    ...clusterFlags,
+    nodes: {
+      ...clusterFlags.nodes,
+      description: 'Number of nodes (default: 1, since these faults need no more).',
+    },
+  };
+
+  async run(): Promise<void> {
+    const { args, flags } = await this.parse(Explore);
+    const { context } = this;
+    const { command } = args;
+    checkCommand(command);
+    checkExploreFlags(flags);
+    const stdio = inheritedDescriptors();
+    const cluster = await clusterRequestOf(flags, context, { nodes: 1, endpoint: true, standalone: true });
+    const setup = {
+      context,
+      command,
+      stdio,
+      cluster,
+      faults: flags.fault ?? [],
+      timeoutMs: this.timeoutMs(flags),
+    };
+    context.setExitCode(await exploreTests(setup, flags, this.jsonEnabled()));
+  }
+
+  override async catch(error: Error): Promise<void> {
+    await super.catch(error);
+    if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
+  }
+}

@@ -1,0 +1,256 @@
+/** The progress and the report of an exploration, for people. Only tests, paths and command lines may be wider than 80 columns. */
+import { formatCount, formatNumber, listed } from '../../../base/text/count.js';
+import { durationText, formatUptime } from '../../../base/text/duration.js';
+import type { Paint } from '../../../base/text/paint.js';
+import { visible } from '../../../base/text/printable.js';
+import { fittingStart, textWidth, wrapText, wrapWords } from '../../../base/text/text-width.js';
+import {
+  type Attempt,
+  type Exploration,
+  type Finding,
+  hasFailed,
+  type NamedTest,
+  testText,
+  type Untried,
+} from '../../../verify/explore/exploration.js';
+import type { ExploreEvent } from '../../../verify/explore/explorer.js';
+import { groupBy } from '../../../verify/explore/requests.js';
+import { lastLinesOf } from '../../../verify/explore/suite-run.js';
+
+const COLUMNS = 80;
+const LABEL_COLUMNS = 12;
+const FIELD_COLUMNS = COLUMNS - LABEL_COLUMNS;
+const REPLY_COLUMNS = 24;
+const MESSAGE_LINES_MAX = 5;
+const LISTED_MAX = 30;
+const REASONS: Readonly<Record<Untried['reason'], string>> = {
+  budget: 'the budget was spent',
+  interrupted: 'interrupted',
+  'not chosen': 'not among --commands',
+  error: 'after the error',
+};
+
+type Lines = readonly string[];
+
+export function eventText(event: ExploreEvent): string {
+  switch (event.type) {
+    case 'baseline':
+      return `Run ${event.run} of 2 without faults: ${formatCount(event.tests, 'test')} so far`;
+    case 'planned': {
+      const { firstRun, runners, tests, writes } = event.exploration;
+      const subject =
+        runners.length === 0 ? 'The command' : `${formatCount(tests, 'test')} of ${oneLine(listed(runners))}`;
+      const found = `${formatCount(writes, 'distinct write')}. Trying up to ${formatCount(event.faults, 'fault')}`;
+      return wrapped(`${subject} passed in ${durationText(firstRun?.durationMs ?? 0)}, with ${found}.`).join(
+        '\n',
+      );
+    }
+    case 'progress':
+      return `${formatNumber(event.done)} of ${formatCount(event.all, 'fault')}, ${formatCount(event.findings, 'finding')}, about ${formatUptime(event.leftMs)} left`;
+    case 'found': {
+      const { harm, request, test } = event.finding;
+      return cut(`Found: ${harm}: ${request}`, COLUMNS) + (test === null ? '' : `\n  in ${nameOf(test)}`);
+    }
+  }
+}
+
+export function formatExploration(exploration: Exploration, paint: Paint, listsErrors: boolean): string {
+  const { findings, runs, setAside, unconfirmed, untried, unusedAccepted, verdict, warnings } = exploration;
+  const sections = [
+    ...findings.map((finding, at) => [
+      ...wrapped(`${at + 1}. ${finding.harm}: ${finding.request}`).map((line) => paint('red', line)),
+      ...findingLines(finding),
+    ]),
+    list('Seen once, but not confirmed', unconfirmed.map(attemptLines)),
+    list(
+      'Failed although no fault struck',
+      runs.filter((run) => hasFailed(run) && !run.struck).map(attemptLines),
+    ),
+    list(
+      'Only passed on the injected error',
+      runs.filter((run) => listsErrors && run.passedOnError).map(attemptLines),
+      runs.length,
+    ),
+    list(
+      'Set aside',
+      setAside.map(({ message, reason, test }) => [
+        nameOf(test),
+        cut(`  ${[reason, ...messageLines(message).slice(0, 1)].join(': ')}`, COLUMNS - 2),
+      ]),
+    ),
+    list(
+      'Accepted, but not seen in this exploration',
+      unusedAccepted.map(({ commands, harm, keys }) => [
+        oneLine(`${harm}: ${commands} on ${keys.join(' ')}`),
+      ]),
+    ),
+    ...untriedLines(untried),
+    warnings
+      .flatMap((warning) => wrapWords(`Warning: ${visible(warning)}`, COLUMNS))
+      .map((line) => paint('yellow', line)),
+    verdict === 'fails without faults' ? brokenLines(exploration) : summaryLines(exploration, listsErrors),
+  ];
+  return sections.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join('\n')}\n`)).join('\n');
+}
+
+export function findingLines(finding: Finding): Lines {
+  const { effect, keys, message, note, otherTests, output, remedy, repeat, test, title } = finding;
+  const prose = (text: string | null): Lines => (text === null ? [] : wrapped(text, FIELD_COLUMNS));
+  const others = otherTests.length === 0 ? [] : [`and ${formatCount(otherTests.length, 'other test')}`];
+  const told = messageLines(message);
+  const shown =
+    test === null ? told.slice(-MESSAGE_LINES_MAX) : told.flatMap(prose).slice(0, MESSAGE_LINES_MAX);
+  const fields: Readonly<Record<string, Lines>> = {
+    Script: title === null ? [] : [cut(title, FIELD_COLUMNS)],
+    Test: test === null ? [] : [nameOf(test), ...others],
+    Keys: keys.length > 1 ? [cut(oneLine(keys.join(' ')), FIELD_COLUMNS)] : [],
+    Fault: [`${effect}, at the request with the mark`],
+    Sent: traceLines(finding),
+    Data: dataSentences(finding).flatMap(prose),
+    Result:
+      message === null
+        ? ['The test still passed.']
+        : told.length === 0
+          ? ['It failed without a message.']
+          : shown.flatMap(prose),
+    Note: prose(note),
+    Remedy: prose(remedy),
+    Output: [visible(output)],
+    Repeat: [visible(repeat)],
+  };
+  return Object.entries(fields).flatMap(([label, lines]) =>
+    lines.map((line, row) => (row === 0 ? `   ${label}:` : '').padEnd(LABEL_COLUMNS) + line),
+  );
+}
+
+function traceLines({ effect, trace }: Finding): Lines {
+  return trace.flatMap(({ connection, isStruck, reply, request }, at) => {
+    const isLost = isStruck && /repl|silence/.test(effect);
+    const answer = ` -> ${cut(oneLine(reply ?? 'no reply'), REPLY_COLUMNS)}${isLost ? ' (lost)' : ''}`;
+    const line = `${cut(`${isStruck ? '>' : ' '} ${request}`, FIELD_COLUMNS - textWidth(answer))}${answer}`;
+    return at > 0 && trace[at - 1]?.connection !== connection
+      ? [`  on connection ${connection}:`, line]
+      : line;
+  });
+}
+
+function dataSentences({ changes }: Finding): Lines {
+  if (changes?.length === 0) return ['Its keys end with the same sizes and counters as without the fault.'];
+  return (changes ?? []).map(
+    ({ key, withFault, withoutFault }) => `${key}: ${withFault} (without the fault: ${withoutFault})`,
+  );
+}
+
+function attemptLines({ effect, message, note, repeat, request, test }: Attempt): Lines {
+  const told = messageLines(message).at(test === null ? -1 : 0);
+  return [
+    cut(`${effect}: ${request}`, COLUMNS - 2),
+    ...(told === undefined ? [] : [cut(`  ${told}`, COLUMNS - 2)]),
+    ...(note === null ? [] : wrapped(note, COLUMNS - 4).map((line) => `  ${line}`)),
+    `  ${visible(repeat)}`,
+  ];
+}
+
+function list(heading: string, items: readonly Lines[], countMax = LISTED_MAX): Lines {
+  if (items.length === 0) return [];
+  const more =
+    items.length > countMax ? [`and ${formatNumber(items.length - countMax)} more, which --json lists`] : [];
+  return [`${heading}:`, ...[...items.slice(0, countMax).flat(), ...more].map((line) => `  ${line}`)];
+}
+
+function untriedLines(untried: readonly Untried[]): readonly Lines[] {
+  return [...groupBy(untried, ({ reason }) => REASONS[reason])].map(([reason, all]) =>
+    list(
+      `Not tried (${reason})`,
+      [...groupBy(all, ({ request }) => request)].map(([request, alike]) => {
+        const tests = new Set(alike.flatMap(({ test }) => test ?? [])).size;
+        const effects = [...new Set(alike.map(({ effect }) => effect))].join(', ');
+        return wrapped(
+          `${request}: ${effects}${tests === 0 ? '' : ` (${formatCount(tests, 'test')})`}`,
+          COLUMNS - 2,
+        );
+      }),
+    ),
+  );
+}
+
+function brokenLines({ controlRun, firstRun }: Exploration): Lines {
+  const run = firstRun?.exitCode === 0 ? controlRun : firstRun;
+  if (run === null) return [];
+  const { commands, durationMs, exitCode, output } = run;
+  const end =
+    exitCode === null
+      ? `hung, and was ended after ${durationText(durationMs)}`
+      : `exited with code ${exitCode}`;
+  const port = commands === 0 ? ' If it ignores $REDIS_URL and expects a fixed port, add --port 6379.' : '';
+  const text =
+    run === firstRun
+      ? `The command fails without faults: it ${end}, after ${formatCount(commands, 'command')} to the cluster. Nothing was explored.${port}`
+      : `The command fails without faults when it runs again: it ${end}. Nothing was explored. Does it keep something outside the cluster?`;
+  return [
+    ...wrapped(text),
+    ...lastLinesOf(output).map((line) => cut(`  | ${oneLine(line)}`, COLUMNS)),
+    `Output: ${visible(output)}`,
+  ];
+}
+
+function summaryLines(exploration: Exploration, listsErrors: boolean): Lines {
+  const {
+    accepted,
+    controlRun,
+    faultsSkipped,
+    faultsStruck,
+    findings,
+    folder,
+    runners,
+    runs,
+    tests,
+    testsStruck,
+    untried,
+    verdict,
+  } = exploration;
+  if (verdict === 'interrupted' && controlRun === null) return ['Interrupted during a run without faults.'];
+  const rows = [
+    [
+      runs.filter(({ passedOnError }) => passedOnError).length,
+      `made a test pass on the injected error, which is no finding${listsErrors ? '' : ' (--errors)'}`,
+    ],
+    [
+      runs.filter(({ outcome }) => outcome === 'never struck').length,
+      'missed, because the test sent other requests than before',
+    ],
+    [faultsSkipped, 'skipped, because the same write had already had them (--exhaustive)'],
+    [untried.length, 'not tried'],
+  ] as const;
+  const where =
+    runners.length === 0 ? '' : ` in ${formatNumber(testsStruck)} of ${formatCount(tests, 'test')}`;
+  const found = findings.length === 0 ? 'No findings' : formatCount(findings.length, 'finding');
+  return [
+    `${found}${accepted.length === 0 ? '' : `, besides ${accepted.length} accepted`}. ${formatCount(faultsStruck, 'fault')} struck${where}.`,
+    ...rows.flatMap(([count, text]) => (count === 0 ? [] : `  ${formatNumber(count)} ${text}`)),
+    ...(runners.length === 0 && tests > 0
+      ? ['No adapter reported tests, so the whole command counted as one test.']
+      : []),
+    `The output of each run is in ${visible(folder)}`,
+  ];
+}
+
+function messageLines(message: string | null): Lines {
+  return (message ?? '').split('\n').flatMap((line) => oneLine(line).trim() || []);
+}
+
+function nameOf(test: NamedTest): string {
+  return oneLine(testText(test));
+}
+
+function oneLine(text: string): string {
+  return visible(text.replaceAll(/[\t\n\r]/g, ' '));
+}
+
+function wrapped(text: string, width = COLUMNS): Lines {
+  return wrapWords(text, width).flatMap((line) => wrapText(line, width));
+}
+
+function cut(text: string, columns: number): string {
+  return textWidth(text) <= columns ? text : `${fittingStart(text, columns - 3)}...`;
+}

@@ -1,0 +1,156 @@
+/** Carries out `explore` and `run --explore`: progress goes to standard error, the report to standard output, and that of the command into files. */
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { systemErrorCode, usageError, withFileErrors } from '../../../base/errors/user-error.js';
+import { checkWritable, writeUserFile } from '../../../base/input/user-file.js';
+import { Supervisor } from '../../../base/process/supervisor.js';
+import { Progress } from '../../../base/system/progress.js';
+import { formatCount } from '../../../base/text/count.js';
+import { formatDuration } from '../../../base/text/duration.js';
+import { formatJson, visible } from '../../../base/text/printable.js';
+import { shellWord } from '../../../base/text/shell-word.js';
+import { NOTHING_ACCEPTED, readAccepted, writeAccepted } from '../../../verify/explore/accepted-file.js';
+import {
+  type Exploration,
+  hasFailed,
+  type NamedTest,
+  testText,
+} from '../../../verify/explore/exploration.js';
+import { type ExploreEvent, type ExploreRequest, Explorer } from '../../../verify/explore/explorer.js';
+import { ReusedCluster } from '../../../verify/explore/reused-cluster.js';
+import { SuiteRun } from '../../../verify/explore/suite-run.js';
+import { clusterWords, makeDatedFolder, repeatingCommand, type TrialSetup } from '../run/trial.js';
+import { eventText, formatExploration } from './exploration-text.js';
+import { ACCEPTED_FILE, choicesOf, type ExploreFlags, type RunExploreFlags } from './explore-flags.js';
+import { junitOf } from './junit.js';
+
+/** Without a terminal. */
+const PROGRESS_LINE_MS = 10_000;
+
+interface Options extends Omit<ExploreRequest, 'folder' | 'notify' | 'run' | 'signal'> {
+  readonly usesAdapters: boolean;
+  readonly output: string | undefined;
+}
+
+/** `conclave explore`. Resolves with the exit code. */
+export async function exploreTests(setup: TrialSetup, flags: ExploreFlags, asJson: boolean): Promise<number> {
+  const { context } = setup;
+  const { accept: reason, accepted: file = ACCEPTED_FILE, junit } = flags;
+  const mayBeMissing = flags.accepted === undefined || reason !== undefined;
+  const readFile = (): typeof NOTHING_ACCEPTED =>
+    mayBeMissing && !existsSync(file) ? NOTHING_ACCEPTED : readAccepted(file);
+  const { causes } = readFile();
+  if (reason !== undefined) checkWritable(file);
+  if (junit !== undefined) checkWritable(junit);
+  if (junit !== undefined && resolve(junit) === resolve(file))
+    throw usageError('USAGE', '--junit would overwrite the accepted findings.', 'Choose another file.');
+  const found = await explore(setup, {
+    ...choicesOf(flags),
+    tests: flags.test ?? null,
+    only: flags.repeat ?? null,
+    isExhaustive: flags.exhaustive === true,
+    accepted: causes,
+    usesAdapters: !flags['no-adapters'],
+    output: flags.output,
+    repeatLine: (test, fault) => repeatLine(setup, flags, test, fault),
+  });
+  print(setup, found, asJson, flags.errors === true);
+  if (junit !== undefined) writeUserFile(junit, junitOf(found));
+  if (context.interruption) return context.interruption.exitCode;
+  if (reason === undefined || found.verdict !== 'failed') return found.verdict === 'passed' ? 0 : 1;
+  const added = found.findings.map(({ commands, harm, keys }) => ({ harm, commands, keys, reason }));
+  // Its authors may have edited the file during the exploration.
+  writeAccepted(file, readFile(), added);
+  context.writeMessage(`Accepted ${formatCount(added.length, 'finding')} in ${visible(file)}.\n`);
+  return 0;
+}
+
+/** `conclave run --explore`, whose verdict follows from the exit codes of the command. Resolves with the exit code. */
+export async function exploreWhole(
+  setup: TrialSetup,
+  flags: RunExploreFlags,
+  asJson: boolean,
+): Promise<number> {
+  const found = await explore(setup, {
+    ...choicesOf(flags),
+    tests: null,
+    only: null,
+    isExhaustive: true,
+    accepted: [],
+    usesAdapters: false,
+    output: flags.output,
+    repeatLine: (_, fault) => repeatingCommand(setup, `--fault ${shellWord(fault)}`),
+  });
+  const isTwice =
+    flags['fail-on-applied-twice'] && found.runs.some(({ appliedTwice }) => appliedTwice === 'yes');
+  const isCut = found.untried.some(({ reason }) => reason === 'interrupted' || reason === 'error');
+  const otherwise = isCut ? 'interrupted' : found.verdict === 'failed' ? 'passed' : found.verdict;
+  const verdict = isTwice || found.runs.some(hasFailed) ? 'failed' : otherwise;
+  print(setup, { ...found, verdict }, asJson, true);
+  return setup.context.interruption?.exitCode || (verdict === 'passed' || verdict === 'empty' ? 0 : 1);
+}
+
+function explore(setup: TrialSetup, options: Options): Promise<Exploration> {
+  const { context } = setup;
+  const folder = makeOutputFolder(options.output ?? null, context.clusters.files.folder);
+  const supervisor = new Supervisor();
+  const progress = new Progress(context.progressStream, PROGRESS_LINE_MS);
+  const notify = (event: ExploreEvent): void => {
+    if (event.type === 'baseline' || event.type === 'progress') progress.update(eventText(event));
+    else {
+      progress.clear();
+      context.writeMessage(`${eventText(event)}\n`);
+    }
+  };
+  return context.interruptible(async (signal) => {
+    const cluster = new ReusedCluster(context.clusters, setup, signal);
+    const program = { ...setup, usesAdapters: options.usesAdapters, supervisor, signal };
+    let runs = 0;
+    const run: ExploreRequest['run'] = async (order) =>
+      new SuiteRun(program, await cluster.forRun(), order, join(folder, `${runs++}.log`)).run();
+    try {
+      context.writeMessage('Running the command twice without faults.\n');
+      return await new Explorer({ ...options, folder, notify, run, signal }).explore();
+    } finally {
+      progress.clear();
+      supervisor.dismiss();
+      await cluster.close();
+    }
+  });
+}
+
+function print({ context }: TrialSetup, found: Exploration, asJson: boolean, listsErrors: boolean): void {
+  if (asJson) {
+    for (const warning of found.warnings) context.writeMessage(`Warning: ${visible(warning)}\n`);
+    context.writeJson(found);
+  } else {
+    context.writeMessage('\n');
+    context.write(formatExploration(found, context.paint, listsErrors));
+  }
+}
+
+function repeatLine(setup: TrialSetup, flags: ExploreFlags, test: NamedTest | null, fault: string): string {
+  const name = test === null ? '' : testText(test);
+  const isPlain = visible(name) === name && !/^["-]|[\n\t]/.test(name);
+  return [
+    'conclave explore',
+    ...clusterWords(setup).filter((words) => words !== '--nodes 1 --engine raft' && words !== '--standalone'),
+    ...(flags['no-adapters'] ? ['--no-adapters'] : []),
+    ...(flags['time-limit'] === undefined ? [] : ['--time-limit', formatDuration(flags['time-limit'])]),
+    ...(test === null ? [] : ['--test', shellWord(isPlain ? name : formatJson(name))]),
+    ...['--repeat', fault, '--', ...setup.command].map(shellWord),
+  ].join(' ');
+}
+
+/** `chosen`: the value of --output. */
+function makeOutputFolder(chosen: string | null, home: string): string {
+  const parent = resolve(chosen ?? join(home, 'explorations'));
+  if (chosen === null) return withFileErrors(parent, () => makeDatedFolder(parent));
+  try {
+    return makeDatedFolder(parent);
+  } catch (error) {
+    const code = systemErrorCode(error);
+    if (code === null) throw error;
+    throw usageError('USAGE', `Cannot make a folder in ${parent} (${code}).`, 'Choose another --output.');
+  }
+}

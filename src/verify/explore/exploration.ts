@@ -1,0 +1,175 @@
+/** What an exploration is asked to do, and what it has found, as `--json` prints it. */
+import type { CommandMatch } from '../../contracts/faults/command-rule.js';
+
+export interface Effect {
+  /** As in a fault, such as `error READONLY`. */
+  readonly words: readonly string[];
+  /** The fault counts a command when it is answered, unless with a refusal. */
+  readonly strikesReply: boolean;
+  readonly needsWrite: boolean;
+  readonly delayMs: number;
+}
+
+export type Budget = { readonly faults: number } | { readonly ms: number };
+
+export interface ExploreChoices {
+  readonly effects: readonly Effect[];
+  /** Null: every write, and with `reads` every read. */
+  readonly commands: readonly CommandMatch[] | null;
+  readonly reads: boolean;
+  readonly budget: Budget | null;
+  /** For each test. Null: it follows from the runs without faults. */
+  readonly timeLimitMs: number | null;
+}
+
+/** A test may take so many times as long as without faults, and this much longer, since clients wait before they reconnect. */
+export const TIME_LIMIT = { factor: 3, extraMs: 10_000 };
+
+/** Worst first. */
+export const HARMS = ['applied twice', 'wrong result', 'hung'] as const;
+export type Harm = (typeof HARMS)[number];
+
+/** `unclear`: it was sent again and changed data again, but runs without faults repeat it too, and not equally often. */
+export type AppliedTwice = 'yes' | 'no' | 'unclear';
+
+export interface NamedTest {
+  /** Relative to the working directory. */
+  readonly file: string;
+  readonly name: string;
+}
+
+export interface Subject {
+  /** Null if the whole command counts as one test. */
+  readonly test: NamedTest | null;
+  /** The command with the shape of its keys, such as `SET order:*`. */
+  readonly request: string;
+  /** The first comment or line of a script; null for other commands. */
+  readonly title: string | null;
+  readonly isWrite: boolean;
+  readonly effect: string;
+}
+
+export interface RunSummary {
+  /** Null if conclave has ended the command. */
+  readonly exitCode: number | null;
+  readonly durationMs: number;
+  /** How many the bodies of the tests sent. */
+  readonly commands: number;
+  /** The file with the output of the command. */
+  readonly output: string;
+}
+
+/** One fault in one test. The duration and the commands are those of the test. */
+export interface Attempt extends Subject, RunSummary {
+  readonly outcome: 'failed' | 'hung' | 'passed' | 'never struck';
+  /** Whether the fault struck any request. If it struck another one than intended, `note` says so. */
+  readonly struck: boolean;
+  readonly appliedTwice: AppliedTwice;
+  /** The test failed only because the injected error reached it. */
+  readonly passedOnError: boolean;
+  /** Why the test failed; null if it passed. */
+  readonly message: string | null;
+  readonly note: string | null;
+  /** As typed after `conclave fault`. */
+  readonly fault: string;
+  /** The command line that repeats it, with that test alone. */
+  readonly repeat: string;
+}
+
+/** What findings of one cause have in common, and the keys that it was seen with. */
+export interface Cause {
+  readonly harm: Harm;
+  /** Such as `SET NX` or `MULTI HSET RPUSH`. */
+  readonly commands: string;
+  /** Patterns, as in KEYS. */
+  readonly keys: readonly string[];
+}
+
+export interface TracedRequest {
+  /** Connections are numbered from 1, in the order in which the trace shows them. */
+  readonly connection: number;
+  readonly request: string;
+  /** What the server answered, even if the client never got that. Null: nothing. */
+  readonly reply: string | null;
+  readonly isStruck: boolean;
+}
+
+export interface DataChange {
+  /** The shape of a key, followed by a field or member if only that differs. */
+  readonly key: string;
+  readonly withFault: string;
+  readonly withoutFault: string;
+}
+
+/** From the run of one test alone. */
+export interface Evidence extends Subject, Pick<Attempt, 'fault' | 'message' | 'note' | 'output' | 'repeat'> {
+  readonly trace: readonly TracedRequest[];
+  /** At the end of the test's body; null if the data could not be read. */
+  readonly changes: readonly DataChange[] | null;
+  readonly remedy: string;
+}
+
+export interface Finding extends Cause, Evidence {
+  /** The other tests that showed this cause. They were not run alone. */
+  readonly otherTests: readonly NamedTest[];
+}
+
+export interface AcceptedCause extends Cause {
+  readonly reason: string;
+}
+
+export interface SetAsideTest {
+  readonly test: NamedTest;
+  readonly reason: 'fails without faults' | 'varies without faults' | 'fails alone' | 'does not run alone';
+  readonly message: string | null;
+}
+
+export interface Untried extends Subject {
+  readonly reason: 'budget' | 'interrupted' | 'not chosen' | 'error';
+}
+
+export interface Exploration {
+  /** `empty`: no fault struck, so the runs show nothing. */
+  readonly verdict: 'passed' | 'failed' | 'fails without faults' | 'empty' | 'interrupted';
+  /** One for each cause that is not accepted, worst first. */
+  readonly findings: readonly Finding[];
+  /** What looked like a finding once, but did not come back when the test ran alone, or was interrupted before that. */
+  readonly unconfirmed: readonly Attempt[];
+  /** The entries of the file of accepted findings that were seen, and the others. */
+  readonly accepted: readonly AcceptedCause[];
+  readonly unusedAccepted: readonly AcceptedCause[];
+  /** Those whose adapters reported tests. Without one, the whole command counts as one test. */
+  readonly runners: readonly string[];
+  /** How many passed without faults, and in how many of them a fault struck. */
+  readonly tests: number;
+  readonly testsStruck: number;
+  readonly setAside: readonly SetAsideTest[];
+  /** The run without faults; null if it was interrupted. */
+  readonly firstRun: RunSummary | null;
+  /** A second one without faults, which shows what varies. */
+  readonly controlRun: RunSummary | null;
+  readonly writes: number;
+  /** Null if no reads were chosen. */
+  readonly reads: number | null;
+  readonly faultsStruck: number;
+  /** How many were left out because their result was already known from others. */
+  readonly faultsSkipped: number;
+  readonly runs: readonly Attempt[];
+  readonly untried: readonly Untried[];
+  readonly warnings: readonly string[];
+  /** That of the slowest test. */
+  readonly timeLimitMs: number | null;
+  /** The median of what a run with faults took beyond the time of the command; null without such runs. */
+  readonly overheadMs: number | null;
+  /** It has the output of each run. */
+  readonly folder: string;
+}
+
+export function hasFailed({ outcome }: Attempt): boolean {
+  return outcome === 'failed' || outcome === 'hung';
+}
+
+/** As `--test` takes it. */
+export function testText({ file, name }: NamedTest): string {
+  return `${file}::${name}`;
+}

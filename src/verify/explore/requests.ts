@@ -1,0 +1,110 @@
+/** What the explorer knows of a recorded request: how it behaves when it is repeated, and what to call it. */
+import type { BinaryString } from '../../base/resp/reply.js';
+import { toPrintable } from '../../base/text/printable.js';
+import {
+  type NotedCommand,
+  type RecordedRequest,
+  SCRIPT_PREFIX,
+  type SentRequest,
+} from '../../contracts/recording/recording.js';
+import type { Shaper } from './key-shaper.js';
+
+type Request = Pick<SentRequest, 'commands' | 'isTransaction'>;
+
+const SHA_DIGITS = 8;
+
+/** Whether it changes data whenever it is carried out. */
+export function adds(command: NotedCommand): boolean {
+  const isIncrement = /^[HZ]?(?:INCR|DECR)/.test(command.name) || hasOption(command, 'INCR');
+  return isIncrement || pushes(command) || command.name === 'APPEND';
+}
+
+export function pushes({ name }: NotedCommand): boolean {
+  return /^(?:[LR]PUSH|XADD)$/.test(name);
+}
+
+/** Whether it removes what it answers with, and keeps it nowhere else. */
+export function takes({ name }: NotedCommand): boolean {
+  return /^(?:B?[LR]POP|B?[LZ]MPOP|B?ZPOPM..|SPOP|GETDEL)$/.test(name);
+}
+
+/** Whether it hands an element to a worker, and keeps a copy. */
+export function reserves({ name }: NotedCommand): boolean {
+  return /^(?:B?LMOVE|B?RPOPLPUSH|XREADGROUP)$/.test(name);
+}
+
+/** Whether only the first of several clients succeeds with it. */
+export function claims(command: NotedCommand): boolean {
+  return command.name.endsWith('NX') || hasOption(command, 'NX');
+}
+
+/** Whether a repeat leaves the data as the first sending left it. Its reply may still differ. */
+export function isIdempotent(command: NotedCommand): boolean {
+  const names =
+    /^(?:(?:GET|P|H|M|HM|L)?SET|[SZ]ADD|PFADD|GEOADD|[SZ]REM$|[HX]?DEL|UNLINK|FLUSH|P?EXPIRE|PERSIST|XACK)/;
+  return names.test(command.name) && !adds(command);
+}
+
+export function isUnsafe({ commands, isWrite }: RecordedRequest): boolean {
+  return isWrite && commands.some((command) => !isIdempotent(command) || claims(command));
+}
+
+function hasOption({ name, words }: NotedCommand, option: 'INCR' | 'NX'): boolean {
+  const options = name === 'SET' ? words.slice(2) : name === 'ZADD' ? words.slice(1, -2) : [];
+  return options.some((word) => word.toUpperCase() === option);
+}
+
+export function wasCarriedOut({ answer }: RecordedRequest): boolean {
+  return answer !== null && answer.how !== 'refused';
+}
+
+export function isSameBatch(one: RecordedRequest, other: RecordedRequest): boolean {
+  return one.connection === other.connection && one.batch === other.batch;
+}
+
+export function shortName(name: string): string {
+  return name.startsWith(SCRIPT_PREFIX) ? name.slice(0, SCRIPT_PREFIX.length + SHA_DIGITS) : name;
+}
+
+/** Without keys, such as `SET NX` or `MULTI HSET RPUSH`. The same code often sets a time to live only sometimes, so that is left out. */
+export function commandsOf({ commands, isTransaction }: Request): string {
+  const main = commands.filter(({ name }) => !/^(?:P?EXPIRE|PERSIST)/.test(name));
+  const names = (main.length > 0 ? main : commands).map(
+    (one) => toPrintable(shortName(one.name)) + (hasOption(one, 'NX') ? ' NX' : ''),
+  );
+  return [...(isTransaction ? ['MULTI'] : []), ...new Set(names.sort())].join(' ');
+}
+
+/** Any code may send a single INCR. But a script, or a transaction of several commands, tells which code has sent it. */
+export function isCompound({ commands }: Request): boolean {
+  return commands.length > 1 || commands.some(({ name }) => name.startsWith(SCRIPT_PREFIX));
+}
+
+export function mainKeyOf({ commands }: Request): BinaryString {
+  return (commands.find((command) => !isIdempotent(command)) ?? commands[0])?.keys[0] ?? '';
+}
+
+/** Such as `SET order:*` or `MULTI SADD queues, LPUSH queue:default`. It has no character that a terminal would act on. */
+export function describeRequest({ commands, isTransaction }: Request, shaper: Shaper): string {
+  const texts = commands.map(({ keys, name }) => {
+    const shapes = [...new Set(keys.map((key) => toPrintable(shaper(key).join('*'))))];
+    const shown = shapes.length > 2 ? [shapes[0], `(+${shapes.length - 1} keys)`] : shapes;
+    return [toPrintable(shortName(name)), ...shown].join(' ');
+  });
+  return `${isTransaction ? 'MULTI ' : ''}${[...new Set(texts)].join(', ')}`;
+}
+
+/** `Map.groupBy`, which Node 20 lacks. */
+export function groupBy<Value>(
+  values: Iterable<Value>,
+  nameOf: (value: Value) => string,
+): Map<string, [Value, ...Value[]]> {
+  const groups = new Map<string, [Value, ...Value[]]>();
+  for (const value of values) {
+    const name = nameOf(value);
+    const group = groups.get(name);
+    if (group === undefined) groups.set(name, [value]);
+    else group.push(value);
+  }
+  return groups;
+}

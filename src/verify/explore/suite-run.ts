@@ -1,0 +1,243 @@
+/**
+ * One run of the user's command. It follows the tests as their adapter reports them, and has each one's fault in force during its body.
+ * If no adapter reports a test, the whole command is the body of the only one.
+ */
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
+import { withFileErrors } from '../../base/errors/user-error.js';
+import type { ProgramOrder } from '../../base/process/program-thread.js';
+import { runProgram } from '../../base/process/run-program.js';
+import { GRACE_MS, type Supervisor } from '../../base/process/supervisor.js';
+import { durationText, WAIT_MS_MAX } from '../../base/text/duration.js';
+import { type AdapterListener, serveAdapters } from './adapter-server.js';
+import { adapterEnvironment } from './adapters/environment.js';
+import type { AdapterMessage, TestId } from './adapters/protocol.js';
+import { type RunSummary, testText } from './exploration.js';
+import type { EmptyCluster, EndBody, Observation } from './reused-cluster.js';
+
+const TAIL_BYTES = 4096;
+const TAIL_LINES = 10;
+const NO_BODY: Observation = {
+  recording: { commands: 0, requests: [], titles: new Map(), isPartial: false },
+  hasStruck: false,
+  hasChangedTwice: false,
+  data: null,
+};
+
+export interface Program extends Omit<ProgramOrder, 'environment'> {
+  readonly usesAdapters: boolean;
+  readonly supervisor: Supervisor;
+  readonly signal: AbortSignal;
+}
+
+interface TestOrder {
+  readonly fault: readonly string[] | null;
+  readonly timeLimitMs: number | null;
+}
+
+export interface RunOrder {
+  /** Null: all that the command runs. */
+  readonly tests: readonly TestId[] | null;
+  /** By `keyOf`. */
+  orderFor(key: string): TestOrder;
+  /** How long the command may take between two tests, and after the last of `tests`. */
+  readonly idleLimitsMs: { readonly between: number; readonly after: number } | null;
+  readonly readsData: boolean;
+  /** Returns whether the run is to continue. */
+  ended(test: TestRun): boolean;
+}
+
+export interface TestRun extends Observation {
+  /** Null for the whole command. */
+  readonly id: TestId | null;
+  readonly result: 'passed' | 'failed' | 'hung' | 'skipped';
+  readonly message: string | null;
+  readonly durationMs: number;
+}
+
+export interface Run {
+  readonly summary: RunSummary;
+  /** By `keyOf`, in the order in which they ran. After an interruption, those that had ended before. */
+  readonly tests: ReadonlyMap<string, TestRun>;
+  readonly runners: readonly string[];
+  /** From the end of the last test to that of the command. */
+  readonly afterMs: number;
+}
+
+interface RunningTest {
+  readonly id: TestId | null;
+  readonly startedMs: number;
+  endBody: EndBody | null;
+  observation: Observation;
+}
+
+export function keyOf(id: TestId | null): string {
+  return id === null ? '' : testText(id);
+}
+
+export class SuiteRun implements AdapterListener {
+  private readonly tests = new Map<string, TestRun>();
+  private readonly runners = new Set<string>();
+  private runner = '';
+  private running: RunningTest | null = null;
+  private timer: NodeJS.Timeout | undefined;
+  /** Why conclave has ended the command, if it has. */
+  private ending: { readonly hungAfterMs: number } | { readonly error: unknown } | 'enough' | null = null;
+  private lastEndMs = 0;
+
+  /** `output` is the file that gets the standard output and the standard error of the command. */
+  constructor(
+    private readonly program: Program,
+    private readonly cluster: EmptyCluster,
+    private readonly order: RunOrder,
+    private readonly output: string,
+  ) {}
+
+  async run(): Promise<Run> {
+    const { cluster, order, output, program, tests } = this;
+    await program.supervisor.ready;
+    program.signal.throwIfAborted();
+    const endBody = await cluster.beginBody(order.orderFor(keyOf(null)).fault);
+    const startedMs = performance.now();
+    if (order.tests === null) this.running = { id: null, startedMs, endBody, observation: NO_BODY };
+    const server = program.usesAdapters ? await serveAdapters(order.tests, this) : null;
+    const adapted = adapterEnvironment(process.env);
+    const exitCode = await this.runCommand({
+      ...(program.usesAdapters ? adapted : { ...process.env, GOFLAGS: adapted.GOFLAGS }),
+      ...cluster.environment,
+      ...server?.variables,
+    }).finally(() => server?.close());
+    const endedMs = performance.now();
+    const { ending } = this;
+    if (exitCode === 0 && ending === null) await this.endTest('passed', null);
+    else await this.endUnreported();
+    clearTimeout(this.timer);
+    if (ending instanceof Object && 'error' in ending) throw ending.error;
+    const commands = [...tests.values()].reduce((sum, { recording }) => sum + recording.commands, 0);
+    const durationMs = Math.round(endedMs - startedMs);
+    return {
+      summary: { exitCode: ending === null ? exitCode : null, durationMs, commands, output },
+      tests,
+      runners: [...this.runners],
+      afterMs: Math.max(0, endedMs - this.lastEndMs),
+    };
+  }
+
+  async received(message: AdapterMessage): Promise<void> {
+    if (this.ending !== null) return;
+    const { running } = this;
+    if (message.type === 'hello') this.runner = message.runner;
+    else if (message.type === 'setup') await this.beginTest({ file: message.file, name: message.name });
+    else if (running?.id == null) return;
+    else if (message.type === 'teardown') await this.endBody(running);
+    else if (message.type === 'end')
+      await this.endTest(message.result === 'timeout' ? 'hung' : message.result, message.message || null);
+    else running.endBody ??= await this.cluster.beginBody(this.order.orderFor(keyOf(running.id)).fault);
+  }
+
+  async disconnected(): Promise<void> {
+    if (this.running?.id) await this.endUnreported();
+  }
+
+  failed(error: unknown): void {
+    this.end({ error });
+  }
+
+  private async beginTest(id: TestId): Promise<void> {
+    await this.disconnected();
+    this.runners.add(this.runner);
+    // A command may run a test again, as in a second configuration. Its first run counts.
+    const isKnown = this.tests.has(keyOf(id));
+    this.running = isKnown ? null : { id, startedMs: performance.now(), endBody: null, observation: NO_BODY };
+    this.allow(this.order.orderFor(keyOf(id)).timeLimitMs);
+  }
+
+  private async endBody(running: RunningTest): Promise<void> {
+    const { endBody } = running;
+    running.endBody = null;
+    if (endBody !== null) running.observation = await endBody(this.order.readsData);
+  }
+
+  /** The process of the running test has ended without a result. */
+  private endUnreported(): Promise<void> {
+    const { ending } = this;
+    if (ending instanceof Object && 'hungAfterMs' in ending)
+      return this.endTest('hung', `It had not ended after ${durationText(ending.hungAfterMs)}.`);
+    return this.endTest('failed', lastLinesOf(this.output).join('\n'));
+  }
+
+  private async endTest(result: TestRun['result'], message: string | null): Promise<void> {
+    const { order, running, tests } = this;
+    this.running = null;
+    if (running === null) return;
+    const durationMs = Math.round(performance.now() - running.startedMs);
+    clearTimeout(this.timer);
+    await this.endBody(running);
+    // Ctrl-C reaches the command too, so this result says nothing about the test.
+    if (this.program.signal.aborted) return;
+    const test = { ...running.observation, id: running.id, result, message, durationMs };
+    tests.set(keyOf(test.id), test);
+    this.lastEndMs = performance.now();
+    const isLast = tests.size === order.tests?.length;
+    this.allow(order.idleLimitsMs?.[isLast ? 'after' : 'between'] ?? null);
+    if (!order.ended(test) && !isLast && test.id !== null) this.end('enough');
+  }
+
+  /** Replaces the earlier limit. */
+  private allow(limitMs: number | null): void {
+    clearTimeout(this.timer);
+    if (limitMs !== null)
+      this.timer = setTimeout(() => this.end({ hungAfterMs: limitMs }), Math.min(limitMs, WAIT_MS_MAX));
+  }
+
+  private end(reason: SuiteRun['ending']): void {
+    this.ending ??= reason;
+    void this.program.supervisor.end(GRACE_MS);
+  }
+
+  private async runCommand(environment: NodeJS.ProcessEnv): Promise<number> {
+    const { order, output } = this;
+    const { command, signal, stdio, supervisor } = this.program;
+    const descriptor = withFileErrors(output, () => openSync(output, 'w'));
+    // The command may ignore the signal that has interrupted conclave.
+    const interrupt = (): void => this.end('enough');
+    const started = (): void => {
+      this.allow(order.idleLimitsMs?.between ?? order.orderFor(keyOf(null)).timeLimitMs);
+      if (signal.aborted) interrupt();
+      else signal.addEventListener('abort', interrupt);
+    };
+    const exited = (): void => clearTimeout(this.timer);
+    try {
+      const program = {
+        command,
+        environment,
+        stdio: stdio.toSpliced(0, 3, 'ignore', descriptor, descriptor),
+      };
+      return (await runProgram(program, supervisor, { started, exited, endsChildren: true })).exitCode;
+    } finally {
+      signal.removeEventListener('abort', interrupt);
+      closeSync(descriptor);
+    }
+  }
+}
+
+/** Without the frames of stack traces, which would push the error itself out. */
+export function lastLinesOf(file: string): readonly string[] {
+  const descriptor = withFileErrors(file, () => openSync(file, 'r'));
+  try {
+    const bytes = Buffer.alloc(TAIL_BYTES);
+    const length = readSync(
+      descriptor,
+      bytes,
+      0,
+      TAIL_BYTES,
+      Math.max(0, fstatSync(descriptor).size - TAIL_BYTES),
+    );
+    return stripVTControlCharacters(bytes.toString('utf8', 0, length))
+      .split(/\r?\n/)
+      .filter((line) => !/^\s*$|^\s+at .*[:(]/.test(line))
+      .slice(-TAIL_LINES);
+  } finally {
+    closeSync(descriptor);
+  }
+}

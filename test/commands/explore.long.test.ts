@@ -1,0 +1,110 @@
+/** `conclave explore`, test by test. `run-explore.long.test.ts` has what it shares with a command that counts as one test. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { Exploration } from '../../src/verify/explore/exploration.js';
+import { REMEDIES } from '../../src/verify/explore/judge.js';
+import { Conclave, type Outcome } from './conclave.js';
+
+const BUGGY = [process.execPath, resolve('test/commands/fixtures/remedies.js')];
+const FIXED = ['env', 'FIXED=1', ...BUGGY];
+const SHARING = [process.execPath, resolve('test/commands/fixtures/shared-client.js')];
+
+let conclave: Conclave;
+beforeEach(() => {
+  conclave = new Conclave();
+});
+afterEach(() => conclave.remove());
+
+const inHome = (name: string): string => join(conclave.home.folder, name);
+
+async function explore(flags: readonly string[], command: readonly string[]): Promise<Exploration & Outcome> {
+  const outcome = await conclave.start(['explore', '--json', ...flags, '--', ...command]).outcome;
+  return { ...JSON.parse(outcome.stdout), ...outcome };
+}
+
+test('each bug gets one entry with its remedy, worst first, and the remedies work', async () => {
+  const { code, findings } = await explore([], BUGGY);
+  const rows = findings.map(({ harm, test }) => `${harm}: ${test?.name}`);
+  expect([code, ...rows.slice(0, 2).sort(), ...rows.slice(2).sort()]).toEqual([
+    ...[1, 'applied twice: once', 'applied twice: reserve'],
+    ...['reconnect', 'reply', 'retry', 'script', 'token'].map((name) => `wrong result: ${name}`),
+  ]);
+  for (const { remedy, test } of findings) expect(remedy).toBe(Reflect.get(REMEDIES, test!.name));
+  expect(findings.find(({ commands }) => commands === 'INCRBY')).toMatchObject({
+    changes: [{ key: 'till', withFault: '10', withoutFault: '5' }],
+    trace: [{ reply: '5', isStruck: true }, { reply: '10', connection: 2 }, { request: 'GET till' }],
+  });
+  const fixed = await explore([], FIXED);
+  expect(fixed).toMatchObject({ code: 0, findings: [], tests: 8, faultsStruck: 27 });
+  expect(fixed.runs.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+});
+
+test('silence finds a client without a timeout', async () => {
+  const flags = ['--effects', 'silence', '--test', `${BUGGY[1]}::timeout`];
+  const { findings } = await explore([...flags, '--time-limit', '4s'], BUGGY);
+  expect(findings).toMatchObject([{ harm: 'hung', remedy: REMEDIES.timeout }]);
+  expect(await explore(flags, FIXED)).toMatchObject({ code: 0, runs: [{ outcome: 'passed' }] });
+});
+
+test('a failover strikes only in the body of a test, and is over before the next', async () => {
+  const { code, runs } = await explore(['--effects', 'failover', '--commands', 'INCR,SET'], SHARING);
+  expect(code).toBe(0);
+  const passedOn = { passedOnError: true, commands: 1, output: runs[0]?.output };
+  expect(runs).toMatchObject([passedOn, passedOn]);
+});
+
+test('tests that cannot be trusted are set aside, and a finding can be repeated and accepted', async () => {
+  const found = await explore(['--effects', 'lose-reply', '--junit', inHome('report.xml')], SHARING);
+  expect(found.setAside.map(({ reason, test }) => `${test.name}: ${reason}`)).toEqual([
+    'fails: fails without faults',
+    'passes once: varies without faults',
+    'needs the one before: fails alone',
+  ]);
+  expect(found).toMatchObject({ code: 1, faultsStruck: 3, findings: [{ commands: 'RPUSH', message: null }] });
+  const xml = readFileSync(inHome('report.xml'), 'utf8');
+  expect(xml).toContain('tests="6" failures="1" errors="0" skipped="3"');
+  expect(xml).toContain('pushes &lt;a> &amp; &quot;b&quot; \\x1b[2J');
+  expect(xml).not.toContain('<jobs>');
+
+  const file = inHome('accepted.json');
+  const other = { harm: 'applied twice', commands: 'RPUSH', keys: ['log'], reason: 'Only a log.', by: 'ada' };
+  writeFileSync(file, JSON.stringify({ accepted: [other] }));
+  const repeat = (flags: string): Promise<Outcome> => {
+    const program = `'${process.execPath}' '${resolve('bin/run.js')}' explore --accepted '${file}' ${flags}`;
+    return conclave.start([], {
+      wrapper: ['sh', ['-c', found.findings[0]!.repeat.replace('conclave explore', program)]],
+    }).outcome;
+  };
+  const accepting = await repeat('--accept Harmless.');
+  expect(accepting.stdout).toMatch(/^1\. applied twice: RPUSH <jobs>:\*.*1 fault struck in 1 of 1 test/s);
+  expect(accepting.stdout + accepting.stderr).not.toContain('\u001b');
+  expect(JSON.parse(readFileSync(file, 'utf8')).accepted).toMatchObject([other, { reason: 'Harmless.' }]);
+  expect(await repeat('')).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/not seen.*RPUSH on log.*No findings, besides 1 accepted/s),
+  });
+});
+
+test('it never passes if nothing was tested', async () => {
+  expect(await explore([], ['true'])).toMatchObject({ code: 1, verdict: 'empty', runners: [] });
+});
+
+test.each([
+  ['--accepted @wrong.json', 'accepted.0.reason'],
+  ['--accepted @missing.json', 'missing.json'],
+  ['--junit @missing/report.xml', 'report.xml', 1],
+  ['--test name', 'FILE::NAME'],
+  ['--repeat failover', 'one named command'],
+])('%s is refused before any run', async (flags, message, exitCode = 2) => {
+  writeFileSync(inHome('wrong.json'), '{"accepted": [{"harm": "hung", "commands": "SET", "keys": ["a"]}]}');
+  const { code, stdout } = await explore(flags.replace('@', inHome('/')).split(' '), [
+    'touch',
+    inHome('ran'),
+  ]);
+  expect([code, stdout, existsSync(inHome('ran'))]).toEqual([
+    exitCode,
+    expect.stringContaining(message),
+    false,
+  ]);
+});

@@ -1,0 +1,67 @@
+/** Requests as nodes record them. */
+import type { Answered, RecordedRequest } from '../../../src/contracts/recording/recording.js';
+import { baselineOf, type KnownTest } from '../../../src/verify/explore/baseline.js';
+import { keyOf, type TestRun } from '../../../src/verify/explore/suite-run.js';
+
+export const LOSE_REPLY = { words: ['lose-reply'], strikesReply: true, needsWrite: false, delayMs: 0 };
+export const LOSE_REQUEST = { ...LOSE_REPLY, words: ['lose-request'], strikesReply: false };
+
+export function sent(
+  name: string,
+  key: string,
+  how: Answered = 'served',
+  rest: string[] = [],
+): RecordedRequest {
+  return {
+    ...{
+      atMs: 0,
+      connection: '',
+      batch: 0,
+      database: 0,
+      wasWaiting: false,
+      isTransaction: false,
+      isLastNoted: false,
+    },
+    commands: [{ name, keys: [key], words: [key, ...rest], count: 1 }],
+    isWrite: name !== 'GET',
+    digest: [name, key, ...rest].join(' '),
+    answer: { atMs: 0, how, text: '' },
+  };
+}
+
+/** A bar separates connections, a semicolon batches, and a comma the requests of a batch. */
+function requestsOf(text: string): RecordedRequest[] {
+  return text.split(' | ').flatMap((batches, connection) =>
+    batches.split('; ').flatMap((requests, batch) =>
+      requests.split(', ').map((request) => {
+        const [name, key, ...rest] = request.split(' ');
+        return { ...sent(name!, key!, 'served', rest), connection: `${connection}`, batch };
+      }),
+    ),
+  );
+}
+
+export function testRun(text: string, rest: Partial<TestRun> = {}): TestRun {
+  const recording = { commands: 1, requests: requestsOf(text), titles: new Map(), isPartial: false };
+  const observation = { recording, hasStruck: true, hasChangedTwice: false, data: null };
+  return {
+    id: { file: '/a', name: 'a' },
+    result: 'passed',
+    message: null,
+    durationMs: 1,
+    ...observation,
+    ...rest,
+  };
+}
+
+/** From its two runs without faults. */
+export function knownTest(first: string, second = first): KnownTest {
+  const summary = { exitCode: 0, durationMs: 1, commands: 1, output: '' };
+  const runOf = (test: TestRun) => ({
+    summary,
+    tests: new Map([[keyOf(test.id), test]]),
+    runners: [],
+    afterMs: 0,
+  });
+  return baselineOf(runOf(testRun(first)), runOf(testRun(second))).tests[0]!;
+}
