@@ -1,24 +1,27 @@
-/**
- * Measures what a further run of `conclave run --explore` costs beyond the time of the command, on each kind of cluster. The command
- * notes when it starts and ends, so the gaps between its runs have all that conclave does. Goal: 300 ms.
- */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { BenchmarkCluster, requireProgram, summary } from './harness.js';
+/** Measures how the time and the memory of `conclave explore` grow with the number of tests. Goal: no faster than that number. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { BenchmarkCluster } from './harness.js';
 
-const CLUSTERS = ['--engine raft', '--engine paxos', '--engine etcd', '--shards 16'];
-const COMMAND = `date +%s%3N >> "$0"
-printf 'INCR %s\\n' a b c d e f g | redis-cli -u "$REDIS_URL"
-date +%s%3N >> "$0"`;
+/** Each run notes the peak memory of its parent, which is the explorer. */
+const SUITE = `const { after, test } = require('node:test');
+const fs = require('node:fs');
+const redis = new (require(${JSON.stringify(resolve('node_modules/ioredis'))}))(process.env.REDIS_URL, { retryStrategy: () => 1 });
+after(() => {
+  redis.disconnect();
+  fs.writeFileSync(__filename + '.status', fs.readFileSync('/proc/' + process.ppid + '/status'));
+});
+for (let number = 0; number < process.argv[2]; number += 1)
+  test('order ' + number, () => redis.set('order:' + number, 1, 'NX').then(() => redis.get('order:' + number)));`;
 
-requireProgram('redis-cli');
-requireProgram('etcd');
-for (const flags of CLUSTERS) {
+for (const tests of [100, 1000]) {
   await BenchmarkCluster.run(async (cluster) => {
-    const file = join(cluster.home.folder, 'times');
-    await cluster.conclave('run', '--explore', ...flags.split(' '), '--', 'sh', '-c', COMMAND, file);
-    const times = readFileSync(file, 'utf8').trim().split('\n').map(Number);
-    const gaps = times.flatMap((time, at) => (at > 0 && at % 2 === 0 ? time - (times[at - 1] ?? 0) : []));
-    console.log(`${flags}: ${summary(gaps, 'ms')}`);
+    const file = join(cluster.home.folder, 'suite.cjs');
+    writeFileSync(file, SUITE);
+    const startedMs = performance.now();
+    await cluster.conclave('explore', '--exhaustive', '--', process.execPath, file, String(tests));
+    const seconds = (performance.now() - startedMs) / 1000;
+    const peak = /VmHWM:\s*(.*)/.exec(readFileSync(`${file}.status`, 'utf8'))?.[1];
+    console.log(`${tests} tests: ${seconds.toFixed(1)} s, ${peak}`);
   });
 }

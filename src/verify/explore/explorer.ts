@@ -214,7 +214,11 @@ export class Explorer {
     } finally {
       for (const step of unfinished) if (this.controls.get(step.test) !== null) this.plan.add(step);
     }
-    this.plan.noteStruck(steps.filter((step) => this.results.attempts.get(step)?.struck));
+    const { attempts } = this.results;
+    this.plan.noteStruck(
+      steps.filter((step) => attempts.get(step)?.struck),
+      (step) => attempts.get(step)?.outcome === 'passed',
+    );
     for (const sighting of sightings.sort(worstFirst)) await this.confirm(sighting);
   }
 

@@ -161,7 +161,8 @@ function remedyFor(
   );
   if (type === 'failover' && isRefusedAgain) return 'reconnect';
   if (hasTaken) return 'reserve';
-  if (repeat === undefined || !wasCarriedOut(write)) return 'retry';
+  const again = repeat ?? later.find(({ digest }) => digest === write.digest);
+  if (again === undefined || !wasCarriedOut(write)) return 'retry';
   if (write.commands.some(claims)) return 'token';
-  return repeat.answer?.text === write.answer?.text ? 'once' : 'reply';
+  return again.answer?.text === write.answer?.text ? 'once' : 'reply';
 }

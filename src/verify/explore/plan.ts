@@ -59,6 +59,8 @@ export class Plan {
   private readonly taken = new Map<string, number>();
   /** How many steps of each family have struck. */
   private readonly struck = new Map<string, number>();
+  /** How many steps of each group their tests have survived. */
+  private readonly survived = new Map<string, number>();
   private readonly isSampled: boolean;
 
   constructor(
@@ -99,7 +101,8 @@ export class Plan {
   }
 
   /** Call it with the steps of a run that have struck their targets. */
-  noteStruck(steps: readonly Step[]): void {
+  noteStruck(steps: readonly Step[], hasSurvived: (step: Step) => boolean): void {
+    for (const step of steps.filter(hasSurvived)) increment(this.survived, waitingOf(step).group);
     for (const step of steps) increment(this.struck, waitingOf(step).family);
     this.skipped += this.drop((one) => this.hasSamples(one, this.struck));
   }
@@ -138,8 +141,13 @@ export class Plan {
     return [...chosen].map(({ step }) => step);
   }
 
-  private hasSamples({ family, samples }: Waiting, counts: ReadonlyMap<string, number>): boolean {
-    return this.isSampled && (counts.get(family) ?? 0) >= samples;
+  /** A client that retries by itself hides a fault whatever the key, and may wait for a second each time. */
+  private hasSamples(
+    { family, group, samples, step }: Waiting,
+    counts: ReadonlyMap<string, number>,
+  ): boolean {
+    const isHidden = !isLikelyHarmful(step) && (this.survived.get(group) ?? 0) >= samples;
+    return this.isSampled && (isHidden || (counts.get(family) ?? 0) >= samples);
   }
 
   /** Returns how many it has dropped. */
@@ -161,11 +169,13 @@ function waitingOf(step: Step): Waiting {
   return { step, group, family, samples: samplesOf(step), penalty: isUnsafe(request) ? 0 : SAFE_PENALTY };
 }
 
-/** The lost reply of a write that is unsafe to repeat is the likeliest cause of a bug. */
-function samplesOf({ effect, target: { request } }: Step): number {
-  if (!effect.strikesReply) return isCompound(request) ? 1 : 2;
-  if (!isUnsafe(request)) return 2;
-  return isCompound(request) ? 4 : Number.POSITIVE_INFINITY;
+function isLikelyHarmful({ effect, target }: Step): boolean {
+  return effect.strikesReply && isUnsafe(target.request);
+}
+
+function samplesOf(step: Step): number {
+  if (isCompound(step.target.request)) return isLikelyHarmful(step) ? 4 : 1;
+  return isLikelyHarmful(step) ? Number.POSITIVE_INFINITY : 2;
 }
 
 function increment(counts: Map<string, number>, name: string): void {

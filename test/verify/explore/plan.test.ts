@@ -16,7 +16,7 @@ function runsOf(plan: Plan): (readonly Step[])[] {
   const runs = [];
   while (!plan.isEmpty) {
     runs.push(plan.take(Number.POSITIVE_INFINITY));
-    plan.noteStruck(runs.at(-1)!);
+    plan.noteStruck(runs.at(-1)!, () => true);
   }
   return runs;
 }
