@@ -125,7 +125,7 @@ export function worstFirst(one: Sighting, other: Sighting): number {
 }
 
 function nameOf({ commands, harm }: Cause): string {
-  return commands.startsWith(ANY_WRITE) ? commands : `${harm} ${commands}`;
+  return commands.startsWith(ANY_WRITE) ? commands : `${harm} ${commands.toUpperCase()}`;
 }
 
 /** `run` had the fault, and `control` had none. */
