@@ -36,6 +36,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     messageDelayMs: record.messageDelayMs ?? 0,
     password: record.password ?? null,
     dataBytesMax: record.dataBytesMax,
+    skipsSync: record.skipsSync,
     limits: nodeLimits(record.electionTimeoutMs),
     ...etcdPart(record, node),
   };
