@@ -15,7 +15,7 @@ type Requests = readonly RecordedRequest[];
 
 export interface Retry {
   readonly appliedTwice: AppliedTwice;
-  /** The write that was applied twice, which may be another one of the struck batch or operation. Else the struck one. */
+  /** The write that did the harm, if there was any. It may be another one of the struck batch or operation. */
   readonly write: RecordedRequest;
   /** The next sending of `write` that was carried out. */
   readonly repeat: RecordedRequest | undefined;
@@ -75,10 +75,18 @@ export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: St
     usualLike(struck).every(({ length }) => alike.length === length + 1);
   // A job that is pushed again under a new ID is in the queue twice all the same.
   const isPushedAgain = isRewritten && struck.commands.some(pushes) && !beginsAfresh(written, struck, next);
+  const hasOtherReply = (one: RecordedRequest): boolean =>
+    (repeatOf(one) ?? one).answer?.text !== one.answer?.text;
+  // The whole batch has lost its replies, and the one that matters is one that did not come again.
+  const misanswered =
+    own === 'yes' || hasOtherReply(struck)
+      ? undefined
+      : others.find((one) => isSameBatch(one, struck) && hasOtherReply(one));
+  const write = other ?? misanswered ?? struck;
   return {
     appliedTwice: other !== undefined || isPushedAgain ? 'yes' : own,
-    write: other ?? struck,
-    repeat: repeatOf(other ?? struck) ?? (isRewritten ? next : undefined),
+    write,
+    repeat: repeatOf(write) ?? (isRewritten ? next : undefined),
     isRewritten,
     resent: [...(hasChangedTwice ? [struck] : []), ...extra],
   };

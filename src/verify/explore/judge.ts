@@ -90,9 +90,9 @@ export function judge(
 }
 
 /** If the client's retry seems to have hidden the fault, all that is left of it is this delay. Otherwise null. */
-export function mereDelayIn({ harm, repeat, struck }: Damage): Effect | null {
+export function mereDelayIn({ harm, repeat, struck, write }: Damage): Effect | null {
   if (harm === 'applied twice' || repeat === undefined) return null;
-  if (wasCarriedOut(struck) && repeat.answer?.text !== struck.answer?.text) return null;
+  if (wasCarriedOut(write) && repeat.answer?.text !== write.answer?.text) return null;
   const delayMs = Math.ceil(repeat.atMs - struck.atMs);
   return { words: ['delay', `${delayMs}ms`], strikesReply: true, needsWrite: false, delayMs };
 }
@@ -134,11 +134,11 @@ function hasPassedOn(
 
 function noteOn(
   { test }: Step,
-  { isRewritten, write }: Retry,
+  { appliedTwice, isRewritten, write }: Retry,
   struck: RecordedRequest,
   isTaken: boolean,
 ): string | null {
-  if (write !== struck)
+  if (write !== struck && appliedTwice === 'yes')
     return `The client also sent other writes again, which applied ${describeRequest(write, test.shaper)} twice.`;
   return isTaken ? TAKEN : isRewritten ? REWRITTEN : null;
 }

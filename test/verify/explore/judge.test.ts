@@ -72,3 +72,11 @@ test('without an adapter, only a program that sent nothing more has passed on th
     ['INCR c, GET c', 'INCR c | GET c'].map((now) => judged('INCR c', 'INCR', now, failed).passedOnError),
   ).toEqual([true, false]);
 });
+
+test('of a lost batch, it blames the write whose repeat got another reply', () => {
+  const [batch, failed] = ['SET a 1, SADD b 1', { result: 'failed', message: 'expected 1' } as const];
+  const { recording } = testRun(`${batch} | ${batch}`);
+  Object.assign(recording.requests[1]!.answer!, { text: '1' });
+  const { damage } = judged(batch, 'SET', batch, { ...failed, recording });
+  expect([damage?.write.digest, damage?.remedy]).toEqual(['SADD b 1', 'reply']);
+});
