@@ -131,11 +131,13 @@ export interface Untried extends Subject {
 export interface Exploration {
   /** `empty`: no fault struck, so the runs show nothing. */
   readonly verdict: 'passed' | 'failed' | 'fails without faults' | 'empty' | 'interrupted';
+  /** What has ended it early, apart from a budget. */
+  readonly stoppedBy: 'interrupted' | 'error' | null;
   /** One for each cause that is not accepted, worst first. */
   readonly findings: readonly Finding[];
   /** What looked like a finding once, but did not come back when the test ran alone, or was interrupted before that. */
   readonly unconfirmed: readonly Attempt[];
-  /** The entries of the file of accepted findings that were seen, and the others. */
+  /** The entries of the file of accepted findings that were seen, and the others unless faults are left to try. */
   readonly accepted: readonly AcceptedCause[];
   readonly unusedAccepted: readonly AcceptedCause[];
   /** Those whose adapters reported tests. Without one, the whole command counts as one test. */

@@ -34,6 +34,8 @@ export interface ExploreRequest extends ExploreChoices {
   /** Tries every fault, even if others have shown its result. */
   readonly isExhaustive: boolean;
   readonly accepted: readonly AcceptedCause[];
+  /** Whether the findings will be accepted in the end. */
+  readonly acceptsAll: boolean;
   /** It has the output of each run. */
   readonly folder: string;
   readonly signal: AbortSignal;
@@ -70,6 +72,7 @@ const SPOILED_TESTS_MAX = 2;
 /** What a test has left open after its fault can keep the command from ending. */
 const LINGER_MS = 2000;
 const NOT_CONFIRMED = 'That did not happen again in a second run with this fault, so the test may be flaky.';
+const NOT_ALONE = 'The test does not pass alone, even without a fault.';
 const TIMING = 'The test also fails if the reply is merely late, so it depends on timing.';
 
 export class Explorer {
@@ -249,22 +252,25 @@ export class Explorer {
     const sighting = this.findings.isKnown(seen) ? seen : await this.sightAlone(step);
     unconfirmed.delete(step);
     if (typeof sighting === 'string') {
-      if (this.controls.get(step.test) === null) return;
       for (const list of [attempts, unconfirmed]) list.set(step, { ...seen.attempt, note: sighting });
       return;
     }
     const finding = this.findings.add(sighting);
     if (finding !== null) this.request.notify({ type: 'found', finding });
+    // A finding is accepted only for its own keys, so the others must still be tried.
+    const isAccepted = this.request.acceptsAll || this.findings.isAccepted(sighting);
     // Nothing is worse than a write that is applied twice, and each further hang would cost a whole time limit.
     if (isOfClient(sighting.damage)) this.plan.skipLike(step, 'effect');
-    else if (sighting.damage.harm !== 'wrong result') this.plan.skipLike(step, 'family');
+    else if (sighting.damage.harm !== 'wrong result')
+      this.plan.skipLike(step, isAccepted ? 'kind' : 'family');
   }
 
   /** Resolves with the reason if that confirms nothing. */
   private async sightAlone(step: Step): Promise<Sighting | string> {
     const alone = await this.tryAlone(step);
     const control = this.controls.get(step.test);
-    if (!alone?.damage || !control) return NOT_CONFIRMED;
+    if (!control) return NOT_ALONE;
+    if (!alone?.damage) return NOT_CONFIRMED;
     const delay = mereDelayIn(alone.damage);
     const delayed = delay && (await this.tryAlone({ ...step, effect: delay }));
     if (delayed && delayed.run.result !== 'passed') return TIMING;

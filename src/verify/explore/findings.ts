@@ -18,7 +18,7 @@ import { type Step, subjectOf } from './plan.js';
 import { commandsOf, describeRequest, groupBy, isSameBatch, mainKeyOf, shortName } from './requests.js';
 import { changesBetween } from './stored-data.js';
 import type { TestRun } from './suite-run.js';
-import { familyOf } from './targets.js';
+import { keyPatternOf } from './targets.js';
 
 export interface Sighting {
   readonly step: Step;
@@ -42,30 +42,38 @@ export class Findings {
     return new Set(this.confirmed.map((one) => nameOf(this.causeOf(one)))).size;
   }
 
-  /** Whether its cause is confirmed or accepted, so that its test need not run alone. */
+  isAccepted(sighting: Sighting): boolean {
+    return this.entriesFor(sighting).length > 0;
+  }
+
+  /** Whether it is accepted, or no worse than a confirmed one of its cause, so that its test need not run alone. */
   isKnown(sighting: Sighting): boolean {
-    const name = nameOf(this.causeOf(sighting));
     return (
-      this.entriesFor(sighting).length > 0 || this.confirmed.some((one) => nameOf(this.causeOf(one)) === name)
+      this.isAccepted(sighting) || this.confirmedLike(sighting).some((one) => worstFirst(one, sighting) <= 0)
     );
   }
 
   /** For a sighting that is known or has evidence. Returns its finding if that is new. */
   add(sighting: Sighting): Finding | null {
-    const isNew = !this.isKnown(sighting);
+    const isNew = !this.isAccepted(sighting) && this.confirmedLike(sighting).length === 0;
     this.sightings.push(sighting);
     if (sighting.damage.harm === 'applied twice') this.repeated.add(commandsOf(sighting.damage.write));
-    if (isNew) this.confirmed.push(sighting);
+    if (sighting.evidence !== undefined && !this.isAccepted(sighting)) this.confirmed.push(sighting);
     return isNew ? (this.findingsOf([sighting])[0] ?? null) : null;
   }
 
   report(): Pick<Exploration, 'accepted' | 'findings' | 'unusedAccepted'> {
     const used = new Set(this.sightings.flatMap((one) => this.entriesFor(one)));
     return {
-      findings: this.findingsOf(this.sightings.filter((one) => this.entriesFor(one).length === 0)),
+      findings: this.findingsOf(this.sightings.filter((one) => !this.isAccepted(one))),
       accepted: this.accepted.filter((entry) => used.has(entry)),
       unusedAccepted: this.accepted.filter((entry) => !used.has(entry)),
     };
+  }
+
+  private confirmedLike(sighting: Sighting): readonly Sighting[] {
+    const name = nameOf(this.causeOf(sighting));
+    return this.confirmed.filter((one) => nameOf(this.causeOf(one)) === name);
   }
 
   private findingsOf(sightings: readonly Sighting[]): readonly Finding[] {
@@ -92,7 +100,7 @@ export class Findings {
     return {
       harm: repeated === undefined ? damage.harm : 'applied twice',
       commands: commandsOf(repeated ?? damage.write),
-      keys: [familyOf(repeated ?? damage.write, step.test.shaper)],
+      keys: [keyPatternOf(repeated ?? damage.write, step.test.shaper)],
     };
   }
 

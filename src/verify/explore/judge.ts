@@ -3,7 +3,15 @@ import { kindOfRequest, type RecordedRequest } from '../../contracts/recording/r
 import { type Retry, retryIn } from './applied-twice.js';
 import type { Attempt, Effect, Harm } from './exploration.js';
 import type { Step } from './plan.js';
-import { claims, describeRequest, isSameBatch, reserves, takes, wasCarriedOut } from './requests.js';
+import {
+  claims,
+  commandsOf,
+  describeRequest,
+  isSameBatch,
+  reserves,
+  takes,
+  wasCarriedOut,
+} from './requests.js';
 import type { TestRun } from './suite-run.js';
 import { type Aim, struckIn } from './targets.js';
 
@@ -16,7 +24,7 @@ export const REMEDIES = {
   reply:
     'The repeat gets another reply than the first try. In one script, store the reply under an ID of the operation, and give a repeat the stored reply.',
   retry:
-    'The application continued without knowing whether the write had happened. Pass the error on, or make the write safe to repeat and try again.',
+    'The application neither reported the error nor recovered from it. Pass the error on, or make the write safe to repeat and try again.',
   reconnect:
     'The client stays with the former master. After READONLY, close the connection, and send the refused write on a new one.',
   script: 'A new master knows no scripts. After NOSCRIPT, send the text of the script with EVAL.',
@@ -39,6 +47,7 @@ const CONNECTION_ERROR =
   /Connection(?:Error|Lost|Reset)|(?:connection|socket)(?: is| was| has been)? (?:closed?|lost|reset)|ECONNRESET|EPIPE|EOFError|MaxRetriesPerRequest|Stream isn't writeable|client is (?:closed|offline)|Command timed out|Timeout reading from|Socket timeout|Redis(?:Client)?::\w*TimeoutError/i;
 const REFUSAL = /READONLY|ReadOnlyError|read only replica|EXECABORT|UNBLOCKED/;
 const NO_SCRIPT = /NOSCRIPT|No matching script/;
+const SERVER_ERROR = /\b50[0234]\b/;
 const ASSERTION = /assert|expect/i;
 
 const TAKEN = 'The lost reply had an element that is now gone.';
@@ -77,7 +86,7 @@ export function judge(
   const later = requests.slice(requests.indexOf(struck) + 1).filter((one) => !isSameBatch(one, struck));
   const isTaken = effect.strikesReply && struck.answer?.how === 'served' && struck.commands.some(takes);
   const passedOnError =
-    outcome === 'failed' && appliedTwice !== 'yes' && hasPassedOn(step, run, struck, later, isTaken);
+    outcome === 'failed' && appliedTwice !== 'yes' && hasPassedOn(step, run, struck, later);
   const failure = outcome === 'passed' || passedOnError ? null : outcome === 'hung' ? 'hung' : 'wrong result';
   const harm = appliedTwice === 'yes' ? 'applied twice' : failure;
   return {
@@ -112,7 +121,6 @@ function hasPassedOn(
   { id, message }: TestRun,
   struck: RecordedRequest,
   later: readonly RecordedRequest[],
-  isTaken: boolean,
 ): boolean {
   const [type = '', errorName = ''] = effect.words;
   if (type === 'lose-write') return later.length === 0;
@@ -128,8 +136,14 @@ function hasPassedOn(
     [errorName, struck.answer?.text.slice(-20) ?? errorName].some((text) => message.includes(text))
   )
     return true;
-  // The error may arrive in other words, or as a status code.
-  return hasStopped && !(isTaken && ASSERTION.test(message));
+  // The application may have put the error into its own words, and cleaned up.
+  if (!ASSERTION.test(message))
+    return (
+      hasStopped ||
+      later.every((one) => one.digest !== struck.digest && /^(?:DEL|UNLINK)$/.test(commandsOf(one)))
+    );
+  // It may also have returned a failure, which is only wrong if the write has happened after all.
+  return hasStopped && (!wasCarriedOut(struck) || SERVER_ERROR.test(message));
 }
 
 function noteOn(

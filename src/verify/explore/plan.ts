@@ -107,13 +107,13 @@ export class Plan {
     this.skipped += this.drop((one) => this.hasSamples(one, this.struck));
   }
 
-  /** Call it for a step whose finding others would only repeat: those of its family, or all with its effect. */
-  skipLike(step: Step, scope: 'family' | 'effect'): void {
+  /** Call it for a step whose finding others with its effect would only repeat: those of its kind, of its family, or all. */
+  skipLike(step: Step, scope: 'kind' | 'family' | 'effect'): void {
     if (this.isExhaustive) return;
     const { family } = waitingOf(step);
-    this.skipped += this.drop((one) =>
-      scope === 'family' ? one.family === family : one.step.effect === step.effect,
-    );
+    const isAlike = (one: Waiting): boolean =>
+      one.family === family && (scope === 'family' || one.step.target.kind === step.target.kind);
+    this.skipped += this.drop((one) => (scope === 'effect' ? one.step.effect === step.effect : isAlike(one)));
   }
 
   /** Takes at most one step of each test: the one whose group has been tried least. */

@@ -68,16 +68,20 @@ export function shortName(name: string): string {
 
 /** Without keys, such as `SET NX` or `MULTI HSET RPUSH`. The same code often sets a time to live only sometimes, so that is left out. */
 export function commandsOf({ commands, isTransaction }: Request): string {
-  const main = commands.filter(({ name }) => !/^(?:P?EXPIRE|PERSIST)/.test(name));
+  const main = withoutExpiry(commands);
   const names = (main.length > 0 ? main : commands).map(
     (one) => toPrintable(shortName(one.name)) + (hasOption(one, 'NX') ? ' NX' : ''),
   );
   return [...(isTransaction ? ['MULTI'] : []), ...new Set(names.sort())].join(' ');
 }
 
+function withoutExpiry(commands: readonly NotedCommand[]): readonly NotedCommand[] {
+  return commands.filter(({ name }) => !/^(?:P?EXPIRE|PERSIST)/.test(name));
+}
+
 /** Any code may send a single INCR. But a script, or a transaction of several commands, tells which code has sent it. */
 export function isCompound({ commands }: Request): boolean {
-  return commands.length > 1 || commands.some(({ name }) => name.startsWith(SCRIPT_PREFIX));
+  return withoutExpiry(commands).length > 1 || commands.some(({ name }) => name.startsWith(SCRIPT_PREFIX));
 }
 
 export function mainKeyOf({ commands }: Request): BinaryString {

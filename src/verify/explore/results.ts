@@ -25,7 +25,7 @@ export interface Results {
   readonly overheadsMs: number[];
   readonly warnings: string[];
   /** Why steps are left, if any are. */
-  stop: Untried['reason'];
+  stop: Exclude<Untried['reason'], 'not chosen'>;
 }
 
 type Request = ExploreChoices & { readonly folder: string; readonly only: unknown };
@@ -84,7 +84,9 @@ export function reportOf(
   const overheadMs = overheadsMs.toSorted((one, other) => one - other)[overheadsMs.length >> 1];
   return {
     verdict,
+    stoppedBy: stop === 'budget' ? null : stop,
     ...found,
+    unusedAccepted: stop === 'budget' && left.length === 0 ? found.unusedAccepted : [],
     unconfirmed: [...results.unconfirmed.values()],
     runners: first?.runners ?? [],
     tests: tests.length,

@@ -163,7 +163,8 @@ export class SuiteRun implements AdapterListener {
     const { ending } = this;
     if (ending instanceof Object && 'hungAfterMs' in ending)
       return this.endTest('hung', `It had not ended after ${durationText(ending.hungAfterMs)}.`);
-    return this.endTest('failed', lastLinesOf(this.output).join('\n'));
+    const crash = this.running?.id ? ['The process ended during the test.'] : [];
+    return this.endTest('failed', [...crash, ...lastLinesOf(this.output)].join('\n'));
   }
 
   private async endTest(result: TestRun['result'], message: string | null): Promise<void> {

@@ -160,10 +160,15 @@ function patternFor(
   return best;
 }
 
+/** A pattern for the main key of the request, with any IDs. */
+export function keyPatternOf(request: RecordedRequest, shaper: Shaper): string {
+  const key = mainKeyOf(request);
+  return globsOf(key, shaper(key))[0] ?? '*';
+}
+
 /** A pattern for the keys that the same code probably writes. The last part of a compound request's key is taken for data, like the name of a queue. */
 export function familyOf(request: RecordedRequest, shaper: Shaper): string {
-  const key = mainKeyOf(request);
-  const [glob = '*'] = globsOf(key, shaper(key));
+  const glob = keyPatternOf(request, shaper);
   return isCompound(request) ? glob.replace(/:[^:]*$/, ':*') : glob;
 }
 

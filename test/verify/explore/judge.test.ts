@@ -57,6 +57,8 @@ test.each([
   ['INCR c | DEL c', 'StoreError: not saved\nConnectionError: Connection closed by server.', undefined],
   ['INCR c', 'AssertionError: expected 500 to be 200', undefined],
   ['INCR c | GET c', 'AssertionError: expected 1 to be 0', 'wrong result'],
+  ['INCR c | DEL lock', 'Error: Could not save the order', undefined],
+  ['INCR c', 'AssertionError: 0 == 1', 'wrong result'],
   ['LPOP c', 'AssertionError: expected null to be "job"', 'wrong result'],
 ])('a test that sends %s and fails with %j: %s', (now, message, harm) => {
   const { damage, passedOnError } = judged('INCR c; LPOP c', now.slice(0, 4), now, {

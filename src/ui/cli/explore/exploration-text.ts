@@ -22,6 +22,7 @@ const LABEL_COLUMNS = 12;
 const FIELD_COLUMNS = COLUMNS - LABEL_COLUMNS;
 const REPLY_COLUMNS = 24;
 const MESSAGE_LINES_MAX = 5;
+const OTHER_TESTS_MAX = 2;
 const LISTED_MAX = 30;
 const REASONS: Readonly<Record<Untried['reason'], string>> = {
   budget: 'the budget was spent',
@@ -46,7 +47,7 @@ export function eventText(event: ExploreEvent): string {
       );
     }
     case 'progress':
-      return `${formatNumber(event.done)} of ${formatCount(event.all, 'fault')}, ${formatCount(event.findings, 'finding')}, about ${formatUptime(event.leftMs)} left`;
+      return `${formatNumber(event.done)} of ${formatCount(event.all, 'fault')}, ${formatCount(event.findings, 'finding')}, about ${formatUptime(Math.max(1000, event.leftMs))} left`;
     case 'found': {
       const { harm, request, test } = event.finding;
       return cut(`Found: ${harm}: ${request}`, COLUMNS) + (test === null ? '' : `\n  in ${nameOf(test)}`);
@@ -67,7 +68,7 @@ export function formatExploration(exploration: Exploration, paint: Paint, listsE
       runs.filter((run) => hasFailed(run) && !run.struck).map(attemptLines),
     ),
     list(
-      'Only passed on the injected error',
+      'Only failed with the injected error',
       runs.filter((run) => listsErrors && run.passedOnError).map(attemptLines),
       runs.length,
     ),
@@ -96,7 +97,8 @@ export function formatExploration(exploration: Exploration, paint: Paint, listsE
 export function findingLines(finding: Finding): Lines {
   const { effect, keys, message, note, otherTests, output, remedy, repeat, test, title } = finding;
   const prose = (text: string | null): Lines => (text === null ? [] : wrapped(text, FIELD_COLUMNS));
-  const others = otherTests.length === 0 ? [] : [`and ${formatCount(otherTests.length, 'other test')}`];
+  const others = otherTests.slice(0, OTHER_TESTS_MAX).map((other) => `also ${nameOf(other)}`);
+  if (otherTests.length > OTHER_TESTS_MAX) others.push(`and ${otherTests.length - OTHER_TESTS_MAX} more`);
   const told = messageLines(message);
   const shown =
     test === null ? told.slice(-MESSAGE_LINES_MAX) : told.flatMap(prose).slice(0, MESSAGE_LINES_MAX);
@@ -213,7 +215,7 @@ function summaryLines(exploration: Exploration, listsErrors: boolean): Lines {
   const rows = [
     [
       runs.filter(({ passedOnError }) => passedOnError).length,
-      `made a test pass on the injected error, which is no finding${listsErrors ? '' : ' (--errors)'}`,
+      `only made a test fail with the injected error${listsErrors ? '' : ' (--errors)'}`,
     ],
     [
       runs.filter(({ outcome }) => outcome === 'never struck').length,

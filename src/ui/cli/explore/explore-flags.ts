@@ -72,7 +72,7 @@ export const exploreFlags = {
   }),
   'no-adapters': boolean({ description: 'Count the whole command as one test.', helpGroup: 'EXPLORE' }),
   errors: boolean({
-    description: 'Also list the tests that only passed on the injected error.',
+    description: 'Also list the tests that only failed with the injected error.',
     helpGroup: 'REPORT',
   }),
   accept: custom<string>({ parse: reading(parseReason) })({

@@ -6,14 +6,18 @@ import { findingLines } from './exploration-text.js';
 
 const WHOLE: NamedTest = { file: 'conclave explore', name: 'the whole command' };
 
-export function junitOf({ findings, runs, setAside, verdict, warnings }: Exploration): string {
+export function junitOf({ findings, runs, setAside, unconfirmed, verdict, warnings }: Exploration): string {
+  const skipped = [
+    ...setAside,
+    ...unconfirmed.map(({ request, test }) => ({ test, reason: `not confirmed: ${request}` })),
+  ];
   const clean = new Map(
     runs.filter(({ struck }) => struck).map(({ test }) => [testText(test ?? WHOLE), test]),
   );
-  for (const { test } of [...findings, ...setAside]) clean.delete(testText(test ?? WHOLE));
+  for (const { test } of [...findings, ...skipped]) clean.delete(testText(test ?? WHOLE));
   for (const test of findings.flatMap(({ otherTests }) => otherTests)) clean.delete(testText(test));
   const errors = verdict === 'passed' || verdict === 'failed' ? 0 : 1;
-  const tests = findings.length + clean.size + setAside.length + errors;
+  const tests = findings.length + clean.size + skipped.length + errors;
   const suite = xmlbuilder
     .create('testsuites', { encoding: 'UTF-8', invalidCharReplacement: '?' })
     .element('testsuite', {
@@ -21,7 +25,7 @@ export function junitOf({ findings, runs, setAside, verdict, warnings }: Explora
       tests,
       failures: findings.length,
       errors,
-      skipped: setAside.length,
+      skipped: skipped.length,
     });
   const addCase = (test: NamedTest | null, suffix = ''): xmlbuilder.XMLElement => {
     const { file, name } = test ?? WHOLE;
@@ -40,7 +44,7 @@ export function junitOf({ findings, runs, setAside, verdict, warnings }: Explora
     );
   }
   for (const test of clean.values()) addCase(test);
-  for (const { reason, test } of setAside) addCase(test).element('skipped', { message: reason });
+  for (const { reason, test } of skipped) addCase(test).element('skipped', { message: reason });
   if (errors > 0)
     addCase(null, ` (${verdict})`).element('error', { message: verdict }, visible(warnings.join('\n')));
   return `${suite.end({ pretty: true })}\n`;

@@ -50,13 +50,14 @@ export async function exploreTests(setup: TrialSetup, flags: ExploreFlags, asJso
     only: flags.repeat ?? null,
     isExhaustive: flags.exhaustive === true,
     accepted: causes,
+    acceptsAll: reason !== undefined,
     usesAdapters: !flags['no-adapters'],
     output: flags.output,
     repeatLine: (test, fault) => repeatLine(setup, flags, test, fault),
   });
   print(setup, found, asJson, flags.errors === true);
   if (junit !== undefined) writeUserFile(junit, junitOf(found));
-  if (context.interruption) return context.interruption.exitCode;
+  if (found.stoppedBy !== null) return context.interruption?.exitCode ?? 1;
   if (reason === undefined || found.verdict !== 'failed') return found.verdict === 'passed' ? 0 : 1;
   const added = found.findings.map(({ commands, harm, keys }) => ({ harm, commands, keys, reason }));
   // Its authors may have edited the file during the exploration.
@@ -77,13 +78,14 @@ export async function exploreWhole(
     only: null,
     isExhaustive: true,
     accepted: [],
+    acceptsAll: false,
     usesAdapters: false,
     output: flags.output,
     repeatLine: (_, fault) => repeatingCommand(setup, `--fault ${shellWord(fault)}`),
   });
   const isTwice =
     flags['fail-on-applied-twice'] && found.runs.some(({ appliedTwice }) => appliedTwice === 'yes');
-  const isCut = found.untried.some(({ reason }) => reason === 'interrupted' || reason === 'error');
+  const isCut = found.stoppedBy !== null;
   const otherwise = isCut ? 'interrupted' : found.verdict === 'failed' ? 'passed' : found.verdict;
   const verdict = isTwice || found.runs.some(hasFailed) ? 'failed' : otherwise;
   print(setup, { ...found, verdict }, asJson, true);
