@@ -26,7 +26,7 @@ export function formatRootHelp(description: string, listed: readonly Listed[], p
         names.flatMap((name) => linesOf(name, listed)),
       ),
     ),
-    section('Examples', EXAMPLES),
+    section('Examples', EXAMPLES).trimEnd(),
     'For the flags, examples or subcommands of a command: conclave NAME --help',
   ].join('\n');
 }
