@@ -73,6 +73,9 @@ const BAD_VALUES: Readonly<Record<string, readonly string[]>> = {
   'COUNT|TIME': ['', ' ', 'soon', '1.5', '-1', '10parsecs'],
   P: [...NO_NUMBERS, '101%'],
   GLOB: ['', 'till:['],
+  ADDRESS: ['', ' ', '300.0.0.1', '127.0.0.1:6379'],
+  'FILE::NAME': ['', ' ', 'name', '::name', 'missing.js::name'],
+  REASON: ['', ' '],
   // Any text is valid.
   LINE: [],
   OLD: [],

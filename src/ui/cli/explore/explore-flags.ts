@@ -70,7 +70,11 @@ export const exploreFlags = {
     description: 'Skip no fault, even if the same write has already had it in other tests.',
     helpGroup: 'EXPLORE',
   }),
-  'no-adapters': boolean({ description: 'Count the whole command as one test.', helpGroup: 'EXPLORE' }),
+  adapters: boolean({
+    allowNo: true,
+    description: 'Work test by test (the default). --no-adapters counts the whole command as one test.',
+    helpGroup: 'EXPLORE',
+  }),
   errors: boolean({
     description: 'Also list the tests that only failed with the injected error.',
     helpGroup: 'REPORT',
@@ -144,7 +148,7 @@ export function checkExploreFlags(flags: ExploreFlags): void {
   const choice = (['effects', 'commands', 'reads'] as const).find((name) => flags[name] !== undefined);
   if (flags.repeat !== undefined && choice !== undefined)
     throw usageError('USAGE', '--repeat names the only fault to try.', `Use either --repeat or --${choice}.`);
-  if (flags.test !== undefined && flags['no-adapters'])
+  if (flags.test !== undefined && flags.adapters === false)
     throw usageError('USAGE', 'Only an adapter can select tests.', 'Use either --test or --no-adapters.');
 }
 

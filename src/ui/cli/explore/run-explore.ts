@@ -51,7 +51,7 @@ export async function exploreTests(setup: TrialSetup, flags: ExploreFlags, asJso
     isExhaustive: flags.exhaustive === true,
     accepted: causes,
     acceptsAll: reason !== undefined,
-    usesAdapters: !flags['no-adapters'],
+    usesAdapters: flags.adapters !== false,
     output: flags.output,
     repeatLine: (test, fault) => repeatLine(setup, flags, test, fault),
   });
@@ -137,7 +137,7 @@ function repeatLine(setup: TrialSetup, flags: ExploreFlags, test: NamedTest | nu
   return [
     'conclave explore',
     ...clusterWords(setup).filter((words) => words !== '--nodes 1 --engine raft' && words !== '--standalone'),
-    ...(flags['no-adapters'] ? ['--no-adapters'] : []),
+    ...(flags.adapters === false ? ['--no-adapters'] : []),
     ...(flags['time-limit'] === undefined ? [] : ['--time-limit', formatDuration(flags['time-limit'])]),
     ...(test === null ? [] : ['--test', shellWord(isPlain ? name : formatJson(name))]),
     ...['--repeat', fault, '--', ...setup.command].map(shellWord),
