@@ -14,7 +14,7 @@ after(() => {
 for (let number = 0; number < process.argv[2]; number += 1)
   test('order ' + number, () => redis.set('order:' + number, 1, 'NX').then(() => redis.get('order:' + number)));`;
 
-for (const tests of [100, 1000]) {
+for (const tests of [30, 300]) {
   await BenchmarkCluster.run(async (cluster) => {
     const file = join(cluster.home.folder, 'suite.cjs');
     writeFileSync(file, SUITE);
