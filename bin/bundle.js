@@ -96,8 +96,6 @@ const cli = {
   'command-not-found': 'src/ui/cli/command-not-found.ts',
   'remove-ephemeral': 'src/cluster/local/ephemeral/remove-ephemeral.ts',
   'library-worker': 'src/cluster/library/worker.ts',
-  'program-thread': 'src/base/process/program-thread.ts',
-  'guard-process': 'src/base/process/guard-process.ts',
   'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
   'bench-worker': 'src/verify/bench/load/worker.ts',
   'bench-answering-server': 'src/verify/bench/answering/server.ts',
@@ -127,6 +125,31 @@ const copying = (folder, names) => ({
   },
 });
 
+/** It starts faster than an ES module, and its bytecode can be cached. */
+const COMMON_JS = {
+  format: 'cjs',
+  strict: true,
+  entryFileNames: '[name].cjs',
+  chunkFileNames: 'chunks/[name]-[hash].cjs',
+  dynamicImportInCjs: false,
+};
+const helpers = ['program-thread', 'guard-process'].map((name) => ({
+  [name]: `src/base/process/${name}.ts`,
+}));
+
+const SERVERS = { main: 'src/server/node/main.ts', 'endpoint-main': 'src/cluster/endpoint/main.ts' };
+/** A plugin that adds NAME.js, which starts NAME.cjs through the code cache. All releases recognize servers by those names. */
+const launchers = {
+  name: 'launchers',
+  generateBundle() {
+    this.emitFile({ type: 'asset', fileName: 'package.json', source: '{ "type": "commonjs" }\n' });
+    for (const name of Object.keys(SERVERS)) {
+      const source = `require('./code-cache.cjs').requireCached(__dirname + '/${name}.cjs', __dirname + '/../code-cache');\n`;
+      this.emitFile({ type: 'asset', fileName: `${name}.js`, source });
+    }
+  },
+};
+
 const ADAPTERS = 'src/verify/explore/adapters';
 const adapters = [
   'preload.cjs',
@@ -148,11 +171,17 @@ const formatByExtension = (input) => ({
 const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: source }));
 const BOTH_FORMATS = [{ format: 'esm' }, { format: 'cjs', entryFileNames: '[name].cjs', strict: true }];
 const modules = [
-  ...(await bundle('cli', [cli], { ...SMALLER, ...FEWER_FILES })),
+  ...(await bundle('cli', [cli, ...helpers], (input) => ({
+    ...SMALLER,
+    ...(input === cli ? FEWER_FILES : COMMON_JS),
+  }))),
   ...(await bundle(
     'node',
-    [{ main: 'src/server/node/main.ts' }, { 'endpoint-main': 'src/cluster/endpoint/main.ts' }],
-    SMALLER,
+    Object.entries({ ...SERVERS, 'code-cache': 'src/base/system/code-cache.ts' }).map(([name, source]) => ({
+      [name]: source,
+    })),
+    { ...SMALLER, ...COMMON_JS },
+    [launchers],
   )),
   ...(await bundle('library', libraries, BOTH_FORMATS)),
   // `#string-width` is loaded on demand with `require`, which takes only CommonJS before Node.js 20.19.
@@ -167,4 +196,5 @@ const modules = [
     copying(ADAPTERS, ['conclave_pytest.py', 'conclave_minitest.rb']),
   ])),
 ];
+rmSync(join(root, 'dist', 'code-cache'), { recursive: true, force: true, maxRetries: 3 });
 writeFileSync(join(root, 'dist', 'LICENSES.txt'), licensesOf(modules));

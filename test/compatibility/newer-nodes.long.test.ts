@@ -50,7 +50,7 @@ it('an upgrade leaves the nodes of a later version running', async () => {
   const conclave = new Conclave();
   onTestFinished(() => conclave.remove());
   const later = join(conclave.home.folder, 'later');
-  const filter = (path: string): boolean => !/dist\/(modules|types)$/.test(path);
+  const filter = (path: string): boolean => !/dist\/(code-cache|modules|types)$/.test(path);
   for (const part of ['bin', 'dist']) cpSync(part, join(later, part), { recursive: true, filter });
   symlinkSync(resolve('node_modules'), join(later, 'node_modules'));
   for (const file of ['package.json', 'oclif.manifest.json']) {

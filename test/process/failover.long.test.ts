@@ -183,3 +183,11 @@ test.each(['leader', 'follower'] as const)(
     await cluster.converged();
   },
 );
+
+test('the only voter elects itself after a restart, without waiting for a timeout', async () => {
+  const cluster = await Cluster.up({ nodes: 1 });
+  await cluster.signal('n1', 'SIGKILL');
+  await cluster.revive('n1');
+  await cluster.leader();
+  await expect.poll(() => JSON.stringify(cluster.log('n1'))).toContain('it is the only voter');
+});

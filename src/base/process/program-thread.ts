@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
-import { parentPort, workerData } from 'node:worker_threads';
+import { parentPort } from 'node:worker_threads';
 
 export interface ProgramOrder {
   readonly command: readonly string[];
@@ -13,13 +13,22 @@ export interface ProgramOrder {
   readonly stdio: readonly (number | 'ignore')[];
 }
 
-const { command, environment, stdio, released }: ProgramOrder & { readonly released: Int32Array } =
-  workerData;
-const [name = '', ...words] = command;
-// If it does not start, the error ends this thread.
-const program = spawn(name, words, { stdio: [...stdio], env: environment });
-program.on('exit', (code, signal) => process.exit(signal === null ? code : 128 + constants.signals[signal]));
-if (program.pid !== undefined) {
-  parentPort?.postMessage(program.pid);
-  Atomics.wait(released, 0, 0);
+parentPort?.once('message', start);
+
+function start({
+  command,
+  environment,
+  stdio,
+  released,
+}: ProgramOrder & { readonly released: Int32Array }): void {
+  const [name = '', ...words] = command;
+  // If it does not start, the error ends this thread.
+  const program = spawn(name, words, { stdio: [...stdio], env: environment });
+  program.on('exit', (code, signal) =>
+    process.exit(signal === null ? code : 128 + constants.signals[signal]),
+  );
+  if (program.pid !== undefined) {
+    parentPort?.postMessage(program.pid);
+    Atomics.wait(released, 0, 0);
+  }
 }

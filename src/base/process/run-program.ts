@@ -4,9 +4,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { getSystemErrorMap } from 'node:util';
-import { Worker } from 'node:worker_threads';
 import { systemErrorCode, UserError } from '../errors/user-error.js';
-import { builtFile } from '../system/built-file.js';
 import { ENDING_SIGNALS } from '../system/interruption.js';
 import { shellWord } from '../text/shell-word.js';
 import { factsOf } from './proc-files.js';
@@ -61,7 +59,7 @@ export async function runProgram(
   { endsChildren = false, exited, graceMs, started }: ProgramHooks,
 ): Promise<ProgramEnd> {
   const environment = supervisor.begin(order.environment);
-  const end = await runWithSignals({ ...order, environment }, (pid) => {
+  const end = await runWithSignals({ ...order, environment }, supervisor, (pid) => {
     supervisor.started(pid);
     started();
   });
@@ -70,15 +68,18 @@ export async function runProgram(
   return end;
 }
 
-async function runWithSignals(order: ProgramOrder, started: (pid: number) => void): Promise<ProgramEnd> {
+async function runWithSignals(
+  order: ProgramOrder,
+  supervisor: Supervisor,
+  started: (pid: number) => void,
+): Promise<ProgramEnd> {
   const relay = new SignalRelay();
   const released = new Int32Array(new SharedArrayBuffer(4));
   let exited: Promise<number> = Promise.resolve(0);
   try {
     const pid = await relay.open(async () => {
-      // Modules that NODE_OPTIONS preloads are meant for the program.
-      const options = { workerData: { ...order, released }, env: {}, execArgv: [] };
-      const thread = new Worker(builtFile('cli', 'program-thread.js'), options);
+      const thread = supervisor.takeThread();
+      thread.postMessage({ ...order, released });
       exited = new Promise((resolve) => thread.on('exit', resolve));
       return (await once(thread, 'message'))[0];
     });

@@ -5,6 +5,7 @@
  */
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { Worker } from 'node:worker_threads';
 import { UserError } from '../errors/user-error.js';
 import { builtFile } from '../system/built-file.js';
 import { ProcessFamily } from './process-family.js';
@@ -32,7 +33,7 @@ export function machineTimeMs(): number {
 export class Supervisor {
   /** Rejects if the guard cannot start. */
   readonly ready: Promise<void>;
-  private readonly guard = spawn(process.execPath, [builtFile('cli', 'guard-process.js')], {
+  private readonly guard = spawn(process.execPath, [builtFile('cli', 'guard-process.cjs')], {
     detached: true,
     stdio: ['pipe', 'pipe', 'inherit'],
     cwd: '/',
@@ -42,6 +43,10 @@ export class Supervisor {
     null;
   private killAtMs: number | null = null;
   private ending: Promise<boolean> | null = null;
+  /** The thread for the first command starts while conclave prepares that command. */
+  private spareThread: Worker | null = newProgramThread().on('error', () => {
+    this.spareThread = null;
+  });
 
   constructor() {
     this.ready = new Promise((resolve, reject) => {
@@ -69,6 +74,13 @@ export class Supervisor {
     this.instructGuard();
     // A command under several supervisors, as with nested locks, carries the mark of each.
     return { ...environment, CONCLAVE_LOCK_MARKS: `${environment.CONCLAVE_LOCK_MARKS ?? ''} ${mark}`.trim() };
+  }
+
+  /** A thread that waits for one `ProgramOrder`. */
+  takeThread(): Worker {
+    const thread = this.spareThread ?? newProgramThread();
+    this.spareThread = null;
+    return thread;
   }
 
   started(pid: number): void {
@@ -110,6 +122,7 @@ export class Supervisor {
 
   dismiss(): void {
     this.guard.kill('SIGKILL');
+    void this.spareThread?.terminate();
   }
 
   private instructGuard(): void {
@@ -117,4 +130,9 @@ export class Supervisor {
     const order: GuardOrder | null = command && { mark: command.mark, pid: command.pid, killAtMs };
     this.guard.stdin.write(`${JSON.stringify(order)}\n`);
   }
+}
+
+/** Modules that NODE_OPTIONS preloads are meant for the program, so the thread has no environment. */
+function newProgramThread(): Worker {
+  return new Worker(builtFile('cli', 'program-thread.cjs'), { env: {}, execArgv: [] });
 }

@@ -10,7 +10,7 @@ import { checkEndpointChoice } from '../api/endpoint.js';
 import { operationOf } from '../api/operation.js';
 import type { ClusterStatus } from '../api/status.js';
 import { chooseTiming } from './election-timing.js';
-import { arrangeEndpoint, checkEndpointPlace } from './endpoint/endpoint-process.js';
+import { arrangeEndpoint, checkEndpointPlace, stopEndpoint } from './endpoint/endpoint-process.js';
 import { withEndpoint } from './endpoint/endpoint-status.js';
 import { type ClusterPlan, moveToFreePorts, planCluster } from './new-cluster.js';
 import { findEtcd } from './processes/etcd-settings.js';
@@ -22,6 +22,7 @@ import { type StartedNodes, startEachNode } from './processes/start-nodes.js';
 import { processesBeforeStart, stopNodes } from './processes/stop-nodes.js';
 import {
   type ClusterRecord,
+  connectionKeyOf,
   isMajority,
   neededMembersOf,
   readClusterRecord,
@@ -74,7 +75,7 @@ export function bringUp(
   });
 }
 
-/** The endpoint comes last, since the nodes of a new cluster may still move to other ports. */
+/** Starts the endpoint, unless it runs already. */
 async function completeStart(
   home: Home,
   started: StartedCluster,
@@ -129,10 +130,18 @@ async function createCluster(
     operation === undefined ? planned : withOperation(planned, { ...operation, worker: ownIdentity() });
   const allIds = record.members.map((member) => member.id);
   try {
-    const ready = await startNodes(context, record, allIds, request, options, throwFirst);
+    const starting = startNodes(context, record, allIds, request, options, throwFirst);
+    // No client knows a port that conclave chooses, so such an endpoint can start beside the nodes. `completeStart` reports a failure.
+    if (request.port === undefined && readClusterRecord(context.home, record.name) !== null)
+      await Promise.allSettled([starting, arrangeEndpoint(context.home, record, request)]);
+    const ready = await starting;
+    // The nodes have moved to other ports, which the endpoint must know before its first client.
+    if (connectionKeyOf(ready.record) !== connectionKeyOf(record))
+      await stopEndpoint(context.home, record.name);
     return await completeStart(context.home, { outcome: 'created', ...ready }, request);
   } catch (error) {
     if (!request.rollback) throw error;
+    await stopEndpoint(context.home, record.name);
     await stopNodes(context.home, record.name, allIds, ROLLBACK_GRACE_MS);
     removeCluster(context.home, record.name);
     throw error instanceof NodeEndedError ? error.afterRollback() : error;

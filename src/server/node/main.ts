@@ -70,4 +70,4 @@ async function run(): Promise<void> {
   setInterval(rotateLog, LOG_CHECK_MS, join(dirname(process.argv[2] ?? ''), LOG_FILE)).unref();
 }
 
-await run();
+void run();

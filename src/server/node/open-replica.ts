@@ -15,7 +15,6 @@ import type { RaftReplicaSettings } from '../replica/raft/raft-settings.js';
 import { ShardedReplica } from '../replica/shards/sharded-replica.js';
 import { nodeFileSystem } from '../wal/files/node-file-system.js';
 import { refuseNewerData } from '../wal/newer-data.js';
-import { etcdSettings } from './etcd-settings.js';
 import { memoryShare } from './memory-share.js';
 
 /** Fine enough to separate candidates, coarse enough to cost nothing. */
@@ -57,6 +56,7 @@ async function openEngine(
   }
   // Its client for gRPC is large, and no other engine needs it.
   const { EtcdReplica } = await import('../etcd/etcd-replica.js');
+  const { etcdSettings } = await import('./etcd-settings.js');
   const replica = new EtcdReplica(await etcdSettings(configuration), host);
   // etcd was started to continue alone (see `force-new-cluster`). Once it answers, it has saved that.
   if (isSoleSurvivor) await replica.untilEtcdAnswers();

@@ -1,5 +1,5 @@
 /** Starts node processes that outlive the command that started them. */
-import { createWriteStream, fstatSync, openSync } from 'node:fs';
+import { createWriteStream, fstatSync, openSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { execa } from 'execa';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
@@ -49,6 +49,8 @@ export interface LaunchedNode {
   readonly logOffset: number;
   /** Null while the process runs, then its exit code or signal. */
   ended(): string | null;
+  /** Whether this run has written to the log. */
+  hasLogged(): boolean;
 }
 
 /** Returns before the nodes have opened their ports. */
@@ -110,7 +112,8 @@ function launchNode(context: ClusterContext, record: ClusterRecord, id: string):
     });
     const identity = child.pid === undefined ? null : identityOf(child.pid);
     if (identity !== null) recordProcess(home, record.name, id, identity);
-    return { id, identity, logOffset, ended: () => end };
+    const hasLogged = (): boolean => statSync(logFile, { throwIfNoEntry: false })?.size !== logOffset;
+    return { id, identity, logOffset, ended: () => end, hasLogged };
   } finally {
     log.destroy();
   }

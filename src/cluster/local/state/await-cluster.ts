@@ -1,7 +1,7 @@
 /** Waits until a cluster that was just started is ready. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { poll } from '../../../base/system/poll.js';
+import { Deadline, poll, pollUntil } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -30,6 +30,9 @@ import {
 } from './status.js';
 import { diagnoseShards } from './trouble.js';
 
+/** A node that cannot write its log, as on a full disk, is asked after this time. */
+const LOADING_MS_MAX = 500;
+
 /** Throws if too many nodes have failed. `isSettled`: all the others have answered, so no more will fail. */
 export type Judge = (failed: readonly FailedNode[], isSettled: boolean) => void;
 
@@ -50,7 +53,12 @@ export async function awaitUsable(
   let silent = launched.map(({ id }) => id);
   let wasReady = false;
   const progress = new NodeProgress();
-  return poll(options, async (deadline) => {
+  const deadline = new Deadline(options.timeoutMs);
+  // Asking nodes that are still loading their program would only take processor time from them.
+  await pollUntil({ ...options, timeoutMs: Math.min(options.timeoutMs, LOADING_MS_MAX) }, () =>
+    launched.every((node) => node.ended() !== null || node.hasLogged()),
+  );
+  return poll({ ...options, deadline }, async () => {
     options.signal?.throwIfAborted();
     const ended = findEnded(context.home, record, launched);
     const allFailed = [...failed, ...ended];

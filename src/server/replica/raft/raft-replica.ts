@@ -141,9 +141,14 @@ export class RaftReplica implements NodeReplica {
   startFirstElection(isLinked: (peer: NodeId) => boolean): void {
     const { configuration, id, lastLogIndex, term } = this.core;
     const isNew = term === 0 && lastLogIndex === 0;
-    if (!isNew || configuration.voters[0] !== id) return;
+    // The only voter has no leader to wait for, even after a restart.
+    const isAlone =
+      this.core.role === 'follower' &&
+      this.core.leader === null &&
+      isQuorum(configuration, (voter) => voter === id);
+    if (!(isNew || isAlone) || configuration.voters[0] !== id) return;
     if (!isQuorum(configuration, (voter) => voter === id || isLinked(voter))) return;
-    this.core.startElection('the cluster is new');
+    this.core.startElection(isNew ? 'the cluster is new' : 'it is the only voter');
     this.turns.wake();
   }
 
