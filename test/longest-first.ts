@@ -2,27 +2,35 @@
 import { relative } from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Sorted by duration. All other files take a fraction of the time. */
+/** Sorted by duration, beginning with the campaigns. All other files take a fraction of the time. */
 const LONGEST = [
-  'test/process/redis-suite.long.test.ts',
-  'test/compatibility/upgrade.long.test.ts',
-  'test/compatibility/old-data.long.test.ts',
-  'test/process/redis-comparison-ways.long.test.ts',
   'test/process/operations/every-step.long.test.ts',
   'test/process/kill-rounds-paxos.long.test.ts',
   'test/process/kill-rounds.long.test.ts',
+  'test/compatibility/upgrade.long.test.ts',
+  'test/compatibility/old-data.long.test.ts',
+  'test/examples/manual.long.test.ts',
+  'test/process/redis-suite.long.test.ts',
+  'test/commands/run-explore.long.test.ts',
+  'test/commands/explore.long.test.ts',
+  'test/process/redis-comparison.long.test.ts',
+  'test/process/redis-comparison-ways.long.test.ts',
   'test/verify/sim/random-runs.long.test.ts',
+  'test/applications/cluster-clients.long.test.ts',
+  'test/commands/move-deletions.long.test.ts',
   'test/verify/sim/bugs.long.test.ts',
+  'test/verify/sim/shards.long.test.ts',
+  'test/process/operations/repairs.long.test.ts',
+  'test/applications/queue-example.long.test.ts',
+  'test/verify/explore/adapters.long.test.ts',
+  'test/process/shard-members.long.test.ts',
   'test/process/failover.long.test.ts',
-  'test/process/lost-data.long.test.ts',
-  'test/commands/pipes.long.test.ts',
-  'test/commands/dash.long.test.ts',
-  'test/commands/sim.long.test.ts',
-  'test/commands/troubles.long.test.ts',
+  'test/commands/slow-clusters.long.test.ts',
+  'test/compatibility/surface/surface.long.test.ts',
   'test/commands/up-and-down.long.test.ts',
-  'test/commands/repl.long.test.ts',
-  'test/cluster/local/up.long.test.ts',
-  'test/cluster/local/partial-start.long.test.ts',
+  'test/commands/run-chaos.long.test.ts',
+  'test/commands/sim.long.test.ts',
+  'test/commands/dash.long.test.ts',
   'test/commands/cluster.test.ts',
 ];
 

@@ -16,7 +16,8 @@ const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
 /** A killed process ends at once, unless it waits for a disk. */
 const KILLED_MS_MAX = 10_000;
 
-const STEADY_LEADER = ['--election-timeout', '3000'];
+/** Idle nodes spend most of their processor time on ticks, which follow from the heartbeat. */
+const STEADY_LEADER = ['--election-timeout', '3000', '--heartbeat', '200'];
 const TIMING_FLAG = /^--(election-timeout|heartbeat|tempo)\b/;
 
 export interface ConclaveOptions {
