@@ -152,6 +152,9 @@ test('a transaction accepts only Redis commands, and is discarded if its connect
   const lost = await pipe(
     '.at leader\nMULTI\nset t 7\nkill leader\nset t 8\nset t 8\nexec\nstart all\n.at any\nwait --for healthy\nget t\nSET t 9\n',
     '-k',
+    // An election takes up to 6 s here, and a split vote as long again.
+    '--timeout',
+    '60s',
   );
   expect(lost.stderr).toContain('with it the transaction. None of its commands were run');
   expect(lost.stdout).toMatch(/\n2\nOK\n$/);
@@ -219,7 +222,7 @@ test('without a cluster, commands fail until one is started', async () => {
 
 test('a lost majority is reported, and the REPL continues', async () => {
   const outcome = await pipe(
-    'kill majority\nget a\nGET a\nstart all\nwait --for leader\nget a\n',
+    'kill leader\nkill random\nget a\nGET a\nstart all\nwait --for leader\nget a\n',
     '-k',
     '--timeout',
     '20s',

@@ -68,7 +68,8 @@ const ATTACKS: readonly Attack[] = [
     schedule: ['0.5s delay 10ms', ...[1, 2.5, 4, 5.5].map((at) => `${at}s kill leader --for 300ms`)],
     // Enough for some of them to be in the middle of a write when a leader is killed.
     load: ['--clients', '30'],
-    findings: ['not linearizable', 'wrong final value'],
+    // Which check sees a write twice depends on whose write it was.
+    findings: ['not linearizable', 'wrong final value', 'wrong order'],
   },
   {
     // The leader proposes forwarded writes as they arrive.
