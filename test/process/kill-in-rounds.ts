@@ -1,6 +1,8 @@
 /** Repeatedly kills and restarts nodes under load. No acknowledged write may be lost. */
 
 import { expect } from 'vitest';
+import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import type { LocalTestCluster } from '../../src/cluster/library/local-test-cluster.js';
 import { Generator } from '../protocols/raft/generator.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
 import { Cluster } from './cluster.js';
@@ -39,6 +41,27 @@ export async function killPaxosNodes({
   const load = await killInRounds(cluster, options);
   await cluster.healthy();
   for (const id of cluster.ids) await load.verify(await cluster.connect(id));
+}
+
+/** Kills all nodes at once in each round, so only what they have written to their files is left. */
+export async function killAllNodes(cluster: LocalTestCluster, rounds: number): Promise<void> {
+  const members = cluster.nodes.map(({ host, id, port }) => ({ id, host, clientPort: port }));
+  const load = new Load({ members });
+  try {
+    await load.progress(PROGRESS);
+    for (let round = 0; round < rounds; round += 1) {
+      await cluster.kill('all');
+      await cluster.start('all');
+      await load.progress(PROGRESS);
+    }
+  } finally {
+    await load.stop();
+  }
+  await cluster.waitFor('healthy');
+  for (const member of members) {
+    const connection = await connectToNode(member, { password: null, timeoutMs: 20_000 });
+    await load.verify(connection).finally(() => connection.close());
+  }
 }
 
 /** Returns the stopped load with its record of acknowledged writes. */

@@ -44,6 +44,8 @@ export interface UpRequest extends EndpointChoice {
   /** Without `shards`, every node of a new cluster has every key. An existing cluster must match what is given. */
   readonly sharding?: ShardingChoice | undefined;
   readonly ephemeral?: boolean | undefined;
+  /** A new cluster need not survive a power failure, because it is deleted when its owner ends. */
+  readonly skipsSync?: boolean | undefined;
   readonly basePort?: number | undefined;
   readonly heartbeatMs?: number | undefined;
   readonly electionTimeoutMs?: number | undefined;
@@ -162,7 +164,9 @@ export interface Finding {
   readonly isOver?: true;
 }
 
-export interface EphemeralRequest extends EndpointChoice, Pick<UpRequest, 'dataBytesMax' | 'password'> {
+export interface EphemeralRequest
+  extends EndpointChoice,
+    Pick<UpRequest, 'dataBytesMax' | 'password' | 'skipsSync'> {
   /** Where `password` came from, for the command that repeats a run. */
   readonly passwordFile?: string | undefined;
   readonly sharding?: Sharding | undefined;

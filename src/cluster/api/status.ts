@@ -100,6 +100,8 @@ export interface ClusterStatus {
   readonly electionTimeoutMs: number;
   /** Present if clients need a password. */
   readonly password?: true;
+  /** Present if the nodes do not sync: acknowledged writes survive killed nodes, but not a power failure. */
+  readonly skipsSync?: true;
   /** Present if the cluster has an endpoint. */
   readonly endpoint?: EndpointStatus;
   /** Present while operations of several steps have begun and not ended. */

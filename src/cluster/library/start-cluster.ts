@@ -57,6 +57,7 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTe
         nodes,
         sharding,
         dataBytesMax,
+        skipsSync: !options.sync,
         tempo: 'normal',
         wait: true,
       } as const;
@@ -85,6 +86,7 @@ function checkOptions({
   replicas,
   shards,
   standalone,
+  sync,
 }: ClusterOptions & { readonly engine: EngineName }): void {
   checkCount('nodes', nodes, NODES_MAX);
   checkCount('shards', shards, SHARDS_MAX);
@@ -95,7 +97,7 @@ function checkOptions({
     (typeof password !== 'string' || parsePassword(Buffer.from(password), 'The option password') !== password)
   )
     throw usageError('USAGE', 'password must be one line of text.');
-  for (const [name, value] of Object.entries({ redirects, standalone })) {
+  for (const [name, value] of Object.entries({ redirects, standalone, sync })) {
     if (value !== undefined && typeof value !== 'boolean')
       throw usageError('USAGE', `${name} must be true or false, not ${JSON.stringify(value)}.`);
   }

@@ -8,6 +8,8 @@ export interface ClusterOptions {
   readonly endpoint?: boolean;
   /** Adds the endpoint, which then answers as one Redis without cluster support. Not with `shards`. Default: false. */
   readonly standalone?: boolean | undefined;
+  /** Sync each write to disk before acknowledging it. Without this, writes survive killed nodes but not a power failure. */
+  readonly sync?: boolean | undefined;
   /** Adds the endpoint, on this port of `localhost`. If the port is taken, the start fails with `PORT_TAKEN`. By default a free one. */
   readonly port?: number | undefined;
   /** Adds the endpoint, which also listens on this IP address, such as `'0.0.0.0'`. Beyond loopback, it needs `password`. */

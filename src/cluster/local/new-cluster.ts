@@ -18,6 +18,7 @@ export interface ClusterPlan extends Timing {
   readonly engine: EngineName;
   readonly sharding?: Sharding | undefined;
   readonly ephemeral: boolean;
+  readonly skipsSync?: boolean | undefined;
   /** Undefined: no password. */
   readonly password?: string | undefined;
   /** Undefined: the nodes keep their data themselves. */
@@ -59,6 +60,8 @@ export async function planCluster(home: Home, plan: ClusterPlan): Promise<Cluste
     electionTimeoutMs: plan.electionTimeoutMs,
     messageDelayMs: plan.messageDelayMs,
     ephemeral: plan.ephemeral,
+    // etcd makes no promise about its data without syncs, so it keeps them.
+    ...(plan.skipsSync && plan.engine !== 'etcd' ? { skipsSync: true } : {}),
     ...(plan.password === undefined ? {} : { password: plan.password }),
     ...(plan.etcdProgram === undefined ? {} : { etcdProgram: plan.etcdProgram }),
     portsFixed: plan.basePort !== undefined,

@@ -117,6 +117,7 @@ async function createCluster(
     engine,
     sharding: newSharding(request, engine, nodes),
     ephemeral: request.ephemeral ?? false,
+    skipsSync: request.skipsSync,
     basePort: request.basePort,
     firstPort,
     endpointPort: request.port,

@@ -71,6 +71,8 @@ export interface NodeConfiguration {
   /** Clients must AUTH with it; null: no password, loopback only. */
   readonly password: string | null;
   readonly limits: NodeLimits;
+  /** The node writes its files without syncing them, so they survive its process but not a power failure. */
+  readonly skipsSync?: boolean | undefined;
   /** The memory that the data of each node may take; undefined: a share of the machine's. */
   readonly dataBytesMax?: number | undefined;
   /** Only under Raft. Left out: every node has every key. */

@@ -27,7 +27,8 @@ import { StepFeed } from '../replica/step-feed.js';
 import { createInterpreter } from '../scripting/interpreter.js';
 import { countSyncs } from '../wal/files/counted-syncs.js';
 import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
-import { nodeFileSystem } from '../wal/files/node-file-system.js';
+import type { FileSystem } from '../wal/files/file-system.js';
+import { nodeFileSystem, unsyncedFileSystem } from '../wal/files/node-file-system.js';
 import { ClientServer } from './clients/connections/client-server.js';
 import { collectGarbageSoon } from './collect-garbage.js';
 import { MemberNames } from './etcd-process/election-events.js';
@@ -205,10 +206,16 @@ export class ClusterNode {
     return this.hasPeers ? this.clusterVersion.inForce : OWN_OFFER.clusterVersion;
   }
 
+  private fileSystem(): FileSystem {
+    const { configuration, disk, diskFaults } = this;
+    if (configuration.skipsSync) return diskFaults.wrap(unsyncedFileSystem(setImmediate));
+    return countSyncs(diskFaults.wrap(nodeFileSystem), disk);
+  }
+
   private host(): Host {
-    const { clock, disk, diskFaults, events, failed, log, messages, pauses, steps, transport } = this;
+    const { clock, events, failed, log, messages, pauses, steps, transport } = this;
     return {
-      fileSystem: countSyncs(diskFaults.wrap(nodeFileSystem), disk),
+      fileSystem: this.fileSystem(),
       log,
       interpreter: this.interpreter,
       nowMs: clock.nowMs,

@@ -27,6 +27,7 @@ const NODE = v.object({
   electionTimeoutMs: whole(1),
   messageDelayMs: whole(0),
   password: v.nullable(text),
+  skipsSync: v.optional(v.boolean()),
   dataBytesMax: v.optional(whole(1)),
   sharding: v.optional(
     v.object({

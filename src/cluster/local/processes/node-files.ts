@@ -36,13 +36,16 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     messageDelayMs: record.messageDelayMs ?? 0,
     password: record.password ?? null,
     dataBytesMax: record.dataBytesMax,
+    skipsSync: record.skipsSync,
     limits: nodeLimits(record.electionTimeoutMs),
     ...etcdPart(record, node),
   };
   withFileErrors(home.folder, () => {
     makeFolder(home.nodeFolder(record.name, node));
     makeFolder(configuration.dataFolder);
-    writeWhole(home.nodeConfigurationFile(record.name, node), JSON.stringify(configuration, null, 2));
+    writeWhole(home.nodeConfigurationFile(record.name, node), JSON.stringify(configuration, null, 2), 0o600, {
+      flush: !record.skipsSync,
+    });
     if (record.etcdProgram !== undefined) {
       const settings = etcdSettings(record, node, configuration.dataFolder);
       writeJson(join(home.nodeFolder(record.name, node), ETCD_FILE), settings);
@@ -77,7 +80,8 @@ export function writeNodeProcess(home: Home, cluster: string, node: string, iden
   const recorded = { memoryKills: countMemoryKills(), ...identity };
   withFileErrors(home.folder, () =>
     // Not a secret: other users who may enter the folder need to see whose process it is.
-    writeWhole(home.nodeProcessFile(cluster, node), JSON.stringify(recorded), 0o644),
+    // The process does not survive a power failure, so its record need not either.
+    writeWhole(home.nodeProcessFile(cluster, node), JSON.stringify(recorded), 0o644, { flush: false }),
   );
 }
 

@@ -68,6 +68,8 @@ export interface ClusterRecord {
   readonly attached?: AttachedEtcd;
   /** `down` removes the cluster with its data. */
   readonly ephemeral: boolean;
+  /** The nodes do not sync their files. It is left out if they do. */
+  readonly skipsSync?: boolean | undefined;
   /** The user chose the ports, so they never change. */
   readonly portsFixed: boolean;
   /** It has been ready once; from then on it keeps its ports. */

@@ -56,6 +56,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     ...(isObject(etcd) && etcdProgram === null
       ? { attached: { access: etcd, isGatewayKept: idleMsMax === null } }
       : {}),
+    ...(configuration.skipsSync ? { skipsSync: true } : {}),
     ephemeral: dirname(configuration.dataFolder) === home.ephemeralFolder(name),
     portsFixed: false,
     formed: true,

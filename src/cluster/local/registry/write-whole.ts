@@ -2,11 +2,11 @@
 import { chownSync, lstatSync, renameSync, writeFileSync } from 'node:fs';
 import { remove } from './remove.js';
 
-/** A reader sees either the old or the new content, even after a crash. */
-export function writeWhole(file: string, content: string, mode = 0o600): void {
+/** A reader sees either the old or the new content, even after a crash. Without `flush`, a power failure may leave neither. */
+export function writeWhole(file: string, content: string, mode = 0o600, { flush } = { flush: true }): void {
   const draft = `${file}.${process.pid}`;
   try {
-    writeFileSync(draft, content, { mode, flush: true });
+    writeFileSync(draft, content, { mode, flush });
     keepOwner(file, draft);
     renameSync(draft, file);
   } finally {

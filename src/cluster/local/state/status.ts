@@ -213,6 +213,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...(warnings.length === 0 ? {} : { warnings }),
     electionTimeoutMs: record.electionTimeoutMs,
     ...(record.password === undefined ? {} : { password: true as const }),
+    ...(record.skipsSync ? { skipsSync: true as const } : {}),
     ...(otherVersions.length === 0 ? {} : { otherVersions }),
     nodes: described,
     ...(record.sharding === undefined ? {} : { sharding: record.sharding }),

@@ -31,6 +31,9 @@ const syncDescriptor = promisify(fsync);
 const BOOT_ID_FILE = '/proc/sys/kernel/random/boot_id';
 const WRITES_ARE_DURABLE = process.platform === 'linux' ? constants.O_DSYNC : 0;
 
+/** A longer write would hold up the event loop for more than its trip through the thread pool takes. */
+const DIRECT_BYTES_MAX = 256 * 1024;
+
 class NodeFile implements DiskFile {
   constructor(
     private readonly descriptor: number,
@@ -93,6 +96,32 @@ class NodeFile implements DiskFile {
     if (this.durableDescriptor !== null) await closeDescriptor(this.durableDescriptor);
     await closeDescriptor(this.descriptor);
   }
+}
+
+/** What it calls durable is only in the page cache, so it survives the process but not the machine. */
+class UnsyncedFile extends NodeFile {
+  constructor(
+    descriptor: number,
+    private readonly soon: (action: () => void) => void,
+  ) {
+    super(descriptor, null);
+  }
+
+  override writeDurably(data: Uint8Array, position: number, done: Done): void {
+    if (data.length > DIRECT_BYTES_MAX) {
+      this.write(data, position, done);
+      return;
+    }
+    let failure: Error | null = null;
+    try {
+      this.writeSync(data, position);
+    } catch (error) {
+      failure = error instanceof Error ? error : new Error(String(error));
+    }
+    this.soon(() => done(failure));
+  }
+
+  override async sync(): Promise<void> {}
 }
 
 /** The operating system may write fewer bytes than requested, for example when the disk is nearly full. */
@@ -178,3 +207,15 @@ export const nodeFileSystem: FileSystem = {
     }
   },
 };
+
+/**
+ * For a cluster that need not survive a power failure. A write to the page cache is quick, so it needs no thread pool. `soon`
+ * reports its end, and must not do so before it has returned.
+ */
+export function unsyncedFileSystem(soon: (action: () => void) => void): FileSystem {
+  return {
+    ...nodeFileSystem,
+    open: async (path, mode) => new UnsyncedFile(await openDescriptor(path, FLAGS[mode], 0o600), soon),
+    syncFolder: async () => {},
+  };
+}

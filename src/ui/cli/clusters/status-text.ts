@@ -143,7 +143,11 @@ function formatHeadline(status: ClusterStatus, paint: Paint): string {
     ...ENGINE_TEXTS[status.engine].describe(status, paint),
     status.quorum ? paint('green', 'quorum') : paint('red', 'no quorum'),
   ];
-  const options = [...(sharding?.redirects ? ['redirects'] : []), ...(password ? ['password'] : [])];
+  const options = [
+    ...(sharding?.redirects ? ['redirects'] : []),
+    ...(password ? ['password'] : []),
+    ...(status.skipsSync ? ['no disk sync'] : []),
+  ];
   if (sharding === undefined) return [...cluster, ...group, ...options].join('   ');
   return [
     [...cluster, describeSharding(sharding), describeServing(status, paint)].join('   '),

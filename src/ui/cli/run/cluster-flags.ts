@@ -45,6 +45,9 @@ export const clusterFlags = {
       'File with the password that clients must send; "-" reads standard input. The command finds it in REDIS_URL and REDIS_PASSWORD.',
     helpValue: 'FILE',
   }),
+  sync: boolean({
+    description: 'Sync each write to disk before acknowledging it, as a cluster of "conclave up" does.',
+  }),
   fault: faultFlag({
     multiple: true,
     multipleNonGreedy: true,
@@ -56,6 +59,7 @@ export const clusterFlags = {
 interface ClusterFlags extends ShardingChoice, EndpointChoice {
   readonly nodes?: number | undefined;
   readonly engine?: EngineName | undefined;
+  readonly sync?: boolean | undefined;
   readonly 'max-memory'?: number | undefined;
   readonly 'password-file'?: string | undefined;
 }
@@ -96,6 +100,7 @@ export async function clusterRequestOf(
     password,
     passwordFile,
     dataBytesMax: flags['max-memory'],
+    skipsSync: !flags.sync,
     tempo: 'normal',
     wait: true,
   };

@@ -65,6 +65,7 @@ export function clusterWords({ cluster, faults }: Pick<TrialSetup, 'cluster' | '
   return [
     `--nodes ${cluster.nodes} --engine ${cluster.engine}`,
     cluster.standalone ? '--standalone' : cluster.endpoint ? '--endpoint' : '--no-endpoint',
+    ...(cluster.skipsSync ? [] : ['--sync']),
     ...(cluster.port === undefined ? [] : [`--port ${cluster.port}`]),
     ...(cluster.bind === undefined ? [] : [`--bind ${cluster.bind}`]),
     ...(cluster.passwordFile === undefined ? [] : [`--password-file ${shellWord(cluster.passwordFile)}`]),

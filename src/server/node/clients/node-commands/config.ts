@@ -75,7 +75,7 @@ export const configCommand: NodeBehaviour = {
 function settings(client: Client): readonly (readonly [string, string])[] {
   const { configuration, engine, information } = client.server;
   return [
-    ['appendfsync', 'always'],
+    ['appendfsync', configuration.skipsSync ? 'no' : 'always'],
     ['appendonly', 'yes'],
     ['bind', information.address.host],
     ['cluster-enabled', isStandalone(client) ? 'no' : 'yes'],
