@@ -31,6 +31,10 @@ export class GreetingReplies {
 
   constructor(private linesLeft: number) {}
 
+  get isDone(): boolean {
+    return this.linesLeft === 0;
+  }
+
   /** The part of the node's bytes that is for the client. That includes the error with which a node refuses the connection. */
   strip(received: Buffer): Buffer {
     let rest = received;

@@ -13,6 +13,10 @@ const NO_NODE = '-CLUSTERDOWN No node of the cluster accepts connections. See: c
 const replies = Buffer.allocUnsafe(256 * 1024);
 /** The sockets with bytes to send at the end of this turn of the event loop. */
 const corked: Socket[] = [];
+/** A socket copies a text up to this length without allocating a buffer. */
+const TEXT_BYTES_MAX = 16 * 1024;
+/** The client that the latest bytes came from or went to. */
+let lastClient: Socket | null = null;
 
 /** `client` must allow half-open connections: it may end its requests and still wait for the replies. */
 export async function relay(client: Socket, router: Router, greeting: readonly Buffer[]): Promise<void> {
@@ -36,8 +40,10 @@ async function join(
 ): Promise<boolean> {
   const hidden = new GreetingReplies(greeting.length);
   const receive = (bytes: number): boolean => {
+    if (hidden.isDone && bytes <= TEXT_BYTES_MAX)
+      return send(client, client, replies.toString('latin1', 0, bytes));
     const passed = hidden.strip(replies.subarray(0, bytes));
-    return passed.length === 0 || send(client, Buffer.from(passed));
+    return passed.length === 0 || send(client, client, Buffer.from(passed));
   };
   const node = connect({
     host: address.host,
@@ -60,10 +66,10 @@ async function join(
     leave();
     return false;
   }
-  for (const request of greeting) send(node, request);
+  node.write(Buffer.concat(greeting));
   client.on('drain', () => node.resume());
   node.on('close', () => client.destroySoon());
-  client.on('data', (requests) => send(node, requests) || client.pause());
+  client.on('data', (requests) => send(client, node, requests) || client.pause());
   node.on('drain', () => client.resume());
   if (client.readableEnded) node.end();
   else client.once('end', () => node.end());
@@ -71,11 +77,17 @@ async function join(
   return true;
 }
 
-/** The writes of one turn leave together, so that the receiver wakes once for them. False if the sender should pause. */
-function send(socket: Socket, bytes: Buffer): boolean {
-  socket.cork();
-  if (corked.push(socket) === 1) setImmediate(flush);
-  return socket.write(bytes);
+/**
+ * Sends bytes from or for `client`, and returns false if their sender should pause. The bytes of a lone client leave at once. If several
+ * are active, the writes of one turn leave together, so that the receiver wakes once for them.
+ */
+function send(client: Socket, receiver: Socket, bytes: Buffer | string): boolean {
+  if (client !== lastClient) {
+    lastClient = client;
+    receiver.cork();
+    if (corked.push(receiver) === 1) setImmediate(flush);
+  }
+  return receiver.write(bytes, 'latin1');
 }
 
 function flush(): void {
