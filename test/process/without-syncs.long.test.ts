@@ -6,7 +6,6 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { OK, type Reply } from '../../src/base/resp/reply.js';
 import { builtFile } from '../../src/base/system/built-file.js';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
-import { nodeReport } from '../../src/cluster/client/node-report.js';
 import type { LocalTestCluster } from '../../src/cluster/library/local-test-cluster.js';
 import { startLocalCluster } from '../../src/cluster/library/start-cluster.js';
 import type { TestNode } from '../../src/cluster/library/test-cluster.js';
@@ -31,12 +30,8 @@ async function expectMode(node: TestNode, mode: 'always' | 'no'): Promise<void> 
   expect(JSON.stringify(await ask(node, 'CONFIG', 'GET', 'appendfsync'))).toContain(
     `"appendfsync","${mode}"`,
   );
-  const connection = await connectToNode(
-    { ...node, clientPort: node.port },
-    { password: null, timeoutMs: WAIT_MS_MAX },
-  );
-  const { process: report } = await nodeReport(connection, 'raft', WAIT_MS_MAX).finally(() => connection.close());
-  expect(report.syncs > 0).toBe(mode === 'always');
+  const info = String(await ask(node, 'INFO'));
+  expect(Number(/^fsyncs:(\d+)/m.exec(info.replaceAll('\r', ''))?.[1]) > 0).toBe(mode === 'always');
 }
 
 function newConclave(): Conclave {

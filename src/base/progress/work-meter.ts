@@ -2,7 +2,7 @@
  * Lets a process show that it is alive in the middle of synchronous work. The few primitives that all commands pass report here:
  * finding a key, using a collection, and building or encoding a reply. So a new command needs no code of its own for this.
  *
- * The state is global because it describes the thread. Nothing flows back to the callers, so they stay deterministic.
+ * The state is global because it describes the thread. Nothing flows back to the callers but the abort of a script, so they stay deterministic.
  */
 
 /** A step takes microseconds at most, and the listener reads a clock. */
@@ -28,10 +28,13 @@ export function reportProgress(): void {
   listener?.();
 }
 
-/** Runs work that may be terminated at any instruction, which must not happen within the listener. */
-export function withoutReports<Result>(work: () => Result): Result {
+/**
+ * Runs work with another listener, or with none if the work may be terminated at any instruction, which must not happen within a
+ * listener. Unlike the usual one, this listener may throw to end the work.
+ */
+export function withListener<Result>(replacement: (() => void) | null, work: () => Result): Result {
   const suspended = listener;
-  listener = null;
+  listener = replacement;
   try {
     return work();
   } finally {

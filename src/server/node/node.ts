@@ -26,14 +26,15 @@ import type { ReplicaMessage } from '../replica/replica-message.js';
 import { StepFeed } from '../replica/step-feed.js';
 import { createInterpreter } from '../scripting/interpreter.js';
 import { countSyncs } from '../wal/files/counted-syncs.js';
-import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
 import type { FileSystem } from '../wal/files/file-system.js';
+import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
 import { nodeFileSystem, unsyncedFileSystem } from '../wal/files/node-file-system.js';
 import { ClientServer } from './clients/connections/client-server.js';
 import { collectGarbageSoon } from './collect-garbage.js';
 import { MemberNames } from './etcd-process/election-events.js';
 import { EtcdProcess } from './etcd-process/etcd-process.js';
 import { EventFeed } from './event-feed.js';
+import { EventLoop } from './event-loop.js';
 import { FatalError, openPort } from './fatal-error.js';
 import { ClientFaults } from './faults/client-faults.js';
 import { ClockFaults } from './faults/clock-faults.js';
@@ -84,6 +85,7 @@ export class ClusterNode {
   private readonly clientFaults: ClientFaults = new ClientFaults(() => this.parts?.clients.faultsChanged());
   private readonly commandFaults: CommandFaults;
   private readonly redisFaults: RedisFaults;
+  private readonly loop = new EventLoop();
   private readonly clock = new ClockFaults();
   private readonly diskFaults = new DiskFaults();
   private readonly disk = { syncs: 0 };
@@ -208,7 +210,7 @@ export class ClusterNode {
 
   private fileSystem(): FileSystem {
     const { configuration, disk, diskFaults } = this;
-    if (configuration.skipsSync) return diskFaults.wrap(unsyncedFileSystem(setImmediate));
+    if (configuration.skipsSync) return diskFaults.wrap(unsyncedFileSystem(this.loop.soon));
     return countSyncs(diskFaults.wrap(nodeFileSystem), disk);
   }
 
@@ -224,6 +226,7 @@ export class ClusterNode {
       random: Math.random,
       randomBytes,
       defer: setImmediate,
+      soon: this.loop.soon,
       // Work that must be done before the process ends does not rely on timers.
       after: (delayMs, action) => clock.after(delayMs, action),
       every: (intervalMs, action) =>
@@ -269,6 +272,7 @@ export class ClusterNode {
       secret: configuration.clusterSecret,
       messageDelayMs: configuration.messageDelayMs,
       log,
+      loop: this.loop,
       offer: OWN_OFFER,
       clusterVersion: this.clusterVersion,
       limits: DEFAULT_TRANSPORT_LIMITS,
@@ -365,6 +369,7 @@ export class ClusterNode {
     return new ClientServer({
       configuration,
       engine: replica.engine,
+      loop: this.loop,
       interpreter: this.interpreter,
       events,
       steps,

@@ -6,6 +6,9 @@
  *
  * No request waits long: a slow batch stops delaying the next one, and after futile waits the node waits less and less
  * often. It never waits for a few clients, or for occasional requests.
+ *
+ * `Batcher` has these rules. An engine adds its requests as they arrive, and asks in each turn (`turns.ts`) which of them are due. It
+ * does so through `GroupBatcher` under Raft, and through `RequestBatcher` otherwise.
  */
 import type { Host } from './host.js';
 
@@ -39,6 +42,8 @@ export const IN_ORDER: BatchLimits = {
   requestsPerMsMin: 2,
   sizeMax: Infinity,
 };
+/** With shards, each node gets only a part of the requests, so the machine is busy at a lower rate. */
+const SHARED: BatchLimits = { ...IN_ORDER, requestsPerMsMin: IN_ORDER.requestsPerMsMin / 4 };
 /** For keys that are decided separately, which takes more work for each request. */
 const BY_KEY: BatchLimits = { isOrdered: false, decidingMsMax: 20, requestsPerMsMin: 1, sizeMax: 400 };
 
@@ -86,6 +91,7 @@ export class Batcher<Request> {
     this.queued.push(request);
     this.count += count;
     this.bytes += bytes;
+    if (this.batch !== null && this.cancelTimer === null && !this.isOverdue) this.limitDeciding();
   }
 
   /** The requests to start now, in order of arrival; usually none. `undecided`: how many earlier ones are still open. */
@@ -113,7 +119,10 @@ export class Batcher<Request> {
     this.batch = { size, sinceMs: this.startedMs };
     this.startedMs = this.host.nowMs();
     this.awaited = 0;
-    this.wait(this.limits.decidingMsMax);
+    this.isOverdue = false;
+    this.cancelTimer?.();
+    this.cancelTimer = null;
+    if (!this.isEmpty) this.limitDeciding();
   }
 
   private isDue(undecided: number): boolean {
@@ -134,10 +143,18 @@ export class Batcher<Request> {
     return true;
   }
 
+  /** Only a request that waits for the previous batch needs a timer, so a lone client causes none. */
+  private limitDeciding(): void {
+    const leftMs = this.startedMs + this.limits.decidingMsMax - this.host.nowMs();
+    if (leftMs > 0) this.wait(leftMs);
+    else this.becomeOverdue();
+  }
+
   /** If the batch was large, its clients will be back in a moment. */
   private decided({ sinceMs, size }: Batch): void {
     this.batch = null;
     this.cancelTimer?.();
+    this.cancelTimer = null;
     this.isOverdue = false;
     const clients = size + this.count;
     const isBusy = clients >= this.limits.requestsPerMsMin * (this.host.nowMs() - sinceMs);
@@ -152,13 +169,99 @@ export class Batcher<Request> {
     this.isOverdue = false;
     this.cancelTimer = this.host.after(delayMs, () => {
       this.cancelTimer = null;
-      this.isOverdue = true;
-      if (this.limits.isOrdered) this.batch = null;
+      this.becomeOverdue();
       this.wake();
     });
+  }
+
+  private becomeOverdue(): void {
+    this.isOverdue = true;
+    if (this.limits.isOrdered) this.batch = null;
   }
 }
 
 function mostOf(count: number): number {
   return Math.ceil(count * AWAITED_SHARE);
+}
+
+/** Batches requests for engines without a commit index, which count their answers instead. Each request is the function that starts it. */
+export class RequestBatcher extends Batcher<() => void> {
+  private unanswered = 0;
+
+  /** A request that was started has its answer. */
+  answered(): void {
+    this.unanswered -= 1;
+  }
+
+  /** Starts the queued requests if they are due. Call it once everything that has arrived is handled. */
+  startDue(): void {
+    const due = this.takeDue(this.unanswered);
+    if (due.length === 0) return;
+    this.unanswered += due.length;
+    this.started(this.unanswered);
+    for (const start of due) start();
+  }
+}
+
+export interface BatchingGroup {
+  /** Its writes are to be proposed in its next turn. The group clears this. */
+  isDue: boolean;
+  /** How many of its proposed entries are not committed. */
+  undecided(): number;
+  /** Schedules a turn of the group. */
+  wake(): void;
+}
+
+/**
+ * Decides when the groups that a node leads propose their writes, by the rules of `Batcher`. Shards do so together. Each on its own would
+ * see too few clients to wait for, and the node would pay a sync and a message to each peer for every write or two.
+ */
+export class GroupBatcher {
+  private readonly batcher: Batcher<BatchingGroup>;
+  /** The groups of the newest batch. Earlier ones do not count, so a shard without a majority delays no other. */
+  private deciding: readonly BatchingGroup[] = [];
+
+  constructor(
+    host: Pick<Host, 'after' | 'nowMs'>,
+    /** Schedules a turn of the node. */
+    private readonly wake: () => void,
+    /** The node has one group, whose turns are those of the node. */
+    readonly isSole: boolean,
+  ) {
+    this.batcher = new Batcher(host, wake, isSole ? IN_ORDER : SHARED);
+  }
+
+  get isWaiting(): boolean {
+    return this.batcher.isWaiting;
+  }
+
+  /** Whether the newest batch was for several shards. */
+  get isLoaded(): boolean {
+    return this.deciding.length > 1;
+  }
+
+  add(group: BatchingGroup, bytes: number, count: number): void {
+    if (!group.isDue) this.batcher.add(group, bytes, count);
+    this.wake();
+  }
+
+  /** A group has left the node, and the newest batch must not keep its keys in memory. */
+  forget(): void {
+    this.deciding = [];
+  }
+
+  /** Call this at the beginning of each turn of the node. It marks the groups whose writes are due. */
+  release(): void {
+    let undecided = 0;
+    for (const group of this.deciding) undecided += Math.max(group.undecided(), 0);
+    const { count } = this.batcher;
+    const due = this.batcher.takeDue(undecided);
+    if (due.length === 0) return;
+    this.deciding = due.length === 1 ? due : [...new Set(due)];
+    for (const group of this.deciding) {
+      group.isDue = true;
+      if (!this.isSole) group.wake();
+    }
+    this.batcher.started(count);
+  }
 }

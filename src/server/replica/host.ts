@@ -36,13 +36,15 @@ export interface Host {
   randomBytes(count: number): Uint8Array;
   /** Runs `action` once, soon, after processing what has already arrived. */
   defer(action: () => void): void;
+  /** Like `defer`, but an idle node runs `action` as soon as it has handled the present input. Left out: the same as `defer`. */
+  readonly soon?: ((action: () => void) => void) | undefined;
   /** Runs `action` repeatedly until the returned function is called. Does not catch up after a stall. */
   every(intervalMs: number, action: () => void): () => void;
   /** Runs `action` once after the delay. The returned function cancels it. */
   after(delayMs: number, action: () => void): () => void;
   /** False if the message was not sent and never will be. True does not guarantee delivery. */
   send(to: NodeId, message: ReplicaMessage): boolean;
-  /** Ends the turn: messages sent during it may go out. */
+  /** The messages that were sent since the last call may go out. */
   flush(): void;
   record(event: ReplicaEvent): void;
   /** Records the steps of commands while there are subscribers. */

@@ -12,16 +12,19 @@ export class Turns {
   isStopped = false;
 
   constructor(
-    private readonly host: Pick<Host, 'defer' | 'flush' | 'send'>,
+    private readonly host: Pick<Host, 'defer' | 'flush' | 'send' | 'soon'>,
     /** The work of a turn. */
     private readonly carryOut: () => void,
+    /** Runs first, and only prepares work for `carryOut`. So that work needs no further turn. */
+    private readonly collect: () => void = () => {},
   ) {}
 
   /** Schedules a turn, because there is work to do. */
   readonly wake = (): void => {
     if (this.isDue) return;
     this.isDue = true;
-    this.host.defer(this.run);
+    if (this.host.soon === undefined) this.host.defer(this.run);
+    else this.host.soon(this.run);
   };
 
   /** Sends a message that does not come from a core. Returns false if it was not sent and never will be. */
@@ -36,8 +39,9 @@ export class Turns {
   }
 
   private readonly run = (): void => {
-    this.isDue = false;
     if (this.isStopped) return;
+    this.collect();
+    this.isDue = false;
     this.carryOut();
     this.host.flush();
   };

@@ -1,12 +1,12 @@
 /** The Lua interpreter of a node. It keeps recent scripts compiled, and replaces a sandbox that a script has spoiled. */
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import type { CompiledScript, Interpreter, Invocation } from '../store/commands/scripts/interpreter.js';
+import { Deadline } from './deadline.js';
 import { sha1Of } from './libraries/redis.js';
 import { CACHED_SCRIPTS_MAX, CACHED_TEXT_BYTES_MAX, interpreterFailed, outOfStack } from './limits.js';
 import { isTrap } from './machine/machine.js';
 import type { Surroundings } from './run-state.js';
 import { Sandbox } from './sandbox.js';
-import { withinTime } from './within-time.js';
 
 /** Costs nothing until the first script is compiled. */
 export function createInterpreter(surroundings: Partial<Surroundings> = {}): Interpreter {
@@ -20,43 +20,72 @@ interface Loaded {
 }
 
 class LuaInterpreter implements Interpreter {
-  readonly withinTime = withinTime;
-  readonly nameOf = sha1Of;
+  private readonly deadline = new Deadline();
   /** The oldest first. */
   private readonly scripts = new Map<string, CompiledScript>();
+  /** The names of those scripts by their text, since clients often send the text with each call. */
+  private readonly names = new Map<BinaryString, string>();
   private textBytes = 0;
   /** Null while it is in use: work that is stopped midway never puts it back. */
   private idle: Loaded | null = null;
 
   constructor(private readonly surroundings: Surroundings) {}
 
+  withinTime<Result>(limitMs: number, work: () => Result): Result {
+    return this.deadline.run(limitMs, work);
+  }
+
+  readonly nameOf = (text: BinaryString): string => this.names.get(text) ?? sha1Of(text);
+
   find(name: string): CompiledScript | null {
     return this.scripts.get(name) ?? null;
   }
 
   compile(name: string, text: BinaryString): CompiledScript | ErrorReply {
-    return (
-      this.find(name) ??
-      this.use((loaded) => {
-        const reference = loaded.sandbox.compile(text);
-        if (reference instanceof ErrorReply) return reference;
-        this.makeRoom(loaded, text.length);
-        const script: CompiledScript = { text, run: (invocation) => this.run(name, text, invocation) };
-        loaded.references.set(name, reference);
-        this.scripts.set(name, script);
-        this.textBytes += text.length;
-        return script;
-      })
-    );
+    const known = this.find(name);
+    if (known !== null) return known;
+    this.deadline.requireWatchdog();
+    return this.use((loaded) => {
+      const reference = loaded.sandbox.compile(text);
+      if (reference instanceof ErrorReply) return reference;
+      this.makeRoom(loaded, text.length);
+      const script = this.newScript(name, text);
+      loaded.references.set(name, reference);
+      this.scripts.set(name, script);
+      this.names.set(text, name);
+      this.textBytes += text.length;
+      return script;
+    });
   }
 
-  private run(name: string, text: BinaryString, invocation: Invocation): Reply {
+  private newScript(name: string, text: BinaryString): CompiledScript {
+    /** Null before its first run has ended. Dropping a run costs a sandbox, so that run has the watchdog. */
+    let isLight: boolean | null = null;
+    const exceeded = (): void => {
+      isLight = false;
+      this.deadline.requireWatchdog();
+    };
+    const run = (invocation: Invocation): Reply => {
+      if (isLight !== true || !this.idle?.references.has(name)) this.deadline.requireWatchdog();
+      const reply = this.run(name, text, invocation, isLight === false ? null : exceeded);
+      isLight ??= true;
+      return reply;
+    };
+    return { text, run };
+  }
+
+  private run(
+    name: string,
+    text: BinaryString,
+    invocation: Invocation,
+    exceeded: (() => void) | null,
+  ): Reply {
     return this.use(({ sandbox, references }) => {
       const known = references.get(name);
-      if (known !== undefined) return sandbox.run(known, name, invocation);
+      if (known !== undefined) return sandbox.run(known, name, invocation, exceeded);
       const reference = sandbox.compile(text);
       if (reference instanceof ErrorReply) return reference;
-      const reply = sandbox.run(reference, name, invocation);
+      const reply = sandbox.run(reference, name, invocation, exceeded);
       if (this.scripts.has(name)) references.set(name, reference);
       else sandbox.release(reference);
       return reply;
@@ -71,6 +100,7 @@ class LuaInterpreter implements Interpreter {
       if (reference !== undefined) sandbox.release(reference);
       references.delete(name);
       this.scripts.delete(name);
+      this.names.delete(text);
       this.textBytes -= text.length;
     }
   }

@@ -1,4 +1,5 @@
 /** Turns what a script returns into a reply. No metamethod runs, so the script cannot act any more. */
+import { countStep } from '../../base/progress/work-meter.js';
 import { REPLY_BYTES_MAX } from '../../base/resp/limits.js';
 import {
   type BinaryString,
@@ -45,6 +46,7 @@ export class ReplyReader {
 
   private read(depth: number): Reply {
     const { lua } = this;
+    countStep();
     this.spend(VALUE_BYTES);
     switch (lua.typeAt(-1)) {
       case LuaType.String:

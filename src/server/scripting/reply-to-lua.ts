@@ -1,5 +1,6 @@
 /** Turns the reply to a command into the Lua value that a script gets for it in Redis. */
 
+import { countStep } from '../../base/progress/work-meter.js';
 import { formatDouble } from '../../base/resp/double.js';
 import {
   type BinaryString,
@@ -28,6 +29,7 @@ export function pushWrapped(lua: Stack, field: string, text: BinaryString): void
 }
 
 export function pushReply(lua: Stack, reply: Reply, protocol: 2 | 3): void {
+  countStep();
   if (typeof reply === 'string') lua.pushText(reply);
   else if (typeof reply === 'number' || typeof reply === 'bigint') lua.pushNumber(Number(reply));
   else if (reply === null || reply === NULL_ARRAY) {

@@ -2,6 +2,7 @@
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import type { Invocation } from '../store/commands/scripts/interpreter.js';
 import { pushEnvironment } from './environment.js';
+import { LightRuns } from './light-runs.js';
 import { KEPT_MEMORY_BYTES_MAX } from './limits.js';
 import { LuaType, REGISTRY_INDEX } from './machine/c-api.js';
 import { Machine } from './machine/machine.js';
@@ -23,6 +24,7 @@ const FIRST_KEY_POSITION = 3;
 export class Sandbox {
   private readonly lua = new Stack(new Machine());
   private readonly state: RunState;
+  private readonly lightRuns: LightRuns;
   /** Where the running script has failed, such as `@user_script:1`. */
   private failedAt: string | null = null;
 
@@ -32,6 +34,7 @@ export class Sandbox {
     this.lua.pushNative((lua) => this.notePlace(lua));
     this.lua.pushText('KEYS');
     this.lua.pushText('ARGV');
+    this.lightRuns = new LightRuns(this.lua, Slot.ErrorHandler);
   }
 
   get isReusable(): boolean {
@@ -54,7 +57,8 @@ export class Sandbox {
     this.lua.api.luaL_unref(this.lua.state, REGISTRY_INDEX, reference);
   }
 
-  run(reference: number, name: string, invocation: Invocation): Reply {
+  /** `exceeded` is called before the run stops being light; null if that is of no interest. */
+  run(reference: number, name: string, invocation: Invocation, exceeded: (() => void) | null): Reply {
     const { lua, state } = this;
     const { commandArguments, keyCount } = invocation;
     state.reset(invocation);
@@ -67,7 +71,9 @@ export class Sandbox {
       commandArguments.length,
     );
     lua.pushItem(REGISTRY_INDEX, reference);
+    if (exceeded !== null) this.lightRuns.begin(exceeded);
     const hasFailed = lua.api.lua_pcall(lua.state, 0, 1, Slot.ErrorHandler) !== 0;
+    this.lightRuns.end();
     const reply = hasFailed ? this.readError(name) : new ReplyReader(lua, state.protocol).pop(0);
     lua.top = Slot.ArgumentsName;
     state.reset(null);

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { RequestBatcher } from '../../../src/server/replica/request-batcher.js';
+import { RequestBatcher } from '../../../src/server/replica/batcher.js';
 
 let timer: (() => void) | null;
 let wakes: number;
@@ -98,6 +98,15 @@ describe('requests', () => {
     add(5);
     // It still pays to wait.
     expect(start()).toBe(0);
+  });
+
+  it('of a lone client start no timer', () => {
+    for (let round = 0; round < 3; round += 1) {
+      add(1);
+      expect([start(), timer]).toEqual([1, null]);
+      answer(1);
+      start();
+    }
   });
 
   it('wait less often if earlier ones waited without success', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { countStep } from '../../../src/base/progress/work-meter.js';
 import {
   BytesReply,
   DoubleReply,
@@ -124,6 +125,53 @@ describe('no script affects the next', () => {
     expect(messageOf(run(code))).toContain('Error compiling script');
     expect(run('return type(loadstring(ARGV[1]))', code)).toBe('nil');
     expect(run('return type(load(function() return table.remove(ARGV) end))', code)).toBe('nil');
+  });
+});
+
+describe('a script that was light so far', () => {
+  /** Returns how often the work began, and its reply or abort. */
+  function runWarm(text: string, limitMs: number, ...values: string[]): [number, unknown] {
+    for (let round = 0; round < 3; round += 1) interpreter.withinTime(60_000, () => run(text));
+    let starts = 0;
+    try {
+      const reply = interpreter.withinTime(limitMs, () => {
+        starts += 1;
+        return run(text, ...values);
+      });
+      return [starts, reply];
+    } catch (error) {
+      return [starts, error instanceof ScriptAborted ? error.message : error];
+    }
+  }
+
+  test('runs once if it stays light', () => {
+    expect(runWarm("return redis.call('ECHO', tostring(ARGV[1]))", 60_000, 'a')).toEqual([1, 'a']);
+  });
+
+  test('begins again under the watchdog if it does more, and has the same result', () => {
+    const text = 'local sum = 0; for i = 1, tonumber(ARGV[1] or 1) do sum = sum + i end; return sum';
+    expect(runWarm(text, 60_000, '10000')).toEqual([2, 50_005_000]);
+    expect(runWarm(text, 60_000, '10000')).toEqual([1, 50_005_000]);
+  });
+
+  test.each([
+    'while true do pcall(function() while true do end end) end',
+    "pcall(string.find, ARGV[1], ARGV[2] .. 'b')",
+    "ARGV[1]['fi' .. 'nd'](ARGV[1], ARGV[2] .. 'b')",
+    'coroutine.wrap(function() while true do end end)()',
+  ])('is stopped in %s', (body) => {
+    const [, outcome] = runWarm(`if ARGV[1] then ${body} end`, 30, 'a'.repeat(60), 'a*'.repeat(30));
+    expect(outcome).toContain('more than 30 ms');
+  });
+
+  test('is stopped within a long command', () => {
+    const text = "if ARGV[1] then redis.call('LONG') end";
+    const endless = (): never => {
+      for (;;) countStep();
+    };
+    for (let round = 0; round < 3; round += 1) interpreter.withinTime(60_000, () => run(text));
+    const work = () => evaluate(interpreter, text, ['yes'], endless);
+    expect(abortOf(() => interpreter.withinTime(30, work))).toContain('more than 30 ms');
   });
 });
 

@@ -100,7 +100,11 @@ export class IncomingPeer {
   private take(chunk: Buffer): void {
     if (this.ended) return;
     if (this.peer === null) this.takeHandshake(chunk);
-    else this.takeFrames(this.peer.id, chunk);
+    else {
+      this.options.loop.beginInput();
+      this.takeFrames(this.peer.id, chunk);
+      this.options.loop.endInput();
+    }
   }
 
   private takeHandshake(chunk: Buffer): void {

@@ -1,19 +1,19 @@
 /** The connection on which this node sends to one peer: dialled, proven, and dialled again when lost. */
 
 import { createConnection, type Socket } from 'node:net';
+import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
 import type { MemberAddress } from '../../../contracts/configuration/configuration.js';
 import type { ReplicaMessage } from '../../replica/replica-message.js';
 import { ANNOUNCING_PROTOCOL, type Announcement } from './cluster-version.js';
 import type { ConnectionLog } from './connection-log.js';
-import { encodeAnnouncement, type encodeFrame } from './frames/frame-codec.js';
+import { encodeAnnouncement, encodeFrame, FRAME_LENGTH_BYTES } from './frames/frame-codec.js';
 import { decodeLifeSigns, LIFE_SIGNS_PROTOCOL } from './frames/life-sign-codec.js';
 import type { PartialFrame } from './frames/partial-frame.js';
 import { DialerHandshake } from './handshake/dialer-handshake.js';
 import { HandshakeError } from './handshake/handshake.js';
 import { NO_OFFER, type Offer, refusalOf } from './handshake/offer.js';
 import type { PeerLink, PeerTraffic } from './peer-traffic.js';
-import { SendQueue } from './send-queue.js';
-import type { TransportOptions } from './transport-options.js';
+import type { TransportLimits, TransportOptions } from './transport-options.js';
 
 /** When closing, the last messages are still written, unless the peer reads nothing for this long. */
 const LINGER_MS = 1000;
@@ -235,5 +235,68 @@ export class OutgoingPeer {
   private note(reason: string): void {
     if (reason === this.loggedReason || this.closed) return;
     if (this.log.dialled(this.peer.id, reason)) this.loggedReason = reason;
+  }
+}
+
+/** `tooLarge`: the peer would always reject it. */
+type Sent = 'queued' | 'full' | 'tooLarge';
+
+/**
+ * Frames waiting to be written to one peer. Bounded: frames that do not fit are dropped whole, and Raft sends
+ * them again.
+ */
+export class SendQueue {
+  private readonly output = new OutputBuffer();
+
+  constructor(private readonly limits: Pick<TransportLimits, 'frameBytesMax' | 'queueBytesMax'>) {}
+
+  get bytes(): number {
+    return this.output.length;
+  }
+
+  /**
+   * Adds a frame, unless the queue and what `socket` still holds would exceed the limit. An empty queue
+   * accepts any frame, so that a large one is not rejected forever.
+   */
+  add(frame: ReplicaMessage, socket: Socket, protocol: number, encode = encodeFrame): Sent {
+    const { output, limits } = this;
+    const queued = output.length;
+    const waiting = queued + socket.writableLength;
+    if (waiting >= limits.queueBytesMax) return 'full';
+    try {
+      encode(output, frame, protocol);
+    } catch (error) {
+      output.truncate(queued);
+      throw error;
+    }
+    const frameBytes = output.length - queued;
+    const tooLarge = frameBytes - FRAME_LENGTH_BYTES > limits.frameBytesMax;
+    const full = waiting > 0 && waiting + frameBytes > limits.queueBytesMax;
+    if (!tooLarge && !full) return 'queued';
+    output.truncate(queued);
+    return tooLarge ? 'tooLarge' : 'full';
+  }
+
+  /** Adds a piece of a frame, whatever the limit: without it, the peer could not read what follows. */
+  addPiece(piece: Buffer): void {
+    this.output.writeLastingBytes(piece);
+  }
+
+  /** Passes everything to the socket in a single system write. Returns the number of bytes. */
+  flush(socket: Socket): number {
+    const { output } = this;
+    const { length } = output;
+    if (length === 0) return 0;
+    const pieces = output.take();
+    if (pieces.length > 1) socket.cork();
+    for (const piece of pieces) socket.write(piece);
+    if (pieces.length > 1) socket.uncork();
+    // Usually the operating system has accepted all of it at once.
+    if (socket.writableLength === 0) output.reuse();
+    return length;
+  }
+
+  clear(): void {
+    this.output.clear();
   }
 }

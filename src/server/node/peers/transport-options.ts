@@ -4,6 +4,7 @@ import type { MemberAddress } from '../../../contracts/configuration/configurati
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { GroupRole } from '../../replica/node-replica.js';
 import type { ReplicaMessage } from '../../replica/replica-message.js';
+import type { EventLoop } from '../event-loop.js';
 import type { NodeLog } from '../node-log.js';
 import type { ClusterVersion } from './cluster-version.js';
 import type { Offer } from './handshake/offer.js';
@@ -18,6 +19,7 @@ export interface TransportOptions {
   readonly offer: Offer;
   readonly clusterVersion: Pick<ClusterVersion, 'inForce' | 'raise'>;
   readonly log: Pick<NodeLog, 'error' | 'warn'>;
+  readonly loop: EventLoop;
   readonly handlers: TransportHandlers;
   readonly limits: TransportLimits;
 }

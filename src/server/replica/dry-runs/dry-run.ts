@@ -123,13 +123,9 @@ function attempt(
   const { engine, interpreter, random } = context;
   const nowMs = context.wallMs();
   const isScripted = hasScripts(write);
-  const overlay = new Overlay(keysFor(write, sample, engine), isScripted ? limitOverlay : () => undefined);
-  const machine = new FetchedKeysMachine(random);
-  const run = (): Reply =>
-    write.kind === 'single'
-      ? machine.run(write, overlay, nowMs)
-      : machine.runAll(write.commands, overlay, nowMs);
-  try {
+  const run = (): { readonly overlay: Overlay; readonly reply: Reply } => {
+    const overlay = new Overlay(keysFor(write, sample, engine), isScripted ? limitOverlay : () => undefined);
+    const machine = new FetchedKeysMachine(random);
     for (const load of loads) machine.run(load, overlay, nowMs);
     if (isScripted) {
       const effects = new Effects(random);
@@ -140,7 +136,14 @@ function attempt(
         keepsEvaluated: true,
       });
     }
-    const reply = isScripted ? interpreter.withinTime(SCRIPT_MS_MAX, run) : run();
+    const reply =
+      write.kind === 'single'
+        ? machine.run(write, overlay, nowMs)
+        : machine.runAll(write.commands, overlay, nowMs);
+    return { overlay, reply };
+  };
+  try {
+    const { overlay, reply } = isScripted ? interpreter.withinTime(SCRIPT_MS_MAX, run) : run();
     if (overlay.hasMessages && engine.messages === null) return withoutChange(NO_MESSAGES);
     return { reply, ...changesIn(overlay, sample, nowMs) };
   } catch (thrown) {

@@ -91,6 +91,8 @@ export class PaxosDriver {
       this.host.send(message.to, { type: 'paxos', message });
     },
     persist: (write) => {
+      // The other acceptors write to their disks while this one writes to its own.
+      this.host.flush();
       this.log.append(write, this.core.durable, () => {
         if (this.parts.turns.isStopped) return;
         this.host.steps.registersDurable(write.records);

@@ -31,12 +31,12 @@ import {
   singleKeyOf,
 } from '../../store/single-key.js';
 import type { WriteAheadLog } from '../../wal/log/write-ahead-log.js';
+import { RequestBatcher } from '../batcher.js';
 import type { Answer, DataMemory, InspectedAcceptor, PaxosNodeEngine } from '../engine.js';
 import { diskIsFull, notSupported, refusalOf, replyToChange, stopping, unknownOf } from '../error-replies.js';
 import type { KeyCopy } from '../key-copy.js';
 import type { Locks } from '../locks/lock-request.js';
-import { RequestBatcher } from '../request-batcher.js';
-import { SharedScripts } from '../shared-scripts.js';
+import { SharedScripts } from '../scripts/shared-scripts.js';
 import { scanByType } from '../typed-scan.js';
 import { ExpirySweep } from './expiry-sweep.js';
 import { KeySurvey } from './key-survey.js';

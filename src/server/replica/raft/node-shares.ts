@@ -1,7 +1,10 @@
 /** What a Raft group shares with the other groups of its node. A node without shards is the case of one group, which gets everything. */
+
+import { GroupBatcher } from '../batcher.js';
 import type { Host } from '../host.js';
-import { APPLY_MS } from './applier.js';
-import { GroupBatcher } from './writes/group-batcher.js';
+
+/** How long a node applies entries in one turn. */
+export const APPLY_MS = 10;
 
 export interface NodeShares {
   /** How long the group may apply entries in this turn. */

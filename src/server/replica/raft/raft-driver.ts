@@ -6,13 +6,14 @@ import type { Effects } from '../../../protocols/consensus/effects.js';
 import type { LogEntry, LogIndex, Term } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
+import { isQuickWrite } from '../../store/long-commands.js';
 import type { GroupLog } from '../../wal/group-log.js';
 import type { Host } from '../host.js';
 import { Queue } from '../queue.js';
 import type { Turns } from '../turns.js';
-import { Applier } from './applier.js';
 import { DiskWatchdog } from './disk-watchdog.js';
 import type { NodeShares } from './node-shares.js';
+import { APPLY_MS } from './node-shares.js';
 import type { EngineSettings, RaftEngine } from './raft-engine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
 
@@ -121,11 +122,19 @@ export class RaftDriver {
     this.announceCommit();
   }
 
-  /** The work of one turn. */
-  turn(): void {
+  /** Passes on the ticks and requests that have arrived since the last turn. */
+  collect(): void {
+    const { locks, reads, router } = this.engine;
     if (this.tickIsDue) this.tick();
     this.releaseReads();
-    this.engine.beforeEffects();
+    locks.proposeDue();
+    router.flush();
+    reads.requestConfirmation();
+  }
+
+  /** The work of one turn. */
+  turn(): void {
+    this.engine.proposer.proposeDue();
     this.applier.beginTurn();
     this.applyDue();
     while (this.core.hasEffects()) this.carryOut(this.core.takeEffects());
@@ -135,7 +144,11 @@ export class RaftDriver {
     // Recorded before any of the messages leave.
     this.host.steps.entries('committed', effects.committed);
     carryOut(effects, this.effectPorts);
-    if (effects.committed.length > 0) this.announceSoon();
+    if (effects.committed.length > 0) {
+      this.announceSoon();
+      // The messages do not depend on what is applied next, and their receivers are waiting.
+      if (effects.messages.length > 0) this.host.flush();
+    }
     this.applyDue();
   }
 
@@ -171,6 +184,8 @@ export class RaftDriver {
       if (this.maySend) this.host.send(message.to, { type: 'raft', message });
     },
     persist: (persist) => {
+      // The followers write to their disks while this node writes to its own.
+      this.host.flush();
       this.disk.began(bytesOf(persist.entries), this.host.nowMs());
       this.parts.wal.append(persist, () => {
         if (this.parts.turns.isStopped) return;
@@ -206,4 +221,67 @@ function bytesOf(entries: readonly LogEntry[]): number {
   let bytes = 0;
   for (const entry of entries) bytes += entry.dataBytes;
   return bytes;
+}
+
+/** Reading the clock is not free, so up to this many quick entries share one reading. */
+const QUICK_ENTRIES_MAX = 16;
+
+/**
+ * Applies committed entries in slices. A node that restarts with a long log commits all of it at once, and a single
+ * entry may change very many keys. Applied in one go, they would delay heartbeats until the other nodes elect a new
+ * leader.
+ */
+export class Applier {
+  /** How long all slices have taken. */
+  busyMs = 0;
+  private entries: readonly LogEntry[] = [];
+  private position = 0;
+  /** When to stop in this turn; null if nothing was applied in it. */
+  private deadlineMs: number | null = null;
+
+  constructor(
+    private readonly host: Pick<Host, 'nowMs'>,
+    /** `apply` returns false if it must be called again to continue with the same entry. */
+    private readonly machine: { apply(entry: LogEntry): boolean },
+    /** How long it may apply entries in this turn. */
+    private readonly budgetMs: () => number = () => APPLY_MS,
+  ) {}
+
+  get isDone(): boolean {
+    return this.position === this.entries.length;
+  }
+
+  add(entries: readonly LogEntry[]): void {
+    this.entries = this.isDone ? entries : [...this.entries.slice(this.position), ...entries];
+    this.position = 0;
+  }
+
+  /** A turn begins: there is time to apply entries. */
+  beginTurn(): void {
+    this.deadlineMs = null;
+  }
+
+  /** Applies pending entries for as long as this turn may take, and returns them. */
+  applySlice(): readonly LogEntry[] {
+    const from = this.position;
+    const startedMs = this.host.nowMs();
+    const deadlineMs = this.deadlineMs ?? startedMs + this.budgetMs();
+    this.deadlineMs = deadlineMs;
+    if (startedMs >= deadlineMs) return [];
+    for (let entry = this.entries[from]; entry !== undefined; entry = this.entries[this.position]) {
+      const isApplied = this.machine.apply(entry);
+      if (isApplied) this.position += 1;
+      // The size of an entry does not tell how long it takes: a few bytes can ask for the digest of a huge value.
+      const wasQuick = isApplied && isQuickWrite(entry.bytes, entry.end - entry.dataBytes, entry.end);
+      if ((!wasQuick || this.position % QUICK_ENTRIES_MAX === 0) && this.host.nowMs() >= deadlineMs) break;
+    }
+    this.busyMs += this.host.nowMs() - startedMs;
+    return from === 0 && this.isDone ? this.entries : this.entries.slice(from, this.position);
+  }
+
+  /** Drops pending entries, because a snapshot that includes them has replaced the machine. */
+  clear(): void {
+    this.entries = [];
+    this.position = 0;
+  }
 }

@@ -29,7 +29,7 @@ import type { Store } from '../../store/store.js';
 import type { Answer, DataMemory, DigestAnswer, MessageSource, RaftNodeEngine } from '../engine.js';
 import { timeoutClockMs } from '../host.js';
 import type { KeyCopy } from '../key-copy.js';
-import { AppliedHistory } from './applied-history.js';
+import { AppliedHistory, CATCH_UP_READ } from './applied-history.js';
 import { ClockEntries } from './clock-entries.js';
 import { LinearizableReads, type Read } from './linearizable-reads.js';
 import { MemberChanges, notLeader } from './member-changes.js';
@@ -109,7 +109,10 @@ export class RaftEngine implements RaftNodeEngine {
     this.clockEntries = new ClockEntries(parts);
     this.pending = new PendingWrites(settings.requestMs);
     this.router = parts.router ?? this.ownRouter();
-    this.proposer = new WriteProposer(parts, this.pending, settings, this.router);
+    this.proposer = new WriteProposer(parts, this.pending, settings, this.router, (origin, answer) => {
+      this.reads.add(CATCH_UP_READ, answer, origin);
+      turns.wake();
+    });
     this.locks = new RaftLocks(parts, this, () => this.proposer.announceCommit());
     this.replicaCounts = new ReplicaCounts(countedGroup(core), host, turns);
     this.memberChanges = new MemberChanges(core, host, settings.requestMs);
@@ -247,18 +250,7 @@ export class RaftEngine implements RaftNodeEngine {
 
   /** Number of unanswered writes that were proposed here. */
   get unansweredWrites(): number {
-    return this.pending.size;
-  }
-
-  /**
-   * Requests confirmation for the reads of this turn and proposes due writes; called before taking the core's
-   * effects.
-   */
-  beforeEffects(): void {
-    this.reads.requestConfirmation();
-    this.locks.proposeDue();
-    this.router.flush();
-    this.proposer.proposeDue();
+    return this.pending.size + this.proposer.unconfirmed;
   }
 
   /**

@@ -60,7 +60,11 @@ export class RaftReplica implements NodeReplica {
   ) {
     const { store, wal, state } = machine;
     this.core = makeCore(this.coreOptions(), state);
-    this.turns = new Turns(host, () => this.driver.turn());
+    this.turns = new Turns(
+      host,
+      () => this.driver.turn(),
+      () => this.driver.collect(),
+    );
     this.shares = node?.shares ?? soleShares(host, this.turns.wake);
     const sharedMachine = new SharedMachine(store, host);
     this.keeper = this.createKeeper(sharedMachine);

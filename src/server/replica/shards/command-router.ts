@@ -12,9 +12,9 @@ import { isAboutDatabases } from '../../store/fetched-keys.js';
 import type { Answer, RaftNodeEngine, Shard, Shards } from '../engine.js';
 import type { Host } from '../host.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
+import { ShardScripts } from '../scripts/shard-scripts.js';
 import { refusalInTransaction, slotOfCommand } from './command-shard.js';
 import { DatabaseRead, writeDatabases } from './keyless/databases.js';
-import { ShardScripts } from './keyless/shard-scripts.js';
 import type { ShardRoute } from './routing/shard-route.js';
 
 export interface ShardDependencies {

@@ -1,16 +1,15 @@
 /**
  * The turns that all groups of a node take together. Each group believes that it has the host to itself, but there is one timer,
- * one budget of time, and at the end of a turn one write to the disk and one to each peer.
+ * one budget of time, and at the end of a turn one write to each peer and one to the disk.
  */
 
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { isAboutNode } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
+import { GroupBatcher } from '../batcher.js';
 import type { Host } from '../host.js';
-import { APPLY_MS } from '../raft/applier.js';
-import type { NodeShares } from '../raft/node-shares.js';
-import { GroupBatcher } from '../raft/writes/group-batcher.js';
+import { APPLY_MS, type NodeShares } from '../raft/node-shares.js';
 import type { GroupMessage, ReplicaMessage } from '../replica-message.js';
 
 /** Work that is left after this waits for the next turn. */
@@ -63,6 +62,7 @@ export class SharedTurns {
       ...(shard !== null && { log: { info: logAt('info'), warn: logAt('warn'), error: logAt('error') } }),
       steps: shard === null ? host.steps : host.steps.about(shard),
       defer: (action) => this.defer(action),
+      soon: undefined,
       every: (intervalMs, action) =>
         intervalMs === this.tickMs ? this.onTick(action) : host.every(intervalMs, action),
       send: (to, message) => this.send(to, message, shard),
@@ -96,7 +96,7 @@ export class SharedTurns {
     this.wake();
   }
 
-  /** Runs `action` once, at the end of the present turn or of the next one. */
+  /** Runs `action` once, at the end of the present turn or of the next one. It must not send messages. */
   afterTurn(action: () => void): void {
     this.closing.push(action);
     this.wake();
@@ -128,7 +128,8 @@ export class SharedTurns {
   wake(): void {
     if (this.isScheduled) return;
     this.isScheduled = true;
-    this.host.defer(this.run);
+    if (this.host.soon === undefined) this.host.defer(this.run);
+    else this.host.soon(this.run);
   }
 
   /** Under load it is left to the tick, because the next batch usually comes before that and does the same for free. */
@@ -170,10 +171,11 @@ export class SharedTurns {
     }
     if (done < due.length) this.due = [...due.slice(done), ...this.due];
     this.hooks.beforeFlush();
-    for (const action of this.closing.splice(0)) action();
     this.sendHeartbeats();
-    this.isScheduled = false;
+    // The peers write to their disks while this node writes to its own.
     host.flush();
+    for (const action of this.closing.splice(0)) action();
+    this.isScheduled = false;
     if (this.hasBatch || this.opening.length + this.due.length + this.closing.length > 0) this.wake();
   };
 

@@ -6,6 +6,15 @@ export type Pointer = number;
 /** Takes a `lua_State`, and returns how many results it has pushed. */
 export type CFunction = (state: Pointer) => number;
 
+/** Takes a `lua_State` and a `lua_Debug`. */
+export type Hook = (state: Pointer, record: Pointer) => void;
+
+/** Each is also the number of its bit in the mask of `lua_sethook`. */
+export enum HookEvent {
+  Call = 0,
+  Count = 3,
+}
+
 export enum LuaType {
   None = -1,
   Nil,
@@ -21,7 +30,7 @@ export const REGISTRY_INDEX = -10000;
 export const GLOBALS_INDEX = -10002;
 
 /** Where the fields of `lua_Debug` are, with pointers of 32 bits. */
-export const DEBUG_RECORD = { what: 12, source: 16, currentLine: 20, bytes: 128 } as const;
+export const DEBUG_RECORD = { event: 0, what: 12, source: 16, currentLine: 20, bytes: 128 } as const;
 
 export interface CApi {
   readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): number };
@@ -89,6 +98,7 @@ export interface CApi {
   luaL_checknumber(state: Pointer, position: number): number;
   luaL_checklstring(state: Pointer, position: number, length: Pointer): Pointer;
   luaL_checktype(state: Pointer, position: number, type: LuaType): void;
+  lua_sethook(state: Pointer, hook: number, mask: number, count: number): number;
   lua_getstack(state: Pointer, level: number, record: Pointer): number;
   lua_getinfo(state: Pointer, what: Pointer, record: Pointer): number;
 }

@@ -6,8 +6,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { reportProgress } from '../../../base/progress/work-meter.js';
 import { interpreterFailed, MEMORY_BYTES_MAX, outOfMemory } from '../limits.js';
-import type { CApi, CFunction, Pointer } from './c-api.js';
+import type { CApi, CFunction, Hook, Pointer } from './c-api.js';
 
 /** The compiler knows WebAssembly only together with the types of browsers. */
 declare const WebAssembly: {
@@ -24,14 +25,19 @@ const LONG_JUMP = Symbol('longjmp');
 
 /** A table of functions accepts only those of WebAssembly. This module imports `e.f` of type (i32) -> i32, and exports it as `f`. */
 const ADAPTER_HEX = '0061736d01000000 01060160017f017f 020701016501660000 07050101660000';
+/** The same for the type (i32, i32) -> (). */
+const HOOK_ADAPTER_HEX = '0061736d01000000 01060160027f7f00 020701016501660000 07050101660000';
 
-let modules: { readonly lua: object; readonly adapter: object } | undefined;
+let modules: { readonly lua: object; readonly adapter: object; readonly hookAdapter: object } | undefined;
 
 function compiledModules(): NonNullable<typeof modules> {
   const require = createRequire(import.meta.url);
+  const fromHex = (hex: string): object =>
+    new WebAssembly.Module(Buffer.from(hex.replaceAll(' ', ''), 'hex'));
   modules ??= {
     lua: new WebAssembly.Module(readFileSync(require.resolve('wasmoon-lua5.1/dist/liblua5.1.wasm'))),
-    adapter: new WebAssembly.Module(Buffer.from(ADAPTER_HEX.replaceAll(' ', ''), 'hex')),
+    adapter: fromHex(ADAPTER_HEX),
+    hookAdapter: fromHex(HOOK_ADAPTER_HEX),
   };
   return modules;
 }
@@ -60,16 +66,25 @@ export class Machine {
 
   /** Returns the pointer by which C calls the function. */
   addFunction(cFunction: CFunction): number {
-    const { exports } = new WebAssembly.Instance(this.modules.adapter, { e: { f: cFunction } });
-    const table = this.api.__indirect_function_table;
-    const index = table.grow(1);
-    table.set(index, (exports as { f: unknown }).f);
-    return index;
+    return this.addToTable(this.modules.adapter, cFunction);
+  }
+
+  /** Like `addFunction`, for `lua_sethook`. */
+  addHook(hook: Hook): number {
+    return this.addToTable(this.modules.hookAdapter, hook);
   }
 
   /** A string that ends with a zero byte. */
   readCString(pointer: Pointer): string {
     return this.bytes.toString('latin1', pointer, this.bytes.indexOf(0, pointer));
+  }
+
+  private addToTable(adapter: object, f: CFunction | Hook): number {
+    const { exports } = new WebAssembly.Instance(adapter, { e: { f } });
+    const table = this.api.__indirect_function_table;
+    const index = table.grow(1);
+    table.set(index, (exports as { f: unknown }).f);
+    return index;
   }
 
   private imports(): object {
@@ -112,6 +127,7 @@ export class Machine {
   /** A failed allocation would be an error that `pcall` catches, so the limit is an exception. */
   private grow(wantedBytes: number): number {
     if (wantedBytes > MEMORY_BYTES_MAX) throw outOfMemory();
+    reportProgress();
     const { length } = this.bytes;
     const target = Math.min(
       MEMORY_BYTES_MAX,

@@ -25,6 +25,7 @@ import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { ClientServer } from '../../../../src/server/node/clients/connections/client-server.js';
 import type { NodeInformation } from '../../../../src/server/node/clients/context/server-context.js';
 import { EventFeed } from '../../../../src/server/node/event-feed.js';
+import { EventLoop } from '../../../../src/server/node/event-loop.js';
 import { ClientFaults } from '../../../../src/server/node/faults/client-faults.js';
 import { CommandFaults } from '../../../../src/server/node/faults/command-faults.js';
 import { NodeFaults } from '../../../../src/server/node/faults/node-faults.js';
@@ -140,6 +141,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     configuration: configuration(port, options),
     engine: options.realEngine ?? engine,
     interpreter: createInterpreter(),
+    loop: new EventLoop(),
     events,
     messages,
     steps,

@@ -4,6 +4,7 @@ import { createConnection, createServer, type Server, type Socket } from 'node:n
 import { onTestFinished } from 'vitest';
 import type { MemberAddress } from '../../../../src/contracts/configuration/configuration.js';
 import type { NodeId } from '../../../../src/protocols/consensus/types.js';
+import { EventLoop } from '../../../../src/server/node/event-loop.js';
 import {
   decodeChallenge,
   freshNonce,
@@ -84,6 +85,7 @@ export function transportOf(
     // Raw connections make no offer, so they are only welcome at the first version.
     clusterVersion: options.clusterVersion ?? { inForce: 1, raise: () => undefined },
     log: { error: note, warn: note },
+    loop: new EventLoop(),
     handlers: {
       frame: options.frame ?? ((from, frame) => frames.push({ from, frame })),
       partialFrame: (from) => partialFrames.push(from),

@@ -159,7 +159,10 @@ class Rig {
 
   /** Runs one turn; its writes are on disk only after `sync`. */
   turn(): void {
-    this.engine.beforeEffects();
+    this.engine.locks.proposeDue();
+    this.engine.router.flush();
+    this.engine.reads.requestConfirmation();
+    this.engine.proposer.proposeDue();
     while (this.core.hasEffects()) {
       const effects = this.core.takeEffects();
       if (effects.persist !== null) this.unsynced.push(effects.persist.sequence);

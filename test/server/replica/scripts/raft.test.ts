@@ -162,7 +162,50 @@ it('a deposed leader does not answer a script from its old keys', async () => {
   cluster.cutOff = 'n1';
   const replies = cluster.post('n1', viaScript('GET k'));
   await cluster.pass(4000);
-  expect(replies).toEqual([expect.stringMatching(/^UNKNOWNOUTCOME/)]);
+  expect(replies).toEqual([expect.stringMatching(/^CLUSTERDOWN/)]);
+});
+
+it('a deposed leader that hears of a newer write does not answer a script from its old keys', async () => {
+  const cluster = await start();
+  await cluster.send('n1', script(COUNT, 'k'), viaScript('GET k'));
+  cluster.cutOff = 'n1';
+  const replies = cluster.post('n1', viaScript('GET k'));
+  await cluster.until(() => ['n2', 'n3'].some((id) => engineOf(cluster, id).status().role === 'leader'));
+  await cluster.send('n2', 'SET k newer');
+  cluster.cutOff = null;
+  await cluster.until(() => replies.length > 0);
+  expect(replies).toEqual([expect.stringMatching(/^TRYAGAIN/)]);
+});
+
+it.each(['n1', 'n2'])('a script that only reads gets no entry when it is sent to %s', async (id) => {
+  const cluster = await start();
+  await cluster.send('n1', viaScript('SET k 1'));
+  const before = engineOf(cluster, 'n1').status().lastLogIndex;
+  expect(await cluster.send(id, viaScript('GET k'))).toEqual(['1']);
+  expect(engineOf(cluster, 'n1').status().lastLogIndex).toBe(before);
+});
+
+it('a script that has read a write of its batch is answered only after that write', async () => {
+  const cluster = await start();
+  await cluster.send('n1', viaScript('SET k 1'));
+  const before = engineOf(cluster, 'n1').status().lastLogIndex;
+  expect(await cluster.send('n1', 'SET k 2', viaScript('GET k'))).toEqual(['OK', '2']);
+  expect(engineOf(cluster, 'n1').status().lastLogIndex).toBe(before + 2);
+});
+
+it('a script that finds a key expired moves the clock of the log', async () => {
+  const cluster = await start();
+  await cluster.send('n1', viaScript('SET k 1 PX 100000'));
+  const { clock } = cluster.node('n1');
+  const { proposer, router } = (cluster.node('n1').replica as RaftReplica).engine;
+  clock.jump(200_000);
+  const replies = cluster.post('n1', viaScript('GET k'));
+  router.flush();
+  proposer.flush();
+  // The clock is right again before any read could notice the expiry.
+  clock.jump(-200_000);
+  await cluster.until(() => replies.length > 0);
+  expect([replies, await cluster.ask('n2', 'GET k')]).toEqual([[null], [null]]);
 });
 
 it('a forwarded script runs again after a failover only if its effects are not in the log', async () => {

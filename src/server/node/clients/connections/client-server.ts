@@ -17,7 +17,6 @@ import type { ClientServerOptions, ServerContext } from '../context/server-conte
 import { ServerStatistics } from '../context/server-statistics.js';
 import { ClientMemory } from '../limits/client-memory.js';
 import { ClientPause } from '../limits/client-pause.js';
-import { TurnShare } from '../limits/turn-share.js';
 import { resetStatistics } from '../node-commands/config.js';
 import { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import { SentinelClients } from '../pubsub/sentinel-clients.js';
@@ -82,7 +81,6 @@ export class ClientServer {
       }),
       watchers: watchersOf(options),
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
-      turnShare: new TurnShare(),
       subscriptions,
       tracking: new Tracking(options.engine, TIMERS, options.configuration.electionTimeoutMs),
       notifications: new KeyspaceNotifications(options.engine, subscriptions, notes),

@@ -234,11 +234,13 @@ export class Session implements Client, MemoryHolder {
   private receive(chunk: Buffer): void {
     if (!this.isProbe) this.server.statistics.bytesReceived += chunk.length;
     if (this.isClosing || this.output.isLost) return;
+    this.server.loop.beginInput(this.id);
     this.input.push(chunk);
     // The peers must hear of long work before it begins.
     if (this.input.hasLongRequest || this.interpreter.hasLongTransaction) this.server.expectLongWork();
     this.pump();
     this.note();
+    this.server.loop.endInput();
   }
 
   /** Updates the memory count of all connections. */
@@ -259,7 +261,7 @@ export class Session implements Client, MemoryHolder {
     let batchLeft = 0;
     while (!this.isClosing && !this.isFull && !this.runner.isBlocked) {
       if (batchLeft === 0) {
-        this.awaitsTurn = !this.server.turnShare.allows(this);
+        this.awaitsTurn = !this.server.loop.allows(this);
         if (this.awaitsTurn) break;
         batchLeft = batchSize;
         batchSize = Math.min(2 * batchSize, QUICK_BATCH_MAX);
@@ -273,7 +275,7 @@ export class Session implements Client, MemoryHolder {
       }
       const { givenBytes } = this.input;
       batchLeft = isQuick(request, givenBytes) ? batchLeft - 1 : 0;
-      this.runner.start(request, givenBytes, this.server.turnShare.checkedMs);
+      this.runner.start(request, givenBytes, this.server.loop.checkedMs);
     }
     this.isPumping = false;
     if (!this.isClosing) this.regulateInput();

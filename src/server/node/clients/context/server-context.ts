@@ -17,6 +17,7 @@ import type { SingleCommand } from '../../../store/command.js';
 import type { Interpreter } from '../../../store/commands/scripts/interpreter.js';
 import type { SyncCount } from '../../../wal/files/counted-syncs.js';
 import type { EventFeed } from '../../event-feed.js';
+import type { EventLoop } from '../../event-loop.js';
 import type { ClientFaults } from '../../faults/client-faults.js';
 import type { CommandFaults } from '../../faults/command-faults.js';
 import type { SentCommand } from '../../faults/command-match.js';
@@ -27,7 +28,6 @@ import type { NodeLog } from '../../node-log.js';
 import type { PeerLink, PeerTraffic } from '../../peers/peer-traffic.js';
 import type { ClientMemory } from '../limits/client-memory.js';
 import type { ClientPause } from '../limits/client-pause.js';
-import type { TurnShare } from '../limits/turn-share.js';
 import type { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import type { SentinelClients } from '../pubsub/sentinel-clients.js';
 import type { SharedNotes } from '../pubsub/shared-notes.js';
@@ -86,6 +86,7 @@ export interface CommandCatalog {
 export interface ClientServerOptions {
   readonly configuration: NodeConfiguration;
   readonly engine: Engine;
+  readonly loop: EventLoop;
   /** For dry runs. */
   readonly interpreter: Interpreter;
   readonly events: EventFeed;
@@ -110,7 +111,6 @@ export interface ServerContext extends ClientServerOptions {
   readonly watchers: NodeWatchers | null;
   /** The memory that all connections hold together. */
   readonly memory: ClientMemory;
-  readonly turnShare: TurnShare;
   readonly subscriptions: Subscriptions;
   readonly notifications: KeyspaceNotifications;
   readonly tracking: Tracking;

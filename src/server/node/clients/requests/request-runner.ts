@@ -2,8 +2,11 @@
 
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { isForApplications } from '../../../../contracts/faults/tool-commands.js';
-import type { Answer } from '../../../replica/engine.js';
+import type { Term } from '../../../../protocols/consensus/types.js';
+import type { ReadRequest } from '../../../replica/dispatch.js';
+import type { Answer, Engine } from '../../../replica/engine.js';
 import type { SingleCommand } from '../../../store/command.js';
+import type { ClientCache } from '../context/client-cache.js';
 import { type Interception, isQuick, NO_REPLY, type Request } from '../context/request.js';
 import type { ClientWith } from '../context/server-context.js';
 import { isPublishing, withReceivers } from '../pubsub/publishing.js';
@@ -11,7 +14,6 @@ import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import { ReplyMode } from '../replies/reply-mode.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
 import { WithheldReplies } from '../replies/withheld-replies.js';
-import { RunningRequests } from './running-requests.js';
 
 /** Requests that are not answered at once. */
 type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
@@ -251,4 +253,92 @@ function observed(observe: Answer, answer: Answer): Answer {
 /** The name of a command without its subcommand. */
 export function nameIn(lastCommand: BinaryString): BinaryString {
   return lastCommand.split('|', 1)[0] ?? '';
+}
+
+/**
+ * With this many running, a read waits for the writes after all. In a longer batch, each read would wait for
+ * the whole batch, which on a busy machine can exceed the request timeout.
+ */
+const FOLLOWED_MAX = 1000;
+
+type RunningType = Request['type'] | 'message';
+
+/**
+ * Tracks the running requests of a connection, and decides what may start next to them. Reads run in parallel with
+ * reads, and writes with writes. Switching from one to the other waits, so that a client sees its own writes, and a
+ * read never sees a later write.
+ *
+ * On a Raft leader and on a gateway to etcd, most reads need not wait for earlier writes: they follow them in order.
+ */
+class RunningRequests {
+  private count = 0;
+  /**
+   * The type of the running requests: reads, writes (including reads that follow them), messages that no log
+   * orders with writes, or one that runs alone.
+   */
+  private type: RunningType = 'read';
+  /** The term in which the log keeps the order of all running writes; null if there is no such term. */
+  private orderedTerm: Term | null = null;
+
+  private readonly hasOneLog: boolean;
+
+  constructor(
+    private readonly engine: Engine,
+    private readonly cache: Pick<ClientCache, 'options'>,
+  ) {
+    this.hasOneLog = engine.hasOwnLog && engine.shards === null;
+  }
+
+  /** Nothing may start until the running request is answered. */
+  get isAlone(): boolean {
+    return this.count > 0 && this.type === 'alone';
+  }
+
+  mayStart(request: Request): boolean {
+    const type = this.typeOf(request);
+    if (this.count === 0) return true;
+    // An invalidation follows all replies that are known, and that of a client's own write must precede the next reply.
+    if (type === 'answered' || type === 'free') return this.type !== 'write' || this.cache.options === null;
+    return type === this.type || (request.type === 'read' && this.mayFollowWrites(request));
+  }
+
+  /**
+   * Counts a request that may start. Returns true for a read that follows writes and must go through the log.
+   */
+  start(request: Request): boolean {
+    if (request.type === 'free' || request.type === 'answered') return false;
+    if (request.type === 'write') this.noteOrder();
+    const followsWrites = request.type === 'read' && this.count > 0 && this.type === 'write';
+    if (!followsWrites) this.type = this.typeOf(request);
+    this.count += 1;
+    return followsWrites;
+  }
+
+  /** Call this once the request is answered. */
+  end(type: Request['type']): void {
+    if (type !== 'free') this.count -= 1;
+  }
+
+  /** An engine without a log of its own orders writes by their keys, so it cannot place one whose keys are not known beforehand. */
+  private typeOf(request: Request): RunningType {
+    // A message that announces a write must not arrive before it. With shards, messages have their own log, and in etcd their own key.
+    if (!this.hasOneLog && request.type === 'write' && isPublishing(request.command.arguments[0] ?? ''))
+      return 'message';
+    if (request.type !== 'write' || !request.choosesKeys) return request.type;
+    // The reply to a script waits for its invalidations, so those to later writes must wait, too.
+    return !this.engine.hasOwnLog || (request.isScript && this.cache.options !== null) ? 'alone' : 'write';
+  }
+
+  private mayFollowWrites(request: ReadRequest): boolean {
+    if (this.type !== 'write' || !request.mayBeLogged || this.count >= FOLLOWED_MAX) return false;
+    return this.orderedTerm !== null && this.orderedTerm === this.engine.orderedTerm;
+  }
+
+  /**
+   * Writes that were forwarded, or proposed in another term, may be ordered after what is proposed here now.
+   */
+  private noteOrder(): void {
+    if (this.count === 0) this.orderedTerm = this.engine.orderedTerm;
+    else if (this.orderedTerm !== this.engine.orderedTerm) this.orderedTerm = null;
+  }
 }

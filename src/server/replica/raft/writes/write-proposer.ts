@@ -5,7 +5,7 @@
 
 import { ITEM_LENGTH_BYTES, readItemLength } from '../../../../base/bytes/runs.js';
 import { isScriptCommand } from '../../../../base/resp/catalog/scripts.js';
-import { ErrorReply } from '../../../../base/resp/reply.js';
+import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
 import { EntryKind, type LogIndex, type NodeId, type Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
@@ -14,17 +14,24 @@ import type { ReadCommand } from '../../../store/command.js';
 import { encodesScripts } from '../../../store/commands/scripts/script-entries.js';
 import { OUT_OF_MEMORY } from '../../../store/errors.js';
 import { isExpanding } from '../../../store/growth.js';
+import type { BatchingGroup } from '../../batcher.js';
 import type { Answer } from '../../engine.js';
-import { asReadReply, diskIsFull, leaderChanged, stopping, tooManyWaiting } from '../../error-replies.js';
+import {
+  asReadReply,
+  diskIsFull,
+  leaderChanged,
+  overwritten,
+  stopping,
+  tooManyWaiting,
+} from '../../error-replies.js';
 import { timeoutClockMs } from '../../host.js';
 import type { Forward } from '../../replica-message.js';
+import { ScriptedWrites } from '../../scripts/scripted-writes.js';
 import type { RaftParts } from '../raft-parts.js';
 import { ForwardReplies } from './forward-replies.js';
-import type { BatchingGroup } from './group-batcher.js';
 import { MemoryGate } from './memory-gate.js';
 import type { PendingWrites } from './pending-writes.js';
 import { ReorderBuffer } from './reorder-buffer.js';
-import { ScriptedWrites } from './scripted-writes.js';
 import { BatchWriter, BUFFER_BYTES_MAX, type Waiters, type WriteBatch } from './write-batch.js';
 
 /** The answer to a write that is bound to a term which this node does not lead. It never reaches a client. */
@@ -56,6 +63,8 @@ export class WriteProposer {
   /** The followers learn of the newest commit in the next turn. */
   private isCommitDue = false;
   private isStopped = false;
+  /** The number of scripts without effects that wait for a confirmation. */
+  unconfirmed = 0;
 
   constructor(
     private readonly parts: RaftParts,
@@ -63,6 +72,8 @@ export class WriteProposer {
     private readonly pending: PendingWrites,
     private readonly times: { readonly requestMs: number; readonly electionMs: number },
     private readonly router: Routing,
+    /** Answers once this replica has applied every write that was acknowledged before the call. */
+    private readonly confirm: (origin: string | null, answer: Answer) => void,
   ) {
     const { core, turns } = parts;
     this.core = core;
@@ -224,6 +235,7 @@ export class WriteProposer {
     const outcome =
       role === 'leader' && (onlyInTerm ?? term) === term ? this.admit(batch, timeMs) : undefined;
     if (outcome !== batch && outcome !== null) this.bytesToCopy = BUFFER_BYTES_MAX;
+    if (outcome === 'confirming') return true;
     if (outcome === null) {
       if (timeoutClockMs(this.parts.host) - startedMs < this.times.requestMs) return false;
       batch.answerAll(tooManyWaiting());
@@ -235,8 +247,8 @@ export class WriteProposer {
     return true;
   }
 
-  /** What to append for a batch, or its error; null if it has to wait. */
-  private admit(batch: WriteBatch, timeMs: number): WriteBatch | ErrorReply | null {
+  /** What to append for a batch, or its error; null if it has to wait; `confirming` if it is answered without an entry. */
+  private admit(batch: WriteBatch, timeMs: number): WriteBatch | ErrorReply | 'confirming' | null {
     // If the transfer fails, this node takes writes again, and later ones would overtake those that it had given back.
     if (this.core.isTransferring) return null;
     if (batch.count > 1) return batch;
@@ -250,11 +262,32 @@ export class WriteProposer {
     if (growth === 'wait' && !scripts.isPrepared(batch)) return null;
     const result = scripts.resolve(batch, timeMs, growth === 'reject');
     if (result === null || result instanceof ErrorReply) return result;
+    if (!result.hasEffects && scripts.sawOnlyStore(batch, timeMs)) {
+      this.answerAsRead(batch, result.reply);
+      return 'confirming';
+    }
     const { first, waiters } = batch;
     // An entry of effects cannot fail, so an error means that it was not committed, or not in time.
     const answer: Waiters['answer'] = (_, own) =>
       waiters.answer(first, own instanceof ErrorReply ? own : result.reply);
     return this.entryWriter.copy(result.payload, undefined, first, { ...waiters, answer });
+  }
+
+  /**
+   * A script that has only read the store needs no entry. Its reply holds if this node still led after it ran, which a read in the same
+   * term shows. It also holds if a later leader has added nothing but the empty entry that begins its term.
+   */
+  private answerAsRead(batch: WriteBatch, reply: Reply): void {
+    const { core, store } = this.parts;
+    const { lastLogIndex, term } = core;
+    this.unconfirmed += 1;
+    this.confirm(batch.waiters.origin, (confirmed) => {
+      const next = lastLogIndex + 1;
+      const isUnchanged = store.lastApplied === next && (core.termAt(next) ?? 0) > term;
+      this.unconfirmed -= 1;
+      if (confirmed instanceof ErrorReply) batch.answerAll(confirmed);
+      else batch.answerAll(core.term === term || isUnchanged ? reply : overwritten());
+    });
   }
 
   /** An entry keeps its whole buffer in memory, also the scripts and rejected writes in it. So the writes after one of those are copied. */

@@ -27,8 +27,8 @@ export interface CompiledScript {
 export interface Interpreter {
   /**
    * Runs `work`, and throws `ScriptAborted` if it takes longer than the limit. It is then stopped at any point, without
-   * its `catch` and `finally` blocks, so it may change only state that the caller can drop. Each call starts a thread:
-   * let one cover many scripts.
+   * its `catch` and `finally` blocks, so it may change only state that the caller can drop. It may also be stopped and begun
+   * again, so it must create that state itself. A call may start a thread: let one cover many scripts.
    */
   withinTime<Result>(limitMs: number, work: () => Result): Result;
   /** The SHA-1 of a text, in lowercase hexadecimal digits. */

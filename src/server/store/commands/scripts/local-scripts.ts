@@ -69,17 +69,22 @@ export class LocalScripts {
     if (runaway?.script === script) return runaway.reply;
     if (runaway !== null && startedMs < runaway.untilMs && textOf(runaway.script) === textOf(script))
       return JUST_STOPPED;
-    const machine = new FetchedKeysMachine(host.random);
-    const overlay = new Overlay(keys, limitOverlay);
-    machine.allowScripts({
-      interpreter,
-      effects: new Effects(host.random),
-      isOutOfMemory: this.isOutOfMemory(),
-      clusterVersion: host.clusterVersion(),
-      keepsEvaluated: false,
-    });
     try {
-      const reply = interpreter.withinTime(SCRIPT_MS_MAX, () => work(machine, overlay));
+      const { overlay, reply } = interpreter.withinTime(
+        SCRIPT_MS_MAX,
+        (): { overlay: Overlay; reply: Reply } => {
+          const machine = new FetchedKeysMachine(host.random);
+          const overlay = new Overlay(keys, limitOverlay);
+          machine.allowScripts({
+            interpreter,
+            effects: new Effects(host.random),
+            isOutOfMemory: this.isOutOfMemory(),
+            clusterVersion: host.clusterVersion(),
+            keepsEvaluated: false,
+          });
+          return { overlay, reply: work(machine, overlay) };
+        },
+      );
       overlay.writeThrough();
       return reply;
     } catch (thrown) {

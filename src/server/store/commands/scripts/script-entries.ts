@@ -27,7 +27,7 @@ export function fingerprintOf(request: Uint8Array): string {
   return commandHash(request).toString(36);
 }
 
-/** A request without effects still needs an entry: only its commit shows that the leader's keys were current. */
+/** The entry of a request without effects only moves the clock. Its commit shows that the leader's keys were current. */
 export function encodeEffects(request: Uint8Array, effects: readonly SingleCommand[]): Uint8Array {
   if (effects.length === 0) return encodeCommand({ kind: 'clock' }, 0);
   const mark = { kind: 'single', database: 0, arguments: [EFFECTS_MARK, fingerprintOf(request)] } as const;

@@ -36,6 +36,7 @@ export interface Speculated {
   readonly reply: Reply;
   /** The entry to append, without its time. */
   readonly payload: Uint8Array;
+  readonly hasEffects: boolean;
 }
 
 export class Speculation {
@@ -129,7 +130,7 @@ export class Speculation {
     this.effectBytes += effects.bytes;
     const payload = encodeEffects(request, effects.commands);
     this.end(payload, timeMs);
-    return { reply, payload };
+    return { reply, payload, hasEffects: effects.commands.length > 0 };
   }
 
   private begin(timeMs: number): void {

@@ -2,16 +2,16 @@
  * Each shard has its own cache of scripts, but clients of Redis Cluster expect one for each node: after EVAL with one key, they
  * send EVALSHA with any other. So a node remembers the texts that it has seen, and sends one along until a shard has it.
  */
-import { type BinaryString, ErrorReply, isError, type Reply } from '../../../../base/resp/reply.js';
-import { upperCase } from '../../../../base/resp/upper-case.js';
-import type { Consistency } from '../../../../contracts/report/engines.js';
-import type { ShardId } from '../../../../contracts/shards/slots.js';
-import type { SingleCommand, TransactionCommand } from '../../../store/command.js';
-import { SCRIPT_BYTES_MAX } from '../../../store/commands/scripts/script-cache.js';
-import { isFlush } from '../../../store/commands/scripts/scripts.js';
-import { askEach } from '../../ask-all.js';
-import type { Answer, Shard } from '../../engine.js';
-import type { Host } from '../../host.js';
+import { type BinaryString, ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';
+import { upperCase } from '../../../base/resp/upper-case.js';
+import type { Consistency } from '../../../contracts/report/engines.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
+import type { SingleCommand, TransactionCommand } from '../../store/command.js';
+import { SCRIPT_BYTES_MAX } from '../../store/commands/scripts/script-cache.js';
+import { isFlush } from '../../store/commands/scripts/scripts.js';
+import { askEach } from '../ask-all.js';
+import type { Answer, Shard } from '../engine.js';
+import type { Host } from '../host.js';
 
 const TEXT_BYTES_MAX = 16 * 1024 * 1024;
 /** The approximate memory of a script besides its text. */

@@ -6,12 +6,12 @@
  * a flushed script.
  */
 
-import { type BinaryString, ErrorReply, OK, type Reply } from '../../base/resp/reply.js';
-import { upperCase } from '../../base/resp/upper-case.js';
-import type { SingleCommand, TransactionCommand } from '../store/command.js';
-import { singleCommand } from '../store/command.js';
-import { ScriptAborted } from '../store/commands/scripts/interpreter.js';
-import type { ScriptHost } from '../store/commands/scripts/local-scripts.js';
+import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
+import { upperCase } from '../../../base/resp/upper-case.js';
+import type { SingleCommand, TransactionCommand } from '../../store/command.js';
+import { singleCommand } from '../../store/command.js';
+import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
+import type { ScriptHost } from '../../store/commands/scripts/local-scripts.js';
 import {
   DROP_SCRIPTS,
   FIND_SCRIPT,
@@ -19,13 +19,13 @@ import {
   Origin,
   SHARE_KEYS,
   shareKeyOf,
-} from '../store/commands/scripts/script-cache.js';
-import { compileText, isFlush, NO_SCRIPT } from '../store/commands/scripts/scripts.js';
-import { NO_INTERPRETER } from '../store/errors.js';
-import { Refusal } from '../store/refusal.js';
-import { askAll } from './ask-all.js';
-import type { Answer } from './engine.js';
-import { asReadReply } from './error-replies.js';
+} from '../../store/commands/scripts/script-cache.js';
+import { compileText, isFlush, NO_SCRIPT } from '../../store/commands/scripts/scripts.js';
+import { NO_INTERPRETER } from '../../store/errors.js';
+import { Refusal } from '../../store/refusal.js';
+import { askAll } from '../ask-all.js';
+import type { Answer } from '../engine.js';
+import { asReadReply } from '../error-replies.js';
 
 const TRUSTED_MS = 1000;
 const RECENT_BYTES_MAX = 16 * 1024 * 1024;

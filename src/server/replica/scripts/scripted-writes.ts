@@ -6,16 +6,16 @@
  * A script first gets a time that is too short for an election. If it needs more, the leader announces long work to its
  * followers, and then runs it again with the full limit.
  */
-import type { ErrorReply } from '../../../../base/resp/reply.js';
-import { EntryKind, type LogIndex } from '../../../../protocols/consensus/types.js';
-import { encodeCommand } from '../../../store/codec/command-codec.js';
-import { type Interpreter, ScriptAborted } from '../../../store/commands/scripts/interpreter.js';
-import { encodesScripts } from '../../../store/commands/scripts/script-entries.js';
-import { type Speculated, Speculation } from '../../../store/commands/scripts/speculation.js';
-import { NO_INTERPRETER } from '../../../store/errors.js';
-import { requestFailed } from '../../../store/request-bugs.js';
-import type { RaftParts } from '../raft-parts.js';
-import type { WriteBatch } from './write-batch.js';
+import type { ErrorReply } from '../../../base/resp/reply.js';
+import { EntryKind, type LogIndex } from '../../../protocols/consensus/types.js';
+import { encodeCommand } from '../../store/codec/command-codec.js';
+import { type Interpreter, ScriptAborted } from '../../store/commands/scripts/interpreter.js';
+import { encodesScripts } from '../../store/commands/scripts/script-entries.js';
+import { type Speculated, Speculation } from '../../store/commands/scripts/speculation.js';
+import { NO_INTERPRETER } from '../../store/errors.js';
+import { requestFailed } from '../../store/request-bugs.js';
+import type { RaftParts } from '../raft/raft-parts.js';
+import type { WriteBatch } from '../raft/writes/write-batch.js';
 
 /** No further script starts in a turn after this time, or after this much was written. */
 const TURN_MS = 10;
@@ -89,6 +89,17 @@ export class ScriptedWrites {
     return this.prepared.get(write)?.index === this.parts.core.lastLogIndex + 1;
   }
 
+  /**
+   * Whether the last write of the batch has seen exactly what a read would: no entry that may yet be lost, and no key that has expired
+   * only by this node's clock.
+   */
+  sawOnlyStore(write: WriteBatch, timeMs: number): boolean {
+    const { core, store } = this.parts;
+    return (
+      write === this.batch.at(-1) && store.lastApplied === core.lastLogIndex && store.nextExpiryMs > timeMs
+    );
+  }
+
   private mayRun(write: WriteBatch, timeMs: number): boolean {
     const { clock, core, host, store, turns } = this.parts;
     const nowMs = host.nowMs();
@@ -114,16 +125,18 @@ export class ScriptedWrites {
     const isSlow = this.slow !== null && this.slow.write === this.batch[from];
     const limitMs = isSlow ? this.lastAttemptMs : this.firstAttemptMs;
     const writes = this.batch.slice(from, isSlow ? from + 1 : undefined);
-    const speculation = this.speculation?.canContinue(core, store.lastApplied, writes)
-      ? this.speculation
-      : new Speculation(store.appliedKeys, store.lastApplied, store.timeMs, host.random);
-    this.speculation = speculation;
     const startedMs = host.nowMs();
     this.prepared.clear();
     this.slow = null;
     if (isSlow) this.slowIndex = core.lastLogIndex + 1;
     try {
       interpreter.withinTime(limitMs, () => {
+        const speculation = this.speculation?.canContinue(core, store.lastApplied, writes)
+          ? this.speculation
+          : new Speculation(store.appliedKeys, store.lastApplied, store.timeMs, host.random);
+        this.speculation = speculation;
+        this.prepared.clear();
+        this.running = null;
         if (speculation.followLog(core)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);
       });
     } catch (thrown) {

@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
-import { type RequestTaker, TurnShare } from '../../../../../src/server/node/clients/limits/turn-share.js';
-import type { Answer } from '../../../../../src/server/replica/engine.js';
-import type { WriteCommand } from '../../../../../src/server/store/command.js';
-import { startHost } from '../harness.js';
-import { LocalEngine } from '../local-engine.js';
+import { EventLoop, type RequestTaker } from '../../../src/server/node/event-loop.js';
+import type { Answer } from '../../../src/server/replica/engine.js';
+import type { WriteCommand } from '../../../src/server/store/command.js';
+import { startHost } from './clients/harness.js';
+import { LocalEngine } from './clients/local-engine.js';
 
 /** Connections whose requests take 4 ms each, and a clock that only they advance. */
 class World {
   readonly taken: string[][] = [];
   private nowMs = 0;
   private readonly deferred: (() => void)[] = [];
-  readonly share = new TurnShare(
+  readonly share = new EventLoop(
     (action) => this.deferred.push(action),
     () => this.nowMs,
   );
@@ -47,6 +47,38 @@ it('spreads long work over several turns, and lets connections take turns', () =
     for (const connection of connections) connection.resume();
   });
   expect(world.taken.map((names) => names.join(''))).toEqual(['aaa', 'aaa', 'bbc', 'ac', '']);
+});
+
+it('acts at once on the input of a lone client, and batches those of several', () => {
+  const deferred: (() => void)[] = [];
+  const loop = new EventLoop((action) => deferred.push(action));
+  const actsAtOnce = (client?: number): boolean => {
+    let hasActed = false;
+    loop.beginInput(client);
+    loop.soon(() => (hasActed = true));
+    expect(hasActed).toBe(false);
+    loop.endInput();
+    return hasActed;
+  };
+  const peer = undefined;
+  expect([1, 1, peer, 2, peer, 1, 1].map(actsAtOnce)).toEqual([false, true, true, false, false, false, true]);
+  expect(deferred).toHaveLength(4);
+});
+
+it('lets other inputs in before long work continues, and before a tick is handled', () => {
+  const deferred: (() => void)[] = [];
+  const loop = new EventLoop((action) => deferred.push(action));
+  let slices = 0;
+  const slice = (): void => {
+    slices += 1;
+    if (slices < 100) loop.soon(slice);
+  };
+  loop.beginInput();
+  loop.soon(slice);
+  loop.endInput();
+  expect([slices, deferred.length]).toEqual([3, 1]);
+  loop.soon(slice);
+  expect([slices, deferred.length]).toEqual([3, 2]);
 });
 
 /** Takes 10 ms for each write, and counts the writes in one turn of the event loop. */
