@@ -2,7 +2,9 @@
 import { connect } from 'node:net';
 import { freePorts, LOOPBACK, type Rival } from './rival.js';
 
-export function redis(): Rival {
+const SYNCING = ['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''];
+
+export function redis(durability: readonly string[] = SYNCING): Rival {
   let port = 0;
   return {
     program: 'redis-server',
@@ -11,7 +13,6 @@ export function redis(): Rival {
     processes: async (folder) => {
       [port = 0] = await freePorts(1);
       const address = ['--port', String(port), '--bind', LOOPBACK];
-      const durability = ['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''];
       return [{ id: 'redis', options: [...address, '--dir', folder, ...durability] }];
     },
     target: async () => {
