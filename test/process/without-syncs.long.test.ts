@@ -30,8 +30,8 @@ async function expectMode(node: TestNode, mode: 'always' | 'no'): Promise<void> 
   expect(JSON.stringify(await ask(node, 'CONFIG', 'GET', 'appendfsync'))).toContain(
     `"appendfsync","${mode}"`,
   );
-  const info = String(await ask(node, 'INFO'));
-  expect(Number(/^fsyncs:(\d+)/m.exec(info.replaceAll('\r', ''))?.[1]) > 0).toBe(mode === 'always');
+  const info = JSON.stringify(await ask(node, 'INFO'));
+  expect(info).toMatch(mode === 'always' ? /fsyncs:[1-9]/ : /fsyncs:0/);
 }
 
 function newConclave(): Conclave {
