@@ -2,16 +2,13 @@
  * Measures what applications need, on three nodes with 64 clients, beside one Redis with `appendfsync always`: writes to
  * collections, a script, BullMQ, and collections of 1,000,000 elements. Each line ends with its goal.
  *
- * `npm run benchmark -- applications [--before OTHER/bin/run.js] [--scale 0.01]`. `--before` compares SET, GET and `up`
- * with another build. `--scale` shrinks all work, for a quick trial.
+ * `npm run benchmark -- applications [--scale 0.01]`. `--scale` shrinks all work, for a quick trial.
  */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { redis } from '../../src/verify/bench/rivals/redis.js';
 import { withRival } from '../../src/verify/bench/rivals/rival.js';
-import { alternately, BenchmarkCluster, program, requireProgram, timed } from './harness.js';
+import { alternately, BenchmarkCluster, program, report, requireProgram } from './harness.js';
 import {
   COLLECTION_TYPES,
   type CollectionType,
@@ -20,15 +17,15 @@ import {
   writeCommands,
 } from './load/collections.js';
 import { longestPing } from './load/longest-ping.js';
+import { commandsPerSecond, hasBullMq, jobsPerSecond } from './load/rates.js';
 import { storedBytes } from './load/store-memory.js';
 
-const { before, scale } = parseArgs({
+const { scale } = parseArgs({
   args: process.argv.slice(3),
-  options: { before: { type: 'string' }, scale: { type: 'string', default: '1' } },
+  options: { scale: { type: 'string', default: '1' } },
 }).values;
 const scaled = (count: number): number => Math.ceil(count * Number(scale));
 
-const CLIENTS = 64;
 const REQUESTS = scaled(25_000);
 const JOBS = scaled(5000);
 const KEYS = 100_000;
@@ -36,7 +33,6 @@ const SMALL = 1000;
 const LARGE = scaled(1_000_000);
 const PLAIN = ['SET key:__rand_int__ value', 'GET key:__rand_int__'];
 const SCRIPT = "local n = redis.call('INCR', KEYS[1]); redis.call('PEXPIRE', KEYS[1], 60000); return n";
-const PROGRAMS = fileURLToPath(new URL('../../test/applications/programs', import.meta.url));
 
 /** The ports of the leader and of Redis. */
 interface Servers {
@@ -51,40 +47,12 @@ await withRival('redis', redis(), rivalOptions, async (system) => {
   const rival = (await system?.target())?.servers[0]?.port ?? 0;
   await BenchmarkCluster.run(async (cluster) => {
     await cluster.conclave('up', '--nodes', '3');
-    const servers = { cluster, own: await leaderPort(cluster), rival };
-    if (before !== undefined) await compareWithBuild(servers.own, before);
+    const servers = { cluster, own: await cluster.leaderPort(), rival };
     await compareCommands(servers);
     await compareQueues(servers);
     for (const type of COLLECTION_TYPES) await measureLarge(servers, type);
   });
 });
-
-async function compareWithBuild(port: number, launcher: string): Promise<void> {
-  await BenchmarkCluster.run(async (other) => {
-    await other.conclave('up', '--nodes', '3');
-    const otherPort = await leaderPort(other);
-    for (const command of PLAIN) {
-      const rates = await alternately(
-        () => throughput(port, command),
-        () => throughput(otherPort, command),
-      );
-      report(`${command.slice(0, 3)}, this build and the other`, rates, 'op/s', 'at least 0.95');
-    }
-  }, launcher);
-  const startMs = async (build?: string): Promise<number> => {
-    let tookMs = 0;
-    await BenchmarkCluster.run(async (cluster) => {
-      tookMs = await timed(() => cluster.conclave('up', '--nodes', '3'));
-    }, build);
-    return tookMs;
-  };
-  report(
-    'up, the other build and this',
-    await alternately(() => startMs(launcher), startMs),
-    'ms',
-    'at least 0.95',
-  );
-}
 
 async function compareCommands({ own, rival }: Servers): Promise<void> {
   const compare = async (title: string, command: string, goal: string): Promise<void> => {
@@ -106,19 +74,10 @@ async function compareCommands({ own, rival }: Servers): Promise<void> {
 }
 
 async function compareQueues({ own, rival }: Servers): Promise<void> {
-  if (!existsSync(join(PROGRAMS, 'node_modules'))) {
-    console.log('BullMQ is not installed. Run: npm ci --prefix test/applications/programs');
-    return;
-  }
-  const jobsPerSecond = async (port: number): Promise<number> => {
-    const words = [join(PROGRAMS, 'bullmq-speed.js'), String(JOBS), String(CLIENTS)];
-    return Number(
-      await program(process.execPath, words, { ...process.env, REDIS_URL: `redis://127.0.0.1:${port}` }),
-    );
-  };
+  if (!hasBullMq()) return;
   report(
     'BullMQ, conclave and Redis',
-    [await jobsPerSecond(own), await jobsPerSecond(rival)],
+    [await jobsPerSecond(own, JOBS), await jobsPerSecond(rival, JOBS)],
     'jobs/s',
     'at least 0.3',
   );
@@ -127,9 +86,9 @@ async function compareQueues({ own, rival }: Servers): Promise<void> {
 async function measureLarge({ cluster, rival }: Servers, type: CollectionType): Promise<void> {
   const file = join(cluster.home.folder, 'commands');
   writeCommands(file, fillCommands(type, 'small', SMALL));
-  await sendCommands(file, await leaderPort(cluster));
+  await sendCommands(file, await cluster.leaderPort());
   writeCommands(file, fillCommands(type, 'large', LARGE));
-  const own = await leaderPort(cluster);
+  const own = await cluster.leaderPort();
   const { term } = await cluster.leader();
   const fillMs = await longestPingDuring(cluster, () => sendCommands(file, own));
   const rates = await alternately(
@@ -168,25 +127,10 @@ async function longestPingDuring(cluster: BenchmarkCluster, work: () => Promise<
   return Math.round(Math.max(...(await pings)));
 }
 
-/** redis-benchmark fails at the first error reply. */
-async function throughput(port: number, command: string, randomMax = KEYS): Promise<number> {
-  const options = ['-p', port, '-c', CLIENTS, '-n', REQUESTS, '-r', randomMax, '--csv'].map(String);
-  const output = await program('redis-benchmark', [...options, ...command.split(' ')]);
-  return Number(/^"[A-Z][^"]*","([\d.]+)"/m.exec(output)?.[1]);
+function throughput(port: number, command: string, keys = KEYS): Promise<number> {
+  return commandsPerSecond(port, command, { requests: REQUESTS, keys });
 }
 
 async function call(port: number, ...command: string[]): Promise<string> {
   return (await program('redis-cli', ['-e', '-p', String(port), ...command])).trim();
-}
-
-async function leaderPort(cluster: BenchmarkCluster): Promise<number> {
-  const { id } = await cluster.leader();
-  return cluster.members.find((member) => member.id === id)?.clientPort ?? 0;
-}
-
-function report(title: string, [one, other]: readonly [number, number], unit: string, goal: string): void {
-  const ratio = (one / other).toFixed(2);
-  console.log(
-    `${title}: ${Math.round(one)} and ${Math.round(other)} ${unit}, ratio ${ratio} (goal: ${goal})`,
-  );
 }

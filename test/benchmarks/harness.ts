@@ -106,6 +106,11 @@ export class BenchmarkCluster {
     }
   }
 
+  async leaderPort(): Promise<number> {
+    const { id } = await this.leader();
+    return this.members.find((member) => member.id === id)?.clientPort ?? 0;
+  }
+
   async events(): Promise<readonly ClusterEvent[]> {
     return JSON.parse(await this.conclave('events', '--count', '10000', '--json'));
   }
@@ -143,4 +148,17 @@ export async function alternately(
 export function summary(numbers: readonly number[], unit: string): string {
   const [least, middle, most] = [Math.min(...numbers), median(numbers), Math.max(...numbers)].map(Math.round);
   return `median of ${numbers.length}: ${middle} ${unit} (${least} to ${most})`;
+}
+
+/** Prints two figures and their ratio. */
+export function report(
+  title: string,
+  [one, other]: readonly [number, number],
+  unit: string,
+  goal: string,
+): void {
+  const ratio = (one / other).toFixed(2);
+  console.log(
+    `${title}: ${Math.round(one)} and ${Math.round(other)} ${unit}, ratio ${ratio} (goal: ${goal})`,
+  );
 }

@@ -28,7 +28,7 @@ import {
 import { digestOf } from './codec/digest.js';
 import { FrozenKeys } from './codec/frozen-keys.js';
 import { freeze } from './codec/frozen-machine.js';
-import { type PlainSet, plainSetIn } from './codec/plain-set.js';
+import { isPlainSet, PlainSet } from './codec/plain-set.js';
 import type { RestoredMachine } from './codec/snapshot-loader.js';
 import { type SliceLifetime, serialise } from './codec/snapshot-writer.js';
 import type { ReadCommand, SingleCommand, WatchedKey } from './command.js';
@@ -37,7 +37,7 @@ import { commandTable, longHandlerOf } from './commands/command-table.js';
 import { Execution, SeededRandom } from './commands/execution.js';
 import { internalCommands } from './commands/internal-commands.js';
 import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from './errors.js';
-import { Encoding, type KeyRecord } from './keyspace/key-record.js';
+import type { KeyRecord } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
 import { DATABASE_COUNT, Keyspace } from './keyspace/keyspace.js';
 import { StoredKeys } from './keyspace/stored-keys.js';
@@ -68,6 +68,7 @@ export class Store {
   private keyspace = new Keyspace();
   private stored = new StoredKeys(this.keyspace, this.publish, this.lockChanged);
   private readonly execution = new Execution(this.stored);
+  private readonly plainSet = new PlainSet();
   private readonly random = new SeededRandom();
   private appliedIndex: LogIndex = 0;
   private clockMs = 0;
@@ -112,13 +113,18 @@ export class Store {
     return this.keyspace.nextExpiryMs;
   }
 
+  /** Whether keys that are due by the machine's clock still wait to be removed. */
+  get hasExpiredKeys(): boolean {
+    return this.keyspace.hasExpired(this.clockMs);
+  }
+
   get expiredKeys(): number {
     return this.recorder.expiredKeys;
   }
 
   /** The memory that all keys and values take. */
   get dataBytes(): number {
-    return this.keyspace.databases.reduce((bytes, { keys }) => bytes + keys.dataBytes, 0);
+    return this.keyspace.dataBytes;
   }
 
   /** The keys at `lastApplied`, only to be read, and only until the next entry is applied. */
@@ -142,8 +148,10 @@ export class Store {
   apply(index: LogIndex, payload: Uint8Array, start = 0, end = payload.length): Reply {
     if (setsClock(payload, start)) return finish(this.applyLong(index, payload.subarray(start, end)));
     // The short way of a plain SET makes no texts, which listeners need.
-    const set = this.startRecording() ? null : plainSetIn(payload, start, end);
-    const reply = set === null ? this.run(this.begin(index, payload, start, end)) : this.applySet(set, index);
+    const reply =
+      !this.startRecording() && isPlainSet(payload, start)
+        ? this.applySet(index, payload, start, end)
+        : this.run(this.begin(index, payload, start, end));
     this.advance(index);
     return reply;
   }
@@ -240,11 +248,13 @@ export class Store {
     return true;
   }
 
-  private applySet({ database, key, timeMs, value }: PlainSet, version: LogIndex): Reply {
-    if (this.passTime(timeMs, EXPIRED_BY_ENTRY_MAX)) this.recordIfExpired(database, key);
-    this.history.addPut(database, key, value);
-    const record = { value, encoding: Encoding.Automatic, expiresAtMs: null, version };
-    this.keyspace.database(database).keys.put(key, record);
+  private applySet(index: LogIndex, payload: Uint8Array, start: number, end: number): Reply {
+    const set = this.plainSet;
+    set.read(payload, start, end, index);
+    const { database, key } = set;
+    if (this.passTime(commandTime(payload, start), EXPIRED_BY_ENTRY_MAX)) this.recordIfExpired(database, key);
+    this.history.addPut(database, key, set.value);
+    this.keyspace.database(database).keys.put(key, set);
     return OK;
   }
 

@@ -28,7 +28,7 @@ import { PartialFrame } from './frames/partial-frame.js';
 import { HandshakeError, REFUSALS } from './handshake/handshake.js';
 import { refusalOf } from './handshake/offer.js';
 import { type IncomingHandlers, IncomingPeer } from './incoming-peer.js';
-import { OutgoingPeers } from './outgoing-peers.js';
+import { OutgoingPeers } from './outgoing-peer.js';
 import { type PeerLink, PeerTraffic } from './peer-traffic.js';
 import type { TransportOptions } from './transport-options.js';
 

@@ -1,5 +1,5 @@
 /**
- * Drives this node's Paxos core: passes input to it and carries out its effects once per turn (`turns.ts`).
+ * Drives this node's Paxos core: passes input to it and carries out its effects once per turn (`batcher.ts`).
  */
 
 import type { Reply } from '../../../base/resp/reply.js';

@@ -2,8 +2,8 @@
 
 import type { Reply } from '../../../base/resp/reply.js';
 import type { PaxosCore } from '../../../protocols/paxos/core.js';
+import type { Turns } from '../batcher.js';
 import type { Host } from '../host.js';
-import type { Turns } from '../turns.js';
 import type { RegisterTable } from './register-table.js';
 
 export interface PaxosParts {

@@ -1,5 +1,5 @@
 /**
- * Drives this node's Raft core: passes input to it and carries out its effects once per turn (`turns.ts`).
+ * Drives this node's Raft core: passes input to it and carries out its effects once per turn (`batcher.ts`).
  */
 import { carryOut, type EffectPorts } from '../../../protocols/consensus/drive.js';
 import type { Effects } from '../../../protocols/consensus/effects.js';
@@ -8,12 +8,11 @@ import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import { isQuickWrite } from '../../store/long-commands.js';
 import type { GroupLog } from '../../wal/group-log.js';
+import type { Turns } from '../batcher.js';
 import type { Host } from '../host.js';
 import { Queue } from '../queue.js';
-import type { Turns } from '../turns.js';
 import { DiskWatchdog } from './disk-watchdog.js';
-import type { NodeShares } from './node-shares.js';
-import { APPLY_MS } from './node-shares.js';
+import { APPLY_MS, type NodeShares } from './node-shares.js';
 import type { EngineSettings, RaftEngine } from './raft-engine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
 

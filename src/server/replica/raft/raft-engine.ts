@@ -284,7 +284,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.reads.applied(index);
     this.proposer.applied();
     // Each entry removes only some of the keys that are due.
-    if (this.store.nextExpiryMs <= this.store.timeMs) this.clockEntries.proposeDue();
+    if (this.store.hasExpiredKeys) this.clockEntries.proposeDue();
   }
 
   /** A snapshot replaced the machine. */

@@ -3,8 +3,8 @@ import type { RaftCore } from '../../../protocols/raft/core.js';
 import type { ScriptShard } from '../../store/commands/scripts/script-slots.js';
 import type { Store } from '../../store/store.js';
 import type { GroupLog } from '../../wal/group-log.js';
+import type { Turns } from '../batcher.js';
 import type { Host } from '../host.js';
-import type { Turns } from '../turns.js';
 import type { LogClock } from './log-clock.js';
 import type { NodeShares } from './node-shares.js';
 

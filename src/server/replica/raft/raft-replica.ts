@@ -12,11 +12,11 @@ import type { RaftOptions, RecoveredState } from '../../../protocols/raft/option
 import { LostWritesError } from '../../wal/errors.js';
 import type { GroupStorage } from '../../wal/group-log.js';
 import { forgetLoss, type Loss } from '../../wal/loss.js';
+import { Turns } from '../batcher.js';
 import { runOffline } from '../data-folder.js';
 import type { Host } from '../host.js';
 import { type GroupRole, type NodeReplica, waitUntil } from '../node-replica.js';
 import { outcomesIn, type ReplicaMessage } from '../replica-message.js';
-import { Turns } from '../turns.js';
 import { handOverLeadership } from './hand-over.js';
 import { LogClock } from './log-clock.js';
 import { type NodeShares, soleShares } from './node-shares.js';

@@ -21,11 +21,11 @@ import type { Store } from '../../store/store.js';
 import { DamagedSnapshotError, isOutOfRoom } from '../../wal/errors.js';
 import type { GroupLog } from '../../wal/group-log.js';
 import type { SnapshotFiles } from '../../wal/snapshots/snapshot-files.js';
+import type { Turns } from '../batcher.js';
 import { inSlices } from '../data-folder.js';
 import { snapshotFailed, snapshotIsBusy } from '../error-replies.js';
 import type { Host } from '../host.js';
 import { waitUntil } from '../node-replica.js';
-import type { Turns } from '../turns.js';
 import type { SharedMachine } from './shared-machine.js';
 
 const ROOM_RETRY_MS = 1000;

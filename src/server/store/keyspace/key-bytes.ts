@@ -23,13 +23,21 @@ export function copyRange({ bytes, length, start }: ByteRange, target: Uint8Arra
 }
 
 export class KeyBytes implements ByteRange {
-  readonly hash: number;
+  hash: number;
 
   constructor(
-    readonly bytes: Uint8Array,
-    readonly start: number,
-    readonly length: number,
+    public bytes: Uint8Array,
+    public start: number,
+    public length: number,
   ) {
+    this.hash = hashBytes(bytes, start, length);
+  }
+
+  /** Becomes another key. Only for the one who has made this object. */
+  moveTo(bytes: Uint8Array, start: number, length: number): void {
+    this.bytes = bytes;
+    this.start = start;
+    this.length = length;
     this.hash = hashBytes(bytes, start, length);
   }
 

@@ -42,6 +42,8 @@ export class KeyTable {
   private readonly index = new HashIndex(this.memory);
   /** The number of keys that hold a collection. */
   collectionCount = 0;
+  /** Whether it has ever had a key. Each request looks at all databases, and most of them never have one. */
+  isUsed = false;
   /** Frozen copies that are still being read. */
   private frozen: readonly FrozenTable[] = [];
 
@@ -105,6 +107,7 @@ export class KeyTable {
 
   private insert(key: KeyBytes, value: RecordValue, shape: RecordShape): void {
     const address = this.add(key, value, shape);
+    this.isUsed = true;
     this.index.add(address);
     if (shape.expiresAtMs !== null) this.expiry.add(address);
   }

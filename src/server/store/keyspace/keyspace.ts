@@ -24,8 +24,15 @@ export class Keyspace {
   /** When the next key expires, in milliseconds since the epoch; Infinity if no key does. */
   get nextExpiryMs(): number {
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const { keys } of this.databases) nextMs = Math.min(nextMs, keys.expiry.nextMs);
+    for (const { keys } of this.databases) if (keys.isUsed) nextMs = Math.min(nextMs, keys.expiry.nextMs);
     return nextMs;
+  }
+
+  /** The memory that all keys and values take. */
+  get dataBytes(): number {
+    let bytes = 0;
+    for (const { keys } of this.databases) if (keys.isUsed) bytes += keys.dataBytes;
+    return bytes;
   }
 
   /** Whether a key is due at `nowMs`. Every entry asks, so it looks at the databases only if one may be. */

@@ -6,6 +6,7 @@ import type { Term } from '../../../../protocols/consensus/types.js';
 import type { ReadRequest } from '../../../replica/dispatch.js';
 import type { Answer, Engine } from '../../../replica/engine.js';
 import type { SingleCommand } from '../../../store/command.js';
+import type { ClientFaults } from '../../faults/client-faults.js';
 import type { ClientCache } from '../context/client-cache.js';
 import { type Interception, isQuick, NO_REPLY, type Request } from '../context/request.js';
 import type { ClientWith } from '../context/server-context.js';
@@ -13,7 +14,6 @@ import { isPublishing, withReceivers } from '../pubsub/publishing.js';
 import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import { ReplyMode } from '../replies/reply-mode.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
-import { WithheldReplies } from '../replies/withheld-replies.js';
 
 /** Requests that are not answered at once. */
 type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
@@ -340,5 +340,35 @@ class RunningRequests {
   private noteOrder(): void {
     if (this.count === 0) this.orderedTerm = this.engine.orderedTerm;
     else if (this.orderedTerm !== this.engine.orderedTerm) this.orderedTerm = null;
+  }
+}
+
+/** The replies of one connection that injected faults hold back. */
+class WithheldReplies {
+  /** They wait until the faults change. */
+  private readonly waiting: ReplySlot[] = [];
+
+  /** `connectedMs`: when the connection was opened, in milliseconds since the epoch. `released`: some replies may leave. */
+  constructor(
+    private readonly faults: ClientFaults,
+    private readonly connectedMs: number,
+    private readonly released: () => void,
+  ) {}
+
+  /** Call this when a reply is known, before its slot is filled. */
+  add(slot: ReplySlot): void {
+    slot.isWithheld = true;
+    if (this.faults.withholdsReplies(this.connectedMs)) this.waiting.push(slot);
+    else {
+      this.faults.delay(() => {
+        slot.isWithheld = false;
+        this.released();
+      });
+    }
+  }
+
+  /** Call this when the faults have changed. */
+  update(): void {
+    for (const slot of this.waiting.splice(0)) this.add(slot);
   }
 }

@@ -1,0 +1,36 @@
+/** The rates that 64 clients reach on a server: of one command from redis-benchmark, and of BullMQ's jobs. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { program } from '../harness.js';
+
+const CLIENTS = 64;
+/** Relative to the bundle that runs, which is two folders below the root. */
+const PROGRAMS = fileURLToPath(new URL('../../test/applications/programs', import.meta.url));
+
+/** redis-benchmark fails at the first error reply. */
+export async function commandsPerSecond(
+  port: number,
+  command: string,
+  { keys, pipeline = 1, requests }: { keys: number; pipeline?: number; requests: number },
+): Promise<number> {
+  const options = ['-p', port, '-c', CLIENTS, '-n', requests, '-r', keys, '-P', pipeline, '--csv'].map(
+    String,
+  );
+  const output = await program('redis-benchmark', [...options, ...command.split(' ')]);
+  return Number(/^"[A-Z][^"]*","([\d.]+)"/m.exec(output)?.[1]);
+}
+
+/** Says how to install it, if it is missing. */
+export function hasBullMq(): boolean {
+  const isInstalled = existsSync(join(PROGRAMS, 'node_modules'));
+  if (!isInstalled) console.log('BullMQ is not installed. Run: npm ci --prefix test/applications/programs');
+  return isInstalled;
+}
+
+export async function jobsPerSecond(port: number, jobs: number): Promise<number> {
+  const words = [join(PROGRAMS, 'bullmq-speed.js'), String(jobs), String(CLIENTS)];
+  return Number(
+    await program(process.execPath, words, { ...process.env, REDIS_URL: `redis://127.0.0.1:${port}` }),
+  );
+}
