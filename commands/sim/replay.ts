@@ -13,7 +13,7 @@ export default class SimReplay extends BaseCommand {
   static override description =
     `On a terminal, opens the run in the dashboard: space plays, < and > step, v jumps to the violation, ? lists all keys.
 
-In a pipe, or with --text, --all or --json, prints the run with one lane per node. A lane shows the role and term of its node: L3 leads term 3, F is a follower, C a candidate; under Paxos, every node is P, a proposer and acceptor. Arrows between the lanes are messages, received or lost. Votes, commits and client requests are next to the lanes; faults run across them. With --json, prints one step per line.
+In a pipe, or with --text, --all or --json, prints the run with one lane per node. A lane shows the role and term of its node: L3 leads term 3, F is a follower, C a candidate, Q a pre-candidate; under Paxos, every node is P, a proposer and acceptor. Arrows between the lanes are messages, received or lost. Votes, commits and client requests are next to the lanes; faults run across them. With --json, prints one step per line.
 
 Exits with code 1 if the run violates an invariant.`;
   static override examples = [

@@ -24,7 +24,7 @@ import { handleInstalled, handleRejected } from './replication/snapshot-receivin
 import { noteLeaderContact, resetElectionTimer } from './roles.js';
 import { RaftState } from './state.js';
 import { step } from './step.js';
-import { tick } from './ticking.js';
+import { sendHeartbeats, tick } from './ticking.js';
 import { transferLeadership } from './transfer.js';
 
 /**
@@ -122,7 +122,12 @@ export class RaftCore extends CoreView {
 
   /** Starts an election now, not after the election timeout. Does nothing if this node leads or must not campaign. */
   startElection(reason: string): void {
-    campaign(this.state, true, false, reason);
+    campaign(this.state, this.state.options.usesPreVote?.() ?? true, false, reason);
+  }
+
+  /** Sends heartbeats now, not when they are due. Does nothing unless this node leads. */
+  sendHeartbeats(): void {
+    sendHeartbeats(this.state);
   }
 
   /** Whether this leader refuses proposals until a transfer has ended. */

@@ -119,7 +119,8 @@ function lose(state: RaftState, lost: Campaign): void {
  */
 export function ignoresForLeader(state: RaftState, message: RequestVote): boolean {
   if (message.leadershipTransfer || state.leader === null) return false;
-  const { electionTimeoutTicksMin } = state.options;
+  const { electionTimeoutTicksMin, usesCheckQuorum } = state.options;
+  if (usesCheckQuorum?.() === false) return false;
   return (
     state.role === 'leader' ||
     state.electionElapsedTicks < electionTimeoutTicksMin + state.patience.extraTicks

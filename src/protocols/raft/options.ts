@@ -42,6 +42,13 @@ export interface RaftOptions {
   readonly logMemoryBytesMax: number;
   /** Reads durable entries of the log, both inclusive. Called only for entries after the last `compact`. */
   readonly readEntries: (from: LogIndex, to: LogIndex) => readonly LogEntry[];
+  /** Whether an election begins with a PreVote (section 9.6). Default: always. Safety does not depend on it. */
+  readonly usesPreVote?: () => boolean;
+  /**
+   * Whether a leader without a quorum steps down (section 6.2). Default: always. If it does not, followers cannot rely on it, and so they
+   * answer candidates while they have a leader. Safety does not depend on it.
+   */
+  readonly usesCheckQuorum?: () => boolean;
   /** Returns a random number, uniform in [0, 1). */
   readonly random: () => number;
   /** Reads the durable snapshot at `index`; null if it does not exist, or no longer does. */

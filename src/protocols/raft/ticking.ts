@@ -24,7 +24,7 @@ function tickElection(state: RaftState): void {
   state.electionElapsedTicks += 1;
   if (state.electionElapsedTicks < timeoutTicksOf(state)) return;
   setLeader(state, null);
-  campaign(state, true, false);
+  campaign(state, state.options.usesPreVote?.() ?? true, false);
 }
 
 /** "Repeat during idle periods to prevent election timeouts". */
@@ -37,14 +37,16 @@ function tickLeader(state: RaftState, passed: number): void {
     const progress = state.progress.get(learner);
     progress?.catchingUp.tick(progress.matchIndex, state.log.lastIndex);
   }
-  if (state.heartbeatElapsedTicks >= state.options.heartbeatTicks) {
-    state.heartbeatElapsedTicks = 0;
-    for (const progress of state.progress.values()) progress.heartbeatDue = true;
-    state.sendsDue = true;
-  }
+  if (state.heartbeatElapsedTicks >= state.options.heartbeatTicks) sendHeartbeats(state);
   state.longWorkTicks = Math.max(0, state.longWorkTicks - 1);
   state.electionElapsedTicks += 1;
   if (state.electionElapsedTicks >= quorumTimeoutTicks(state)) checkQuorum(state);
+}
+
+export function sendHeartbeats(state: RaftState): void {
+  state.heartbeatElapsedTicks = 0;
+  for (const progress of state.progress.values()) progress.heartbeatDue = true;
+  state.sendsDue = true;
 }
 
 /** "A leader steps down if an election timeout elapses without a successful round" (section 6.2). */
@@ -56,5 +58,6 @@ function checkQuorum(state: RaftState): void {
   if (!hasQuorum && state.nowTick < state.firstAnswersDueTick) return;
   state.firstAnswersDueTick = 0;
   for (const each of progress.values()) each.beginPeriod();
-  if (!hasQuorum) becomeFollower(state, state.currentTerm, null, 'lost quorum');
+  if (!hasQuorum && state.options.usesCheckQuorum?.() !== false)
+    becomeFollower(state, state.currentTerm, null, 'lost quorum');
 }

@@ -47,7 +47,7 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
   { title: 'Break and observe', names: ['node', 'leader', 'fault', 'dash', 'events', 'logs', 'trace'] },
   {
     title: 'Learn and test',
-    names: ['explore', 'run', 'torture', 'bench', 'compare', 'ring', 'sim', 'check'],
+    names: ['play', 'explore', 'run', 'torture', 'bench', 'compare', 'ring', 'sim', 'check'],
   },
 ];
 

@@ -48,7 +48,7 @@ function changeOfOthers(
 }
 
 /** Simulated messages need no address, but every member has one. */
-function addressOf(id: NodeId): MemberAddress {
+export function addressOf(id: NodeId): MemberAddress {
   return { id, host: id, clientPort: 1, peerPort: 1 };
 }
 

@@ -1,7 +1,6 @@
-/** Three real replicas on the simulator's time and disks, driven by a test instead of a plan. */
+/** The scripted cluster as tests need it: three nodes whose timers run, and whose messages arrive by themselves. */
 
 import type { Reply } from '../../../src/base/resp/reply.js';
-import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
 import type { Engine } from '../../../src/server/replica/engine.js';
 import type { Host } from '../../../src/server/replica/host.js';
 import { PaxosReplica } from '../../../src/server/replica/paxos/paxos-replica.js';
@@ -10,14 +9,11 @@ import type { ReplicaMessage } from '../../../src/server/replica/replica-message
 import type { SingleCommand } from '../../../src/server/store/command.js';
 import { commandTable } from '../../../src/server/store/commands/command-table.js';
 import type { Interpreter } from '../../../src/server/store/commands/scripts/interpreter.js';
-import { EventQueue } from '../../../src/verify/sim/event-queue.js';
-import { RandomStreams } from '../../../src/verify/sim/random-streams.js';
-import { SimulatedNode } from '../../../src/verify/sim/simulated-node.js';
+import { ScriptedCluster } from '../../../src/verify/sim/scripted-cluster.js';
 import { plain } from '../store/machine.js';
 import { TUNING } from './paxos-cluster.js';
 
 const IDS = ['n1', 'n2', 'n3'];
-const FOUNDERS = newConfiguration(IDS);
 const RAFT = {
   electionTimeoutTicksMin: 10,
   electionTimeoutTicksMax: 20,
@@ -36,7 +32,7 @@ export const single = (text: string): SingleCommand => ({
   arguments: text.split(' '),
 });
 
-export class VirtualCluster {
+export class VirtualCluster extends ScriptedCluster {
   clusterVersion = 2;
   /** Applies from the next restart. */
   dataBytesMax = 1e9;
@@ -44,37 +40,13 @@ export class VirtualCluster {
   /** A node that gets no messages. */
   cutOff: string | null = null;
   isLost = (_message: ReplicaMessage): boolean => false;
-  readonly nodes: readonly SimulatedNode[];
   /** Nodes whose messages are lost in both directions. */
   readonly isolated = new Set<string>();
   /** What each node's replica was last opened with. */
   readonly hosts = new Map<string, Host>();
-  private readonly queue = new EventQueue();
 
   constructor(private readonly engine: 'raft' | 'paxos') {
-    this.nodes = IDS.map(
-      (id) =>
-        new SimulatedNode(id, FOUNDERS, (host) => this.open(id, host), {
-          queue: this.queue,
-          random: new RandomStreams({ seed: 1, sharesStreams: true }, id),
-          recoversFrom: [],
-          send: (from, to, message) => {
-            if (this.isolated.has(from) || this.isolated.has(to) || this.isLost(message)) return true;
-            if (to !== this.cutOff) this.queue.after(0.1, () => this.node(to).receive(from, message));
-            return true;
-          },
-          record: () => {},
-          stepped: () => {},
-          changed: () => {},
-          violated: (error) => {
-            throw error;
-          },
-        }),
-    );
-  }
-
-  node(id: string): SimulatedNode {
-    return this.nodes[IDS.indexOf(id)] as SimulatedNode;
+    super(IDS, IDS.length);
   }
 
   /** Starts all nodes anew. Under Raft, n1 leads. */
@@ -89,11 +61,6 @@ export class VirtualCluster {
   async lead(id: string): Promise<void> {
     for (const node of this.nodes) node.transferLeadership(id);
     await this.pass(100);
-  }
-
-  async pass(durationMs: number): Promise<void> {
-    const untilMs = this.queue.nowMs + durationMs;
-    await this.until(() => this.queue.nowMs >= untilMs);
   }
 
   /** Sends all commands at once. */
@@ -124,16 +91,13 @@ export class VirtualCluster {
     return results[0] as Result;
   }
 
-  async until(isDone: () => boolean): Promise<void> {
-    const deadlineMs = this.queue.nowMs + 60_000;
-    while (!isDone()) {
-      if (this.queue.nowMs > deadlineMs) throw new Error('no answer within a minute of virtual time');
-      this.queue.runNext();
-      await null;
-    }
+  protected transmit(from: string, to: string, message: ReplicaMessage): boolean {
+    if (this.isolated.has(from) || this.isolated.has(to) || this.isLost(message)) return true;
+    if (to !== this.cutOff) this.queue.after(0.1, () => this.node(to).receive(from, message));
+    return true;
   }
 
-  private open(id: string, simulated: Host): Promise<RaftReplica | PaxosReplica> {
+  protected open(id: string, simulated: Host): Promise<RaftReplica | PaxosReplica> {
     const { interpreter } = this;
     const host = {
       ...simulated,
@@ -151,7 +115,7 @@ export class VirtualCluster {
       dataBytesMax: this.dataBytesMax,
     };
     return this.engine === 'raft'
-      ? RaftReplica.open({ ...settings, bootstrap: FOUNDERS, raft: RAFT }, host)
-      : PaxosReplica.open({ ...settings, configuration: FOUNDERS, paxos: TUNING }, host);
+      ? RaftReplica.open({ ...settings, bootstrap: this.founders, raft: RAFT }, host)
+      : PaxosReplica.open({ ...settings, configuration: this.founders, paxos: TUNING }, host);
   }
 }

@@ -156,6 +156,13 @@ export class RaftReplica implements NodeReplica {
     this.turns.wake();
   }
 
+  /** Sends heartbeats and repeats requests as a tick would, but leaves the election timer alone. */
+  repeatMessages(): void {
+    this.core.sendHeartbeats();
+    this.engine.tick();
+    this.turns.wake();
+  }
+
   receive(from: NodeId, message: ReplicaMessage): void {
     const { proposer, replicaCounts, router } = this.engine;
     switch (message.type) {

@@ -9,7 +9,11 @@ import {
   electoratesOf,
   membersOf,
 } from '../../../contracts/report/membership.js';
-import { type PaxosFigures, sumOfFigures } from '../../../contracts/report/paxos-report.js';
+import {
+  type HeldRegister,
+  type PaxosFigures,
+  sumOfFigures,
+} from '../../../contracts/report/paxos-report.js';
 import type { ShardId, SlotRange } from '../../../contracts/shards/slots.js';
 import type { RingMembers } from '../../ring/what-if.js';
 import { type DecisionHistory, NO_DECISIONS } from './decision-history.js';
@@ -61,6 +65,10 @@ export interface NodeState {
   readonly skippedFrom: number | null;
   /** Paxos only: the results of its proposals, per second. */
   readonly proposals: ProposalHistory;
+  /** Its newest campaign is a PreVote. Reports call such a node a candidate, too. */
+  readonly isPreCandidate?: boolean;
+  /** Paxos only: what it has promised and accepted for the key that the picture shows. */
+  readonly register?: HeldRegister & { readonly key: string };
 }
 
 export interface ClusterState {

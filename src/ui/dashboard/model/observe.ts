@@ -118,7 +118,9 @@ function takeEvent(state: ClusterState, event: ClusterEvent): ClusterState {
     const isStart = event.type === 'nodeStarted' && node.run?.pid === null;
     const before = isStart ? restarted(node) : node;
     const report = reportAfter(node.report, event, isStart);
-    return { ...before, discarded, report, proposals: proposalsAfter(before.proposals, event.time, report) };
+    const proposals = proposalsAfter(before.proposals, event.time, report);
+    const campaign = event.type === 'electionStarted' && { isPreCandidate: event.preVote };
+    return { ...before, ...campaign, discarded, report, proposals };
   });
   return { ...state, timeline, nodes, traffic: trafficAfterEvent(state.traffic, event) };
 }

@@ -53,7 +53,7 @@ export function haveSameState(replicas: readonly RaftReplica[]): boolean {
   throw new ViolationError('state machines agree', 'the state machines differ after the same entry');
 }
 
-class RaftChecker implements EngineChecker {
+export class RaftChecker implements EngineChecker {
   private readonly observers: ReadonlyMap<NodeId, NodeObserver>;
   private readonly invariants: InvariantChecker;
 

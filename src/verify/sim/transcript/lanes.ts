@@ -5,7 +5,14 @@ import type { NodeState, RowBuilder, TimedRow } from './row-builder.js';
 
 const TIME_WIDTH = 8;
 const MARGIN_WIDTH = 22;
-const ROLE_LETTERS = { follower: 'F', candidate: 'C', leader: 'L', learner: 'N' } as const;
+/** A pre-candidate only asks whether it could win, so its letter is that of a question. */
+export const ROLE_LETTERS = {
+  follower: 'F',
+  'pre-candidate': 'Q',
+  candidate: 'C',
+  leader: 'L',
+  learner: 'N',
+} as const;
 /** For engines without roles. */
 const LEADERLESS = 'P';
 

@@ -23,7 +23,7 @@ export type TimedRow = SequenceRow & { readonly timeMs: number };
 export interface NodeState {
   readonly process: 'up' | 'down' | 'paused';
   /** Null for engines without roles and terms, where every node is proposer and acceptor. */
-  readonly role: Role | null;
+  readonly role: Role | 'pre-candidate' | null;
   readonly term: Term;
 }
 
@@ -107,11 +107,13 @@ export class RowBuilder {
 
   private rowOfEvent({ timeMs, node, event }: StepOf<'event'>): TimedRow | null {
     const { process, role: before, term: termBefore } = this.stateOf(node);
-    const role = event.type === 'roleChanged' ? event.to : before;
+    const role = roleAfter(event, before);
     const term = 'term' in event ? event.term : termBefore;
     // A lane shows the node's part in the group of all nodes.
     if (event.shard === undefined)
       this.known.set(node, { process, role: term === null ? null : role, term: term ?? 0 });
+    // The next event tells whether the node has started a pre-vote or an election.
+    if (event.type === 'roleChanged' && event.to === 'candidate') return null;
     const tone = eventTone(event);
     if (tone === 'quiet' && !this.isVerbose) return null;
     const text = eventPredicate({ ...event, node, time: timeMs, sequence: 0 });
@@ -154,4 +156,9 @@ export class RowBuilder {
   private note(timeMs: number, lane: NodeId, label: string, tone: Tone): TimedRow {
     return { type: 'note', timeMs, tone, lane, label };
   }
+}
+
+function roleAfter(event: StepOf<'event'>['event'], before: NodeState['role']): NodeState['role'] {
+  if (event.type === 'electionStarted') return event.preVote ? 'pre-candidate' : 'candidate';
+  return event.type === 'roleChanged' ? event.to : before;
 }

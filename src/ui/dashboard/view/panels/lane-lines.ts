@@ -68,7 +68,7 @@ function cellSpan(cell: Cell, { isPast }: Lane, { glyphs }: Theme): Span {
 }
 
 /** Term 1 is A; after Z, the letters start again at A. */
-function letterOf(term: number | null): string {
+export function letterOf(term: number | null): string {
   return term === null ? '?' : String.fromCharCode('A'.charCodeAt(0) + ((term - 1 + LETTERS) % LETTERS));
 }
 

@@ -3,8 +3,9 @@
  * leader. Inside stands what the node is.
  */
 
-import { cut, type Span } from '../../../../base/text/span.js';
+import { cut, plainText, type Span } from '../../../../base/text/span.js';
 import { textWidth } from '../../../../base/text/text-width.js';
+import type { HeldRegister } from '../../../../contracts/report/paxos-report.js';
 import { type Canvas, DOTS_HIGH, DOTS_WIDE } from '../../../terminal/canvas.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Selection } from '../../control/view-state.js';
@@ -79,6 +80,8 @@ function linesOf({ node, selection, state }: Face, glyphs: Glyphs, radius: numbe
   const isSelected = node.id === selection.selected;
   const label = `${choiceMark(node.id, selection)}${node.id}`;
   const name: Span = { text: isSelected ? ` ${label} ` : label, bold: true, inverse: isSelected };
+  if (node.register !== undefined && isPresent(node))
+    return [name, ...registerSpans(node.register, glyphs, radius)];
   const problem = problemOf(node, state, glyphs);
   if (problem !== null) return [name, problem];
   const faults = faultsSpan(node, glyphs);
@@ -98,11 +101,34 @@ function roleLines(node: NodeState, state: ClusterState, glyphs: Glyphs, isSmall
   const { votesGranted = [], votesRefused = [] } = raftReport(node) ?? {};
   const isCounting = role !== 'leader' && votesGranted.length > 0;
   const colour = role === 'leader' || role === 'candidate' ? ROLE_COLOURS[role] : undefined;
-  const what: Span = { text: role, colour, bold: colour !== undefined };
+  const what: Span = {
+    text: role === 'candidate' && node.isPreCandidate ? 'pre-vote' : role,
+    colour,
+    bold: colour !== undefined,
+  };
   const when: Span = { text: isSmall ? `t${term}` : `term ${term}` };
   const votes = { granted: votesGranted.length, refused: votesRefused.length, all: votesIn(state)[0].all };
   if (!isCounting) return [what, when];
   return isSmall ? [what, votesSpan(votes, glyphs)] : [what, when, votesSpan(votes, glyphs)];
+}
+
+/** The promised ballot, and the accepted one with its value. They may cover the outline, since a value that is cut off tells nothing. */
+function registerSpans(
+  { accepted, promised, value }: HeldRegister,
+  glyphs: Glyphs,
+  radius: number,
+): readonly Span[] {
+  const promise: Span = {
+    text: promised === null ? glyphs.absent : `${glyphs.pointer}${promised}`,
+    colour: 'magenta',
+  };
+  if (accepted === null) return [promise, { text: glyphs.absent, dim: true }];
+  const content = plainText(value ?? 'none');
+  const texts = radius <= SMALL_RADIUS ? [`${accepted}=${content}`] : [accepted, `=${content}`];
+  return [
+    promise,
+    ...texts.map((text): Span => ({ text: cut(text, radius + 1, glyphs.ellipsis), colour: 'cyan' })),
+  ];
 }
 
 /** Null: it runs and answers. */

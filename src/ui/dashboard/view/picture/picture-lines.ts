@@ -1,6 +1,7 @@
 /** The cluster as a picture: nodes in a circle, their election timers, and the messages between them. */
 
-import type { Line } from '../../../../base/text/span.js';
+import { cut, type Line, plainText } from '../../../../base/text/span.js';
+import { textWidth } from '../../../../base/text/text-width.js';
 import { Canvas } from '../../../terminal/canvas.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Selection } from '../../control/view-state.js';
@@ -21,7 +22,7 @@ import {
 } from './draw-message.js';
 import { type Flight, flightAt } from './flight.js';
 import { drawNode } from './node-face.js';
-import { type Places, type Point, placesFor } from './places.js';
+import { crossesNode, type Places, type Point, placesFor } from './places.js';
 
 export interface Moment {
   /** By the clock of the observations. */
@@ -34,6 +35,7 @@ export interface Moment {
 const NO_PROBLEM: ReadonlySet<LinkState> = new Set<LinkState>(['ok', 'silent', 'unknown']);
 /** The links of more nodes than this would hide the messages, so only those with a problem are drawn. */
 const LINKED_NODES_MAX = 5;
+const LEGEND_KEY_COLUMNS = 12;
 
 /** Null if there is no room. `width` and `height` in characters. */
 export function pictureLines(
@@ -54,8 +56,23 @@ export function pictureLines(
     const face = { state, node, selection, timeMs: moment.timeMs };
     drawNode(canvas, face, centre, places.radius, glyphs);
   });
+  drawLegend(canvas, state, glyphs);
   drawMessages(canvas, state, places, flightsAt(state, moment), glyphs);
   return canvas.lines(glyphs);
+}
+
+/** The corners are the only places that no node takes. */
+function drawLegend(canvas: Canvas, { nodes }: ClusterState, glyphs: Glyphs): void {
+  const key = nodes.find(({ register }) => register !== undefined)?.register?.key;
+  if (key === undefined) return;
+  const rows = [
+    `key ${cut(plainText(key), LEGEND_KEY_COLUMNS, glyphs.ellipsis)}`,
+    `${glyphs.pointer}promised`,
+    'accepted=value',
+  ];
+  rows.forEach((text, row) => {
+    if (canvas.isFree(0, row, textWidth(text))) canvas.write(0, row, { text, dim: true });
+  });
 }
 
 function drawMessages(
@@ -87,7 +104,7 @@ function drawLinks(canvas: Canvas, state: ClusterState, { centres, radius }: Pla
       const isFine = NO_PROBLEM.has(there) && NO_PROBLEM.has(back);
       if (isFine && centres.length > LINKED_NODES_MAX) continue;
       const line = laneBetween(from, to, radius);
-      drawLink(canvas, line);
+      if (!crossesNode({ centres, radius }, from, to)) drawLink(canvas, line);
       if (there === back) {
         if (!NO_PROBLEM.has(there)) drawSign(canvas, line, signOf(there, glyphs));
         continue;

@@ -5,9 +5,11 @@ import type { PeerMessage } from '../../../../contracts/trace/peer-message.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { decisionsPerSecond } from '../../model/decision-history.js';
 import { hasSlowTimer } from '../../model/election-timer.js';
+import { withNewestRegister } from '../../model/newest-register.js';
 import { Lines } from '../lines.js';
 import { useTheme } from '../theme.js';
 import { useAnimation } from '../use-animation.js';
+import { usePolled } from '../use-polled.js';
 import type { ViewProps } from '../view-props.js';
 import { flightsAt, type Moment, pictureLines } from './picture-lines.js';
 
@@ -41,7 +43,11 @@ export function Picture({ state: all, ui, width, height, source, isCalm }: Pictu
   const moment = momentOf({ state, ui, source });
   const isFrozen = ui.frozen !== null && ui.playback?.isPlaying !== true;
   useAnimation(!isFrozen && (flightsAt(state, moment).length > 0 || hasSlowTimers(state)));
-  const lines = pictureLines(state, ui, moment, theme, { width, height }) ?? NO_ROOM;
+  // A register is asked for now, so it does not belong in a picture of the past.
+  const isLive = ui.frozen === null;
+  const registers = usePolled(source.inspectRegisters, ui.key, isLive);
+  const shown = withNewestRegister(state, isLive ? (registers ?? []) : []);
+  const lines = pictureLines(shown, ui, moment, theme, { width, height }) ?? NO_ROOM;
   return <Lines lines={lines} width={width} height={height} />;
 }
 

@@ -21,11 +21,23 @@ const GAP = 10;
 
 /** `width` and `height` in characters. Null if the nodes do not fit. */
 export function placesFor(nodes: number, width: number, height: number): Places | null {
-  for (const radius of RADII) {
+  const fitting = RADII.flatMap((radius): readonly Places[] => {
     const centres = centresOf(nodes, width * DOTS_WIDE, height * DOTS_HIGH, radius);
-    if (centres !== null && nearest(centres) >= 2 * radius + GAP) return { centres, radius };
-  }
-  return null;
+    return centres !== null && nearest(centres) >= 2 * radius + GAP ? [{ centres, radius }] : [];
+  });
+  const hasFreeLinks = (places: Places): boolean =>
+    places.centres.every((from) => places.centres.every((to) => !crossesNode(places, from, to)));
+  return fitting.find(hasFreeLinks) ?? fitting[0] ?? null;
+}
+
+/** Whether the straight line between two of the centres touches a third node. */
+export function crossesNode({ centres, radius }: Places, from: Point, to: Point): boolean {
+  const [across, down] = [to.x - from.x, to.y - from.y];
+  return centres.some(({ x, y }) => {
+    const share = ((x - from.x) * across + (y - from.y) * down) / (across ** 2 + down ** 2);
+    if (!(share > 0 && share < 1)) return false;
+    return Math.hypot(from.x + share * across - x, from.y + share * down - y) <= radius + DOTS_HIGH / 2;
+  });
 }
 
 function centresOf(nodes: number, width: number, height: number, radius: number): readonly Point[] | null {

@@ -1,0 +1,51 @@
+/** `conclave play`. */
+import { string as argument } from '@oclif/core/args';
+import { boolean, option, string } from '@oclif/core/flags';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+
+export default class Play extends BaseCommand {
+  static override summary = 'Step through Raft or Paxos by hand, one message at a time.';
+  static override description =
+    `A scenario drives conclave's real replicas without chance: it says which node times out and which message arrives. It needs no cluster. Without a name, lists the scenarios that come with conclave.
+
+On a terminal, Enter steps forward and Left steps back. At any step you can deliver, drop or duplicate a message, time out or kill a node, and continue from there; ? lists all keys, and w saves your steps as a scenario. In a pipe, or with --text or --json, prints a transcript that is the same every time.
+
+Exits with code 1 if an invariant or an expectation is broken. docs/SCENARIOS.md describes the files.`;
+  static override examples = [
+    '<%= config.bin %> play',
+    '<%= config.bin %> play election',
+    '<%= config.bin %> play figure-8 --bug commit-old-term',
+    '<%= config.bin %> play --engine paxos --nodes 5',
+    '<%= config.bin %> play my-scenario.txt --text',
+  ];
+
+  static override args = {
+    scenario: argument({ ignoreStdin: true, description: 'Name of a scenario, or a file.' }),
+  };
+
+  static override flags = {
+    bug: string({
+      description: 'Plant a bug, which leaves out one rule of the protocol; "conclave sim bugs" lists them.',
+      helpValue: 'NAME',
+    }),
+    text: boolean({ description: 'Print a transcript on a terminal too.' }),
+    engine: option({ options: ['raft', 'paxos'] as const })({
+      description: 'Open an empty cluster with this engine, instead of a scenario.',
+    }),
+    nodes: wholeFlag(
+      1,
+      9,
+    )({
+      char: 'n',
+      description: 'Open an empty cluster with this many nodes (default: 3).',
+      helpValue: 'COUNT',
+    }),
+  };
+
+  async run(): Promise<void> {
+    const { args, flags } = await this.parse(Play);
+    const { runPlay } = await import('../src/ui/dashboard/play/run-play.js');
+    await runPlay({ ...flags, name: args.scenario, isJson: this.jsonEnabled() }, this.context);
+  }
+}

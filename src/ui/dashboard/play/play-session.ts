@@ -1,0 +1,115 @@
+/**
+ * What the viewer of a scenario sees and does. Going back shows an earlier frame. An action of the viewer becomes one more line: it
+ * replaces the rest of the scenario, which is then played again from its start.
+ */
+import { existsSync } from 'node:fs';
+import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { withSource } from '../../../base/errors/wrong-value.js';
+import { writeUserFile } from '../../../base/input/user-file.js';
+import { shellWord } from '../../../base/text/shell-word.js';
+import { type Frame, isProblem, type Note } from '../../../verify/sim/scenario/frame.js';
+import { parseStatement } from '../../../verify/sim/scenario/parse-scenario.js';
+import { playScenario } from '../../../verify/sim/scenario/play-scenario.js';
+import { beginningOf, isAction, type Scenario, scenarioText } from '../../../verify/sim/scenario/scenario.js';
+import type { NamedScenario } from './scenario-files.js';
+
+interface Timeline {
+  readonly scenario: Scenario;
+  readonly frames: readonly Frame[];
+}
+
+export interface Playing extends Timeline {
+  readonly name: string;
+  readonly position: number;
+  /** The scenario as it was opened. */
+  readonly script: Timeline;
+  /** The last frame that is still that of the script; null if the viewer has added nothing. */
+  readonly leftAt: number | null;
+  readonly isSaved: boolean;
+}
+
+export class PlaySession {
+  /** Null while the viewer chooses from the list. */
+  playing: Playing | null = null;
+  private readonly savedFiles = new Set<string>();
+
+  constructor(
+    readonly choices: readonly NamedScenario[],
+    readonly bug: string | null,
+  ) {}
+
+  /** Up to the step that is shown. */
+  get seenProblems(): readonly Note[] {
+    const { frames = [], position = 0 } = this.playing ?? {};
+    return frames.slice(0, position + 1).flatMap(({ notes }) => notes.filter(isProblem));
+  }
+
+  /** Throws a usage error if one of its lines cannot be played. */
+  async open({ name, scenario }: NamedScenario): Promise<void> {
+    const { frames, stop } = await playScenario(scenario, this.bug);
+    if (stop !== null) throw withSource(`${name}, line ${stop.line}`, stop.error);
+    this.playing = {
+      name,
+      scenario,
+      frames,
+      position: 0,
+      script: { scenario, frames },
+      leftAt: null,
+      isSaved: true,
+    };
+  }
+
+  /** Returns false if there is no frame in that direction. */
+  move(steps: number): boolean {
+    const { playing } = this;
+    if (playing === null) return false;
+    const position = Math.max(0, Math.min(playing.frames.length - 1, playing.position + steps));
+    this.playing = { ...playing, position };
+    return position !== playing.position;
+  }
+
+  /** Throws a usage error and changes nothing if the line is wrong, or impossible at this step. */
+  async add(text: string): Promise<void> {
+    const { playing } = this;
+    if (playing === null) return;
+    const { leftAt, position } = playing;
+    const beginning = beginningOf(playing.scenario, position);
+    const line = (beginning.statements.at(-1)?.line ?? 0) + 1;
+    const statement = parseStatement(text.trim(), line, beginning.engine);
+    const scenario = { ...beginning, statements: [...beginning.statements, statement] };
+    const { frames, stop } = await playScenario(scenario, this.bug, undefined, line);
+    if (stop !== null) throw stop.error;
+    const next = isAction(statement) ? position + 1 : position;
+    this.playing = {
+      ...playing,
+      scenario,
+      frames,
+      position: next,
+      leftAt: Math.min(leftAt ?? position, position),
+      isSaved: false,
+    };
+  }
+
+  /** Drops the viewer's own steps. Returns false if there are none. */
+  returnToScript(): boolean {
+    const { playing } = this;
+    if (playing === null || playing.leftAt === null) return false;
+    const position = Math.min(playing.position, playing.leftAt);
+    this.playing = { ...playing, ...playing.script, position, leftAt: null, isSaved: true };
+    return true;
+  }
+
+  /** Returns the command that plays the file. It replaces only a file that it has written itself. */
+  save(file: string): string {
+    const { bug, playing } = this;
+    if (playing === null || file === '')
+      throw usageError('USAGE', 'Nothing was saved.', 'Give the name of a file.');
+    if (existsSync(file) && !this.savedFiles.has(file))
+      throw new UserError('FILE_FAILED', `${file} already exists.`, 'Choose another name.');
+    const flag = bug === null ? '' : ` --bug ${bug}`;
+    writeUserFile(file, `${bug === null ? '' : `# Made with${flag}.\n`}${scenarioText(playing.scenario)}`);
+    this.savedFiles.add(file);
+    this.playing = { ...playing, isSaved: true };
+    return `conclave play ${shellWord(/^[^-].*[./]/.test(file) ? file : `./${file}`)}${flag}`;
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * Follows what the cluster has decided. The simulator's invariants report a wrong decision when it is made. This also reports the harm,
+ * which comes later: a committed entry that is overwritten.
+ */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { toPrintable } from '../../../base/text/printable.js';
+import { isQuorum } from '../../../protocols/consensus/quorum.js';
+import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
+import { type Ballot, ballotText, isBefore } from '../../../protocols/paxos/ballot.js';
+import type { PaxosCore } from '../../../protocols/paxos/core.js';
+import type { RaftCore } from '../../../protocols/raft/core.js';
+import { registerOf } from '../../../server/replica/paxos/register-table.js';
+import { shownContent } from '../../../server/store/single-key.js';
+import { committedIsKept } from '../invariants/committed-is-kept.js';
+import { ViolationError } from '../violation.js';
+import type { Snapshot } from './frame.js';
+import type { Notes } from './notes.js';
+
+export class Decisions {
+  /** In the order of the log, each with the node that committed it first. */
+  private readonly committed: { readonly term: Term; readonly by: NodeId }[] = [];
+  /** The terms of each node's entries, when it was last looked at. */
+  private readonly logs = new Map<NodeId, Term[]>();
+  /** By ballot and key. */
+  private readonly acceptors = new Map<string, Set<NodeId>>();
+  private readonly newest = new Map<BinaryString, { ballot: Ballot; value: BinaryString | null }>();
+
+  constructor(private readonly notes: Notes) {}
+
+  get chosen(): Snapshot['chosen'] {
+    return [...this.newest].map(([key, { value }]) => [key, value]);
+  }
+
+  logOf(node: NodeId): readonly Term[] {
+    return [...(this.logs.get(node) ?? [])];
+  }
+
+  /** Call it after each step of a Raft node. */
+  lookAtLog(core: RaftCore): void {
+    const { committed } = this;
+    const log = this.logs.get(core.id) ?? [];
+    this.logs.set(core.id, log);
+    while (log.length > 0 && core.termAt(log.length) !== log.at(-1))
+      this.removed(core.id, log.length, log.pop());
+    while (log.length < core.lastLogIndex) log.push(core.termAt(log.length + 1) ?? 0);
+    const first = committed.length + 1;
+    for (const term of log.slice(committed.length, core.commitIndex)) committed.push({ term, by: core.id });
+    if (committed.length < first) return;
+    const entries = committed.length === first ? `entry ${first}` : `entries ${first} to ${committed.length}`;
+    this.notes.did(core.id, `committed ${entries}`);
+  }
+
+  /** Call it after each step of a Paxos node. */
+  lookAtRegister(core: PaxosCore<unknown>, key: BinaryString): void {
+    const accepted = core.register(registerOf(0, key))?.accepted ?? null;
+    if (accepted === null) return;
+    const { ballot } = accepted;
+    const name = `${ballotText(ballot)} ${key}`;
+    const acceptors = (this.acceptors.get(name) ?? new Set<NodeId>()).add(core.id);
+    this.acceptors.set(name, acceptors);
+    const known = this.newest.get(key);
+    if (known !== undefined && !isBefore(known.ballot, ballot)) return;
+    if (!isQuorum(core.configuration, (voter) => acceptors.has(voter))) return;
+    const value = accepted.value.state === null ? null : shownContent(accepted.value.state);
+    this.newest.set(key, { ballot, value });
+    const content = `${toPrintable(key)} = ${toPrintable(value ?? 'none')}`;
+    this.notes.add('event', `a majority has accepted ${ballotText(ballot)}: ${content} is chosen`);
+  }
+
+  private removed(node: NodeId, index: LogIndex, term: Term | undefined): void {
+    const entry = this.committed[index - 1];
+    if (entry === undefined || entry.term !== term) return;
+    const message = `entry ${index} of term ${term}, which ${entry.by} committed, was overwritten on ${node}`;
+    this.notes.violation(new ViolationError(committedIsKept.name, message), 'overwritten');
+  }
+}

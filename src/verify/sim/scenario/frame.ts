@@ -1,0 +1,93 @@
+/** What a scenario shows after each step, as plain data. Frames never change, so going back costs nothing. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { HeldRegister } from '../../../contracts/report/paxos-report.js';
+import type { PeerMessage } from '../../../contracts/trace/peer-message.js';
+import type { Role } from '../../../protocols/consensus/events.js';
+import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
+import type { SimulatedReport } from '../transcript/node-report.js';
+import type { MessageKind } from './message-kinds.js';
+
+export interface RaftView {
+  readonly role: Role | 'pre-candidate';
+  readonly term: Term;
+  readonly votedFor: NodeId | null;
+  readonly commitIndex: LogIndex;
+  /** The term of each entry. */
+  readonly log: readonly Term[];
+  /** Of the keys that the scenario has used, as far as this node has applied them. */
+  readonly values: readonly (readonly [key: BinaryString, value: BinaryString])[];
+}
+
+/** A node that is down is shown as it was last. */
+export interface NodeView {
+  readonly id: NodeId;
+  readonly isUp: boolean;
+  /** While the voters change, the old and the new ones. */
+  readonly voters: readonly NodeId[];
+  /** Null under Paxos. */
+  readonly raft: RaftView | null;
+  /** Empty under Raft. */
+  readonly registers: readonly (HeldRegister & { readonly key: BinaryString })[];
+  /** For the views of the dashboard. */
+  readonly report: SimulatedReport | null;
+}
+
+export interface MessageView {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly kind: MessageKind;
+  readonly label: string;
+  /** A partition keeps it from arriving. */
+  readonly isHeld: boolean;
+  /** Null if the picture does not show such messages. */
+  readonly shown: PeerMessage | null;
+}
+
+export interface RequestView {
+  /** Such as `put k v`. */
+  readonly text: string;
+  readonly node: NodeId;
+  /** `waiting` before the reply, `none` for a missing key, and the code of an error. */
+  readonly reply: BinaryString;
+}
+
+export interface Snapshot {
+  readonly nodes: readonly NodeView[];
+  /** In flight, the oldest first. */
+  readonly messages: readonly MessageView[];
+  readonly requests: readonly RequestView[];
+  /** Under Paxos: for each key, the newest value that a majority has accepted. */
+  readonly chosen: readonly (readonly [key: BinaryString, value: BinaryString | null])[];
+}
+
+/** A `violation` is of an invariant. A `failure` is an expectation that does not hold, or a `settle` that cannot end. */
+export interface Note {
+  readonly kind: 'event' | 'reply' | 'violation' | 'failure';
+  readonly text: string;
+  /** Only for a violation. */
+  readonly invariant?: string;
+}
+
+export interface Frame extends Snapshot {
+  /** The step that led here, and its line; null at the start. */
+  readonly step: string | null;
+  readonly line: number | null;
+  readonly notes: readonly Note[];
+  /** Empty if there is none. */
+  readonly explanation: string;
+}
+
+export function isProblem({ kind }: Note): boolean {
+  return kind === 'violation' || kind === 'failure';
+}
+
+/** The running leader of the newest term; null if there is none. */
+export function leaderIn(nodes: readonly NodeView[]): NodeId | null {
+  const leaders = nodes.filter(({ isUp, raft }) => isUp && raft?.role === 'leader');
+  return leaders.sort((one, other) => (other.raft?.term ?? 0) - (one.raft?.term ?? 0))[0]?.id ?? null;
+}
+
+/** Equal for two nodes that a viewer cannot tell apart. */
+export function fingerprintOf(nodes: readonly NodeView[]): string {
+  return JSON.stringify(nodes.map(({ report: _, ...node }) => node));
+}

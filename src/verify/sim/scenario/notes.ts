@@ -1,0 +1,62 @@
+/** Tells what happens during one step of a scenario. Nodes that do the same thing share a sentence. */
+import { listed } from '../../../base/text/count.js';
+import { eventPredicate } from '../../../contracts/trace/describe-event.js';
+import type { ReplicaEvent } from '../../../contracts/trace/events.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { ViolationError } from '../violation.js';
+import type { Note } from './frame.js';
+
+interface OpenNote extends Note {
+  readonly subjects: NodeId[];
+}
+
+export class Notes {
+  private open: OpenNote[] = [];
+  /** One wrong step usually breaks an invariant again at each later one. */
+  private readonly reported = new Set<string>();
+
+  get isEmpty(): boolean {
+    return this.open.length === 0;
+  }
+
+  add(kind: Note['kind'], text: string): void {
+    this.open.push({ kind, text, subjects: [] });
+  }
+
+  /** `predicate` must fit one node and several. */
+  did(node: NodeId, predicate: string): void {
+    const same = this.open.find(({ subjects, text }) => subjects.length > 0 && text === predicate);
+    if (same === undefined) this.open.push({ kind: 'event', text: predicate, subjects: [node] });
+    else if (!same.subjects.includes(node)) same.subjects.push(node);
+  }
+
+  /** Puts a sentence about the step itself before what it has caused. */
+  lead(text: string): void {
+    this.open.unshift({ kind: 'event', text, subjects: [] });
+  }
+
+  event(node: NodeId, event: ReplicaEvent): void {
+    if (event.type === 'entriesDiscarded') this.did(node, `cut off the log from entry ${event.fromIndex} on`);
+    else if (isWorthTelling(event)) this.did(node, eventPredicate({ ...event, node, time: 0, sequence: 0 }));
+  }
+
+  /** Only the first of each `kind` is told. */
+  violation({ invariant, message }: ViolationError, kind = invariant): void {
+    if (this.reported.has(kind)) return;
+    this.reported.add(kind);
+    this.open.push({ kind: 'violation', text: message, invariant, subjects: [] });
+  }
+
+  take(): readonly Note[] {
+    const { open } = this;
+    this.open = [];
+    return open.map(({ subjects, ...note }) =>
+      subjects.length === 0 ? note : { ...note, text: `${listed(subjects.toSorted())} ${note.text}` },
+    );
+  }
+}
+
+function isWorthTelling(event: ReplicaEvent): boolean {
+  if (event.type === 'roleChanged') return event.to !== 'candidate';
+  return ['electionStarted', 'voteAnswered', 'configurationChanged', 'ballotConflict'].includes(event.type);
+}

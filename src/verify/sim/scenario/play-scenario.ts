@@ -1,0 +1,99 @@
+/**
+ * Plays a scenario from its start, and returns a frame for each step.
+ *
+ * An explanation describes the correct code, unless it names a bug. So with a bug, the scenario is played twice, and the general
+ * explanations end where the two runs first differ.
+ */
+import { UserError } from '../../../base/errors/user-error.js';
+import { sabotageOf } from '../bugs/bugs.js';
+import { act } from './act.js';
+import { unexpected } from './expectations.js';
+import { type Frame, fingerprintOf, type Note } from './frame.js';
+import { isAction, type Scenario, type Statement } from './scenario.js';
+import { ScenarioCluster } from './scenario-cluster.js';
+
+const DIFFERS = 'From here on, this run differs from that of the correct code.';
+
+export interface Played {
+  /** The start, and one for each step that was played. */
+  readonly frames: readonly Frame[];
+  /** The line that could not be played, which ended the run; null if there was none. */
+  readonly stop: { readonly line: number; readonly error: UserError } | null;
+}
+
+/**
+ * `bug` is the name of a planted bug. `pause` is awaited before each step; it may reject to end the run. The step in `newLine` was just
+ * typed, and is never skipped.
+ */
+export async function playScenario(
+  scenario: Scenario,
+  bug: string | null,
+  pause: () => Promise<void> = async () => {},
+  newLine: number | null = null,
+): Promise<Played> {
+  const correct = bug === null ? null : (await playScenario(scenario, null, pause)).frames;
+  const cluster = new ScenarioCluster(scenario.engine, scenario.nodeCount, sabotageOf(bug));
+  await cluster.rest();
+  const frames: Frame[] = [];
+  let differsFrom = Number.POSITIVE_INFINITY;
+  for (const [at, [first, ...others]] of stepsOf(scenario).entries()) {
+    let line = first?.line ?? 0;
+    await pause();
+    try {
+      // A step that the correct code can play may be impossible only because of the bug. The run continues, so that its harm can show.
+      const maySkip = at > differsFrom && correct?.[at] !== undefined && line !== newLine;
+      if (first !== null && isAction(first))
+        await act(cluster, first).catch((error) => skip(cluster, error, maySkip));
+      const snapshot = cluster.snapshot();
+      const notes: Note[] = [...cluster.notes.take()];
+      const frame = {
+        ...snapshot,
+        step: first?.text ?? null,
+        line: first?.line ?? null,
+        notes,
+        explanation: '',
+      };
+      if (correct !== null && !looksSame(frame, correct[at])) differsFrom = Math.min(differsFrom, at);
+      frame.explanation = explanationIn(others, bug, at < differsFrom) || (at === differsFrom ? DIFFERS : '');
+      frames.push(frame);
+      for (const statement of others) {
+        line = statement.line;
+        const found = statement.type === 'expect' ? unexpected(statement, snapshot) : null;
+        if (found !== null)
+          notes.push({ kind: 'failure', text: `line ${line}: ${statement.text}, but found ${found}` });
+      }
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      return { frames, stop: { line, error } };
+    }
+  }
+  return { frames, stop: null };
+}
+
+/** Each step with the lines that follow it. The first has no step. */
+function stepsOf({ statements }: Scenario): readonly (readonly [Statement | null, ...Statement[]])[] {
+  const steps: [Statement | null, ...Statement[]][] = [[null]];
+  for (const statement of statements) {
+    if (isAction(statement)) steps.push([statement]);
+    else steps.at(-1)?.push(statement);
+  }
+  return steps;
+}
+
+function skip(cluster: ScenarioCluster, error: unknown, maySkip: boolean): void {
+  if (!maySkip || !(error instanceof UserError)) throw error;
+  cluster.notes.add('event', `skipped. ${error.message}`);
+}
+
+function explanationIn(statements: readonly Statement[], bug: string | null, isLikeCorrect: boolean): string {
+  const explanations = statements.filter((statement) => statement.type === 'explain');
+  const own = explanations.filter((each) => bug !== null && each.bug === bug);
+  const shown = own.length > 0 ? own : explanations.filter((each) => isLikeCorrect && each.bug === null);
+  return shown.map(({ prose }) => prose).join(' ');
+}
+
+function looksSame(one: Frame, other: Frame | undefined): boolean {
+  const lookOf = ({ messages, nodes, requests }: Frame): string =>
+    fingerprintOf(nodes) + JSON.stringify([messages, requests]);
+  return other !== undefined && lookOf(one) === lookOf(other);
+}

@@ -1,0 +1,95 @@
+/** The requests of a scenario, each from a client of its own. Checks that their replies are linearizable. */
+import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../base/resp/reply.js';
+import { toPrintable, toReadable } from '../../../base/text/printable.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { Answer } from '../../../server/replica/engine.js';
+import { checkHistory } from '../../check/check-history.js';
+import type { CommandWords, Operation } from '../../check/history.js';
+import { plainReply } from '../../workload/plain-reply.js';
+import { ViolationError } from '../violation.js';
+import type { RequestView } from './frame.js';
+import type { Notes } from './notes.js';
+
+/** In steps, not in time, because the verdict must be the same on every machine. */
+const BOUNDS = { stepsMax: 50_000, timeMs: Number.POSITIVE_INFINITY, elapsedMs: () => 0 };
+const UNKNOWN = 'UNKNOWNOUTCOME';
+
+interface Request {
+  readonly text: string;
+  readonly node: NodeId;
+  /** Null for a change of the members. */
+  readonly words: CommandWords | null;
+  readonly invoked: number;
+  ended: { readonly time: number; readonly reply: Reply } | null;
+}
+
+export class ScenarioClients {
+  readonly keys = new Set<BinaryString>();
+  private readonly requests: Request[] = [];
+  /** Counts the beginnings and ends of requests. */
+  private time = 0;
+
+  constructor(private readonly notes: Notes) {}
+
+  get views(): readonly RequestView[] {
+    return this.requests.map(({ ended, node, text }) => ({
+      text,
+      node,
+      reply: ended === null ? 'waiting' : replyWord(ended.reply),
+    }));
+  }
+
+  /** Returns what to call with the reply. */
+  begin(text: string, node: NodeId, words: CommandWords | null): Answer {
+    this.time += 1;
+    const request: Request = { text, node, words, invoked: this.time, ended: null };
+    this.requests.push(request);
+    if (words !== null) this.keys.add(words[1] ?? '');
+    return (reply) => this.end(request, plainReply(reply));
+  }
+
+  /** The process of the node has ended, and its clients with it. */
+  disconnect(node: NodeId): void {
+    const lost = new ErrorReply(`${UNKNOWN} the connection broke`);
+    for (const request of this.requests) if (request.node === node) this.end(request, lost);
+  }
+
+  private end(request: Request, reply: Reply): void {
+    if (request.ended !== null) return;
+    this.time += 1;
+    request.ended = { time: this.time, reply };
+    const name = `${request.text} at ${request.node}`;
+    const isError = reply instanceof ErrorReply;
+    this.notes.add(
+      'reply',
+      `${name}: ${isError ? toReadable(reply.message) : toPrintable(replyWord(reply))}`,
+    );
+    const [command, key] = request.words ?? ['SET'];
+    // The reply to a write of a fixed value fits any order.
+    if (isError || command === 'SET') return;
+    const history = this.requests.filter(({ words }) => words?.[1] === key).flatMap(operationOf);
+    if (checkHistory(history, BOUNDS).verdict === 'Illegal')
+      this.notes.violation(
+        new ViolationError('linearizability', `no order of the requests explains the reply to ${name}`),
+      );
+  }
+}
+
+/** None for a request that has certainly changed nothing and shown nothing. */
+function operationOf({ ended, invoked, words }: Request): readonly Operation[] {
+  const operation = {
+    client: `c${invoked}`,
+    command: { kind: 'single', words: words ?? [] },
+    invoked,
+  } as const;
+  const error = ended?.reply instanceof ErrorReply ? ended.reply : null;
+  if (ended !== null && error === null)
+    return [{ ...operation, completed: ended.time, response: ended.reply }];
+  const mayHaveWritten = words?.[0] !== 'GET' && (error === null || error.code === UNKNOWN);
+  return mayHaveWritten ? [{ ...operation, completed: null, response: null }] : [];
+}
+
+function replyWord(reply: Reply): BinaryString {
+  if (reply instanceof ErrorReply) return reply.code ?? 'ERR';
+  return reply instanceof SimpleString ? reply.text : String(reply ?? 'none');
+}

@@ -1,0 +1,236 @@
+/**
+ * The cluster of a scenario. Nothing happens by itself: each message stays in flight until it is delivered, and a node ticks only when it
+ * is told to. A broken invariant is noted and the run continues, so that the viewer can see the harm.
+ */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { OwnEngineName } from '../../../contracts/report/engines.js';
+import type { ReplicaEvent } from '../../../contracts/trace/events.js';
+import { votersOf } from '../../../protocols/consensus/quorum.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import { ballotText } from '../../../protocols/paxos/ballot.js';
+import type { Host } from '../../../server/replica/host.js';
+import { PaxosReplica } from '../../../server/replica/paxos/paxos-replica.js';
+import { registerOf } from '../../../server/replica/paxos/register-table.js';
+import { peerMessage } from '../../../server/replica/peer-message.js';
+import type { RaftReplica } from '../../../server/replica/raft/raft-replica.js';
+import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
+import { shownContent } from '../../../server/store/single-key.js';
+import { plainReply } from '../../workload/plain-reply.js';
+import type { NodeClock } from '../clock.js';
+import { copyOf } from '../copy-message.js';
+import type { EngineChecker } from '../engines/engine.js';
+import type { Sabotage, SimulatedReplica } from '../engines/open-replica.js';
+import { RaftChecker } from '../engines/raft.js';
+import { FrontEnd } from '../front-end.js';
+import { PaxosInvariants } from '../invariants/paxos/invariants.js';
+import { ScriptedCluster } from '../scripted-cluster.js';
+import type { ProcessChange, SimulatedNode } from '../simulated-node.js';
+import { messageLabel } from '../transcript/message-label.js';
+import { reportOf } from '../transcript/node-report.js';
+import { ViolationError } from '../violation.js';
+import { Decisions } from './decisions.js';
+import type { MessageView, NodeView, RaftView, Snapshot } from './frame.js';
+import { kindOf } from './message-kinds.js';
+import { Notes } from './notes.js';
+import { ScenarioClients } from './scenario-clients.js';
+import { openReplica, REPEAT_MS } from './settings.js';
+import { NODE_NAMES } from './words.js';
+
+export interface Flight extends Omit<MessageView, 'isHeld'> {
+  readonly message: ReplicaMessage;
+}
+
+export class ScenarioCluster extends ScriptedCluster {
+  readonly notes = new Notes();
+  readonly clients = new ScenarioClients(this.notes);
+  readonly rules = { 'pre-vote': true, 'check-quorum': true };
+  /** The oldest first. */
+  flights: Flight[] = [];
+  /** Every message since the caller has last emptied this list, also those that were lost at once. */
+  sent: Flight[] = [];
+  /** The nodes that are in none of these groups form one more. */
+  groups: readonly (readonly NodeId[])[] = [];
+  private readonly checker: EngineChecker;
+  private readonly decisions = new Decisions(this.notes);
+  private readonly ticks = new Map<NodeId, () => void>();
+  private readonly frontEnds = new Map<NodeId, FrontEnd>();
+  private readonly views = new Map<NodeId, NodeView>();
+  /** The nodes whose newest campaign is a PreVote. */
+  private readonly preVoting = new Set<NodeId>();
+
+  constructor(
+    readonly engine: OwnEngineName,
+    nodeCount: number,
+    private readonly sabotage: Sabotage,
+  ) {
+    super(NODE_NAMES, nodeCount, sabotage);
+    this.checker =
+      engine === 'raft' ? new RaftChecker(NODE_NAMES, this.founders.voters) : new PaxosInvariants();
+    for (const node of this.nodes) node.faults.diskLatencyMsMax = 0;
+    for (const node of this.nodes.slice(0, nodeCount)) node.deploy();
+  }
+
+  get deployed(): readonly SimulatedNode[] {
+    return this.nodes.filter(({ isDeployed }) => isDeployed);
+  }
+
+  isUp(id: NodeId): boolean {
+    return this.node(id).replica !== null;
+  }
+
+  isCut({ from, to }: Pick<Flight, 'from' | 'to'>): boolean {
+    return this.groups.some((group) => group.includes(from) !== group.includes(to));
+  }
+
+  /** Lets the nodes finish all that they can do without a message or a tick, such as writing to their disks. */
+  rest(): Promise<void> {
+    return this.until(() => this.queue.isEmpty);
+  }
+
+  /** Does nothing if the node is down. */
+  inNode(id: NodeId, action: () => void): Promise<void> {
+    this.node(id).plan(0, action);
+    return this.rest();
+  }
+
+  tick(id: NodeId): Promise<void> {
+    return this.inNode(id, () => this.ticks.get(id)?.());
+  }
+
+  request(id: NodeId, text: string, words: readonly BinaryString[]): Promise<void> {
+    const answer = this.clients.begin(text, id, words);
+    return this.inNode(id, () => this.frontEnds.get(id)?.run({ kind: 'single', words }, answer));
+  }
+
+  deliver(flight: Flight): Promise<void> {
+    this.drop(flight);
+    this.node(flight.to).receive(flight.from, copyOf(flight.message));
+    return this.rest();
+  }
+
+  drop(flight: Flight): void {
+    this.flights = this.flights.filter((each) => each !== flight);
+  }
+
+  snapshot(): Snapshot {
+    const messages = this.flights.map(({ message: _, ...flight }) => ({
+      ...flight,
+      isHeld: this.isCut(flight),
+    }));
+    return { nodes: this.nodeViews(), messages, requests: this.clients.views, chosen: this.decisions.chosen };
+  }
+
+  nodeViews(): readonly NodeView[] {
+    return this.deployed.flatMap((node) => {
+      if (node.replica !== null) this.views.set(node.id, this.viewOf(node, node.replica));
+      const view = this.views.get(node.id);
+      return view === undefined ? [] : { ...view, isUp: node.replica !== null };
+    });
+  }
+
+  protected async open(id: NodeId, host: Host, clock: NodeClock): Promise<SimulatedReplica> {
+    const { engine, founders, rules } = this;
+    const { makeCore, makePaxosCore } = this.sabotage;
+    const keepTick = (tick: () => void): void => void this.ticks.set(id, tick);
+    const choices = { engine, founders, id, rules, keepTick, makePaxosCore, makeCore: makeCore?.(clock) };
+    const replica = await openReplica(choices, host);
+    this.frontEnds.set(id, new FrontEnd(replica.engine, host, { requestTimeoutMs: REPEAT_MS }));
+    return replica;
+  }
+
+  protected transmit(from: NodeId, to: NodeId, original: ReplicaMessage): boolean {
+    const { replica } = this.node(from);
+    if (replica === null || !this.isUp(to)) return false;
+    const message = copyOf(this.sabotage.alterMessage?.(original) ?? original);
+    this.check(() => this.checker.sent(message, replica));
+    const shown = peerMessage(message);
+    const flight = { from, to, message, shown, kind: kindOf(shown), label: messageLabel(message) };
+    this.sent.push(flight);
+    if (!this.isCut(flight)) this.flights.push(flight);
+    return true;
+  }
+
+  protected override recorded(node: NodeId, event: ReplicaEvent): void {
+    if (event.type === 'electionStarted' && event.preVote) this.preVoting.add(node);
+    else if (event.type === 'electionStarted') this.preVoting.delete(node);
+    this.notes.event(node, event);
+  }
+
+  protected override stepped({ id, raft, replica }: SimulatedNode): void {
+    if (replica === null) return;
+    if (raft !== null) this.decisions.lookAtLog(raft.core);
+    if (replica instanceof PaxosReplica)
+      for (const key of this.clients.keys) this.decisions.lookAtRegister(replica.core, key);
+    this.check(() => this.checker.stepped(id, replica));
+  }
+
+  protected override changed({ id }: SimulatedNode, change: ProcessChange): void {
+    const peers = this.deployed.filter((peer) => peer.id !== id);
+    if (change === 'started') {
+      for (const peer of peers) peer.regainConnection(id);
+      return;
+    }
+    this.checker.forget(id);
+    this.clients.disconnect(id);
+    this.flights = this.flights.filter(({ from, to }) => from !== id && to !== id);
+    for (const peer of peers) peer.loseConnection(id);
+  }
+
+  /** A node that notices a broken rule itself ends its process, as a real one does. */
+  protected override violated(node: NodeId, error: ViolationError): void {
+    this.notes.violation(error, `${node} failed`);
+    this.node(node).kill();
+  }
+
+  private check(invariants: () => void): void {
+    try {
+      invariants();
+    } catch (error) {
+      if (!(error instanceof ViolationError)) throw error;
+      this.notes.violation(error);
+    }
+  }
+
+  private viewOf(node: SimulatedNode, replica: SimulatedReplica): NodeView {
+    const { id, raft } = node;
+    const ids = this.deployed.map((each) => each.id);
+    const report = reportOf(node, ids, (to) => {
+      const isCut = this.isCut({ from: id, to });
+      return { connected: !isCut && this.isUp(to), condition: isCut ? 'cut' : 'ok' };
+    });
+    const voters = votersOf(replica.engine.configuration).toSorted();
+    const registers = replica instanceof PaxosReplica ? this.registersOf(replica) : [];
+    return { id, isUp: true, voters, raft: raft && this.raftViewOf(raft), registers, report };
+  }
+
+  private raftViewOf({ core, engine }: RaftReplica): RaftView {
+    const { commitIndex, id, term, votedFor } = core;
+    const role = core.role === 'candidate' && this.preVoting.has(id) ? 'pre-candidate' : core.role;
+    const values: [BinaryString, BinaryString][] = [];
+    for (const key of this.clients.keys) {
+      engine.read({ kind: 'single', database: 0, arguments: ['GET', key] }, 'stale', (reply) => {
+        const value = plainReply(reply);
+        if (typeof value === 'string') values.push([key, value]);
+      });
+    }
+    return { role, term, votedFor, commitIndex, log: this.decisions.logOf(id), values };
+  }
+
+  private registersOf({ core }: PaxosReplica): NodeView['registers'] {
+    return [...this.clients.keys].map((key) => {
+      const register = core.register(registerOf(0, key));
+      const accepted = register?.accepted ?? null;
+      const state = accepted?.value.state ?? null;
+      return {
+        key,
+        node: core.id,
+        hasAnswered: true,
+        promised: register && ballotText(register.promised),
+        accepted: accepted && ballotText(accepted.ballot),
+        isChosen: register?.isChosen ?? false,
+        isTombstone: accepted !== null && state === null,
+        value: state === null ? null : shownContent(state),
+      };
+    });
+  }
+}

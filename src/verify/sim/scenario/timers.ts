@@ -1,0 +1,99 @@
+/** The steps of a scenario in which time passes: a timeout, and settling. */
+import { formatCount, formatNumber } from '../../../base/text/count.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../protocols/raft/core.js';
+import { fingerprintOf } from './frame.js';
+import type { MessageKind } from './message-kinds.js';
+import type { ScenarioCluster } from './scenario-cluster.js';
+import { REPEAT_MS } from './settings.js';
+
+/** More than any timer of a node takes, with all that it adds to a timeout. */
+const TICKS_MAX = 100;
+/** A cluster at rest needs a few messages for each entry and node. Far more show that it goes round in circles. */
+const MESSAGES_MIN = 2000;
+const MESSAGES_PER_REQUEST = 100;
+
+/** Ticks the node until its timer has fired. */
+export async function timeOut(cluster: ScenarioCluster, id: NodeId): Promise<void> {
+  const core = cluster.node(id).raft?.core;
+  const { notes } = cluster;
+  if (core === undefined) {
+    const { length } = cluster.sent;
+    const hasActed = await tickUntil(cluster, id, () =>
+      cluster.sent.slice(length).some(({ kind }) => kind !== 'chosen'),
+    );
+    if (!hasActed) notes.did(id, 'had no request to try again');
+  } else if (core.role === 'leader') {
+    if (!(await tickUntil(cluster, id, () => core.role !== 'leader'))) notes.did(id, 'kept leading');
+  } else {
+    await forgetSilentLeaders(cluster, id);
+    let before = -1;
+    const hasFired = (): boolean => {
+      const isReset = core.electionElapsedTicks <= before;
+      before = core.electionElapsedTicks;
+      return isReset;
+    };
+    if (!(await tickUntil(cluster, id, hasFired))) notes.did(id, 'had no right to start an election');
+  }
+}
+
+/**
+ * Delivers messages, the oldest first, until none is left. Then the nodes send heartbeats and try again what has failed, until that changes
+ * nothing any more. With `kinds`, it only delivers such messages.
+ */
+export async function settle(cluster: ScenarioCluster, kinds: readonly MessageKind[] | null): Promise<void> {
+  const limit = MESSAGES_MIN + MESSAGES_PER_REQUEST * cluster.clients.views.length;
+  let delivered = 0;
+  const deliverAll = async (): Promise<void> => {
+    for (; delivered < limit; delivered += 1) {
+      const flight = cluster.flights.find(
+        (each) => !cluster.isCut(each) && (kinds?.includes(each.kind) ?? true),
+      );
+      if (flight === undefined) return;
+      await cluster.deliver(flight);
+    }
+  };
+  await deliverAll();
+  if (kinds === null) await cluster.pass(REPEAT_MS);
+  for (let before = ''; kinds === null && delivered < limit; ) {
+    const state = fingerprintOf(cluster.nodeViews()) + JSON.stringify(cluster.clients.views);
+    if (state === before) break;
+    before = state;
+    for (const { id, raft } of cluster.deployed) {
+      await (raft === null ? cluster.tick(id) : cluster.inNode(id, () => raft.repeatMessages()));
+      await deliverAll();
+    }
+  }
+  if (delivered >= limit)
+    cluster.notes.add(
+      'failure',
+      `settle cannot end: the nodes still answer one another after ${formatNumber(limit)} messages`,
+    );
+  const held = cluster.flights.filter((each) => cluster.isCut(each)).length;
+  if (held > 0) cluster.notes.add('event', `the partition holds ${formatCount(held, 'message')} back`);
+}
+
+async function tickUntil(cluster: ScenarioCluster, id: NodeId, isDone: () => boolean): Promise<boolean> {
+  for (let ticks = 0; ticks < TICKS_MAX; ticks += 1) {
+    if (isDone()) return true;
+    await cluster.tick(id);
+  }
+  return false;
+}
+
+/**
+ * While one node waits for its timeout, time passes for the others too. Those that can hear their leader would get heartbeats meanwhile.
+ * The others come to one tick before their own timeout, and so are ready to vote.
+ */
+async function forgetSilentLeaders(cluster: ScenarioCluster, waiting: NodeId): Promise<void> {
+  for (const { id, raft } of cluster.deployed) {
+    if (raft === null || id === waiting || !hasSilentLeader(cluster, raft.core)) continue;
+    await tickUntil(cluster, id, () => raft.core.electionElapsedTicks >= raft.core.electionTimeoutTicks - 1);
+  }
+}
+
+function hasSilentLeader(cluster: ScenarioCluster, { id, leader, term }: RaftCore): boolean {
+  if (leader === null || leader === id) return false;
+  const core = cluster.node(leader).raft?.core;
+  return core?.role !== 'leader' || core.term !== term || cluster.isCut({ from: leader, to: id });
+}
