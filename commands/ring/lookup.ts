@@ -59,6 +59,10 @@ With -, reads keys from standard input, one per line, and prints one line for ea
       status === null ? this.ring(flags) : new ShardLookup(status, givenFlags(flags, raw).replicas);
     if (!args.keys.includes(STANDARD_INPUT)) {
       this.lookUp(source, args.keys.map(toBinary), flags.replicas);
+      if (flags.nodes === undefined && this.context.showsTables && this.backend(flags).sharding === null)
+        this.remark(
+          'This cluster has no shards, so every node stores every key. The ring only shows where a key would go.\n',
+        );
       return;
     }
     if (args.keys.length > 1) {

@@ -104,9 +104,10 @@ function describeLeader({ node, leader, term }: EventOf<'leaderChanged'>, isPlur
 }
 
 function describeStart({ term, lastLogIndex }: EventOf<'nodeStarted'>): string {
-  if (lastLogIndex === null) return 'started';
+  // A Paxos node has no terms, and its log is only the way in which it stores registers.
+  if (lastLogIndex === null || term === null) return 'started';
   const log = lastLogIndex === 0 ? 'its log is empty' : `its log ends at entry ${lastLogIndex}`;
-  return term === null ? `started; ${log}` : `started in term ${term}; ${log}`;
+  return `started in term ${term}; ${log}`;
 }
 
 function describeChosen({ chosen, rounds }: EventOf<'operationsChosen'>): string {

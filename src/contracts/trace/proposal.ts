@@ -26,6 +26,8 @@ export interface Proposal {
   /** The ballot and the value that were chosen. */
   readonly ballot: string;
   readonly value: string | null;
+  /** The ballot that its accept has prepared for the next request; null if none. */
+  readonly next: string | null;
 }
 
 /** The first proposal of the node for the register that was chosen; null if the steps show none. */
@@ -35,18 +37,22 @@ export function proposalIn(
   register: string,
 ): Proposal | null {
   const proposed = new Map<string, string | null>();
+  const prepared = new Map<string, string | null>();
   const adoptions = new Map<string, Adoption>();
   let refused: Refusal | null = null;
   for (const step of steps.filter(({ node }) => node === proposer)) {
     if (step.type === 'chosen') {
       const ballot = step.registers.find(({ key }) => key === register)?.ballot;
       if (ballot === undefined) continue;
-      return { refused, adopted: adoptions.get(ballot) ?? null, ballot, value: proposed.get(ballot) ?? null };
+      const [value = null, next = null] = [proposed.get(ballot), prepared.get(ballot)];
+      return { refused, adopted: adoptions.get(ballot) ?? null, ballot, value, next };
     }
     if (!('message' in step) || !('key' in step.message) || step.message.key !== register) continue;
     const { message } = step;
     if (step.type === 'messageSent') {
-      if (message.type === 'accept') proposed.set(message.ballot, message.value);
+      if (message.type !== 'accept') continue;
+      proposed.set(message.ballot, message.value);
+      prepared.set(message.ballot, message.next);
     } else if (message.type === 'rejected' && message.promised !== null) {
       const { ballot, promised } = message;
       refused ??= { ballot, value: proposed.get(ballot) ?? null, by: step.from, promised };

@@ -114,7 +114,18 @@ function shareLines({ down, names, ring }: RingScene, view: SceneView, width: nu
       { text: `  spread ${percent(least, 0)} to ${percent(most, 0)}`, bold: true },
       { text: `; fair is ${percent(1 / shares.size, 0)}`, dim: true },
     ],
+    [{ text: `  by chance, expect ${expectedSpread(shares.size, ring.virtualNodes)}`, dim: true }],
   ];
+}
+
+/**
+ * One ring is only a sample, and may be less even than another with fewer tokens. With random tokens, a node's share has a beta
+ * distribution, and lies within two standard deviations of the fair one about 95 times in 100.
+ */
+function expectedSpread(nodes: number, virtualNodes: number): string {
+  const fair = 1 / nodes;
+  const margin = 2 * Math.sqrt((fair * (1 - fair)) / (nodes * virtualNodes + 1));
+  return `${percent(Math.max(0, fair - margin), 0)} to ${percent(Math.min(1, fair + margin), 0)}`;
 }
 
 function moveLines(before: Ring, after: Ring, glyphs: Glyphs): readonly Line[] {

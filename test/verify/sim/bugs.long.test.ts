@@ -5,10 +5,14 @@ import { plantedBugs } from '../../../src/verify/sim/bugs/bugs.js';
 import { BUG_SEEDS, seedOf } from '../../../src/verify/sim/bugs/seeds.js';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { IS_CAMPAIGN } from '../../seed.js';
+import { PINNED_BUGS } from './scenario/scenario-files.js';
 
 const RENEW = 'If the nodes now take other steps, renew the seeds: npm run seeds';
 
-it.each([...plantedBugs])('the planted bug %s shows at its seed', async (name, bug) => {
+// A scenario shows its bug without chance, so only campaigns need the seeds of those bugs.
+const seeded = [...plantedBugs].filter(([name]) => IS_CAMPAIGN || !PINNED_BUGS.has(name));
+
+it.each(seeded)('the planted bug %s shows at its seed', async (name, bug) => {
   const plan = planOf(seedOf(name), parsePlanFlags({ bug: name }));
   const { violation } = await simulate(plan, { sabotage: bug });
   expect({ seed: plan.seed, invariant: violation?.invariant }, RENEW).toEqual(BUG_SEEDS[name]);

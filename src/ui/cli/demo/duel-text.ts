@@ -10,7 +10,7 @@ export function moveText({ command, cutOff, proposer }: Move): string {
 
 /** What happened, one sentence for each event. */
 export function eventsOf(move: PlayedMove): readonly string[] {
-  const { ballot, proposer, refused, value } = move;
+  const { ballot, next, proposer, refused, value } = move;
   const adopted = adoptionOf(move);
   const sentences: string[] = [];
   if (refused !== null) {
@@ -19,7 +19,8 @@ export function eventsOf(move: PlayedMove): readonly string[] {
       `${refused.by} refused ballot ${refused.ballot}${offer}: it had promised the higher ${refused.promised}.`,
     );
   }
-  if (adopted === null) return [...sentences, `${shown(value)} was chosen with ballot ${ballot}.`];
+  const ahead = next === null ? [] : [`The accept also prepared the next ballot of ${proposer}, ${next}.`];
+  if (adopted === null) return [...sentences, `${shown(value)} was chosen with ballot ${ballot}.`, ...ahead];
   return [
     ...sentences,
     `${proposer} prepared ${ballot}, and the promise of ${adopted.from} carried ${shown(adopted.value)}, accepted with ${adopted.ballot}.`,

@@ -290,8 +290,16 @@ export function press(controller: Controller, key: string, caption?: Caption): v
   const isChoosing = controller.current().group !== null;
   const available = isChoosing ? PARTITION_BINDINGS : activeBindings(controller);
   const binding = available.find(({ keys }) => keys.includes(key));
+  controller.remark(binding === undefined && controller.can.replay ? whyNotInReplay(key) : null);
   if (binding !== undefined) binding.run(controller, key);
   else if (!isChoosing) caption?.press?.(key);
+}
+
+function whyNotInReplay(key: string): string {
+  const group = BINDINGS.find(({ keys }) => keys.includes(key))?.group;
+  return group === 'act' || group === 'command'
+    ? 'A replay cannot be changed. To act on the nodes by hand, run: conclave play'
+    : 'That key does nothing in a replay. ? lists the keys.';
 }
 
 function leaveBinding(help: string): Binding {

@@ -148,6 +148,10 @@ export class Controller extends Observable {
     this.parts.leave();
   }
 
+  remark(remark: string | null): void {
+    if (remark !== (this.state.remark ?? null)) this.change({ remark });
+  }
+
   show(view: View): void {
     this.change({ view, overlay: null, scroll: 0, entry: null });
   }

@@ -85,6 +85,8 @@ export interface ViewState extends Selection {
   readonly typedLine: EditedLine | null;
   /** A question that the next key answers: y, or anything else for no. */
   readonly question: string | null;
+  /** Why the last key did nothing; it replaces the key hints until the next key. */
+  readonly remark?: string | null;
   readonly filter: string;
   /** The key to look up on the ring and in the Paxos registers; empty: no key. */
   readonly key: string;

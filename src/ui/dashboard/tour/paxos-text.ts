@@ -1,6 +1,5 @@
 /** What a guided tour of a Paxos cluster says at each step. */
 
-import { seedOf } from '../../../verify/sim/bugs/seeds.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import type { Instructions } from './instructions.js';
 import { majorityMissing } from './majority-missing.js';
@@ -43,7 +42,7 @@ function textOf({ step, proposer }: PaxosProgress, instructions: Instructions, d
         ...instructions.partition(node),
         ...(duel === null ? ['A duel of two proposers: conclave demo --engine paxos --text'] : []),
         'Or press q, then: conclave demo --engine raft',
-        `A broken rule: conclave sim replay ${seedOf('quorum-of-others')} --bug quorum-of-others`,
+        'By hand, one message at a time: conclave play',
       ];
   }
 }

@@ -1,6 +1,5 @@
 /** What a guided tour of a Raft cluster says at each step. */
 
-import { seedOf } from '../../../verify/sim/bugs/seeds.js';
 import { type ClusterState, isDown, leaderOf } from '../model/cluster-state.js';
 import type { Instructions } from './instructions.js';
 import { majorityMissing } from './majority-missing.js';
@@ -73,7 +72,7 @@ function textOf(
         `${node} caught up. No acknowledged write was lost.`,
         ...instructions.partition(leaderOf(state)?.id ?? node),
         'Or press q, then: conclave demo --engine paxos',
-        `Two leaders: conclave sim replay ${seedOf('majority-of-others')} --bug majority-of-others`,
+        'By hand, one message at a time: conclave play',
       ];
   }
 }

@@ -87,6 +87,8 @@ function raftDetails(message: RaftMessage, isDelivered: boolean): string {
     case 'appendEntries':
       return message.entries.length === 0 ? `${term}, commit ${message.leaderCommit}` : term;
     case 'appendEntriesResponse':
+      // No entry precedes the first, so only a later term can be the reason for such a refusal.
+      if (!message.success && message.rejectedIndex === 0) return ` (the term is ${message.term})`;
       return message.success ? term : ` at ${message.rejectedIndex}${term}`;
     case 'installSnapshot': {
       const { metadata, offset, data, done } = message;

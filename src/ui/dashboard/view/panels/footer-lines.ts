@@ -64,6 +64,7 @@ export function footerLine(
 ): Line {
   if (isTypingCommand) return COMMAND_HINTS;
   if (ui.question !== null) return questionLine(ui.question);
+  if (ui.remark) return [{ text: ui.remark, colour: 'yellow' }];
   if (ui.group !== null) return keyHints(PARTITION_BINDINGS, width);
   if (ui.typedLine !== null) return editedLine('/', ui.typedLine.text, ui.typedLine.cursor, width);
   const left: Line = [...frozenNote(ui), ...notes(ui, theme)];

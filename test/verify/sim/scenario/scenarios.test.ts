@@ -1,0 +1,108 @@
+/** Every scenario passes on the correct code and fails with the bugs that it names. */
+import { describe, expect, it } from 'vitest';
+import { shippedScenarios } from '../../../../src/ui/dashboard/play/scenario-files.js';
+import { transcriptLines } from '../../../../src/ui/dashboard/play/transcript.js';
+import { isProblem } from '../../../../src/verify/sim/scenario/frame.js';
+import { parseScenario } from '../../../../src/verify/sim/scenario/parse-scenario.js';
+import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
+import { ALL_SCENARIOS } from './scenario-files.js';
+
+async function play(text: string, bug: string | null = null) {
+  const { frames, stop } = await playScenario(parseScenario(text.replaceAll('; ', '\n'), 'file'), bug);
+  const notes = frames.flatMap((frame) => frame.notes);
+  return { frames, stop, texts: notes.map((note) => note.text), problems: notes.filter(isProblem) };
+}
+
+describe.each(ALL_SCENARIOS)('$name', ({ scenario }) => {
+  it.each([null, ...scenario.exposes])('with the bug %s', async (bug) => {
+    const { frames, stop } = await playScenario(scenario, bug);
+    const problems = frames.flatMap(({ notes }) => notes.filter(isProblem));
+    expect(stop).toBeNull();
+    if (bug === null) expect(problems).toEqual([]);
+    else expect(problems).not.toEqual([]);
+  });
+});
+
+describe('the lessons', () => {
+  it.each(shippedScenarios())('$name explains each step in three lines', async ({ scenario }) => {
+    for (const { explanation, step } of (await playScenario(scenario, null)).frames) {
+      expect(explanation, `${step}`).not.toBe('');
+      expect(explanation.length, explanation).toBeLessThanOrEqual(225);
+    }
+  });
+
+  it('show a committed entry being overwritten in Figure 8, and end the explanations that no longer hold', async () => {
+    const [{ scenario }] = shippedScenarios().filter(({ name }) => name === 'figure-8') as [
+      (typeof ALL_SCENARIOS)[0],
+    ];
+    const text = transcriptLines((await playScenario(scenario, 'commit-old-term')).frames, 300)
+      .flat()
+      .map((span) => span.text)
+      .join('\n');
+    expect(text).toContain('entry 2 of term 1, which n1 committed, was overwritten');
+    expect(text).toContain('A committed write is lost');
+    expect(text).not.toMatch(/does not commit it|harmless/);
+  });
+});
+
+describe('steps', () => {
+  it('let a leader that is cut off step down only with CheckQuorum', async () => {
+    const cutOff = 'timeout n1; settle; partition n1; timeout n1';
+    expect((await play(`${cutOff}; expect role n1 follower`)).problems).toEqual([]);
+    expect((await play(`check-quorum off; ${cutOff}; expect role n1 leader`)).problems).toEqual([]);
+  });
+
+  it('let a follower depose a healthy leader only without CheckQuorum', async () => {
+    const challenge = 'timeout n1; settle; timeout n2; settle';
+    expect((await play(`${challenge}; expect leader n1`)).problems).toEqual([]);
+    expect((await play(`check-quorum off; ${challenge}; expect leader n2`)).problems).toEqual([]);
+  });
+
+  it.each([
+    'timeout n1; settle; put k v --at n2; drop all; settle; put k w --at n3; settle; get k --at n2; drop all; settle; expect reply w',
+    'engine paxos; put k w; drop all; settle; add n4; settle; promote n4; settle; remove n1; settle; get k --at n4; settle; expect reply w; expect voters n4 n2,n3,n4',
+    'NODES 2; fault partition n1; put "größe 1" "a # b" # a comment; heal; Timeout N1; settle; node crash n2; expect value "größe 1" "a # b"',
+  ])('pass in: %s', async (text) => {
+    expect(await play(text)).toMatchObject({ stop: null, problems: [] });
+  });
+
+  it('report an expectation that fails, with what was found', async () => {
+    expect((await play('timeout n1; settle; expect leader n2')).texts).toContain(
+      'line 3: expect leader n2, but found n1',
+    );
+  });
+
+  it.each([
+    ['deliver', 1, 'No message is in flight', 'timeout'],
+    ['timeout n1; deliver n2 n1', 2, 'No such message', 'Choices: n1 n2 pre-vote, n1 n3 pre-vote.'],
+    ['timeout n1; partition n1; deliver', 3, 'holds this message back', 'Heal'],
+    ['kill n4', 1, 'There is no node n4', 'Choices: n1, n2, n3.'],
+    ['kill n1; put k v --at n1', 2, 'n1 is down', 'start n1'],
+    ['kill leader', 1, 'There is no leader', 'Choices'],
+    ['partition n1 n1,n2', 1, 'n1 is in two groups', 'once'],
+    ['settle; expect term n7 1', 2, 'There is no node n7', 'Choices'],
+  ])('stop at what is impossible: %s', async (text, line, message, hint) => {
+    const error = { message: expect.stringContaining(message), hint: expect.stringContaining(hint) };
+    expect((await play(text)).stop).toMatchObject({ line, error });
+  });
+
+  it.each([
+    ['\r\n# first\r\nsetle', 'file, line 3: "setle" is not a step', 'Did you mean settle?'],
+    ['constructor', 'is not a step', 'Choices: timeout'],
+    ['deliver n1 n2 apend', 'is not a kind of message', 'Did you mean append?'],
+    ['put k', 'needs a value', 'put KEY VALUE'],
+    ['put k "v', 'quote is not closed', 'put KEY VALUE'],
+    ['heal now', '"now" does not belong here', 'Write: heal'],
+    ['nodes 10', 'from 1 to 9', 'nodes COUNT'],
+    ['settle\nnodes 5', 'comes after a step', 'top'],
+    ['engine paxos\npre-vote off', 'needs the engine raft', 'Choices under paxos'],
+    ['explain --bug comit-old-term text', 'is not a planted bug', 'Did you mean commit-old-term?'],
+  ])('are refused if they are wrong: %j', (text, message, hint) => {
+    const error = {
+      kind: 'usage',
+      message: expect.stringContaining(message),
+      hint: expect.stringContaining(hint),
+    };
+    expect(() => parseScenario(text, 'file')).toThrow(expect.objectContaining(error));
+  });
+});
