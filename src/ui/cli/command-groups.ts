@@ -51,8 +51,4 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
   },
 ];
 
-export const EXAMPLES: readonly string[] = [
-  'conclave up --nodes 5',
-  'conclave put greeting hello',
-  'conclave node kill leader',
-];
+export const EXAMPLES: readonly string[] = ['conclave up --nodes 5', 'conclave node kill leader'];

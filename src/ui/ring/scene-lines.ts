@@ -2,7 +2,7 @@
 import { formatNumber } from '../../base/text/count.js';
 import { percent } from '../../base/text/figures.js';
 import { toPrintableText } from '../../base/text/printable.js';
-import { BLANK, beside, cut, type Line, padded, type Span } from '../../base/text/span.js';
+import { beside, cut, type Line, padded, type Span } from '../../base/text/span.js';
 import { balanceOf, movementBetween, type Ring } from '../../protocols/ring/index.js';
 import type { Glyphs } from '../terminal/glyphs.js';
 import { moduloOwner, movedByModulo, numberingOf } from './modulo.js';
@@ -55,9 +55,9 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
   const magnified = isCrowded(ring) ? magnifiedLines(drawing, Math.min(width, MAGNIFIED_COLUMNS_MAX)) : [];
   const way = [...magnified, waySentence(drawing, key)];
   // The figures for all keys matter more than the magnified piece, and that more than the sample keys.
-  const essential = shares.length + 3;
+  const essential = shares.length + 2;
   const below = way.slice(-Math.max(1, height - essential));
-  const text = [...shares, BLANK, ...moves].slice(0, Math.max(1, height - below.length));
+  const text = [...shares, ...moves].slice(0, Math.max(1, height - below.length));
   return [...(textAt === 0 ? text : beside(circleLines(drawing, radius), text, textAt)), ...below];
 }
 

@@ -41,6 +41,8 @@ export interface NemesisPorts {
 export class Nemesis {
   /** A step of the schedule is being planned. Virtual time must stand still until this resolves. */
   planning: Promise<void> | null = null;
+  /** The planned faults that have begun, with at least one node of the cluster to strike. */
+  readonly struck = new Set<PlannedFault>();
   private readonly awaitingElection: PlannedFault[] = [];
   private readonly schedule: readonly PlannedFault[];
   /** Each ends the rules in one slot. */
@@ -99,6 +101,8 @@ export class Nemesis {
 
   private strike(fault: PlannedFault, struck: readonly SimulatedNode[]): void {
     const variant = VARIANTS[fault.name];
+    const isInTime = this.ports.queue.nowMs < this.ports.durationMs;
+    if (isInTime && struck.some(({ isDeployed }) => isDeployed)) this.struck.add(fault);
     if (variant !== undefined && struck.length > 0) this.begin(fault, struck, variant.begin);
   }
 

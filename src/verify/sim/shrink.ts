@@ -17,6 +17,8 @@ export type TryPlan = (plan: Plan) => Promise<Violation | null>;
 export interface ShrinkOptions {
   /** Maximum number of runs; the smallest plan found until then is the result. */
   readonly runsMax: number;
+  /** The places of the faults that struck nothing in the run that has just ended. */
+  readonly idleFaults?: () => readonly number[];
   /** Called after every run. */
   readonly onRun?: (runs: number, smallest: Plan) => void;
 }
@@ -40,13 +42,17 @@ const FAULT_MS_MIN = 1;
 class Shrinker {
   private runs = 1;
   private readonly refuted = new Set<string>();
+  /** In the run of the smallest plan. */
+  private idleFaults: readonly number[];
 
   constructor(
     private plan: Plan,
     private violation: Violation,
     private readonly tryPlan: TryPlan,
     private readonly options: ShrinkOptions,
-  ) {}
+  ) {
+    this.idleFaults = options.idleFaults?.() ?? [];
+  }
 
   async shrink(): Promise<Shrunk> {
     let before: Plan;
@@ -54,10 +60,12 @@ class Shrinker {
       before = this.plan;
       await this.removeLastingFaults();
       await this.endEarlier();
+      await this.removeIdleFaults();
       await reduceList(this.plan.faults, (faults) => this.accept({ ...this.plan, faults }));
       await this.shortenFaults();
       await this.removeSessions();
     } while (this.plan !== before && !this.isExhausted);
+    await this.removeIdleFaults();
     const { plan, violation, runs } = this;
     return { plan, violation, runs, isSmallest: !this.isExhausted };
   }
@@ -67,15 +75,16 @@ class Shrinker {
   }
 
   /** Whether `candidate` violates the same invariant; if so, it becomes the smallest plan so far. */
-  private async accept(candidate: Plan): Promise<boolean> {
+  private async accept(candidate: Plan, mayExceedLimit = false): Promise<boolean> {
     const name = JSON.stringify(candidate);
-    if (this.isExhausted || this.refuted.has(name)) return false;
+    if ((this.isExhausted && !mayExceedLimit) || this.refuted.has(name)) return false;
     const violation = await this.tryPlan(candidate);
     this.runs += 1;
     const isSame = violation !== null && violation.invariant === this.violation.invariant;
     if (isSame) {
       this.plan = candidate;
       this.violation = violation;
+      this.idleFaults = this.options.idleFaults?.() ?? [];
     } else this.refuted.add(name);
     this.options.onRun?.(this.runs, this.plan);
     return isSame;
@@ -84,6 +93,12 @@ class Shrinker {
   private async removeLastingFaults(): Promise<void> {
     const { lasting, ...plan } = this.plan;
     if (lasting !== undefined) await this.accept(plan);
+  }
+
+  /** It takes one run for all of them, which is worth it even at the limit: a reader would look for their effect in vain. */
+  private async removeIdleFaults(): Promise<void> {
+    const faults = this.plan.faults.filter((_, at) => !this.idleFaults.includes(at));
+    if (faults.length < this.plan.faults.length) await this.accept({ ...this.plan, faults }, true);
   }
 
   /** Nothing after the violation can matter. */

@@ -66,6 +66,8 @@ export interface RunResult {
   readonly watched: number;
   /** The number of reads that the caches of clients answered. */
   readonly cached: number;
+  /** The places in the plan of the drawn faults that struck no node of the cluster. */
+  readonly idleFaults: readonly number[];
   /** Only with shards. */
   readonly shardCounts?: ShardCounts;
   /** `Unknown`: the history was too hard to check within the bounds. Null: the run ended with a violation. */
@@ -151,6 +153,9 @@ export class Simulation {
       grants: this.lockClients?.grantCount ?? 0,
       watched: this.watchClients?.changeCount ?? 0,
       cached: this.cacheClients?.hitCount ?? 0,
+      idleFaults: plan.faults.flatMap((fault, at) =>
+        fault.words !== undefined || this.nemesis.struck.has(fault) ? [] : at,
+      ),
       ...(this.checker.shardCounts && { shardCounts: this.checker.shardCounts }),
       linearizability: verdict,
     };

@@ -180,7 +180,7 @@ const EXAMPLES: {
     ],
   ],
   nodeStarted: [
-    [{ type: 'nodeStarted', term: null, lastLogIndex: 12 }, 'n3 started; its log ends at entry 12'],
+    [{ type: 'nodeStarted', term: null, lastLogIndex: 12 }, 'n3 started'],
     [{ type: 'nodeStarted', term: 4, lastLogIndex: 17 }, 'n3 started in term 4; its log ends at entry 17'],
     [{ type: 'nodeStarted', term: 0, lastLogIndex: 0 }, 'n3 started in term 0; its log is empty'],
   ],

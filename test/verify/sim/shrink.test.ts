@@ -40,6 +40,17 @@ async function shrinkOrFail(
 }
 
 describe('shrinking', () => {
+  it('drops the faults that never struck, even when no run is left', async () => {
+    const plan = planWith([fault('pause', 500, 600), { ...fault('pause', 900, 950), target: 'new leader' }]);
+    const { idleFaults } = await simulate({ ...plan, durationMs: 901 });
+    const violation = { invariant: 'made up', message: '', timeMs: 10_000 };
+    const shrunk = await shrinkOrFail(plan, async () => violation, {
+      runsMax: 1,
+      idleFaults: () => idleFaults,
+    });
+    expect(shrunk.plan.faults).toEqual([plan.faults[0]]);
+  });
+
   it('returns null if nothing is violated', async () => {
     expect(await shrink(planWith(schedule({})), async () => null, { runsMax: 10 })).toBeNull();
   });

@@ -161,7 +161,7 @@ describe('a run in lanes', () => {
         '   0.002 F0 started in term 0; its log is empty          F0',
         '   0.002 F0                      F0 started in term 0; its log is empty',
         '   0.002 F0          started in term 0; its log is empty F0',
-        '   0.150 F1 started an election for term 1               F0',
+        '   0.150 C1 started an election for term 1               F0',
         '   0.153 C1 ────────── vote t1? (empty log) ───────────▶ F0',
         '   0.153 C1                       voted for n1 in term 1 F1',
         '   0.156 C1 ◀────────────── yes (vote t1) ────────────── F1',

@@ -79,6 +79,6 @@ export function formatOutcome(outcome: RunOutcome, engine: OwnEngineName, paint:
 
 /** The last line of `--json`. */
 export function outcomeToJson(outcome: RunOutcome): Record<string, unknown> {
-  const { simulatedMs, ...rest } = outcome;
+  const { idleFaults: _, simulatedMs, ...rest } = outcome;
   return { timeMs: simulatedMs, type: 'ended', ...rest };
 }

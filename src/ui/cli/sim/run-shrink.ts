@@ -9,9 +9,9 @@ import { InterruptedError, isAbort } from '../../../base/system/interruption.js'
 import type { Progress } from '../../../base/system/progress.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { shellWord } from '../../../base/text/shell-word.js';
-import { type SimulationWorker, withWorkers } from '../../../verify/sim/campaigns/simulation-worker.js';
+import { withWorkers } from '../../../verify/sim/campaigns/simulation-worker.js';
 import type { Plan } from '../../../verify/sim/plan.js';
-import { type Shrunk, shrink } from '../../../verify/sim/shrink.js';
+import { type Shrunk, shrink, type TryPlan } from '../../../verify/sim/shrink.js';
 import { faultSentence, secondsText } from '../../../verify/sim/transcript/fault-text.js';
 import type { CommandContext } from '../command-context.js';
 import { countText, nodesText } from './figures.js';
@@ -66,7 +66,13 @@ async function shrinkInWorker(
     return await interruptible((signal) =>
       withWorkers(1, signal, async ([worker]) => {
         if (worker === undefined) return null;
-        return shrink(plan, tryIn(worker, bug), { runsMax: RUNS_MAX, onRun });
+        let idle: readonly number[] = [];
+        const tryPlan: TryPlan = async (candidate) => {
+          const outcome = await worker.run({ plan: candidate, bug, transcript: null });
+          idle = outcome.idleFaults;
+          return outcome.violation;
+        };
+        return shrink(plan, tryPlan, { runsMax: RUNS_MAX, onRun, idleFaults: () => idle });
       }),
     );
   } catch (error) {
@@ -75,10 +81,6 @@ async function shrinkInWorker(
   } finally {
     progress.clear();
   }
-}
-
-function tryIn(worker: SimulationWorker, bug: string | null): Parameters<typeof shrink>[1] {
-  return async (plan) => (await worker.run({ plan, bug, transcript: null })).violation;
 }
 
 /** Ends with a line break. */

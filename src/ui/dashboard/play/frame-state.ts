@@ -18,6 +18,7 @@ export function stateOf(frame: Frame, engine: OwnEngineName, selectedMessage: nu
       ...unknownNode(id, null),
       process: isUp ? 'running' : 'crashed',
       isReachable: isUp,
+      showsRole: true,
       isPreCandidate: raft?.role === 'pre-candidate',
       report,
     }),

@@ -66,7 +66,7 @@ function footerLines({ prompt, remark, session }: PlayKeys, width: number): read
     ['d', 'deliver'],
     ['s', 'settle'],
   ] as const;
-  return [hintsOf([onward, ['Left', 'back'], ...acting, ['?', 'keys'], ['q', 'quit']])];
+  return [hintsOf([onward, ['Left', 'back'], ...acting, ['?', 'keys, quit']])];
 }
 
 function listLines({ choice, session }: PlayKeys, { glyphs }: Theme): readonly Line[] {
@@ -138,7 +138,7 @@ function headingLine({ session }: PlayKeys, playing: Playing, width: number): Li
     bug === '' && !isOwn && mark.text === '' ? [{ text: script.scenario.source ?? '', dim: true }] : null;
   if (source !== null) return spread(left, source, width);
   const room = width - right.reduce((sum, { text }) => sum + text.length, 1);
-  return spread(fitted(left, room, ''), right, width);
+  return spread(fitted(left, room, '...'), right, width);
 }
 
 function explanationLines({ frames, leftAt, position, script }: Playing, width: number): readonly Line[] {

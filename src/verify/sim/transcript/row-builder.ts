@@ -112,8 +112,6 @@ export class RowBuilder {
     // A lane shows the node's part in the group of all nodes.
     if (event.shard === undefined)
       this.known.set(node, { process, role: term === null ? null : role, term: term ?? 0 });
-    // The next event tells whether the node has started a pre-vote or an election.
-    if (event.type === 'roleChanged' && event.to === 'candidate') return null;
     const tone = eventTone(event);
     if (tone === 'quiet' && !this.isVerbose) return null;
     const text = eventPredicate({ ...event, node, time: timeMs, sequence: 0 });

@@ -40,6 +40,7 @@ function runner(bad: readonly number[], delayMs: (seed: number) => number, ran: 
       grants: 0,
       watched: 0,
       cached: 0,
+      idleFaults: [],
       linearizability: seed % 5 === 0 ? 'Unknown' : 'Ok',
     };
   };

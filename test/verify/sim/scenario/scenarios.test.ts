@@ -1,10 +1,14 @@
 /** Every scenario passes on the correct code and fails with the bugs that it names. */
 import { describe, expect, it } from 'vitest';
+import type { ReplicaMessage } from '../../../../src/server/replica/replica-message.js';
 import { shippedScenarios } from '../../../../src/ui/dashboard/play/scenario-files.js';
 import { transcriptLines } from '../../../../src/ui/dashboard/play/transcript.js';
+import { act } from '../../../../src/verify/sim/scenario/act.js';
 import { isProblem } from '../../../../src/verify/sim/scenario/frame.js';
-import { parseScenario } from '../../../../src/verify/sim/scenario/parse-scenario.js';
+import { parseScenario, parseStatement } from '../../../../src/verify/sim/scenario/parse-scenario.js';
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
+import type { Action } from '../../../../src/verify/sim/scenario/scenario.js';
+import { ScenarioCluster } from '../../../../src/verify/sim/scenario/scenario-cluster.js';
 import { ALL_SCENARIOS } from './scenario-files.js';
 
 async function play(text: string, bug: string | null = null) {
@@ -64,6 +68,33 @@ describe('steps', () => {
     'NODES 2; fault partition n1; put "größe 1" "a # b" # a comment; heal; Timeout N1; settle; node crash n2; expect value "größe 1" "a # b"',
   ])('pass in: %s', async (text) => {
     expect(await play(text)).toMatchObject({ stop: null, problems: [] });
+  });
+
+  it('end a settle that cannot end, and say so', async () => {
+    // The network turns each answer into a heartbeat of an old term, which is answered in turn.
+    const alterMessage = (sent: ReplicaMessage): ReplicaMessage => {
+      if (sent.type !== 'raft' || sent.message.type !== 'appendEntriesResponse') return sent;
+      const stale = {
+        type: 'appendEntries',
+        term: 0,
+        entries: [],
+        prevLogIndex: 0,
+        prevLogTerm: 0,
+        leaderCommit: 0,
+      } as const;
+      return {
+        type: 'raft',
+        message: { ...sent.message, ...stale, wholeIncarnation: 0, announcesSilence: false },
+      };
+    };
+    const cluster = new ScenarioCluster('raft', 2, { alterMessage });
+    await cluster.rest();
+    for (const line of ['timeout n1', 'settle'])
+      await act(cluster, parseStatement(line, 1, 'raft') as Action);
+    expect(cluster.notes.take()).toContainEqual({
+      kind: 'failure',
+      text: expect.stringContaining('settle cannot end'),
+    });
   });
 
   it('report an expectation that fails, with what was found', async () => {

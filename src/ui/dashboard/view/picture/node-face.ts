@@ -141,7 +141,8 @@ function problemOf(node: NodeState, state: ClusterState, glyphs: Glyphs): Span |
     case 'stopped':
       return { text: `${glyphs.stopped} stopped`, dim: true };
     default:
-      if (isIsolated(node, state)) return { text: `${glyphs.cut} isolated`, colour: 'yellow', bold: true };
+      if (!node.showsRole && isIsolated(node, state))
+        return { text: `${glyphs.cut} isolated`, colour: 'yellow', bold: true };
       if (isPresent(node)) return null;
       return faultsSpan(node, glyphs) ?? { text: 'no answer', dim: true };
   }
