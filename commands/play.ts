@@ -1,8 +1,10 @@
 /** `conclave play`. */
-import { string as argument } from '@oclif/core/args';
-import { boolean, option, string } from '@oclif/core/flags';
+import { string } from '@oclif/core/args';
+import { boolean, option } from '@oclif/core/flags';
+import { OWN_ENGINE_NAMES } from '../src/contracts/report/engines.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { planFlags } from '../src/ui/cli/sim/plan-flags.js';
 
 export default class Play extends BaseCommand {
   static override summary = 'Step through Raft or Paxos by hand, one message at a time.';
@@ -21,17 +23,15 @@ Exits with code 1 if an invariant or an expectation is broken. docs/SCENARIOS.md
   ];
 
   static override args = {
-    scenario: argument({ ignoreStdin: true, description: 'Name of a scenario, or a file.' }),
+    scenario: string({ ignoreStdin: true, description: 'Name of a scenario, or a file.' }),
   };
 
   static override flags = {
-    bug: string({
-      description: 'Plant a bug, which leaves out one rule of the protocol; "conclave sim bugs" lists them.',
-      helpValue: 'NAME',
-    }),
+    bug: planFlags.bug,
     text: boolean({ description: 'Print a transcript on a terminal too.' }),
-    engine: option({ options: ['raft', 'paxos'] as const })({
+    engine: option({ options: OWN_ENGINE_NAMES })({
       description: 'Open an empty cluster with this engine, instead of a scenario.',
+      helpValue: 'ENGINE',
     }),
     nodes: wholeFlag(
       1,

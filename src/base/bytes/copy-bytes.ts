@@ -15,7 +15,7 @@ export function copyBytes(
 }
 
 /** Like `subarray`, which for a Buffer takes twice as long, because it makes another Buffer. */
-export function viewOf(bytes: Uint8Array, start: number, end: number): Uint8Array {
+function viewOf(bytes: Uint8Array, start: number, end: number): Uint8Array {
   if (end - start === bytes.length) return bytes;
   return new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start);
 }

@@ -85,7 +85,7 @@ function checkBug(bug: PlantedBug, { name, scenario }: NamedScenario): void {
   if ((engineOf(bug) ?? scenario.engine) === scenario.engine) return;
   const own = scenario.exposes.length === 0 ? hint : `Choices: ${scenario.exposes.join(', ')}.`;
   throw usageError(
-    'USAGE',
+    'WRONG_ENGINE',
     `The bug ${bug.name} is in ${engineOf(bug)}, but ${name} uses ${scenario.engine}.`,
     own,
   );

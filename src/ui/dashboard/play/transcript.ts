@@ -57,7 +57,7 @@ export function noteText({ invariant, kind, text }: Note): string {
   return kind === 'failure' ? `FAILED: ${text}` : text;
 }
 
-export function lookOf({ kind }: Note): Omit<Span, 'text'> {
+function lookOf({ kind }: Note): Omit<Span, 'text'> {
   if (kind === 'event') return {};
   return kind === 'reply' ? { colour: 'green' } : { colour: 'red', bold: true };
 }

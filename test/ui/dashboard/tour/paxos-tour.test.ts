@@ -72,7 +72,7 @@ describe('the duel', () => {
     const caption = tourOf('paxos', desk.store, KEYS, async (move) => {
       const failure = failures.shift();
       if (failure) throw failure;
-      return { ...move, refused: null, adopted: null, ballot: '7.n1', value: 'A' };
+      return { ...move, refused: null, adopted: null, next: null, ballot: '7.n1', value: 'A' };
     });
     const shown = await Shown.open(desk, { caption, columns: 80 });
     const expectAfter = async (key: string, text: string): Promise<void> => {

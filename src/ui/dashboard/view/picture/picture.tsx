@@ -2,7 +2,7 @@
 import { type ReactElement, useEffect } from 'react';
 import type { Line } from '../../../../base/text/span.js';
 import type { PeerMessage } from '../../../../contracts/trace/peer-message.js';
-import type { ClusterState } from '../../model/cluster-state.js';
+import { type ClusterState, faultsOf } from '../../model/cluster-state.js';
 import { decisionsPerSecond } from '../../model/decision-history.js';
 import { hasSlowTimer } from '../../model/election-timer.js';
 import { withNewestRegister } from '../../model/newest-register.js';
@@ -45,7 +45,9 @@ export function Picture({ state: all, ui, width, height, source, isCalm }: Pictu
   useAnimation(!isFrozen && (flightsAt(state, moment).length > 0 || hasSlowTimers(state)));
   // A register is asked for now, so it does not belong in a picture of the past.
   const isLive = ui.frozen === null;
-  const registers = usePolled(source.inspectRegisters, ui.key, isLive);
+  // A question that went into a partition waits for its timeout, long after the partition has healed.
+  const situation = state.nodes.map((node) => `${node.process} ${faultsOf(node)}`).join();
+  const registers = usePolled(source.inspectRegisters, ui.key, isLive, situation);
   const shown = withNewestRegister(state, isLive ? (registers ?? []) : []);
   const lines = pictureLines(shown, ui, moment, theme, { width, height }) ?? NO_ROOM;
   return <Lines lines={lines} width={width} height={height} />;
