@@ -15,6 +15,9 @@ const ALIASES: Readonly<Record<string, string>> = { crash: 'kill', set: 'put' };
 
 /** `name` is that of the file. Throws a usage error with the number of the first wrong line. */
 export function parseScenario(text: string, name: string): Scenario {
+  // An export that has failed must not pass as a test.
+  if (text.trim() === '')
+    throw badLine(`${name} is empty.`, 'Write one step on each line, such as: timeout n1');
   let scenario = emptyScenario('raft');
   const statements: Statement[] = [];
   for (const [at, raw] of text.split(/\r\n|\r|\n/).entries()) {

@@ -97,6 +97,10 @@ describe('steps', () => {
     });
   });
 
+  it('say when settling leaves a request without an answer', async () => {
+    expect((await play('put k v; settle')).texts).toContain('1 request cannot be answered in this state');
+  });
+
   it('report an expectation that fails, with what was found', async () => {
     expect((await play('timeout n1; settle; expect leader n2')).texts).toContain(
       'line 3: expect leader n2, but found n1',
@@ -119,6 +123,7 @@ describe('steps', () => {
 
   it.each([
     ['\r\n# first\r\nsetle', 'file, line 3: "setle" is not a step', 'Did you mean settle?'],
+    [' \n', 'file is empty', 'one step on each line'],
     ['constructor', 'is not a step', 'Choices: timeout'],
     ['deliver n1 n2 apend', 'is not a kind of message', 'Did you mean append?'],
     ['put k', 'needs a value', 'put KEY VALUE'],
