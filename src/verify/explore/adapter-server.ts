@@ -19,6 +19,7 @@ import {
 
 const MESSAGE = v.variant('type', [
   v.object({ type: v.literal('hello'), version: v.literal(PROTOCOL_VERSION), runner: v.string() }),
+  v.object({ type: v.literal('decline'), runner: v.string(), reason: v.string() }),
   v.object({ type: v.literal('setup'), file: v.string(), name: v.string() }),
   v.object({ type: v.literal('body') }),
   v.object({ type: v.literal('teardown') }),
