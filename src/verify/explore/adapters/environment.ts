@@ -1,17 +1,17 @@
 /** The adapters come in through the environment, which reaches a test runner behind any script. */
 import { delimiter } from 'node:path';
 import { builtFile } from '../../../base/system/built-file.js';
+import { nodeEnvironment } from './node-environment.js';
 
 /** The whole environment, with what loads the adapters added to the user's own settings. */
 export function adapterEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const folder = builtFile('adapters');
-  const preload = builtFile('adapters', 'preload.cjs').replace(/["\\]/g, '\\$&');
   const added = (name: string, separator: string, value: string): NodeJS.ProcessEnv => ({
     [name]: environment[name] ? `${environment[name]}${separator}${value}` : value,
   });
   return {
     ...environment,
-    ...added('NODE_OPTIONS', ' ', `--require "${preload}"`),
+    ...nodeEnvironment(environment),
     ...added('PYTHONPATH', delimiter, folder),
     ...added('PYTEST_PLUGINS', ',', 'conclave_pytest'),
     // Python would leave the compiled adapter in the package.
