@@ -193,7 +193,12 @@ const modules = [
     copying('src/verify/torture/timeline/page', ['style.css']),
   ])),
   ...(await bundle('adapters', adapters, formatByExtension, [
-    copying(ADAPTERS, ['conclave_pytest.py', 'conclave_minitest.rb']),
+    copying(ADAPTERS, [
+      'conclave_pytest.py',
+      'pydoc_data.py',
+      'conclave_minitest.rb',
+      'minitest/conclave_plugin.rb',
+    ]),
   ])),
 ];
 rmSync(join(root, 'dist', 'code-cache'), { recursive: true, force: true, maxRetries: 3 });

@@ -2,20 +2,43 @@
 # Ruby loads this before every program, so it requires nothing until Bundler has chosen the versions of the gems.
 module ConclaveMinitest
   SOCKET_VARIABLE = "CONCLAVE_EXPLORE_SOCKET".freeze
+  TESTS_VARIABLE = "CONCLAVE_EXPLORE_TESTS".freeze
+  SKIP_VARIABLE = "CONCLAVE_EXPLORE_SKIP".freeze
+  RERUN_VARIABLE = "CONCLAVE_EXPLORE_RERUN".freeze
 
   class << self
     # The selected tests by class and method, and those of them that have begun.
     attr_reader :ids, :begun
 
-    def connected(path)
+    def install
+      Minitest.singleton_class.prepend Run
+      Minitest::Test.prepend Test
+    end
+
+    # Returns whether the adapter takes part in this run.
+    def connect
+      path = ENV.delete(SOCKET_VARIABLE) or return false
       require "json"
       require "socket"
       @pid, @socket = Process.pid, UNIXSocket.new(path)
-      tell "hello", version: 1, runner: "minitest"
-      yield
-    ensure
+      return decline unless defined?(Minitest::Parallel::Executor)
       # Closing would not do while a fork has the socket.
-      @socket&.shutdown if Process.pid == @pid
+      at_exit { @socket.shutdown if Process.pid == @pid }
+      tell "hello", version: 1, runner: "minitest"
+      SimpleCov.singleton_class.prepend UnsavedCoverage if ENV[RERUN_VARIABLE] && defined?(SimpleCov)
+      true
+    end
+
+    def decline
+      tell "decline", runner: "minitest", reason: "Minitest #{Minitest::VERSION} is too old for the adapter. Use Minitest 5.2 or later."
+      @socket.close
+      false
+    end
+
+    # It may be too early to load the JSON parser.
+    def exit_if_unwanted
+      return unless ENV[SOCKET_VARIABLE] && ENV[TESTS_VARIABLE]
+      exit if !File.binread(ENV[TESTS_VARIABLE]).include?("{") && connect
     end
 
     def tell(type, **fields)
@@ -27,8 +50,12 @@ module ConclaveMinitest
       exit! 1
     end
 
-    def select(path)
-      wanted = path && JSON.parse(File.read(path, encoding: "UTF-8")).group_by { |test| test.values_at("file", "name") }
+    def listed_tests(variable)
+      ENV[variable] && JSON.parse(File.read(ENV[variable], encoding: "UTF-8")).group_by { |test| test.values_at("file", "name") }
+    end
+
+    def select
+      wanted, unwanted = listed_tests(TESTS_VARIABLE), listed_tests(SKIP_VARIABLE) || {}
       @ids, @begun, uses = {}, {}, Hash.new(0)
       Minitest::Runnable.runnables.select { |suite| suite < Minitest::Test }.each do |suite|
         suite.singleton_class.prepend Selected
@@ -37,7 +64,7 @@ module ConclaveMinitest
           file, name = text(File.exist?(file) ? File.realpath(file) : File.expand_path(file)), text("#{suite.name}##{method}")
           count = uses[[file, name]] += 1
           name += " ##{count}" if count > 1
-          @ids[[suite, method.to_s]] = { file: file, name: name } if !wanted || wanted[[file, name]]
+          @ids[[suite, method.to_s]] = { file: file, name: name } if wanted ? wanted[[file, name]] : !unwanted[[file, name]]
         end
       end
     end
@@ -57,15 +84,45 @@ module ConclaveMinitest
   end
 
   module Run
-    def run(*)
-      path = ENV.delete(SOCKET_VARIABLE) or return super
-      selection = ENV["CONCLAVE_EXPLORE_TESTS"]
+    def autorun
+      ConclaveMinitest.exit_if_unwanted
+      super
+    end
+
+    def process_args(*)
       ENV["SEED"] ||= "1"
+      super
+    end
+
+    # Only now are all tests defined, since Rails 8.1 loads their files while Minitest reads its arguments.
+    def init_plugins(options)
+      built_in = reporter.reporters.dup
+      super
+      return unless ConclaveMinitest.connect
+      ConclaveMinitest.select
       self.parallel_executor = Minitest::Parallel::Executor.new(1)
-      ConclaveMinitest.connected(path) do
-        ConclaveMinitest.select(selection)
-        (selection && ConclaveMinitest.ids.empty?) || super
-      end
+      options.delete(:fail_fast)
+      # The reporters of plugins store results and durations.
+      reporter.reporters.replace(built_in) if ENV[RERUN_VARIABLE]
+    end
+
+    # The user's filter may match only tests that are left out.
+    def empty_run!(*)
+      ENV.key?(TESTS_VARIABLE) || ENV.key?(SKIP_VARIABLE) || super
+    end
+  end
+
+  # SimpleCov would store the coverage of a partial run, and fail it for its threshold.
+  module UnsavedCoverage
+    def run_exit_tasks!(*); end
+  end
+
+  # These classes of minitest-reporters delete the last reports as soon as they are instantiated.
+  module KeptReports
+    CLASSES = %w[Minitest::Reporters::JUnitReporter Minitest::Reporters::HtmlReporter].freeze
+
+    def new(*)
+      Minitest::Reporters::BaseReporter.new
     end
   end
 
@@ -100,14 +157,17 @@ module ConclaveMinitest
     end
   end
 
-  # Minitest 6 loads no plugins by itself, so this waits for its definition.
-  if ENV[SOCKET_VARIABLE]
+  if ENV[SOCKET_VARIABLE] && defined?(Minitest::Test)
+    install
+  elsif ENV[SOCKET_VARIABLE]
+    # Minitest 6 loads no plugins by itself, so this waits for its definition.
     name_of = Module.instance_method(:name)
     TracePoint.trace(:end) do |trace|
-      next unless name_of.bind(trace.self).call == "Minitest::Test"
-      trace.disable
-      Minitest.singleton_class.prepend Run
-      Minitest::Test.prepend Test
+      case name_of.bind(trace.self).call
+      when "Minitest::Test" then install
+      when *KeptReports::CLASSES then trace.self.extend KeptReports if ENV[RERUN_VARIABLE]
+      end
+      trace.disable if ids
     end
   end
 end

@@ -1,29 +1,61 @@
 """The adapter of `conclave explore` for pytest. docs/ADAPTERS.md has the protocol. PYTEST_DONT_REWRITE"""
 
+import faulthandler
 import functools
 import inspect
+import mmap
 import os
 import re
 import socket
+import sys
 import unittest
 from collections import Counter
-from contextlib import contextmanager
-from json import dumps, load
+from contextlib import closing, contextmanager, suppress
+from json import dumps, load, loads
 from os import getpid
+from threading import RLock, Timer
+from types import SimpleNamespace
 
 import pytest
 
 SOCKET_VARIABLE = "CONCLAVE_EXPLORE_SOCKET"
-# Every test runs once, in this process, whatever failed before it or in the last run.
-OPTIONS = dict(numprocesses=0, dist="no", tx=[], maxfail=0, reruns=0, force_reruns=0, stepwise=False, lf=False,
-               failedfirst=False, forked=False)
+TESTS_VARIABLE = "CONCLAVE_EXPLORE_TESTS"
+SKIP_VARIABLE = "CONCLAVE_EXPLORE_SKIP"
+RERUN_VARIABLE = "CONCLAVE_EXPLORE_RERUN"
+# pytest 7 added this attribute.
+IS_TOO_OLD = not hasattr(pytest, "version_tuple")
+
+# Every test runs once and in turn, whatever failed before it or in the last run.
+OPTIONS = dict(numprocesses=0, dist="no", tx=[], maxfail=0, reruns=0, force_reruns=0, lf=False, failedfirst=False, newfirst=False)
+# A rerun keeps what the first run has stored, and does not choose its tests by it.
+RERUN_OPTIONS = dict(
+    xmlpath=None, log_file=os.devnull, cacheclear=False, stepwise=False, stepwise_skip=False, stepwise_reset=False,
+    htmlpath=None,  # pytest-html
+    json_report=False,  # pytest-json-report
+    report_log=None,  # pytest-reportlog
+    allure_report_dir=None,  # allure-pytest
+    store_durations=False,  # pytest-split
+    testmon=False, testmon_noselect=False,  # pytest-testmon
+    benchmark_save=None, benchmark_autosave=None,  # pytest-benchmark
+    update_snapshots=False, warn_unused_snapshots=True,  # syrupy
+    snapshot_update=False,  # pytest-snapshot and snapshottest
+    inline_snapshot="short-report",  # inline-snapshot
+    force_regen=False, regen_all=False,  # pytest-regressions
+)
+# pytest-split would divide the selected tests into groups again.
+SELECTION_OPTIONS = dict(splits=None, group=None)
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_load_initial_conftests(early_config):
-    # pytest-cov starts here. It slows the tests, and its threshold fails a partial run.
-    if os.environ.get(SOCKET_VARIABLE):
-        early_config.known_args_namespace.cov_source = []
+def pytest_load_initial_conftests(early_config, args):
+    if os.environ.get(SOCKET_VARIABLE) and not IS_TOO_OLD:
+        if os.environ.get(RERUN_VARIABLE):
+            stop_coverage(early_config)
+        if listed_tests(TESTS_VARIABLE) == set():
+            early_config.known_args_namespace.noconftest = True
+            # The command may have options that only a conftest.py defines.
+            args.clear()
+            early_config.pluginmanager.register(NoSession())
     yield
 
 
@@ -33,24 +65,49 @@ def pytest_cmdline_main(config):
     if not path:
         yield
         return
-    options = vars(config.option)
-    options.update((name, value) for name, value in OPTIONS.items() if name in options)
-    for name in ("randomly_seed", "random_order_seed"):
-        if str(options.get(name)).startswith("default"):
-            options[name] = 1 if name == "randomly_seed" else "default:1"
-    with socket.socket(socket.AF_UNIX) as connection, connection.makefile("rb") as answers:
-        connection.settimeout(None)
-        connection.connect(path)
-        adapter = Adapter(connection, answers)
-        config.pluginmanager.register(adapter)
+    if IS_TOO_OLD:
+        with closing(Connection(path)) as connection:
+            reason = f"pytest {pytest.__version__} is too old for the adapter. Use pytest 7 or later."
+            connection.send("decline", runner="pytest", reason=reason)
         yield
-        # Closing would not do while a fork has the socket.
-        if getpid() == adapter.pid:
-            connection.shutdown(socket.SHUT_RDWR)
+    else:
+        with closing(Connection(path)) as connection:
+            connection.send("hello", version=1, runner="pytest")
+            adapt(config, connection)
+            yield
     os.environ[SOCKET_VARIABLE] = path
 
 
-def describe(error):
+def adapt(config, connection):
+    is_rerun, wanted = os.environ.get(RERUN_VARIABLE), listed_tests(TESTS_VARIABLE)
+    options = vars(config.option)
+    changes = {**OPTIONS, **(RERUN_OPTIONS if is_rerun else {}), **(SELECTION_OPTIONS if wanted else {})}
+    options.update((name, value) for name, value in changes.items() if name in options)
+    for name in ("randomly_seed", "random_order_seed"):
+        if str(options.get(name)).startswith("default"):
+            options[name] = 1 if name == "randomly_seed" else "default:1"
+    config.pluginmanager.register(Adapter(connection, wanted, listed_tests(SKIP_VARIABLE) or set()))
+    config.pluginmanager.register(FatalTimeouts(connection))
+    config.pluginmanager.register(UnsavedCache() if is_rerun else PassiveStepwise())
+
+
+def listed_tests(variable):
+    if not os.environ.get(variable):
+        return None
+    with open(os.environ[variable], encoding="utf-8") as file:
+        return {(test["file"], test["name"]) for test in load(file)}
+
+
+def stop_coverage(early_config):
+    # pytest-cov is about to start, whereas `coverage run` already has.
+    early_config.known_args_namespace.cov_source = []
+    with suppress(KeyError, AttributeError):
+        coverage = sys.modules["coverage"].Coverage.current()
+        coverage.stop()
+        coverage.save = lambda: None
+
+
+def outcome_of(error):
     lines = []
     while error is not None and len(lines) < 10:
         try:
@@ -58,36 +115,70 @@ def describe(error):
         except Exception:
             lines.append(type(error).__name__)
         error = error.__cause__ or error.__context__
-    return re.sub(r"\x1b\[[0-9;]*m", "", "\n".join(lines))[:4000]
+    message = re.sub(r"\x1b\[[0-9;]*m", "", "\n".join(lines))[:4000]
+    return {"result": "timeout" if re.match(r"Failed: Timeout \(?>", message) else "failed", "message": message}
 
 
-class Adapter:
-    def __init__(self, connection, answers):
+class Connection:
+    """Keeps the messages of a test in order, even if a fork runs it, a timer ends it, or a plugin repeats it."""
+
+    PHASES = ("end", "setup", "body", "teardown")
+
+    def __init__(self, path):
+        self.socket = socket.socket(socket.AF_UNIX)
+        self.socket.settimeout(None)
+        self.socket.connect(path)
         # Tests may patch the socket class.
-        self.write, self.answers = connection.sendall, answers
-        self.pid, self.ids, self.uses, self.outcome, self.wanted = getpid(), {}, Counter(), None, None
-        if os.environ.get("CONCLAVE_EXPLORE_TESTS"):
-            with open(os.environ["CONCLAVE_EXPLORE_TESTS"], encoding="utf-8") as file:
-                self.wanted = {(test["file"], test["name"]) for test in load(file)}
-            self.files = {file for file, _ in self.wanted}
-        self.send("hello", version=1, runner="pytest")
+        self.write, self.answers = self.socket.sendall, self.socket.makefile("rb")
+        self.owner_pid = self.sender_pid = getpid()
+        self.lock = RLock()
+        # Forks share this byte.
+        self.phase = mmap.mmap(-1, 1)
 
     def send(self, kind, **fields):
-        if getpid() != self.pid:
-            return
-        try:
+        with suppress(ConnectionError):
             self.write(dumps({"type": kind, **fields}).encode() + b"\n")
             if self.answers.readline():
                 return
-        except ConnectionError:
-            pass
         os.write(2, b"The connection to conclave explore has closed, so the tests stop.\n")
         os._exit(1)
 
-    def pytest_sessionstart(self, session):
-        # Failures under faults must not count for the user's next --last-failed.
-        for name in ("lfplugin", "nfplugin"):
-            session.config.pluginmanager.set_blocked(name)
+    def enter(self, phase, after, **fields):
+        if getpid() != self.sender_pid:
+            return
+        with self.lock:
+            if self.PHASES[self.phase[0]] in after:
+                self.phase[0] = self.PHASES.index(phase)
+                self.send(phase, **fields)
+
+    @contextmanager
+    def body(self):
+        self.enter("body", after=["setup"])
+        try:
+            yield
+        finally:
+            self.enter("teardown", after=["body"])
+
+    def end_test(self, **outcome):
+        self.enter("teardown", after=["body"])
+        self.enter("end", after=["setup", "teardown"], **outcome)
+
+    def close(self):
+        # Closing would not do while a fork has the socket.
+        if getpid() == self.owner_pid:
+            with suppress(OSError):
+                self.socket.shutdown(socket.SHUT_RDWR)
+        self.answers.close()
+        self.socket.close()
+
+
+class Adapter:
+    """Selects the tests, and reports their phases and results."""
+
+    def __init__(self, connection, wanted, unwanted):
+        self.connection, self.wanted, self.unwanted = connection, wanted, unwanted
+        self.files = {file for file, _ in wanted or ()}
+        self.ids, self.uses, self.outcome = {}, Counter(), None
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_make_collect_report(self, collector):
@@ -112,33 +203,28 @@ class Adapter:
         for item in items:
             if item not in self.ids:
                 self.pytest_itemcollected(item)
+        items[:] = [item for item in items if self.ids[item] not in self.unwanted]
         if self.wanted is not None:
             items[:] = [item for item in items if self.ids[item] in self.wanted]
 
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
     def pytest_runtest_protocol(self, item):
         file, name = self.ids[item]
-        self.outcome, self.has_begun = None, False
-        self.send("setup", file=file, name=name)
-        yield
-        self.send("end", **(self.outcome or {"result": "passed"}))
+        self.outcome = None
+        self.connection.enter("setup", after=["end"], file=file, name=name)
+        raised = (yield).excinfo
+        self.connection.end_test(**(self.outcome or (outcome_of(raised[1]) if raised else {"result": "passed"})))
 
-    @contextmanager
-    def body(self):
-        # A plugin may repeat a test in spite of the options.
-        is_first, self.has_begun = not self.has_begun, True
-        if is_first:
-            self.send("body")
-        try:
-            yield
-        finally:
-            if is_first:
-                self.send("teardown")
+    @pytest.hookimpl(hookwrapper=True, tryfirst=True)
+    def pytest_runtest_setup(self):
+        # Under pytest-forked, this is a child for which the parent waits. A fork that the test itself makes stays silent.
+        self.connection.sender_pid = getpid()
+        yield
 
     @pytest.hookimpl(hookwrapper=True, trylast=True)
     def pytest_runtest_call(self, item):
         if not issubclass(getattr(item, "cls", None) or object, unittest.TestCase):
-            with self.body():
+            with self.connection.body():
                 yield
             return
         # unittest calls setUp and tearDown within this phase, so the body is only the method.
@@ -146,11 +232,11 @@ class Adapter:
 
         @functools.wraps(method)
         async def coroutine(*args, **kwargs):
-            with self.body():
+            with self.connection.body():
                 return await method(*args, **kwargs)
 
         instance = item.instance
-        wrapper = coroutine if inspect.iscoroutinefunction(method) else self.body()(method)
+        wrapper = coroutine if inspect.iscoroutinefunction(method) else self.connection.body()(method)
         # pytest 7 finds the instance through the method.
         wrapper.__self__ = instance
         item.obj = wrapper
@@ -161,15 +247,131 @@ class Adapter:
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
     def pytest_runtest_makereport(self, call):
         report = (yield).get_result()
+        self.note(report, call.excinfo)
+        if getpid() != self.connection.owner_pid:
+            # Only the report gets back to the parent.
+            report.conclave_outcome = self.outcome
+
+    def pytest_runtest_logreport(self, report):
+        self.outcome = self.outcome or getattr(report, "conclave_outcome", None)
+        self.note(report, None)
+
+    def note(self, report, raised):
         if self.outcome:
             return
         if report.skipped or hasattr(report, "wasxfail"):
             self.outcome = {"result": "skipped"}
         elif report.failed:
-            message = describe(call.excinfo.value if call.excinfo else AssertionError(report.longrepr))
-            is_timeout = re.match(r"Failed: Timeout \(?>", message)
-            self.outcome = {"result": "timeout" if is_timeout else "failed", "message": message}
+            self.outcome = outcome_of(raised.value if raised else AssertionError(report.longrepr))
 
     def pytest_sessionfinish(self, session):
-        if self.wanted is not None and session.exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
+        if (self.wanted or self.unwanted) and session.exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
             session.exitstatus = pytest.ExitCode.OK
+
+
+class NoSession:
+    """Returns instead of exiting, so that a script which has called pytest.main continues."""
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_cmdline_main(self):
+        return pytest.ExitCode.OK
+
+
+class FatalTimeouts:
+    """Takes over the timers that end the process, to report the timeout first. It would look like a crash otherwise."""
+
+    GRACE_SECONDS = 5
+
+    def __init__(self, connection):
+        self.connection, self.timers, self.faulthandler_seconds = connection, {}, 0
+
+    def pytest_configure(self, config):
+        # pytest captures the standard error during a test.
+        self.stderr = os.dup(2)
+        config.add_cleanup(lambda: os.close(self.stderr))
+        # The setting is unknown before pytest 9.
+        with suppress(ValueError):
+            if config.getini("faulthandler_exit_on_timeout"):
+                self.faulthandler_seconds = float(config.getini("faulthandler_timeout") or 0)
+
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_timeout_set_timer(self, settings):
+        if settings.method != "thread":
+            return None
+        self.start("pytest-timeout", settings.timeout)
+        return True
+
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_timeout_cancel_timer(self):
+        self.cancel("pytest-timeout")
+
+    def pytest_runtest_logstart(self):
+        if self.faulthandler_seconds > 0:
+            # This postpones pytest's timer, which is still needed for a test that holds the interpreter's lock.
+            faulthandler.dump_traceback_later(self.faulthandler_seconds + self.GRACE_SECONDS, file=self.stderr, exit=True)
+            self.start("faulthandler", self.faulthandler_seconds)
+
+    def pytest_runtest_logfinish(self):
+        self.cancel("faulthandler")
+
+    pytest_exception_interact = pytest_sessionfinish = pytest_runtest_logfinish
+
+    def start(self, source, seconds):
+        self.cancel(source)
+        self.timers[source] = Timer(seconds, self.expire, [f"Timeout (>{seconds}s) from {source}."])
+        self.timers[source].start()
+
+    def cancel(self, source):
+        timer = self.timers.pop(source, None)
+        if timer:
+            timer.cancel()
+            timer.join()
+
+    def expire(self, message):
+        # The lock keeps the test from reporting another result once the fault has ended.
+        with self.connection.lock:
+            try:
+                os.write(self.stderr, f"\n{message}\n".encode())
+                faulthandler.dump_traceback(self.stderr)
+                self.connection.end_test(result="timeout", message=f"Failed: {message}")
+                self.connection.close()
+            finally:
+                os._exit(1)
+
+
+class UnsavedCache:
+    """Keeps changes to pytest's cache in memory, so that failures under faults do not count for the next --last-failed."""
+
+    def pytest_configure(self, config):
+        if getattr(config, "cache", None):
+            changed, saved = {}, config.cache.get
+            config.cache.set = lambda key, value: changed.update({key: dumps(value)})
+            config.cache.get = lambda key, default: loads(changed[key]) if key in changed else saved(key, default)
+
+
+class PassiveStepwise:
+    """Lets --stepwise store where a plain run would have stopped, while all tests run."""
+
+    def __init__(self):
+        self.plugin, self.remaining, self.session = None, set(), SimpleNamespace(shouldstop=False)
+
+    @pytest.hookimpl(trylast=True)
+    def pytest_configure(self, config):
+        self.plugin = config.pluginmanager.get_plugin("stepwiseplugin")
+        if self.plugin:
+            config.pluginmanager.unregister(self.plugin)
+            self.plugin.pytest_sessionstart(self.session)
+
+    def pytest_collection_modifyitems(self, config, items):
+        if self.plugin:
+            remaining = list(items)
+            self.plugin.pytest_collection_modifyitems(config, remaining)
+            self.remaining = {item.nodeid for item in remaining}
+
+    def pytest_runtest_logreport(self, report):
+        if report.nodeid in self.remaining and not self.session.shouldstop:
+            self.plugin.pytest_runtest_logreport(report)
+
+    def pytest_sessionfinish(self):
+        if self.plugin:
+            self.plugin.pytest_sessionfinish()

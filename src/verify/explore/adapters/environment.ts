@@ -13,14 +13,15 @@ export function adapterEnvironment(environment: NodeJS.ProcessEnv): NodeJS.Proce
     ...environment,
     ...nodeEnvironment(environment),
     ...added('PYTHONPATH', delimiter, folder),
-    ...added('PYTEST_PLUGINS', ',', 'conclave_pytest'),
+    // pydoc_data.py explains this name.
+    ...added('PYTEST_PLUGINS', ',', 'pydoc_data'),
     // Python would leave the compiled adapter in the package.
     PYTHONDONTWRITEBYTECODE: '1',
     // The order of a set decides the order of commands, and the names of some parametrised tests.
     PYTHONHASHSEED: environment.PYTHONHASHSEED || '1',
-    // RUBYOPT has no quotes for a path with spaces.
     ...added('RUBYLIB', delimiter, folder),
-    ...added('RUBYOPT', ' ', '-rconclave_minitest'),
+    // A whole path still loads if the command replaces RUBYLIB, but RUBYOPT has no quotes for one with spaces.
+    ...added('RUBYOPT', ' ', `-r${/\s/.test(folder) ? '' : `${folder}/`}conclave_minitest`),
     // Go would answer from its test cache.
     ...added('GOFLAGS', ' ', '-count=1'),
   };
