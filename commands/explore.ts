@@ -17,13 +17,13 @@ The report has one entry for each cause: a write that was applied twice, a wrong
 
 It works test by test with pytest, Vitest, Jest, Mocha, node:test and Minitest, also behind a script, and needs no change to your project. Any other command counts as one test. The command gets no input, and its output goes into a file for each run. Ctrl-C prints the report so far.
 
-Exits with code 1 if there is a finding that is not accepted, or if nothing was tested.`;
+Exits with code 1 if there is a finding that is not accepted, or if nothing was tested. If anything was left out, the last line says so, and --strict makes that code 1 too.`;
   static override examples = [
     '<%= config.bin %> explore -- npm test',
     '<%= config.bin %> explore --port 6379 --budget 5m -- pytest tests/test_orders.py',
     '<%= config.bin %> explore --effects "silence,error OOM" --commands @script -- npm test',
     '<%= config.bin %> explore --accept "Gaps between IDs do no harm." -- npm test',
-    '<%= config.bin %> explore --junit explore.xml -- bundle exec rake test',
+    '<%= config.bin %> explore --strict --junit explore.xml -- bundle exec rake test',
   ];
 
   static override needsProcess = true;

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Exploration } from '../../src/verify/explore/exploration.js';
 import { REMEDIES } from '../../src/verify/explore/judge.js';
+import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave, type Outcome } from './conclave.js';
 
 const BUGGY = [process.execPath, resolve('test/commands/fixtures/remedies.js')];
@@ -84,6 +85,33 @@ test('tests that cannot be trusted are set aside, and a finding can be repeated 
     code: 0,
     stdout: expect.stringMatching(/not seen.*RPUSH on log.*No findings, besides 1 accepted/s),
   });
+});
+
+test('a script behind a failing runner is explored, and its report is that of a plain run', async () => {
+  const project = temporaryFolder();
+  writeFileSync(join(project, 'unit.cjs'), "require('node:test')('broken', () => { throw new Error(); });");
+  const pay = 'redis-cli -u $REDIS_URL incr paid';
+  const script = `node unit.cjs && { ${pay} || ${pay}; }; code=$?; echo $code > report; exit $code`;
+  const words = [
+    'explore',
+    '--json',
+    '--strict',
+    '--accept',
+    'Seen.',
+    '--effects',
+    'lose-reply',
+    '--',
+    'sh',
+    '-c',
+    script,
+  ];
+  const { code, stdout } = await conclave.start(words, { cwd: project }).outcome;
+  expect({ code, ...JSON.parse(stdout) }).toMatchObject({
+    code: 1,
+    isComplete: false,
+    findings: [{ harm: 'applied twice', request: 'INCR paid', test: null }],
+  });
+  expect(readFileSync(join(project, 'report'), 'utf8')).toBe('1\n');
 });
 
 test('it never passes if nothing was tested', async () => {

@@ -12,6 +12,7 @@ import { checkShape } from '../../base/input/schema.js';
 import {
   type AdapterMessage,
   PROTOCOL_VERSION,
+  SKIP_VARIABLE,
   SOCKET_VARIABLE,
   TESTS_VARIABLE,
   type TestId,
@@ -50,15 +51,21 @@ export interface AdapterServer {
   close(): Promise<void>;
 }
 
-/** `tests`: those to run; null: all. */
+export interface TestChoice {
+  /** Null selects all tests. With an empty list, the runners exit at once, and only the rest of the command runs. */
+  readonly tests: readonly TestId[] | null;
+  /** These tests are left out if all are selected. */
+  readonly skipped: readonly TestId[];
+}
+
 export async function serveAdapters(
-  tests: readonly TestId[] | null,
+  { skipped, tests }: TestChoice,
   listener: AdapterListener,
 ): Promise<AdapterServer> {
   const parent = Buffer.byteLength(tmpdir()) > PARENT_BYTES_MAX ? '/tmp' : tmpdir();
   const folder = withFileErrors(parent, () => mkdtempSync(join(parent, 'conclave-explore-')));
   const [path, file] = [join(folder, 'socket'), join(folder, 'tests.json')];
-  if (tests !== null) withFileErrors(file, () => writeFileSync(file, JSON.stringify(tests)));
+  withFileErrors(file, () => writeFileSync(file, JSON.stringify(tests ?? skipped)));
   const sockets = new Set<Socket>();
   // Requests cannot be told apart by test, so parallel workers take turns.
   let turn = Promise.resolve();
@@ -69,7 +76,11 @@ export async function serveAdapters(
   });
   await once(server.listen(path), 'listening');
   return {
-    variables: { [SOCKET_VARIABLE]: path, [TESTS_VARIABLE]: tests === null ? undefined : file },
+    variables: {
+      [SOCKET_VARIABLE]: path,
+      [TESTS_VARIABLE]: tests === null ? undefined : file,
+      [SKIP_VARIABLE]: tests === null && skipped.length > 0 ? file : undefined,
+    },
     close: async () => {
       server.close();
       for (const socket of sockets) socket.destroy();

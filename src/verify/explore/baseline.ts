@@ -5,17 +5,19 @@ import { kindOfRequest, type RecordedRequest } from '../../contracts/recording/r
 import type { TestId } from './adapters/protocol.js';
 import type { NamedTest, SetAsideTest } from './exploration.js';
 import { KeyShaper, type Shaper } from './key-shaper.js';
-import type { Run, TestRun } from './suite-run.js';
+import { groupBy } from './requests.js';
+import { keyOf, type TestRun } from './suite-run.js';
 import { type Target, targetsOf } from './targets.js';
 
 export interface KnownTest {
-  /** Both are null for the whole command. */
+  /** Both are null for the whole command, or for the scripts beside its runners. */
   readonly id: TestId | null;
   readonly named: NamedTest | null;
   readonly durationMs: number;
   /** The requests of its body in each of the runs. */
   readonly usual: readonly [readonly RecordedRequest[], ...(readonly RecordedRequest[])[]];
   readonly titles: ReadonlyMap<string, BinaryString>;
+  readonly printed: string;
   readonly shaper: Shaper;
   /** Of the kinds that both runs have. */
   readonly targets: readonly Target[];
@@ -27,11 +29,15 @@ export interface Baseline {
   readonly setAside: readonly SetAsideTest[];
 }
 
-export function baselineOf(first: Run, second: Run): Baseline {
+/** The first two results of each test count. */
+export function baselineOf(results: readonly TestRun[]): Baseline {
   const tests: KnownTest[] = [];
   const setAside: SetAsideTest[] = [];
-  for (const key of [...first.tests.keys()].sort()) {
-    const [one, other] = [first.tests.get(key), second.tests.get(key)];
+  const byKey = groupBy(results, ({ id }) => keyOf(id));
+  for (const key of [...byKey.keys()].sort()) {
+    const [one, second] = byKey.get(key) ?? [];
+    // A test that sends nothing has nothing to compare.
+    const other = second ?? (one?.recording.commands === 0 ? one : undefined);
     if (one === undefined || one.result === 'skipped') continue;
     const passes = [one, other].filter((run) => run?.result === 'passed').length;
     const known = other !== undefined && passes === 2 ? knownTest(one, other) : null;
@@ -57,11 +63,12 @@ function knownTest(one: TestRun, other: TestRun): KnownTest {
     durationMs: Math.max(one.durationMs, other.durationMs),
     usual,
     titles: one.recording.titles,
+    printed: one.printed,
     shaper: keys.shape,
     targets: targetsOf(usual[0], keys.shape).filter(({ kind }) => kinds.has(kind)),
   };
 }
 
-function named({ file, name }: TestId): NamedTest {
+export function named({ file, name }: TestId): NamedTest {
   return { file: relative('.', file), name };
 }

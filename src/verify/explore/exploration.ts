@@ -25,6 +25,15 @@ export interface ExploreChoices {
 /** A test may take so many times as long as without faults, and this much longer, since clients wait before they reconnect. */
 export const TIME_LIMIT = { factor: 3, extraMs: 10_000 };
 
+/** `delayMs` is what the fault adds on purpose. */
+export function timeLimitOf(
+  usual: { readonly durationMs: number },
+  { timeLimitMs }: ExploreChoices,
+  delayMs = 0,
+): number {
+  return timeLimitMs ?? TIME_LIMIT.factor * usual.durationMs + TIME_LIMIT.extraMs + delayMs;
+}
+
 /** Worst first. */
 export const HARMS = ['applied twice', 'wrong result', 'hung'] as const;
 export type Harm = (typeof HARMS)[number];
@@ -39,7 +48,7 @@ export interface NamedTest {
 }
 
 export interface Subject {
-  /** Null if the whole command counts as one test. */
+  /** Null if the whole command counts as one test, and for a script beside the runners. */
   readonly test: NamedTest | null;
   /** The command with the shape of its keys, such as `SET order:*`. */
   readonly request: string;
@@ -128,9 +137,19 @@ export interface Untried extends Subject {
   readonly reason: 'budget' | 'interrupted' | 'not chosen' | 'error';
 }
 
+/** A part of the command that no fault can reach. */
+export interface Gap {
+  readonly test: NamedTest | null;
+  /** They are named like `request` in `Subject`. The list is empty if they are unknown. */
+  readonly writes: readonly string[];
+  readonly reason: string;
+}
+
 export interface Exploration {
   /** `empty`: no fault struck, so the runs show nothing. */
   readonly verdict: 'passed' | 'failed' | 'fails without faults' | 'empty' | 'interrupted';
+  /** False if a test, a write or a fault was left out, or has no clear result. Sampling does not count. */
+  readonly isComplete: boolean;
   /** What has ended it early, apart from a budget. */
   readonly stoppedBy: 'interrupted' | 'error' | null;
   /** One for each cause that is not accepted, worst first. */
@@ -158,6 +177,7 @@ export interface Exploration {
   readonly faultsSkipped: number;
   readonly runs: readonly Attempt[];
   readonly untried: readonly Untried[];
+  readonly notCovered: readonly Gap[];
   readonly warnings: readonly string[];
   /** That of the slowest test. */
   readonly timeLimitMs: number | null;

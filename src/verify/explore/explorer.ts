@@ -6,29 +6,27 @@ import { UserError } from '../../base/errors/user-error.js';
 import { ProgramError } from '../../base/process/run-program.js';
 import { isAbort } from '../../base/system/interruption.js';
 import { kindOfRequest } from '../../contracts/recording/recording.js';
-import type { TestId } from './adapters/protocol.js';
 import { baselineOf, type KnownTest } from './baseline.js';
 import {
   type AcceptedCause,
   type Attempt,
   type Effect,
   type Exploration,
-  type ExploreChoices,
   type Finding,
   type NamedTest,
   type SetAsideTest,
   TIME_LIMIT,
+  timeLimitOf,
 } from './exploration.js';
 import { evidenceOf, Findings, isOfClient, type Sighting, worstFirst } from './findings.js';
 import { type Damage, judge, mereDelayIn } from './judge.js';
 import { isChosen, Plan, type Step, stepsOf, subjectOf } from './plan.js';
-import { newResults, reportOf, timeLimitOf } from './results.js';
+import { newResults, type Results, reportOf } from './results.js';
 import { keyOf, type Run, type RunOrder, type TestRun } from './suite-run.js';
+import { Survey, type SurveyEvent, type SurveyRequest, testsOf } from './survey.js';
 import { type Aim, aimIn, faultWords, struckIn } from './targets.js';
 
-export interface ExploreRequest extends ExploreChoices {
-  /** Null: all that the command runs. */
-  readonly tests: readonly TestId[] | null;
+export interface ExploreRequest extends SurveyRequest {
   /** The only fault to try; null: the explorer chooses. */
   readonly only: { readonly aim: Aim; readonly effect: Effect } | null;
   /** Tries every fault, even if others have shown its result. */
@@ -38,14 +36,16 @@ export interface ExploreRequest extends ExploreChoices {
   readonly acceptsAll: boolean;
   /** It has the output of each run. */
   readonly folder: string;
-  readonly signal: AbortSignal;
-  run(order: RunOrder): Promise<Run>;
+  readonly hasChosenPort: boolean;
+  /** Returns the files of the project that have changed since this time of day. */
+  changedFiles(sinceMs: number): readonly string[];
   repeatLine(test: NamedTest | null, fault: string): string;
   notify(event: ExploreEvent): void;
 }
 
 export type ExploreEvent =
-  | { readonly type: 'baseline'; readonly run: number; readonly tests: number }
+  | SurveyEvent
+  | { readonly type: 'restoring' | 'changed'; readonly files: readonly string[] }
   | { readonly type: 'planned'; readonly exploration: Exploration; readonly faults: number }
   | {
       readonly type: 'progress';
@@ -76,7 +76,7 @@ const NOT_ALONE = 'The test does not pass alone, even without a fault.';
 const TIMING = 'The test also fails if the reply is merely late, so it depends on timing.';
 
 export class Explorer {
-  private readonly results = newResults();
+  private readonly results: Results;
   private plan = new Plan([], false);
   private readonly findings: Findings;
   /** The run of each test alone and without faults; null if that did not pass. */
@@ -89,6 +89,7 @@ export class Explorer {
   private idleMs = 0;
 
   constructor(private readonly request: ExploreRequest) {
+    this.results = newResults(new Survey(request));
     this.findings = new Findings(request.accepted);
   }
 
@@ -98,12 +99,16 @@ export class Explorer {
     try {
       await this.learnTests();
       while (!this.plan.isEmpty && this.faultsLeft > 0 && this.timeLeftMs > 0) await this.runRound();
+      await this.restoreFiles();
     } catch (error) {
       if (isAbort(error)) results.stop = 'interrupted';
       else if (error instanceof UserError && !(error instanceof ProgramError) && results.attempts.size > 0) {
         results.stop = 'error';
         results.warnings.push(`An error ended the exploration: ${error.message}`);
       } else throw error;
+      const files =
+        results.survey.runs.length === 0 ? [] : this.request.changedFiles(results.survey.plainUntilMs);
+      if (files.length > 0) this.request.notify({ type: 'changed', files });
     }
     return this.report();
   }
@@ -128,22 +133,19 @@ export class Explorer {
 
   private async learnTests(): Promise<void> {
     const { request, results } = this;
-    const first = await this.runWithoutFaults(null);
-    results.first = first;
-    const ran = [...first.tests.values()];
-    // Without a command to this cluster, the tests may be using another server, and must not run again.
-    const goesOn = ran.some(({ result }) => result === 'passed') && first.summary.commands > 0;
-    const second = goesOn ? await this.runWithoutFaults(first) : null;
-    results.second = second;
-    const { setAside, tests } = baselineOf(first, second ?? first);
+    const { survey } = results;
+    await survey.complete();
+    const runs = [...survey.runs, ...survey.scriptRuns.filter(({ hasTraffic }) => hasTraffic)];
+    const { setAside, tests } = baselineOf(testsOf(runs));
     results.tests = tests;
     results.setAside = [...setAside];
-    this.idleMs = Math.max(
-      0,
-      ran.reduce((ms, test) => ms - test.durationMs, first.summary.durationMs),
-    );
+    const idleMsOf = (run: Run): number =>
+      testsOf([run]).reduce((ms, test) => ms - test.durationMs, run.summary.durationMs);
+    this.idleMs = Math.max(0, ...runs.map(idleMsOf));
+    const alone = testsOf(runs.filter((run) => run.tests.size === 1));
     for (const test of tests) {
-      if (ran.length === 1) this.controls.set(test, second?.tests.get(keyOf(test.id)) ?? null);
+      const control = alone.findLast(({ id, result }) => keyOf(id) === keyOf(test.id) && result === 'passed');
+      if (control && (control.data !== null || test.id === null)) this.controls.set(test, control);
     }
     this.plan = new Plan(
       tests.flatMap((test) => this.stepsFor(test)),
@@ -162,26 +164,20 @@ export class Explorer {
     return [{ ...only, test, target: { kind: kindOfRequest(request, test.shaper), occurrence: 0, request } }];
   }
 
-  private async runWithoutFaults(first: Run | null): Promise<Run> {
-    const { notify, run, signal, tests } = this.request;
-    const timeLimitMs = first === null ? this.request.timeLimitMs : timeLimitOf(first.summary, this.request);
-    const event = { type: 'baseline' as const, run: first === null ? 1 : 2, tests: 0 };
-    notify(event);
-    const ended = (): boolean => {
-      event.tests += 1;
-      notify(event);
-      return true;
-    };
-    const orderFor: RunOrder['orderFor'] = () => ({ fault: null, timeLimitMs });
-    const done = await run({
-      tests,
-      orderFor,
-      idleLimitsMs: null,
-      readsData: first?.tests.size === 1,
-      ended,
-    });
-    signal.throwIfAborted();
-    return done;
+  /** The adapters keep the runners from storing a partial run, but a plugin or a script may still write its report. */
+  private async restoreFiles(): Promise<void> {
+    const { changedFiles, notify } = this.request;
+    const { survey } = this.results;
+    const files = survey.runs.length > 1 ? changedFiles(survey.plainUntilMs) : [];
+    if (files.length === 0) return;
+    const startedMs = Date.now();
+    if (survey.hasTraffic) {
+      notify({ type: 'restoring', files });
+      await survey.runPlainly();
+    }
+    const rewritten = new Set(changedFiles(startedMs));
+    const left = changedFiles(survey.plainUntilMs).filter((file) => !rewritten.has(file));
+    if (left.length > 0) notify({ type: 'changed', files: left });
   }
 
   private async runRound(): Promise<void> {
@@ -363,14 +359,20 @@ export class Explorer {
         { fault, timeLimitMs: timeLimitOf(test, this.request, delayMs) },
       ]),
     );
-    const { first } = this.results;
+    const { hasRunners, runs, usesAdapters } = this.results.survey;
+    const durationMs = Math.max(...runs.map(({ summary }) => summary.durationMs));
     const idleLimitsMs = {
       between: factor * this.idleMs + extraMs,
-      after: factor * (first?.afterMs ?? 0) + LINGER_MS,
+      after: factor * Math.max(...runs.map(({ afterMs }) => afterMs)) + LINGER_MS,
     };
-    const unselected = { fault: null, timeLimitMs: first && timeLimitOf(first.summary, this.request) };
+    const unselected = { fault: null, timeLimitMs: timeLimitOf({ durationMs }, this.request) };
     return this.request.run({
-      ...(ids.length === 0 ? { tests: null, idleLimitsMs: null } : { tests: ids, idleLimitsMs }),
+      tests: hasRunners ? ids : null,
+      skipped: [],
+      usesAdapters,
+      isRerun: true,
+      findsStrays: false,
+      idleLimitsMs: ids.length === 0 ? null : idleLimitsMs,
       orderFor: (key) => byKey.get(key) ?? unselected,
       readsData,
       ended,

@@ -44,7 +44,7 @@ export interface Judgement extends Pick<Attempt, 'appliedTwice' | 'note' | 'outc
 
 /** How clients word a connection that has closed or gone silent, and the refusals of a former master. */
 const CONNECTION_ERROR =
-  /Connection(?:Error|Lost|Reset)|(?:connection|socket)(?: is| was| has been)? (?:closed?|lost|reset)|ECONNRESET|EPIPE|EOFError|MaxRetriesPerRequest|Stream isn't writeable|client is (?:closed|offline)|Command timed out|Timeout reading from|Socket timeout|Redis(?:Client)?::\w*TimeoutError/i;
+  /Connection(?:Error|Lost|Reset)|(?:connection|socket)(?: is| was| has been)? (?:closed?|lost|reset)|closed the connection|ECONNRESET|EPIPE|EOFError|MaxRetriesPerRequest|Stream isn't writeable|client is (?:closed|offline)|Command timed out|Timeout reading from|Socket timeout|Redis(?:Client)?::\w*TimeoutError/i;
 const REFUSAL = /READONLY|ReadOnlyError|read only replica|EXECABORT|UNBLOCKED/;
 const NO_SCRIPT = /NOSCRIPT|No matching script/;
 const SERVER_ERROR = /\b50[0234]\b/;
@@ -117,8 +117,8 @@ function missOf({ target, test }: Step, struck: RecordedRequest): string | null 
 
 /** Whether the test failed only because the injected error reached it. Reporting an error is no bug. */
 function hasPassedOn(
-  { effect }: Step,
-  { id, message }: TestRun,
+  { effect, test }: Step,
+  { id, message, printed, recording }: TestRun,
   struck: RecordedRequest,
   later: readonly RecordedRequest[],
 ): boolean {
@@ -128,7 +128,14 @@ function hasPassedOn(
   const hasStopped = later.every(
     ({ connection }) => connection === struck.connection && type.startsWith('lose'),
   );
-  if (id === null || message === null) return hasStopped;
+  if (id === null) {
+    // A runner without an adapter prints the error, and continues with its next test.
+    const sendings = (all: readonly RecordedRequest[]): number =>
+      all.filter(({ digest }) => digest === struck.digest).length;
+    const isRetried = sendings(recording.requests) > Math.max(1, ...test.usual.map(sendings));
+    return hasStopped || (!isRetried && errorsIn(printed, struck) > errorsIn(test.printed, struck));
+  }
+  if (message === null) return hasStopped;
   if (CONNECTION_ERROR.test(message) || REFUSAL.test(message)) return true;
   // Some clients show the text of an error without its code.
   if (
@@ -144,6 +151,17 @@ function hasPassedOn(
     );
   // It may also have returned a failure, which is only wrong if the write has happened after all.
   return hasStopped && (!wasCarriedOut(struck) || SERVER_ERROR.test(message));
+}
+
+/** Counts the lines that name an error which a fault can cause. */
+function errorsIn(printed: string, { answer }: RecordedRequest): number {
+  const refusal = answer?.how === 'refused' ? answer.text.slice(-20) : '';
+  return printed
+    .split('\n')
+    .filter(
+      (line) =>
+        CONNECTION_ERROR.test(line) || REFUSAL.test(line) || (refusal !== '' && line.includes(refusal)),
+    ).length;
 }
 
 function noteOn(

@@ -130,12 +130,10 @@ export class Plan {
       increment(families, best.family);
       return { best, rank: rankOf(best) };
     });
-    const chosen = new Set(
-      ranked
-        .sort((one, other) => one.rank - other.rank)
-        .slice(0, countMax)
-        .map(({ best }) => best),
-    );
+    const sorted = ranked.sort((one, other) => one.rank - other.rank).map(({ best }) => best);
+    // The scripts beside the runners get their fault in a run without tests.
+    const isScript = (one: Waiting | undefined): boolean => one?.step.test.id === null;
+    const chosen = new Set(sorted.filter((one) => isScript(one) === isScript(sorted[0])).slice(0, countMax));
     for (const { group } of chosen) increment(this.taken, group);
     this.drop((one) => chosen.has(one));
     return [...chosen].map(({ step }) => step);

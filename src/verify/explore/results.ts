@@ -6,18 +6,18 @@ import {
   type Exploration,
   type ExploreChoices,
   type SetAsideTest,
-  TIME_LIMIT,
+  timeLimitOf,
   type Untried,
 } from './exploration.js';
 import type { Findings } from './findings.js';
+import { gapsIn } from './gaps.js';
+import { showsFailedConnection } from './output.js';
 import { isChosen, type Plan, type Step, stepsOf, subjectOf } from './plan.js';
-import type { Run } from './suite-run.js';
+import { hasPassed, type Survey, testsOf } from './survey.js';
 import type { Target } from './targets.js';
 
 export interface Results {
-  /** The runs without faults. */
-  first: Run | null;
-  second: Run | null;
+  readonly survey: Survey;
   tests: readonly KnownTest[];
   setAside: SetAsideTest[];
   readonly attempts: Map<Step, Attempt>;
@@ -28,12 +28,15 @@ export interface Results {
   stop: Exclude<Untried['reason'], 'not chosen'>;
 }
 
-type Request = ExploreChoices & { readonly folder: string; readonly only: unknown };
+type Request = ExploreChoices & {
+  readonly folder: string;
+  readonly only: unknown;
+  readonly hasChosenPort: boolean;
+};
 
-export function newResults(): Results {
+export function newResults(survey: Survey): Results {
   return {
-    first: null,
-    second: null,
+    survey,
     tests: [],
     setAside: [],
     attempts: new Map(),
@@ -44,37 +47,21 @@ export function newResults(): Results {
   };
 }
 
-/** `delayMs`: what the fault adds on purpose. */
-export function timeLimitOf(
-  usual: { readonly durationMs: number },
-  { timeLimitMs }: ExploreChoices,
-  delayMs = 0,
-): number {
-  return timeLimitMs ?? TIME_LIMIT.factor * usual.durationMs + TIME_LIMIT.extraMs + delayMs;
-}
-
 export function reportOf(
   results: Results,
   request: Request,
   found: ReturnType<Findings['report']>,
   { skipped, steps: left }: Plan,
 ): Exploration {
-  const { first, overheadsMs, second, stop, tests } = results;
+  const { overheadsMs, setAside, stop, survey, tests } = results;
+  const [first, second] = survey.runs;
   const attempts = [...results.attempts].sort(
     ([one], [other]) =>
       one.target.request.atMs - other.target.request.atMs ||
       request.effects.indexOf(one.effect) - request.effects.indexOf(other.effect),
   );
   const struck = attempts.filter(([, attempt]) => attempt.struck);
-  const isBroken =
-    tests.length === 0 && [first, second].some((run) => run !== null && run.summary.exitCode !== 0);
-  const verdicts = [
-    ['failed', found.findings.length > 0],
-    ['interrupted', stop !== 'budget'],
-    ['fails without faults', isBroken],
-    ['empty', struck.length === 0],
-  ] as const;
-  const verdict = verdicts.find(([, holds]) => holds)?.[0] ?? 'passed';
+  const verdict = verdictOf(results, found.findings.length, struck.length);
   const countKinds = (counts: (target: Target) => boolean): number =>
     new Set(tests.flatMap(({ targets }) => targets.filter(counts).map(({ kind }) => kind))).size;
   const reads = countKinds((target) => !target.request.isWrite && isChosen(request, target));
@@ -82,16 +69,21 @@ export function reportOf(
     ({ target }) => target.request.isWrite && !isChosen(request, target),
   );
   const overheadMs = overheadsMs.toSorted((one, other) => one - other)[overheadsMs.length >> 1];
+  const notCovered = gapsIn(survey, tests);
+  const unconfirmed = [...results.unconfirmed.values()];
+  const missed = attempts.filter(([, attempt]) => !attempt.struck || attempt.outcome === 'never struck');
+  const leftOut = [left, unchosen, missed, setAside, unconfirmed, notCovered];
   return {
     verdict,
+    isComplete: stop === 'budget' && struck.length > 0 && leftOut.every(({ length }) => length === 0),
     stoppedBy: stop === 'budget' ? null : stop,
     ...found,
     unusedAccepted: stop === 'budget' && left.length === 0 ? found.unusedAccepted : [],
-    unconfirmed: [...results.unconfirmed.values()],
-    runners: first?.runners ?? [],
+    unconfirmed,
+    runners: [...new Set(survey.runs.flatMap(({ runners }) => runners))],
     tests: tests.length,
     testsStruck: new Set(struck.map(([{ test }]) => test)).size,
-    setAside: results.setAside,
+    setAside,
     firstRun: first?.summary ?? null,
     controlRun: second?.summary ?? null,
     writes: countKinds((target) => target.request.isWrite),
@@ -103,12 +95,13 @@ export function reportOf(
       ...left.map((step) => ({ ...subjectOf(step), reason: stop })),
       ...unchosen.map((step) => ({ ...subjectOf(step), reason: 'not chosen' as const })),
     ],
+    notCovered,
     warnings: [
       ...results.warnings,
-      ...gapsIn(results),
-      ...(verdict === 'empty' && first !== null
-        ? [whyEmpty(first, request, attempts.length + left.length > 0)]
-        : []),
+      ...adapterWarnings(survey),
+      ...notCovered.flatMap(({ reason, writes }) => (writes.length === 0 ? reason : [])),
+      ...(verdict === 'empty' ? [whyEmpty(survey, request, attempts.length + left.length > 0)] : []),
+      ...portAdvice(survey, request),
     ],
     timeLimitMs: tests.reduce(
       (most, test) => Math.max(most ?? 0, timeLimitOf(test, request)),
@@ -119,35 +112,41 @@ export function reportOf(
   };
 }
 
-function gapsIn({ first, tests }: Results): readonly string[] {
-  if (first === null || tests.length === 0) return [];
-  const runs = [...first.tests.values()];
-  const { exitCode, output } = first.summary;
-  const isUnexplained =
-    exitCode === null ||
-    (exitCode !== 0 && runs.every(({ result }) => result === 'passed' || result === 'skipped'));
+function verdictOf(
+  { stop, survey, tests }: Results,
+  findings: number,
+  strikes: number,
+): Exploration['verdict'] {
+  if (findings > 0) return 'failed';
+  if (stop !== 'budget') return 'interrupted';
+  if (tests.length === 0 && !survey.runs.every(hasPassed)) return 'fails without faults';
+  return strikes === 0 ? 'empty' : 'passed';
+}
+
+function adapterWarnings({ brokenRun, runs }: Survey): readonly string[] {
+  if (brokenRun === null) return [...new Set(runs.flatMap(({ warnings }) => warnings))];
   return [
-    ...(runs.some(({ recording }) => recording.isPartial)
-      ? ['There were too many distinct requests to record. The later ones are neither tried nor named.']
-      : []),
-    ...(isUnexplained
-      ? [`The command did not end well without faults, so some tests may not have run. See ${output}`]
-      : []),
+    `The command failed with conclave's adapters and passed without them, so its tests count as one. docs/ADAPTERS.md lists the runners and the variables that they need. The error is in ${brokenRun.summary.output}`,
   ];
 }
 
-function whyEmpty(
-  { runners, summary, tests }: Run,
-  { commands, only, reads }: Request,
-  hasSteps: boolean,
-): string {
-  if (tests.size === 0)
+/** Returns nothing unless a client may have looked for Redis at another port. */
+function portAdvice({ hasTraffic, runs: [first] }: Survey, { hasChosenPort }: Request): readonly string[] {
+  if (first === undefined || hasTraffic || hasChosenPort || first.tests.size === 0) return [];
+  const hasOtherError = Boolean(first.summary.exitCode) && !showsFailedConnection(first.printed);
+  return hasOtherError
+    ? []
+    : ['If the application ignores $REDIS_URL and expects a fixed port, add --port 6379.'];
+}
+
+function whyEmpty(survey: Survey, { commands, only, reads }: Request, hasSteps: boolean): string {
+  if (testsOf(survey.runs).length === 0)
     return 'The command ran no such test, so nothing was tested. Give --test a whole name, as the report prints it.';
-  const where = runners.length === 0 ? '' : ' in the body of a test';
-  if (summary.commands === 0)
-    return `No client sent a command${where}, so nothing was tested. Does the application connect to $REDIS_URL? If it expects a fixed port, add --port 6379.`;
+  const where = survey.hasRunners ? ' in the body of a test' : '';
+  const count = Math.max(...[...survey.runs, ...survey.scriptRuns].map(({ summary }) => summary.commands));
+  if (count === 0) return `No client sent a command${where}, so nothing was tested.`;
   if (hasSteps) return 'No fault struck, so nothing was tested.';
-  const seen = `None of the ${formatCount(summary.commands, 'command')}${where}`;
+  const seen = `None of the ${formatCount(count, 'command')}${where}`;
   if (only !== null)
     return `${seen} fits --repeat, so nothing was tested. After a fix, explore the test without --repeat.`;
   const wanted =

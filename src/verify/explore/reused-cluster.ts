@@ -40,6 +40,8 @@ export interface EmptyCluster {
   readonly environment: NodeJS.ProcessEnv;
   /** Resolves once the nodes record, and the fault is in force. */
   beginBody(fault: readonly string[] | null): Promise<EndBody>;
+  /** Returns what was sent since the last body began, even if that body has ended. */
+  recorded(): Recording | null;
 }
 
 /** A cluster, until it is released. */
@@ -67,6 +69,7 @@ export class ReusedCluster {
     return {
       environment: environmentOf(held.backend, this.clusters.files.folder),
       beginBody: (fault) => this.beginBody(held, fault),
+      recorded: () => held.recorder?.read() ?? null,
     };
   }
 

@@ -2,21 +2,21 @@
  * One run of the user's command. It follows the tests as their adapter reports them, and has each one's fault in force during its body.
  * If no adapter reports a test, the whole command is the body of the only one.
  */
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { stripVTControlCharacters } from 'node:util';
+import { closeSync, openSync } from 'node:fs';
 import { withFileErrors } from '../../base/errors/user-error.js';
 import type { ProgramOrder } from '../../base/process/program-thread.js';
 import { runProgram } from '../../base/process/run-program.js';
 import { GRACE_MS, type Supervisor } from '../../base/process/supervisor.js';
 import { durationText, WAIT_MS_MAX } from '../../base/text/duration.js';
-import { type AdapterListener, serveAdapters } from './adapter-server.js';
+import { type AdapterListener, serveAdapters, type TestChoice } from './adapter-server.js';
 import { adapterEnvironment } from './adapters/environment.js';
-import type { AdapterMessage, TestId } from './adapters/protocol.js';
+import { type AdapterMessage, RERUN_VARIABLE, type TestId } from './adapters/protocol.js';
 import { type RunSummary, testText } from './exploration.js';
+import { lastLinesOf, lostAdaptersIn, readOutput } from './output.js';
 import type { EmptyCluster, EndBody, Observation } from './reused-cluster.js';
+import { type Stray, StrayFinder } from './strays.js';
+import { withoutTaskCaches } from './task-caches.js';
 
-const TAIL_BYTES = 4096;
-const TAIL_LINES = 10;
 const NO_BODY: Observation = {
   recording: { commands: 0, requests: [], titles: new Map(), isPartial: false },
   hasStruck: false,
@@ -25,7 +25,6 @@ const NO_BODY: Observation = {
 };
 
 export interface Program extends Omit<ProgramOrder, 'environment'> {
-  readonly usesAdapters: boolean;
   readonly supervisor: Supervisor;
   readonly signal: AbortSignal;
 }
@@ -35,9 +34,12 @@ interface TestOrder {
   readonly timeLimitMs: number | null;
 }
 
-export interface RunOrder {
-  /** Null: all that the command runs. */
-  readonly tests: readonly TestId[] | null;
+export interface RunOrder extends TestChoice {
+  readonly usesAdapters: boolean;
+  /** See `RERUN_VARIABLE`. */
+  readonly isRerun: boolean;
+  /** Whether to look at the requests outside the bodies of tests too. */
+  readonly findsStrays: boolean;
   /** By `keyOf`. */
   orderFor(key: string): TestOrder;
   /** How long the command may take between two tests, and after the last of `tests`. */
@@ -53,6 +55,8 @@ export interface TestRun extends Observation {
   readonly result: 'passed' | 'failed' | 'hung' | 'skipped';
   readonly message: string | null;
   readonly durationMs: number;
+  /** The end of what the whole command has printed. It is empty for a test of a runner. */
+  readonly printed: string;
 }
 
 export interface Run {
@@ -62,6 +66,13 @@ export interface Run {
   readonly runners: readonly string[];
   /** From the end of the last test to that of the command. */
   readonly afterMs: number;
+  readonly strays: readonly Stray[];
+  /** Whether any command was seen. Those outside the bodies of tests are seen only with `findsStrays`. */
+  readonly hasTraffic: boolean;
+  /** They name the runners whose adapters were lost or did not fit. */
+  readonly warnings: readonly string[];
+  /** The end of the command's output. */
+  readonly printed: string;
 }
 
 interface RunningTest {
@@ -78,6 +89,10 @@ export function keyOf(id: TestId | null): string {
 export class SuiteRun implements AdapterListener {
   private readonly tests = new Map<string, TestRun>();
   private readonly runners = new Set<string>();
+  /** The runners whose adapters have spoken, even if they reported no test. */
+  private readonly connected = new Set<string>();
+  private readonly warnings = new Set<string>();
+  private readonly outside = new StrayFinder(() => (this.order.findsStrays ? this.cluster.recorded() : null));
   private runner = '';
   private running: RunningTest | null = null;
   private timer: NodeJS.Timeout | undefined;
@@ -99,34 +114,47 @@ export class SuiteRun implements AdapterListener {
     program.signal.throwIfAborted();
     const endBody = await cluster.beginBody(order.orderFor(keyOf(null)).fault);
     const startedMs = performance.now();
-    if (order.tests === null) this.running = { id: null, startedMs, endBody, observation: NO_BODY };
-    const server = program.usesAdapters ? await serveAdapters(order.tests, this) : null;
-    const adapted = adapterEnvironment(process.env);
+    if ((order.tests ?? order.skipped).length === 0)
+      this.running = { id: null, startedMs, endBody, observation: NO_BODY };
+    const server = order.usesAdapters ? await serveAdapters(order, this) : null;
     const exitCode = await this.runCommand({
-      ...(program.usesAdapters ? adapted : { ...process.env, GOFLAGS: adapted.GOFLAGS }),
+      ...withoutTaskCaches(order.usesAdapters ? adapterEnvironment(process.env) : process.env),
+      [RERUN_VARIABLE]: order.isRerun ? '1' : undefined,
       ...cluster.environment,
       ...server?.variables,
     }).finally(() => server?.close());
     const endedMs = performance.now();
     const { ending } = this;
+    this.outside.disconnected();
     if (exitCode === 0 && ending === null) await this.endTest('passed', null);
     else await this.endUnreported();
     clearTimeout(this.timer);
     if (ending instanceof Object && 'error' in ending) throw ending.error;
     const commands = [...tests.values()].reduce((sum, { recording }) => sum + recording.commands, 0);
     const durationMs = Math.round(endedMs - startedMs);
+    const printed = readOutput(output);
     return {
       summary: { exitCode: ending === null ? exitCode : null, durationMs, commands, output },
       tests,
       runners: [...this.runners],
       afterMs: Math.max(0, endedMs - this.lastEndMs),
+      strays: tests.has(keyOf(null)) ? [] : this.outside.strays,
+      hasTraffic: this.outside.hasTraffic || commands > 0,
+      warnings: [...this.warnings, ...(order.usesAdapters ? lostAdaptersIn(printed, this.connected) : [])],
+      printed,
     };
   }
 
   async received(message: AdapterMessage): Promise<void> {
     if (this.ending !== null) return;
     const { running } = this;
+    this.outside.received(message);
+    if ('runner' in message) this.connected.add(message.runner);
     if (message.type === 'hello') this.runner = message.runner;
+    else if (message.type === 'decline')
+      this.warnings.add(
+        `${message.runner} ran without its adapter, so its tests count as one. ${message.reason}`,
+      );
     else if (message.type === 'setup') await this.beginTest({ file: message.file, name: message.name });
     else if (running?.id == null) return;
     else if (message.type === 'teardown') await this.endBody(running);
@@ -136,6 +164,7 @@ export class SuiteRun implements AdapterListener {
   }
 
   async disconnected(): Promise<void> {
+    this.outside.disconnected();
     if (this.running?.id) await this.endUnreported();
   }
 
@@ -144,7 +173,7 @@ export class SuiteRun implements AdapterListener {
   }
 
   private async beginTest(id: TestId): Promise<void> {
-    await this.disconnected();
+    if (this.running?.id) await this.endUnreported();
     this.runners.add(this.runner);
     // A command may run a test again, as in a second configuration. Its first run counts.
     const isKnown = this.tests.has(keyOf(id));
@@ -164,7 +193,7 @@ export class SuiteRun implements AdapterListener {
     if (ending instanceof Object && 'hungAfterMs' in ending)
       return this.endTest('hung', `It had not ended after ${durationText(ending.hungAfterMs)}.`);
     const crash = this.running?.id ? ['The process ended during the test.'] : [];
-    return this.endTest('failed', [...crash, ...lastLinesOf(this.output)].join('\n'));
+    return this.endTest('failed', [...crash, ...lastLinesOf(readOutput(this.output))].join('\n'));
   }
 
   private async endTest(result: TestRun['result'], message: string | null): Promise<void> {
@@ -176,7 +205,8 @@ export class SuiteRun implements AdapterListener {
     await this.endBody(running);
     // Ctrl-C reaches the command too, so this result says nothing about the test.
     if (this.program.signal.aborted) return;
-    const test = { ...running.observation, id: running.id, result, message, durationMs };
+    const printed = running.id === null ? readOutput(this.output) : '';
+    const test = { ...running.observation, id: running.id, result, message, durationMs, printed };
     tests.set(keyOf(test.id), test);
     this.lastEndMs = performance.now();
     const isLast = tests.size === order.tests?.length;
@@ -219,26 +249,5 @@ export class SuiteRun implements AdapterListener {
       signal.removeEventListener('abort', interrupt);
       closeSync(descriptor);
     }
-  }
-}
-
-/** Without the frames of stack traces, which would push the error itself out. */
-export function lastLinesOf(file: string): readonly string[] {
-  const descriptor = withFileErrors(file, () => openSync(file, 'r'));
-  try {
-    const bytes = Buffer.alloc(TAIL_BYTES);
-    const length = readSync(
-      descriptor,
-      bytes,
-      0,
-      TAIL_BYTES,
-      Math.max(0, fstatSync(descriptor).size - TAIL_BYTES),
-    );
-    return stripVTControlCharacters(bytes.toString('utf8', 0, length))
-      .split(/\r?\n/)
-      .filter((line) => !/^\s*$|^\s+at .*[:(]/.test(line))
-      .slice(-TAIL_LINES);
-  } finally {
-    closeSync(descriptor);
   }
 }

@@ -1,7 +1,7 @@
 /** Requests as nodes record them. */
 import type { Answered, RecordedRequest } from '../../../src/contracts/recording/recording.js';
 import { baselineOf, type KnownTest } from '../../../src/verify/explore/baseline.js';
-import { keyOf, type TestRun } from '../../../src/verify/explore/suite-run.js';
+import type { TestRun } from '../../../src/verify/explore/suite-run.js';
 
 export const LOSE_REPLY = { words: ['lose-reply'], strikesReply: true, needsWrite: false, delayMs: 0 };
 export const LOSE_REQUEST = { ...LOSE_REPLY, words: ['lose-request'], strikesReply: false };
@@ -49,6 +49,7 @@ export function testRun(text: string, rest: Partial<TestRun> = {}): TestRun {
     result: 'passed',
     message: null,
     durationMs: 1,
+    printed: '',
     ...observation,
     ...rest,
   };
@@ -56,12 +57,5 @@ export function testRun(text: string, rest: Partial<TestRun> = {}): TestRun {
 
 /** From its two runs without faults. */
 export function knownTest(first: string, second = first): KnownTest {
-  const summary = { exitCode: 0, durationMs: 1, commands: 1, output: '' };
-  const runOf = (test: TestRun) => ({
-    summary,
-    tests: new Map([[keyOf(test.id), test]]),
-    runners: [],
-    afterMs: 0,
-  });
-  return baselineOf(runOf(testRun(first)), runOf(testRun(second))).tests[0]!;
+  return baselineOf([testRun(first), testRun(second)]).tests[0]!;
 }

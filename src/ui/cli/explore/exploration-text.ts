@@ -8,14 +8,15 @@ import {
   type Attempt,
   type Exploration,
   type Finding,
+  type Gap,
   hasFailed,
   type NamedTest,
   testText,
   type Untried,
 } from '../../../verify/explore/exploration.js';
 import type { ExploreEvent } from '../../../verify/explore/explorer.js';
+import { lastLinesOf, readOutput } from '../../../verify/explore/output.js';
 import { groupBy } from '../../../verify/explore/requests.js';
-import { lastLinesOf } from '../../../verify/explore/suite-run.js';
 
 const COLUMNS = 80;
 const LABEL_COLUMNS = 12;
@@ -23,6 +24,7 @@ const FIELD_COLUMNS = COLUMNS - LABEL_COLUMNS;
 const REPLY_COLUMNS = 24;
 const MESSAGE_LINES_MAX = 5;
 const OTHER_TESTS_MAX = 2;
+const FILES_MAX = 3;
 const LISTED_MAX = 30;
 const REASONS: Readonly<Record<Untried['reason'], string>> = {
   budget: 'the budget was spent',
@@ -36,7 +38,21 @@ type Lines = readonly string[];
 export function eventText(event: ExploreEvent): string {
   switch (event.type) {
     case 'baseline':
-      return `Run ${event.run} of 2 without faults: ${formatCount(event.tests, 'test')} so far`;
+      return `Run ${event.run} without faults: ${formatCount(event.tests, 'test')} so far`;
+    case 'restoring':
+      return list(
+        'Running the command once more without faults, since these files have changed',
+        event.files.map((file) => [oneLine(file)]),
+        FILES_MAX,
+        '',
+      ).join('\n');
+    case 'changed':
+      return list(
+        'These files have changed, and may hold the results of a run with faults',
+        event.files.map((file) => [oneLine(file)]),
+        LISTED_MAX,
+        '',
+      ).join('\n');
     case 'planned': {
       const { firstRun, runners, tests, writes } = event.exploration;
       const subject =
@@ -84,6 +100,10 @@ export function formatExploration(exploration: Exploration, paint: Paint, listsE
       unusedAccepted.map(({ commands, harm, keys }) => [
         oneLine(`${harm}: ${commands} on ${keys.join(' ')}`),
       ]),
+    ),
+    list(
+      'Writes that were not explored',
+      exploration.notCovered.filter(({ writes }) => writes.length > 0).map(gapLines),
     ),
     ...untriedLines(untried),
     warnings
@@ -153,10 +173,22 @@ function attemptLines({ effect, message, note, repeat, request, test }: Attempt)
   ];
 }
 
-function list(heading: string, items: readonly Lines[], countMax = LISTED_MAX): Lines {
+function gapLines({ reason, test, writes }: Gap): Lines {
+  return [
+    cut(`${formatCount(writes.length, 'write')}: ${writes.join('; ')}`, COLUMNS - 2),
+    ...(test === null ? [] : [`  in ${nameOf(test)}`]),
+    ...wrapped(reason, COLUMNS - 4).map((line) => `  ${line}`),
+  ];
+}
+
+function list(
+  heading: string,
+  items: readonly Lines[],
+  countMax = LISTED_MAX,
+  rest = ', which --json lists',
+): Lines {
   if (items.length === 0) return [];
-  const more =
-    items.length > countMax ? [`and ${formatNumber(items.length - countMax)} more, which --json lists`] : [];
+  const more = items.length > countMax ? [`and ${formatNumber(items.length - countMax)} more${rest}`] : [];
   return [`${heading}:`, ...[...items.slice(0, countMax).flat(), ...more].map((line) => `  ${line}`)];
 }
 
@@ -184,14 +216,13 @@ function brokenLines({ controlRun, firstRun }: Exploration): Lines {
     exitCode === null
       ? `hung, and was ended after ${durationText(durationMs)}`
       : `exited with code ${exitCode}`;
-  const port = commands === 0 ? ' If it ignores $REDIS_URL and expects a fixed port, add --port 6379.' : '';
   const text =
     run === firstRun
-      ? `The command fails without faults: it ${end}, after ${formatCount(commands, 'command')} to the cluster. Nothing was explored.${port}`
+      ? `The command fails without faults: it ${end}, after ${formatCount(commands, 'command')} to the cluster. Nothing was explored.`
       : `The command fails without faults when it runs again: it ${end}. Nothing was explored. Does it keep something outside the cluster?`;
   return [
     ...wrapped(text),
-    ...lastLinesOf(output).map((line) => cut(`  | ${oneLine(line)}`, COLUMNS)),
+    ...lastLinesOf(readOutput(output)).map((line) => cut(`  | ${oneLine(line)}`, COLUMNS)),
     `Output: ${visible(output)}`,
   ];
 }
@@ -234,7 +265,27 @@ function summaryLines(exploration: Exploration, listsErrors: boolean): Lines {
       ? ['No adapter reported tests, so the whole command counted as one test.']
       : []),
     `The output of each run is in ${visible(folder)}`,
+    ...(exploration.isComplete ? [] : [incompleteText(exploration)]),
+    ...(exploration.isComplete && faultsSkipped > 0
+      ? ['This was a sample: --exhaustive also tries the faults that were skipped.']
+      : []),
   ];
+}
+
+/** It fits one line, since people and scripts often read only the last one. */
+export function incompleteText({ faultsStruck, notCovered, setAside, untried }: Exploration): string {
+  if (faultsStruck === 0) return 'Incomplete: nothing was tested.';
+  const counts = {
+    test: setAside.length,
+    write: notCovered.flatMap(({ writes }) => writes).length,
+    fault: untried.length,
+  };
+  const parts = Object.entries(counts).flatMap(([noun, count]) =>
+    count === 0 ? [] : formatCount(count, noun),
+  );
+  return parts.length === 0
+    ? 'Incomplete: not everything was explored, so bugs may remain.'
+    : `Incomplete: ${listed(parts)} left out, so bugs may remain.`;
 }
 
 function messageLines(message: string | null): Lines {

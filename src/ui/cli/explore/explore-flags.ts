@@ -75,6 +75,11 @@ export const exploreFlags = {
     description: 'Work test by test (the default). --no-adapters counts the whole command as one test.',
     helpGroup: 'EXPLORE',
   }),
+  strict: boolean({
+    description:
+      'Exit with code 1 if the report is incomplete, because a test, a write or a fault was left out.',
+    helpGroup: 'REPORT',
+  }),
   errors: boolean({
     description: 'Also list the tests that only failed with the injected error.',
     helpGroup: 'REPORT',

@@ -1,36 +1,57 @@
 /** An exploration as JUnit XML: a failed case for each finding, and a passed one for each other test that met a fault. */
+import { extname } from 'node:path';
 import xmlbuilder from 'xmlbuilder';
 import { visible } from '../../../base/text/printable.js';
-import { type Exploration, type NamedTest, testText } from '../../../verify/explore/exploration.js';
+import {
+  type Attempt,
+  type Exploration,
+  type NamedTest,
+  testText,
+} from '../../../verify/explore/exploration.js';
+import { groupBy } from '../../../verify/explore/requests.js';
 import { findingLines } from './exploration-text.js';
 
 const WHOLE: NamedTest = { file: 'conclave explore', name: 'the whole command' };
 
-export function junitOf({ findings, runs, setAside, unconfirmed, verdict, warnings }: Exploration): string {
-  const skipped = [
+/** With `isTooLittle`, an incomplete exploration is an error. */
+export function junitOf(exploration: Exploration, isTooLittle: boolean): string {
+  const { findings, notCovered, runs, setAside, unconfirmed, untried, verdict, warnings } = exploration;
+  const leftOut = [
     ...setAside,
     ...unconfirmed.map(({ request, test }) => ({ test, reason: `not confirmed: ${request}` })),
+    ...notCovered.map(({ reason, test, writes }) => ({ test, reason: [...writes, reason].join('; ') })),
+    ...untried.map(({ reason, test }) => ({ test, reason: `not every fault was tried: ${reason}` })),
   ];
+  const skipped = [...groupBy(leftOut, nameOf).values()].map(([first]) => first);
+  const attempts = groupBy(runs, nameOf);
   const clean = new Map(
     runs.filter(({ struck }) => struck).map(({ test }) => [testText(test ?? WHOLE), test]),
   );
   for (const { test } of [...findings, ...skipped]) clean.delete(testText(test ?? WHOLE));
   for (const test of findings.flatMap(({ otherTests }) => otherTests)) clean.delete(testText(test));
-  const errors = verdict === 'passed' || verdict === 'failed' ? 0 : 1;
+  const problem = verdict !== 'passed' && verdict !== 'failed' ? verdict : isTooLittle ? 'incomplete' : null;
+  const errors = problem === null ? 0 : 1;
   const tests = findings.length + clean.size + skipped.length + errors;
   const suite = xmlbuilder
     .create('testsuites', { encoding: 'UTF-8', invalidCharReplacement: '?' })
+    .attribute('time', secondsOf(runs))
     .element('testsuite', {
       name: WHOLE.file,
       tests,
       failures: findings.length,
       errors,
       skipped: skipped.length,
+      time: secondsOf(runs),
     });
   const addCase = (test: NamedTest | null, suffix = ''): xmlbuilder.XMLElement => {
     const { file, name } = test ?? WHOLE;
+    // A test can have several cases. Only the first gets its time, so that the times add up.
+    const time = secondsOf(attempts.get(nameOf({ test })) ?? []);
+    attempts.delete(nameOf({ test }));
     return suite.element('testcase', {
-      classname: visible(file),
+      // Jenkins takes what follows the last dot for the class.
+      classname: visible(file.slice(0, file.length - extname(file).length)),
+      time,
       name: visible(name + suffix),
       ...(test && { file: visible(file) }),
     });
@@ -44,8 +65,16 @@ export function junitOf({ findings, runs, setAside, unconfirmed, verdict, warnin
     );
   }
   for (const test of clean.values()) addCase(test);
-  for (const { reason, test } of skipped) addCase(test).element('skipped', { message: reason });
-  if (errors > 0)
-    addCase(null, ` (${verdict})`).element('error', { message: verdict }, visible(warnings.join('\n')));
+  for (const { reason, test } of skipped) addCase(test).element('skipped', { message: visible(reason) });
+  if (problem !== null)
+    addCase(null, ` (${problem})`).element('error', { message: problem }, visible(warnings.join('\n')));
   return `${suite.end({ pretty: true })}\n`;
+}
+
+function nameOf({ test }: { readonly test: NamedTest | null }): string {
+  return testText(test ?? WHOLE);
+}
+
+function secondsOf(attempts: readonly Attempt[]): string {
+  return (attempts.reduce((ms, { durationMs }) => ms + durationMs, 0) / 1000).toFixed(3);
 }

@@ -10,6 +10,7 @@ import { formatDuration } from '../../../base/text/duration.js';
 import { formatJson, visible } from '../../../base/text/printable.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { NOTHING_ACCEPTED, readAccepted, writeAccepted } from '../../../verify/explore/accepted-file.js';
+import { filesChangedSince } from '../../../verify/explore/changed-files.js';
 import {
   type Exploration,
   hasFailed,
@@ -20,15 +21,15 @@ import { type ExploreEvent, type ExploreRequest, Explorer } from '../../../verif
 import { ReusedCluster } from '../../../verify/explore/reused-cluster.js';
 import { SuiteRun } from '../../../verify/explore/suite-run.js';
 import { clusterWords, makeDatedFolder, repeatingCommand, type TrialSetup } from '../run/trial.js';
-import { eventText, formatExploration } from './exploration-text.js';
+import { eventText, formatExploration, incompleteText } from './exploration-text.js';
 import { ACCEPTED_FILE, choicesOf, type ExploreFlags, type RunExploreFlags } from './explore-flags.js';
 import { junitOf } from './junit.js';
 
 /** Without a terminal. */
 const PROGRESS_LINE_MS = 10_000;
 
-interface Options extends Omit<ExploreRequest, 'folder' | 'notify' | 'run' | 'signal'> {
-  readonly usesAdapters: boolean;
+interface Options
+  extends Omit<ExploreRequest, 'changedFiles' | 'folder' | 'hasChosenPort' | 'notify' | 'run' | 'signal'> {
   readonly output: string | undefined;
 }
 
@@ -55,15 +56,17 @@ export async function exploreTests(setup: TrialSetup, flags: ExploreFlags, asJso
     output: flags.output,
     repeatLine: (test, fault) => repeatLine(setup, flags, test, fault),
   });
+  const isTooLittle = flags.strict === true && !found.isComplete;
   print(setup, found, asJson, flags.errors === true);
-  if (junit !== undefined) writeUserFile(junit, junitOf(found));
+  if (junit !== undefined) writeUserFile(junit, junitOf(found, isTooLittle));
   if (found.stoppedBy !== null) return context.interruption?.exitCode ?? 1;
-  if (reason === undefined || found.verdict !== 'failed') return found.verdict === 'passed' ? 0 : 1;
+  if (reason === undefined || found.verdict !== 'failed')
+    return found.verdict === 'passed' && !isTooLittle ? 0 : 1;
   const added = found.findings.map(({ commands, harm, keys }) => ({ harm, commands, keys, reason }));
   // Its authors may have edited the file during the exploration.
   writeAccepted(file, readFile(), added);
   context.writeMessage(`Accepted ${formatCount(added.length, 'finding')} in ${visible(file)}.\n`);
-  return 0;
+  return isTooLittle ? 1 : 0;
 }
 
 /** `conclave run --explore`, whose verdict follows from the exit codes of the command. Resolves with the exit code. */
@@ -106,13 +109,24 @@ function explore(setup: TrialSetup, options: Options): Promise<Exploration> {
   };
   return context.interruptible(async (signal) => {
     const cluster = new ReusedCluster(context.clusters, setup, signal);
-    const program = { ...setup, usesAdapters: options.usesAdapters, supervisor, signal };
+    const program = { ...setup, supervisor, signal };
     let runs = 0;
     const run: ExploreRequest['run'] = async (order) =>
       new SuiteRun(program, await cluster.forRun(), order, join(folder, `${runs++}.log`)).run();
+    const changedFiles: ExploreRequest['changedFiles'] = (sinceMs) =>
+      filesChangedSince(process.cwd(), sinceMs, [folder, context.clusters.files.folder]);
+    const hasChosenPort = setup.cluster.port !== undefined;
     try {
       context.writeMessage('Running the command twice without faults.\n');
-      return await new Explorer({ ...options, folder, notify, run, signal }).explore();
+      return await new Explorer({
+        ...options,
+        changedFiles,
+        folder,
+        hasChosenPort,
+        notify,
+        run,
+        signal,
+      }).explore();
     } finally {
       progress.clear();
       supervisor.dismiss();
@@ -124,6 +138,7 @@ function explore(setup: TrialSetup, options: Options): Promise<Exploration> {
 function print({ context }: TrialSetup, found: Exploration, asJson: boolean, listsErrors: boolean): void {
   if (asJson) {
     for (const warning of found.warnings) context.writeMessage(`Warning: ${visible(warning)}\n`);
+    if (!found.isComplete) context.writeMessage(`${incompleteText(found)}\n`);
     context.writeJson(found);
   } else {
     context.writeMessage('\n');

@@ -1,0 +1,68 @@
+/** Runs the explorer in this process, on a command that is described by what its tests send. */
+import { type ExploreRequest, Explorer } from '../../../src/verify/explore/explorer.js';
+import { keyOf, type Run, type RunOrder, type TestRun } from '../../../src/verify/explore/suite-run.js';
+import { LOSE_REPLY, testRun } from './recorded.js';
+
+/** Gets the words of its fault, or '', and how often it has run before. */
+export type Body = (fault: string, runs: number) => TestRun;
+
+export const safe: Body = () => testRun('SET label');
+export const unsafe: Body = (fault) =>
+  testRun(fault ? 'INCR paid | INCR paid' : 'INCR paid', { hasChangedTwice: true });
+export const broken: Body = () => testRun('GET a', { result: 'failed', message: 'broken' });
+
+/** The runners are joined as by `&&`. `change` overrides parts of a run. */
+export async function exploreSuite(
+  runners: Record<string, Body>[],
+  choices: Partial<ExploreRequest> = {},
+  change: (order: RunOrder) => Partial<Run> = () => ({}),
+) {
+  const orders: RunOrder[] = [];
+  const counts = new Map<string, number>();
+  const run = async (order: RunOrder): Promise<Run> => {
+    orders.push(order);
+    const tests = new Map<string, TestRun>();
+    const hasFailed = () =>
+      [...tests.values()].some(({ result }) => result === 'failed' || result === 'hung');
+    for (const bodies of runners) {
+      if (hasFailed()) break;
+      for (const [name, body] of Object.entries(bodies)) {
+        const isListed = (order.tests ?? order.skipped).some((one) => one.name === name);
+        if (isListed === (order.tests === null)) continue;
+        const id = { file: `${process.cwd()}/shop.test.js`, name };
+        const fault = order.orderFor(keyOf(id)).fault?.join(' ') ?? '';
+        const test = { ...body(fault, counts.get(name) ?? 0), id, hasStruck: fault !== '' };
+        counts.set(name, (counts.get(name) ?? 0) + 1);
+        tests.set(keyOf(id), test);
+        order.ended(test);
+      }
+    }
+    const summary = {
+      exitCode: Number(hasFailed()),
+      durationMs: 1,
+      commands: tests.size,
+      output: '/dev/null',
+    };
+    return {
+      summary,
+      tests,
+      runners: ['mocha'],
+      afterMs: 0,
+      strays: [],
+      hasTraffic: true,
+      warnings: [],
+      printed: '',
+      ...change(order),
+    };
+  };
+  const found = await new Explorer({
+    ...{ effects: [LOSE_REPLY], commands: null, reads: false, budget: null, timeLimitMs: null, tests: null },
+    ...{ only: null, isExhaustive: false, accepted: [], acceptsAll: false, folder: 'runs' },
+    ...{ usesAdapters: true, hasChosenPort: false, signal: new AbortController().signal, run },
+    changedFiles: () => [],
+    repeatLine: (_, fault) => fault,
+    notify: () => {},
+    ...choices,
+  }).explore();
+  return { ...found, orders, counts };
+}
