@@ -5,7 +5,7 @@
  * Loading about two hundred small modules took longer than everything else in `conclave get`,
  * and half of a node's startup time.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, parse } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
@@ -162,6 +162,16 @@ const adapters = [
 ].map((file) => ({
   [file]: `${ADAPTERS}/${parse(file).name}.ts`,
 }));
+/** A plugin that installs the stand-in for `node`. Files that Rolldown emits cannot be executable. */
+const nodeStandIn = {
+  name: 'node-stand-in',
+  writeBundle({ dir }) {
+    mkdirSync(join(dir, 'node-bin'), { recursive: true });
+    writeFileSync(join(dir, 'node-bin', 'node'), readFileSync(join(root, ADAPTERS, 'node.sh')), {
+      mode: 0o755,
+    });
+  },
+};
 const formatByExtension = (input) => ({
   format: Object.keys(input)[0].endsWith('.cjs') ? 'cjs' : 'esm',
   entryFileNames: '[name]',
@@ -199,6 +209,7 @@ const modules = [
       'conclave_minitest.rb',
       'minitest/conclave_plugin.rb',
     ]),
+    nodeStandIn,
   ])),
 ];
 rmSync(join(root, 'dist', 'code-cache'), { recursive: true, force: true, maxRetries: 3 });

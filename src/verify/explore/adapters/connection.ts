@@ -39,13 +39,15 @@ export class Connection {
   #last: AdapterMessage['type'] = 'hello';
   #outcome: { result: TestResult; message?: string } | undefined;
 
-  /** Returns once it is this process's turn. */
-  constructor(runner: string) {
+  /** Returns once it is this process's turn. With a `reason`, the adapter declines, and can only close. */
+  constructor(runner: string, reason?: string) {
     const workerData = { path: this.#path, state: this.#state };
     this.#thread = new Worker(THREAD, { eval: true, workerData, env: {}, execArgv: [] });
     this.#thread.unref();
     delete process.env[SOCKET_VARIABLE];
-    this.#send({ type: 'hello', version: PROTOCOL_VERSION, runner });
+    this.#send(
+      reason ? { type: 'decline', runner, reason } : { type: 'hello', version: PROTOCOL_VERSION, runner },
+    );
   }
 
   setup(test: TestId): void {
@@ -72,7 +74,7 @@ export class Connection {
   }
 
   end(): void {
-    if (this.#last === 'hello' || this.#last === 'end') return;
+    if (this.#last === 'hello' || this.#last === 'decline' || this.#last === 'end') return;
     this.teardown();
     this.#send({ type: 'end', result: 'passed', ...this.#outcome });
   }

@@ -1,6 +1,6 @@
 /** Gives Jest only the files that have a selected test, in an order that does not depend on earlier runs. */
 import { requireFromJest } from './jest-modules.js';
-import { Selection } from './selection.js';
+import { isRerun, Selection } from './selection.js';
 
 export default class Sequencer extends requireFromJest('@jest/test-sequencer') {
   sort(files: { path: string }[]): { path: string }[] {
@@ -9,5 +9,7 @@ export default class Sequencer extends requireFromJest('@jest/test-sequencer') {
   }
 
   /** Failures under faults must not count for the user's next `--onlyFailures`. */
-  cacheResults(): void {}
+  cacheResults(...args: unknown[]): void {
+    if (!isRerun()) super.cacheResults(...args);
+  }
 }

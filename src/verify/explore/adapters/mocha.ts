@@ -1,5 +1,6 @@
 /** The adapter for Mocha: a global fixture that follows the runner's events. */
 import type { EventEmitter } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
 import { Connection } from './connection.js';
 import type { TestId } from './protocol.js';
 import { Selection } from './selection.js';
@@ -17,37 +18,76 @@ interface Suite {
   tests: Test[];
   readonly suites: Suite[];
   bail(isOn: boolean): void;
+  beforeAll(hook: Hook): void;
   beforeEach(hook: Hook): void;
   afterEach(hook: Hook): void;
 }
 
-export function mochaGlobalSetup(this: EventEmitter & { suite: Suite }): void {
-  const explorer = new Connection('mocha');
-  const selection = new Selection();
-  const ids = new Map<Test, TestId>();
-  let current: Test | undefined;
-  let unhandled: unknown;
+/** Names and selects the tests, including those that hooks define during the run. */
+class Tests {
+  readonly ids = new Map<Test, TestId | undefined>();
+  readonly #suites = new Set<Suite>();
+  readonly #selection = new Selection();
 
-  const prepare = (suite: Suite): void => {
-    suite.bail(false);
-    suite.tests = suite.tests.filter((test) => {
-      const id = selection.choose(test.file ?? process.cwd(), test.titlePath());
-      if (id) ids.set(test, id);
+  constructor(private readonly explorer: Connection) {}
+
+  /** Takes in whatever is new in the suite. */
+  collect(suite: Suite, fileOf: (test: Test) => string | undefined): void {
+    if (!this.#suites.has(suite)) this.#prepare(suite);
+    for (const test of suite.tests.filter((one) => !this.ids.has(one))) {
+      this.ids.set(test, this.#selection.choose(fileOf(test) ?? process.cwd(), test.titlePath()));
       // Setting the number would not do, since a body can set it again.
       test.retries = () => 0;
-      return id !== undefined;
+    }
+    for (const child of suite.suites) this.collect(child, fileOf);
+  }
+
+  /** Mocha skips the hooks of an empty suite. So unselected tests stay for now if a hook of their file may define a selected one. */
+  prune(): void {
+    if (this.#selection.expectsMore(process.cwd())) return;
+    for (const suite of this.#suites)
+      suite.tests = suite.tests.filter(
+        (test) => this.ids.get(test) || this.#selection.expectsMore(test.file ?? ''),
+      );
+  }
+
+  fileContaining(source: string): string | undefined {
+    const files = new Set([...this.ids.keys()].map((test) => test.file));
+    return [...files].find((file) => file && existsSync(file) && readFileSync(file, 'utf8').includes(source));
+  }
+
+  #prepare(suite: Suite): void {
+    const { explorer, ids } = this;
+    this.#suites.add(suite);
+    suite.bail(false);
+    suite.beforeAll(function () {
+      this.timeout(0);
+      suite.tests = suite.tests.filter((test) => ids.get(test));
     });
     // The last hook of a test's own suite is the last before its body.
     suite.beforeEach(function () {
       this.timeout(0);
       if (this.currentTest.parent === suite) explorer.body();
     });
-    suite.suites.forEach(prepare);
-  };
+  }
+}
 
+export function mochaGlobalSetup(this: EventEmitter & { suite: Suite }): void {
+  const root = this.suite;
+  const explorer = new Connection('mocha');
+  const tests = new Tests(explorer);
+  let current: Test | undefined;
+  let unhandled: unknown;
+
+  // Mocha gives a late test the file that it has loaded last, which depends on the selection. A root hook has no file.
+  this.on('hook end', ({ title, file, body }: { title: string; file?: string; body: string }) => {
+    if (/^"(before|after) all"/.test(title)) tests.collect(root, () => file ?? tests.fileContaining(body));
+  });
+  this.on('suite', (suite: Suite) => tests.collect(suite, () => undefined));
   this.on('start', () => {
-    prepare(this.suite);
-    this.suite.afterEach(function () {
+    tests.collect(root, (test) => test.file);
+    tests.prune();
+    root.afterEach(function () {
       this.timeout(0);
       explorer.end();
     });
@@ -55,7 +95,7 @@ export function mochaGlobalSetup(this: EventEmitter & { suite: Suite }): void {
   this.on('test', (test: Test) => {
     current = test;
     unhandled = undefined;
-    const id = ids.get(test);
+    const id = tests.ids.get(test);
     if (id) explorer.setup(id);
   });
   this.on('pending', (test: Test) => test === current && explorer.skip());

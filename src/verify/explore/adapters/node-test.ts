@@ -16,6 +16,8 @@ type Define = (name: string, options: Options, body: Body) => unknown;
 
 /** How long the last hooks of a file may take after a failure, which often leaves a client open that keeps the process alive. */
 const EXIT_AFTER_MS = 3000;
+/** The value of `--test-timeout`, if preload.ts has taken that flag from Node.js. */
+const TIMEOUT_MS = Number(process.env.CONCLAVE_EXPLORE_TIMEOUT);
 
 // A test may replace these.
 const { setTimeout, clearTimeout } = globalThis;
@@ -31,12 +33,27 @@ let current: { id: TestId; contexts: Context[] } | undefined;
 let hasHooks = false;
 let hasFailed = false;
 let exitTimer: NodeJS.Timeout | undefined;
+let timeoutTimer: NodeJS.Timeout | undefined;
+
+/** Each test gets the whole limit, so that it does not pay for the faults of earlier tests. */
+function restartTimeout(): void {
+  if (!TIMEOUT_MS) return;
+  clearTimeout(timeoutTimer);
+  timeoutTimer = setTimeout(() => {
+    const message = `test timed out after ${TIMEOUT_MS}ms`;
+    if (current?.contexts[0]?.signal.aborted === false) explorer.fail(message, true);
+    end();
+    console.error(message);
+    process.exit(1);
+  }, TIMEOUT_MS).unref();
+}
 
 function begin(id: TestId, context: Context): void {
   end();
   clearTimeout(exitTimer);
   current = { id, contexts: [context] };
   explorer.setup(id);
+  restartTimeout();
   for (const method of ['skip', 'todo'] as const) {
     const own = context[method].bind(context);
     context[method] = (message) => {
@@ -162,6 +179,16 @@ function substitute(exported: object): void {
   const url = moduleOf(
     `const all = globalThis[Symbol.for('conclave.test')]; export default all; export const { ${Object.keys(exported)} } = all;`,
   );
+  // Node.js 26 deprecates `register`. In some earlier versions, its successor does not work together with the hooks of loaders.
+  if (Number.parseInt(process.versions.node, 10) >= 26) {
+    const resolve = (
+      name: string,
+      context: object,
+      next: (name: string, context: object) => object,
+    ): object => (name === 'node:test' ? { url, shortCircuit: true } : next(name, context));
+    Reflect.get(Module, 'registerHooks')({ resolve });
+    return;
+  }
   const found = JSON.stringify({ url, shortCircuit: true });
   Module.register(
     moduleOf(
@@ -174,6 +201,7 @@ function substitute(exported: object): void {
 if (process.env.NODE_TEST_CONTEXT) {
   if (!selection.hasFile(file)) process.exit(0);
   explorer = new Connection('node:test');
+  restartTimeout();
 }
 const [test, describe] = [wrapped(real, defineTest), wrapped(real.describe, defineSuite)];
 const beforeEach: typeof real.beforeEach = (...args) => {

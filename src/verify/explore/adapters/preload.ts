@@ -1,93 +1,93 @@
-/** Node.js loads this before every program of the explored command. If that is a test runner, it gets the flags for its adapter. */
-
+/** Node.js loads this before every program of the explored command. If that is a test runner, it gets its adapter. */
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import Module, { createRequire } from 'node:module';
+import { delimiter, join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
-import { SOCKET_VARIABLE, TESTS_VARIABLE } from './protocol.js';
-import { realPath, Selection } from './selection.js';
-import { vitestAddress } from './vitest-address.js';
+import { CommandLine } from './command-line.js';
+import { Connection } from './connection.js';
+import { SOCKET_VARIABLE } from './protocol.js';
+import { RUNNERS, type Runner, sibling } from './runner-flags.js';
+import { isRerun, realPath, Selection } from './selection.js';
+import { adaptWrapper } from './wrappers.js';
 
-const { argv } = process;
-const sibling = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
-const hasFlag = (name: string): boolean => argv.some((word) => word.split('=')[0] === name);
+const { argv, env, execArgv } = process;
+const isOlder = (version: string, other: string): boolean =>
+  version.localeCompare(other, 'en', { numeric: true }) < 0;
 
-function addFlags(...flags: string[]): void {
-  argv.splice(argv.includes('--') ? argv.indexOf('--') : argv.length, 0, ...flags);
+/** Returns whether the runner is to be adapted, unless it has nothing to do. */
+function admit(runner: string, misfit: string | undefined): boolean {
+  if (misfit) {
+    new Connection(runner, misfit).close();
+    delete env[SOCKET_VARIABLE];
+  } else if (new Selection().isEmpty) process.exit(0);
+  return !misfit;
 }
 
-/** Some runners refuse a switch that is given twice. */
-function removeSwitches(names: RegExp): void {
-  for (let at = argv.length - 1; at > 1; at--) {
-    const name = /^--?(?:no-)?([^=]+)/.exec(argv[at] ?? '')?.[1];
-    if (name && names.test(name)) argv.splice(at, /^(true|false|\d+%?)$/.test(argv[at + 1] ?? '') ? 2 : 1);
-  }
+function adaptRunner(runner: Runner, program: string): string[] {
+  const { name, versionMin } = runner;
+  const line = new CommandLine(argv.slice(2));
+  const { version } = JSON.parse(
+    readFileSync(join(program.replace(runner.program, '$1'), 'package.json'), 'utf8'),
+  );
+  const misfit = isOlder(version, versionMin)
+    ? `Version ${version} is too old for the adapter. Upgrade to ${name} ${versionMin} or later.`
+    : runner.misfit?.(line);
+  if (admit(name, misfit)) runner.adapt(line, program);
+  return line.words;
 }
 
-/** Signs of a root hook, a global or a plugin for assertions, which the tests of other files may need. */
-const SHARED_SETUP =
-  /^(before|after|setup|teardown|suiteSetup|suiteTeardown|process\.env)|\bglobal(This)?\.\w+ =|^(chai\.)?use\(|\bshould(\(\)|['"])/m;
-
-/** Mocha loads all files before any hook runs. This leaves out those that seem to have nothing but unselected suites. */
-function ignoreMochaFiles(program: string): void {
-  const load = createRequire(program);
-  const folder = join(program, '../../lib/cli');
-  const part = (name: string) =>
-    load(join(folder, existsSync(join(folder, `${name}.cjs`)) ? `${name}.cjs` : name));
-  const selection = new Selection();
-  try {
-    const { _: specs, extension, recursive, delay } = part('options').loadOptions(argv.slice(2));
-    const lookup = part('lookup-files');
-    const files: string[] = (specs.length > 0 ? specs : ['./test']).flatMap((spec: string) =>
-      (lookup.lookupFiles ?? lookup)(spec, extension, recursive),
-    );
-    for (const file of files) {
-      // The flag takes patterns, and with `--delay` any file may be the one that starts the run.
-      if (delay || /[^\w ./@-]/.test(file) || selection.hasFile(file)) continue;
-      const text = readFileSync(file, 'utf8');
-      if (/^(describe|suite)\b/m.test(text) && !SHARED_SETUP.test(text)) addFlags('--ignore', file);
-    }
-  } catch {
-    // Mocha reports a wrong option or pattern itself.
-  }
-  // Mocha fails if no file is left.
-  addFlags('--file', sibling('mocha.cjs'));
-}
-
-/** Whether `node --test` has started this file, or it is run directly and imports node:test. */
-function isNodeTestFile(program: string): boolean {
-  if (process.execArgv.includes('--test')) return false;
-  if (process.env.NODE_TEST_CONTEXT) return true;
+function importsNodeTest(program: string): boolean {
   if (program.includes('/node_modules/') || !existsSync(program) || !statSync(program).isFile()) return false;
   return /['"]node:test['"]/.test(readFileSync(program, 'utf8'));
 }
 
-/** A test that fails under a fault often leaves its client open, so the runners are also told to exit when they are done. */
+function misfitOfNode(lines: CommandLine[]): string | undefined {
+  if (!Module.register)
+    return `Node.js ${process.versions.node} is too old for the adapter. Upgrade to Node.js 20.6 or later.`;
+  if (
+    execArgv.includes('--test') &&
+    lines.some((line) => line.get('(experimental)?testisolation') === 'none')
+  )
+    return 'The adapter needs a process for each file. Remove the flag that sets the test isolation to "none".';
+  return undefined;
+}
+
+/** Node.js has read its own flags by now, so it starts again if some of them must go. */
+function admitNodeTest(): boolean {
+  const flags = new CommandLine(execArgv);
+  const options = new CommandLine(env.NODE_OPTIONS?.match(/(?:"(?:\\.|[^"\\])*"|\S)+/g) ?? []);
+  if (!admit('node:test', misfitOfNode([flags, options]))) return false;
+  const count = (): number => flags.words.length + options.words.length;
+  const before = count();
+  const timeout = flags.get('testtimeout');
+  // These versions count the time in which a file waits for its turn, and then end it without a word. The adapter takes over.
+  if (timeout && execArgv.includes('--test') && isOlder(process.versions.node, '24')) {
+    env.CONCLAVE_EXPLORE_TIMEOUT = timeout;
+    flags.remove('testtimeout', 'value');
+  }
+  for (const line of isRerun() ? [flags, options] : []) {
+    line.remove('testupdatesnapshots|experimentaltestcoverage', 'switch');
+    line.remove('testreporter(destination)?|testrerunfailures|testcoverage.*', 'value');
+  }
+  if (count() === before) return true;
+  env.NODE_OPTIONS = options.words.join(' ');
+  return process.exit(
+    spawnSync(process.execPath, [...flags.words, ...argv.slice(1)], { stdio: 'inherit' }).status ?? 1,
+  );
+}
+
 function adapt(program: string): void {
-  if (/\/mocha\/bin\/_?mocha(\.c?js)?$/.test(program)) {
-    removeSwitches(/^(parallel|p|watch|w|fail-zero|exit)$/);
-    addFlags('--require', sibling('mocha.cjs'), '--no-parallel', '--no-watch', '--no-fail-zero', '--exit');
-    if (process.env[TESTS_VARIABLE]) ignoreMochaFiles(program);
-  } else if (program.endsWith('/vitest/vitest.mjs')) {
-    removeSwitches(/^(run|watch|w|cache|coverage|coverage\.enabled)$/);
-    if (!hasFlag('--reporter')) addFlags('--reporter=default');
-    addFlags(
-      `--reporter=${vitestAddress('vitest-reporter.mjs')}`,
-      '--run',
-      '--no-cache',
-      '--coverage.enabled=false',
-    );
-  } else if (/\/jest(-cli)?\/bin\/jest\.js$/.test(program)) {
-    removeSwitches(
-      /^(i|w|b|bail|force-?exit|run-?in-?band|max-?workers|watch(-?all)?|(collect-?)?coverage|pass-?with-?no-?tests)$/i,
-    );
-    addFlags('--runInBand', '--bail=0', '--coverage=false', '--passWithNoTests', '--forceExit');
-    if (!hasFlag('--testRunner')) addFlags(`--testRunner=${sibling('jest-runner.cjs')}`);
-    if (!hasFlag('--testSequencer')) addFlags(`--testSequencer=${sibling('jest-sequencer.cjs')}`);
-  } else if (isNodeTestFile(program)) {
-    createRequire(import.meta.url)('./node-test.cjs');
+  const runner = RUNNERS.find((one) => one.program.test(program));
+  if (execArgv.includes('--test')) admitNodeTest();
+  else if (runner) argv.splice(2, argv.length, ...adaptRunner(runner, program));
+  else if (program && (env.NODE_TEST_CONTEXT || importsNodeTest(program))) {
+    if (env.NODE_TEST_CONTEXT || admitNodeTest()) createRequire(import.meta.url)('./node-test.cjs');
+  } else {
+    argv.splice(2, argv.length, ...adaptWrapper(program, argv.slice(2)));
+    // node.sh has taken itself off the PATH, but this program may start a runner.
+    env.PATH &&= `${sibling('node-bin')}${delimiter}${env.PATH}`;
   }
 }
 
-if (process.env[SOCKET_VARIABLE] && isMainThread && argv[1]) adapt(realPath(argv[1]));
+if (env[SOCKET_VARIABLE] && isMainThread) adapt(realPath(argv[1] ?? ''));

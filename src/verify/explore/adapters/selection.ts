@@ -1,21 +1,35 @@
 /** Names the tests of the JavaScript runners, and knows which of them the explorer wants. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { TESTS_VARIABLE, type TestId } from './protocol.js';
+import { RERUN_VARIABLE, SKIP_VARIABLE, TESTS_VARIABLE, type TestId } from './protocol.js';
 
 export const realPath = (file: string): string => (existsSync(file) ? realpathSync(file) : file);
 
+export const isRerun = (): boolean => Boolean(process.env[RERUN_VARIABLE]);
+
+function namesByFile(path: string | undefined): Map<string, Set<string>> | null {
+  if (!path) return null;
+  const names = new Map<string, Set<string>>();
+  for (const { file, name } of JSON.parse(readFileSync(path, 'utf8')) as TestId[]) {
+    names.set(file, (names.get(file) ?? new Set<string>()).add(name));
+  }
+  return names;
+}
+
 export class Selection {
-  /** Names by file, or null if all tests run. */
-  readonly #wanted: Map<string, Set<string>> | null = null;
+  /** Null if all tests run. */
+  readonly #wanted = namesByFile(process.env[TESTS_VARIABLE]);
+  readonly #skipped = namesByFile(process.env[SKIP_VARIABLE]);
   readonly #uses = new Map<string, number>();
 
-  constructor() {
-    const path = process.env[TESTS_VARIABLE];
-    if (!path) return;
-    this.#wanted = new Map();
-    for (const { file, name } of JSON.parse(readFileSync(path, 'utf8')) as TestId[]) {
-      this.#wanted.set(file, (this.#wanted.get(file) ?? new Set<string>()).add(name));
-    }
+  get isEmpty(): boolean {
+    return this.#wanted?.size === 0;
+  }
+
+  /** Whether the file may have a wanted test that `choose` has not yet seen. */
+  expectsMore(path: string): boolean {
+    if (this.#wanted === null) return true;
+    const file = realPath(path);
+    return [...(this.#wanted.get(file) ?? [])].some((name) => !this.#uses.has(`${file}\0${name}`));
   }
 
   hasFile(file: string): boolean {
@@ -34,6 +48,7 @@ export class Selection {
   choose(path: string, titles: readonly string[]): TestId | undefined {
     const file = realPath(path);
     const name = this.#unique(file, titles.join(' > '));
+    if (this.#skipped?.get(file)?.has(name)) return undefined;
     return this.#wanted === null || this.#wanted.get(file)?.has(name) ? { file, name } : undefined;
   }
 

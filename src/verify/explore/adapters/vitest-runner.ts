@@ -1,9 +1,8 @@
 /** The part of the adapter for Vitest that runs in a worker: a subclass of the runner that the project would use. */
-import { readFileSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
 import { Connection } from './connection.js';
 import type { TestId } from './protocol.js';
-import { Selection } from './selection.js';
+import { isRerun, Selection } from './selection.js';
+import { importVitest } from './vitest-address.js';
 
 interface Task {
   readonly name: string;
@@ -19,16 +18,11 @@ type File = Task & { filepath: string; projectName?: string };
 
 const { manifest, runner } = JSON.parse(process.env.CONCLAVE_VITEST ?? '{}');
 
-/** Imports an entry point of the user's Vitest, which need not be found from where conclave is installed. */
-function importVitest(entry: string) {
-  let target = JSON.parse(readFileSync(manifest, 'utf8')).exports[entry];
-  while (typeof target !== 'string') target = target.import ?? target.default;
-  return import(new URL(target, pathToFileURL(manifest)).href);
-}
-
 // Vitest 4.1 has moved both to its main entry point.
-const Standard = (await importVitest('.')).TestRunner ?? (await importVitest('./runners')).VitestTestRunner;
-const bodyOf = Standard.getTestFn ?? (await importVitest('./suite')).getFn;
+const Standard =
+  (await importVitest(manifest, '.')).TestRunner ??
+  (await importVitest(manifest, './runners')).VitestTestRunner;
+const bodyOf = Standard.getTestFn ?? (await importVitest(manifest, './suite')).getFn;
 const Base = runner ? (await import(runner)).default : Standard;
 
 export default class Runner extends Base {
@@ -78,6 +72,14 @@ export default class Runner extends Base {
   async onAfterRunTask(test: Task): Promise<void> {
     await super.onAfterRunTask?.(test);
     this.#end();
+  }
+
+  /** Vitest fails a file for obsolete snapshots if it may not write any, which is the adapter's doing in a rerun. */
+  async onAfterRunSuite(suite: Task): Promise<void> {
+    const { state, errors } = suite.result ?? {};
+    const before = { state, errors: errors && [...errors] };
+    await super.onAfterRunSuite?.(suite);
+    if (isRerun() && suite.result) Object.assign(suite.result, before);
   }
 
   onAfterRunFiles(...args: unknown[]): unknown {

@@ -1,0 +1,45 @@
+/** Keeps the programs that start test runners from storing or reusing results, where no variable of task-caches.ts can do that. */
+import { randomUUID } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import { CommandLine } from './command-line.js';
+import { SOCKET_VARIABLE } from './protocol.js';
+import { isRerun } from './selection.js';
+
+/** The flags of nyc and c8 that may be followed by the command, since they take no value. */
+const COVERAGE_SWITCH =
+  /=|^-[acs]$|^--(no-.*|100|all|allow-?external|(babel-?)?cache|check-?coverage|clean|compact|eager|es-?modules|exclude-?(after|node).*|experimental.*|hook.*|instrument|merge-?async|omit-?relative|per-?file|preserve.*|(produce-?)?source-?map|show.*|silent|skip.*|use.*)$/i;
+
+function withoutCoverage(tool: string, words: string[]): string[] {
+  const start = words.findIndex((word, at) => {
+    const before = words[at - 1] ?? '';
+    return (
+      word === '--' ||
+      (!/^(-|true$|false$)/.test(word) && (!before.startsWith('-') || COVERAGE_SWITCH.test(before)))
+    );
+  });
+  if (/^(report|check-coverage|merge)$/.test(words[start] ?? '')) process.exit(0);
+  if (words[start] === 'instrument') return words;
+  const line = new CommandLine(words, start);
+  line.remove('checkcoverage|100', 'switch');
+  line.remove('t|tempdir(ectory)?|r|reporter', 'value');
+  // The explorer removes the folder of its socket after the run.
+  const folder = join(dirname(process.env[SOCKET_VARIABLE] ?? ''), `coverage-${process.pid}`);
+  line.add(`--temp-directory=${folder}`, '--reporter=none', '--check-coverage=false');
+  line.add(tool === 'nyc' ? `--temp-dir=${folder}` : '--100=false');
+  return line.words;
+}
+
+/** Returns the arguments that the program is to get. */
+export function adaptWrapper(program: string, words: string[]): string[] {
+  const tool = /\/(nyc|c8|turbo|wireit)\/bin\/\1(\.js)?$/.exec(program)?.[1];
+  if ((tool === 'nyc' || tool === 'c8') && isRerun()) return withoutCoverage(tool, words);
+  // No setting makes Wireit run a script whose fingerprint is unchanged, but the version of Node.js is a part of that.
+  if (tool === 'wireit')
+    Object.defineProperty(process, 'version', { value: `${process.version}+${randomUUID()}` });
+  if (tool !== 'turbo') return words;
+  // These flags would override the variables.
+  const line = new CommandLine(words);
+  line.remove('force|remoteonly|remotecachereadonly', 'switch');
+  line.remove('cache|envmode', 'value');
+  return line.words;
+}
