@@ -1,6 +1,16 @@
 /** Runs small suites with each real test runner, and compares the adapter's messages, mixed with the suites' own (steps). */
 import { once } from 'node:events';
-import { appendFileSync, cpSync, existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { join, relative, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -9,6 +19,8 @@ import { describe, expect, test } from 'vitest';
 import { adapterEnvironment } from '../../../src/verify/explore/adapters/environment.js';
 import {
   type AdapterMessage,
+  RERUN_VARIABLE,
+  SKIP_VARIABLE,
   SOCKET_VARIABLE,
   TESTS_VARIABLE,
   type TestId,
@@ -19,20 +31,33 @@ import { temporaryFolder } from '../../temporary-folder.js';
 
 function noteOf(message: AdapterMessage, project: string): string {
   if (message.type === 'hello') return `\nhello ${message.runner}\n`;
+  if (message.type === 'decline') return `decline ${message.runner}: ${message.reason}\n`;
   if (message.type === 'setup') return `\n${relative(project, message.file)} ${message.name}: `;
   if (message.type !== 'end') return `${message.type} `;
   return `${message.result} ${message.result === 'failed' ? message.message?.replaceAll('\n', ' / ') : ''}\n`;
 }
 
-async function run([program, ...words]: string[], selected?: TestId[], closeAt?: string) {
-  const folder = realpathSync(temporaryFolder());
-  const [project, steps, path, tests] = [
-    join(folder, 'a project'),
-    join(folder, 'steps'),
-    join(folder, 'socket'),
-    join(folder, 'tests'),
-  ];
-  cpSync('test/verify/explore/fixtures/runners', project, { recursive: true });
+function newProject(fixture = ''): string {
+  const project = join(realpathSync(temporaryFolder()), 'a project');
+  cpSync(join('test/verify/explore/fixtures/runners', fixture), project, { recursive: true });
+  return project;
+}
+
+interface Options {
+  readonly closeAt?: string;
+  readonly project?: string;
+  /** The variable that names the list of tests. */
+  readonly list?: string;
+}
+
+/** With a list of tests, it is a rerun. */
+async function run(
+  [program, ...words]: string[],
+  selected?: TestId[],
+  { closeAt, project = newProject(), list = TESTS_VARIABLE }: Options = {},
+) {
+  const folder = temporaryFolder();
+  const [steps, path, tests] = [join(folder, 'steps'), join(folder, 'socket'), join(folder, 'tests')];
   writeFileSync(steps, '');
   if (selected)
     writeFileSync(
@@ -56,7 +81,8 @@ async function run([program, ...words]: string[], selected?: TestId[], closeAt?:
     TMPDIR: folder,
     STEPS: steps,
     [SOCKET_VARIABLE]: path,
-    [TESTS_VARIABLE]: selected && tests,
+    [list]: selected && tests,
+    [RERUN_VARIABLE]: selected && '1',
   });
   const { failed, all, timedOut } = await execa(program!, words, {
     cwd: project,
@@ -97,7 +123,7 @@ const javaScript = (file: string, program: string, ...words: string[]) => ({
 });
 
 const RUNNERS = {
-  jest: javaScript('with-jest.cjs', join(NPM_PACKAGES, '.bin/jest'), '--maxWorkers', '2', '--bail'),
+  jest: javaScript('with-jest.cjs', join(NPM_PACKAGES, '.bin/jest'), '--maxWorkers', '2', '-bw2'),
   mocha: javaScript('with-mocha.cjs', join(NPM_PACKAGES, '.bin/mocha'), 'other.cjs', 'with-mocha.cjs'),
   vitest: javaScript('with-vitest.mjs', resolve('node_modules/.bin/vitest')),
   'node:test': javaScript('with-node.mjs', '--test', 'with-node.mjs'),
@@ -159,11 +185,100 @@ for (const [runner, { file, command, needs, isInstalled, alone, tests }] of Obje
     // The JavaScript adapters share this code.
     if (!['node:test', 'pytest', 'minitest'].includes(runner)) return;
     test('stops when the explorer has gone', async () => {
-      const { failed, lines } = await run(command, [{ file, name: alone }], 'body');
+      const { failed, lines } = await run(command, [{ file, name: alone }], { closeAt: 'body' });
       expect([failed, lines.at(-1)]).toEqual([true, expect.stringMatching(/ body$/)]);
     });
   });
 }
+
+/** The text of each file, without the times and the folder, which differ from run to run. */
+function filesOf(project: string): Record<string, string> {
+  const names = readdirSync(project, { recursive: true, encoding: 'utf8' });
+  const textOf = (name: string): string =>
+    readFileSync(join(project, name), 'utf8')
+      .replaceAll(project, '')
+      .replace(/ (time|timestamp|file)="[^"]*"|duration\D+[\d.]+/g, '');
+  return Object.fromEntries(
+    names.filter((name) => statSync(join(project, name)).isFile()).map((name) => [name, textOf(name)]),
+  );
+}
+
+const STORING_FLAGS = [
+  ['jest', '-u --coverage --coverageReporters=lcovonly'],
+  ['mocha', 'stores.cjs'],
+  ['vitest', 'run -u'],
+  ['node:test', '--test-reporter junit --test-reporter-destination=report.xml stores.cjs'],
+] as const;
+
+for (const [runner, flags] of STORING_FLAGS) {
+  const { command, isInstalled, needs } = RUNNERS[runner];
+  describe.skipIf(!isInstalled)(`${runner} (needs ${needs})`, () => {
+    const words = [command[1]!, ...flags.split(' ')];
+
+    test('leaves the files of a plain run after a first run and reruns', async () => {
+      const [plain, project] = [newProject('marks'), newProject('marks')];
+      const env = { TMPDIR: temporaryFolder() };
+      await execa(process.execPath, words, { cwd: plain, env, extendEnv: false });
+      const storing = [process.execPath, ...words];
+      await run(storing, undefined, { project });
+      const rerun = await run(storing, [{ file: 'stores.cjs', name: 'passes' }], {
+        project,
+        list: SKIP_VARIABLE,
+      });
+      expect(filesOf(plain)).toHaveProperty(['report.xml']);
+      expect(filesOf(project)).toEqual(filesOf(plain));
+      expect(rerun.lines, rerun.output).toEqual([
+        `hello ${runner}`,
+        expect.stringMatching(/^stores.cjs stores: body/),
+      ]);
+    });
+
+    test('exits at once for an empty list, even if a script replaces NODE_OPTIONS', async () => {
+      const result = await run(['env', 'NODE_OPTIONS=--no-warnings', 'node', ...command.slice(1)], []);
+      expect(result).toEqual({ failed: false, output: '', lines: [] });
+    });
+  });
+}
+
+test.skipIf(!RUNNERS.mocha.isInstalled)(
+  'tests that the hooks of Mocha define are reported and can be selected',
+  async () => {
+    const command = [...RUNNERS.mocha.command.slice(0, 2), 'late.cjs', 'other.cjs'];
+    const names = ['from root > test', 'from suite > two'];
+    const lines = names.map((name) => `late.cjs ${name}: body teardown passed`);
+    expect((await run(command)).lines).toEqual(expect.arrayContaining(lines));
+    const selected = names.map((name) => ({ file: 'late.cjs', name }));
+    expect((await run(command, selected)).lines).toEqual(['hello mocha', ...lines]);
+  },
+);
+
+test('--test-timeout reports a hang, and spares a file that waits for its turn', async () => {
+  const project = newProject();
+  cpSync(join(project, 'hangs.cjs'), join(project, 'waits.cjs'));
+  const flags = ['--test', '--test-concurrency=2', '--test-timeout=200', '--test-force-exit'];
+  const { lines } = await run([process.execPath, ...flags, 'hangs.cjs', 'waits.cjs'], undefined, { project });
+  expect(lines.filter((line) => !line.startsWith('hello')).sort()).toEqual([
+    'hangs.cjs hangs: body teardown timeout',
+    'waits.cjs hangs: body teardown timeout',
+  ]);
+});
+
+test.each([
+  ['jest', '24.9.0', '-w1', 'Upgrade to jest 27'],
+  ['jest', '30.0.0', '--testRunner=mine', 'Remove that flag'],
+  ['mocha', '3.5.3', '-w', 'Upgrade to mocha 8.2'],
+])(
+  'the adapter declines %s %s with %s, and leaves its arguments alone',
+  async (name, version, flag, cure) => {
+    const folder = join(temporaryFolder(), name);
+    const program = join(folder, 'bin', `${name}.js`);
+    mkdirSync(join(folder, 'bin'), { recursive: true });
+    writeFileSync(join(folder, 'package.json'), JSON.stringify({ version }));
+    writeFileSync(program, 'console.log(...process.argv.slice(2));');
+    const lines = [expect.stringMatching(`^decline ${name}: .*${cure}`)];
+    expect(await run([process.execPath, program, flag], [])).toEqual({ failed: false, output: flag, lines });
+  },
+);
 
 test('a failed subtest of node:test fails its parent, and what it leaves open does not hold up the run', async () => {
   expect((await run([process.execPath, 'subtests.cjs'])).lines).toEqual([

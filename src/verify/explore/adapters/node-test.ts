@@ -201,7 +201,8 @@ function substitute(exported: object): void {
 if (process.env.NODE_TEST_CONTEXT) {
   if (!selection.hasFile(file)) process.exit(0);
   explorer = new Connection('node:test');
-  restartTimeout();
+  // The limit does not count the time that this adapter takes to load.
+  setImmediate(restartTimeout);
 }
 const [test, describe] = [wrapped(real, defineTest), wrapped(real.describe, defineSuite)];
 const beforeEach: typeof real.beforeEach = (...args) => {
