@@ -6,9 +6,20 @@
 /** Returns the whole environment. */
 export function withoutTaskCaches(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return {
+    // Requests cannot be told apart by package, and a task that fails would end the others in the middle of a test.
+    NX_PARALLEL: '1',
+    TURBO_CONCURRENCY: '1',
+    WIREIT_PARALLEL: '1',
     ...environment,
     GOFLAGS: `${environment.GOFLAGS ?? ''} -count=1`.trim(),
     NX_SKIP_NX_CACHE: 'true',
+    // A daemon would outlive the run with its variables.
+    NX_DAEMON: 'false',
     TURBO_CACHE: 'local:,remote:',
+    TURBO_FORCE: undefined,
+    TURBO_REMOTE_ONLY: undefined,
+    // The strict mode would hide the cluster's address and the adapters from the tests.
+    TURBO_ENV_MODE: 'loose',
+    WIREIT_CACHE: 'none',
   };
 }
