@@ -7,7 +7,8 @@ import { calledIn, specify } from '../../../src/base/resp/catalog/specification.
 import { beginFault } from '../../../src/cluster/api/faults/begin-fault.js';
 import { HOST, startServer } from '../../cluster/transfer/redis/redis-servers.js';
 import { Cluster, hasProgram } from '../cluster.js';
-import { type Feature, open, probeFailover, roleOf } from './probe-failover.js';
+import { type Feature, open, probeFailover, roleOf, shaOf } from './probe-failover.js';
+import { probeState, type State } from './probe-state.js';
 
 const TIMEOUT_MS = 30_000;
 const READ_ONLY = "-READONLY You can't write against a read only replica.";
@@ -32,7 +33,7 @@ const UNCLEAR_LOOKUPS =
 const STATES: readonly (readonly [string, () => Promise<string>])[] = [
   ['OOM', async () => 'CONFIG SET maxmemory 1'],
   ['NOREPLICAS', async () => 'CONFIG SET min-replicas-to-write 1'],
-  ['READONLY', async () => `REPLICAOF ${HOST} ${await startServer('--requirepass', 'unknown')}`],
+  ['READONLY', demotion],
 ];
 const SCRIPTS = [
   "return redis.call('set', KEYS[1], 1)",
@@ -72,6 +73,65 @@ async function probeRedis(features: readonly Feature[]): Promise<Record<string, 
     await replication().toMatch(/master_link_status:up.*no-failover/s);
     return [next, next];
   });
+}
+
+/** For each error: the classes that its state refuses, the commands that lead into the state, and the one that ends it. */
+const BAD_STATES: readonly (readonly [string, string[], () => Promise<(string | string[])[]>, string])[] = [
+  ['OOM', ['@write'], async () => ['CONFIG SET maxmemory 1'], 'CONFIG SET maxmemory 0'],
+  [
+    'NOREPLICAS',
+    ['@write'],
+    async () => ['CONFIG SET min-replicas-to-write 1'],
+    'CONFIG SET min-replicas-to-write 0',
+  ],
+  ['READONLY', ['@write'], async () => [await demotion()], 'REPLICAOF NO ONE'],
+  [
+    'MASTERDOWN',
+    ['@write', '@read'],
+    async () => ['CONFIG SET replica-serve-stale-data no replica-read-only no', await demotion()],
+    'REPLICAOF NO ONE',
+  ],
+  [
+    'BUSY',
+    ['@write', '@read'],
+    async () => ['CONFIG SET busy-reply-threshold 1', ['EVAL', 'while true do end', '0']],
+    'SCRIPT KILL',
+  ],
+  [
+    'LOADING',
+    ['@write', '@read'],
+    async () => [
+      'CONFIG SET key-load-delay 10000 loading-process-events-interval-bytes 1024 rdbcompression no',
+      'DEBUG POPULATE 10000 key 1100',
+      'DEBUG RELOAD',
+    ],
+    'CONFIG SET key-load-delay 0',
+  ],
+];
+
+async function demotion(): Promise<string> {
+  return `REPLICAOF ${HOST} ${await startServer('--requirepass', 'unknown')}`;
+}
+
+async function stateOfRedis(
+  port: number,
+  name: string,
+  into: (string | string[])[],
+  out: string,
+): Promise<State> {
+  const [entering, control] = [await open(port), await open(port)];
+  const write = () => expect.poll(() => control.call('SET probe 1'), { timeout: TIMEOUT_MS });
+  return {
+    name,
+    enter: async () => {
+      entering.send(...into);
+      await write().toContain(name);
+    },
+    leave: async () => {
+      await control.call(out);
+      await write().toBe('OK');
+    },
+  };
 }
 
 for (const { features, flags, name, nodes } of SETUPS) {
@@ -213,6 +273,36 @@ for (const { features, flags, name, nodes } of SETUPS) {
         expect(await refusedAt(ofNode)).toEqual(await refusedAt(ofRedis));
       },
     );
+
+    it.each(name === 'Raft' ? BAD_STATES : BAD_STATES.slice(0, 1))(
+      'error %s does to transactions, scripts and the script cache what that state of Redis does',
+      async (error, classes, into, out) => {
+        const hasTransactions = features.includes('transactions');
+        const port = await startServer('--enable-debug-command', 'yes');
+        const expected = await probeState(
+          port,
+          hasTransactions,
+          await stateOfRedis(port, error, await into(), out),
+        );
+        const seen = await probeState(cluster.backend.endpointPort!, hasTransactions, {
+          name: error,
+          enter: async () => {
+            for (const each of classes) await begin(`command ${each} error ${error}`);
+          },
+          leave: () => cluster.backend.control!.faults.heal({ ids: null, nodes: null }),
+        });
+        expect(seen).toEqual(expected);
+      },
+    );
+
+    it('a script that a fault names gets its error, takes no effect and is cached', async () => {
+      const client = await open(cluster.backend.endpointPort!);
+      const script = "return redis.call('incrby', KEYS[1], 7)";
+      await begin('command EVAL error READONLY --times 1');
+      const replies = await client.ask(['EVAL', script, '1', 'named'], `EVALSHA ${shaOf(script)} 1 named`);
+      await cluster.backend.control!.faults.heal({ ids: null, nodes: null });
+      expect(replies).toEqual([READ_ONLY, 7]);
+    });
 
     it('polling shows neither in MONITOR, nor in the statistics, nor among the clients', async () => {
       const port = ports()[0]!;

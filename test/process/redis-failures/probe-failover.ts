@@ -12,7 +12,7 @@ const READS = "return redis.call('GET', KEYS[1])";
 const CATCHES = "return {redis.pcall('DEL', KEYS[1]).err}";
 const SENT_TO_REPLICA = 'return 7';
 
-const shaOf = (text: string): string => createHash('sha1').update(text).digest('hex');
+export const shaOf = (text: string): string => createHash('sha1').update(text).digest('hex');
 const evaluate = (text: string): string[] => ['EVAL', text, '1', KEY];
 const bySha = (text: string): string[] => ['EVALSHA', shaOf(text), '1', KEY];
 

@@ -2,7 +2,7 @@
 import { toReadable } from '../../../base/text/printable.js';
 import { type CommandRule, losesBatch } from '../../../contracts/faults/command-rule.js';
 import { type FaultIdentity, journalFileName } from '../../../contracts/faults/journal.js';
-import { compileMatch, type SentCommand } from './command-match.js';
+import { compileKeyMatch, compileMatch, type SentCommand } from './command-match.js';
 import { FaultJournal, type JournalOptions } from './fault-journal.js';
 import { LateMessages } from './late-messages.js';
 
@@ -57,6 +57,7 @@ interface Connection {
 export class CommandFault {
   readonly journal: FaultJournal;
   readonly matches: (command: SentCommand) => boolean;
+  readonly matchesKey: (command: SentCommand) => boolean;
   private readonly node: string;
   private silenced: readonly Connection[] = [];
 
@@ -67,6 +68,7 @@ export class CommandFault {
   ) {
     this.node = options.node;
     this.matches = compileMatch(rule);
+    this.matchesKey = compileKeyMatch(rule);
     this.journal = new FaultJournal(journalName, rule, options);
   }
 
@@ -76,9 +78,9 @@ export class CommandFault {
   }
 
   /** Counts the matching commands of one request, up to the first that is struck. True if there is one. */
-  strikes(commands: readonly SentCommand[]): boolean {
+  strikes(commands: readonly SentCommand[], matches: CommandFault['matches'] = this.matches): boolean {
     const command = commands.find(
-      (each) => !this.isSpent && this.matches(each) && this.journal.append({ type: 'match' }),
+      (each) => !this.isSpent && matches(each) && this.journal.append({ type: 'match' }),
     );
     if (command === undefined) return false;
     this.journal.append({

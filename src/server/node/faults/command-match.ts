@@ -20,9 +20,14 @@ export function sentCommand(command: CommandSpecification, words: readonly Binar
   return { specification: calledIn(command, words), words, keys: keysOf(command.description, words) };
 }
 
-export function compileMatch({ key, match }: CommandRule): (command: SentCommand) => boolean {
+export function compileMatch(rule: CommandRule): (command: SentCommand) => boolean {
+  const matchesKey = compileKeyMatch(rule);
+  return (command) => isNamed(rule.match, command) && matchesKey(command);
+}
+
+export function compileKeyMatch({ key }: CommandRule): (command: SentCommand) => boolean {
   const glob = key === null ? null : compileGlob(patternBytes(key));
-  return (command) => isNamed(match, command) && (glob === null || command.keys.some((each) => glob(each)));
+  return (command) => glob === null || command.keys.some((each) => glob(each));
 }
 
 export function runsScript({ specification }: SentCommand): boolean {

@@ -111,6 +111,13 @@ it('in a transaction, each error comes where Redis gives it', async () => {
   expect(await client.call('MGET a b')).toEqual([null, null]);
 });
 
+it('an error counts each command of a transaction once, whether it was queued before the fault began or after', async () => {
+  const [host, client] = await hostWith();
+  await client.ask('MULTI', 'INCR k');
+  await begin(host, 'INCR error READONLY --skip 2 --times 1');
+  expect(await client.ask('INCR k', 'EXEC', 'INCR k', 'INCR k')).toEqual(['QUEUED', [1, 2], READONLY, 3]);
+});
+
 it('a delay holds back later replies, but not later commands or other clients, and ends with its fault', async () => {
   const [host, client] = await hostWith('INCR delay 60s');
   client.send('PING', 'INCR k', 'SET later 1');

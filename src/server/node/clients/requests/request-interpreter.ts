@@ -37,13 +37,8 @@ import { NO_AUTHENTICATION } from '../node-commands/auth.js';
 import { isPublishing } from '../pubsub/publishing.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
 import { ShardRequests } from '../shards/shard-requests.js';
-import {
-  causesFailover,
-  failsOverBefore,
-  strikeQueued,
-  strikeRequest,
-  strikeWhenServed,
-} from '../strikes/strikes.js';
+import { strikeQueued } from '../strikes/error-states.js';
+import { causesFailover, failsOverBefore, strikeRequest, strikeWhenServed } from '../strikes/strikes.js';
 import { BlockingRequests } from './blocking-requests.js';
 import { changesSubscriptions, SubscribingTransaction } from './subscribing-transaction.js';
 import { type QueuedCommand, Transaction } from './transaction.js';
@@ -203,24 +198,22 @@ export class RequestInterpreter {
 
   private enqueueUnlessStruck(transaction: Transaction, valid: QueuedCommand): Reply {
     const { specification } = valid;
-    const error = strikeQueued(this.client, sentCommand(specification, valid.arguments));
+    const sent = sentCommand(specification, valid.arguments);
+    const error = strikeQueued(this.client, transaction, sent);
     if (error === null) return transaction.enqueue(valid);
     if (error.code !== 'NOSCRIPT') {
       valid.tally.rejected += 1;
       return this.refuse(specification.name, error);
     }
     // Redis looks for a script only when EXEC runs it, and still runs the other commands.
-    const command: NodeCommand = {
-      specification,
-      inTransaction: true,
-      run: (_client, _words, answer) => answer(error),
-    };
-    return transaction.enqueue({ ...valid, command });
+    const reply = transaction.enqueue(valid);
+    transaction.failAtExec(sent, error);
+    return reply;
   }
 
   private requestUnlessStruck(name: string, valid: QueuedCommand): Request {
     const { client, transaction } = this;
-    if (name === 'EXEC' && transaction?.isAborted !== false) return this.requestFor(name, valid);
+    if (name === 'EXEC' && transaction === null) return this.requestFor(name, valid);
     if (name === 'MULTI' && transaction === null) this.isForeseen = this.foreseeFailover();
     const queued = name === 'EXEC' ? (transaction?.commands ?? []) : [];
     const sent = sentCommand(valid.specification, valid.arguments);
@@ -228,6 +221,7 @@ export class RequestInterpreter {
       client,
       command: name === 'EXEC' ? { ...sent, keys: queued.flatMap(({ keys }) => keys) } : sent,
       queued,
+      transaction,
       isForeseen: name === 'EXEC' && this.isForeseen,
       proceed: () => this.requestFor(name, valid),
       refuse: (error) => {

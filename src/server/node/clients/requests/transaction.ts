@@ -88,6 +88,15 @@ export class Transaction {
     return QUEUED;
   }
 
+  /** Makes EXEC answer a queued command with the error, and still run the others. */
+  failAtExec({ specification, words }: SentCommand, error: ErrorReply): void {
+    const at = this.queued.findLastIndex((each) => each.arguments === words);
+    const queued = this.queued[at];
+    if (queued === undefined) return;
+    const run: NodeCommand['run'] = (_client, _words, answer) => answer(error);
+    this.queued[at] = { ...queued, command: { specification, inTransaction: true, run } };
+  }
+
   /** What the replicated machine runs. */
   toCommand(
     dispatcher: Dispatcher,

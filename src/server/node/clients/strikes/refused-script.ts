@@ -2,33 +2,113 @@
 import { calledIn } from '../../../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import type { RedisErrorName } from '../../../../contracts/faults/command-rule.js';
 import type { KeyWrite } from '../../../replica/dry-runs/dry-run.js';
+import type { Answer } from '../../../replica/engine.js';
+import { type SingleCommand, singleCommand } from '../../../store/command.js';
+import { checkArity } from '../../../store/commands/arity.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import type { CompiledScript, Interpreter, Invocation } from '../../../store/commands/scripts/interpreter.js';
 import { flagsOf } from '../../../store/commands/scripts/shebang.js';
+import type { CommandFault } from '../../faults/command-faults.js';
+import { runsScript, type SentCommand } from '../../faults/command-match.js';
+import type { LoneTask, Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
-import { rehearse } from '../dry-runs/rehearsal.js';
+import { asLoneTask, rehearse, writeOf } from '../dry-runs/rehearsal.js';
+import { declaredFlags, redisError, rejectsFlags, SCRIPT_STATES, stateOf } from './error-states.js';
 
-/** The reply of a Redis that refuses writes with `error`; undefined if that would make no difference to the script. */
-export async function refusedReply(
+const STALE = new ErrorReply('ERR Can not execute the command on a stale replica');
+
+/** The replies of the scripts that were refused, by their words. */
+type Refusals = Map<readonly BinaryString[], Reply>;
+
+/** The request of a script or a transaction. The fault counts a script only if it gets as far as a command that Redis would refuse. */
+export function unlessRefused(
   client: Client,
-  script: KeyWrite,
-  error: ErrorReply,
-): Promise<Reply | undefined> {
-  const interpreter = new RefusingInterpreter(client.server.interpreter, error);
-  const { keysWritten, reply } = await rehearse(client, script, interpreter);
-  if (!interpreter.hasRefused) return undefined;
-  // A script may catch the error and delete a key instead. A struck one takes no effect, so it must not seem to have succeeded.
-  return keysWritten === 0 ? reply : error;
+  fault: CommandFault,
+  commands: readonly SentCommand[],
+  request: Request,
+): Request {
+  const state = stateOf(fault);
+  if (state === null) return request;
+  const scripts = commands.filter(
+    (each) => runsScript(each) && fault.matches(each) && !wasCounted(client, state, each),
+  );
+  const write = writeOf(request);
+  if (write === null || scripts.length === 0) return request;
+  const task = asLoneTask(client, request, write);
+  const run = async (answer: Answer): Promise<void> => {
+    const matched = new Set(scripts.map(({ words }) => words));
+    const interpreter = new RefusingInterpreter(client.server.interpreter, state, matched);
+    const { reply } = await rehearse(client, write, interpreter);
+    const { refusals } = interpreter;
+    const hasRun = write.kind === 'single' || Array.isArray(reply);
+    if (hasRun && fault.strikes(scripts.filter(({ words }) => refusals.has(words))))
+      runRefused(client, task, write, refusals, answer);
+    else task.run(answer);
+  };
+  return { ...task, run: (answer) => void run(answer) };
+}
+
+/** The rejection of a command. If Redis gives that error only after it has compiled the script of an EVAL, the script is cached first. */
+export function cachingScript(client: Client, command: SentCommand, rejection: Request): Request {
+  const error = rejection.type === 'answered' ? rejection.reply : null;
+  if (!(error instanceof ErrorReply) || !SCRIPT_STATES.includes(error.message.split(' ')[0] ?? ''))
+    return rejection;
+  if (!/^EVAL(_RO)?$/.test(command.specification.name) || declaredFlags(client, command) !== null)
+    return rejection;
+  const script = client.failures.forEngine(singleCommand(command.words, client.database));
+  return {
+    type: 'alone',
+    run: (answer) => client.server.engine.write(readOnly(script), () => answer(error)),
+  };
+}
+
+/** A script whose flags Redis rejects has had its turn like any other command. */
+function wasCounted(client: Client, state: string, script: SentCommand): boolean {
+  const flags = declaredFlags(client, script);
+  return flags !== null && rejectsFlags(state, flags);
+}
+
+/** The other commands of a transaction take effect, as in Redis. */
+function runRefused(
+  client: Client,
+  task: LoneTask,
+  write: KeyWrite,
+  refusals: Refusals,
+  answer: Answer,
+): void {
+  const { engine } = client.server;
+  if (write.kind === 'single') {
+    engine.write(readOnly(write), () => answer(refusals.get(write.arguments) ?? null));
+    return;
+  }
+  const commands = write.commands.map((each) => (refusals.has(each.arguments) ? readOnly(each) : each));
+  const merged = (replies: readonly Reply[]): Reply =>
+    write.commands.map(
+      ({ arguments: words }, at) => (refusals.has(words) ? refusals.get(words) : replies[at]) ?? null,
+    );
+  task.runWith?.(
+    (_transaction, done) =>
+      engine.write({ ...write, commands }, (reply) => done(Array.isArray(reply) ? merged(reply) : reply)),
+    answer,
+  );
+}
+
+/** In this form, a script changes nothing but the script cache. */
+function readOnly(script: SingleCommand): SingleCommand {
+  const [name = ''] = script.arguments;
+  return name.endsWith('_RO') ? script : { ...script, arguments: script.arguments.with(0, `${name}_RO`) };
 }
 
 class RefusingInterpreter implements Interpreter {
-  /** In the last run. */
-  hasRefused = false;
+  /** From the last run of each script. */
+  readonly refusals: Refusals = new Map();
 
   constructor(
     private readonly inner: Interpreter,
-    private readonly error: ErrorReply,
+    private readonly state: RedisErrorName,
+    private readonly matched: ReadonlySet<readonly BinaryString[]>,
   ) {}
 
   withinTime<Result>(limitMs: number, work: () => Result): Result {
@@ -54,26 +134,41 @@ class RefusingInterpreter implements Interpreter {
   }
 
   private run(script: CompiledScript, invocation: Invocation): Reply {
-    const isFull = this.error.code === 'OOM';
+    const { commandArguments, keyCount } = invocation;
+    if (!this.matched.has(commandArguments)) return script.run(invocation);
+    const { error, refusals, state } = this;
     const declared = flagsOf(script.text);
-    // Redis judges a script that declares flags by those alone.
-    if (declared !== null) {
-      this.hasRefused = !declared.includes('no-writes') && !(isFull && declared.includes('allow-oom'));
-      return this.hasRefused ? this.error : null;
+    refusals.delete(commandArguments);
+    if (declared === null ? state === 'MASTERDOWN' : rejectsFlags(state, declared)) {
+      refusals.set(commandArguments, error);
+      return error;
     }
-    this.hasRefused = false;
+    if (declared !== null && state !== 'MASTERDOWN') return script.run(invocation);
+    let hasRefused = false;
     let hasWritten = false;
     const call = (words: BinaryString[]): Reply => {
-      const command = commandTable.get(upperCase(words[0] ?? ''));
-      const flags = command === undefined ? [] : calledIn(command.specification, words).flags;
+      const specification = commandTable.get(upperCase(words[0] ?? ''))?.specification;
+      if (specification === undefined || checkArity(specification, words) !== null)
+        return invocation.call(words);
+      const { flags } = calledIn(specification, words);
       // Redis cannot undo a write, so it lets a script that has written finish.
-      if (!hasWritten && flags.includes(isFull ? 'denyoom' : 'write')) {
-        this.hasRefused = true;
-        return this.error;
-      }
-      hasWritten ||= flags.includes('write');
-      return invocation.call(words);
+      const refusal = hasWritten ? null : this.refusalOf(flags);
+      hasRefused ||= refusal !== null;
+      hasWritten ||= refusal === null && flags.includes('write');
+      return refusal ?? invocation.call(words);
     };
-    return script.run({ commandArguments: invocation.commandArguments, keyCount: invocation.keyCount, call });
+    const reply = script.run({ commandArguments, keyCount, call });
+    // A script may catch the error and delete a key instead. A struck one takes no effect, so it must not seem to have succeeded.
+    if (hasRefused) refusals.set(commandArguments, hasWritten ? error : reply);
+    return reply;
+  }
+
+  private get error(): ErrorReply {
+    return redisError(this.state);
+  }
+
+  private refusalOf(flags: readonly string[]): ErrorReply | null {
+    if (this.state === 'MASTERDOWN') return flags.includes('stale') ? null : STALE;
+    return flags.includes(this.state === 'OOM' ? 'denyoom' : 'write') ? this.error : null;
   }
 }

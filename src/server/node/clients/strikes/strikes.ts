@@ -5,19 +5,15 @@
 
 import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
-import {
-  losesBatch,
-  REDIS_ERRORS,
-  type RedisErrorName,
-  strikesReply,
-} from '../../../../contracts/faults/command-rule.js';
+import { losesBatch, strikesReply } from '../../../../contracts/faults/command-rule.js';
 import type { CommandFault } from '../../faults/command-faults.js';
 import { runsScript, type SentCommand, sentCommand } from '../../faults/command-match.js';
 import { answered, type Interception, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
-import { asLoneTask, writeOf } from '../dry-runs/rehearsal.js';
+import { writeOf } from '../dry-runs/rehearsal.js';
+import { errorOfAborted, type OpenTransaction, redisError, strikesWithError } from './error-states.js';
 import { LosableWrite } from './losable-write.js';
-import { refusedReply } from './refused-script.js';
+import { cachingScript, unlessRefused } from './refused-script.js';
 import { WatchedWrite } from './watched-write.js';
 
 /** A valid request of an application, before anything was done for it. */
@@ -26,6 +22,7 @@ export interface Target {
   readonly command: SentCommand;
   /** For EXEC, the commands that it would run; otherwise none. */
   readonly queued: readonly SentCommand[];
+  readonly transaction: OpenTransaction | null;
   /** Whether `failsOverBefore` has counted it. */
   readonly isForeseen: boolean;
   /** The request as it is without faults. Call it at most once. */
@@ -40,7 +37,11 @@ const NOT_RUN =
 
 /** The request that runs in place of the target. */
 export function strikeRequest(target: Target): Request {
-  const { client, command, queued } = target;
+  const { client, command, queued, transaction } = target;
+  if (transaction?.isAborted && command.specification.name === 'EXEC') {
+    const error = errorOfAborted(client, transaction, queued);
+    return error === null ? target.proceed() : withError(target, error);
+  }
   const commands = [...queued, command];
   const faults = client.server.commandFaults.inForce.filter(
     (fault) => !fault.isSpent && commands.some(fault.matches),
@@ -48,12 +49,11 @@ export function strikeRequest(target: Target): Request {
   for (const fault of faults) {
     if (strikesReply(fault.rule.effect) || losesWrite(fault)) continue;
     if (target.isForeseen && causesFailover(fault)) continue;
-    const state = writeRefusalOf(fault);
-    if (state !== null && runsScript(command)) continue;
-    if (state === 'OOM' && !command.specification.flags.includes('denyoom')) continue;
-    // The queued commands have had their chance of an error.
-    if (fault.strikes(fault.rule.effect.type === 'error' ? [command] : commands))
-      return struck(fault, target);
+    const isStruck =
+      fault.rule.effect.type === 'error'
+        ? strikesWithError(client, fault, command, queued, transaction)
+        : fault.strikes(commands);
+    if (isStruck) return struck(fault, target);
   }
   const waiting = faults.filter(({ rule }) => strikesReply(rule.effect));
   const losing = faults.filter(losesWrite);
@@ -67,8 +67,7 @@ export function strikeRequest(target: Target): Request {
   const losable = write === null ? null : new LosableWrite(client, write);
   if (losable !== null)
     request = losable.decide(request, hasRun, () => losing.some((each) => each.strikes(commands)));
-  if (runsScript(command))
-    request = faults.reduceRight((next, fault) => unlessRefused(target, fault, next), request);
+  request = faults.reduceRight((next, fault) => unlessRefused(client, fault, commands, next), request);
   if (waiting.length === 0 && losable === null) return request;
   const intercept: Interception = (reply, hold) => {
     const lostReply = losable?.finish();
@@ -124,39 +123,6 @@ function strikeReply(
 }
 
 /**
- * With `@write`, these errors stand for a state of Redis, and strike only what Redis refuses in it. A fault that names its command
- * strikes it with any error.
- */
-function writeRefusalOf({ rule: { effect, match } }: CommandFault): RedisErrorName | null {
-  if (effect.type !== 'error' || match.type !== 'class' || match.name !== '@write') return null;
-  return ['OOM', 'READONLY', 'NOREPLICAS'].includes(effect.name) ? effect.name : null;
-}
-
-/** The request of a script, which the fault counts only if it gets as far as a write that Redis would refuse. */
-function unlessRefused({ client, command }: Target, fault: CommandFault, request: Request): Request {
-  const state = writeRefusalOf(fault);
-  const script = writeOf(request);
-  if (state === null || script === null) return request;
-  const task = asLoneTask(client, request, script);
-  return {
-    ...task,
-    run: (answer) =>
-      void refusedReply(client, script, redisError(state)).then((reply) =>
-        reply !== undefined && fault.strikes([command]) ? answer(reply) : task.run(answer),
-      ),
-  };
-}
-
-/** The error for a command that MULTI is about to queue, if one strikes it. A full Redis does not even queue a DEL. */
-export function strikeQueued(client: Client, command: SentCommand): ErrorReply | null {
-  for (const fault of client.server.commandFaults.inForce) {
-    const { effect } = fault.rule;
-    if (effect.type === 'error' && fault.strikes([command])) return redisError(effect.name);
-  }
-  return null;
-}
-
-/**
  * Counts a transaction that has arrived as a whole for the faults that cause a failover, and returns whether one strikes. Redis
  * takes such a transaction in one go, so a failover comes before its MULTI, and each write gets READONLY in place of QUEUED.
  */
@@ -187,7 +153,7 @@ function struck(fault: CommandFault, target: Target): Request {
       return refusal === null ? target.proceed() : target.refuse(refusal);
     }
     case 'error':
-      return withError(target, redisError(effect.name));
+      return cachingScript(target.client, target.command, withError(target, redisError(effect.name)));
     case 'lose-reply':
     case 'lose-later-replies':
     case 'silence':
@@ -195,10 +161,6 @@ function struck(fault: CommandFault, target: Target): Request {
     case 'lose-write':
       return target.proceed();
   }
-}
-
-function redisError(name: RedisErrorName): ErrorReply {
-  return new ErrorReply(REDIS_ERRORS[name], 'received');
 }
 
 function withError({ client, command, refuse }: Target, error: ErrorReply): Request {
