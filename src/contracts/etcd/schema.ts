@@ -108,6 +108,8 @@ export const SCHEMA = {
     header,
     version: [2, 'string'],
     dbSizeBytes: [3, 'number'],
+    /** Without the pages that compaction has freed. */
+    usedBytes: [9, 'number'],
     /** 0 if the member knows no leader. */
     leader: [4, 'id'],
     raftIndex: [5, 'number'],

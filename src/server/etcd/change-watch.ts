@@ -16,6 +16,7 @@ import type { Change, ChangeFeed, ChangeListener } from '../store/changes/change
 import { ChangeListeners } from '../store/changes/change-listeners.js';
 import { isDue } from '../store/keyspace/key-record.js';
 import type { EtcdClient, OpenStream } from './client/etcd-client.js';
+import { STREAMED_BYTES_MAX } from './client/open-channel.js';
 import { heldKeyOf } from './keys/held-key.js';
 import type { KeyNames } from './keys/key-names.js';
 import { expiryOf } from './keys/lease-ids.js';
@@ -25,11 +26,16 @@ import { decodeOverwritten, OVERWRITTEN_NAME } from './keys/overwritten.js';
 const LINGER_MS = 5000;
 const OPEN_MS_MAX = 2000;
 const RETRY_MS = 100;
+const MEBIBYTE = 1024 * 1024;
+/** For a stream that begins in the past, etcd loads all later changes at once (`syncWatchers`), and needs several times their size. */
+const BACKLOG_BYTES_MAX = 128 * MEBIBYTE;
 
 /** How far the feed has come. */
 type Position = Pick<Header, 'revision' | 'raftTerm'>;
 
 export class ChangeWatch implements ChangeFeed {
+  /** Why changes were last skipped, if it was for their size. */
+  excess: string | null = null;
   private readonly listeners = new ChangeListeners(false);
   private stream: OpenStream | null = null;
   private isAsking = false;
@@ -38,9 +44,11 @@ export class ChangeWatch implements ChangeFeed {
   private retryMs = 0;
   private neededMs = 0;
   private hasMissed = false;
+  /** The next answer was too large with previous values, as that for a large flush is. */
+  private omitsPrevious = false;
 
   constructor(
-    private readonly client: Pick<EtcdClient, 'call' | 'stream'>,
+    private readonly client: Pick<EtcdClient, 'call' | 'estimateHistory' | 'stream'>,
     private readonly names: KeyNames,
     private readonly host: Pick<Host, 'log' | 'nowMs' | 'wallMs'>,
     /** Null if the next stream starts at the present. */
@@ -89,13 +97,31 @@ export class ChangeWatch implements ChangeFeed {
       ({ header }) => {
         this.isAsking = false;
         if (header === null || this.listeners.isEmpty) this.close();
-        else this.open(header);
+        else this.openUnlessFarBehind(header);
       },
       () => {
         this.isAsking = false;
         this.close();
       },
     );
+  }
+
+  private openUnlessFarBehind(present: Position): void {
+    const { revision } = this.position ?? present;
+    if (revision >= present.revision) {
+      this.open(present);
+      return;
+    }
+    this.isAsking = true;
+    this.client.estimateHistory(revision, OPEN_MS_MAX, (bytes) => {
+      this.isAsking = false;
+      if (this.listeners.isEmpty) this.close();
+      else if (bytes <= BACKLOG_BYTES_MAX) this.open(present);
+      else
+        this.skip(
+          `etcd has stored about ${Math.ceil(bytes / MEBIBYTE)} MiB since then, and a watch catches up on at most ${BACKLOG_BYTES_MAX / MEBIBYTE} MiB`,
+        );
+    });
   }
 
   private open(present: Position): void {
@@ -111,19 +137,29 @@ export class ChangeWatch implements ChangeFeed {
     const create = {
       ...this.names.all,
       startRevision: revision + 1,
-      previous: this.reportsExpiry,
+      previous: this.reportsExpiry && !this.omitsPrevious,
       progressNotify: true,
     };
     this.stream = this.client.stream(
       METHODS.watch,
       { create },
       (answer) => this.receive(answer),
-      (isUnreadable) => (isUnreadable ? this.skip() : this.close()),
+      (isUnreadable) => (isUnreadable ? this.askForLess() : this.close()),
     );
   }
 
+  private askForLess(): void {
+    if (this.reportsExpiry && !this.omitsPrevious) {
+      this.omitsPrevious = true;
+      this.close();
+    } else
+      this.skip(
+        `etcd sends the next changes in one answer, and a watch accepts at most ${STREAMED_BYTES_MAX / MEBIBYTE} MiB at once`,
+      );
+  }
+
   private receive({ canceled, compactRevision, created, events, header, reason }: WatchAnswer): void {
-    if (compactRevision > 0) this.skip();
+    if (compactRevision > 0) this.skip(null);
     else if (canceled) {
       this.host.log.warn({ reason }, 'etcd refuses to watch the prefix');
       this.close();
@@ -158,6 +194,10 @@ export class ChangeWatch implements ChangeFeed {
       if (changes.length > 0) this.listeners.changed({ revision, changes });
       changes = [];
     }
+    if (!this.omitsPrevious) return;
+    // The next stream tells expiries from deletions again.
+    this.omitsPrevious = false;
+    this.close();
   }
 
   private changesOf({ keyValue, previous, type }: WatchEvent): readonly Change[] {
@@ -184,7 +224,10 @@ export class ChangeWatch implements ChangeFeed {
   }
 
   /** Continues at the present, because the next changes cannot be had. */
-  private skip(): void {
+  private skip(excess: string | null): void {
+    if (excess !== null)
+      this.host.log.warn({ after: this.reachedRevision, reason: excess }, 'skipped changes of etcd');
+    this.excess = excess;
     this.position = null;
     this.hasMissed = true;
     this.close();

@@ -73,7 +73,7 @@ export class EtcdHistory implements ChangeHistory {
       changed: ({ changes, revision }) => report(revision, changes),
       missed: () => {
         end();
-        reader.compacted();
+        reader.compacted(watch.excess ?? undefined);
       },
     });
     return {

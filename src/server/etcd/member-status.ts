@@ -56,6 +56,7 @@ export class MemberStatuses {
       raftIndex: metrics?.committed ?? 0,
       raftAppliedIndex: metrics?.applied ?? 0,
       dbSizeBytes: metrics?.dbSizeBytes ?? 0,
+      usedBytes: 0,
       version: metrics?.version ?? '',
       isLearner: metrics?.isLearner ?? false,
       errors: [],

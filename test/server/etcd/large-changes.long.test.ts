@@ -76,4 +76,37 @@ describe.skipIf(!hasEtcd)('large answers of etcd (needs etcd)', () => {
     await expect.poll(() => JSON.stringify(pushes), { timeout: ANSWER_MS_MAX }).toContain('small:0:0');
     expect(await popped).toEqual(['queue', 'job']);
   });
+
+  it('a history that is too large is refused with the reason, and disturbs no watcher of the present', async () => {
+    const write = async (name: string): Promise<void> => {
+      for (let count = 0; count < 72; count += 1) await call('SET', `${name}:${count}`, LARGE.repeat(10));
+    };
+    await call('SET', 'flag', 'before');
+    const present = await follow('changes', 'CHANGES', 'FOLLOW', 'KEY', 'flag');
+    await call('SET', 'flag', 'start');
+    await expect.poll(() => present).toHaveLength(1);
+    const refusal = async (): Promise<string> => {
+      const ends = await follow(
+        'ended',
+        'CHANGES',
+        'FOLLOW',
+        'PREFIX',
+        'fl',
+        'FROM',
+        String(present[0]?.[0]),
+      );
+      await expect.poll(() => ends, { timeout: ANSWER_MS_MAX }).toHaveLength(1);
+      return String(ends[0]?.[1]);
+    };
+    await write('first');
+    expect(await refusal()).toMatch(/^COMPACTED .* at most 64 MiB at once/);
+    // With its previous values, this revision is too large for one answer.
+    await call('FLUSHDB');
+    await expect.poll(() => present[1]?.[1], { timeout: ANSWER_MS_MAX }).toEqual([['delete', 'flag', null]]);
+    await write('second');
+    // The size of the database follows the writes with a delay.
+    await expect.poll(refusal, { timeout: ANSWER_MS_MAX }).toMatch(/^COMPACTED .* at most 128 MiB/);
+    await call('SET', 'flag', 'end');
+    await expect.poll(() => present[2]?.[1]).toEqual([['put', 'flag', 'end']]);
+  });
 });

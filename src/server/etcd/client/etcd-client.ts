@@ -13,6 +13,7 @@ import {
 import type { Host } from '../../replica/host.js';
 import type { ClusterPin, EtcdAccess } from '../settings.js';
 import { type CallError, type CallFailure, failureOf, isAboutUser } from './call-failure.js';
+import { DatabaseGrowth } from './database-growth.js';
 import { type Endpoint, Endpoints } from './endpoints.js';
 import { identify, type Login } from './identify.js';
 import { UNREADABLE } from './member-connection.js';
@@ -45,6 +46,7 @@ export class EtcdClient {
   /** That of the last answer. */
   revision = 0;
   private readonly login: Login | null;
+  private readonly growths = new WeakMap<Endpoint, DatabaseGrowth>();
   private token: string | null = null;
   private isAuthenticating = false;
   /** Why etcd rejected the user; null if it did not. */
@@ -150,6 +152,14 @@ export class EtcdClient {
     };
   }
 
+  /** Estimates how many bytes were written after a revision, also outside the prefix. It is 0 if etcd does not report its size. */
+  estimateHistory(after: number, timeoutMs: number, done: (bytes: number) => void): void {
+    const member = this.choose();
+    const answer = (): void => done(member === null ? 0 : this.growthOf(member).bytesAfter(after));
+    if (member === null) this.host.defer(answer);
+    else this.callAt(member.connection.endpoint, METHODS.status, {}, timeoutMs, answer, answer);
+  }
+
   /** True for an endpoint that this client does not use, because nothing speaks against it. */
   isConnectedTo(endpoint: string): boolean {
     const member = this.endpoints.find(endpoint);
@@ -159,6 +169,12 @@ export class EtcdClient {
   close(): void {
     this.isClosed = true;
     for (const { connection } of this.endpoints.all) connection.close();
+  }
+
+  private growthOf(member: Endpoint): DatabaseGrowth {
+    const growth = this.growths.get(member) ?? new DatabaseGrowth();
+    this.growths.set(member, growth);
+    return growth;
   }
 
   private choose(): Endpoint | null {
@@ -191,12 +207,13 @@ export class EtcdClient {
       request,
       { timeoutMs, token, isProbe, needsLeader: !mayBeStale },
       (answer) => {
-        const { header, isLearner } = answer as Partial<MemberStatus>;
+        const { header, isLearner, usedBytes } = answer as Partial<MemberStatus>;
         if (header?.clusterId && !this.endpoints.confirm(member, header.clusterId)) {
           failed({ type: 'unknown', text: 'a different etcd cluster answered' });
           return;
         }
         this.revision = header?.revision || this.revision;
+        if (header && usedBytes) this.growthOf(member).note(header.revision, usedBytes);
         member.isLearner = isLearner ?? member.isLearner;
         member.avoidedUntilMs = 0;
         this.rejection = null;

@@ -3,7 +3,7 @@ import { type Channel, connectivityState, Metadata, type StatusObject, status } 
 import type { Method } from '../../../contracts/etcd/messages.js';
 import type { Certificates } from '../settings.js';
 import type { CallError } from './call-failure.js';
-import { openChannel, RECONNECT_MS_MIN } from './open-channel.js';
+import { FOR_STREAMS, openChannel, RECONNECT_MS_MIN } from './open-channel.js';
 
 /** The library itself would wait forever for a handshake. */
 const CONNECT_MS_MAX = 20_000;
@@ -37,6 +37,8 @@ export class MemberConnection {
   /** Changes whenever another server may be at the other end. */
   generation = 0;
   private channel: Channel;
+  /** Opened by the first stream, and closed with `channel`. */
+  private streamChannel: Channel | null = null;
   /** Those in progress. Closing a channel does not end them. */
   private readonly calls = new Set<ReturnType<Channel['createCall']>>();
   /** How many calls have ended before their deadline. */
@@ -102,7 +104,8 @@ export class MemberConnection {
     received: (answer: Answer) => void,
     ended: (error: CallError) => void,
   ): () => void {
-    const call = this.channel.createCall(path, Number.POSITIVE_INFINITY, null, null, null);
+    this.streamChannel ??= openChannel(this.endpoint, this.certificates, FOR_STREAMS);
+    const call = this.streamChannel.createCall(path, Number.POSITIVE_INFINITY, null, null, null);
     const cancel = (): void => {
       if (this.calls.delete(call)) call.cancelWithStatus(status.CANCELLED, 'the stream is no longer needed');
     };
@@ -121,7 +124,7 @@ export class MemberConnection {
         call.startRead();
       },
       onReceiveStatus: (result) => {
-        // No member can send an answer of more than 2 GiB.
+        // The answer exceeds the limit of the channel, or the 2 GiB that a member can send.
         const isTooLarge =
           result.code === status.RESOURCE_EXHAUSTED && result.details.includes('larger than max');
         if (this.calls.delete(call)) ended(isTooLarge ? UNREADABLE : errorOf(result));
@@ -137,6 +140,7 @@ export class MemberConnection {
     this.generation += 1;
     for (const call of this.calls) call.cancelWithStatus(status.CANCELLED, 'the connection was lost');
     this.channel.close();
+    this.streamChannel?.close();
   }
 
   private get isConnected(): boolean {
@@ -218,6 +222,8 @@ export class MemberConnection {
     this.generation += 1;
     this.channel = openChannel(this.endpoint, this.certificates);
     channel.close();
+    this.streamChannel?.close();
+    this.streamChannel = null;
     this.connectSoon(this.channel);
   }
 }

@@ -6,6 +6,15 @@ import type { Certificates } from '../settings.js';
 
 export const RECONNECT_MS_MIN = 50;
 
+export const STREAMED_BYTES_MAX = 64 * 1024 * 1024;
+
+/** A request cannot limit the answers of a stream. The library can, before it reads them, but only for a whole channel. */
+export const FOR_STREAMS: ChannelOptions = {
+  'grpc.max_receive_message_length': STREAMED_BYTES_MAX,
+  // No calls show whether this connection is alive. By default, etcd allows a ping every five seconds.
+  'grpc.keepalive_time_ms': 10_000,
+};
+
 const OPTIONS: ChannelOptions = {
   // Limited by what etcd accepts in one key, and by how many keys are requested.
   'grpc.max_receive_message_length': -1,
@@ -26,17 +35,22 @@ const OPTIONS: ChannelOptions = {
 };
 
 /** The library always names the server in the TLS handshake, and newer versions of Node.js refuse an IP address as that name. */
-const NAMELESS: ChannelOptions = { ...OPTIONS, 'grpc.ssl_target_name_override': 'etcd.invalid' };
+const NAMELESS: ChannelOptions = { 'grpc.ssl_target_name_override': 'etcd.invalid' };
 
 /** `endpoint` is a client URL of etcd. A secure member must have a certificate for the host in it. */
-export function openChannel(endpoint: string, certificates: Certificates): Channel {
+export function openChannel(
+  endpoint: string,
+  certificates: Certificates,
+  further: ChannelOptions = {},
+): Channel {
+  const options = { ...OPTIONS, ...further };
   const { hostname, port, protocol } = new URL(endpoint);
   const isSecure = protocol === 'https:';
   const target = `dns:${hostname}:${port || (isSecure ? 443 : 80)}`;
-  if (!isSecure) return new Channel(target, credentials.createInsecure(), OPTIONS);
+  if (!isSecure) return new Channel(target, credentials.createInsecure(), options);
   const host = hostname.replace(/^\[|\]$/g, '');
   const secure = credentials.createFromSecureContext(createSecureContext(certificates), {
     checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
   });
-  return new Channel(target, secure, isIP(host) === 0 ? OPTIONS : NAMELESS);
+  return new Channel(target, secure, isIP(host) === 0 ? options : { ...options, ...NAMELESS });
 }

@@ -14,8 +14,8 @@ export interface Present {
 export interface HistoryReader {
   /** In rising order, and valid only during the call. A commit without changes says how far the reading has come. */
   changed(commit: WatchedCommit): void;
-  /** The next changes cannot be had. The reading has ended. */
-  compacted(): void;
+  /** The next changes cannot be had. The reading has ended. `excess` says why, if they exist but are too large. */
+  compacted(excess?: string): void;
 }
 
 export interface Reading {

@@ -62,7 +62,7 @@ export class SharedReadings {
   private open(revision: number): Shared {
     const reading = this.history.read(revision, {
       changed: (commit) => this.deliver(shared, commit),
-      compacted: () => this.giveUp(shared),
+      compacted: (excess) => this.giveUp(shared, excess),
     });
     const shared = { revision, stalls: 0, index: new ScopeIndex(), reading };
     this.all.add(shared);
@@ -116,12 +116,13 @@ export class SharedReadings {
   }
 
   /** Watchers that are ahead of the reading may still find their changes. */
-  private giveUp(shared: Shared): void {
+  private giveUp(shared: Shared, excess: string | undefined): void {
+    const problem = excess === undefined ? 'is no longer in the history' : `is out of reach: ${excess}`;
     const watchers = [...shared.index.watchers].sort((one, other) => other.revision - one.revision);
     for (const watcher of watchers) watcher.leave?.();
     for (const watcher of watchers) {
       if (watcher.revision > shared.revision) this.add(watcher);
-      else watcher.end(compacted(`revision ${watcher.revision + 1} is no longer in the history`));
+      else watcher.end(compacted(`revision ${watcher.revision + 1} ${problem}`));
     }
   }
 }
