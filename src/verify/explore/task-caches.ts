@@ -13,6 +13,9 @@ export function withoutTaskCaches(environment: NodeJS.ProcessEnv): NodeJS.Proces
     ...environment,
     GOFLAGS: `${environment.GOFLAGS ?? ''} -count=1`.trim(),
     NX_SKIP_NX_CACHE: 'true',
+    // Nx still records each task's output and exit code, and would call the task flaky later. The paths start at its workspace.
+    NX_CACHE_DIRECTORY: 'node_modules/.cache/conclave/nx-cache',
+    NX_WORKSPACE_DATA_DIRECTORY: 'node_modules/.cache/conclave/nx-data',
     // A daemon would outlive the run with its variables.
     NX_DAEMON: 'false',
     TURBO_CACHE: 'local:,remote:',

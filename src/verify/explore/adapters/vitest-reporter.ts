@@ -7,6 +7,7 @@ import { importVitest, vitestAddress } from './vitest-address.js';
 type Specification = { moduleId?: string; 1: string };
 
 interface Config {
+  reporters: Reference[];
   runner?: string;
   bail?: number;
   maxWorkers?: number;
@@ -22,7 +23,14 @@ interface Instance {
   onInit?(vitest: Vitest): unknown;
 }
 type Reference = string | [name: string, options?: object] | Instance;
-type Server = { config: { test?: { reporters?: string | Instance | Reference[] } } };
+type Server = {
+  config: {
+    root: string;
+    mode: string;
+    configFile?: string;
+    test?: { reporters?: string | Instance | Reference[] };
+  };
+};
 type Import = (id: string) => Promise<{ default: unknown }>;
 
 /** Up to Vitest 2, `server` and `runner` take the place of `vite` and `import`. */
@@ -38,16 +46,23 @@ interface Vitest {
 
 /** The flag that loads this reporter has displaced those of the configuration. */
 async function restoreReporters(vitest: Vitest, manifest: string): Promise<void> {
-  const builtIn =
-    (await importVitest(manifest, './node')).ReportersMap ??
-    (await importVitest(manifest, './reporters')).ReportersMap;
+  const api = await importVitest(manifest, './node');
+  const builtIn = api.ReportersMap ?? (await importVitest(manifest, './reporters')).ReportersMap;
   const create = async (name: string, options: object = {}): Promise<Instance> => {
     const id = name === 'html' ? '@vitest/ui/reporter' : name;
     return new (builtIn[name] ?? (await (vitest.import?.(id) ?? vitest.runner.executeId(id))).default)(
       options,
     );
   };
-  const configured = [(vitest.vite ?? vitest.server).config.test?.reporters ?? []].flat();
+  let { config } = vitest.vite ?? vitest.server;
+  // Vitest 5 keeps only the result of the flags, so it has to read the configuration again.
+  if (Object.is(config.test?.reporters, vitest.config.reporters))
+    config = await api.resolveConfig({
+      root: config.root,
+      mode: config.mode,
+      config: config.configFile ?? false,
+    });
+  const configured = [config.test?.reporters ?? []].flat();
   for (const one of configured.length > 0 ? configured : ['default']) {
     const reporter =
       typeof one === 'string' ? await create(one) : Array.isArray(one) ? await create(one[0], one[1]) : one;
