@@ -10,11 +10,6 @@ module ConclaveMinitest
     # The selected tests by class and method, and those of them that have begun.
     attr_reader :ids, :begun
 
-    def install
-      Minitest.singleton_class.prepend Run
-      Minitest::Test.prepend Test
-    end
-
     # Returns whether the adapter takes part in this run.
     def connect
       path = ENV.delete(SOCKET_VARIABLE) or return false
@@ -30,7 +25,7 @@ module ConclaveMinitest
     end
 
     def decline
-      tell "decline", runner: "minitest", reason: "Minitest #{Minitest::VERSION} is too old for the adapter. Use Minitest 5.2 or later."
+      tell "decline", runner: "minitest", reason: "Minitest #{Minitest::VERSION} is too old for the adapter. Use Minitest 5.1 or later."
       @socket.close
       false
     end
@@ -100,10 +95,14 @@ module ConclaveMinitest
       super
       return unless ConclaveMinitest.connect
       ConclaveMinitest.select
+      # Done earlier, this would recurse endlessly with a library that wraps `run` through an alias, as minitest-reporters does.
+      Minitest::Test.prepend Test
       self.parallel_executor = Minitest::Parallel::Executor.new(1)
       options.delete(:fail_fast)
-      # The reporters of plugins store results and durations.
-      reporter.reporters.replace(built_in) if ENV[RERUN_VARIABLE]
+      return unless ENV[RERUN_VARIABLE]
+      # The reporters of plugins store results and durations. minitest-reporters also calls its own around each test.
+      reporter.reporters.replace(built_in)
+      Minitest::Reporters.reporters = [] if defined?(Minitest::Reporters.reporters)
     end
 
     # The user's filter may match only tests that are left out.
@@ -134,7 +133,7 @@ module ConclaveMinitest
 
   module Test
     def run
-      id = ConclaveMinitest.ids&.[]([self.class, name])
+      id = ConclaveMinitest.ids[[self.class, name]]
       # A plugin may repeat a test.
       return super if !id || ConclaveMinitest.begun[id]
       ConclaveMinitest.begun[id] = true
@@ -158,13 +157,13 @@ module ConclaveMinitest
   end
 
   if ENV[SOCKET_VARIABLE] && defined?(Minitest::Test)
-    install
+    Minitest.singleton_class.prepend Run
   elsif ENV[SOCKET_VARIABLE]
     # Minitest 6 loads no plugins by itself, so this waits for its definition.
     name_of = Module.instance_method(:name)
     TracePoint.trace(:end) do |trace|
       case name_of.bind(trace.self).call
-      when "Minitest::Test" then install
+      when "Minitest::Test" then Minitest.singleton_class.prepend Run
       when *KeptReports::CLASSES then trace.self.extend KeptReports if ENV[RERUN_VARIABLE]
       end
       trace.disable if ids
