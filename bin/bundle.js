@@ -6,7 +6,7 @@
  * and half of a node's startup time.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, parse } from 'node:path';
+import { basename, dirname, join, parse, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { LIBRARIES } from './libraries.js';
@@ -17,7 +17,10 @@ const commands = readdirSync(join(root, 'commands'), { recursive: true })
   .filter((file) => file.endsWith('.ts'))
   .map((file) => join(parse(file).dir, parse(file).name));
 
-/** A library is either bundled or a dependency. Those that are bundled are in `devDependencies`. */
+/**
+ * A library is either bundled or a dependency. Those that are bundled are in `devDependencies`. Only the main thread of a command
+ * may load a dependency: other threads and processes start without the loader that Yarn's Plug'n'Play needs to find one.
+ */
 const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 const installed = Object.keys(dependencies).map((name) => new RegExp(`^${name}(/|$)`));
 
@@ -94,14 +97,17 @@ const cli = {
   execute: 'src/ui/cli/execute.ts',
   help: 'src/ui/cli/help.ts',
   'command-not-found': 'src/ui/cli/command-not-found.ts',
+  ...Object.fromEntries(PLUGINS.flatMap(commandsOfPlugin)),
+  // These come last, since `autocomplete script` replaces the command of the plugin.
+  ...Object.fromEntries(commands.map((name) => [`commands/${name}`, `commands/${name}.ts`])),
+};
+/** These share no file with the commands, since oclif loads a dependency. */
+const workers = {
   'remove-ephemeral': 'src/cluster/local/ephemeral/remove-ephemeral.ts',
   'library-worker': 'src/cluster/library/worker.ts',
   'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
   'bench-worker': 'src/verify/bench/load/worker.ts',
   'bench-answering-server': 'src/verify/bench/answering/server.ts',
-  ...Object.fromEntries(PLUGINS.flatMap(commandsOfPlugin)),
-  // These come last, since `autocomplete script` replaces the command of the plugin.
-  ...Object.fromEntries(commands.map((name) => [`commands/${name}`, `commands/${name}.ts`])),
 };
 /** One file for what `get` imports, like most commands, since opening many files takes longer than parsing them. */
 const FEWER_FILES = {
@@ -120,7 +126,7 @@ const copying = (folder, names) => ({
   name: 'copying',
   generateBundle() {
     for (const fileName of names) {
-      this.emitFile({ type: 'asset', fileName, source: readFileSync(join(root, folder, fileName), 'utf8') });
+      this.emitFile({ type: 'asset', fileName, source: readFileSync(resolve(root, folder, fileName)) });
     }
   },
 });
@@ -137,6 +143,7 @@ const helpers = ['program-thread', 'guard-process'].map((name) => ({
   [name]: `src/base/process/${name}.ts`,
 }));
 
+const LUA = fileURLToPath(import.meta.resolve('wasmoon-lua5.1/dist/liblua5.1.wasm'));
 const SERVERS = { main: 'src/server/node/main.ts', 'endpoint-main': 'src/cluster/endpoint/main.ts' };
 /** A plugin that adds NAME.js, which starts NAME.cjs through the code cache. All releases recognize servers by those names. */
 const launchers = {
@@ -181,9 +188,11 @@ const formatByExtension = (input) => ({
 const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: source }));
 const BOTH_FORMATS = [{ format: 'esm' }, { format: 'cjs', entryFileNames: '[name].cjs', strict: true }];
 const modules = [
-  ...(await bundle('cli', [cli, ...helpers], (input) => ({
+  LUA,
+  ...(await bundle('cli', [cli, workers, ...helpers], (input) => ({
     ...SMALLER,
-    ...(input === cli ? FEWER_FILES : COMMON_JS),
+    ...(input === cli && FEWER_FILES),
+    ...(helpers.includes(input) && COMMON_JS),
   }))),
   ...(await bundle(
     'node',
@@ -191,7 +200,7 @@ const modules = [
       [name]: source,
     })),
     { ...SMALLER, ...COMMON_JS },
-    [launchers],
+    [launchers, copying(dirname(LUA), [basename(LUA)])],
   )),
   ...(await bundle('library', libraries, BOTH_FORMATS)),
   // `#string-width` is loaded on demand with `require`, which takes only CommonJS before Node.js 20.19.

@@ -4,6 +4,10 @@ import { basename, dirname, join } from 'node:path';
 
 /** yoga-layout comes without its licence file. Its sources name the same licence and copyright holder as React's file. */
 const SAME_LICENSE = { 'yoga-layout': 'react' };
+/** The licence file of this package does not name the authors of what it has compiled. */
+const ADDITIONS = {
+  'wasmoon-lua5.1': '\n\nIt contains Lua 5.1 under the same terms, Copyright (C) 1994-2012 Lua.org, PUC-Rio.',
+};
 
 /** The text of dist/LICENSES.txt: each licence, below the packages that it is for. `modules`: files that were bundled. */
 export function licensesOf(modules) {
@@ -11,7 +15,8 @@ export function licensesOf(modules) {
   const packages = new Map();
   for (const folder of [...new Set(folders)].sort()) {
     const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-    const text = licenseIn(join(dirname(folder), SAME_LICENSE[name] ?? basename(folder)));
+    const text =
+      licenseIn(join(dirname(folder), SAME_LICENSE[name] ?? basename(folder))) + (ADDITIONS[name] ?? '');
     packages.set(text, [...(packages.get(text) ?? []), `${name} ${version} (${license})`]);
   }
   const parts = [...packages].map(([text, names]) => `${names.join('\n')}\n\n${text}\n`);

@@ -5,8 +5,8 @@
  * An exception of JavaScript passes every `pcall`, and leaves the machine in a state that must not be used again.
  */
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { reportProgress } from '../../../base/progress/work-meter.js';
+import { builtFile } from '../../../base/system/built-file.js';
 import { interpreterFailed, MEMORY_BYTES_MAX, outOfMemory } from '../limits.js';
 import type { CApi, CFunction, Hook, Pointer } from './c-api.js';
 
@@ -31,11 +31,10 @@ const HOOK_ADAPTER_HEX = '0061736d01000000 01060160027f7f00 020701016501660000 0
 let modules: { readonly lua: object; readonly adapter: object; readonly hookAdapter: object } | undefined;
 
 function compiledModules(): NonNullable<typeof modules> {
-  const require = createRequire(import.meta.url);
   const fromHex = (hex: string): object =>
     new WebAssembly.Module(Buffer.from(hex.replaceAll(' ', ''), 'hex'));
   modules ??= {
-    lua: new WebAssembly.Module(readFileSync(require.resolve('wasmoon-lua5.1/dist/liblua5.1.wasm'))),
+    lua: new WebAssembly.Module(readFileSync(builtFile('node', 'liblua5.1.wasm'))),
     adapter: fromHex(ADAPTER_HEX),
     hookAdapter: fromHex(HOOK_ADAPTER_HEX),
   };
