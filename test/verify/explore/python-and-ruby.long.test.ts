@@ -61,7 +61,7 @@ class Project {
     }).listen(path);
     const { exitCode, all } = await this.runPlain(
       command,
-      adapterEnvironment({ [SOCKET_VARIABLE]: path, ...variables }),
+      adapterEnvironment({ PATH: process.env.PATH, [SOCKET_VARIABLE]: path, ...variables }),
     );
     return { exitCode, tests: notes.split('\n').filter(Boolean).sort(), output: all };
   }
