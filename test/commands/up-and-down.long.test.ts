@@ -126,8 +126,14 @@ test('the timing of a cluster is saved', async () => {
   await conclave.output('down');
 });
 
-test('up --no-wait returns at once, and wait --for healthy succeeds later', async () => {
-  await conclave.output('up', '--no-wait');
+test('up --no-wait returns without a quorum, and wait --for healthy succeeds later', async () => {
+  await conclave.output('up', '--no-wait', '--nodes', '2');
+  // No leader can be elected while one of two nodes is cut off, so an `up` that waited would fail.
+  await conclave.output('wait', '--for', 'healthy');
+  await conclave.output('fault', 'isolate', 'n1');
+  await conclave.output('down');
+  expect(await conclave.json('up', '--no-wait')).toMatchObject({ quorum: false, leader: null });
+  await conclave.output('fault', 'heal');
   await conclave.output('wait', '--for', 'healthy');
   await conclave.output('down');
 });

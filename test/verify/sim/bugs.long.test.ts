@@ -5,12 +5,14 @@ import { plantedBugs } from '../../../src/verify/sim/bugs/bugs.js';
 import { BUG_SEEDS, seedOf } from '../../../src/verify/sim/bugs/seeds.js';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { IS_CAMPAIGN } from '../../seed.js';
-import { PINNED_BUGS } from './scenario/scenario-files.js';
+import { VIOLATIONS } from './scenario/scenario-files.js';
 
 const RENEW = 'If the nodes now take other steps, renew the seeds: npm run seeds';
 
-// A scenario shows its bug without chance, so only campaigns need the seeds of those bugs.
-const seeded = [...plantedBugs].filter(([name]) => IS_CAMPAIGN || !PINNED_BUGS.has(name));
+// Only campaigns need the seed of a bug whose scenario breaks the same invariant without chance.
+const seeded = [...plantedBugs].filter(
+  ([name]) => IS_CAMPAIGN || !VIOLATIONS[name]?.includes(BUG_SEEDS[name]?.invariant ?? ''),
+);
 
 it.each(seeded)('the planted bug %s shows at its seed', async (name, bug) => {
   const plan = planOf(seedOf(name), parsePlanFlags({ bug: name }));

@@ -23,6 +23,8 @@ import { LEGENDS, noteText, transcriptLines, wrapped } from './transcript.js';
 
 /** Not that of the terminal, so that a transcript is the same everywhere. */
 const WIDTH = 80;
+/** Each step repeats all requests and messages, so the JSON grows with the square of the steps. */
+const JSON_MEGABYTES_MAX = 100;
 const NAME_COLUMNS = 17;
 
 interface PlayRequest {
@@ -134,7 +136,7 @@ async function printTranscript(
       bug,
       passed: problems.length === 0,
       problems,
-      steps: frames.map(frameToJson),
+      steps: stepsToJson(frames),
     });
     return;
   }
@@ -177,6 +179,20 @@ function printList(isJson: boolean, context: CommandContext): void {
   context.write(
     `${rows.join('\n')}\n\nPlay one: conclave play NAME. An empty cluster: conclave play --engine raft\n`,
   );
+}
+
+function stepsToJson(frames: readonly Frame[]): readonly unknown[] {
+  let length = 0;
+  return frames.map((frame) => {
+    const step = frameToJson(frame);
+    length += JSON.stringify(step).length;
+    if (length <= JSON_MEGABYTES_MAX * 1e6) return step;
+    throw usageError(
+      'BAD_SCENARIO',
+      `The steps up to line ${frame.line} take more than ${JSON_MEGABYTES_MAX} MB as JSON.`,
+      'Use --text, or split the scenario into several files.',
+    );
+  });
 }
 
 function frameToJson({ explanation, line, messages, nodes, notes, requests, step }: Frame): unknown {

@@ -26,8 +26,7 @@ export function parseScenario(text: string, name: string): Scenario {
     if (line === '' || line.startsWith('#')) continue;
     try {
       const [verb, rest] = splitVerb(line);
-      if (statements.length === STATEMENTS_MAX)
-        throw badLine(`A scenario may have at most ${STATEMENTS_MAX} lines.`, 'Split it into several files.');
+      checkRoomAfter(statements);
       if (!HEADINGS.includes(verb)) statements.push(parseStatement(line, at + 1, scenario.engine));
       else if (statements.every(({ type }) => type === 'explain'))
         scenario = { ...scenario, ...parseHeading(verb, rest) };
@@ -37,6 +36,12 @@ export function parseScenario(text: string, name: string): Scenario {
     }
   }
   return { ...scenario, statements };
+}
+
+/** Throws a usage error if no further line is allowed. */
+export function checkRoomAfter(statements: readonly Statement[]): void {
+  if (statements.length >= STATEMENTS_MAX)
+    throw badLine(`A scenario may have at most ${STATEMENTS_MAX} lines.`, 'Split it into several files.');
 }
 
 /** One line that is no heading. Throws a usage error. */

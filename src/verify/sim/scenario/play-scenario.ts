@@ -5,13 +5,17 @@
  * explanations end where the two runs first differ.
  */
 import { UserError } from '../../../base/errors/user-error.js';
+import { formatNumber } from '../../../base/text/count.js';
 import { sabotageOf } from '../bugs/bugs.js';
 import { act } from './act.js';
 import { unexpected } from './expectations.js';
 import { type Frame, fingerprintOf, type Note } from './frame.js';
 import { isAction, type Scenario, type Statement } from './scenario.js';
 import { ScenarioCluster } from './scenario-cluster.js';
+import { badLine } from './words.js';
 
+/** Each frame lists them all. One step can only multiply them by a little, so a check after it is early enough. */
+const FLIGHTS_MAX = 1000;
 const DIFFERS = 'From here on, this run differs from that of the correct code.';
 
 export interface Played {
@@ -44,6 +48,7 @@ export async function playScenario(
       const maySkip = at > differsFrom && correct?.[at] !== undefined && line !== newLine;
       if (first !== null && isAction(first))
         await act(cluster, first).catch((error) => skip(cluster, error, maySkip));
+      checkFlights(cluster);
       const snapshot = cluster.snapshot();
       const notes: Note[] = [...cluster.notes.take()];
       const frame = {
@@ -78,6 +83,14 @@ function stepsOf({ statements }: Scenario): readonly (readonly [Statement | null
     else steps.at(-1)?.push(statement);
   }
   return steps;
+}
+
+function checkFlights({ flights }: ScenarioCluster): void {
+  if (flights.length <= FLIGHTS_MAX) return;
+  throw badLine(
+    `This step leaves ${formatNumber(flights.length)} messages in flight; a scenario may have at most ${formatNumber(FLIGHTS_MAX)}.`,
+    'Use settle, deliver or drop before it.',
+  );
 }
 
 function skip(cluster: ScenarioCluster, error: unknown, maySkip: boolean): void {

@@ -12,6 +12,7 @@ const TICKS_MAX = 100;
 /** A cluster at rest needs a few messages for each entry and node. Far more show that it goes round in circles. */
 const MESSAGES_MIN = 2000;
 const MESSAGES_PER_REQUEST = 100;
+const MESSAGES_PER_FLIGHT = 10;
 
 /** Ticks the node until its timer has fired. */
 export async function timeOut(cluster: ScenarioCluster, id: NodeId): Promise<void> {
@@ -42,7 +43,10 @@ export async function timeOut(cluster: ScenarioCluster, id: NodeId): Promise<voi
  * nothing any more. With `kinds`, it only delivers such messages.
  */
 export async function settle(cluster: ScenarioCluster, kinds: readonly MessageKind[] | null): Promise<void> {
-  const limit = MESSAGES_MIN + MESSAGES_PER_REQUEST * cluster.clients.views.length;
+  const limit =
+    MESSAGES_MIN +
+    MESSAGES_PER_REQUEST * cluster.clients.views.length +
+    MESSAGES_PER_FLIGHT * cluster.flights.length;
   let delivered = 0;
   const deliverAll = async (): Promise<void> => {
     for (; delivered < limit; delivered += 1) {

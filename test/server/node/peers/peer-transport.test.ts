@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { PeerTransport } from '../../../../src/server/node/peers/peer-transport.js';
 import { connectTo, forward, listenAs, members, start, transportOf, until, welcome } from './harness.js';
@@ -93,7 +94,7 @@ describe('the transport between nodes', () => {
 
   it('dials a returning peer at once, however long it was down', async () => {
     const all = await members('n1', 'n2');
-    const a = await start('n1', all, { limits: { reconnectMsMin: 60_000, reconnectMsMax: 60_000 } });
+    const a = await start('n1', all, { limits: { reconnectMsMin: 600_000, reconnectMsMax: 600_000 } });
     await until('the first attempt', () => a.hasLogged(/ECONNREFUSED/));
     await start('n2', all);
     await until('n2 to be up', () => a.transport.connected('n2'));
@@ -228,13 +229,15 @@ describe('a transport that is closed', () => {
     await until('the frame', () => b.frames.length === 1);
   });
 
-  it('does not wait forever for a peer that never reads', async () => {
+  it('waits only briefly for a peer that never reads', async () => {
     const all = await members('n1', 'n2');
     await listenAs(all[1], (socket) => welcome(socket, () => socket.pause()));
     const a = await start('n1', all);
     await until('n2 to be up', () => a.transport.connected('n2'));
     a.transport.send('n2', forward(1, 32 * 1024 * 1024));
-    await a.transport.close();
+    // It gives up after a second without progress. The rest is room for a busy machine.
+    const closed = a.transport.close().then(() => 'closed');
+    expect(await Promise.race([closed, sleep(10_000, 'still open', { ref: false })])).toBe('closed');
   });
 
   it('does not keep its port open if it was closed while opening', async () => {

@@ -13,4 +13,34 @@ export const ALL_SCENARIOS = [
   })),
 ];
 
-export const PINNED_BUGS = new Set(ALL_SCENARIOS.flatMap(({ scenario }) => scenario.exposes));
+/** For each bug that a scenario exposes, the invariant of each violation there, in order. */
+export const VIOLATIONS: Readonly<Record<string, readonly string[]>> = {
+  'acknowledge-before-fsync': ['no internal errors', 'no internal errors'],
+  'append-without-consistency-check': ['state machine safety', 'log matching'],
+  'change-applied-twice': ['linearizability'],
+  'commit-beyond-verified': ['state machine safety'],
+  // The checker reports the commit, and the scenario itself reports the overwritten entry.
+  'commit-old-term': ['committed entries are kept', 'committed entries are kept'],
+  'highest-ballot-ignored': ['chosen values stay chosen'],
+  // It breaks liveness, which only a run with a clock can check.
+  'late-votes-dropped': [],
+  'learner-counted': ['committed entries are on a majority', 'committed entries are kept'],
+  'majority-of-others': ['election safety', 'log matching'],
+  'no-step-down-on-higher-term': ['election safety', 'no internal errors', 'no internal errors'],
+  'old-majority-decides': ['committed entries are on a majority'],
+  'old-term-vote-counted': ['election safety'],
+  'pre-vote-resets-vote': ['one vote per term', 'election safety'],
+  'promise-not-kept': ['promises are kept', 'chosen values stay chosen'],
+  'promise-not-persisted': ['promises are kept'],
+  'quorum-of-others': ['chosen by a majority'],
+  'read-from-any-node': ['linearizability'],
+  'read-index-before-first-commit': ['linearizability'],
+  'read-skips-accept': ['linearizability'],
+  'read-without-read-index': ['linearizability'],
+  'stale-promise-counted': ['chosen values stay chosen'],
+  'term-not-persisted': ['acknowledged entries are durable'],
+  'truncate-on-stale-append': ['committed entries are kept'],
+  'vote-counted-twice': ['election safety'],
+  'vote-not-persisted': ['one vote per term', 'election safety'],
+  'vote-without-up-to-date-check': ['leader completeness', 'no internal errors'],
+};

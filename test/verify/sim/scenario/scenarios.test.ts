@@ -1,4 +1,4 @@
-/** Every scenario passes on the correct code and fails with the bugs that it names. */
+/** Every scenario passes on the correct code and breaks the right invariants with the bugs that it names. */
 import { describe, expect, it } from 'vitest';
 import type { ReplicaMessage } from '../../../../src/server/replica/replica-message.js';
 import { shippedScenarios } from '../../../../src/ui/dashboard/play/scenario-files.js';
@@ -9,7 +9,7 @@ import { parseScenario, parseStatement } from '../../../../src/verify/sim/scenar
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
 import type { Action } from '../../../../src/verify/sim/scenario/scenario.js';
 import { ScenarioCluster } from '../../../../src/verify/sim/scenario/scenario-cluster.js';
-import { ALL_SCENARIOS } from './scenario-files.js';
+import { ALL_SCENARIOS, VIOLATIONS } from './scenario-files.js';
 
 async function play(text: string, bug: string | null = null) {
   const { frames, stop } = await playScenario(parseScenario(text.replaceAll('; ', '\n'), 'file'), bug);
@@ -24,7 +24,13 @@ describe.each(ALL_SCENARIOS)('$name', ({ scenario }) => {
     expect(stop).toBeNull();
     if (bug === null) expect(problems).toEqual([]);
     else expect(problems).not.toEqual([]);
+    expect(problems.flatMap(({ invariant }) => invariant ?? [])).toEqual(bug === null ? [] : VIOLATIONS[bug]);
   });
+});
+
+it('has a scenario for each bug in the table of violations', () => {
+  const exposed = ALL_SCENARIOS.flatMap(({ scenario }) => scenario.exposes);
+  expect(new Set(exposed)).toEqual(new Set(Object.keys(VIOLATIONS)));
 });
 
 describe('the lessons', () => {
@@ -95,6 +101,19 @@ describe('steps', () => {
       kind: 'failure',
       text: expect.stringContaining('settle cannot end'),
     });
+  });
+
+  it.each([
+    ['duplicate all', 'timeout n1', 10],
+    ['timeout all', 'nodes 9', 15],
+  ])('stop when "%s" has put too many messages in flight', async (step, first, line) => {
+    const error = { kind: 'usage', message: expect.stringContaining('at most 1,000') };
+    expect((await play(first + `; ${step}`.repeat(14))).stop).toMatchObject({ line, error });
+  });
+
+  it('settle as many messages as may be in flight', async () => {
+    const full = `timeout n1${'; duplicate'.repeat(123)}${'; duplicate all'.repeat(3)}`;
+    expect(await play(`${full}; settle; expect leader n1`)).toMatchObject({ stop: null, problems: [] });
   });
 
   it('say when settling leaves a request without an answer', async () => {
