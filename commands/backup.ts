@@ -1,6 +1,5 @@
 /** `conclave backup`. */
 
-import { string } from '@oclif/core/args';
 import { usageError } from '../src/base/errors/user-error.js';
 import { resolveOne } from '../src/cluster/api/backend.js';
 import { describeUnfinished, operationOf } from '../src/cluster/api/operation.js';
@@ -8,6 +7,7 @@ import { runBackup } from '../src/cluster/transfer/backup/run-backup.js';
 import { formatSaved } from '../src/ui/cli/backup/backup-text.js';
 import { incompleteOutput, StandardOutput } from '../src/ui/cli/backup/standard-output.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag } from '../src/ui/cli/keys/key-flags.js';
 import { outputEnded } from '../src/ui/terminal/standard-streams.js';
 
@@ -27,7 +27,7 @@ The file appears under its name only once it is complete, and replaces an older 
   ];
 
   static override args = {
-    file: string({
+    file: fileArgument({
       required: true,
       ignoreStdin: true,
       description: 'File to write; "-" is standard output.',

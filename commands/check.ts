@@ -1,5 +1,4 @@
 /** `conclave check`. */
-import { string } from '@oclif/core/args';
 import { custom } from '@oclif/core/flags';
 import { requireStandardInput } from '../src/base/input/standard-input.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
@@ -7,7 +6,7 @@ import { checkHistoryFile } from '../src/ui/cli/check/history-file.js';
 import { parseMemory, usualMemory } from '../src/ui/cli/check/sizes.js';
 import { checkToJson, exitCodeOf } from '../src/ui/cli/check/verdict-json.js';
 import { formatCheck } from '../src/ui/cli/check/verdict-text.js';
-import { durationFlag, reading } from '../src/ui/cli/flags/value-flags.js';
+import { durationFlag, fileArgument, reading } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Check extends BaseCommand {
   static override summary = 'Check whether a recorded history is linearizable.';
@@ -22,7 +21,7 @@ Exits with code 0 if there is such an order (Ok), with 1 if there is not (Illega
   ];
 
   static override args = {
-    history: string({
+    history: fileArgument({
       required: true,
       ignoreStdin: true,
       description: 'History file, or - for standard input.',

@@ -54,7 +54,7 @@ In a pipe, prints one event per line; with --json, as JSON.`;
       return undefined;
     }
     this.print(
-      `Closed the dashboard; cluster "${backend.name}" is unaffected. Check it with: conclave status\n`,
+      `Closed the dashboard; cluster "${backend.name}" stays as you left it.\nCheck it with: conclave status\n`,
     );
     return undefined;
   }

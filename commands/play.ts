@@ -1,9 +1,8 @@
 /** `conclave play`. */
-import { string } from '@oclif/core/args';
 import { boolean, option } from '@oclif/core/flags';
 import { OWN_ENGINE_NAMES } from '../src/contracts/report/engines.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { fileArgument, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { planFlags } from '../src/ui/cli/sim/plan-flags.js';
 
 export default class Play extends BaseCommand {
@@ -23,7 +22,7 @@ Exits with code 1 if an invariant or an expectation is broken. docs/SCENARIOS.md
   ];
 
   static override args = {
-    scenario: string({ ignoreStdin: true, description: 'Name of a scenario, or a file.' }),
+    scenario: fileArgument({ ignoreStdin: true, description: 'Name of a scenario, or a file.' }),
   };
 
   static override flags = {

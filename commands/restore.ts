@@ -1,6 +1,5 @@
 /** `conclave restore`. */
 
-import { string } from '@oclif/core/args';
 import { usageError } from '../src/base/errors/user-error.js';
 import { requireStandardInput, standardInput } from '../src/base/input/standard-input.js';
 import type { UpRequest, UpResult } from '../src/cluster/api/clusters.js';
@@ -13,6 +12,7 @@ import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
 import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
 import { formatUpResult, runUp } from '../src/ui/cli/clusters/up-command.js';
 import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
+import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Restore extends BaseCommand {
   static override summary = 'Create a cluster from a backup.';
@@ -31,7 +31,7 @@ Returns when the cluster has all keys; connect applications only then. After a f
   ];
 
   static override args = {
-    file: string({
+    file: fileArgument({
       required: true,
       ignoreStdin: true,
       description: 'File that "conclave backup" wrote; "-" is standard input.',

@@ -1,9 +1,9 @@
 /** `conclave fault schedule`. */
-import { string } from '@oclif/core/args';
 import { parseSchedule } from '../../src/cluster/schedule/schedule.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { runScheduleFor, type ScheduleOutcome } from '../../src/ui/cli/faults/run-schedule-command.js';
 import { readTextFile } from '../../src/ui/cli/faults/text-file.js';
+import { fileArgument } from '../../src/ui/cli/flags/value-flags.js';
 
 export default class FaultSchedule extends BaseCommand {
   static override summary = 'Run a schedule of faults from a file.';
@@ -22,7 +22,7 @@ The whole file is checked before anything happens. Ctrl-C ends all faults of the
   ];
 
   static override args = {
-    file: string({
+    file: fileArgument({
       required: true,
       ignoreStdin: true,
       description: 'The schedule, or - for standard input.',

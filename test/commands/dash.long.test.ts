@@ -68,7 +68,7 @@ terminalTest('kills the leader, shows the new one, runs commands, and leaves the
     terminal.send('q');
     expect(await terminal.exited).toBe(0);
     expect(terminal.leftovers).toEqual([]);
-    expect(terminal.screen).toContain('Closed the dashboard; cluster "default" is unaffected.');
+    expect(terminal.screen).toContain('Closed the dashboard; cluster "default" stays as you left it.');
     expect(conclave.pids()).toHaveLength(2);
   }),
 );

@@ -247,3 +247,24 @@ terminalTest('TERM=dumb has a prompt but no control sequences', async () => {
   expect(terminal.raw).not.toContain('\u001b');
   expect(terminal.leftovers).toEqual([]);
 });
+
+terminalTest('quit ends the process under TERM=dumb', async () => {
+  const terminal = await open({ env: { TERM: 'dumb' } });
+  terminal.send('quit\r');
+  expect(await terminal.exited).toBe(0);
+});
+
+terminalTest('the line can still be edited after SIGSTOP and fg', async () => {
+  const terminal = await open({ hasJobControl: true });
+  terminal.send('CHO back');
+  await terminal.waitFor('CHO back');
+  process.kill(terminal.pid, 'SIGSTOP');
+  await terminal.waitFor('the shell has the terminal');
+  terminal.press('enter');
+  await terminal.waitFor(/the shell has the terminal.*> CHO back/s);
+  terminal.send(`${ctrl('A')}E`);
+  await terminal.waitFor('> ECHO back');
+  terminal.send('\rquit\r');
+  expect(await terminal.exited).toBe(0);
+  expect(terminal.leftovers).toEqual([]);
+});

@@ -51,3 +51,20 @@ terminalTest('Ctrl-Z suspends status --watch, and fg draws it again', async () =
     await terminal.close();
   }
 });
+
+terminalTest('status --watch still takes single keys after SIGSTOP and fg', async () => {
+  const terminal = new PseudoTerminal(['status', '--watch'], {
+    env: { CONCLAVE_HOME: conclave.home.folder },
+    hasJobControl: true,
+  });
+  try {
+    await terminal.waitFor(/n1 +\S running/);
+    process.kill(terminal.pid, 'SIGSTOP');
+    await terminal.waitFor('the shell has the terminal');
+    terminal.send('\rq');
+    expect(await terminal.exited).toBe(0);
+    expect(terminal.leftovers).toEqual([]);
+  } finally {
+    await terminal.close();
+  }
+});

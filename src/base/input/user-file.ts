@@ -1,9 +1,15 @@
 /** Reads and writes files that the user names, and explains errors. */
 import { accessSync, constants, existsSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { UserError, usageError } from '../errors/user-error.js';
 import { readNamedFile } from './read-failure.js';
 import { decodeText } from './text-encoding.js';
+
+/** Replaces a leading `~` with the home folder. No shell does that at conclave's own prompts, or in `--flag=~/file`. */
+export function expandHome(path: string): string {
+  return path.replace(/^~(?=\/|$)/, (tilde) => homedir() || tilde);
+}
 
 /**
  * Called before the work whose result goes to the file. Throws if the file, or its folder if it does not

@@ -1,6 +1,7 @@
 /** Asks the user to confirm before something is lost. */
 import { createInterface } from 'node:readline/promises';
 import { UserError, usageError } from '../../base/errors/user-error.js';
+import { keepRawMode } from './suspension.js';
 
 interface Dialogue {
   readonly stdin: NodeJS.ReadStream;
@@ -25,10 +26,14 @@ export async function confirm(
   // Ctrl-C and Ctrl-D close the dialogue without answering the question.
   const closed = new AbortController();
   dialogue.once('close', () => closed.abort());
+  // After Ctrl-Z and fg, readline leaves its input paused.
+  dialogue.on('SIGCONT', () => dialogue.resume());
+  const stopKeeping = keepRawMode(stdin);
   try {
     const answer = await dialogue.question(`${question} (y/N) `, { signal: closed.signal });
     if (/^y(es)?$/i.test(answer.trim())) return;
   } finally {
+    stopKeeping();
     dialogue.close();
   }
   throw new UserError('NOT_CONFIRMED', 'Nothing was done.');

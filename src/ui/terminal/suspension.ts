@@ -25,6 +25,20 @@ function stopAlone(): void {
   process.kill(process.pid, 'SIGTSTP');
 }
 
+/** A shell resets the terminal when a job stops. Node does not notice, and skips a mode that it believes is set. */
+export function renewRawMode(input: NodeJS.ReadStream): void {
+  if (!input.isRaw) return;
+  input.setRawMode(false);
+  input.setRawMode(true);
+}
+
+/** Renews raw mode whenever the process continues after a stop. Returns a function that ends this. */
+export function keepRawMode(input: NodeJS.ReadStream): () => void {
+  const renew = (): void => renewRawMode(input);
+  process.on('SIGCONT', renew);
+  return () => void process.removeListener('SIGCONT', renew);
+}
+
 /** How to restore and set up the terminal. Both may be called repeatedly. */
 interface Terminal {
   readonly leave: () => void;
@@ -40,32 +54,40 @@ export class Suspension {
     /** How to stop this process; by default with its whole process group. */
     private readonly stop?: () => void,
   ) {
-    process.on('SIGTSTP', this.stopped);
-    process.on('SIGCONT', this.resumed);
+    this.listen();
   }
 
   /** Returns at once; later code runs when the process continues. */
   suspend(): void {
-    // Without a listener, the signal has its default effect.
-    process.removeListener('SIGTSTP', this.stopped);
+    this.stopListening();
     suspend(this.terminal.leave, this.resumed, this.stop);
   }
 
   close(): void {
     this.isClosed = true;
+    this.stopListening();
+  }
+
+  private listen(): void {
+    process.on('SIGTSTP', this.stopped);
+    process.on('SIGCONT', this.resumed);
+  }
+
+  /** SIGTSTP then has its default effect, and SIGCONT does not set up the terminal a second time. */
+  private stopListening(): void {
     process.removeListener('SIGTSTP', this.stopped);
     process.removeListener('SIGCONT', this.resumed);
   }
 
   private readonly stopped = (): void => {
-    process.removeListener('SIGTSTP', this.stopped);
+    this.stopListening();
     suspend(this.terminal.leave, this.resumed, this.stop ?? stopAlone);
   };
 
   /** The shell may have changed the terminal, even after a SIGSTOP, which cannot be handled. */
   private readonly resumed = (): void => {
     if (this.isClosed) return;
-    if (!process.listeners('SIGTSTP').includes(this.stopped)) process.on('SIGTSTP', this.stopped);
+    if (!process.listeners('SIGTSTP').includes(this.stopped)) this.listen();
     this.terminal.enter();
   };
 }

@@ -19,7 +19,7 @@ export interface TerminalOptions {
   readonly rows?: number;
   /**
    * Start the command from a shell with job control. When the command stops, the shell prints a line, and
-   * Enter resumes the command in the foreground.
+   * Enter resumes the command in the foreground. After SIGSTOP, it resets the terminal, as interactive shells do.
    */
   readonly hasJobControl?: boolean;
 }
@@ -46,7 +46,7 @@ const WAIT_MS_MAX = 60_000;
 const SCRIPT =
   'trap : INT; stty -g >"$NOTES/before"; sh -c \'echo $$ >"$NOTES/pid"; exec "$@"\' sh "$@"; code=$?; stty -g >"$NOTES/after"; exit $code';
 const JOB_SCRIPT =
-  'set -m; stty -g >"$NOTES/before"; sh -c \'echo $$ >"$NOTES/pid"; exec "$@"\' sh "$@"; echo "the shell has the terminal: $?"; read -r answer; fg >/dev/null; code=$?; stty -g >"$NOTES/after"; exit $code';
+  'set -m; stty -g >"$NOTES/before"; sh -c \'echo $$ >"$NOTES/pid"; exec "$@"\' sh "$@"; code=$?; [ "$(kill -l $code)" != STOP ] || stty "$(cat "$NOTES/before")"; echo "the shell has the terminal: $code"; read -r answer; fg >/dev/null; code=$?; stty -g >"$NOTES/after"; exit $code';
 
 export class PseudoTerminal {
   /** Resolves with the exit code, or with 128 plus the signal number if a signal ended the command. */

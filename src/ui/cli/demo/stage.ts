@@ -1,7 +1,7 @@
 /** Prints the demo. On a terminal, it waits for a key between steps. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Paint } from '../../../base/text/paint.js';
-import { suspend } from '../../terminal/suspension.js';
+import { keepRawMode, suspend } from '../../terminal/suspension.js';
 
 export interface Stage {
   /** The heading of a step. */
@@ -86,6 +86,7 @@ export class TerminalStage extends PlainStage {
   private async readKey(): Promise<string> {
     const { input, signal } = this;
     input.setRawMode(true);
+    const stopKeeping = keepRawMode(input);
     input.resume();
     const waiting = new AbortController();
     try {
@@ -95,6 +96,7 @@ export class TerminalStage extends PlainStage {
         sleep(2 ** 31 - 1, '', { signal: AbortSignal.any([signal, waiting.signal]) }),
       ]);
     } finally {
+      stopKeeping();
       waiting.abort();
       input.removeAllListeners('data');
       input.pause();

@@ -1,11 +1,12 @@
 /** Flags and arguments that are parsed with the command line, so errors can name the flag or variable with the wrong value. */
-import { string as textArgument } from '@oclif/core/args';
+import { custom as customArgument, string as textArgument } from '@oclif/core/args';
 import type { Command } from '@oclif/core/command';
 import { custom } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
 import { parseChoice } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted, withSource } from '../../../base/errors/wrong-value.js';
+import { expandHome } from '../../../base/input/user-file.js';
 import { parseDuration, parseWhole } from '../../../base/text/duration.js';
 import { flagSource, type SourceFlag } from './flag-source.js';
 
@@ -44,10 +45,13 @@ export const commandArgument = textArgument({
   description: 'Command with its arguments.',
 });
 
+/** An argument that may be a file name. */
+export const fileArgument = customArgument<string>({ parse: async (text) => expandHome(text) });
+
 /** A file name. */
 export const fileFlag = custom<string>({
   parse: reading((text) => {
-    if (text.trim() !== '') return text;
+    if (text.trim() !== '') return expandHome(text);
     throw usageError('BAD_PATH', `"${text}" is not a file name.`);
   }),
 });

@@ -5,7 +5,7 @@ import { InterruptedError, Interruption, isAbort } from '../../../base/system/in
 import type { SimulationWorker } from '../../../verify/sim/campaigns/simulation-worker.js';
 import { withWorkers } from '../../../verify/sim/campaigns/simulation-worker.js';
 import type { RunOutcome, RunTask, TimedLine } from '../../../verify/sim/campaigns/worker-protocol.js';
-import { suspend } from '../../terminal/suspension.js';
+import { keepRawMode, suspend } from '../../terminal/suspension.js';
 import type { CommandContext } from '../command-context.js';
 
 /** Longest pause between two lines, however long nothing happens in virtual time. */
@@ -89,10 +89,12 @@ function listenForKeys(end: (reason: Error) => void): () => void {
     }
   };
   input.setRawMode(true);
+  const stopKeeping = keepRawMode(input);
   input.resume();
   input.on('data', onData);
   return () => {
     input.removeListener('data', onData);
+    stopKeeping();
     input.pause();
     input.setRawMode(false);
   };

@@ -1,11 +1,11 @@
 /** Finds the reports of earlier runs. */
 import { existsSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { string } from '@oclif/core/args';
 import { usageError } from '../../../base/errors/user-error.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import { notARun } from '../../../verify/torture/folder/read-run.js';
 import { LATEST, RESULT_FILE, TIMELINE_FILE } from '../../../verify/torture/folder/run-folder.js';
+import { fileArgument } from '../flags/value-flags.js';
 
 /** Without `--output`. */
 export function runsFolderOf({ files }: Clusters): string {
@@ -13,7 +13,7 @@ export function runsFolderOf({ files }: Clusters): string {
 }
 
 /** The argument that `findRun` takes. */
-export const runArgument = string({
+export const runArgument = fileArgument({
   ignoreStdin: true,
   description: 'Folder with the report of a run (default: the latest one).',
 });

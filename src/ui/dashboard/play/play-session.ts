@@ -5,10 +5,10 @@
 import { existsSync } from 'node:fs';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { withSource } from '../../../base/errors/wrong-value.js';
-import { writeUserFile } from '../../../base/input/user-file.js';
+import { expandHome, writeUserFile } from '../../../base/input/user-file.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { type Frame, isProblem, type Note } from '../../../verify/sim/scenario/frame.js';
-import { parseStatement } from '../../../verify/sim/scenario/parse-scenario.js';
+import { checkRoomAfter, parseStatement } from '../../../verify/sim/scenario/parse-scenario.js';
 import { playScenario } from '../../../verify/sim/scenario/play-scenario.js';
 import { beginningOf, isAction, type Scenario, scenarioText } from '../../../verify/sim/scenario/scenario.js';
 import type { NamedScenario } from './scenario-files.js';
@@ -74,6 +74,7 @@ export class PlaySession {
     if (playing === null) return;
     const { leftAt, position } = playing;
     const beginning = beginningOf(playing.scenario, position);
+    checkRoomAfter(beginning.statements);
     const line = (beginning.statements.at(-1)?.line ?? 0) + 1;
     const statement = parseStatement(text.trim(), line, beginning.engine);
     const scenario = { ...beginning, statements: [...beginning.statements, statement] };
@@ -100,7 +101,8 @@ export class PlaySession {
   }
 
   /** Returns the command that plays the file. It replaces only a file that it has written itself. */
-  save(file: string): string {
+  save(typed: string): string {
+    const file = expandHome(typed);
     const { bug, playing } = this;
     if (playing === null || file === '')
       throw usageError('USAGE', 'Nothing was saved.', 'Give the name of a file.');
@@ -110,6 +112,6 @@ export class PlaySession {
     writeUserFile(file, `${bug === null ? '' : `# Made with${flag}.\n`}${scenarioText(playing.scenario)}`);
     this.savedFiles.add(file);
     this.playing = { ...playing, isSaved: true };
-    return `conclave play ${shellWord(/^[^-].*[./]/.test(file) ? file : `./${file}`)}${flag}`;
+    return `conclave play ${shellWord(/^\/|^[^-].*[./]/.test(file) ? file : `./${file}`)}${flag}`;
   }
 }

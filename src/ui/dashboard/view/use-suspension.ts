@@ -1,7 +1,7 @@
-/** Handles Ctrl-Z in a view that is not full screen. */
+/** Handles Ctrl-Z and other stops in a view that is not full screen. */
 import { useInput, useStdin, useStdout } from 'ink';
 import { useEffect, useState } from 'react';
-import { suspend } from '../../terminal/suspension.js';
+import { keepRawMode, suspend } from '../../terminal/suspension.js';
 
 /** Gives Ink time to clear the view before the process is suspended. */
 const DRAWN_MS = 100;
@@ -17,6 +17,7 @@ export function useSuspension(): boolean {
   useInput((input, key) => {
     if (key.ctrl && input === 'z') setAway(true);
   });
+  useEffect(() => keepRawMode(stdin), [stdin]);
   useEffect(() => {
     if (!isAway || !isRawModeSupported) return undefined;
     const leave = (): void => {

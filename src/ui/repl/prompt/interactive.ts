@@ -76,6 +76,8 @@ export async function runPlain(session: ReplSession, history: History, paint: Pa
     }
     process.stdout.write('\n');
   } finally {
+    // Leaving the loop does not stop the reading, which would keep the process alive.
+    process.stdin.pause();
     process.removeListener('SIGINT', onInterrupt);
   }
 }

@@ -13,7 +13,7 @@ import {
 import { PassThrough } from 'node:stream';
 import type { ReadStream, WriteStream } from 'node:tty';
 import { fittingStart, textWidth } from '../../../base/text/text-width.js';
-import { suspend } from '../../terminal/suspension.js';
+import { Suspension } from '../../terminal/suspension.js';
 import { commonPrefix, formatCandidates } from './candidates.js';
 import type { Completion } from './complete.js';
 import { type History, isSecret } from './history.js';
@@ -41,6 +41,10 @@ export class LineEditor {
   /** Called for Ctrl-C while a command runs. */
   onInterrupt: () => void = () => {};
   private readonly modes: TerminalModes;
+  private readonly suspension = new Suspension({
+    leave: () => this.modes.restore(),
+    enter: () => this.resume(),
+  });
   private readonly editor: Interface;
   /** Keys typed while no line was being read. */
   private waiting: Keypress[] = [];
@@ -115,6 +119,7 @@ export class LineEditor {
     const { input } = this.options;
     input.removeListener('keypress', this.receive);
     this.options.output.removeListener('resize', this.redraw);
+    this.suspension.close();
     this.editor.close();
     this.modes.restore();
     input.pause();
@@ -189,7 +194,7 @@ export class LineEditor {
         this.showSearch(this.search);
         return true;
       case 'z':
-        this.suspend();
+        this.suspension.suspend();
         return true;
       default:
         return false;
@@ -290,15 +295,12 @@ export class LineEditor {
     this.hintWidth = 0;
   }
 
-  private suspend(): void {
-    suspend(
-      () => this.modes.restore(),
-      () => {
-        this.modes.set();
-        this.forgetRows();
-        this.editor.prompt(true);
-      },
-    );
+  private resume(): void {
+    this.modes.set();
+    this.forgetRows();
+    this.redraw();
+    // Makes Node read the terminal size again, since it may have changed.
+    process.kill(process.pid, 'SIGWINCH');
   }
 
   private finish(line: string | null): void {

@@ -2,6 +2,7 @@
  * The terminal modes that the prompt needs. They are restored on every exit, including signals and crashes.
  */
 import type { ReadStream, WriteStream } from 'node:tty';
+import { renewRawMode } from '../../terminal/suspension.js';
 
 /** Makes the terminal mark the start and end of pasted text, so that a pasted tab does not complete. */
 const BRACKET_PASTES = '\u001b[?2004h';
@@ -21,12 +22,13 @@ export class TerminalModes {
     private readonly output: WriteStream,
   ) {}
 
-  /** From now on, every key arrives immediately and unprocessed. */
+  /** From now on, every key arrives immediately and unprocessed. Call it again if a shell has had the terminal. */
   set(): void {
+    if (this.isSet) renewRawMode(this.input);
+    else this.input.setRawMode(true);
+    this.output.write(BRACKET_PASTES);
     if (this.isSet) return;
     this.isSet = true;
-    this.input.setRawMode(true);
-    this.output.write(BRACKET_PASTES);
     process.on('exit', this.restoreNow);
     for (const name of Object.keys(SIGNALS) as Array<keyof typeof SIGNALS>) process.on(name, this.endBy);
   }

@@ -7,12 +7,13 @@ import {
   systemErrorCode,
   usageError,
 } from '../../../base/errors/user-error.js';
+import { expandHome } from '../../../base/input/user-file.js';
 import type { Sink } from './run.js';
 import type { SettingValues } from './settings.js';
 
 /** Creates or truncates the file and returns its full path. Throws if it cannot be written. */
 export function beginAnswerFile(name: string): string {
-  const path = resolve(name);
+  const path = resolve(expandHome(name));
   try {
     writeFileSync(path, '');
   } catch (error) {

@@ -9,6 +9,8 @@ export interface FoundVerb {
 
 /** Topics whose commands have short names: `kill n1` is `node kill n1`. */
 const SHORT_TOPICS = ['leader', 'node'];
+/** Commands of other topics that have a short name too. */
+const SHORT_COMMANDS = ['ring lookup', 'fault isolate', 'fault partition', 'fault heal'];
 /** The command of a topic that is used alone. */
 const DEFAULT_COMMAND = 'show';
 
@@ -20,7 +22,8 @@ export class Verbs {
     this.byName = new Map(table.entries.map((entry) => [entry.name, entry]));
     for (const entry of table.entries) {
       const [topic = '', command] = entry.name.split(' ');
-      if (command === undefined || command === DEFAULT_COMMAND || !SHORT_TOPICS.includes(topic)) continue;
+      const isShort = SHORT_TOPICS.includes(topic) || SHORT_COMMANDS.includes(entry.name);
+      if (command === undefined || command === DEFAULT_COMMAND || !isShort) continue;
       if (!this.byName.has(command) && !this.topics.includes(command)) this.short.set(command, entry);
     }
   }

@@ -12,7 +12,7 @@ import { UNICODE } from '../../../../src/ui/terminal/glyphs.js';
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
 import { emptyScenario } from '../../../../src/verify/sim/scenario/scenario.js';
 import { TEST_SEED } from '../../../seed.js';
-import { temporaryFolder } from '../../../temporary-folder.js';
+import { temporaryFolder, temporaryUserFolder } from '../../../temporary-folder.js';
 
 async function open(named: ReturnType<typeof findScenario>, bug: string | null = null) {
   const session = new PlaySession([], bug);
@@ -37,6 +37,14 @@ async function open(named: ReturnType<typeof findScenario>, bug: string | null =
 }
 
 describe('a viewer', () => {
+  it('saves in the home folder with ~', async () => {
+    const home = temporaryUserFolder();
+    const { press, type } = await open({ name: 'raft', scenario: emptyScenario('raft') });
+    await press('t');
+    await type('w', '~/steps');
+    expect(readFileSync(join(home, 'steps'), 'utf8')).toContain('timeout n1');
+  });
+
   it('splits a vote by hand, saves it, and overwrites no other file', async () => {
     const { press, screen, type } = await open({ name: 'raft', scenario: emptyScenario('raft') });
     await type(':', 'pre-vote off');

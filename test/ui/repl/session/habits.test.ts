@@ -1,6 +1,9 @@
 /** What users of other prompts expect of the REPL. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { replyTable } from '../../../../src/ui/cli/keys/collection-table.js';
+import { temporaryUserFolder } from '../../../temporary-folder.js';
 import { openTestSession } from '../open-test-session.js';
 
 test('help fits 80x24 with its prompts, and each topic that it names exists', async () => {
@@ -99,4 +102,29 @@ test('clear clears the screen, and leaves a transaction as it is', async () => {
     },
   });
   expect([screen, await ask('EXEC')]).toEqual(['', '(empty array)\n']);
+});
+
+test('lookup and the faults of the network have short names', async () => {
+  const { ask, session } = await openTestSession();
+  const output = await ask('ring lookup k --nodes a,b');
+  expect(await session.run('lookup k --nodes a,b')).toMatchObject({ ok: true, output });
+  for (const name of ['isolate', 'partition', 'heal'])
+    expect(await ask(`${name} --help`)).toBe(await ask(`fault ${name} --help`));
+});
+
+test('~ is the home folder in the names of files, but not in keys and values', async () => {
+  const { ask } = await openTestSession();
+  const home = temporaryUserFolder();
+  for (const command of [
+    'backup',
+    'restore',
+    'check',
+    'play',
+    'fault schedule',
+    'torture recheck',
+    'sim replay --plan',
+  ])
+    expect(await ask(`${command} ~/no/file`), command).toContain(join(home, 'no'));
+  for (const line of ['put ~/key ~/value', '.output ~/answers', 'GET ~/key']) await ask(line);
+  expect(readFileSync(join(home, 'answers'), 'utf8')).toContain('~/value');
 });
