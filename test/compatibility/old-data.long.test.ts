@@ -3,14 +3,19 @@ import { basename, dirname, join } from 'node:path';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { endpointFile } from '../../src/cluster/local/registry/endpoint-file.js';
+import { JournalSegment } from '../../src/contracts/journal/journal-segment.js';
 import { Ring } from '../../src/protocols/ring/index.js';
 import { readRing } from '../../src/ui/cli/ring/ring-file.js';
 import { readPlanFile } from '../../src/ui/cli/sim/plan-file.js';
+import { findScenario } from '../../src/ui/dashboard/play/scenario-files.js';
+import { isProblem } from '../../src/verify/sim/scenario/frame.js';
+import { playScenario } from '../../src/verify/sim/scenario/play-scenario.js';
 import type { Conclave } from '../commands/conclave.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { readAllKeys, SAMPLE_KEYS } from './sample-keys.js';
 import {
   countVisitors,
+  LONG_FAULT_MATCHES,
   meetCommandFault,
   readCollections,
   readScriptsAndLocks,
@@ -25,10 +30,19 @@ const CLUSTERS = storedFolders().filter((name) => !FILES.includes(name));
 const isLater = (name: string): boolean => !name.startsWith('2cb29b9');
 const hasStructures = (name: string): boolean => isLater(name) && !name.startsWith('7a08f8db');
 const hasCommandFaults = (name: string): boolean => hasStructures(name) && !name.startsWith('925ddaf8');
+const hasScenarios = (name: string): boolean => hasCommandFaults(name) && !name.startsWith('39aee077');
 
-async function expectFaultContinues(conclave: Conclave): Promise<void> {
+async function expectFaultContinues(conclave: Conclave, name: string): Promise<void> {
   const { faults } = await conclave.json('fault', 'list');
   expect(faults).toContainEqual(expect.objectContaining({ strikes: 2 }));
+  if (hasScenarios(name)) {
+    expect(JSON.stringify(faults)).toContain('LLEN');
+    const [file] = filesLike(conclave, /_fault-journals.*\.2\.1$/);
+    const segment = JournalSegment.openNewest(file.replace(/\.2\.1$/, ''), 'read', null);
+    segment.read();
+    segment.close();
+    expect(segment.summary.report.matched).toBe(LONG_FAULT_MATCHES);
+  }
   expect(await meetCommandFault(conclave.home.folder)).toEqual([true, false]);
 }
 
@@ -65,7 +79,7 @@ test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (
   if (hasCommandFaults(name))
     expect(await countVisitors(conclave.home.folder)).toEqual([VISITORS.length, VISITORS.length]);
   if (hasCommandFaults(name) && name.endsWith('raft')) {
-    await expectFaultContinues(conclave);
+    await expectFaultContinues(conclave, name);
     await expectStandalone(conclave);
   }
   await conclave.output('put', 'greeting', 'hello');
@@ -127,5 +141,27 @@ test.each(FILES.filter(isLater))('the torture run of %s gets the same verdict', 
     verdict,
     figures,
     seed,
+  });
+});
+
+describe.each(FILES.filter(hasScenarios))('%s', (name) => {
+  test('the scenarios play to their ends, and meet their expectations', async () => {
+    for (const file of filesLike(await storedHome(name), /^scenarios/)) {
+      const { frames, stop } = await playScenario(findScenario(file).scenario, null);
+      const problems = frames.flatMap(({ notes }) => notes.filter(isProblem));
+      expect({ stop, problems }, basename(file)).toEqual({ stop: null, problems: [] });
+    }
+  });
+
+  test('the accepted finding is still recognized', async () => {
+    const conclave = await storedHome(name);
+    const [file] = filesLike(conclave, /conclave-accepted.json/);
+    const [application] = filesLike(conclave, /application.cjs/);
+    const flags = ['--json', '--effects', 'lose-reply', '--accepted', file];
+    expect(JSON.parse(await conclave.output('explore', ...flags, '--', 'node', application))).toMatchObject({
+      findings: [],
+      accepted: [{ harm: 'applied twice', reason: 'Harmless.' }],
+      unusedAccepted: [],
+    });
   });
 });

@@ -1,5 +1,5 @@
 /** Has an earlier commit store everything that it can, and packs the results. See `record.js`. */
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,6 +8,8 @@ import { buildRelease } from './build-release.js';
 import { type Phase, withClient, writeSampleKeys } from './sample-keys.js';
 import {
   COMMAND_FAULT,
+  LONG_FAULT,
+  LONG_FAULT_MATCHES,
   meetCommandFault,
   writeSampleStructures,
   writeVisitors,
@@ -23,6 +25,15 @@ const isFirst = !existsSync(join(release, 'commands/backup.ts'));
 const hasStructures = existsSync(join(release, 'commands/lock.ts'));
 /** HyperLogLog, runs in the log and the standalone endpoint came with them. */
 const hasCommandFaults = existsSync(join(release, 'commands/fault/command.ts'));
+/** Files of accepted findings, journals in segments, `silence` and `--bind` came with them. */
+const hasScenarios = existsSync(join(release, 'commands/play.ts'));
+
+/** Sends its write again if the reply is lost, which `explore` finds. */
+const RETRYING_APPLICATION = `const { hostname, port } = new URL(process.env.REDIS_URL);
+(function send() {
+  const socket = require('node:net').connect(port, hostname);
+  socket.on('data', () => process.exit()).on('error', () => {}).on('close', send).write('INCR order:17\\r\\n');
+})();`;
 
 async function run(home: string, line: string, build = release): Promise<string> {
   const options = { cwd: home, env: { CONCLAVE_HOME: home, CONCLAVE_CLUSTER: 'default' } };
@@ -69,6 +80,13 @@ async function writeSamples(home: string, phase: Phase): Promise<void> {
   if (hasCommandFaults) await writeVisitors(home, phase);
 }
 
+async function fillJournal(home: string): Promise<void> {
+  await run(home, LONG_FAULT);
+  await withClient(home, (client) =>
+    client.pipeline(Array.from({ length: LONG_FAULT_MATCHES }, () => ['llen', 'a'])).exec(),
+  );
+}
+
 async function recordCluster(home: string, engine: string): Promise<void> {
   // Members of etcd store each other's ports, so only a single one can move to the ports of a test.
   const nodes = engine === 'etcd' ? 1 : 3;
@@ -83,9 +101,10 @@ async function recordCluster(home: string, engine: string): Promise<void> {
   await writeSamples(home, 'late');
   if (!isFirst) await run(home, 'backup keys.backup');
   if (hasCommandFaults && engine === 'raft') {
-    await run(home, 'up --standalone');
+    await run(home, `up --standalone${hasScenarios ? ' --bind 127.0.0.1' : ''}`);
     await run(home, COMMAND_FAULT);
     await meetCommandFault(home);
+    if (hasScenarios) await fillJournal(home);
   }
   if (nodes > 1) await run(home, 'node stop n3');
   await run(home, 'node kill all');
@@ -131,6 +150,13 @@ async function recordFiles(home: string): Promise<void> {
       'torture --engine raft --nodes 3 --time 5s --rate 20 --faults kill --seed 1 --output runs',
     );
     rmSync(join(home, 'runs/latest'));
+  }
+  if (hasScenarios) {
+    for (const folder of ['examples/scenarios', 'test/verify/sim/scenario/bugs'])
+      cpSync(join(release, folder), join(home, 'scenarios'), { recursive: true });
+    writeFileSync(join(home, 'application.cjs'), RETRYING_APPLICATION);
+    await run(home, 'explore --effects lose-reply --accept Harmless. -- node application.cjs');
+    rmSync(join(home, 'explorations'), { recursive: true, force: true });
   }
   pack(home, `${commit}-files`);
 }

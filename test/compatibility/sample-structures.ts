@@ -101,3 +101,7 @@ export function meetCommandFault(home: string): Promise<readonly boolean[]> {
     return outcomes.map(({ status }) => status === 'rejected');
   });
 }
+
+/** Since 176a9502, another fault has counted so many matches that its journal is in the second segment. */
+export const LONG_FAULT = 'fault command LLEN silence --skip 100000';
+export const LONG_FAULT_MATCHES = 26_000;

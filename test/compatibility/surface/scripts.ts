@@ -33,6 +33,10 @@ export const QUICK_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'ring simulate --nodes a,b --keys 100',
     'ring show --nodes a,a',
     'sim bugs',
+    'play',
+    'play figure-8 --bug commit-old-term',
+    'play paxos-adoption',
+    'play @/ok.ndjson',
     'sim --engine zab',
     'sim --bug none',
     'check @/ok.ndjson',
@@ -161,6 +165,7 @@ export const LONG_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'fault loading 100ms',
     'fault heal',
     'run --nodes 1 --explore -- node @/application.cjs',
+    'explore --effects lose-reply -- node @/application.cjs',
     'demo --ring',
   ],
   shards: [
