@@ -169,14 +169,18 @@ const adapters = [
 ].map((file) => ({
   [file]: `${ADAPTERS}/${parse(file).name}.ts`,
 }));
-/** A plugin that installs the stand-in for `node`. Files that Rolldown emits cannot be executable. */
-const nodeStandIn = {
-  name: 'node-stand-in',
+const STAND_INS = [
+  ['node-bin/node', 'node.sh'],
+  ...['python', 'python3', 'pytest'].map((name) => [`python-bin/${name}/${name}`, 'python.sh']),
+];
+/** A plugin that installs the stand-ins for programs. Files that Rolldown emits cannot be executable. */
+const standIns = {
+  name: 'stand-ins',
   writeBundle({ dir }) {
-    mkdirSync(join(dir, 'node-bin'), { recursive: true });
-    writeFileSync(join(dir, 'node-bin', 'node'), readFileSync(join(root, ADAPTERS, 'node.sh')), {
-      mode: 0o755,
-    });
+    for (const [file, source] of STAND_INS) {
+      mkdirSync(join(dir, dirname(file)), { recursive: true });
+      writeFileSync(join(dir, file), readFileSync(join(root, ADAPTERS, source)), { mode: 0o755 });
+    }
   },
 };
 const formatByExtension = (input) => ({
@@ -218,7 +222,7 @@ const modules = [
       'conclave_minitest.rb',
       'minitest/conclave_plugin.rb',
     ]),
-    nodeStandIn,
+    standIns,
   ])),
 ];
 rmSync(join(root, 'dist', 'code-cache'), { recursive: true, force: true, maxRetries: 3 });

@@ -1,7 +1,7 @@
 /** Runs pytest and Minitest with their common plugins, and behind commands that replace the variables which load the adapters. */
 import { cpSync, readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
@@ -161,6 +161,16 @@ describe.skipIf(CURRENT_PYTHON.interpreter === undefined)(
     test('a suite passes although the command replaces PYTHONPATH', async () => {
       const result = await new Project().run(`PYTHONPATH=. ${pytest('-W error stored.py::test_last')}`);
       expect(result).toMatchObject({ exitCode: 0, output: expect.stringContaining('1 passed') });
+    });
+
+    test('the adapter survives that if the command finds Python through PATH', async () => {
+      const python = CURRENT_PYTHON.interpreter!;
+      const command = `PYTHONPATH=. ${pytest('stored.py::test_last')}`;
+      const { tests } = await new Project().run(command, {
+        PYTHON: basename(python),
+        PATH: `${dirname(python)}:${process.env.PATH}`,
+      });
+      expect(tests).toEqual(['test_last: body teardown passed']);
     });
 
     test('the package through which the adapter loads keeps its content', async () => {

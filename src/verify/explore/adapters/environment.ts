@@ -1,7 +1,18 @@
 /** The adapters come in through the environment, which reaches a test runner behind any script. */
-import { delimiter } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { builtFile } from '../../../base/system/built-file.js';
 import { nodeEnvironment } from './node-environment.js';
+
+/** Adds python.sh only for programs that exist, since scripts choose between `python` and `python3` by looking for them. */
+function withPythonStandIns(path: string): string {
+  const parent = builtFile('adapters', 'python-bin');
+  const folders = path.split(delimiter);
+  const names = readdirSync(parent).filter((name) =>
+    folders.some((folder) => existsSync(join(folder, name))),
+  );
+  return [...names.map((name) => join(parent, name)), path].join(delimiter);
+}
 
 /** The whole environment, with what loads the adapters added to the user's own settings. */
 export function adapterEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
@@ -11,7 +22,7 @@ export function adapterEnvironment(environment: NodeJS.ProcessEnv): NodeJS.Proce
   });
   return {
     ...environment,
-    ...nodeEnvironment(environment),
+    ...nodeEnvironment({ ...environment, PATH: environment.PATH && withPythonStandIns(environment.PATH) }),
     ...added('PYTHONPATH', delimiter, folder),
     // pydoc_data.py explains this name.
     ...added('PYTEST_PLUGINS', ',', 'pydoc_data'),
