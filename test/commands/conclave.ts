@@ -42,6 +42,7 @@ export interface Failure {
 
 export interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;
+  readonly cwd?: string;
   /** Piped to standard input, which is empty by default. */
   readonly input?: string | Buffer;
   /** Runs as this user and group. */
@@ -75,6 +76,7 @@ export class Conclave {
     ];
     const child = spawn(program, [...before, ...command], {
       env: { ...inherited, CONCLAVE_HOME: this.home.folder, ...options.env },
+      cwd: options.cwd,
       stdio: 'pipe',
       ...identity,
     });

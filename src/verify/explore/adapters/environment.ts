@@ -33,7 +33,5 @@ export function adapterEnvironment(environment: NodeJS.ProcessEnv): NodeJS.Proce
     ...added('RUBYLIB', delimiter, folder),
     // A whole path still loads if the command replaces RUBYLIB, but RUBYOPT has no quotes for one with spaces.
     ...added('RUBYOPT', ' ', `-r${/\s/.test(folder) ? '' : `${folder}/`}conclave_minitest`),
-    // Go would answer from its test cache.
-    ...added('GOFLAGS', ' ', '-count=1'),
   };
 }
