@@ -1,4 +1,4 @@
-/** Calls from plain JavaScript: wrong types are rejected with the errors listed in docs/COMPATIBILITY.md. */
+/** Calls from plain JavaScript: wrong types are rejected with the errors listed in docs/LIBRARY.md. */
 import { describe, expect, it, test } from 'vitest';
 import {
   BoundedLoads,
