@@ -1,4 +1,4 @@
-/** The faults for single commands that are in force, and their counts. `clients/strikes` has their effects. */
+/** The faults for single commands that are in force, and their counts. `clients/interception` has their effects. */
 import { toReadable } from '../../../base/text/printable.js';
 import { type CommandRule, losesBatch } from '../../../contracts/faults/command-rule.js';
 import { type FaultIdentity, journalFileName } from '../../../contracts/faults/journal.js';

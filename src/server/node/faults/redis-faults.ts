@@ -1,4 +1,4 @@
-/** The failures of Redis that this node imitates. `clients/strikes/redis-failures.ts` has what they do to a connection. */
+/** The failures of Redis that this node imitates. `clients/interception/redis-failures.ts` has what they do to a connection. */
 import { journalFileName } from '../../../contracts/faults/journal.js';
 import { FaultJournal, type JournalOptions } from './fault-journal.js';
 import type { FaultInForce } from './node-faults.js';

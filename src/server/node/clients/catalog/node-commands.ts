@@ -8,7 +8,6 @@ import { serverCommands } from '../../../../base/resp/catalog/server.js';
 import { type CommandSpecification, calledIn, specify } from '../../../../base/resp/catalog/specification.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { selfTest } from '../../../store/commands/hyperloglog/self-test.js';
-import { monitor } from '../activity/monitor.js';
 import {
   immediately,
   type NodeBehaviour,
@@ -32,6 +31,7 @@ import { info } from '../node-commands/info.js';
 import { latency, slowlog } from '../node-commands/latency.js';
 import { fence, lock } from '../node-commands/lock.js';
 import { memoryStatistics } from '../node-commands/memory.js';
+import { monitor } from '../node-commands/monitor.js';
 import { paxos } from '../node-commands/paxos.js';
 import { pubsub } from '../node-commands/pubsub.js';
 import { raft } from '../node-commands/raft.js';

@@ -14,13 +14,13 @@ import { ClientCache } from '../context/client-cache.js';
 import { FollowedFeeds } from '../context/followed-feeds.js';
 import { isQuick, type Request } from '../context/request.js';
 import type { Client, ServerContext } from '../context/server-context.js';
+import { RedisFailures } from '../interception/redis-failures.js';
 import type { MemoryHolder } from '../limits/client-memory.js';
 import { endCopy } from '../node-commands/backup.js';
 import { ClientOutput } from '../replies/client-output.js';
 import type { ReplyMode } from '../replies/reply-mode.js';
 import { RequestInterpreter } from '../requests/request-interpreter.js';
 import { nameIn, RequestRunner } from '../requests/request-runner.js';
-import { RedisFailures } from '../strikes/redis-failures.js';
 
 /** If a request has to wait and more than this many bytes follow it, reading stops. */
 const WAITING_BYTES_PAUSE = 64 * 1024;

@@ -64,7 +64,7 @@ export interface NodeInformation {
   longestPauseMs(): number;
 }
 
-/** See `activity/traffic-recorder.ts`. */
+/** See `interception/traffic-recorder.ts`. */
 export interface Recorder {
   /** Without a recording, this is the only check for each request. */
   readonly isActive: boolean;

@@ -10,10 +10,10 @@ import { parseLockRequest } from '../../../replica/locks/lock-request.js';
 import { singleCommand, type TransactionCommand, type WatchedKey } from '../../../store/command.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import { type SentCommand, sentCommand } from '../../faults/command-match.js';
-import { showToMonitors } from '../activity/monitor.js';
 import type { Tally } from '../context/command-statistics.js';
 import type { NodeCommand } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
+import { showToMonitors } from '../node-commands/monitor.js';
 import { withReceivers } from '../pubsub/publishing.js';
 import type { SubscribingTransaction } from './subscribing-transaction.js';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { decodeRecording } from '../../../../../src/contracts/recording/recording.js';
-import { RecordingFile } from '../../../../../src/server/node/clients/activity/recording-file.js';
+import { RecordingFile } from '../../../../../src/server/node/clients/interception/recording-file.js';
 import { sent } from '../../../../verify/explore/recorded.js';
 
 test('a recording has a limit for each kind of request and for the kinds, says so, and needs no closing', () => {

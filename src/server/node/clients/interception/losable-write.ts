@@ -7,7 +7,7 @@ import type { KeyWrite } from '../../../replica/dry-runs/dry-run.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
-import { answerWith, asLoneTask, rehearse } from '../dry-runs/rehearsal.js';
+import { answerWith, asLoneTask, rehearse } from './rehearsal.js';
 
 const POLL_MS = 50;
 

@@ -1,10 +1,10 @@
 /** The failures of Redis, as a client sees them. `test/process/redis-failures` compares them with a real one. */
 import { expect, it, vi } from 'vitest';
-import { ErrorReply } from '../../../../src/base/resp/reply.js';
-import { planFault } from '../../../../src/contracts/faults/plan-fault.js';
-import { TOOL_NAME } from '../../../../src/contracts/faults/tool-commands.js';
-import { type Host, startHost, type TestClient, until } from './harness.js';
-import { LocalEngine } from './local-engine.js';
+import { ErrorReply } from '../../../../../src/base/resp/reply.js';
+import { planFault } from '../../../../../src/contracts/faults/plan-fault.js';
+import { TOOL_NAME } from '../../../../../src/contracts/faults/tool-commands.js';
+import { type Host, startHost, type TestClient, until } from '../harness.js';
+import { LocalEngine } from '../local-engine.js';
 
 const READ_ONLY = "-READONLY You can't write against a read only replica.";
 const LOADING = '-LOADING Redis is loading the dataset in memory';

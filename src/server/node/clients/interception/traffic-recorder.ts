@@ -20,8 +20,8 @@ import { runsScript, type SentCommand, shaOf } from '../../faults/command-match.
 import type { NodeLog } from '../../node-log.js';
 import { NO_REPLY } from '../context/request.js';
 import type { Client, Recorder } from '../context/server-context.js';
-import { wasCarriedOut } from '../strikes/strikes.js';
 import { RecordingFile } from './recording-file.js';
+import { wasCarriedOut } from './strikes.js';
 
 const KEYS_MAX = 16;
 const KEY_BYTES_MAX = 256;

@@ -9,7 +9,7 @@ import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
 import type { CommandFault } from '../../faults/command-faults.js';
 import type { Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
-import { asLoneTask, rehearse, writeOf } from '../dry-runs/rehearsal.js';
+import { asLoneTask, rehearse, writeOf } from './rehearsal.js';
 
 /**
  * These change data exactly if they answer with something, and need no dry run. That would have to fetch a whole queue, and could

@@ -1,8 +1,8 @@
 /** Injected faults of the connections between a node and its clients. */
 import { createServer } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import type { ClientRule } from '../../../../src/contracts/faults/client-rule.js';
-import { type Host, startHost, TestClient, turns, until } from './harness.js';
+import type { ClientRule } from '../../../../../src/contracts/faults/client-rule.js';
+import { type Host, startHost, TestClient, turns, until } from '../harness.js';
 
 function begin({ faults }: Host, rule: ClientRule): void {
   faults.begin([{ text: rule.type, slot: rule.type, parts: [{ of: 'clients', rule }] }], null);

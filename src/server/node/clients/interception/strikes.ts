@@ -10,10 +10,10 @@ import type { CommandFault } from '../../faults/command-faults.js';
 import { runsScript, type SentCommand, sentCommand } from '../../faults/command-match.js';
 import { answered, type Interception, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
-import { writeOf } from '../dry-runs/rehearsal.js';
 import { errorOfAborted, type OpenTransaction, redisError, strikesWithError } from './error-states.js';
 import { LosableWrite } from './losable-write.js';
 import { cachingScript, unlessRefused } from './refused-script.js';
+import { writeOf } from './rehearsal.js';
 import { WatchedWrite } from './watched-write.js';
 
 /** A valid request of an application, before anything was done for it. */

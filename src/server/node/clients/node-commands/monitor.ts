@@ -6,7 +6,7 @@ import { quoteBytes } from '../../../../base/text/printable.js';
 import { TOOL_COMMANDS } from '../../../../contracts/faults/tool-commands.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
-import { wallMicroseconds } from '../node-commands/time.js';
+import { wallMicroseconds } from './time.js';
 
 /** Of the arguments in one line. Quoting a request of many megabytes would take long, and clients limit lines. */
 const SHOWN_BYTES_MAX = 8 * 1024;

@@ -3,11 +3,11 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { NULL_ARRAY } from '../../../../src/base/resp/reply.js';
-import { faultWordsOf } from '../../../../src/contracts/faults/fault-words.js';
-import { planFault } from '../../../../src/contracts/faults/plan-fault.js';
-import { temporaryFolder } from '../../../temporary-folder.js';
-import { type Host, startHost, type TestClient, turns, until } from './harness.js';
+import { NULL_ARRAY } from '../../../../../src/base/resp/reply.js';
+import { faultWordsOf } from '../../../../../src/contracts/faults/fault-words.js';
+import { planFault } from '../../../../../src/contracts/faults/plan-fault.js';
+import { temporaryFolder } from '../../../../temporary-folder.js';
+import { type Host, startHost, type TestClient, turns, until } from '../harness.js';
 
 const READONLY = "-READONLY You can't write against a read only replica.";
 const NOSCRIPT = '-NOSCRIPT No matching script. Please use EVAL.';

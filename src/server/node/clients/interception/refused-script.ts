@@ -14,8 +14,8 @@ import type { CommandFault } from '../../faults/command-faults.js';
 import { runsScript, type SentCommand } from '../../faults/command-match.js';
 import type { LoneTask, Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
-import { asLoneTask, rehearse, writeOf } from '../dry-runs/rehearsal.js';
 import { declaredFlags, redisError, rejectsFlags, SCRIPT_STATES, stateOf } from './error-states.js';
+import { asLoneTask, rehearse, writeOf } from './rehearsal.js';
 
 const STALE = new ErrorReply('ERR Can not execute the command on a stale replica');
 
