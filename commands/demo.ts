@@ -8,8 +8,8 @@ import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
 import { shardFlags } from '../src/ui/cli/clusters/shard-flags.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
-import type { DemoPlan } from '../src/ui/cli/demo/run-demo.js';
-import type { Stage } from '../src/ui/cli/demo/stage.js';
+import type { DemoPlan } from '../src/ui/learn/demo/run-demo.js';
+import type { Stage } from '../src/ui/learn/demo/stage.js';
 import type { CommandLine } from '../src/ui/dashboard/command-line.js';
 import { glyphsFor } from '../src/ui/terminal/glyphs.js';
 
@@ -81,8 +81,8 @@ In a pipe or with --text, prints the same story with real events and measured ti
 
   private async guide(plan: DemoPlan, isReadonly: boolean, signal: AbortSignal): Promise<void> {
     const [{ nodesFor }, { openTour }] = await Promise.all([
-      import('../src/ui/cli/demo/steps.js'),
-      import('../src/ui/dashboard/tour/open-tour.js'),
+      import('../src/ui/learn/demo/steps.js'),
+      import('../src/ui/learn/tour/open-tour.js'),
     ]);
     const { clusters } = this;
     const endedBy = await clusters.withEphemeral('demo', async (start) => {
@@ -102,19 +102,19 @@ In a pipe or with --text, prints the same story with real events and measured ti
   }
 
   private async guideRing(): Promise<void> {
-    const { openRingTour } = await import('../src/ui/dashboard/tour/ring-tour.js');
+    const { openRingTour } = await import('../src/ui/learn/tour/ring-tour.js');
     const endedBy = await this.context.interruptible(openRingTour);
     if (endedBy === null) this.print(AFTER_RING);
     else this.context.setExitCode(128 + constants.signals[endedBy]);
   }
 
   private async printRingStory(): Promise<unknown> {
-    const { tellRingStory } = await import('../src/ui/cli/demo/ring-story.js');
+    const { tellRingStory } = await import('../src/ui/learn/demo/ring-story.js');
     return this.onStage((stage) => tellRingStory(stage, glyphsFor(process.env), this.paint), AFTER_RING);
   }
 
   private async printStory(plan: DemoPlan): Promise<unknown> {
-    const { runDemo } = await import('../src/ui/cli/demo/run-demo.js');
+    const { runDemo } = await import('../src/ui/learn/demo/run-demo.js');
     return this.onStage(
       (stage, signal) => runDemo(this.clusters, plan, stage, signal),
       'Your turn: conclave up\n',
@@ -126,7 +126,7 @@ In a pipe or with --text, prints the same story with real events and measured ti
     tell: (stage: Stage, signal: AbortSignal) => Promise<unknown>,
     closing: string,
   ): Promise<unknown> {
-    const { PlainStage, TerminalStage } = await import('../src/ui/cli/demo/stage.js');
+    const { PlainStage, TerminalStage } = await import('../src/ui/learn/demo/stage.js');
     const isLive = process.stdin.isTTY && process.stdout.isTTY && !this.jsonEnabled();
     const write = (text: string): void => this.print(text);
     const result = await this.context.interruptible((signal) => {

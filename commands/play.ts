@@ -44,7 +44,7 @@ Exits with code 1 if an invariant or an expectation is broken. docs/SCENARIOS.md
 
   async run(): Promise<void> {
     const { args, flags } = await this.parse(Play);
-    const { runPlay } = await import('../src/ui/dashboard/play/run-play.js');
+    const { runPlay } = await import('../src/ui/learn/play/run-play.js');
     await runPlay({ ...flags, name: args.scenario, isJson: this.jsonEnabled() }, this.context);
   }
 }

@@ -63,6 +63,7 @@ const LAYERS = {
     torture: nodeWith('valibot'),
     bench: nodeWith('hdr-histogram-js'),
     compare: NODE,
+    chaos: NODE,
     explore: nodeWith('valibot'),
   },
   ui: {
@@ -71,6 +72,7 @@ const LAYERS = {
     cli: nodeWith('@oclif/core', 'valibot', 'xmlbuilder'),
     repl: NODE,
     dashboard: nodeWith('ink', 'react'),
+    learn: nodeWith('ink', 'react'),
   },
 };
 
@@ -116,7 +118,7 @@ export const BARRIERS = [
     reason: 'tools reach a cluster through cluster/api',
   },
   {
-    from: ['verify', 'ui/repl', 'ui/dashboard', 'commands'],
+    from: ['verify', 'ui/repl', 'ui/dashboard', 'ui/learn', 'commands'],
     to: ['cluster/machine'],
     reason: 'only the context of a command chooses the implementation of cluster/api',
   },

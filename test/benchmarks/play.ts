@@ -1,7 +1,7 @@
 /** Measures going back in a scenario of 200 steps, drawing included, and continuing differently from there. Goal: 100 ms for a step back. */
-import { PlayKeys } from '../../src/ui/dashboard/play/play-keys.js';
-import { PlaySession } from '../../src/ui/dashboard/play/play-session.js';
-import { screenLines } from '../../src/ui/dashboard/play/screen-lines.js';
+import { PlayKeys } from '../../src/ui/learn/play/play-keys.js';
+import { PlaySession } from '../../src/ui/learn/play/play-session.js';
+import { screenLines } from '../../src/ui/learn/play/screen-lines.js';
 import { UNICODE } from '../../src/ui/terminal/glyphs.js';
 import { parseScenario } from '../../src/verify/sim/scenario/parse-scenario.js';
 import { summary, timed } from './harness.js';

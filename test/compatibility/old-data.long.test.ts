@@ -7,7 +7,7 @@ import { JournalSegment } from '../../src/contracts/journal/journal-segment.js';
 import { Ring } from '../../src/protocols/ring/index.js';
 import { readRing } from '../../src/ui/cli/ring/ring-file.js';
 import { readPlanFile } from '../../src/ui/cli/sim/plan-file.js';
-import { findScenario } from '../../src/ui/dashboard/play/scenario-files.js';
+import { findScenario } from '../../src/ui/learn/play/scenario-files.js';
 import { isProblem } from '../../src/verify/sim/scenario/frame.js';
 import { playScenario } from '../../src/verify/sim/scenario/play-scenario.js';
 import type { Conclave } from '../commands/conclave.js';

@@ -4,7 +4,7 @@ import { createElement } from 'react';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { printedLines, widthOf } from '../../../src/base/text/span.js';
 import { Ring } from '../../../src/protocols/ring/index.js';
-import { RingTour } from '../../../src/ui/dashboard/tour/ring-tour.js';
+import { RingTour } from '../../../src/ui/learn/tour/ring-tour.js';
 import { LESSON, LESSON_MEMBERS } from '../../../src/ui/ring/lesson.js';
 import { moduloOwner, movedByModulo, numberingOf } from '../../../src/ui/ring/modulo.js';
 import { circleLines } from '../../../src/ui/ring/ring-drawing.js';

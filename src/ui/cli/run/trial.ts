@@ -23,8 +23,8 @@ import type { TrafficCounts } from '../../../contracts/recording/recording.js';
 import type { CommandContext } from '../command-context.js';
 import { formatStep, repeatsText } from '../faults/fault-text.js';
 import { narrateSchedule } from '../faults/run-schedule-command.js';
-import { DataLosses } from './data-losses.js';
-import { Encounters } from './encounters.js';
+import { DataLosses } from '../../../verify/chaos/data-losses.js';
+import { Encounters } from '../../../verify/chaos/encounters.js';
 
 export interface TrialSetup extends Omit<ProgramOrder, 'environment'> {
   readonly context: CommandContext;

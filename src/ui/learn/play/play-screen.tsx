@@ -1,0 +1,53 @@
+/** Shows `conclave play` on the whole terminal. */
+import { useInput } from 'ink';
+import { type ReactElement, useReducer, useRef } from 'react';
+import { keyNames } from '../../dashboard/control/key-names.js';
+import { FullScreen } from '../../dashboard/terminal/full-screen.js';
+import { Lines } from '../../dashboard/view/lines.js';
+import { ThemeContext, themeFor, useTheme } from '../../dashboard/view/theme.js';
+import { useTerminalSize } from '../../dashboard/view/use-terminal-size.js';
+import { PlayKeys } from './play-keys.js';
+import type { PlaySession } from './play-session.js';
+import { screenLines } from './screen-lines.js';
+
+/** Resolves once the terminal is restored, with the signal that ended the screen or null if the user quit. */
+export async function openPlayScreen(
+  session: PlaySession,
+  signal: AbortSignal,
+): Promise<NodeJS.Signals | null> {
+  signal.throwIfAborted();
+  const screen = new FullScreen();
+  try {
+    return await screen.show(
+      <ThemeContext.Provider value={themeFor(process.env)}>
+        <PlayScreen keys={new PlayKeys(session, screen.leave)} screen={screen} />
+      </ThemeContext.Provider>,
+      signal,
+    );
+  } finally {
+    screen.close();
+  }
+}
+
+function PlayScreen({
+  keys,
+  screen,
+}: {
+  readonly keys: PlayKeys;
+  readonly screen: FullScreen;
+}): ReactElement {
+  const theme = useTheme();
+  const { columns, rows } = useTerminalSize();
+  const [, redraw] = useReducer((count: number) => count + 1, 0);
+  // A step is played asynchronously, and a paste brings many keys at once.
+  const pressing = useRef(Promise.resolve());
+  useInput((input, key) => {
+    for (const name of keyNames(input, key)) {
+      if (name === 'ctrl-z') screen.suspend();
+      else if (name === 'ctrl-c') screen.leave();
+      else pressing.current = pressing.current.then(() => keys.press(name)).then(redraw);
+    }
+  });
+  // One row less than the terminal: at full height, Ink clears the terminal for every frame.
+  return <Lines lines={screenLines(keys, theme, { width: columns, height: rows - 1 })} width={columns} />;
+}

@@ -1,0 +1,242 @@
+/** The screen of `conclave play`: the explanation, the picture beside the logs and the messages in flight, and what the last step did. */
+import { BLANK, beside, fitted, type Line, type Span, spread } from '../../../base/text/span.js';
+import { type Frame, isProblem, type NodeView } from '../../../verify/sim/scenario/frame.js';
+import { hintsOf } from '../../ring/scene-lines.js';
+import type { ClusterState } from '../../dashboard/model/cluster-state.js';
+import { editedLine } from '../../dashboard/view/panels/console-lines.js';
+import { laneLines, laneName } from '../../dashboard/view/panels/lane-lines.js';
+import { pictureLines } from '../../dashboard/view/picture/picture-lines.js';
+import { ROLE_COLOURS, type Theme } from '../../dashboard/view/theme.js';
+import { registersOf, STILL_MOMENT, stateOf } from './frame-state.js';
+import { KEY_HELP, type PlayKeys } from './play-keys.js';
+import type { Playing } from './play-session.js';
+import { LEGENDS, stepLines, transcriptLines, wrapped } from './transcript.js';
+
+const TEXT_COLUMNS_MAX = 120;
+/** Every explanation gets this many rows, so that the picture stays in place. */
+const TEXT_ROWS = 3;
+const NOTE_ROWS_MIN = 3;
+const NOTE_ROWS_MAX = 10;
+/** Five nodes need this many rows, and three look well in the smaller number. */
+const PICTURE_ROWS = { few: 13, many: 15 };
+const SIDE_COLUMNS_MIN = 33;
+const SIDE_COLUMNS_MAX = 60;
+const SIDE_SHARE = 0.4;
+const ROLE_COLUMNS = 17;
+const NAME_COLUMNS = 17;
+
+interface Size {
+  readonly width: number;
+  readonly height: number;
+}
+
+export function screenLines(keys: PlayKeys, theme: Theme, { height, width }: Size): readonly Line[] {
+  const { playing } = keys.session;
+  const footer = footerLines(keys, width);
+  const size = { width, height: Math.max(0, height - 1) };
+  const body = playing === null ? listLines(keys, theme) : playingLines(keys, playing, theme, size);
+  // A long remark covers the bottom of the screen, so that the rest stays in place.
+  return [...exactly(body, height - footer.length), ...footer];
+}
+
+function exactly(lines: readonly Line[], rows: number): readonly Line[] {
+  return Array.from({ length: Math.max(0, rows) }, (_, row) => lines[row] ?? BLANK);
+}
+
+function footerLines({ prompt, remark, session }: PlayKeys, width: number): readonly Line[] {
+  const said = wrapped(remark?.text ?? '', width).map(
+    (text): Line => [{ text, colour: remark?.isError ? 'red' : 'yellow' }],
+  );
+  if (prompt !== null) return [...said, editedLine(prompt.asks, prompt.line.text, prompt.line.cursor, width)];
+  if (said.length > 0) return said;
+  const { playing } = session;
+  if (playing === null)
+    return [
+      hintsOf([
+        ['Up Down', 'select'],
+        ['Enter', 'open'],
+        ['q', 'quit'],
+      ]),
+    ];
+  const onward =
+    playing.position < playing.frames.length - 1 ? (['Enter', 'next'] as const) : (['w', 'save'] as const);
+  const acting = [
+    ['1-9', 'node'],
+    ['t', 'timeout'],
+    ['d', 'deliver'],
+    ['s', 'settle'],
+  ] as const;
+  return [hintsOf([onward, ['Left', 'back'], ...acting, ['?', 'keys, quit']])];
+}
+
+function listLines({ choice, session }: PlayKeys, { glyphs }: Theme): readonly Line[] {
+  const rows = session.choices.map(
+    ({ name, scenario }, at): Line => [
+      { text: `${at === choice ? glyphs.selected : ' '} ${name.padEnd(NAME_COLUMNS)}`, bold: at === choice },
+      { text: scenario.title ?? '', bold: at === choice },
+    ],
+  );
+  const chosen = session.choices[choice];
+  const [bug] = chosen?.scenario.exposes ?? [];
+  const details = [
+    chosen?.scenario.source ?? ' ',
+    bug ? `Without the rule: conclave play ${chosen?.name} --bug ${bug}` : ' ',
+  ];
+  const heading: Line = [
+    { text: ' PLAY ', inverse: true, bold: true },
+    { text: ' Consensus by hand', bold: true },
+  ];
+  return [heading, BLANK, ...rows, BLANK, ...details.map((text): Line => [{ text, dim: true }])];
+}
+
+function playingLines(
+  keys: PlayKeys,
+  playing: Playing,
+  theme: Theme,
+  { height, width }: Size,
+): readonly Line[] {
+  const { frames, position, scenario } = playing;
+  const frame = frames[position] as Frame;
+  const heading = headingLine(keys, playing, width);
+  const textWidth = Math.min(width, TEXT_COLUMNS_MAX);
+  if (keys.view === 'help') {
+    const rows = KEY_HELP.map(
+      ([names, effect]): Line => [{ text: names.padEnd(NAME_COLUMNS), bold: true }, { text: effect }],
+    );
+    const legend = wrapped(`In the transcript, ${LEGENDS[scenario.engine]}`, textWidth);
+    return [heading, BLANK, ...rows, BLANK, ...legend.map((text): Line => [{ text, dim: true }])];
+  }
+  if (keys.view === 'transcript')
+    return [heading, ...transcriptLines(frames.slice(0, position + 1), textWidth).slice(1 - height)];
+  const text = explanationLines(playing, textWidth);
+  const free = height - 1 - text.length;
+  const wanted = frame.nodes.length > 3 ? PICTURE_ROWS.many : PICTURE_ROWS.few;
+  const noteRows = Math.max(NOTE_ROWS_MIN, Math.min(NOTE_ROWS_MAX, free - wanted));
+  const body = bodyLines(keys, frame, stateOf(frame, scenario.engine, keys.message), theme, {
+    width,
+    height: free - noteRows,
+  });
+  return [heading, ...text, ...body, ...noteLines(frame, textWidth, noteRows)];
+}
+
+function headingLine({ session }: PlayKeys, playing: Playing, width: number): Line {
+  const { frames, leftAt, name, position, script } = playing;
+  const isOwn = leftAt !== null && position > leftAt;
+  const left: Line = [
+    { text: ` PLAY ${position}/${frames.length - 1} `, inverse: true, bold: true },
+    { text: ` ${script.scenario.title ?? name}`, bold: true },
+  ];
+  const mark: Span =
+    session.seenProblems.length > 0 ? { text: ' BROKEN ', colour: 'red', inverse: true } : { text: '' };
+  const bug = session.bug === null ? '' : ` bug ${session.bug}`;
+  const right = [
+    mark,
+    { text: bug, colour: 'red' } as const,
+    { text: isOwn ? ' your steps' : '', colour: 'yellow' } as const,
+  ];
+  const source =
+    bug === '' && !isOwn && mark.text === '' ? [{ text: script.scenario.source ?? '', dim: true }] : null;
+  if (source !== null) return spread(left, source, width);
+  const room = width - right.reduce((sum, { text }) => sum + text.length, 1);
+  return spread(fitted(left, room, '...'), right, width);
+}
+
+function explanationLines({ frames, leftAt, position, script }: Playing, width: number): readonly Line[] {
+  const isEmpty = script.frames.length === 1;
+  let text = frames[position]?.explanation ?? '';
+  if (text === '' && isEmpty && position === 0)
+    text =
+      'Nothing happens by itself here. Select a node with its number, and press t to time it out or p to put a value. Then press d to deliver one message, or s to deliver all.';
+  else if (text === '' && leftAt !== null && position > leftAt && !isEmpty)
+    text = 'You have left the script, so its explanations have stopped. Press r to return to it.';
+  const lines = wrapped(text, width).map((row): Line => [{ text: row, colour: 'cyan' }]);
+  return exactly(lines, Math.max(TEXT_ROWS, lines.length));
+}
+
+/** If there is too little room, the later and graver notes stay. */
+function noteLines(frame: Frame, width: number, rows: number): readonly Line[] {
+  const all = stepLines(frame, width);
+  if (all.length <= rows) return all;
+  const problems = frame.notes.filter(isProblem);
+  let notes = problems.length > 0 ? problems.slice(0, 1) : frame.notes;
+  while (notes.length > 1 && stepLines({ ...frame, notes }, width).length >= rows) notes = notes.slice(1);
+  const shown = stepLines({ ...frame, notes }, width);
+  return [...shown, [{ text: 'Tab shows all that this step did.', dim: true }]];
+}
+
+function bodyLines(
+  keys: PlayKeys,
+  frame: Frame,
+  state: ClusterState,
+  theme: Theme,
+  { height, width }: Size,
+): readonly Line[] {
+  const sideWidth = Math.min(SIDE_COLUMNS_MAX, Math.max(SIDE_COLUMNS_MIN, Math.floor(width * SIDE_SHARE)));
+  const size = { width: width - sideWidth - 1, height };
+  const picture = pictureLines(state, { selected: keys.node, group: null }, STILL_MOMENT, theme, size);
+  // Without room for the picture, the nodes take its place.
+  const nodeWidth = picture === null ? size.width : sideWidth;
+  const nodes =
+    state.engine === 'raft'
+      ? logLines(frame, state, keys.node, theme, nodeWidth)
+      : acceptorLines(frame, state, keys.node, theme);
+  const above = picture === null ? [] : [...nodes, BLANK];
+  const side = [...above, ...flightLines(frame, keys.message, theme, height - above.length)];
+  const left = exactly(picture ?? nodes, height).map((line) =>
+    fitted(line, size.width, theme.glyphs.ellipsis),
+  );
+  return beside(left, exactly(side, height), size.width + 1);
+}
+
+function logLines(
+  { nodes }: Frame,
+  state: ClusterState,
+  selected: string,
+  theme: Theme,
+  width: number,
+): readonly Line[] {
+  const [ruler = BLANK, ...lanes] = laneLines(state, selected, theme, width - ROLE_COLUMNS, false);
+  return [ruler, ...lanes.map((lane, at) => spread(lane, [roleSpan(nodes[at])], width))];
+}
+
+function roleSpan(node: NodeView | undefined): Span {
+  if (!node?.raft || !node.isUp) return { text: 'down', dim: true };
+  const { role, term } = node.raft;
+  const colour = role === 'leader' || role === 'candidate' ? ROLE_COLOURS[role] : undefined;
+  return { text: `${role} t${term}`, colour };
+}
+
+/** Of the key that the picture shows. */
+function acceptorLines(frame: Frame, state: ClusterState, selected: string, theme: Theme): readonly Line[] {
+  const key = state.nodes.find(({ register }) => register)?.register?.key ?? null;
+  const others = registersOf(frame).length - 1;
+  const rows = state.nodes.map(({ id, isReachable, register }): Line => {
+    const accepted = register?.accepted ? `${register.accepted} ${register.value ?? 'none'}` : '-';
+    return [
+      laneName(id, selected, !isReachable, theme),
+      { text: `${(register?.promised ?? '-').padEnd(10)}${accepted}`, dim: !isReachable },
+    ];
+  });
+  const subject = key === null ? '' : ` ${key}${others > 0 ? ` (+${others})` : ''}`;
+  return [[{ text: `       PROMISED  ACCEPTED${subject}`, dim: true }], ...rows];
+}
+
+function flightLines(
+  { messages, requests }: Frame,
+  selected: number,
+  { glyphs }: Theme,
+  rows: number,
+): readonly Line[] {
+  const waiting = requests
+    .filter(({ reply }) => reply === 'waiting')
+    .slice(-2)
+    .map(({ node, text }): Line => [{ text: `waits at ${node}: ${text}`, colour: 'yellow' }]);
+  const room = Math.max(1, rows - 1 - waiting.length);
+  const first = Math.max(0, selected - room + 1);
+  const shown = messages.slice(first, first + room).map(({ from, isHeld, label, to }, at): Line => {
+    const isSelected = first + at === selected;
+    const way = `${from} ${isHeld ? glyphs.cut : glyphs.arrows[0]} ${to}`;
+    return [{ text: `${isSelected ? glyphs.selected : ' '} ${way} ${label}`, bold: isSelected, dim: isHeld }];
+  });
+  return [[{ text: `IN FLIGHT: ${messages.length || 'none'}`, dim: true }], ...shown, ...waiting];
+}

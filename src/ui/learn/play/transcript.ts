@@ -1,0 +1,112 @@
+/** A scenario as text: each step on the left, and on the right what it caused and the state of the nodes. */
+
+import { toPrintable } from '../../../base/text/printable.js';
+import { type Line, plainText, type Span } from '../../../base/text/span.js';
+import { padText, textWidth, wrapWords } from '../../../base/text/text-width.js';
+import type { OwnEngineName } from '../../../contracts/report/engines.js';
+import type { Frame, NodeView, Note } from '../../../verify/sim/scenario/frame.js';
+import { ROLE_LETTERS } from '../../../verify/sim/transcript/lanes.js';
+import { letterOf } from '../../dashboard/view/panels/lane-lines.js';
+
+const STEP_COLUMNS = 22;
+
+export const LEGENDS: Readonly<Record<OwnEngineName, string>> = {
+  raft: '[n1 L2 Ab] leads term 2; its log has a committed entry of term 1 (A) and an uncommitted one of term 2 (b). F follows, C campaigns, Q asks for pre-votes.',
+  paxos: '[n1 2.n3 1.n1=x] has promised the ballot 2.n3, and has accepted the value x with the ballot 1.n1.',
+};
+
+export function transcriptLines(frames: readonly Frame[], width: number): readonly Line[] {
+  return frames.flatMap((frame, at) => {
+    const [before, now] = [frames[at - 1], frame].map((each) => stateOf(each?.nodes ?? []));
+    const changed =
+      frame.step === null ? [] : (now ?? []).filter((row, place) => row.data !== before?.[place]?.data);
+    const rows = changed.flatMap(({ cells }) => packed(cells, width - STEP_COLUMNS));
+    return [...stepLines(frame, width, rows), ...explanationLines(frame.explanation, width)];
+  });
+}
+
+/** `states`: rows to put below the notes. */
+export function stepLines(
+  { notes, step }: Frame,
+  width: number,
+  states: readonly string[] = [],
+): readonly Line[] {
+  const right = [
+    ...notes.flatMap((note) =>
+      wrapped(noteText(note), width - STEP_COLUMNS).map((text) => ({ ...lookOf(note), text })),
+    ),
+    ...states.map((text): Span => ({ text, dim: true })),
+  ];
+  const name = plainText(step ?? '');
+  const isLong = textWidth(name) >= STEP_COLUMNS || right.length === 0;
+  const lines = right.map(
+    (span, row): Line => [
+      { text: padText(row === 0 && !isLong ? name : '', STEP_COLUMNS), bold: true },
+      span,
+    ],
+  );
+  return isLong && step !== null ? [[{ text: name, bold: true }], ...lines] : lines;
+}
+
+export function wrapped(text: string, width: number): readonly string[] {
+  return text === '' ? [] : wrapWords(plainText(text), Math.max(1, width));
+}
+
+export function noteText({ invariant, kind, text }: Note): string {
+  if (kind === 'violation') return `VIOLATED: ${invariant}: ${text}`;
+  return kind === 'failure' ? `FAILED: ${text}` : text;
+}
+
+function lookOf({ kind }: Note): Omit<Span, 'text'> {
+  if (kind === 'event') return {};
+  return kind === 'reply' ? { colour: 'green' } : { colour: 'red', bold: true };
+}
+
+function explanationLines(explanation: string, width: number): readonly Line[] {
+  return wrapped(explanation, width - 2).map((text) => [{ text: `# ${text}`, colour: 'cyan' }]);
+}
+
+interface StateRow {
+  readonly cells: readonly string[];
+  /** The row is shown when this changes. The notes already tell of roles and terms. */
+  readonly data: string;
+}
+
+/** One row under Raft, and one for each key under Paxos. */
+function stateOf(nodes: readonly NodeView[]): readonly StateRow[] {
+  if (nodes[0]?.raft) return [{ cells: nodes.map(raftCell), data: nodes.map(logText).join() }];
+  const keys = [...new Set(nodes.flatMap(({ registers }) => registers.map(({ key }) => key)))];
+  return keys.map((key) => {
+    const cells = nodes.map((node) => paxosCell(node, key));
+    return { cells: keys.length === 1 ? cells : [`${toPrintable(key)}:`, ...cells], data: cells.join() };
+  });
+}
+
+function raftCell(node: NodeView): string {
+  const { id, isUp, raft } = node;
+  const role = isUp && raft !== null ? `${ROLE_LETTERS[raft.role]}${raft.term}` : 'down';
+  return `[${[id, role, logText(node)].join(' ').trim()}]`;
+}
+
+function logText({ raft }: NodeView): string {
+  const letters = raft?.log.map((term, at) =>
+    at < raft.commitIndex ? letterOf(term) : letterOf(term).toLowerCase(),
+  );
+  return letters?.join('') ?? '';
+}
+
+function paxosCell({ id, registers }: NodeView, key: string): string {
+  const { accepted = null, promised = null, value = null } = registers.find((each) => each.key === key) ?? {};
+  return `[${id} ${promised ?? '-'}${accepted === null ? '' : ` ${accepted}=${toPrintable(value ?? 'none')}`}]`;
+}
+
+/** As many cells in each row as fit. */
+function packed(cells: readonly string[], width: number): readonly string[] {
+  const rows: string[] = [];
+  for (const cell of cells) {
+    const longer = `${rows.at(-1)}${cell}`;
+    if (rows.length > 0 && textWidth(longer) <= width) rows[rows.length - 1] = longer;
+    else rows.push(cell);
+  }
+  return rows;
+}

@@ -1,0 +1,92 @@
+/** The demo as a printed story, on a cluster in this process. */
+import { expect, test } from 'vitest';
+import { painter } from '../../../../src/base/text/paint.js';
+import type { EngineName } from '../../../../src/contracts/report/engines.js';
+import { runDemo } from '../../../../src/ui/learn/demo/run-demo.js';
+import { AudienceLeftError, PlainStage } from '../../../../src/ui/learn/demo/stage.js';
+import { ClustersInProcess } from '../../../cluster/api/in-process/clusters.js';
+
+/** Runs the demo and returns its outcome and output. `onStep` is called whenever the user could quit. */
+async function run(
+  engine: EngineName,
+  onStep: (clusters: ClustersInProcess, step: number) => void = () => undefined,
+): Promise<{ outcome: unknown; text: string }> {
+  const clusters = ClustersInProcess.with();
+  const { signal } = new AbortController();
+  let text = '';
+  let steps = 0;
+  const write = (more: string): void => {
+    text += more;
+  };
+  const stage = new (class extends PlainStage {
+    override async next(): Promise<void> {
+      steps += 1;
+      onStep(clusters, steps);
+    }
+  })(write, painter(false), signal);
+  const outcome = await runDemo(clusters, { engine, tempo: 'normal' }, stage, signal).catch(
+    (error: unknown) => error,
+  );
+  expect(clusters.ephemeral).toEqual([]);
+  return { outcome, text };
+}
+
+test('a leader is elected, killed and replaced, and no acknowledged write is lost', async () => {
+  const { outcome, text } = await run('raft');
+  expect(outcome).toEqual({
+    engine: 'raft',
+    leader: 'n1',
+    newLeader: 'n2',
+    writeMs: expect.any(Number),
+    readMs: expect.any(Number),
+    failoverMs: expect.any(Number),
+  });
+  expect(text).toMatch(/^1\. Start: three real processes/);
+  expect(text).toMatch(/ {3}· n1 started an election for term 1\n {3}n1 leads in term 1\n/);
+  expect(text).toMatch(
+    /5\. Kill the leader: send SIGKILL to n1 and keep writing\n {3}· n2 started an election for term 2\n/,
+  );
+  expect(text).toContain('   get greeting: hello\n');
+  expect(text).toContain('n1 is back as a follower');
+  expect(text).toMatch(/\n8\. Done: the processes have stopped and their data is deleted\n$/);
+});
+
+test('under Paxos, the proposer is killed and writes continue without an election', async () => {
+  const { outcome, text } = await run('paxos');
+  expect(outcome).toMatchObject({ engine: 'paxos', killed: 'n1', gapMs: expect.any(Number) });
+  expect(text).toContain('put greeting hello at n1: acknowledged');
+  expect(text).toContain('get greeting at n2: hello');
+  expect(text).not.toContain('election in term');
+  // This cluster cannot hold a duel, and the story says so.
+  expect(text).toContain('That failed: These nodes exchange no messages.\n   The story goes on');
+  expect(outcome).toMatchObject({ duel: [] });
+});
+
+test('quitting early is not an error', async () => {
+  const { outcome } = await run('raft', (_, step) => {
+    if (step === 3) throw new AudienceLeftError();
+  });
+  expect(outcome).toBeNull();
+});
+
+test('Ctrl-C reports that the cluster was deleted', async () => {
+  const { outcome } = await run('raft', () => {
+    throw new DOMException('Interrupted', 'AbortError');
+  });
+  expect(outcome).toMatchObject({
+    name: 'InterruptedError',
+    message: 'Interrupted; the demo cluster was deleted.',
+  });
+});
+
+test('a lost write is detected', async () => {
+  const { outcome } = await run('raft', ({ ephemeral }, step) => {
+    if (step !== 5) return;
+    const command = { kind: 'single', database: 0, arguments: ['SET', 'greeting', 'gone'] } as const;
+    ephemeral[0]?.node('n2').engine.apply(command);
+  });
+  expect(outcome).toMatchObject({
+    code: 'LOST_WRITE',
+    message: 'The cluster lost a write: greeting is gone.',
+  });
+});

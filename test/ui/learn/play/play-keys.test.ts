@@ -1,0 +1,153 @@
+/** `conclave play` as a viewer drives it: by keys, on the real replicas. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { Random } from '../../../../src/base/random/random.js';
+import { widthOf } from '../../../../src/base/text/span.js';
+import { PlayKeys } from '../../../../src/ui/learn/play/play-keys.js';
+import { type Playing, PlaySession } from '../../../../src/ui/learn/play/play-session.js';
+import { findScenario, shippedScenarios } from '../../../../src/ui/learn/play/scenario-files.js';
+import { screenLines } from '../../../../src/ui/learn/play/screen-lines.js';
+import { UNICODE } from '../../../../src/ui/terminal/glyphs.js';
+import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
+import { emptyScenario } from '../../../../src/verify/sim/scenario/scenario.js';
+import { TEST_SEED } from '../../../seed.js';
+import { temporaryFolder, temporaryUserFolder } from '../../../temporary-folder.js';
+
+async function open(named: ReturnType<typeof findScenario>, bug: string | null = null) {
+  const session = new PlaySession([], bug);
+  await session.open(named);
+  const keys = new PlayKeys(session, () => {});
+  const press = async (...names: string[]) => {
+    for (const name of names) await keys.press(name);
+  };
+  const lines = () => screenLines(keys, { hasColours: false, glyphs: UNICODE }, { width: 80, height: 23 });
+  return {
+    session,
+    keys,
+    press,
+    type: (key: string, text: string) => press(key, ...text, 'return'),
+    playing: () => session.playing as Playing,
+    lines,
+    screen: () =>
+      lines()
+        .map((line) => line.map(({ text }) => text).join(''))
+        .join('\n'),
+  };
+}
+
+describe('a viewer', () => {
+  it('saves in the home folder with ~', async () => {
+    const home = temporaryUserFolder();
+    const { press, type } = await open({ name: 'raft', scenario: emptyScenario('raft') });
+    await press('t');
+    await type('w', '~/steps');
+    expect(readFileSync(join(home, 'steps'), 'utf8')).toContain('timeout n1');
+  });
+
+  it('splits a vote by hand, saves it, and overwrites no other file', async () => {
+    const { press, screen, type } = await open({ name: 'raft', scenario: emptyScenario('raft') });
+    await type(':', 'pre-vote off');
+    await press('t', '2', 't', '3', 't', 's');
+    await type(':', 'expect leader none');
+    await press('q');
+    expect(screen()).toContain('Your steps are not saved');
+    const [taken, file] = ['taken.txt', 'split.txt'].map((name) => join(temporaryFolder(), name)) as [
+      string,
+      string,
+    ];
+    writeFileSync(taken, 'mine');
+    await type('w', taken);
+    expect(readFileSync(taken, 'utf8')).toBe('mine');
+    await press('escape');
+    await type('w', file);
+    expect(existsSync(file)).toBe(true);
+    const { frames } = await playScenario(findScenario(file).scenario, null);
+    expect(frames.at(-1)?.nodes.map(({ raft }) => [raft?.term, raft?.votedFor])).toEqual([
+      [1, 'n1'],
+      [1, 'n2'],
+      [1, 'n3'],
+    ]);
+  });
+
+  it('leaves the script, which ends its explanations, and returns to it', async () => {
+    const { playing, press, screen } = await open(findScenario('election'));
+    await press('return', 'return', 'down', 'x');
+    expect(playing().frames.at(-1)?.step).toBe('drop n1 n3 vote');
+    expect(screen()).toContain('You have left the script');
+    await press('r', 'r', 'return');
+    expect(screen()).toContain('n2 has not voted in term 1');
+  });
+
+  it('is told why a key does nothing', async () => {
+    const { playing, press, screen } = await open(findScenario('election'));
+    await press('d');
+    expect(screen()).toContain('No message is in flight');
+    expect(playing().leftAt).toBeNull();
+  });
+
+  it('sees what each Paxos node has promised and accepted', async () => {
+    const { press, screen } = await open(findScenario('paxos-adoption'));
+    await press('return', 'return', 'return');
+    expect(screen()).toMatch(/▲1\.n3/);
+    expect(screen()).toMatch(/n3 +1\.n3 +1\.n3 red/);
+  });
+
+  it.each(shippedScenarios())(
+    'sees the picture at every step of $name, on 80 columns and 24 rows',
+    async (named) => {
+      const { lines, playing, press, screen } = await open(named, named.scenario.exposes[0]);
+      for (const _ of playing().frames) {
+        expect(lines()).toHaveLength(23);
+        expect(screen()).toMatch(/[⠁-⣿]/);
+        expect(widthOf(lines()[0] ?? [])).toBeLessThanOrEqual(80);
+        await press('return');
+      }
+    },
+  );
+});
+
+const KEYS = [...'ddddddddxuttttsbkih12345', 'down', 'down', 'left'];
+const LINES = [
+  'put k',
+  'get k',
+  'incr n',
+  'restart n2',
+  'partition n1,n2',
+  'add n6',
+  'promote n6',
+  'remove n2',
+  'pre-vote off',
+  'check-quorum off',
+  'start all',
+];
+
+it.each(['raft', 'paxos'] as const)(
+  `any actions keep the invariants of %s, and replay to the same states (seed ${TEST_SEED})`,
+  async (engine) => {
+    const random = new Random(TEST_SEED, engine);
+    for (let run = 0; run < 3; run += 1) {
+      const { keys, playing, press, session, type } = await open({
+        name: engine,
+        scenario: emptyScenario(engine, random.integer(3, 5)),
+      });
+      for (let step = 0; step < 45; step += 1) {
+        const before = playing().frames.slice(0, playing().position + 1);
+        const line = random.pick([...LINES, ...LINES.slice(0, 3)]);
+        const at = /^(put|get|incr)/.test(line) ? ` --at ${keys.node}` : '';
+        if (random.chance(0.3)) await type(':', `${line}${line === 'put k' ? ` v${step}` : ''}${at}`);
+        else await press(random.pick(KEYS));
+        await press('escape');
+        // Each action plays all earlier steps again.
+        expect(JSON.stringify(playing().frames.slice(0, before.length))).toBe(JSON.stringify(before));
+      }
+      await press('h', 's');
+      const file = join(temporaryFolder(), 'run.txt');
+      session.save(file);
+      expect(session.seenProblems, readFileSync(file, 'utf8')).toEqual([]);
+      const replayed = await playScenario(findScenario(file).scenario, null);
+      const withoutLines = (frames: Playing['frames']) => frames.map((frame) => ({ ...frame, line: 0 }));
+      expect(withoutLines(replayed.frames)).toEqual(withoutLines(playing().frames));
+    }
+  },
+);
